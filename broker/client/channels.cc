@@ -7,9 +7,9 @@
 #include <string>
 
 #include "broker/client/clock.h"
-#include "broker/rpc/callback_threads.h"
-#include "broker/rpc/keepalive.h"
 #include "coord/client/channel.h"
+#include "coord/runtime/grpc/callback_threads.h"
+#include "coord/runtime/grpc/keepalive.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
 #include "grpcpp/channel.h"

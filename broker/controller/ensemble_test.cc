@@ -1,7 +1,7 @@
 // Bootstrap, registration, election and a reign, in a real ensemble of one
 // member.
 
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 #include <cstdint>
 #include <map>
@@ -21,19 +21,19 @@
 #include "broker/controller/cluster_reader.h"
 #include "broker/controller/election.h"
 #include "broker/controller/leadership.h"
-#include "broker/controller/overtaken_session.h"
 #include "broker/controller/planner.h"
 #include "broker/controller/registration.h"
 #include "broker/controller/reign.h"
-#include "broker/controller/test_links.h"
+#include "broker/controller/testing/overtaken_session.h"
+#include "broker/controller/testing/test_links.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "coord/rpc/timer.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/timer.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {

@@ -20,8 +20,8 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "coord/client/fencing_token.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

@@ -17,7 +17,7 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "broker/image/cluster_image.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

@@ -13,7 +13,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
-#include "coord/rpc/timer.h"
+#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "broker/controller/broker_link.h"
 #include "broker/image/cluster_image.h"
-#include "coord/rpc/timer.h"
+#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 

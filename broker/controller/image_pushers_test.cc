@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/controller/test_links.h"
+#include "broker/controller/testing/test_links.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
-#include "coord/rpc/timer.h"
+#include "coord/runtime/timer.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {

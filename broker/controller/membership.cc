@@ -25,8 +25,8 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "coord/server/logger.h"
-#include "coord/server/monotonic_clock.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::broker {
 namespace {

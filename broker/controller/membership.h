@@ -32,8 +32,8 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
 #include "coord/client/session.h"
-#include "coord/rpc/timer.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 

@@ -32,9 +32,9 @@
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "coord/rpc/timer.h"
-#include "coord/server/logger.h"
-#include "coord/server/rate_limiter.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/rate_limiter.h"
+#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 

@@ -11,8 +11,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 

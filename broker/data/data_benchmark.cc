@@ -24,7 +24,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::broker {
 namespace {

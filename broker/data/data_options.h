@@ -14,7 +14,7 @@
 #include "broker/data/outside.h"
 #include "broker/data/requests.h"
 #include "broker/image/cluster_image.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

@@ -35,8 +35,8 @@
 #include "broker/image/cluster_image.h"
 #include "broker/log/partition_log.h"
 #include "coord/base/check.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

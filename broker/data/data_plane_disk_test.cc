@@ -22,7 +22,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {

@@ -29,8 +29,8 @@
 #include "broker/image/cluster_image.h"
 #include "broker/record/gap.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {

@@ -6,8 +6,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/error/broker_error.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 

@@ -5,7 +5,7 @@
 
 #include "absl/status/status.h"
 #include "broker/error/broker_error.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gtest/gtest.h"
 

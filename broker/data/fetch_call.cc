@@ -13,8 +13,8 @@
 #include "broker/data/tasks.h"
 #include "broker/error/broker_error.h"
 #include "broker/log/read_plan.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

@@ -12,7 +12,7 @@
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
 #include "broker/data/tasks.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

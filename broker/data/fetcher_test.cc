@@ -23,7 +23,7 @@
 #include "broker/data/requests.h"
 #include "broker/image/cluster_image.h"
 #include "broker/partition/partition_replica.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gtest/gtest.h"
 

@@ -23,8 +23,8 @@
 #include "broker/partition/partition_replica.h"
 #include "broker/partition/producer_table.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

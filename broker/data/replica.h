@@ -26,7 +26,7 @@
 #include "broker/partition/partition_replica.h"
 #include "broker/partition/producer_table.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

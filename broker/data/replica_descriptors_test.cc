@@ -20,8 +20,8 @@
 #include "broker/partition/partition_replica.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {

@@ -14,7 +14,7 @@
 #include "broker/log/partition_log.h"
 #include "broker/partition/partition_replica.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 

@@ -15,9 +15,9 @@
 #include "broker/dlq/resend.h"
 #include "broker/dlq/spool.h"
 #include "coord/client/error.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

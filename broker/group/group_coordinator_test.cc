@@ -25,7 +25,7 @@
 #include "coord/client/types.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

@@ -18,8 +18,8 @@
 #include "broker/log/segment.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {

@@ -29,7 +29,7 @@
 #include "broker/log/read_plan.h"
 #include "broker/log/segment.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

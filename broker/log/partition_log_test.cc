@@ -15,7 +15,7 @@
 #include "absl/strings/string_view.h"
 #include "broker/log/read_plan.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

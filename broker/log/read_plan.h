@@ -12,7 +12,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "broker/record/record_batch.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

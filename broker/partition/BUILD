@@ -1,72 +1,22 @@
-# What one replica of a partition decides.
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
-
-cc_library(
-    name = "producer_table",
-    srcs = ["producer_table.cc"],
-    hdrs = ["producer_table.h"],
-    visibility = [
-        "//broker:__subpackages__",
-        "//tests/faults/broken:__pkg__",
-    ],
+folder_library(
+    name = "partition",
     deps = [
-        "//broker/error:broker_error",
-        "//broker/record:gap",
-        "//broker/record:record_batch",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
+        "//broker/error",
+        "//broker/image",
+        "//broker/log",
+        "//broker/record",
+        "//coord/base",
     ],
 )
 
-cc_library(
-    name = "partition_replica",
-    srcs = ["partition_replica.cc"],
-    hdrs = ["partition_replica.h"],
-    visibility = [
-        "//broker:__subpackages__",
-        "//tests/faults/broken:__pkg__",
-    ],
+folder_tests(
     deps = [
-        "//broker/error:broker_error",
-        "//broker/image:cluster_image",
-        "//broker/log:epoch_table",
-        "//coord/base:check",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
-    ],
-)
-
-# --- Tests ------------------------------------------------------------------
-
-cc_test(
-    name = "producer_table_test",
-    size = "small",
-    srcs = ["producer_table_test.cc"],
-    deps = [
-        ":producer_table",
-        "//broker/error:broker_error",
-        "//broker/record:gap",
-        "//broker/record:record_batch",
-        "@com_google_googletest//:gtest_main",
-    ],
-)
-
-cc_test(
-    name = "partition_replica_test",
-    size = "small",
-    srcs = ["partition_replica_test.cc"],
-    deps = [
-        ":partition_replica",
-        "//broker/error:broker_error",
-        "//broker/image:cluster_image",
-        "//broker/log:epoch_table",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_googletest//:gtest_main",
+        ":partition",
+        "//broker/error",
+        "//broker/image",
+        "//broker/log",
+        "//broker/record",
     ],
 )

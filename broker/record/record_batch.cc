@@ -12,9 +12,9 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/byte_codec.h"
 #include "coord/base/check.h"
-#include "coord/storage/checksum.h"
-#include "coord/storage/little_endian.h"
+#include "coord/base/checksum.h"
 
 namespace quorate::broker {
 namespace {

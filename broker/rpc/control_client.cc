@@ -25,8 +25,8 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
-#include "broker/rpc/callback_threads.h"
-#include "broker/rpc/keepalive.h"
+#include "coord/runtime/grpc/callback_threads.h"
+#include "coord/runtime/grpc/keepalive.h"
 #include "proto/broker/v1/control.grpc.pb.h"
 #include "proto/broker/v1/control.pb.h"
 

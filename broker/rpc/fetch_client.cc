@@ -22,9 +22,9 @@
 #include "broker/data/outside.h"
 #include "broker/data/requests.h"
 #include "broker/error/error_wire.h"
-#include "broker/rpc/callback_threads.h"
 #include "broker/rpc/data_codec.h"
-#include "broker/rpc/keepalive.h"
+#include "coord/runtime/grpc/callback_threads.h"
+#include "coord/runtime/grpc/keepalive.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/broker/v1/broker.pb.h"
 

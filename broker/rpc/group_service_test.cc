@@ -31,7 +31,7 @@
 #include "gtest/gtest.h"
 #include "proto/broker/v1/group.grpc.pb.h"
 #include "proto/broker/v1/group.pb.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

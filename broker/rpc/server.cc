@@ -17,7 +17,7 @@
 
 #include "absl/memory/memory.h"
 #include "absl/status/statusor.h"
-#include "coord/rpc/listen_error.h"
+#include "coord/runtime/listen_error.h"
 
 namespace quorate::broker {
 namespace {

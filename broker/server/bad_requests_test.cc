@@ -23,7 +23,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
 #include "broker/image/znodes.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
@@ -32,7 +32,7 @@
 #include "proto/broker/v1/topics.grpc.pb.h"
 #include "proto/broker/v1/topics.pb.h"
 #include "proto/broker/v1/types.pb.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

@@ -15,7 +15,7 @@
 #include "absl/status/status.h"
 #include "broker/server/format.h"
 #include "broker/server/settings.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
 
 namespace quorate::broker {
 

@@ -10,13 +10,13 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "broker/image/znodes.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "coord/server/coordd_process.h"
+#include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

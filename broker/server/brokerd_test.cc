@@ -19,12 +19,12 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

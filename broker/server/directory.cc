@@ -20,9 +20,9 @@
 #include "broker/controller/small_file.h"
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
-#include "coord/server/random_bits.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/random_bits.h"
+#include "coord/runtime/storage_error.h"
 #include "nlohmann/json.hpp"
 
 namespace quorate::broker {

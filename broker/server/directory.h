@@ -20,7 +20,7 @@
 #include "absl/status/statusor.h"
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
 

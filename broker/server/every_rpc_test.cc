@@ -24,14 +24,14 @@
 #include "absl/strings/str_cat.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/client/error.h"
 #include "gtest/gtest.h"
 #include "proto/broker/v1/broker.pb.h"
 #include "proto/broker/v1/control.pb.h"
 #include "proto/broker/v1/group.pb.h"
 #include "proto/broker/v1/topics.pb.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
 namespace {

@@ -19,8 +19,8 @@
 #include "broker/server/settings.h"
 #include "coord/base/version.h"
 #include "coord/client/session.h"
-#include "coord/server/host_port.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/logger.h"
 
 namespace quorate::broker {
 namespace {

@@ -12,9 +12,9 @@
 #include "broker/server/directory.h"
 #include "broker/server/settings.h"
 #include "coord/client/session.h"
-#include "coord/server/exit_code.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/exit_code.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::broker {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "broker/server/settings.h"
-#include "coord/server/exit_code.h"
+#include "coord/runtime/exit_code.h"
 
 namespace quorate::broker {
 

@@ -5,7 +5,7 @@
 #include "broker/server/flags.h"
 #include "broker/server/format.h"
 #include "broker/server/run.h"
-#include "coord/server/exit_code.h"
+#include "coord/runtime/exit_code.h"
 
 int main(int argc, char** argv) {
   using quorate::server::ExitCode;

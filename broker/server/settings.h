@@ -10,7 +10,7 @@
 
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
 
 namespace quorate::broker {
 

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "broker/image/cluster_image.h"
-#include "coord/server/process_stats.h"
+#include "coord/runtime/process_stats.h"
 
 namespace quorate::broker {
 namespace {

@@ -6,12 +6,12 @@
 #include <variant>
 
 #include "coord/base/check.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/consensus/progress.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 namespace {

@@ -17,16 +17,16 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
-#include "coord/consensus/configuration_history.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/persist_queue.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/persist_queue.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 namespace {

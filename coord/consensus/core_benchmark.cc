@@ -14,16 +14,16 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/quorum.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 namespace {

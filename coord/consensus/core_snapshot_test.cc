@@ -11,17 +11,17 @@
 
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/progress.h"
-#include "coord/consensus/record.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/test_core.h"
-#include "coord/consensus/zxid.h"
+#include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {

@@ -9,16 +9,16 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/log/persist_queue.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/quorum.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/persist_queue.h"
-#include "coord/consensus/quorum.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 namespace {

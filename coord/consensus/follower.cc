@@ -10,17 +10,17 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/durable_state.h"
 #include "coord/consensus/guard.h"
-#include "coord/consensus/log_view.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/log_view.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/read_queue.h"
-#include "coord/consensus/record.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {

@@ -14,10 +14,10 @@
 
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rule.h"
 
 namespace quorate::consensus {
 

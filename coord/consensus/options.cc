@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 
 namespace quorate::consensus {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 
 namespace quorate::consensus {
 

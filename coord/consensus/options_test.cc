@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {

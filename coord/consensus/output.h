@@ -29,11 +29,11 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 

@@ -12,11 +12,11 @@
 #include <string>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/admission.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/limits.h"
-#include "coord/consensus/log_view.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/log_view.h"
+#include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/limits.h"
 
 namespace quorate::consensus {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::consensus {
 

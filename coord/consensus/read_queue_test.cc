@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {

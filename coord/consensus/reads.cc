@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/progress.h"
-#include "coord/consensus/quorum.h"
 #include "coord/consensus/read_queue.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 

@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/progress.h"
 #include "coord/consensus/read_queue.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 

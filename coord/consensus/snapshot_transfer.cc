@@ -8,14 +8,14 @@
 #include <variant>
 
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/progress.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 namespace {

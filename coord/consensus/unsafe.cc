@@ -10,13 +10,13 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/unsafe_ensemble.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/progress.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/static_membership.h"
-#include "coord/consensus/zxid.h"
 
 namespace quorate::consensus {
 

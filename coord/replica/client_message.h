@@ -29,15 +29,15 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/client_pin.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/client_pin.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/event.h"
 #include "coord/tree/reads.h"
-#include "coord/tree/request.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/stat.h"
 #include "coord/tree/state_machine.h"
+#include "coord/tree/txn/request.h"
 #include "coord/tree/watches.h"
 
 namespace quorate::replica {

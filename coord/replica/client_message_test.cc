@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "coord/tree/reads.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/tree/digest.h"
 
 namespace quorate::replica {

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {

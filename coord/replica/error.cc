@@ -15,7 +15,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/optional.h"
 #include "coord/base/check.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 
 namespace quorate::replica {
 namespace {

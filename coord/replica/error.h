@@ -12,7 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 
 namespace quorate::replica {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {

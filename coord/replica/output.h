@@ -24,9 +24,9 @@
 #include <vector>
 
 #include "coord/base/bytes.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/zxid.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/storage/member_storage.h"

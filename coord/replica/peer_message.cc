@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::replica {
 namespace {

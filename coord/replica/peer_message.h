@@ -15,12 +15,12 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/zxid.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/digest.h"
-#include "coord/tree/request.h"
 #include "coord/tree/session_id.h"
+#include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
 

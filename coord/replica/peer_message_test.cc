@@ -2,7 +2,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/tree/session_id.h"
 #include "gtest/gtest.h"
 

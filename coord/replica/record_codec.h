@@ -26,10 +26,10 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/configuration.h"
 #include "coord/storage/log_record.h"
 
 namespace quorate::replica {

@@ -11,14 +11,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/rescue.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/unfinished_restore.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/snapshot_reader.h"
-#include "coord/tree/snapshot.h"
+#include "coord/tree/snapshot/snapshot.h"
 
 namespace quorate::replica {
 namespace {

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "coord/consensus/admission.h"
+#include "coord/consensus/membership/admission.h"
 
 namespace quorate::replica {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/admission.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/rule.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {

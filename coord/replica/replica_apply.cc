@@ -9,13 +9,13 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/record.h"
 #include "coord/replica/replica_impl.h"
-#include "coord/replica/write_reply.h"
+#include "coord/replica/writes/write_reply.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
-#include "coord/tree/txn_codec.h"
+#include "coord/tree/txn/txn_codec.h"
 
 namespace quorate::replica {
 namespace {

@@ -11,7 +11,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/testing/harness.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
 namespace {

@@ -10,14 +10,14 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/client_pin.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/client_pin.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 #include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
 #include "coord/tree/error.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
 namespace {

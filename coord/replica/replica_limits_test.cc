@@ -18,7 +18,7 @@
 #include "coord/replica/output.h"
 #include "coord/replica/testing/harness.h"
 #include "coord/tree/acl.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {

@@ -10,19 +10,19 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/replica/error.h"
-#include "coord/replica/queries.h"
+#include "coord/replica/reads/queries.h"
 #include "coord/replica/replica_impl.h"
-#include "coord/replica/request_size.h"
-#include "coord/replica/txn_bound.h"
-#include "coord/replica/write_reply.h"
+#include "coord/replica/writes/request_size.h"
+#include "coord/replica/writes/txn_bound.h"
+#include "coord/replica/writes/write_reply.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
 #include "coord/tree/path.h"
-#include "coord/tree/request.h"
 #include "coord/tree/sessions.h"
-#include "coord/tree/txn.h"
+#include "coord/tree/txn/request.h"
+#include "coord/tree/txn/txn.h"
 
 namespace quorate::replica {
 namespace {

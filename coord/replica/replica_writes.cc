@@ -8,12 +8,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/log_view.h"
+#include "coord/consensus/log/log_view.h"
 #include "coord/consensus/roles.h"
 #include "coord/replica/error.h"
-#include "coord/replica/pace.h"
 #include "coord/replica/replica_impl.h"
-#include "coord/replica/request_size.h"
+#include "coord/replica/writes/pace.h"
+#include "coord/replica/writes/request_size.h"
 #include "coord/tree/error.h"
 
 namespace quorate::replica {

@@ -10,15 +10,15 @@
 #include <chrono>
 #include <cstdint>
 
+#include "coord/host/host.h"
+#include "coord/host/inbox.h"
 #include "coord/rpc/deliveries.h"
-#include "coord/rpc/host.h"
-#include "coord/rpc/inbox.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/one_request_call.h"
 #include "coord/rpc/open_calls.h"
 #include "coord/rpc/server_options.h"
-#include "coord/rpc/timer.h"
-#include "coord/rpc/workers.h"
+#include "coord/runtime/timer.h"
+#include "coord/runtime/workers.h"
 
 namespace quorate::rpc {
 

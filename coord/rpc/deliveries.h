@@ -13,8 +13,8 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/host/host.h"
 #include "coord/replica/client_message.h"
-#include "coord/rpc/host.h"
 #include "coord/rpc/loop.h"
 
 namespace quorate::rpc {

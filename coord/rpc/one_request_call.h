@@ -13,7 +13,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_call.h"
-#include "coord/rpc/timer.h"
+#include "coord/runtime/timer.h"
 
 namespace quorate::rpc {
 

@@ -25,7 +25,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/replica/replica.h"
-#include "coord/replica/txn_bound.h"
+#include "coord/replica/writes/txn_bound.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"

@@ -10,10 +10,10 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/bytes.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/zxid.h"
+#include "coord/host/host.h"
 #include "coord/rpc/context.h"
-#include "coord/rpc/host.h"
 #include "coord/rpc/server_options.h"
 #include "gtest/gtest.h"
 

@@ -13,10 +13,10 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/consensus/message.h"
+#include "coord/host/host.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/context.h"
-#include "coord/rpc/host.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/peer_link.h"
 

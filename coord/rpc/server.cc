@@ -25,10 +25,10 @@
 #include "coord/replica/error.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/health.h"
-#include "coord/rpc/listen_error.h"
 #include "coord/rpc/peer_transport.h"
 #include "coord/rpc/service.h"
 #include "coord/rpc/services.h"
+#include "coord/runtime/listen_error.h"
 
 namespace quorate::rpc {
 namespace {

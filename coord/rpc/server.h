@@ -16,7 +16,7 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
-#include "coord/rpc/host.h"
+#include "coord/host/host.h"
 #include "coord/rpc/server_options.h"
 
 namespace quorate::rpc {

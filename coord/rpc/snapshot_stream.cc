@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/bytes.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/consensus/log/durable_state.h"
 #include "coord/replica/error.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/replica.h"

@@ -22,7 +22,7 @@
 #include <cerrno>
 #include <cstdint>
 
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::server {
 namespace {

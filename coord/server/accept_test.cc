@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {

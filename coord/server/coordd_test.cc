@@ -21,7 +21,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
-#include "coord/server/coordd_process.h"
+#include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
 #include "httplib.h"
 #include "proto/coord/v1/admin.grpc.pb.h"

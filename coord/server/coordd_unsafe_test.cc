@@ -12,7 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
-#include "coord/server/coordd_process.h"
+#include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
 #include "httplib.h"
 #include "proto/coord/v1/admin.grpc.pb.h"

@@ -12,12 +12,12 @@
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/recovery.h"
-#include "coord/server/logger.h"
-#include "coord/server/random_bits.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/random_bits.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/member_storage.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::server {
 namespace {

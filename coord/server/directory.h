@@ -8,9 +8,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/logger.h"
 #include "coord/server/settings.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/member_storage.h"
 
 namespace quorate::server {

@@ -5,9 +5,9 @@
 
 #include "absl/status/status.h"
 #include "coord/consensus/options.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"
-#include "coord/storage/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

@@ -11,11 +11,11 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
-#include "coord/server/logger.h"
-#include "coord/server/rate_limiter.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/rate_limiter.h"
 
 namespace quorate::server {
 namespace {

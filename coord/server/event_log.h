@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "coord/consensus/output.h"
-#include "coord/server/logger.h"
-#include "coord/server/rate_limiter.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/rate_limiter.h"
 
 namespace quorate::server {
 

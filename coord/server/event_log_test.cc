@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {

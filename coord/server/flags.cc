@@ -17,13 +17,13 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/version.h"
+#include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/options.h"
-#include "coord/consensus/static_membership.h"
 #include "coord/replica/options.h"
-#include "coord/replica/txn_bound.h"
+#include "coord/replica/writes/txn_bound.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/logger.h"
 #include "coord/server/founders.h"
-#include "coord/server/host_port.h"
-#include "coord/server/logger.h"
 #include "coord/server/settings.h"
 
 namespace quorate::server {

@@ -7,7 +7,7 @@
 
 #include "coord/base/version.h"
 #include "coord/consensus/options.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
 #include "coord/server/settings.h"
 #include "gtest/gtest.h"
 

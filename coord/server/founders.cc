@@ -15,9 +15,9 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
-#include "coord/server/host_port.h"
+#include "coord/runtime/host_port.h"
 
 namespace quorate::server {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
 #include "gtest/gtest.h"
 

@@ -2,7 +2,7 @@
 
 #include <cstdio>
 
-#include "coord/server/exit_code.h"
+#include "coord/runtime/exit_code.h"
 #include "coord/server/flags.h"
 #include "coord/server/run.h"
 

@@ -10,11 +10,11 @@
 #include <optional>
 #include <string>
 
+#include "coord/host/timings.h"
 #include "coord/rpc/server_options.h"
+#include "coord/runtime/process_stats.h"
 #include "coord/server/event_log.h"
-#include "coord/server/process_stats.h"
 #include "coord/server/replica_facts.h"
-#include "coord/server/timings.h"
 
 namespace quorate::server {
 

@@ -8,10 +8,10 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "coord/host/timings.h"
+#include "coord/runtime/logger.h"
 #include "coord/server/event_log.h"
-#include "coord/server/logger.h"
 #include "coord/server/replica_facts.h"
-#include "coord/server/timings.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {

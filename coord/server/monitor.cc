@@ -9,13 +9,13 @@
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
-#include "coord/rpc/host.h"
+#include "coord/host/host.h"
 #include "coord/rpc/server.h"
-#include "coord/server/http_server.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/http_server.h"
+#include "coord/runtime/process_stats.h"
 #include "coord/server/metrics.h"
-#include "coord/server/process_stats.h"
 #include "coord/server/replica_facts.h"
-#include "coord/storage/file_system.h"
 
 namespace quorate::server {
 namespace {

@@ -11,12 +11,12 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
-#include "coord/rpc/host.h"
+#include "coord/host/host.h"
+#include "coord/host/timings.h"
 #include "coord/rpc/server.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/http_server.h"
 #include "coord/server/event_log.h"
-#include "coord/server/http_server.h"
-#include "coord/server/timings.h"
-#include "coord/storage/file_system.h"
 
 namespace quorate::server {
 

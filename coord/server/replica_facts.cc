@@ -6,10 +6,10 @@
 #include <string>
 
 #include "absl/time/time.h"
-#include "coord/consensus/configuration.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/host/host.h"
 #include "coord/replica/replica.h"
-#include "coord/rpc/host.h"
 
 namespace quorate::server {
 

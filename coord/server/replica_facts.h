@@ -13,10 +13,10 @@
 #include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/membership/rule.h"
+#include "coord/host/host.h"
 #include "coord/replica/replica.h"
-#include "coord/rpc/host.h"
 
 namespace quorate::server {
 

@@ -9,14 +9,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/base/version.h"
-#include "coord/server/exit_code.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/exit_code.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/open_files.h"
+#include "coord/runtime/signal_thread.h"
+#include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
-#include "coord/server/monotonic_clock.h"
-#include "coord/server/open_files.h"
 #include "coord/server/settings.h"
-#include "coord/server/signal_thread.h"
-#include "coord/server/stop_latch.h"
 
 namespace quorate::server {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "coord/server/exit_code.h"
+#include "coord/runtime/exit_code.h"
 #include "coord/server/settings.h"
 
 namespace quorate::server {

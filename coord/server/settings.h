@@ -9,7 +9,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/replica/options.h"
-#include "coord/server/logger.h"
+#include "coord/runtime/logger.h"
 #include "coord/storage/write_ahead_log.h"
 
 namespace quorate::server {

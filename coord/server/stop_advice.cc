@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/options.h"
-#include "coord/consensus/rule.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
 

@@ -5,8 +5,8 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/options.h"
-#include "coord/consensus/rule.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
 #include "gtest/gtest.h"

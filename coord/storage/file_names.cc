@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::storage {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::storage {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "gtest/gtest.h"
 
 namespace quorate::storage {

@@ -24,7 +24,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 #include "coord/storage/owner.h"
 
 namespace quorate::storage {

@@ -20,13 +20,13 @@
 #include "benchmark/benchmark.h"
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
-#include "coord/storage/file_system.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/log_replay.h"
 #include "coord/storage/owner.h"
-#include "coord/storage/posix_file_system.h"
 #include "coord/storage/write_ahead_log.h"
 
 namespace quorate::storage {

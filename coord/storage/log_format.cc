@@ -10,12 +10,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/byte_codec.h"
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
-#include "coord/storage/checksum.h"
-#include "coord/storage/little_endian.h"
-#include "coord/storage/storage_error.h"
+#include "coord/base/checksum.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::storage {
 namespace {

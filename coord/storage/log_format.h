@@ -21,8 +21,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/bytes.h"
-#include "coord/consensus/zxid.h"
-#include "coord/storage/file_system.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/owner.h"
 

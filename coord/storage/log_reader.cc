@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/log_format.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "coord/base/bytes.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::storage {
 

@@ -12,13 +12,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_reader.h"
 #include "coord/storage/owner.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

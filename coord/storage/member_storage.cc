@@ -15,15 +15,15 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/log_replay.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_store.h"
 #include "coord/storage/snapshot_writer.h"
-#include "coord/storage/storage_error.h"
 #include "coord/storage/write_ahead_log.h"
 
 namespace quorate::storage {

@@ -16,8 +16,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "coord/consensus/zxid.h"
-#include "coord/storage/file_system.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
 #include "coord/storage/owner.h"
 #include "coord/storage/snapshot_format.h"
 

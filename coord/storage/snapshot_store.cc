@@ -16,14 +16,14 @@
 #include "absl/types/span.h"
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/owner.h"
 #include "coord/storage/snapshot_format.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_writer.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 

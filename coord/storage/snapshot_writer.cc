@@ -10,13 +10,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/byte_codec.h"
 #include "coord/base/check.h"
-#include "coord/storage/checksum.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/little_endian.h"
+#include "coord/base/checksum.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/snapshot_format.h"
 #include "coord/storage/snapshot_reader.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

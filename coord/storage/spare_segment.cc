@@ -11,10 +11,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/log_format.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

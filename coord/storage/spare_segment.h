@@ -24,7 +24,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "coord/storage/file_system.h"
+#include "coord/runtime/file_system.h"
 #include "coord/storage/log_format.h"
 
 namespace quorate::storage {

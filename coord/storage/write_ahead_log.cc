@@ -13,16 +13,16 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/file_system.h"
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/log_replay.h"
 #include "coord/storage/log_writer.h"
 #include "coord/storage/owner.h"
 #include "coord/storage/spare_segment.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

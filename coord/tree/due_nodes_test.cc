@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "coord/tree/node_kind.h"
-#include "coord/tree/test_member.h"
+#include "coord/tree/testing/test_member.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {

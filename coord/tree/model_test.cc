@@ -17,13 +17,13 @@
 #include <vector>
 
 #include "coord/base/seeded_random.h"
-#include "coord/tree/outstanding.h"
 #include "coord/tree/reads.h"
-#include "coord/tree/snapshot.h"
+#include "coord/tree/snapshot/snapshot.h"
 #include "coord/tree/state_machine.h"
-#include "coord/tree/test_member.h"
-#include "coord/tree/test_plain_model.h"
-#include "coord/tree/txn_codec.h"
+#include "coord/tree/testing/test_member.h"
+#include "coord/tree/testing/test_plain_model.h"
+#include "coord/tree/txn/outstanding.h"
+#include "coord/tree/txn/txn_codec.h"
 #include "gtest/gtest.h"
 #include "tests/support/test_seed.h"
 

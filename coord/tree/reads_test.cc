@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/tree/error.h"
-#include "coord/tree/test_member.h"
+#include "coord/tree/testing/test_member.h"
 #include "gtest/gtest.h"
 
 namespace {

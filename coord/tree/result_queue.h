@@ -15,7 +15,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/tree/digest.h"
 #include "coord/tree/session_id.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 
 namespace quorate::tree {
 

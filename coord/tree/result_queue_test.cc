@@ -7,7 +7,7 @@
 
 #include "coord/base/seeded_random.h"
 #include "coord/tree/session_id.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {

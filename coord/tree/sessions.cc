@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "coord/base/check.h"
-#include "coord/tree/txn.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn.h"
+#include "coord/tree/txn/txn_result.h"
 #include "coord/tree/wire.h"
 
 namespace quorate::tree {

@@ -24,7 +24,7 @@
 #include "coord/tree/digest.h"
 #include "coord/tree/result_queue.h"
 #include "coord/tree/session_id.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 
 namespace quorate::tree {
 

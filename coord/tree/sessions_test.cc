@@ -10,7 +10,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/tree/error.h"
 #include "coord/tree/stat.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 #include "coord/tree/wire.h"
 #include "gtest/gtest.h"
 

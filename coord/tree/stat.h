@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 
 namespace quorate::tree {
 

@@ -21,8 +21,8 @@
 #include "coord/tree/sessions.h"
 #include "coord/tree/stat.h"
 #include "coord/tree/tree.h"
-#include "coord/tree/txn.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn.h"
+#include "coord/tree/txn/txn_result.h"
 
 namespace quorate::tree {
 

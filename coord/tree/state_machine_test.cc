@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "coord/tree/test_member.h"
+#include "coord/tree/testing/test_member.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {

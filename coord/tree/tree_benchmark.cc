@@ -17,9 +17,9 @@
 
 #include "absl/strings/str_format.h"
 #include "benchmark/benchmark.h"
-#include "coord/tree/outstanding.h"
-#include "coord/tree/snapshot.h"
+#include "coord/tree/snapshot/snapshot.h"
 #include "coord/tree/state_machine.h"
+#include "coord/tree/txn/outstanding.h"
 
 namespace {
 

@@ -1,8 +1,6 @@
 # What a user meets: programs and documents, tried as they stand.
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
+load("//tools/build_rules:defs.bzl", "program")
 
 sh_test(
     name = "readme_test",
@@ -10,9 +8,9 @@ sh_test(
     srcs = ["readme_test.sh"],
     args = [
         "$(rootpath //:README.md)",
-        "$(rootpath //tests/simulation:swarm)",
-        "$(rootpath //tests/simulation:mutations)",
-        "$(rootpath //tests/simulation/ensemble:member_swarm)",
+        "$(rootpath //tests/simulation/core:swarm)",
+        "$(rootpath //tests/simulation/core:mutations)",
+        "$(rootpath //tests/simulation/member:member_swarm)",
         "$(rootpath //tools/quorate)",
         "$(rootpath //coord/server:coordd)",
         "$(rootpath //broker/server:brokerd)",
@@ -20,9 +18,9 @@ sh_test(
     data = [
         "//:README.md",
         "//tests/scenarios:files",
-        "//tests/simulation:mutations",
-        "//tests/simulation:swarm",
-        "//tests/simulation/ensemble:member_swarm",
+        "//tests/simulation/core:mutations",
+        "//tests/simulation/core:swarm",
+        "//tests/simulation/member:member_swarm",
         "//tools/quorate",
         "//broker/server:brokerd",
         "//coord/server:coordd",
@@ -84,18 +82,12 @@ sh_test(
     ]
 ]
 
-cc_binary(
+program(
     name = "steady_writer",
     testonly = True,
     srcs = ["steady_writer.cc"],
-    deps = [
-        "//coord/client:grpc_session",
-        "//coord/client:session",
-        "//coord/client:types",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
-        "@com_google_absl//absl/time",
-    ],
+    level = 0,
+    deps = ["//coord/client"],
 )
 
 # A minute of waiting for the rules' times, on a busy machine more.

@@ -1,39 +1,20 @@
-# Faults on real processes; README.md.
+load("//tools/build_rules:defs.bzl", "program")
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
-
-cc_binary(
+program(
     name = "faults",
     testonly = True,
     srcs = ["faults.cc"],
+    grpc = True,
+    level = 0,
     deps = [
-        "//tests/faults/checkers:verdict",
-        "//tests/faults/nemesis:fault",
-        "//tests/faults/report:facts",
-        "//tests/faults/report:html",
-        "//tests/faults/report:summary",
-        "//tests/faults/run:breakages",
-        "//tests/faults/run:options",
-        "//tests/faults/run:run",
-        "//tests/faults/workloads:all",
-        "//tests/faults/workloads:client_breakage",
-        "//tests/faults/workloads:holder",
-        "//tools/quorate/drill:workplace",
-        "//tools/quorate:atomic_file",
-        "//tools/quorate:command_line",
-        "//tools/quorate:console",
-        "//tools/quorate:failure",
-        "//tools/quorate:interrupt",
-        "//tools/quorate:table",
-        "//tools/quorate:text",
+        "//tests/faults/checkers",
+        "//tests/faults/nemesis",
+        "//tests/faults/report",
+        "//tests/faults/run",
+        "//tests/faults/workloads",
+        "//tools/common",
+        "//tools/drill",
         "@com_github_nlohmann_json//:json",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
-        "@com_google_absl//absl/strings:str_format",
-        "@com_google_absl//absl/time",
     ],
 )
 
@@ -49,10 +30,9 @@ sh_test(
     ],
     data = [
         ":faults",
-        "//broker/server:brokerd",
         "//coord/server:coordd",
+        "//broker/server:brokerd",
         "//tests/faults/preload:libfaulty.so",
     ],
-    # It needs both cores, or clients and members starve each other.
     tags = ["exclusive"],
 )

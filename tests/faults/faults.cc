@@ -33,14 +33,14 @@
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/client_breakage.h"
 #include "tests/faults/workloads/holder.h"
-#include "tools/quorate/atomic_file.h"
-#include "tools/quorate/command_line.h"
-#include "tools/quorate/console.h"
-#include "tools/quorate/drill/workplace.h"
-#include "tools/quorate/failure.h"
-#include "tools/quorate/interrupt.h"
-#include "tools/quorate/table.h"
-#include "tools/quorate/text.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/command_line.h"
+#include "tools/common/console.h"
+#include "tools/common/failure.h"
+#include "tools/common/interrupt.h"
+#include "tools/common/table.h"
+#include "tools/common/text.h"
+#include "tools/drill/workplace.h"
 
 namespace quorate::faults {
 namespace {

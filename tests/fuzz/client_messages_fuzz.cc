@@ -19,7 +19,7 @@
 #include "coord/rpc/codec/identity.h"
 #include "coord/rpc/codec/request_codec.h"
 #include "coord/tree/acl.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 #include "google/protobuf/text_format.h"
 #include "proto/coord/v1/coord.pb.h"
 #include "proto/coord/v1/peer.pb.h"

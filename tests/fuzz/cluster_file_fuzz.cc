@@ -8,9 +8,9 @@
 #include "absl/status/statusor.h"
 #include "coord/base/check.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/cluster/cluster_file.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -14,9 +14,9 @@
 #include "absl/time/time.h"
 #include "coord/base/check.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/command_line.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/command_line.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -10,12 +10,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "coord/base/check.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
-#include "tools/quorate/provision/declaration.h"
-#include "tools/quorate/text.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
+#include "tools/provision/declaration.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -14,7 +14,7 @@
 #include "coord/base/check.h"
 #include "coord/client/error.h"
 #include "coord/client/error_detail.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/replica/error.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/error_codec.h"

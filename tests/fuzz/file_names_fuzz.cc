@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/storage/file_names.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -13,10 +13,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
+#include "coord/runtime/host_port.h"
 #include "coord/server/founders.h"
-#include "coord/server/host_port.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {

@@ -1,33 +1,34 @@
 """fuzz_target: one fuzz target, for libFuzzer and as a test."""
 
-load("//third_party/pch:pch.bzl", "cc_test")
+load("//third_party/pch:pch.bzl", "compile_options")
 
-def fuzz_target(name, srcs, deps, runs = 20000, size = "small"):
+def fuzz_target(name, deps, runs = 20000, grpc = False):
     """A fuzz target, NAME_fuzz, whose findings are in regressions/NAME.
 
     By itself it is a test: it runs its seeds, what was found before, and some
     mutants of them. With --config=fuzz it is a libFuzzer program.
 
     Args:
-      name: of the target; words with underscores.
-      srcs: NAME_fuzz.cc, which defines what fuzz.h declares.
-      deps: of srcs, without :fuzz.
+      name: the source is NAME_fuzz.cc, which defines what fuzz.h declares.
+      deps: of the source, without :fuzz.
       runs: how many mutants the test runs: about a second's worth.
-      size: of the test.
+      grpc: whether the source includes gRPC or Protobuf.
     """
     found = native.glob(["regressions/%s/*" % name])
-    cc_test(
+    options = compile_options("rpc" if grpc else "common", 0)
+    native.cc_test(
         name = name + "_fuzz",
-        size = size,
-        srcs = srcs,
+        size = "small",
+        srcs = [name + "_fuzz.cc"],
         args = ["--runs=%d" % runs] +
                ["$(location %s)" % file for file in found],
+        copts = options.copts,
         data = found,
         linkopts = select({
             ":libfuzzer": ["-fsanitize=fuzzer"],
             "//conditions:default": [],
         }),
-        deps = deps + [":fuzz"] + select({
+        deps = deps + [":fuzz", "//third_party:abseil"] + options.deps + select({
             ":libfuzzer": [":libfuzzer_seeds"],
             "//conditions:default": [":replay_main"],
         }),

@@ -12,10 +12,10 @@
 #include "coord/base/check.h"
 #include "coord/client/types.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
-#include "tools/quorate/text.h"
-#include "tools/quorate/verbs/multi_script.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
+#include "tools/quorate/verbs/tree/multi_script.h"
 
 namespace quorate::fuzz {
 namespace {

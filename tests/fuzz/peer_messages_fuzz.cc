@@ -10,7 +10,7 @@
 #include "coord/base/check.h"
 #include "coord/base/seeded_random.h"
 #include "coord/rpc/codec/peer_codec.h"
-#include "coord/rpc/codec/test_values.h"
+#include "coord/rpc/codec/testing/test_values.h"
 #include "proto/coord/v1/peer.pb.h"
 #include "tests/fuzz/fuzz.h"
 

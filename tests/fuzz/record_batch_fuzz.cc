@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "broker/record/record_batch.h"
+#include "coord/base/byte_codec.h"
 #include "coord/base/check.h"
-#include "coord/storage/checksum.h"
-#include "coord/storage/little_endian.h"
+#include "coord/base/checksum.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {

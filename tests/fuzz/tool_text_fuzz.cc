@@ -18,10 +18,10 @@
 #include "google/protobuf/stubs/common.h"
 #include "nlohmann/json.hpp"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
 #include "tools/quorate/pin_file.h"
-#include "tools/quorate/text.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -13,10 +13,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
-#include "coord/tree/request.h"
-#include "coord/tree/snapshot.h"
+#include "coord/tree/snapshot/snapshot.h"
 #include "coord/tree/state_machine.h"
-#include "coord/tree/test_member.h"
+#include "coord/tree/testing/test_member.h"
+#include "coord/tree/txn/request.h"
 #include "coord/tree/wire.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -9,9 +9,9 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
-#include "tools/quorate/shell/words.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/words.h"
 
 namespace quorate::fuzz {
 std::vector<std::string> Seeds() {

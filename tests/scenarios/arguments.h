@@ -21,8 +21,8 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
-#include "tests/simulation/event_queue.h"
+#include "coord/base/zxid.h"
+#include "tests/simulation/common/event_queue.h"
 
 namespace quorate::scenarios {
 

@@ -7,10 +7,10 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tests/simulation/event_queue.h"
+#include "tests/simulation/common/event_queue.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -4,14 +4,14 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/record.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/roles.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

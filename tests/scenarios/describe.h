@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "coord/consensus/record.h"
+#include "coord/consensus/log/record.h"
 #include "tests/scenarios/stage.h"
 
 namespace quorate::scenarios {

@@ -6,11 +6,11 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

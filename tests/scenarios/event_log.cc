@@ -10,8 +10,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "coord/consensus/rule.h"
-#include "tests/simulation/trace.h"
+#include "coord/consensus/membership/rule.h"
+#include "tests/simulation/common/trace.h"
 
 namespace quorate::scenarios {
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/simulation/trace.h"
+#include "tests/simulation/common/trace.h"
 
 namespace quorate::scenarios {
 

@@ -11,15 +11,15 @@
 #include "absl/types/span.h"
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/log_view.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/zxid.h"
+#include "coord/consensus/log/log_view.h"
+#include "coord/consensus/log/record.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/describe.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

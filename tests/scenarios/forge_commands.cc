@@ -8,13 +8,13 @@
 #include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/durable_state.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/zxid.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -15,9 +15,9 @@
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/settings.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
-#include "tests/simulation/event_queue.h"
-#include "tests/simulation/member.h"
+#include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/core/cluster.h"
+#include "tests/simulation/core/member.h"
 
 namespace quorate::scenarios {
 namespace {

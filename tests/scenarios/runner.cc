@@ -17,8 +17,8 @@
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/script.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/checks/check.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/checks/check.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
-#include "coord/consensus/limits.h"
-#include "tests/simulation/cluster.h"
+#include "coord/consensus/membership/limits.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 

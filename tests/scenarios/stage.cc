@@ -17,15 +17,15 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/configuration.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/event_log.h"
-#include "tests/simulation/cluster.h"
-#include "tests/simulation/member.h"
-#include "tests/simulation/trace.h"
+#include "tests/simulation/common/trace.h"
+#include "tests/simulation/core/cluster.h"
+#include "tests/simulation/core/member.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -18,14 +18,14 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/client_pin.h"
-#include "coord/consensus/limits.h"
+#include "coord/consensus/membership/client_pin.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/consensus/message.h"
 #include "tests/scenarios/event_log.h"
-#include "tests/simulation/cluster.h"
-#include "tests/simulation/disk.h"
-#include "tests/simulation/event_queue.h"
-#include "tests/simulation/member.h"
+#include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/core/cluster.h"
+#include "tests/simulation/core/disk.h"
+#include "tests/simulation/core/member.h"
 
 namespace quorate::scenarios {
 

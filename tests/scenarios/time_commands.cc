@@ -10,16 +10,16 @@
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/admission.h"
-#include "coord/consensus/configuration.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/zxid.h"
+#include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/configuration.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
-#include "tests/simulation/event_queue.h"
-#include "tests/simulation/member.h"
+#include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/core/cluster.h"
+#include "tests/simulation/core/member.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -6,16 +6,16 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
+#include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/log_view.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/rule.h"
-#include "coord/consensus/zxid.h"
+#include "coord/consensus/log/log_view.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rule.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/describe.h"
 #include "tests/scenarios/stage.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {

@@ -4,17 +4,7 @@ exports_files(["python_test.sh"], visibility = ["//tests/bench:__pkg__"])
 
 # The libraries that must be pure, with all that they depend on: every other
 # library of a pure layer is below one of these.
-PURE_LIBRARIES = [
-    "//coord/consensus:client_pin",
-    "//coord/consensus:core",
-    "//coord/consensus:rescue",
-    "//coord/replica:replica",
-    "//coord/tree:due_nodes",
-    "//coord/tree:outstanding",
-    "//coord/tree:reads",
-    "//coord/tree:snapshot",
-    "//coord/tree:watches",
-]
+PURE_LIBRARIES = ["//coord/replica"]
 
 linked_objects(
     name = "pure_objects",

@@ -1,10 +1,8 @@
-# Small helpers for tests of every layer.
+load("//tools/build_rules:defs.bzl", "folder_library")
 
-cc_library(
-    name = "test_seed",
+folder_library(
+    name = "support",
     testonly = True,
-    srcs = ["test_seed.cc"],
-    hdrs = ["test_seed.h"],
-    visibility = ["//visibility:public"],
+    level = 1,
     deps = ["@com_google_googletest//:gtest"],
 )

@@ -1,0 +1,1 @@
+# The macros of defs.bzl, which every other BUILD file loads.

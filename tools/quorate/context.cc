@@ -21,13 +21,13 @@
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "tools/quorate/cluster/cluster_ensembles.h"
-#include "tools/quorate/cluster/cluster_file.h"
-#include "tools/quorate/console.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
+#include "tools/cluster/cluster_ensembles.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/common/console.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
 #include "tools/quorate/pin_file.h"
-#include "tools/quorate/text.h"
 
 namespace quorate::tools {
 namespace {

@@ -22,7 +22,7 @@
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "tools/quorate/console.h"
+#include "tools/common/console.h"
 
 namespace quorate::tools {
 

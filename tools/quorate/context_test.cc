@@ -13,8 +13,8 @@
 #include "grpcpp/server_builder.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.grpc.pb.h"
-#include "tools/quorate/console.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/console.h"
+#include "tools/common/failure.h"
 #include "tools/quorate/pin_file.h"
 
 namespace quorate::tools {

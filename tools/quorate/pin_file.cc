@@ -14,9 +14,9 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/session.h"
-#include "tools/quorate/atomic_file.h"
-#include "tools/quorate/failure.h"
-#include "tools/quorate/text.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
 
 namespace quorate::tools {
 namespace {

@@ -6,9 +6,9 @@
 #include "absl/status/statusor.h"
 #include "coord/client/session.h"
 #include "gtest/gtest.h"
-#include "tools/quorate/atomic_file.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
 
 namespace quorate::tools {
 namespace {

@@ -12,8 +12,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::broker {
 

@@ -12,11 +12,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/durable_state.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/record.h"
 #include "coord/replica/record_codec.h"
-#include "coord/tree/snapshot.h"
+#include "coord/tree/snapshot/snapshot.h"
 
 namespace quorate::replica {
 

@@ -13,7 +13,7 @@
 #include <string>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/replica/output.h"
 #include "coord/replica/recovery.h"
 #include "coord/storage/hard_state_file.h"

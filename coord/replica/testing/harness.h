@@ -35,8 +35,8 @@
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/testing/disk.h"
-#include "coord/tree/request.h"
 #include "coord/tree/session_id.h"
+#include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
 

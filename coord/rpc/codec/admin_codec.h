@@ -10,8 +10,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/admission.h"
-#include "coord/consensus/configuration.h"
+#include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/configuration.h"
 #include "coord/replica/replica.h"
 #include "proto/coord/v1/admin.pb.h"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "coord/consensus/client_pin.h"
+#include "coord/consensus/membership/client_pin.h"
 #include "coord/replica/client_message.h"
 #include "coord/tree/acl.h"
 #include "proto/coord/v1/coord.pb.h"

@@ -14,7 +14,7 @@
 #include "coord/rpc/codec/error.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/reads.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 #include "coord/tree/watches.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.pb.h"

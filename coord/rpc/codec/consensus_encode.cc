@@ -1,9 +1,9 @@
 #include <cstdint>
 #include <variant>
 
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/record.h"
-#include "coord/consensus/rule.h"
 #include "coord/replica/record_codec.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error_codec.h"

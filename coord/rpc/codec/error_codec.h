@@ -4,7 +4,7 @@
 #define QUORATE_COORD_RPC_CODEC_ERROR_CODEC_H_
 
 #include "absl/status/status.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/error.pb.h"
 
 namespace quorate::rpc {

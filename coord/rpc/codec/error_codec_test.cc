@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/rule.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/replica/error.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/tree/error.h"

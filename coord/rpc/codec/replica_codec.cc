@@ -11,15 +11,15 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/error_codec.h"
 #include "coord/rpc/codec/request_codec.h"
 #include "coord/tree/acl.h"
-#include "coord/tree/request.h"
 #include "coord/tree/session_id.h"
+#include "coord/tree/txn/request.h"
 #include "proto/coord/v1/peer.pb.h"
 
 namespace quorate::rpc {

@@ -6,14 +6,14 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
 #include "coord/tree/error.h"
 #include "coord/tree/event.h"
 #include "coord/tree/reads.h"
 #include "coord/tree/stat.h"
-#include "coord/tree/txn_result.h"
+#include "coord/tree/txn/txn_result.h"
 #include "coord/tree/watches.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.pb.h"

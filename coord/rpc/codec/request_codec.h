@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/tree/acl.h"
-#include "coord/tree/request.h"
+#include "coord/tree/txn/request.h"
 #include "proto/coord/v1/coord.pb.h"
 #include "proto/coord/v1/peer.pb.h"
 #include "proto/coord/v1/tree.pb.h"

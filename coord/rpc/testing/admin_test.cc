@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/testing/call_end.h"

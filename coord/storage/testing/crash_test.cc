@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/seeded_random.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "coord/storage/testing/storage_workload.h"
 #include "gtest/gtest.h"

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "coord/storage/file_system.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/storage_error.h"
 #include "gtest/gtest.h"
 
 namespace quorate::storage {

@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/snapshot_writer.h"

@@ -15,10 +15,10 @@
 
 #include "benchmark/benchmark.h"
 #include "coord/base/check.h"
-#include "coord/consensus/zxid.h"
-#include "coord/storage/file_system.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 #include "coord/storage/owner.h"
-#include "coord/storage/posix_file_system.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_store.h"
 #include "coord/storage/snapshot_writer.h"

@@ -10,12 +10,12 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/bytes.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/snapshot_reader.h"
-#include "coord/storage/storage_error.h"
 
 namespace quorate::storage {
 namespace {

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/member_storage.h"

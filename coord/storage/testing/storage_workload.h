@@ -15,7 +15,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/zxid.h"
+#include "coord/base/zxid.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/testing/fault_file_system.h"

@@ -2,23 +2,11 @@
 
 load("//third_party:proto.bzl", "cc_grpc", "cc_proto")
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
-
-package_group(
-    name = "wire_users",
-    packages = [
-        "//broker/...",
-        "//tests/...",
-        "//tools/...",
-    ],
-)
+package(default_visibility = ["//visibility:public"])
 
 cc_proto(
     name = "types_proto",
     srcs = ["types.proto"],
-    visibility = [":wire_users"],
 )
 
 SERVICES = [
@@ -31,7 +19,6 @@ SERVICES = [
 [cc_proto(
     name = service + "_proto",
     srcs = [service + ".proto"],
-    visibility = [":wire_users"],
     deps = [
         ":types_proto",
         "//proto/coord/v1:error_proto",
@@ -41,7 +28,6 @@ SERVICES = [
 [cc_grpc(
     name = service + "_grpc",
     srcs = [service + ".proto"],
-    visibility = [":wire_users"],
     deps = [
         ":%s_proto" % service,
         ":types_proto",

@@ -2,12 +2,9 @@
 
 load("//third_party:proto.bzl", "cc_proto")
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
+package(default_visibility = ["//visibility:public"])
 
 cc_proto(
     name = "health_proto",
     srcs = ["health.proto"],
-    visibility = ["//coord/rpc:__pkg__"],
 )

@@ -15,14 +15,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/base/check.h"
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 #include "tests/faults/preload/control.h"
 
 namespace quorate::faults {

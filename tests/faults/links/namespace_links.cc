@@ -23,7 +23,7 @@
 #include "coord/base/check.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/failure.h"
 
 namespace quorate::faults {
 namespace {

@@ -25,14 +25,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/check.h"
-#include "coord/server/monotonic_clock.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "tests/faults/links/connection.h"
 #include "tests/faults/links/link_timing.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/links/pipe.h"
-#include "tools/quorate/cluster/port.h"
-#include "tools/quorate/failure.h"
+#include "tools/cluster/port.h"
+#include "tools/common/failure.h"
 
 namespace quorate::faults {
 namespace {

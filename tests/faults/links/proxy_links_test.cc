@@ -9,7 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/seeded_random.h"
-#include "coord/server/monotonic_clock.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "gtest/gtest.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"

@@ -14,11 +14,11 @@
 #include "absl/strings/str_split.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
-#include "broker/server/test_broker.h"
+#include "broker/server/testing/test_broker.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 #include "tests/faults/preload/control.h"
 
 namespace quorate::broker {

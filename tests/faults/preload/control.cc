@@ -17,7 +17,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "coord/storage/storage_error.h"
+#include "coord/runtime/storage_error.h"
 #include "tests/faults/preload/control_block.h"
 #include "tests/faults/preload/lose_unsynced.h"
 

@@ -18,7 +18,7 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
-#include "tests/client/ensemble.h"
+#include "tests/end_to_end/client/ensemble.h"
 #include "tests/faults/preload/control.h"
 
 namespace quorate::faults {

@@ -30,8 +30,8 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
-#include "coord/storage/file_system.h"
-#include "coord/storage/posix_file_system.h"
+#include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::faults {
 namespace {

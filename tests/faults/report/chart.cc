@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
 #include "tests/faults/report/facts.h"
-#include "tools/quorate/outage/markup.h"
+#include "tools/common/markup.h"
 
 namespace quorate::faults {
 namespace {

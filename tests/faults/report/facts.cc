@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/quorate/bench/histogram.h"
+#include "tools/bench/histogram.h"
 
 namespace quorate::faults {
 

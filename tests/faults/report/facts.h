@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "tests/faults/checkers/verdict.h"
-#include "tools/quorate/bench/histogram.h"
+#include "tools/bench/histogram.h"
 
 namespace quorate::faults {
 

@@ -12,8 +12,8 @@
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/chart.h"
 #include "tests/faults/report/facts.h"
-#include "tools/quorate/outage/markup.h"
-#include "tools/quorate/outage/page.h"
+#include "tools/common/markup.h"
+#include "tools/common/page.h"
 
 namespace quorate::faults {
 namespace {

@@ -16,7 +16,7 @@
 #include "tests/faults/report/html.h"
 #include "tests/faults/report/seconds.h"
 #include "tests/faults/report/summary.h"
-#include "tools/quorate/console.h"
+#include "tools/common/console.h"
 
 namespace quorate::faults {
 namespace {

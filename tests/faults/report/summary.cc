@@ -7,10 +7,10 @@
 #include "nlohmann/json.hpp"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/facts.h"
-#include "tools/quorate/console.h"
-#include "tools/quorate/outage/markup.h"
-#include "tools/quorate/table.h"
-#include "tools/quorate/text.h"
+#include "tools/common/console.h"
+#include "tools/common/markup.h"
+#include "tools/common/table.h"
+#include "tools/common/text.h"
 
 namespace quorate::faults {
 namespace {

@@ -4,8 +4,8 @@
 #define QUORATE_TESTS_FAULTS_REPORT_SUMMARY_H_
 
 #include "tests/faults/report/facts.h"
-#include "tools/quorate/console.h"
-#include "tools/quorate/text.h"
+#include "tools/common/console.h"
+#include "tools/common/text.h"
 
 namespace quorate::faults {
 

@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/faults/report/facts.h"
-#include "tools/quorate/bench/process_usage.h"
+#include "tools/bench/process_usage.h"
 
 namespace quorate::faults {
 namespace {

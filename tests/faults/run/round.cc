@@ -26,7 +26,7 @@
 #include "tests/faults/workloads/clock.h"
 #include "tests/faults/workloads/tally.h"
 #include "tests/faults/workloads/workload.h"
-#include "tools/quorate/atomic_file.h"
+#include "tools/common/atomic_file.h"
 
 namespace quorate::faults {
 namespace {

@@ -34,7 +34,7 @@
 #include "tests/faults/site/site.h"
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/clock.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/failure.h"
 
 namespace quorate::faults {
 namespace {

@@ -28,7 +28,7 @@
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/preload/control.h"
-#include "tools/quorate/cluster/process.h"
+#include "tools/cluster/process.h"
 
 namespace quorate::faults {
 

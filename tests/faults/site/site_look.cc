@@ -21,9 +21,9 @@
 #include "tests/faults/links/node.h"
 #include "tests/faults/preload/control.h"
 #include "tests/faults/site/site.h"
-#include "tools/quorate/cluster/local_cluster.h"
-#include "tools/quorate/cluster/process.h"
-#include "tools/quorate/failure.h"
+#include "tools/cluster/local_cluster.h"
+#include "tools/cluster/process.h"
+#include "tools/common/failure.h"
 
 namespace quorate::faults {
 namespace {

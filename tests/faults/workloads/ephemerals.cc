@@ -34,8 +34,8 @@
 #include "tests/faults/workloads/holder.h"
 #include "tests/faults/workloads/session_workload.h"
 #include "tests/faults/workloads/workload.h"
-#include "tools/quorate/atomic_file.h"
-#include "tools/quorate/cluster/process.h"
+#include "tools/cluster/process.h"
+#include "tools/common/atomic_file.h"
 
 namespace quorate::faults {
 namespace {

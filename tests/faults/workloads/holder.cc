@@ -18,7 +18,7 @@
 #include "tests/faults/checkers/ephemerals.h"
 #include "tests/faults/workloads/clock.h"
 #include "tests/faults/workloads/outcome.h"
-#include "tools/quorate/interrupt.h"
+#include "tools/common/interrupt.h"
 
 namespace quorate::faults {
 namespace {

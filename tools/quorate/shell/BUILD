@@ -1,67 +1,15 @@
-# The shell: words, line editing, and the loop.
+load("//tools/build_rules:defs.bzl", "folder_library")
 
-package(default_visibility = ["//visibility:private"])
-
-licenses(["notice"])
-
-cc_library(
-    name = "words",
-    srcs = ["words.cc"],
-    hdrs = ["words.h"],
-    visibility = [
-        "//tests/fuzz:__pkg__",
-        "//tools/quorate:__subpackages__",
-    ],
-    deps = [
-        "//tools/quorate:failure",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
-    ],
-)
-
-cc_test(
-    name = "words_test",
-    size = "small",
-    srcs = ["words_test.cc"],
-    deps = [
-        ":words",
-        "@com_google_googletest//:gtest_main",
-    ],
-)
-
-cc_library(
-    name = "line_editor",
-    srcs = ["line_editor.cc"],
-    hdrs = ["line_editor.h"],
-    deps = [
-        ":words",
-        "//tools/quorate:atomic_file",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
-        "@com_google_absl//absl/strings:str_format",
-        "@libedit//:libedit",
-    ],
-)
-
-cc_library(
+folder_library(
     name = "shell",
-    srcs = ["shell.cc"],
-    hdrs = ["shell.h"],
-    visibility = ["//tools/quorate:__subpackages__"],
+    grpc = True,
+    level = 1,
     deps = [
-        ":line_editor",
-        ":words",
-        "//coord/client:types",
-        "//coord/tree:path",
-        "//tools/quorate:command_line",
-        "//tools/quorate:console",
+        "//coord/client",
+        "//coord/tree",
+        "//tools/common",
         "//tools/quorate:context",
-        "//tools/quorate:failure",
-        "//tools/quorate:text",
-        "//tools/quorate/verbs:verbs",
-        "@com_google_absl//absl/status",
-        "@com_google_absl//absl/status:statusor",
-        "@com_google_absl//absl/strings",
+        "//tools/quorate/verbs",
+        "@libedit",
     ],
 )

@@ -24,8 +24,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
-#include "tools/quorate/atomic_file.h"
-#include "tools/quorate/shell/words.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/words.h"
 
 namespace quorate::tools {
 namespace {

@@ -16,13 +16,13 @@
 #include "absl/strings/str_cat.h"
 #include "coord/client/types.h"
 #include "coord/tree/path.h"
-#include "tools/quorate/command_line.h"
-#include "tools/quorate/console.h"
+#include "tools/common/command_line.h"
+#include "tools/common/console.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
+#include "tools/common/words.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/failure.h"
 #include "tools/quorate/shell/line_editor.h"
-#include "tools/quorate/shell/words.h"
-#include "tools/quorate/text.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {

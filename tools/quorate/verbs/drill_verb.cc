@@ -6,11 +6,11 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "tools/quorate/command_line.h"
+#include "tools/common/command_line.h"
+#include "tools/drill/outage/outage.h"
+#include "tools/drill/schedule.h"
+#include "tools/drill/split_brain/drill.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/drill/drill.h"
-#include "tools/quorate/drill/schedule.h"
-#include "tools/quorate/outage/outage.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {

@@ -1,4 +1,4 @@
-// The disk: the calls through which coord/storage/posix_file_system.cc does all
+// The disk: the calls through which coord/runtime/posix_file_system.cc does all
 // that coordd and brokerd do with their data.
 
 #include <fcntl.h>

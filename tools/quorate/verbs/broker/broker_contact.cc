@@ -18,14 +18,14 @@
 #include "broker/image/rules.h"
 #include "coord/client/session.h"
 #include "nlohmann/json.hpp"
-#include "tools/quorate/cluster/cluster_file.h"
-#include "tools/quorate/command_line.h"
-#include "tools/quorate/console.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/common/command_line.h"
+#include "tools/common/console.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/exit_code.h"
-#include "tools/quorate/failure.h"
 #include "tools/quorate/pin_file.h"
-#include "tools/quorate/text.h"
 
 namespace quorate::tools {
 namespace {

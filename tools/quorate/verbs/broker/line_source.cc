@@ -15,7 +15,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/failure.h"
 
 namespace quorate::tools {
 namespace {

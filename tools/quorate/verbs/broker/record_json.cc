@@ -8,7 +8,7 @@
 #include "absl/strings/string_view.h"
 #include "broker/record/record_batch.h"
 #include "nlohmann/json.hpp"
-#include "tools/quorate/text.h"
+#include "tools/common/text.h"
 
 namespace quorate::tools {
 

@@ -5,7 +5,7 @@
 
 #include "absl/strings/string_view.h"
 #include "broker/record/record_batch.h"
-#include "tools/quorate/text.h"
+#include "tools/common/text.h"
 
 namespace quorate::tools {
 

@@ -15,7 +15,7 @@
 #include "broker/client/producer.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/failure.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 
 namespace quorate::tools {

@@ -17,7 +17,7 @@
 #include "broker/dlq/letter_topic.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/topic_dlq.h"
-#include "tools/quorate/failure.h"
+#include "tools/common/failure.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 
 namespace quorate::tools {

@@ -1,0 +1,28 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "host",
+    deps = [
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/replica",
+        "//coord/runtime",
+        "//coord/runtime:file_system",
+        "//coord/storage",
+        "//coord/tree",
+    ],
+)
+
+folder_tests(
+    deps = [
+        ":host",
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/host/testing",
+        "//coord/replica",
+        "//coord/replica/testing",
+        "//coord/runtime:file_system",
+        "//coord/storage",
+        "//coord/tree",
+    ],
+)

@@ -1,0 +1,26 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "offline",
+    deps = [
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/replica",
+        "//coord/runtime:file_system",
+        "//coord/storage",
+        "//coord/tree",
+    ],
+)
+
+folder_tests(
+    deps = [
+        ":offline",
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/replica",
+        "//coord/runtime:file_system",
+        "//coord/storage",
+        "//coord/storage/testing",
+        "//coord/tree",
+    ],
+)

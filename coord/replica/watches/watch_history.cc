@@ -1,0 +1,156 @@
+#include "coord/replica/watches/watch_history.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "absl/types/span.h"
+#include "coord/base/zxid.h"
+#include "coord/tree/digest.h"
+#include "coord/tree/event.h"
+#include "coord/tree/watches.h"
+
+namespace quorate::replica {
+
+namespace {
+
+// Of what may be held, a block has at most so much, and a txn more.
+constexpr size_t kBlocks = 16;
+constexpr size_t kBlockBytes = 16 << 10;
+// Of an event in the index.
+constexpr size_t kIndexBytes = 32;
+
+}  // namespace
+
+void WatchHistory::Block::Add(const tree::TreeEvent& event) {
+  if (acls.empty() || acls.back() != event.acl) {
+    acls.push_back(event.acl);
+    bytes += sizeof(tree::AclPtr);
+  }
+  paths += event.path;
+  entries.push_back({.zxid = event.zxid,
+                     .type = event.type,
+                     .acl = static_cast<uint32_t>(acls.size() - 1),
+                     .path_end = static_cast<uint32_t>(paths.size())});
+  bytes += sizeof(Entry) + event.path.size() + kIndexBytes;
+}
+
+absl::string_view WatchHistory::Block::PathOf(const Entry& entry) const {
+  const uint32_t begin =
+      &entry == &entries.front() ? 0 : (&entry - 1)->path_end;
+  return absl::string_view(paths).substr(begin, entry.path_end - begin);
+}
+
+void WatchHistory::Reset(consensus::Zxid since) {
+  since_ = since;
+  bytes_ = 0;
+  blocks_.clear();
+  links_.clear();
+  newest_.clear();
+  indexed_ = next_;
+}
+
+void WatchHistory::Add(absl::Span<const tree::TreeEvent> events) {
+  if (events.empty()) return;
+  const size_t full = std::min(max_bytes_ / kBlocks, kBlockBytes);
+  if (blocks_.empty() || blocks_.back().bytes >= full) {
+    blocks_.emplace_back().first = next_;
+    bytes_ += sizeof(Block);
+  }
+  Block& block = blocks_.back();
+  const size_t before = block.bytes;
+  for (const tree::TreeEvent& event : events) block.Add(event);
+  bytes_ += block.bytes - before;
+  next_ += events.size();
+  while (bytes_ > max_bytes_) ForgetOldest();
+}
+
+void WatchHistory::IndexAll() {
+  for (; indexed_ < next_; ++indexed_) {
+    const Block& block = BlockOf(indexed_);
+    const uint64_t hash =
+        tree::HashBytes(block.PathOf(block.entries[indexed_ - block.first]));
+    links_.push_back({hash, std::exchange(newest_[hash], indexed_)});
+  }
+}
+
+void WatchHistory::ForgetOldest() {
+  const Block& block = blocks_.front();
+  since_ = block.last();
+  bytes_ -= block.bytes;
+  const uint64_t end = block.first + block.entries.size();
+  for (uint64_t number = block.first; number < std::min(end, indexed_);
+       ++number) {
+    const auto newest = newest_.find(links_.front().path_hash);
+    if (newest->second == number) newest_.erase(newest);
+    links_.pop_front();
+  }
+  indexed_ = std::max(indexed_, end);
+  blocks_.pop_front();
+}
+
+const WatchHistory::Block& WatchHistory::BlockOf(uint64_t number) const {
+  return *std::prev(std::upper_bound(
+      blocks_.begin(), blocks_.end(), number,
+      [](uint64_t wanted, const Block& each) { return wanted < each.first; }));
+}
+
+std::vector<tree::TreeEvent> WatchHistory::EventsOf(
+    const std::vector<std::pair<const Block*, const Entry*>>& entries) {
+  std::vector<tree::TreeEvent> events;
+  events.reserve(entries.size());
+  for (const auto& [block, entry] : entries) {
+    events.push_back({.type = entry->type,
+                      .path = std::string(block->PathOf(*entry)),
+                      .zxid = entry->zxid,
+                      .acl = block->acls[entry->acl]});
+  }
+  return events;
+}
+
+std::optional<std::vector<tree::TreeEvent>> WatchHistory::After(
+    consensus::Zxid after, absl::string_view path, tree::WatchKind kind) {
+  if (after < since_) return std::nullopt;
+  std::vector<std::pair<const Block*, const Entry*>> found;
+  const auto look_at = [&](const Block& block, const Entry& entry) {
+    ++looked_at_;
+    if (tree::Watches::Matches(kind, path, entry.type, block.PathOf(entry))) {
+      found.emplace_back(&block, &entry);
+    }
+  };
+  if (kind == tree::WatchKind::kRecursive) {
+    auto block = std::partition_point(
+        blocks_.begin(), blocks_.end(),
+        [&](const Block& each) { return each.last() <= after; });
+    for (; block != blocks_.end(); ++block) {
+      for (const Entry& entry : block->entries) {
+        if (entry.zxid > after) look_at(*block, entry);
+      }
+    }
+    return EventsOf(found);
+  }
+  IndexAll();
+  const auto newest = newest_.find(tree::HashBytes(path));
+  uint64_t number = newest == newest_.end() ? 0 : newest->second;
+  const Block* block = nullptr;
+  while (!blocks_.empty() && number >= blocks_.front().first) {
+    if (block == nullptr || number < block->first) block = &BlockOf(number);
+    const Entry& entry = block->entries[number - block->first];
+    if (entry.zxid <= after) break;
+    look_at(*block, entry);
+    number = links_[number - blocks_.front().first].before;
+  }
+  std::reverse(found.begin(), found.end());
+  const bool one_shot =
+      kind == tree::WatchKind::kData || kind == tree::WatchKind::kChild;
+  if (one_shot && found.size() > 1) found.resize(1);
+  return EventsOf(found);
+}
+
+}  // namespace quorate::replica

@@ -1,0 +1,105 @@
+#include "coord/replica/writes/pending_writes.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <list>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "coord/replica/client_message.h"
+#include "coord/replica/peer_message.h"
+#include "coord/tree/txn/request.h"
+
+namespace quorate::replica {
+
+WriteKey KeyOf(const ForwardedRequest& request) {
+  if (const auto* create =
+          std::get_if<tree::CreateSessionRequest>(&request.body)) {
+    return {tree::SessionId(), 0, create->password};
+  }
+  return {request.session, request.request_id, ""};
+}
+
+bool PendingWrites::Add(ConnectionId connection, ForwardedRequest request) {
+  const auto [found, inserted] = by_key_.try_emplace(KeyOf(request));
+  if (!inserted) return false;
+  unsent_.push_back({.write = {connection, std::move(request), false},
+                     .number = next_number_++,
+                     .sent_ms = 0,
+                     .list = &unsent_});
+  found->second = std::prev(unsent_.end());
+  return true;
+}
+
+const PendingWrites::Write* PendingWrites::Find(const WriteKey& key) const {
+  const auto found = by_key_.find(key);
+  return found == by_key_.end() ? nullptr : &found->second->write;
+}
+
+ConnectionId PendingWrites::Take(const WriteKey& key) {
+  const auto found = by_key_.find(key);
+  if (found == by_key_.end()) return ConnectionId();
+  const List::iterator entry = found->second;
+  const ConnectionId connection = entry->write.connection;
+  entry->list->erase(entry);
+  by_key_.erase(found);
+  return connection;
+}
+
+void PendingWrites::Move(List::iterator entry, List& to) {
+  to.splice(to.end(), *entry->list, entry);
+  entry->list = &to;
+}
+
+PendingWrites::Write* PendingWrites::NextToSend(int64_t now_ms) {
+  if (unsent_.empty()) return nullptr;
+  const List::iterator entry = unsent_.begin();
+  entry->write.was_sent = true;
+  entry->sent_ms = now_ms;
+  Move(entry, under_way_);
+  return &entry->write;
+}
+
+void PendingWrites::SendAgain(List& list) {
+  for (Entry& entry : list) entry.list = &unsent_;
+  const auto earlier = [](const Entry& a, const Entry& b) {
+    return a.number < b.number;
+  };
+  list.sort(earlier);
+  unsent_.merge(list, earlier);
+}
+
+void PendingWrites::SendAllAgain() {
+  SendAgain(under_way_);
+  SendAgain(deferred_);
+}
+
+void PendingWrites::Defer(const WriteKey& key) {
+  const auto found = by_key_.find(key);
+  if (found == by_key_.end() || found->second->list == &unsent_) return;
+  Move(found->second, deferred_);
+}
+
+void PendingWrites::Tick(int64_t now_ms, int64_t resend_ms) {
+  SendAgain(deferred_);
+  List late;
+  auto in_time = under_way_.begin();
+  while (in_time != under_way_.end() &&
+         in_time->sent_ms <= now_ms - resend_ms) {
+    ++in_time;
+  }
+  late.splice(late.end(), under_way_, under_way_.begin(), in_time);
+  SendAgain(late);
+}
+
+std::vector<WriteKey> PendingWrites::Keys() const {
+  std::vector<WriteKey> keys;
+  keys.reserve(by_key_.size());
+  for (const auto& [key, entry] : by_key_) keys.push_back(key);
+  std::sort(keys.begin(), keys.end());
+  return keys;
+}
+
+}  // namespace quorate::replica

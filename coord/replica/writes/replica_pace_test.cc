@@ -1,0 +1,206 @@
+// Writes that wait for company: that none waits for ever, is lost, or is taken
+// by who no longer leads.
+
+#include <cstdint>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/message.h"
+#include "coord/replica/client_message.h"
+#include "coord/replica/output.h"
+#include "coord/replica/peer_message.h"
+#include "coord/replica/replica.h"
+#include "coord/replica/testing/harness.h"
+#include "coord/replica/writes/pace.h"
+#include "coord/tree/txn/request.h"
+#include "gtest/gtest.h"
+
+namespace quorate::replica {
+namespace {
+
+constexpr int64_t kMany = 100;
+
+bool IsForward(const PeerEnvelope& envelope) {
+  return std::holds_alternative<Forward>(envelope.message);
+}
+bool IsProposals(const consensus::Envelope& envelope) {
+  return std::holds_alternative<consensus::Proposals>(envelope.message);
+}
+
+void WriteMany(Harness& harness, ConnectionId client, int64_t first = 1) {
+  for (int64_t i = 0; i < kMany; ++i) {
+    harness.Write(client, first + i,
+                  CreateOf("/s", "", tree::CreateMode::kPersistentSequential));
+  }
+}
+
+void ExpectAllAnswered(const Harness& harness, ConnectionId client) {
+  const std::vector<Reply> replies = harness.Replies(client);
+  ASSERT_EQ(replies.size(), static_cast<size_t>(kMany));
+  for (const Reply& reply : replies) {
+    EXPECT_TRUE(reply.status.ok()) << reply.status;
+  }
+}
+
+TEST(Pace, HalfOfThoseThatAreAboutAreABatch) {
+  Pace pace;
+  pace.Observe(1, 0);
+  EXPECT_TRUE(pace.IsBatch(1));
+  EXPECT_FALSE(pace.IsCrowded());
+  pace.Observe(10, 90);
+  EXPECT_FALSE(pace.IsBatch(49));
+  EXPECT_TRUE(pace.IsBatch(50));
+  EXPECT_TRUE(pace.IsCrowded());
+  pace.Observe(0, 1'000'000);
+  EXPECT_TRUE(pace.IsBatch(kFullBatch));
+}
+
+TEST(Pace, WhoIsLeftAloneSoonWaitsNoMore) {
+  Pace pace;
+  pace.Observe(100, 0);
+  int sent = 0;
+  for (; !pace.IsBatch(1); ++sent) pace.Sent();
+  EXPECT_LT(sent, 20);
+  EXPECT_FALSE(pace.IsCrowded());
+}
+
+TEST(Pace, AfterASilenceOnlyThoseThatAreHereCount) {
+  Pace pace;
+  pace.Observe(10, 90);
+  pace.Silence(1);
+  EXPECT_TRUE(pace.IsBatch(1));
+  EXPECT_FALSE(pace.IsCrowded());
+}
+
+TEST(Pace, AMemberKeepsAWriteBackForATickAtMost) {
+  Harness harness(3);
+  harness.Elect();
+  const int follower = harness.Follower();
+  const ConnectionId many = harness.Open(follower);
+  const ConnectionId one = harness.Open(follower);
+  harness.hold_peer = IsForward;
+  WriteMany(harness, many);
+  harness.Settle();
+  EXPECT_EQ(harness.num_held(), 1u);
+  harness.Write(one, 1, CreateOf("/one"));
+  harness.Settle();
+  EXPECT_EQ(harness.num_held(), 1u);
+  harness.Advance(kTickMs);
+  EXPECT_EQ(harness.num_held(), 2u);
+  harness.hold_peer = nullptr;
+  harness.Release();
+  ExpectAllAnswered(harness, many);
+  EXPECT_TRUE(harness.LastReply(one).status.ok());
+}
+
+TEST(Pace, ALeaderKeepsOthersWritesBackForATickAtMost) {
+  Harness harness(3);
+  const int leader = harness.Elect();
+  const ConnectionId many = harness.Open(leader);
+  const ConnectionId one = harness.Open(harness.Follower());
+  harness.drop = IsProposals;  // nothing is committed any more
+  WriteMany(harness, many);
+  harness.Settle();
+  const consensus::Zxid before = harness.member(leader).core().log().last();
+  harness.Write(one, 1, CreateOf("/one"));
+  harness.Settle();
+  EXPECT_EQ(harness.member(leader).core().log().last(), before);
+  harness.Advance(kTickMs);
+  EXPECT_EQ(harness.member(leader).core().log().last(), before.Next());
+  harness.drop = nullptr;
+  harness.Advance(2'000);
+  ExpectAllAnswered(harness, many);
+  EXPECT_TRUE(harness.LastReply(one).status.ok());
+}
+
+// What waits at a leader that is deposed must neither get into the log by it
+// nor be forgotten.
+TEST(Pace, WhatWaitsAtADeposedLeaderIsWrittenOnceByTheNext) {
+  Harness harness(3);
+  const int old_leader = harness.Elect();
+  const ConnectionId many = harness.Open(old_leader);
+  const ConnectionId one = harness.Open(harness.Follower());
+  harness.drop = IsProposals;
+  WriteMany(harness, many);
+  harness.Settle();
+  const int64_t tag = harness.Write(one, 1, CreateOf("/one"));
+  harness.Settle();
+  EXPECT_FALSE(harness.HasReply(one, tag));
+  harness.Isolate(old_leader);
+  harness.drop = nullptr;
+  harness.Advance(3'000);
+  ASSERT_NE(harness.Leader(), 0);
+  ASSERT_NE(harness.Leader(), old_leader);
+  EXPECT_TRUE(harness.ReplyTo(one, tag).status.ok());
+  harness.Heal();
+  harness.Advance(3'000);
+  for (int id = 1; id <= 3; ++id) {
+    EXPECT_NE(harness.member(id).state().tree().Find("/one"), nullptr);
+    EXPECT_EQ(harness.member(id).state().digest(),
+              harness.member(harness.Leader()).state().digest());
+  }
+}
+
+// What peers and the disk can begin with is handed out before much is applied.
+class ApplyingTest : public testing::Test {
+ protected:
+  // `kMany` writes are about to be committed, and as many wait for company.
+  ApplyingTest()
+      : leader_(harness_.Elect()),
+        first_(harness_.Open(leader_)),
+        second_(harness_.Open(leader_)) {
+    harness_.HoldDisk(leader_);
+    WriteMany(harness_, first_);
+    harness_.Settle();
+    WriteMany(harness_, second_);
+    const uint64_t id = std::get<WriteBatch>(harness_.jobs(leader_).back()).id;
+    before_ = member().state().applied();
+    member().Written(id);
+  }
+
+  Replica& member() { return harness_.member(leader_); }
+
+  Harness harness_{1};
+  int leader_;
+  ConnectionId first_;
+  ConnectionId second_;
+  consensus::Zxid before_;
+};
+
+TEST_F(ApplyingTest, TheDiskHasTheNextBatchBefore) {
+  const Output early = member().TakeOutput();
+  ASSERT_EQ(early.jobs.size(), 1u);
+  EXPECT_EQ(std::get<WriteBatch>(early.jobs[0]).batch.append.size(), kMany);
+  EXPECT_TRUE(early.deliveries.empty());
+  EXPECT_EQ(member().state().applied(), before_);
+  EXPECT_TRUE(member().AppliesNext());
+  EXPECT_TRUE(member().HasMoreOutput());
+
+  const Output rest = member().TakeOutput();
+  EXPECT_EQ(rest.deliveries.size(), kMany);
+  EXPECT_FALSE(member().AppliesNext());
+  EXPECT_FALSE(member().HasMoreOutput());
+}
+
+TEST_F(ApplyingTest, ItIsNotPutOffTwice) {
+  member().TakeOutput();
+  WriteMany(harness_, first_, kMany + 1);
+  EXPECT_EQ(member().TakeOutput().deliveries.size(), kMany);
+}
+
+TEST_F(ApplyingTest, AMemberThatStopsInBetweenAnswersNothing) {
+  member().TakeOutput();
+  member().StorageFailed(absl::DataLossError("the disk is gone"));
+  const Output last = member().TakeOutput();
+  EXPECT_EQ(member().state().applied(), before_);
+  for (const Delivery& delivery : last.deliveries) {
+    const auto* reply = std::get_if<Reply>(&delivery.message);
+    EXPECT_TRUE(reply == nullptr || !reply->status.ok());
+  }
+  EXPECT_FALSE(member().AppliesNext());
+}
+
+}  // namespace
+}  // namespace quorate::replica

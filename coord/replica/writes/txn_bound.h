@@ -1,0 +1,33 @@
+// How many bytes the txn of a request can have at most.
+//
+// The leader asks whether there is room for them before it checks the request:
+// once checked, the txn counts as outstanding and must be logged. A request can
+// be much smaller: "auth" in an ACL stands for all that its client has proved.
+
+#ifndef QUORATE_COORD_REPLICA_WRITES_TXN_BOUND_H_
+#define QUORATE_COORD_REPLICA_WRITES_TXN_BOUND_H_
+
+#include <cstddef>
+
+#include "absl/status/status.h"
+#include "absl/types/span.h"
+#include "coord/tree/acl.h"
+#include "coord/tree/txn/request.h"
+
+namespace quorate::replica {
+
+// Longest txn that a client can cause. A segment of the log has room for one,
+// and so has a message between members, also for the request behind it.
+inline constexpr size_t kMaxTxnBytes = 3 << 20;
+
+// An upper bound of EncodeTxn(txn).size(), whether the request passes or fails.
+size_t TxnSizeBound(absl::Span<const tree::Identity> requester,
+                    const tree::RequestBody& body);
+
+// BadRequest if that is more than kMaxTxnBytes.
+absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
+                          const tree::RequestBody& body);
+
+}  // namespace quorate::replica
+
+#endif  // QUORATE_COORD_REPLICA_WRITES_TXN_BOUND_H_

@@ -1,0 +1,44 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library")
+
+folder_library(
+    name = "runtime",
+    exclude = [
+        "file_system.*",
+        "storage_error.*",
+    ],
+    deps = [
+        ":file_system",
+        "//coord/base",
+        "@com_github_gabime_spdlog//:spdlog",
+        "@com_github_nlohmann_json//:json",
+        "@com_github_yhirose_cpp_httplib//:httplib",
+    ],
+)
+
+# The only part that the pure layers may use.
+library(
+    name = "file_system",
+    srcs = [
+        "file_system.cc",
+        "storage_error.cc",
+    ],
+    hdrs = [
+        "file_system.h",
+        "storage_error.h",
+    ],
+)
+
+folder_tests(
+    separate = [
+        "open_files_test.cc",
+        "signal_thread_test.cc",
+    ],
+    deps = [
+        ":file_system",
+        ":runtime",
+        "//coord/base",
+        "//coord/storage",
+        "@com_github_nlohmann_json//:json",
+        "@com_github_yhirose_cpp_httplib//:httplib",
+    ],
+)

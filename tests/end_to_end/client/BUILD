@@ -1,0 +1,37 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "client",
+    testonly = True,
+    data = ["//coord/server:coordd"],
+    level = 1,
+    deps = [
+        "//coord/base",
+        "//coord/client",
+        "@com_google_googletest//:gtest",
+    ],
+)
+
+folder_tests(
+    size = "large",
+    separate = [
+        "admin_test.cc",
+        "failover_test.cc",
+        "recipes_test.cc",
+        "reconnect_test.cc",
+        "session_test.cc",
+    ],
+    deps = [
+        ":client",
+        "//broker/client",
+        "//broker/dlq",
+        "//broker/image",
+        "//broker/processor",
+        "//broker/server/testing",
+        "//coord/base",
+        "//coord/client",
+        "//coord/client/recipes",
+        "//proto/coord/v1:admin_proto",
+        "//tests/support",
+    ],
+)

@@ -1,0 +1,12 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "common",
+    testonly = True,
+    level = 1,
+    deps = ["//coord/base"],
+)
+
+folder_tests(
+    deps = [":common"],
+)

@@ -1,0 +1,90 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
+
+folder_library(
+    name = "core",
+    testonly = True,
+    exclude = [
+        "checks/check_test_support.*",
+        "guard_names.*",
+        "mutations.cc",
+        "swarm.cc",
+    ],
+    level = 1,
+    deps = [
+        "//coord/base",
+        "//coord/consensus:consensus_mutable",
+        "//tests/simulation/common",
+    ],
+)
+
+program(
+    name = "swarm",
+    testonly = True,
+    srcs = ["swarm.cc"],
+    level = 1,
+    deps = [
+        ":core",
+        "//tests/simulation/common",
+    ],
+)
+
+program(
+    name = "mutations",
+    testonly = True,
+    srcs = [
+        "guard_names.cc",
+        "guard_names.h",
+        "mutations.cc",
+    ],
+    data = ["//tests/scenarios:files"],
+    level = 1,
+    deps = [
+        ":core",
+        "//coord/consensus:consensus_mutable",
+        "//coord/consensus:guard_mutable",
+        "//tests/scenarios",
+        "//tests/simulation/common",
+    ],
+)
+
+library(
+    name = "check_test_support",
+    testonly = True,
+    srcs = ["checks/check_test_support.cc"],
+    hdrs = ["checks/check_test_support.h"],
+    level = 0,
+    deps = [
+        ":core",
+        "//coord/base",
+        "//coord/consensus:consensus_mutable",
+    ],
+)
+
+folder_tests(
+    deps = [
+        ":check_test_support",
+        ":core",
+        "//coord/base",
+        "//coord/consensus:consensus_mutable",
+        "//tests/simulation/common",
+    ],
+)
+
+sh_test(
+    name = "swarm_test",
+    size = "medium",
+    srcs = ["swarm_test.sh"],
+    args = ["$(rootpath :swarm)"],
+    data = [":swarm"],
+)
+
+sh_test(
+    name = "mutations_test",
+    size = "small",
+    srcs = ["mutations_test.sh"],
+    args = ["$(rootpath :mutations)"],
+    data = [
+        ":mutations",
+        "//tests/scenarios:files",
+    ],
+)

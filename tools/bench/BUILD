@@ -1,0 +1,30 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "bench",
+    deps = [
+        "//coord/base",
+        "//coord/client",
+        "//proto/coord/v1:coord_proto",
+        "//proto/coord/v1:error_proto",
+        "//proto/coord/v1:tree_proto",
+        "//tools/common",
+        "@com_github_nghttp2_nghttp2//:nghttp2",
+        "@com_github_nlohmann_json//:json",
+        "@com_google_protobuf//:protobuf",
+    ],
+)
+
+folder_tests(
+    grpc = True,
+    deps = [
+        ":bench",
+        "//coord/client",
+        "//proto/coord/v1:coord_grpc",
+        "//proto/coord/v1:coord_proto",
+        "//proto/coord/v1:error_proto",
+        "//proto/coord/v1:rpc_status_proto",
+        "//proto/coord/v1:tree_proto",
+        "@com_github_grpc_grpc//:grpc++",
+    ],
+)

@@ -1,0 +1,24 @@
+// Endpoint: a member's addresses, looked up once, as a load generator must not
+// wait for names while it measures.
+
+#ifndef QUORATE_TOOLS_BENCH_NET_ENDPOINT_H_
+#define QUORATE_TOOLS_BENCH_NET_ENDPOINT_H_
+
+#include <sys/socket.h>
+
+#include <string>
+#include <vector>
+
+namespace quorate::tools {
+
+struct Endpoint {
+  std::string name;  // "HOST:PORT"; an IPv6 address stands in brackets
+  // In the order in which they are to be tried; empty: the name is not known.
+  std::vector<sockaddr_storage> addresses;
+};
+
+std::vector<Endpoint> Resolve(const std::vector<std::string>& names);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_BENCH_NET_ENDPOINT_H_

@@ -1,0 +1,31 @@
+load("//third_party:proto.bzl", "cc_proto")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
+
+folder_library(
+    name = "peer",
+    exclude = ["peer_load.cc"],
+    grpc = True,
+    deps = [
+        ":etcd_proto",
+        "//tools/bench",
+    ],
+)
+
+program(
+    name = "peer_load",
+    srcs = ["peer_load.cc"],
+    deps = [
+        ":peer",
+        "//tools/bench",
+        "//tools/common",
+    ],
+)
+
+folder_tests(
+    deps = [":peer"],
+)
+
+cc_proto(
+    name = "etcd_proto",
+    srcs = ["etcd.proto"],
+)

@@ -1,0 +1,22 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "common",
+    level = 1,
+    deps = [
+        "//coord/base",
+        "//coord/client",
+        "//coord/tree",
+        "@com_github_cliutils_cli11//:cli11",
+        "@com_github_nlohmann_json//:json",
+    ],
+)
+
+folder_tests(
+    separate = ["pipe_reader_test.cc"],
+    deps = [
+        ":common",
+        "//coord/client",
+        "@com_github_nlohmann_json//:json",
+    ],
+)

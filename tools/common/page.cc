@@ -1,0 +1,76 @@
+#include "tools/common/page.h"
+
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "tools/common/markup.h"
+
+namespace quorate::tools {
+namespace {
+
+constexpr char kStyle[] = R"(
+:root { color-scheme: light; }
+* { box-sizing: border-box; }
+body { margin: 0 auto; padding: 24px 40px 60px; max-width: 1280px;
+  background: #fff; color: #222;
+  font: 15px/1.5 system-ui, -apple-system, "Segoe UI", sans-serif; }
+h1 { font-size: 28px; margin: 0 0 4px; }
+h2 { font-size: 21px; margin: 44px 0 4px; border-top: 1px solid #ddd;
+  padding-top: 20px; }
+h3 { font-size: 16px; margin: 20px 0 6px; }
+p { margin: 4px 0 10px; max-width: 900px; }
+.quiet { color: #666; font-size: 13.5px; }
+.verdict { padding: 10px 16px; border-left: 6px solid; margin: 14px 0; }
+.good { background: #eaf6ee; border-color: #2e8b57; }
+.bad { background: #fdeaea; border-color: #c81e1e; }
+.tiles { display: grid; grid-template-columns: repeat(5, 1fr); gap: 12px;
+  margin: 16px 0; }
+.tile { border: 1px solid #ddd; border-radius: 6px; padding: 10px 14px; }
+.tile b { display: block; font-size: 24px; line-height: 1.25; }
+.tile span { color: #555; font-size: 13px; }
+table { border-collapse: collapse; margin: 8px 0; font-size: 14px; }
+th, td { text-align: left; padding: 4px 14px 4px 0;
+  border-bottom: 1px solid #e5e5e5; vertical-align: top; }
+th { font-weight: 600; }
+td.count, th.count { text-align: right; font-variant-numeric: tabular-nums; }
+code { font: 12.5px ui-monospace, monospace; word-break: break-all; }
+.legend { display: flex; flex-wrap: wrap; gap: 4px 18px; margin: 6px 0 0 92px;
+  font-size: 13px; color: #444; }
+.legend i { display: inline-block; width: 12px; height: 12px;
+  margin-right: 5px; vertical-align: -1px; }
+.columns { display: grid; grid-template-columns: 5fr 6fr; gap: 0 40px; }
+ol, ul { margin: 4px 0; padding-left: 24px; }
+.claims { list-style: none; padding: 0; }
+.claims li { padding: 2px 0 2px 26px; text-indent: -26px; }
+.yes::before { content: "\2713"; color: #2e8b57; font-weight: 700;
+  display: inline-block; width: 26px; text-indent: 0; }
+.no::before { content: "\2717"; color: #c81e1e; font-weight: 700;
+  display: inline-block; width: 26px; text-indent: 0; }
+.bar { display: inline-block; height: 12px; background: #1f6fb4;
+  vertical-align: -1px; margin-right: 8px; }
+details { margin: 8px 0; }
+summary { cursor: pointer; color: #1f5f9b; }
+)";
+
+}  // namespace
+
+std::string Element(absl::string_view tag, absl::string_view inner) {
+  return absl::StrCat("<", tag, ">", inner, "</", tag, ">\n");
+}
+
+std::string Tile(const std::string& value, absl::string_view words) {
+  return absl::StrCat("<div class=\"tile\"><b>", Escape(value), "</b><span>",
+                      Escape(words), "</span></div>\n");
+}
+
+std::string Page(absl::string_view title, absl::string_view style,
+                 absl::string_view body) {
+  return absl::StrCat(
+      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+      "<meta name=\"viewport\" content=\"width=device-width\">\n<title>",
+      Escape(title), "</title>\n<style>", kStyle, style,
+      "</style>\n</head>\n<body>\n", body, "</body>\n</html>\n");
+}
+
+}  // namespace quorate::tools

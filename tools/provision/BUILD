@@ -1,0 +1,31 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "provision",
+    grpc = True,
+    level = 1,
+    deps = [
+        "//coord/base",
+        "//coord/client",
+        "//coord/consensus",
+        "//proto/coord/v1:admin_proto",
+        "//proto/coord/v1:error_proto",
+        "//tools/common",
+        "//tools/quorate:context",
+        "@com_github_nlohmann_json//:json",
+    ],
+)
+
+folder_tests(
+    grpc = True,
+    optimised = ["planner_property_test.cc"],
+    deps = [
+        ":provision",
+        "//coord/base",
+        "//coord/consensus",
+        "//proto/coord/v1:admin_proto",
+        "//tests/support",
+        "//tools/common",
+        "//tools/provision/testing",
+    ],
+)

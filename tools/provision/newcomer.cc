@@ -1,0 +1,55 @@
+#include "tools/provision/newcomer.h"
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "coord/consensus/membership/rule.h"
+#include "proto/coord/v1/admin.pb.h"
+#include "tools/common/text.h"
+#include "tools/provision/view.h"
+
+namespace quorate::tools {
+
+using consensus::Rule;
+
+absl::Status CheckCanEverJoin(const coord::v1::StatusResponse& status,
+                              absl::string_view address,
+                              absl::string_view ensemble_id) {
+  const std::string who = absl::StrCat("who answers at ", address);
+  if (status.unsafe()) {
+    return RuleError(Rule::kEnsembleId,
+                     absl::StrCat(who,
+                                  " runs without membership rules "
+                                  "(--unsafe-static-membership); such a member "
+                                  "can never join"));
+  }
+  if (!status.ensemble_id().empty() && status.ensemble_id() != ensemble_id) {
+    return RuleError(Rule::kEnsembleId,
+                     absl::StrCat(who, " belongs to ensemble ",
+                                  FormatId(status.ensemble_id()),
+                                  ", and this is ", FormatId(ensemble_id),
+                                  "; name a newcomer that has an empty disk"));
+  }
+  return absl::OkStatus();
+}
+
+std::string WhyNotJoining(const coord::v1::StatusResponse& status,
+                          absl::string_view address) {
+  const std::string who = absl::StrCat("the member at ", address);
+  if (status.has_stopped()) {
+    return absl::StrCat(who, " has stopped: ", status.stopped().message());
+  }
+  if (status.member_id() == 0 || status.incarnation() == 0) {
+    return absl::StrCat(who, " does not say who it is yet");
+  }
+  if (status.role() == "founding") {
+    return absl::StrCat(who,
+                        " founds an ensemble of its own; start it with an "
+                        "empty disk and --join");
+  }
+  return "";
+}
+
+}  // namespace quorate::tools
