@@ -8,6 +8,7 @@ sh_test(
     srcs = ["readme_test.sh"],
     args = [
         "$(rootpath //:README.md)",
+        "$(rootpath //docs:testing.md)",
         "$(rootpath //tests/simulation/core:swarm)",
         "$(rootpath //tests/simulation/core:mutations)",
         "$(rootpath //tests/simulation/member:member_swarm)",
@@ -17,6 +18,7 @@ sh_test(
     ],
     data = [
         "//:README.md",
+        "//docs:testing.md",
         "//tests/scenarios:files",
         "//tests/simulation/core:mutations",
         "//tests/simulation/core:swarm",

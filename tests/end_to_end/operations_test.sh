@@ -1,18 +1,23 @@
 #!/bin/bash
-# Runs every command of the operator's guide as it stands, in one shell, as a
-# reader does who copies them; and asks for the help of each verb that its text
-# mentions.
-# Usage: operations_test.sh GUIDE PROGRAM...
+# Runs the sh blocks of the operating page in one shell, as a reader would, and
+# checks that every command that its text mentions exists.
+# Usage: operations_test.sh PAGE QUORATE COORDD
 
 set -euo pipefail
-guide=$1
-shift
+page=$(realpath -- "$1")
+quorate=$(realpath -- "$2")
+coordd=$(realpath -- "$3")
 
+scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/operations.XXXXXX")
+cd "${scratch}"
 mkdir -p out/bin
-for program in "$@"; do
-  ln -sf "${PWD}/${program}" out/bin/
-done
-export QUORATE_HISTORY="${PWD}/history"
+ln -s "${quorate}" out/bin/quorate
+# Small log segments keep a dozen members from preallocating gigabytes.
+printf '#!/bin/bash\nexec %q --segment-bytes=4194304 "$@"\n' "${coordd}" \
+  > out/bin/coordd
+chmod +x out/bin/coordd
+export QUORATE_COORDD="${scratch}/out/bin/coordd"
+export QUORATE_HISTORY="${scratch}/history"
 
 finish() {
   local code=$? cluster
@@ -22,27 +27,30 @@ finish() {
     fi
     out/bin/quorate cluster down --dir "${cluster%/*}" > /dev/null 2>&1 || true
   done
+  rm -rf -- "${scratch}"
 }
 trap finish EXIT
 
 # The backticks are Markdown's.
 # shellcheck disable=SC2016
-commands=$(sed -n '/^ *```sh$/,/^ *```$/{/```/d;p}' -- "${guide}")
-if (($(grep --count 'out/bin/quorate' <<< "${commands}") < 30)); then
-  echo "${guide}: found only these commands: ${commands}" >&2
+commands=$(sed -n '/^ *```sh$/,/^ *```$/{/```/d;p}' -- "${page}")
+if (($(grep --count '^ *quorate ' <<< "${commands}") < 30)); then
+  echo "${page}: found only these commands: ${commands}" >&2
   exit 1
 fi
+# "! COMMAND" marks a command that must fail, which bash -e does not enforce.
+commands=$(sed --regexp-extended \
+  's/^ *! ([^#]*).*/if \1; then exit 1; fi/' <<< "${commands}")
 bash -exc "set -o pipefail; ${commands}"
 
 # shellcheck disable=SC2016
-grep --only-matching '`quorate [a-z][^`]*`' -- "${guide}" | tr -d '`' |
-  sort --unique | while read -r _ verb; do
+grep --only-matching '`quorate [a-z][^`]*`' -- "${page}" | tr -d '`' |
+  sort --unique | while read -r _ command; do
   # The words before the first argument.
-  # shellcheck disable=SC2001
-  words=$(sed 's/ [^a-z].*//' <<< "${verb}")
-  # shellcheck disable=SC2086
-  out/bin/quorate ${words} --help > /dev/null || {
-    echo "${guide}: there is no quorate ${words}" >&2
+  read -r -a words <<< "${command%% [^a-z]*}"
+  help=$(out/bin/quorate "${words[@]}" --help)
+  if [[ "${help}" != *"quorate ${words[*]} "* ]]; then
+    echo "${page}: there is no quorate ${words[*]}" >&2
     exit 1
-  }
+  fi
 done

@@ -1,30 +1,104 @@
 #!/bin/bash
-# Runs the commands of the README that call programs of out/bin/, as they stand,
-# in one shell, as a reader does who copies them.
-# Usage: readme_test.sh README PROGRAM...
+# Runs the README's quick start and compares the output that it shows with the
+# programs' output. Then runs the sh blocks of the other pages.
+# Usage: readme_test.sh README [PAGE.md...] PROGRAM...
+#
+# Numbers and spacing may differ, and "..." ends the comparison of a line. A
+# command must succeed, unless the README shows that it is refused.
 
 set -euo pipefail
-readme=$1
+readme=$(realpath -- "$1")
 shift
 
-# Where tools/build would put them.
-mkdir -p out/bin
-for program in "$@"; do
-  ln -sf "${PWD}/${program}" out/bin/
+# Lay the programs out as tools/build does.
+scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/readme.XXXXXX")
+mkdir -p "${scratch}/out/bin"
+pages=()
+for file in "$@"; do
+  case "${file}" in
+    *.md) pages+=("$(realpath -- "${file}")") ;;
+    *) ln -s "$(realpath -- "${file}")" "${scratch}/out/bin/${file##*/}" ;;
+  esac
 done
-export QUORATE_HISTORY="${PWD}/history"
-
-# The backticks are Markdown's.
-# shellcheck disable=SC2016
-commands=$(sed -n '/^```sh$/,/^```$/p' -- "${readme}" |
-  grep --extended-regexp '^(out/bin/|export )')
-if (($(wc -l <<< "${commands}") < 10)); then
-  echo "${readme}: found only these commands: ${commands}" >&2
-  exit 1
-fi
+cd "${scratch}"
+export QUORATE_HISTORY="${scratch}/history"
 
 finish() {
   out/bin/quorate cluster down --dir demo > /dev/null 2>&1 || true
+  rm -rf -- "${scratch}"
 }
 trap finish EXIT
-bash -exc "set -o pipefail; trap '' PIPE; ${commands}"
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+# blocks LANGUAGE FILE: prints the content of the file's code blocks.
+blocks() {
+  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" -- "$2"
+}
+
+normalise() {
+  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g'
+}
+
+# shows LINE OUTPUT: whether the README's line occurs in the output.
+shows() {
+  local expected actual
+  expected=$(normalise <<< "$1")
+  while IFS= read -r actual; do
+    if [[ "${actual}" == "${expected}" ||
+      ("${expected}" == *... && "${actual}" == "${expected%...}"*) ]]; then
+      return 0
+    fi
+  done < <(normalise <<< "$2")
+  return 1
+}
+
+# check COMMAND [LINE...]: runs one command of the README in this shell.
+check() {
+  local command=$1 status=0 expected_status=0 line
+  shift
+  echo "\$ ${command}"
+  eval "${command}" > output 2>&1 < /dev/null || status=$?
+  cat output
+  [[ "$*" != *Refused* ]] || expected_status=4
+  ((status == expected_status)) ||
+    fail "exit code ${status}, expected ${expected_status}"
+  for line in "$@"; do
+    shows "${line}" "$(< output)" || fail "the README shows instead: ${line}"
+  done
+}
+
+# The comparison must be able to fail.
+(check 'echo member 2 killed' 'member 1 killed' 'member ...') > /dev/null
+for wrong in 'member 2 paused' 'member' 'broker ...'; do
+  if (check 'echo member 2 killed' "${wrong}") > /dev/null 2>&1; then
+    fail "the comparison accepted: ${wrong}"
+  fi
+done
+if (check false) > /dev/null 2>&1; then fail "a failure was accepted"; fi
+
+mapfile -t transcript < <(blocks console "${readme}")
+step=()
+steps=0
+for entry in "${transcript[@]}" '$ end'; do
+  if [[ "${entry}" != '$ '* ]]; then
+    step+=("${entry}")
+    continue
+  fi
+  if ((${#step[@]} > 0)); then
+    check "${step[@]}"
+    steps=$((steps + 1))
+  fi
+  step=("${entry#'$ '}")
+done
+((steps >= 10)) || fail "${readme}: found only ${steps} commands"
+
+unset QUORATE_DIR
+for page in "${pages[@]}"; do
+  commands=$(blocks sh "${page}")
+  [[ -n "${commands}" ]] || fail "${page}: found no commands"
+  bash -exc "set -o pipefail; ${commands}"
+done
