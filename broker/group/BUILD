@@ -8,7 +8,7 @@ folder_library(
         "//broker/image",
         "//coord/base",
         "//coord/client",
-        "@com_github_nlohmann_json//:json",
+        "//coord/runtime",
     ],
 )
 

@@ -1,7 +1,6 @@
 #include "broker/group/group_record.h"
 
 #include <cstdint>
-#include <exception>
 #include <limits>
 #include <string>
 
@@ -14,23 +13,14 @@
 #include "broker/error/broker_error.h"
 #include "broker/group/group_types.h"
 #include "broker/image/znodes.h"
-#include "coord/base/json_nesting.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 
 namespace quorate::broker {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
 absl::Status Malformed(absl::string_view what, absl::string_view text) {
   return absl::DataLossError(
       absl::StrCat("expected ", what, ", found ", text.substr(0, 100)));
-}
-
-// Throws Json::exception: no JSON. Null if it is nested too deeply.
-Json ParseJson(absl::string_view text) {
-  if (JsonNesting(text) > kMaxJsonNesting) return nullptr;
-  return Json::parse(text.begin(), text.end());
 }
 
 }  // namespace
@@ -57,7 +47,7 @@ std::string EncodeOffsets(const TopicOffsets& offsets) {
 
 absl::StatusOr<int32_t> ParseGeneration(absl::string_view text) {
   try {
-    const Json json = ParseJson(text);
+    const Json json = Json::Parse(text).value_or(Json());
     const Json& number = json.at("generation");
     if (!number.is_number_integer()) return Malformed("a generation", text);
     const auto generation = number.get<int64_t>();
@@ -65,7 +55,7 @@ absl::StatusOr<int32_t> ParseGeneration(absl::string_view text) {
       return Malformed("a generation", text);
     }
     return static_cast<int32_t>(generation);
-  } catch (const Json::exception&) {
+  } catch (const Json::Error&) {
     return Malformed("{\"generation\": N}", text);
   }
 }
@@ -73,7 +63,7 @@ absl::StatusOr<int32_t> ParseGeneration(absl::string_view text) {
 absl::StatusOr<TopicOffsets> ParseOffsets(absl::string_view text) {
   constexpr char kForm[] = "{\"topic_id\": N, \"offsets\": {\"0\": N, ...}}";
   try {
-    const Json json = ParseJson(text);
+    const Json json = Json::Parse(text).value_or(Json());
     TopicOffsets offsets;
     const Json& topic_id = json.at("topic_id");
     if (!topic_id.is_number_unsigned()) return Malformed(kForm, text);
@@ -88,7 +78,7 @@ absl::StatusOr<TopicOffsets> ParseOffsets(absl::string_view text) {
       offsets.offsets[partition] = offset;
     }
     return offsets;
-  } catch (const Json::exception&) {
+  } catch (const Json::Error&) {
     return Malformed(kForm, text);
   }
 }

@@ -13,8 +13,8 @@ folder_library(
         "//broker/error",
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//proto/broker/v1:types_proto",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 

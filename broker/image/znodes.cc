@@ -14,14 +14,10 @@
 #include "absl/strings/string_view.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
-#include "coord/base/json_nesting.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 
 namespace quorate::broker {
 namespace {
-
-// Keeps the order of keys.
-using Json = nlohmann::ordered_json;
 
 absl::Status Damaged(absl::string_view path, absl::string_view expected,
                      absl::string_view found) {
@@ -36,11 +32,8 @@ class Reader {
   // `newer`: a key that may be there, too; older versions did not write it.
   Reader(absl::string_view path, absl::string_view data, size_t keys,
          const char* newer = nullptr)
-      : path_(path), data_(data) {
-    if (JsonNesting(data) <= kMaxJsonNesting) {
-      json_ = Json::parse(data.begin(), data.end(), nullptr, false);
-    }
-    if (newer != nullptr) keys += json_.count(newer);
+      : path_(path), data_(data), json_(Json::Parse(data).value_or(Json())) {
+    if (newer != nullptr && json_.contains(newer)) ++keys;
     if (!json_.is_object() || json_.size() != keys) {
       Fail(absl::StrCat("an object of ", keys, " keys"));
     }
@@ -63,17 +56,13 @@ class Reader {
   // None if the key is not there.
   std::vector<std::string> Texts(const char* key) {
     std::vector<std::string> texts;
-    if (!status_.ok() || json_.count(key) == 0) return texts;
-    if (!json_[key].is_array()) Fail(absl::StrCat("a list at \"", key, "\""));
-    for (const Json& text : json_[key]) texts.push_back(TextOf(text, key));
+    if (!json_.contains(key)) return texts;
+    for (const Json& text : List(key)) texts.push_back(TextOf(text, key));
     return texts;
   }
   std::vector<BrokerId> Ids(const char* key) {
     std::vector<BrokerId> ids;
-    const Json* json = Get(key);
-    if (json == nullptr) return ids;
-    if (!json->is_array()) Fail(absl::StrCat("a list at \"", key, "\""));
-    for (const Json& id : *json) {
+    for (const Json& id : List(key)) {
       ids.push_back(static_cast<BrokerId>(
           NumberOf(id, key, 1, std::numeric_limits<BrokerId>::max())));
     }
@@ -87,13 +76,19 @@ class Reader {
  private:
   const Json* Get(const char* key) {
     if (!status_.ok()) return nullptr;
-    const auto found = json_.find(key);
-    if (found != json_.end()) return &*found;
+    if (const Json* found = json_.find(key)) return found;
     Fail(absl::StrCat("the key \"", key, "\""));
     return nullptr;
   }
+  // Empty after an error.
+  Json List(const char* key) {
+    const Json* json = Get(key);
+    if (json != nullptr && json->is_array()) return *json;
+    Fail(absl::StrCat("a list at \"", key, "\""));
+    return Json::array();
+  }
   std::string TextOf(const Json& json, const char* key) {
-    if (json.is_string() && !json.get_ref<const std::string&>().empty()) {
+    if (json.is_string() && !json.get<std::string>().empty()) {
       return json.get<std::string>();
     }
     Fail(absl::StrCat("a text at \"", key, "\""));
@@ -115,7 +110,7 @@ class Reader {
 
   const absl::string_view path_;
   const absl::string_view data_;
-  Json json_;
+  const Json json_;
   absl::Status status_;
 };
 
@@ -143,7 +138,7 @@ absl::Status CheckRootData(absl::string_view data) {
 std::string FormatRegistration(const Registration& registration) {
   return Json({{"address", registration.address},
                {"directory", registration.directory}})
-      .dump(-1, ' ', false, Json::error_handler_t::replace);
+      .dump();
 }
 
 absl::StatusOr<Registration> ParseRegistration(absl::string_view path,

@@ -15,7 +15,6 @@ folder_library(
         "//coord/runtime:file_system",
         "@com_github_cliutils_cli11//:cli11",
         "@com_github_grpc_grpc//:grpc++",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 
@@ -24,10 +23,9 @@ library(
     srcs = ["main.cc"],
     deps = [
         ":server",
-        "//coord/rpc:operation_tags",
-        "//coord/rpc:steady_waits",
+        "//third_party/grpc_compat:operation_tags",
+        "//third_party/grpc_compat:steady_waits",
         "//coord/runtime",
-        "//coord/server:accept",
     ],
 )
 

@@ -21,14 +21,12 @@
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/json.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/storage_error.h"
-#include "nlohmann/json.hpp"
 
 namespace quorate::broker {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 constexpr char kOwnerFile[] = "broker.json";
 constexpr char kPinFile[] = "pin";
@@ -56,7 +54,7 @@ std::string FormatOwner(const OwnerFile& file) {
 
 std::optional<OwnerFile> ParseOwner(absl::string_view text) {
   try {
-    const Json json = Json::parse(text.begin(), text.end());
+    const Json json = Json::Parse(text).value_or(Json());
     if (json.at("format").get<int>() != kFormat) return std::nullopt;
     OwnerFile file;
     file.owner.id = json.at("broker").get<BrokerId>();
@@ -72,7 +70,7 @@ std::optional<OwnerFile> ParseOwner(absl::string_view text) {
       return std::nullopt;
     }
     return file;
-  } catch (const Json::exception&) {
+  } catch (const Json::Error&) {
     return std::nullopt;
   }
 }

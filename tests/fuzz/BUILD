@@ -127,7 +127,7 @@ fuzz_target(
     name = "cluster_file",
     deps = [
         "//coord/base",
-        "//tools/cluster:cluster_file",
+        "//tools/cluster",
         "//tools/common",
     ],
 )
@@ -396,9 +396,9 @@ fuzz_target(
     deps = [
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//tools/common",
         "//tools/quorate:context",
-        "@com_github_nlohmann_json//:json",
         "@com_google_protobuf//:protobuf",
     ],
 )

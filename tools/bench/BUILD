@@ -5,12 +5,12 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//proto/coord/v1:coord_proto",
         "//proto/coord/v1:error_proto",
         "//proto/coord/v1:tree_proto",
         "//tools/common",
         "@com_github_nghttp2_nghttp2//:nghttp2",
-        "@com_github_nlohmann_json//:json",
         "@com_google_protobuf//:protobuf",
     ],
 )

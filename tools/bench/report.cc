@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/bench/histogram.h"
 #include "tools/bench/load.h"
 #include "tools/common/atomic_file.h"
@@ -23,7 +23,6 @@
 namespace quorate::tools {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 
 constexpr double kPercentiles[] = {50, 90, 99, 99.9, 99.99};
@@ -99,6 +98,8 @@ double SecondsOf(const LoadReport& report) {
 
 Json LoadJson(const LoadOptions& options, const LoadReport& report) {
   const LoopResult& result = report.result;
+  Json errors = Json::object();
+  for (const auto& [kind, count] : result.errors) errors[kind] = count;
   Json json = {{"op", options.op_name},
                {"sessions", options.sessions},
                {"outstanding", options.outstanding},
@@ -113,7 +114,7 @@ Json LoadJson(const LoadOptions& options, const LoadReport& report) {
                 static_cast<double>(result.completed) / SecondsOf(report)},
                {"unsent", result.unsent},
                {"errors", ErrorsOf(result)},
-               {"errors_by_kind", result.errors},
+               {"errors_by_kind", errors},
                {"reconnects", result.reconnects},
                {"longest_gap_ms", result.LongestGapMs()},
                {"latency_us", LatencyJson(result.latency_us)}};
@@ -167,8 +168,7 @@ Pairs LoadPairs(const LoadReport& report) {
 absl::Status TellLoad(const Console& console, const LoadOptions& options,
                       const LoadReport& report, const std::string& save_path) {
   const Json json = LoadJson(options, report);
-  const std::string text =
-      json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string text = json.dump();
   if (console.json) {
     console.out << text << std::endl;
   } else {

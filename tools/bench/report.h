@@ -8,15 +8,14 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "nlohmann/json_fwd.hpp"
+#include "coord/runtime/json.h"
 #include "tools/bench/load.h"
 #include "tools/common/console.h"
 
 namespace quorate::tools {
 
 // Times in microseconds; CPU in seconds for 1,000 operations.
-nlohmann::ordered_json LoadJson(const LoadOptions& options,
-                                const LoadReport& report);
+Json LoadJson(const LoadOptions& options, const LoadReport& report);
 
 // Names and values, for a table.
 std::vector<std::pair<std::string, std::string>> LoadPairs(

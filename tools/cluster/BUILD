@@ -3,14 +3,13 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library"
 folder_library(
     name = "cluster",
     exclude = [
-        "cluster_ensembles.*",
-        "cluster_file.*",
+        "port.*",
         "process.*",
     ],
     grpc = True,
     level = 1,
     deps = [
-        ":cluster_file",
+        ":process",
         "//broker/client",
         "//broker/image",
         "//coord/base",
@@ -24,31 +23,26 @@ folder_library(
         "//proto/coord/v1:admin_proto",
         "//tools/common",
         "//tools/provision",
-        "//tools/quorate:context",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 
+# Separate, so that the servers' tests can start processes without linking the
+# rest of this folder.
 library(
-    name = "cluster_file",
+    name = "process",
     srcs = [
-        "cluster_file.cc",
-        "cluster_ensembles.cc",
+        "port.cc",
         "process.cc",
     ],
     hdrs = [
-        "cluster_file.h",
-        "cluster_ensembles.h",
+        "port.h",
         "process.h",
     ],
     level = 1,
     deps = [
         "//coord/base",
         "//coord/runtime",
-        "//coord/runtime:file_system",
-        "//coord/storage",
         "//tools/common",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 
@@ -59,12 +53,10 @@ folder_tests(
     ],
     deps = [
         ":cluster",
-        ":cluster_file",
         "//coord/base",
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/storage",
         "//tools/common",
-        "@com_github_nlohmann_json//:json",
     ],
 )

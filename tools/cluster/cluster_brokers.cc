@@ -29,7 +29,6 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -127,14 +126,14 @@ absl::Status LookAt(broker::Admin& admin, const ClusterBroker& broker) {
   return absl::OkStatus();
 }
 
-absl::Status Await(Context& context, LocalCluster& cluster,
+absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
                    const std::vector<int32_t>& ids, absl::Time deadline,
                    const Interrupt* interrupt,
                    std::optional<EndedMember>* ended) {
   const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
       AdminOf(cluster.file());
   if (!admin.ok()) return admin.status();
-  Progress progress(context.console(), "starting the brokers");
+  Progress progress(context.console, "starting the brokers");
   while (true) {
     *ended = cluster.FindEndedBroker(ids);
     if (ended->has_value()) return ErrorOf(cluster, **ended);
@@ -159,7 +158,7 @@ absl::Status Await(Context& context, LocalCluster& cluster,
   }
 }
 
-absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
+absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
                            const std::vector<int32_t>& ids, absl::Time deadline,
                            const Interrupt* interrupt) {
   for (int attempt = 1;; ++attempt) {
@@ -182,7 +181,7 @@ absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
           absl::StrCat(status.message(),
                        "; the brokers that were started were stopped again"));
     }
-    context.console().Remark("a port was taken meanwhile; trying again");
+    context.console.Remark("a port was taken meanwhile; trying again");
     // It is registered anew with each start, so that it may be anywhere.
     const absl::Status moved =
         cluster.ChooseOtherBrokerPorts(static_cast<int32_t>(ended->id));
@@ -192,7 +191,7 @@ absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
 
 }  // namespace
 
-absl::StatusOr<std::string> CheckBrokerOptions(const Context& context,
+absl::StatusOr<std::string> CheckBrokerOptions(const ClusterContext& context,
                                                const ClusterFile& cluster,
                                                const BrokerUpOptions& options) {
   const auto present = static_cast<int64_t>(cluster.brokers.size());
@@ -212,8 +211,8 @@ absl::StatusOr<std::string> CheckBrokerOptions(const Context& context,
     }
     return std::string();
   }
-  return FindProgram(context, "brokerd", "--brokerd", "QUORATE_BROKERD",
-                     options.brokerd, cluster.brokerd);
+  return FindProgram(context.program, "brokerd", options.brokerd,
+                     cluster.brokerd);
 }
 
 bool BrokersAreMissing(const ClusterFile& cluster,
@@ -226,8 +225,8 @@ bool BrokersAreMissing(const ClusterFile& cluster,
   return false;
 }
 
-absl::Status BringBrokersUp(Context& context, LocalCluster& cluster,
-                            const std::string& brokerd,
+absl::Status BringBrokersUp(const ClusterContext& context,
+                            LocalCluster& cluster, const std::string& brokerd,
                             const BrokerUpOptions& options, absl::Time deadline,
                             const Interrupt& interrupt) {
   const auto present = static_cast<int64_t>(cluster.file().brokers.size());
@@ -251,8 +250,8 @@ absl::Status BringBrokersUp(Context& context, LocalCluster& cluster,
   return StartAndAwait(context, cluster, stopped, deadline, &interrupt);
 }
 
-absl::Status StartBrokerAndWait(Context& context, LocalCluster& cluster,
-                                int32_t id) {
+absl::Status StartBrokerAndWait(const ClusterContext& context,
+                                LocalCluster& cluster, int32_t id) {
   const absl::StatusOr<std::string> brokerd =
       CheckBrokerOptions(context, cluster.file(), {});
   if (!brokerd.ok()) return brokerd.status();

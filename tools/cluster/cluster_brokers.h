@@ -13,11 +13,11 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "broker/image/cluster_image.h"
+#include "tools/cluster/cluster_context.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/interrupt.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
@@ -30,7 +30,7 @@ struct BrokerUpOptions {
 // Before anything is done: the program, empty if there will be no brokers.
 // Usage: the options do not fit to the brokers that there are. Local: there is
 // no program.
-absl::StatusOr<std::string> CheckBrokerOptions(const Context& context,
+absl::StatusOr<std::string> CheckBrokerOptions(const ClusterContext& context,
                                                const ClusterFile& cluster,
                                                const BrokerUpOptions& options);
 
@@ -41,14 +41,14 @@ bool BrokersAreMissing(const ClusterFile& cluster,
 // The members serve. Makes the brokers that are missing, starts those that do
 // not run, and waits for them. Those that it has started are stopped again if
 // one of them ends, or `interrupt` comes. Local, Timeout: as AwaitMembers().
-absl::Status BringBrokersUp(Context& context, LocalCluster& cluster,
-                            const std::string& brokerd,
+absl::Status BringBrokersUp(const ClusterContext& context,
+                            LocalCluster& cluster, const std::string& brokerd,
                             const BrokerUpOptions& options, absl::Time deadline,
                             const Interrupt& interrupt);
 
 // Starts one that does not run, and waits for it. Local, Timeout.
-absl::Status StartBrokerAndWait(Context& context, LocalCluster& cluster,
-                                int32_t id);
+absl::Status StartBrokerAndWait(const ClusterContext& context,
+                                LocalCluster& cluster, int32_t id);
 
 // What processes and brokers say, in the order of the file.
 struct SeenBroker {

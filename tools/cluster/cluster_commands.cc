@@ -18,13 +18,13 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/client/admin.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_brokers.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
-#include "tools/cluster/cluster_up.h"
+#include "tools/cluster/find_program.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/console.h"
@@ -32,7 +32,6 @@
 #include "tools/common/interrupt.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -107,19 +106,17 @@ std::string RoleText(const SeenBroker& seen, int32_t id) {
 
 // Opens the cluster and finds the node, then does `act`, and says so.
 template <typename Act>
-absl::Status WithNode(Context& context, const std::string& word,
+absl::Status WithNode(const ClusterContext& context, const std::string& word,
                       const char* done, Act act) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
   absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console(), *directory);
+      OpenCluster(context.console, context.directory);
   if (!cluster.ok()) return cluster.status();
   const absl::StatusOr<ClusterNode> node =
       FindNode(context, cluster->file(), word);
   if (!node.ok()) return node.status();
   const absl::Status status = act(*cluster, *node);
   if (!status.ok()) return status;
-  const Console& console = context.console();
+  const Console& console = context.console;
   if (console.json) {
     console.out << Dump({{node->is_broker ? "broker" : "member", node->id},
                          {"done", done}})
@@ -156,17 +153,17 @@ std::string NameOf(const ClusterNode& node) {
                         : absl::StrCat("member ", node.id);
 }
 
-absl::StatusOr<ClusterNode> FindNode(Context& context,
+absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                                      const ClusterFile& cluster,
                                      const std::string& word) {
-  const Progress progress(context.console(),
+  const Progress progress(context.console,
                           absl::StrCat("looking for the ", word));
   if (word == "leader") {
-    return FindLeader(cluster, context.timeout(kLeaderPatience));
+    return FindLeader(cluster, context.timeout.value_or(kLeaderPatience));
   }
   if (word == "controller" && !cluster.brokers.empty()) {
     const absl::StatusOr<int32_t> id =
-        FindController(cluster, context.timeout(kControllerPatience));
+        FindController(cluster, context.timeout.value_or(kControllerPatience));
     if (!id.ok()) return id.status();
     return ClusterNode{.is_broker = true, .id = static_cast<uint64_t>(*id)};
   }
@@ -274,40 +271,38 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
 // Returns once the member serves, or a moment later: that it does not serve yet
 // is no error, as others may have to be started first. Local: it has ended, as
 // one does that the others refuse.
-absl::Status RestartMember(Context& context, LocalCluster& cluster,
+absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
                            uint64_t id) {
   const absl::StatusOr<std::string> coordd =
-      FindCoordd(context, "", cluster.file().coordd);
+      FindProgram(context.program, "coordd", "", cluster.file().coordd);
   if (!coordd.ok()) return coordd.status();
   const Interrupt interrupt;  // Ctrl-C does not leave it down
   absl::Status status = cluster.Stop({id});
   if (status.ok()) status = cluster.SetCoordd(*coordd);
   if (status.ok()) {
-    status = StartMember(context.console(), cluster, id, WaitFor::kAnswers,
+    status = StartMember(context.console, cluster, id, WaitFor::kAnswers,
                          absl::Seconds(60), &interrupt);
   }
   if (!status.ok()) return status;
   std::optional<EndedMember> ended;
-  status = AwaitMembers(context.console(), cluster, {id}, WaitFor::kServing,
+  status = AwaitMembers(context.console, cluster, {id}, WaitFor::kServing,
                         absl::Now() + kSettlePatience, &ended, &interrupt);
   return ended ? status : absl::OkStatus();
 }
 
 }  // namespace
 
-absl::Status RunClusterStatus(Context& context) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(*directory);
+absl::Status RunClusterStatus(const ClusterContext& context) {
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
   if (!cluster.ok()) return cluster.status();
   std::vector<Seen> seen;
   std::vector<SeenBroker> brokers;
   {
-    const Progress progress(context.console(), "waiting for the members");
+    const Progress progress(context.console, "waiting for the members");
     seen = Look(*cluster);
     brokers = LookAtBrokers(*cluster);
   }
-  const Console& console = context.console();
+  const Console& console = context.console;
   if (console.json) {
     for (size_t i = 0; i < seen.size(); ++i) {
       console.out << Dump(StatusJson(cluster->members[i], seen[i])) << "\n";
@@ -319,15 +314,13 @@ absl::Status RunClusterStatus(Context& context) {
   } else {
     PrintStatus(console, *cluster, seen, brokers);
   }
-  const std::string split = DescribeSplit(*directory, *cluster);
+  const std::string split = DescribeSplit(context.directory, *cluster);
   return split.empty() ? absl::OkStatus() : LocalError(split);
 }
 
-absl::Status RunDown(Context& context) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
+absl::Status RunDown(const ClusterContext& context) {
   absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console(), *directory);
+      OpenCluster(context.console, context.directory);
   if (!cluster.ok()) return cluster.status();
   int running = 0;
   int brokers = 0;
@@ -341,15 +334,15 @@ absl::Status RunDown(Context& context) {
   absl::Status status;
   if (brokers > 0) {
     // First, and while the ensemble serves: they hand over.
-    const Progress progress(context.console(), "stopping the brokers");
+    const Progress progress(context.console, "stopping the brokers");
     status = cluster->StopBrokers(cluster->BrokerIds());
   }
   {
-    const Progress progress(context.console(), "stopping the members");
+    const Progress progress(context.console, "stopping the members");
     status.Update(cluster->Stop(cluster->Ids()));
   }
   if (!status.ok()) return status;
-  const Console& console = context.console();
+  const Console& console = context.console;
   const auto count = [](int number, const char* what) {
     return absl::StrCat(number, " ", what, number == 1 ? "" : "s");
   };
@@ -365,7 +358,7 @@ absl::Status RunDown(Context& context) {
                         ? ""
                         : absl::StrCat(count(brokers, "broker"), " and "))
                 << count(running, "member") << "; the data stays in "
-                << *directory << std::endl;
+                << context.directory << std::endl;
   }
   return absl::OkStatus();
 }
@@ -374,10 +367,8 @@ namespace {
 
 // Waits until somebody has taken over from a leader or controller that was
 // killed, and says who; not if too few run for an election.
-void AwaitSuccessor(Context& context, const std::string& word) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return;
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(*directory);
+void AwaitSuccessor(const ClusterContext& context, const std::string& word) {
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
   if (!cluster.ok()) return;
   const auto run = [](const auto& node) {
     return StateOf(node.process) == ProcessState::kRunning;
@@ -393,14 +384,14 @@ void AwaitSuccessor(Context& context, const std::string& word) {
   }
   const absl::StatusOr<ClusterNode> successor =
       FindNode(context, *cluster, word);
-  context.console().Remark(
+  context.console.Remark(
       successor.ok() ? absl::StrCat(NameOf(*successor), " is ", word, " now")
                      : std::string(successor.status().message()));
 }
 
 }  // namespace
 
-absl::Status RunKill(Context& context, const std::string& word) {
+absl::Status RunKill(const ClusterContext& context, const std::string& word) {
   const absl::Status killed =
       WithNode(context, word, "killed",
                [](LocalCluster& cluster, const ClusterNode& node) {
@@ -413,7 +404,7 @@ absl::Status RunKill(Context& context, const std::string& word) {
   return killed;
 }
 
-absl::Status RunPause(Context& context, const std::string& word) {
+absl::Status RunPause(const ClusterContext& context, const std::string& word) {
   return WithNode(context, word, "paused",
                   [](LocalCluster& cluster, const ClusterNode& node) {
                     return node.is_broker
@@ -422,7 +413,7 @@ absl::Status RunPause(Context& context, const std::string& word) {
                   });
 }
 
-absl::Status RunResume(Context& context, const std::string& word) {
+absl::Status RunResume(const ClusterContext& context, const std::string& word) {
   return WithNode(context, word, "resumed",
                   [](LocalCluster& cluster, const ClusterNode& node) {
                     return node.is_broker
@@ -431,7 +422,8 @@ absl::Status RunResume(Context& context, const std::string& word) {
                   });
 }
 
-absl::Status RunRestart(Context& context, const std::string& word) {
+absl::Status RunRestart(const ClusterContext& context,
+                        const std::string& word) {
   return WithNode(context, word, "started",
                   [&context](LocalCluster& cluster,
                              const ClusterNode& node) -> absl::Status {
@@ -445,24 +437,23 @@ absl::Status RunRestart(Context& context, const std::string& word) {
                   });
 }
 
-absl::Status RunAdd(Context& context) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
+absl::Status RunAdd(const ClusterContext& context) {
   absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console(), *directory);
+      OpenCluster(context.console, context.directory);
   if (!cluster.ok()) return cluster.status();
   if (!cluster->file().founded) {
-    return LocalError(absl::StrCat(
-        *directory, " has not served yet; first: quorate cluster up --dir ",
-        *directory));
+    return LocalError(
+        absl::StrCat(context.directory,
+                     " has not served yet; first: quorate cluster up --dir ",
+                     context.directory));
   }
   const absl::StatusOr<uint64_t> id = cluster->Add();
   if (!id.ok()) return id.status();
   const absl::Status status =
-      StartMember(context.console(), *cluster, *id, WaitFor::kAdmitted);
+      StartMember(context.console, *cluster, *id, WaitFor::kAdmitted);
   if (!status.ok()) return status;
   const std::string& address = cluster->file().members.back().address;
-  const Console& console = context.console();
+  const Console& console = context.console;
   if (console.json) {
     console.out << Dump({{"member", *id}, {"address", address}}) << std::endl;
   } else {

@@ -9,21 +9,21 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "tools/cluster/cluster_context.h"
 #include "tools/cluster/cluster_file.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
-absl::Status RunClusterStatus(Context& context);
-absl::Status RunDown(Context& context);
+absl::Status RunClusterStatus(const ClusterContext& context);
+absl::Status RunDown(const ClusterContext& context);
 
 // `word`: as FindNode().
-absl::Status RunKill(Context& context, const std::string& word);
-absl::Status RunPause(Context& context, const std::string& word);
-absl::Status RunResume(Context& context, const std::string& word);
-absl::Status RunRestart(Context& context, const std::string& word);
+absl::Status RunKill(const ClusterContext& context, const std::string& word);
+absl::Status RunPause(const ClusterContext& context, const std::string& word);
+absl::Status RunResume(const ClusterContext& context, const std::string& word);
+absl::Status RunRestart(const ClusterContext& context, const std::string& word);
 
-absl::Status RunAdd(Context& context);
+absl::Status RunAdd(const ClusterContext& context);
 
 // A member or a broker.
 struct ClusterNode {
@@ -33,7 +33,7 @@ struct ClusterNode {
 // What `word` means: "2" a member, which may be retired, "broker-2" a broker,
 // "leader", "controller", for whom it waits, and says so. Usage: there is none.
 // Timeout: nobody leads, or is controller, within --timeout.
-absl::StatusOr<ClusterNode> FindNode(Context& context,
+absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                                      const ClusterFile& cluster,
                                      const std::string& word);
 // "member 2", "broker-2".

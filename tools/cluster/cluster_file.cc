@@ -12,11 +12,10 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/base/json_nesting.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/storage/hard_state_file.h"
-#include "nlohmann/json.hpp"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
@@ -69,7 +68,7 @@ ClusterBroker BrokerOf(const Json& json) {
           .process = ProcessOf(json)};
 }
 
-// Throws Json::exception if something is missing or of another type.
+// Throws Json::Error if something is missing or of another type.
 ClusterMember MemberOf(const Json& json) {
   return {.id = json.at("id").get<uint64_t>(),
           .address = json.at("address").get<std::string>(),
@@ -77,7 +76,7 @@ ClusterMember MemberOf(const Json& json) {
           .joins = json.at("joins").get<bool>(),
           .process = ProcessOf(json),
           // Files of earlier releases know nothing of it.
-          .retired = json.value("retired", false)};
+          .retired = json.contains("retired") && json["retired"].get<bool>()};
 }
 
 // Adds the brokers of `json` to `cluster`. Throws as MemberOf().
@@ -211,16 +210,17 @@ std::string FormatCluster(const ClusterFile& cluster) {
       json["brokers"].push_back(BrokerJson(broker));
     }
   }
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return json.dump(2) + "\n";
 }
 
 absl::StatusOr<ClusterFile> ParseCluster(absl::string_view text,
                                          absl::string_view path) {
-  if (JsonNesting(text) > kMaxJsonNesting) {
-    return LocalError(absl::StrCat(path, ": nested too deeply"));
+  const absl::StatusOr<Json> document = Json::Parse(text);
+  if (!document.ok()) {
+    return LocalError(absl::StrCat(path, ": ", document.status().message()));
   }
+  const Json& json = *document;
   try {
-    const Json json = Json::parse(text.begin(), text.end());
     if (json.at("format").get<int>() != kFormat) {
       return LocalError(absl::StrCat(
           path, ": written by another release of quorate: format ",
@@ -249,7 +249,7 @@ absl::StatusOr<ClusterFile> ParseCluster(absl::string_view text,
       if (!brokers.ok()) return brokers;
     }
     return cluster;
-  } catch (const Json::exception& error) {
+  } catch (const Json::Error& error) {
     return LocalError(absl::StrCat(path, ": ", error.what()));
   }
 }

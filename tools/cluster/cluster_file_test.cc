@@ -6,7 +6,6 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
-#include "nlohmann/json.hpp"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 
@@ -50,9 +49,12 @@ TEST(ClusterFileTest, WhoIsRetiredDoesNotCount) {
 }
 
 TEST(ClusterFileTest, AFileFromBeforeAnyoneWasRetiredIsRead) {
-  nlohmann::json json = nlohmann::json::parse(FormatCluster(Example()));
-  for (nlohmann::json& member : json.at("members")) member.erase("retired");
-  const absl::StatusOr<ClusterFile> parsed = ParseCluster(json.dump(), "f");
+  std::string text = FormatCluster(Example());
+  ASSERT_GT(absl::StrReplaceAll({{",\n      \"retired\": true", ""},
+                                 {",\n      \"retired\": false", ""}},
+                                &text),
+            0);
+  const absl::StatusOr<ClusterFile> parsed = ParseCluster(text, "f");
   ASSERT_TRUE(parsed.ok()) << parsed.status();
   EXPECT_EQ(parsed->Present().size(), 2u);
 }

@@ -21,7 +21,6 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/common/pipe_reader.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -79,23 +78,21 @@ void Follow(const std::string& path, ino_t inode, std::ifstream& file,
 
 }  // namespace
 
-absl::Status RunLogs(Context& context, const LogOptions& options) {
-  if (context.console().json) {
+absl::Status RunLogs(const ClusterContext& context, const LogOptions& options) {
+  if (context.console.json) {
     return UsageError(
         "a log is printed as it was written: leave out --json; members write "
         "JSON if the cluster is made with --coordd-flag --log-format=json");
   }
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(*directory);
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
   if (!cluster.ok()) return cluster.status();
   const absl::StatusOr<ClusterNode> node =
       FindNode(context, *cluster, options.member);
   if (!node.ok()) return node.status();
   const std::string path =
       node->is_broker
-          ? BrokerLogPath(*directory, static_cast<int32_t>(node->id))
-          : MemberLogPath(*directory, node->id);
+          ? BrokerLogPath(context.directory, static_cast<int32_t>(node->id))
+          : MemberLogPath(context.directory, node->id);
   std::optional<Interrupt> interrupt;
   if (options.follow) interrupt.emplace();
   struct stat opened = {};
@@ -103,9 +100,9 @@ absl::Status RunLogs(Context& context, const LogOptions& options) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return SystemError(absl::StrCat("cannot read ", path), errno);
   file.seekg(options.lines ? StartOfLast(file, *options.lines) : 0);
-  CopyRest(file, context.console());
+  CopyRest(file, context.console);
   if (interrupt) {
-    Follow(path, opened.st_ino, file, context.console(), *interrupt);
+    Follow(path, opened.st_ino, file, context.console, *interrupt);
   }
   return absl::OkStatus();
 }

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "tools/quorate/context.h"
+#include "tools/cluster/cluster_context.h"
 
 namespace quorate::tools {
 
@@ -19,7 +19,7 @@ struct LogOptions {
   std::optional<int64_t> lines;
 };
 
-absl::Status RunLogs(Context& context, const LogOptions& options);
+absl::Status RunLogs(const ClusterContext& context, const LogOptions& options);
 
 }  // namespace quorate::tools
 

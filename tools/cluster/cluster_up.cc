@@ -18,7 +18,7 @@
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_brokers.h"
@@ -35,7 +35,6 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/provision/contact.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -103,7 +102,7 @@ std::vector<uint64_t> StoppedMembers(const LocalCluster& cluster) {
 
 // Waits until the members serve, but for those that were removed from the
 // ensemble while they were down.
-absl::Status AwaitServing(Context& context, LocalCluster& cluster,
+absl::Status AwaitServing(const ClusterContext& context, LocalCluster& cluster,
                           std::vector<uint64_t> ids, absl::Time deadline,
                           const Interrupt& interrupt,
                           std::optional<EndedMember>* ended) {
@@ -112,8 +111,8 @@ absl::Status AwaitServing(Context& context, LocalCluster& cluster,
   absl::Status why;  // of the first of them
   while (!ids.empty()) {
     absl::Status status =
-        AwaitMembers(context.console(), cluster, ids, WaitFor::kServing,
-                     deadline, ended, &interrupt);
+        AwaitMembers(context.console, cluster, ids, WaitFor::kServing, deadline,
+                     ended, &interrupt);
     if (status.ok()) break;
     const bool resigns = ended->has_value() && ids.size() + others.size() > 1 &&
                          ((*ended)->exit_code == kStoppedForGood ||
@@ -153,7 +152,7 @@ std::string WhatRuns(const LocalCluster& cluster,
 }
 
 // Starts `ids`, which are all founders of a new cluster, or any of an old one.
-absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
+absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
                            const std::vector<uint64_t>& ids, bool may_move,
                            absl::Time deadline, const Interrupt& interrupt) {
   for (int attempt = 1;; ++attempt) {
@@ -168,7 +167,7 @@ absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
     if (!ended && KindOf(status) == "Timeout") return status;
     absl::Status stopped;
     {
-      const Progress progress(context.console(), "stopping the members");
+      const Progress progress(context.console, "stopping the members");
       stopped = cluster.Stop(ids);
     }
     if (!stopped.ok()) return stopped;
@@ -179,12 +178,12 @@ absl::Status StartAndAwait(Context& context, LocalCluster& cluster,
           absl::StrCat(status.message(), WhatRuns(cluster, ids), *flags));
     }
     if (may_move && !cluster.HoldsEnsemble()) {
-      context.console().Remark("a port was taken meanwhile; trying others");
+      context.console.Remark("a port was taken meanwhile; trying others");
       const absl::Status moved = cluster.ChooseOtherPorts();
       if (!moved.ok()) return moved;
     } else if (attempt == 1) {
       // It may be one that a client of anything was given for a moment.
-      context.console().Remark(
+      context.console.Remark(
           absl::StrCat("somebody else has a port of member ", ended->id,
                        ", and it cannot have another; trying again"));
     }
@@ -239,7 +238,7 @@ void Print(const Console& console, const LocalCluster& cluster) {
 }
 
 // The data of the only member, before it is started.
-absl::Status RestoreInto(Context& context, LocalCluster& cluster,
+absl::Status RestoreInto(const ClusterContext& context, LocalCluster& cluster,
                          const std::string& snapshot) {
   absl::Status status = cluster.SetRestored();
   if (!status.ok()) return status;
@@ -248,15 +247,15 @@ absl::Status RestoreInto(Context& context, LocalCluster& cluster,
   std::error_code error;
   std::filesystem::create_directories(home, error);
   const absl::StatusOr<Restored> restored =
-      RestoreFile(context.console(), {.file = snapshot,
-                                      .directory = absl::StrCat(home, "/data"),
-                                      .id = member.id,
-                                      .address = member.address});
+      RestoreFile(context.console, {.file = snapshot,
+                                    .directory = absl::StrCat(home, "/data"),
+                                    .id = member.id,
+                                    .address = member.address});
   if (!restored.ok()) {
     status = cluster.Forget();
     return status.ok() ? restored.status() : status;
   }
-  context.console().Remark(absl::StrCat(
+  context.console.Remark(absl::StrCat(
       "restored ", ToString(restored->zxid), " as ensemble ",
       ToString(restored->ensemble), ", which names ",
       ToString(restored->parent),
@@ -267,12 +266,12 @@ absl::Status RestoreInto(Context& context, LocalCluster& cluster,
 
 // The members serve: now the brokers, if there are any, and what it has come
 // to.
-absl::Status FinishUp(Context& context, LocalCluster& cluster,
+absl::Status FinishUp(const ClusterContext& context, LocalCluster& cluster,
                       const std::string& brokerd, const UpOptions& options,
                       absl::Time deadline, const Interrupt& interrupt) {
   absl::Status status = BringBrokersUp(context, cluster, brokerd,
                                        options.brokers, deadline, interrupt);
-  if (status.ok()) Print(context.console(), cluster);
+  if (status.ok()) Print(context.console, cluster);
   return status;
 }
 
@@ -291,7 +290,7 @@ absl::Status ForgetHalfRestored(const std::string& directory) {
 
 // An `up` before this one was too impatient: all members run, and may serve
 // yet.
-absl::Status AwaitCutShort(Context& context, LocalCluster& cluster,
+absl::Status AwaitCutShort(const ClusterContext& context, LocalCluster& cluster,
                            absl::Time deadline, const Interrupt& interrupt) {
   std::optional<EndedMember> ended;
   const absl::Status status = AwaitServing(context, cluster, cluster.Ids(),
@@ -323,10 +322,10 @@ absl::Status CheckOptionsAgain(const LocalCluster& cluster,
 }
 
 // Which program runs from now on, and how.
-absl::Status SetProgram(const Context& context, LocalCluster& cluster,
+absl::Status SetProgram(const ClusterContext& context, LocalCluster& cluster,
                         const UpOptions& options) {
-  const absl::StatusOr<std::string> coordd =
-      FindCoordd(context, options.coordd, cluster.file().coordd);
+  const absl::StatusOr<std::string> coordd = FindProgram(
+      context.program, "coordd", options.coordd, cluster.file().coordd);
   if (!coordd.ok()) return coordd.status();
   const absl::Status status = cluster.SetCoordd(*coordd);
   if (!status.ok() || options.flags.empty()) return status;
@@ -334,7 +333,8 @@ absl::Status SetProgram(const Context& context, LocalCluster& cluster,
 }
 
 // Starts those that have stopped, and waits until all serve.
-absl::Status BringMembersUp(Context& context, LocalCluster& cluster,
+absl::Status BringMembersUp(const ClusterContext& context,
+                            LocalCluster& cluster,
                             const std::vector<uint64_t>& stopped,
                             absl::Time deadline, const Interrupt& interrupt) {
   const bool founded = cluster.file().founded;
@@ -377,10 +377,11 @@ absl::Status AlreadyRunning(const std::string& directory,
                                  directory));
 }
 
-absl::Status UpAgain(Context& context, const std::string& directory,
-                     const UpOptions& options, absl::Time deadline) {
+absl::Status UpAgain(const ClusterContext& context,
+                     const std::string& directory, const UpOptions& options,
+                     absl::Time deadline) {
   absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console(), directory);
+      OpenCluster(context.console, directory);
   if (!cluster.ok()) return cluster.status();
   absl::Status status = CheckOptionsAgain(*cluster, options);
   if (!status.ok()) return status;
@@ -406,7 +407,7 @@ absl::Status UpAgain(Context& context, const std::string& directory,
   return LocalError(absl::StrCat(status.message(), "; the members serve"));
 }
 
-absl::Status UpNew(Context& context, const std::string& directory,
+absl::Status UpNew(const ClusterContext& context, const std::string& directory,
                    const UpOptions& options, absl::Time deadline) {
   const bool restores = !options.from_snapshot.empty();
   const int64_t members =
@@ -424,7 +425,7 @@ absl::Status UpNew(Context& context, const std::string& directory,
                                    members - 1));
   }
   const absl::StatusOr<std::string> coordd =
-      FindCoordd(context, options.coordd, "");
+      FindProgram(context.program, "coordd", options.coordd, "");
   if (!coordd.ok()) return coordd.status();
   const absl::StatusOr<std::string> brokerd =
       CheckBrokerOptions(context, ClusterFile(), options.brokers);
@@ -460,24 +461,15 @@ absl::Status UpNew(Context& context, const std::string& directory,
 
 }  // namespace
 
-absl::StatusOr<std::string> FindCoordd(const Context& context,
-                                       const std::string& given,
-                                       const std::string& recorded) {
-  return FindProgram(context, "coordd", "--coordd", "QUORATE_COORDD", given,
-                     recorded);
-}
-
-absl::Status RunUp(Context& context, const UpOptions& options) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
+absl::Status RunUp(const ClusterContext& context, const UpOptions& options) {
   const absl::Time deadline = absl::Now() + options.wait;
   if (!options.from_snapshot.empty()) {
-    const absl::Status forgotten = ForgetHalfRestored(*directory);
+    const absl::Status forgotten = ForgetHalfRestored(context.directory);
     if (!forgotten.ok()) return forgotten;
   }
-  return FileExists(ClusterFilePath(*directory))
-             ? UpAgain(context, *directory, options, deadline)
-             : UpNew(context, *directory, options, deadline);
+  return FileExists(ClusterFilePath(context.directory))
+             ? UpAgain(context, context.directory, options, deadline)
+             : UpNew(context, context.directory, options, deadline);
 }
 
 }  // namespace quorate::tools

@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "tools/cluster/cluster_brokers.h"
-#include "tools/quorate/context.h"
+#include "tools/cluster/cluster_context.h"
 
 namespace quorate::tools {
 
@@ -33,12 +33,7 @@ struct UpOptions {
 // cannot start, that is an error, and the members of a cluster that was there
 // serve all the same; those of a new one are stopped again. Ctrl-C is such an
 // error, and stops what was started; members that serve already stay.
-absl::Status RunUp(Context& context, const UpOptions& options);
-
-// The program coordd: as FindProgram(), with --coordd and QUORATE_COORDD.
-absl::StatusOr<std::string> FindCoordd(const Context& context,
-                                       const std::string& given,
-                                       const std::string& recorded);
+absl::Status RunUp(const ClusterContext& context, const UpOptions& options);
 
 }  // namespace quorate::tools
 

@@ -10,10 +10,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -38,24 +38,23 @@ absl::StatusOr<std::string> CheckProgram(const std::string& path) {
 
 }  // namespace
 
-absl::StatusOr<std::string> FindProgram(const Context& context,
+absl::StatusOr<std::string> FindProgram(const std::string& caller,
                                         const std::string& name,
-                                        const std::string& option,
-                                        const std::string& variable,
                                         const std::string& given,
                                         const std::string& recorded) {
+  const std::string variable = "QUORATE_" + absl::AsciiStrToUpper(name);
   if (!given.empty()) return CheckProgram(given);
   const char* value = std::getenv(variable.c_str());
   if (value != nullptr && *value != '\0') return CheckProgram(value);
   std::error_code error;
   const std::filesystem::path self =
       std::filesystem::read_symlink("/proc/self/exe", error);
-  for (const std::string& path : {Beside(context.options().program, name),
-                                  Beside(self.string(), name), recorded}) {
+  for (const std::string& path :
+       {Beside(caller, name), Beside(self.string(), name), recorded}) {
     if (!path.empty() && FileExists(path)) return CheckProgram(path);
   }
-  return LocalError(absl::StrCat("the program ", name,
-                                 " is not beside quorate; give ", option,
+  return LocalError(absl::StrCat("cannot find the program ", name,
+                                 " beside quorate; pass --", name,
                                  " PATH or set ", variable));
 }
 

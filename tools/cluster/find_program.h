@@ -6,20 +6,17 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
-// The program `name`: `given` by the option `option`, what the environment's
-// `variable` says, beside the program `quorate` as it was called or as it is,
-// or `recorded`, the first that there is. Without symbolic links. Local: there
-// is none, or it cannot be run.
-absl::StatusOr<std::string> FindProgram(const Context& context,
+// Returns the canonical path of the program `name`. The first of these wins:
+// `given` (the value of --NAME), the variable QUORATE_NAME, a file beside
+// `caller` (argv[0]), a file beside the running executable, `recorded`.
+// Returns a Local error if there is none or it is not executable.
+absl::StatusOr<std::string> FindProgram(const std::string& caller,
                                         const std::string& name,
-                                        const std::string& option,
-                                        const std::string& variable,
                                         const std::string& given,
-                                        const std::string& recorded);
+                                        const std::string& recorded = "");
 
 }  // namespace quorate::tools
 

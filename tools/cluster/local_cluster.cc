@@ -89,21 +89,6 @@ absl::Status MakeDirectory(const std::string& directory) {
 
 }  // namespace
 
-std::string LastLine(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  constexpr std::streamoff kMaxBytes = 4096;
-  file.seekg(0, std::ios::end);
-  const std::streamoff size = file.tellg();
-  if (size <= 0) return "";
-  file.seekg(std::max<std::streamoff>(0, size - kMaxBytes));
-  std::string last;
-  std::string line;
-  while (std::getline(file, line)) {
-    if (!absl::StripAsciiWhitespace(line).empty()) last = line;
-  }
-  return last;
-}
-
 absl::StatusOr<LocalCluster> LocalCluster::Make(
     const std::string& directory, uint64_t size, uint16_t base_port,
     const std::string& coordd, const std::vector<std::string>& flags) {

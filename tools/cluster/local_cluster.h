@@ -161,9 +161,6 @@ class LocalCluster {
   std::map<std::string, HeldPort> ports_;
 };
 
-// The last line of a file; "" if it has none or cannot be read.
-std::string LastLine(const std::string& path);
-
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_CLUSTER_LOCAL_CLUSTER_H_

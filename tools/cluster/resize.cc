@@ -24,7 +24,6 @@
 #include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
 #include "tools/provision/provisioner.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -32,31 +31,29 @@ namespace {
 using coord::v1::MembersResponse;
 
 // The cluster of the context, which has to have served once.
-absl::StatusOr<LocalCluster> OpenFounded(Context& context) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
+absl::StatusOr<LocalCluster> OpenFounded(const ClusterContext& context) {
   absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console(), *directory);
+      OpenCluster(context.console, context.directory);
   if (cluster.ok() && !cluster->file().founded) {
-    return LocalError(absl::StrCat(
-        *directory, " has not served yet; first: quorate cluster up --dir ",
-        *directory));
+    return LocalError(
+        absl::StrCat(context.directory,
+                     " has not served yet; first: quorate cluster up --dir ",
+                     context.directory));
   }
   return cluster;
 }
 
-absl::StatusOr<MembersResponse> Look(Context& context, const ClusterFile& file,
-                                     absl::Duration patience) {
-  absl::StatusOr<std::string> pinned = context.PinnedEnsemble();
-  if (!pinned.ok()) return pinned.status();
+absl::StatusOr<MembersResponse> Look(const ClusterContext& context,
+                                     const ClusterFile& file,
+                                     const ApplyOptions& apply) {
   EnsembleContact::Options options;
-  options.ensemble_id = *std::move(pinned);
+  options.ensemble_id = apply.contact.ensemble_id;
   for (const ClusterMember& member : file.members) {
     if (!member.retired) options.endpoints.push_back(member.address);
   }
   EnsembleContact ensemble(std::move(options));
-  const Progress progress(context.console(), "waiting for the leader");
-  return ensemble.AwaitLeader(patience);
+  const Progress progress(context.console, "waiting for the leader");
+  return ensemble.AwaitLeader(apply.provision.patience);
 }
 
 bool WasRemoved(const MembersResponse& members, uint64_t id) {
@@ -93,14 +90,14 @@ std::vector<uint64_t> Spare(const LocalCluster& cluster,
 }
 
 // Starts the member if it does not run, and declares it.
-absl::Status StartAndDeclare(Context& context, LocalCluster& cluster,
-                             uint64_t id, bool voter,
+absl::Status StartAndDeclare(const ClusterContext& context,
+                             LocalCluster& cluster, uint64_t id, bool voter,
                              Declaration& declaration) {
   const absl::StatusOr<ProcessState> state = cluster.StateOfMember(id);
   if (!state.ok()) return state.status();
   if (*state == ProcessState::kGone) {
     const absl::Status started =
-        StartMember(context.console(), cluster, id, WaitFor::kAnswers);
+        StartMember(context.console, cluster, id, WaitFor::kAnswers);
     if (!started.ok()) return started;
   }
   Leave(declaration, id);
@@ -114,7 +111,7 @@ absl::Status StartAndDeclare(Context& context, LocalCluster& cluster,
 
 // Starts and declares `count` of the `spare` members, and new ones if there are
 // fewer.
-absl::Status BringIn(Context& context, LocalCluster& cluster,
+absl::Status BringIn(const ClusterContext& context, LocalCluster& cluster,
                      std::vector<uint64_t> spare, size_t count, bool voters,
                      Declaration& declaration) {
   while (spare.size() < count) {
@@ -132,16 +129,17 @@ absl::Status BringIn(Context& context, LocalCluster& cluster,
 }
 
 // Makes the ensemble so, and ends the processes of those that were removed.
-absl::Status Settle(Context& context, const Declaration& declaration,
-                    const ProvisionOptions& options) {
-  absl::Status status = ApplyDeclaration(context, declaration, options);
+absl::Status Settle(const ClusterContext& context,
+                    const Declaration& declaration,
+                    const ApplyOptions& options) {
+  absl::Status status = ApplyDeclaration(context.console, declaration, options);
   if (!status.ok()) return status;
   absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
   if (!cluster.ok()) return cluster.status();
   const absl::StatusOr<MembersResponse> members =
-      Look(context, cluster->file(), options.patience);
+      Look(context, cluster->file(), options);
   if (!members.ok()) return members.status();
-  const Progress progress(context.console(), "stopping who was removed");
+  const Progress progress(context.console, "stopping who was removed");
   for (const uint64_t id : cluster->Ids()) {
     if (!WasRemoved(*members, id)) continue;
     status = cluster->Retire(id);
@@ -156,15 +154,15 @@ int64_t VotersOf(const Declaration& declaration) {
 
 }  // namespace
 
-absl::Status RunGrow(Context& context, int64_t voters,
-                     const ProvisionOptions& options) {
+absl::Status RunGrow(const ClusterContext& context, int64_t voters,
+                     const ApplyOptions& options) {
   Declaration declaration;
   {
     // Not held while the rules let time pass: others may want to kill a member.
     absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
     if (!cluster.ok()) return cluster.status();
     const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options.patience);
+        Look(context, cluster->file(), options);
     if (!members.ok()) return members.status();
     const Declaration before = DeclarationOf(*members);
     const int64_t present = VotersOf(before);
@@ -175,7 +173,7 @@ absl::Status RunGrow(Context& context, int64_t voters,
                        "than ",
                        voters, "; for fewer: quorate cluster shrink ", voters));
     }
-    RemarkIfEven(context.console(), static_cast<size_t>(voters));
+    RemarkIfEven(context.console, static_cast<size_t>(voters));
     // Only who comes: others may add members, too, while this one waits.
     declaration.ensemble_id = before.ensemble_id;
     declaration.leaving.emplace();
@@ -188,14 +186,14 @@ absl::Status RunGrow(Context& context, int64_t voters,
   return Settle(context, declaration, options);
 }
 
-absl::Status RunShrink(Context& context, int64_t voters,
-                       const ProvisionOptions& options) {
+absl::Status RunShrink(const ClusterContext& context, int64_t voters,
+                       const ApplyOptions& options) {
   Declaration declaration;
   {
     absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
     if (!cluster.ok()) return cluster.status();
     const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options.patience);
+        Look(context, cluster->file(), options);
     if (!members.ok()) return members.status();
     const Declaration before = DeclarationOf(*members);
     const int64_t present = VotersOf(before);
@@ -206,7 +204,7 @@ absl::Status RunShrink(Context& context, int64_t voters,
                        "than ",
                        voters, "; for more: quorate cluster grow ", voters));
     }
-    RemarkIfEven(context.console(), static_cast<size_t>(voters));
+    RemarkIfEven(context.console, static_cast<size_t>(voters));
     // The leader stays, whoever does not run goes first, then the newest.
     std::vector<std::tuple<bool, bool, uint64_t>> ranks;
     for (const DeclaredMember& member : before.members) {
@@ -228,15 +226,15 @@ absl::Status RunShrink(Context& context, int64_t voters,
   return Settle(context, declaration, options);
 }
 
-absl::Status RunReplace(Context& context, int64_t id,
-                        const ProvisionOptions& options) {
+absl::Status RunReplace(const ClusterContext& context, int64_t id,
+                        const ApplyOptions& options) {
   const auto old = static_cast<uint64_t>(id);
   Declaration declaration;
   {
     absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
     if (!cluster.ok()) return cluster.status();
     const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options.patience);
+        Look(context, cluster->file(), options);
     if (!members.ok()) return members.status();
     const Declaration before = DeclarationOf(*members);
     const DeclaredMember* member = Find(before, old);

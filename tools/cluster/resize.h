@@ -14,23 +14,23 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
-#include "tools/provision/provisioner.h"
-#include "tools/quorate/context.h"
+#include "tools/cluster/cluster_context.h"
+#include "tools/provision/apply.h"
 
 namespace quorate::tools {
 
 // Until there are `voters`. Growing removes nobody, also if others add members
 // meanwhile. Usage: there are more (fewer) already. Otherwise as Provision(),
 // and Local for a process that cannot be started or stopped.
-absl::Status RunGrow(Context& context, int64_t voters,
-                     const ProvisionOptions& options);
-absl::Status RunShrink(Context& context, int64_t voters,
-                       const ProvisionOptions& options);
+absl::Status RunGrow(const ClusterContext& context, int64_t voters,
+                     const ApplyOptions& options);
+absl::Status RunShrink(const ClusterContext& context, int64_t voters,
+                       const ApplyOptions& options);
 
 // One that does not vote yet, or a new one, takes the place of `id`. OK if that
 // was removed before.
-absl::Status RunReplace(Context& context, int64_t id,
-                        const ProvisionOptions& options);
+absl::Status RunReplace(const ClusterContext& context, int64_t id,
+                        const ApplyOptions& options);
 
 }  // namespace quorate::tools
 

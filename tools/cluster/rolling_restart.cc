@@ -17,11 +17,11 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/client/error_detail.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_file.h"
-#include "tools/cluster/cluster_up.h"
+#include "tools/cluster/find_program.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/console.h"
@@ -29,7 +29,6 @@
 #include "tools/common/interrupt.h"
 #include "tools/common/text.h"
 #include "tools/provision/contact.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -62,10 +61,10 @@ bool Runs(const ClusterFile& file, uint64_t id) {
 
 class RollingRestart {
  public:
-  RollingRestart(Context& context, std::string directory,
+  RollingRestart(const ClusterContext& context,
                  const RollingRestartOptions& options)
       : context_(context),
-        directory_(std::move(directory)),
+
         options_(options) {}
 
   absl::Status Run() {
@@ -77,14 +76,14 @@ class RollingRestart {
           ensemble_->AwaitLeader(options_.wait);
       status = members.ok() ? TakeNext(*members) : members.status();
       if (!status.ok()) {
-        context_.console().Remark(absl::StrCat(
+        context_.console.Remark(absl::StrCat(
             "restarted: ", done_.empty() ? "none" : absl::StrJoin(done_, ", "),
             "; not restarted: ", absl::StrJoin(remaining_, ", ")));
         return status;
       }
       if (done_.size() > before) Tell(done_.back());
     }
-    const Console& console = context_.console();
+    const Console& console = context_.console;
     if (console.json) {
       console.out << Dump({{"outcome", "restarted"}, {"members", done_}})
                   << std::endl;
@@ -97,18 +96,16 @@ class RollingRestart {
  private:
   absl::Status Begin() {
     absl::StatusOr<LocalCluster> cluster =
-        OpenCluster(context_.console(), directory_);
+        OpenCluster(context_.console, context_.directory);
     if (!cluster.ok()) return cluster.status();
-    const absl::StatusOr<std::string> coordd =
-        FindCoordd(context_, options_.coordd, cluster->file().coordd);
+    const absl::StatusOr<std::string> coordd = FindProgram(
+        context_.program, "coordd", options_.coordd, cluster->file().coordd);
     if (!coordd.ok()) return coordd.status();
     const absl::Status status = cluster->SetCoordd(*coordd);
     if (!status.ok()) return status;
     remaining_ = cluster->Ids();
-    absl::StatusOr<std::string> pinned = context_.PinnedEnsemble();
-    if (!pinned.ok()) return pinned.status();
     EnsembleContact::Options contact;
-    contact.ensemble_id = *std::move(pinned);
+    contact.ensemble_id = options_.ensemble_id;
     for (const ClusterMember& member : cluster->file().members) {
       if (!member.retired) contact.endpoints.push_back(member.address);
     }
@@ -117,7 +114,7 @@ class RollingRestart {
   }
 
   void Tell(uint64_t id) const {
-    const Console& console = context_.console();
+    const Console& console = context_.console;
     if (console.json) {
       console.out << Dump({{"member", id}, {"done", "restarted"}}) << std::endl;
     } else {
@@ -134,7 +131,7 @@ class RollingRestart {
                        id) != members.removed().end();
     });
     if (remaining_.empty()) return absl::OkStatus();
-    const absl::StatusOr<ClusterFile> file = LoadCluster(directory_);
+    const absl::StatusOr<ClusterFile> file = LoadCluster(context_.directory);
     if (!file.ok()) return file.status();
     // Who is down comes first of all: while it is, others may not be spared.
     const auto rank = [&](uint64_t id) {
@@ -146,7 +143,7 @@ class RollingRestart {
           return rank(a) != rank(b) ? rank(a) < rank(b) : a < b;
         });
     const absl::Time deadline = absl::Now() + options_.wait;
-    Progress progress(context_.console(), absl::StrCat("member ", next));
+    Progress progress(context_.console, absl::StrCat("member ", next));
     if (next == members.leader_id()) {
       return HandOver(next, deadline, progress);
     }
@@ -190,7 +187,7 @@ class RollingRestart {
 
   absl::Status Restart(uint64_t id, const std::optional<MemberInfo>& member,
                        absl::Time deadline, Progress& progress) {
-    const absl::StatusOr<ClusterFile> file = LoadCluster(directory_);
+    const absl::StatusOr<ClusterFile> file = LoadCluster(context_.directory);
     if (!file.ok()) return file.status();
     if (member && Runs(*file, id)) {
       progress.Update(
@@ -201,7 +198,8 @@ class RollingRestart {
     progress.Update(absl::StrCat("restarting member ", id));
     const bool serves = member.has_value();
     {
-      absl::StatusOr<LocalCluster> cluster = LocalCluster::Open(directory_);
+      absl::StatusOr<LocalCluster> cluster =
+          LocalCluster::Open(context_.directory);
       if (!cluster.ok()) return cluster.status();
       // Ctrl-C leaves no member down.
       const Interrupt interrupt;
@@ -253,20 +251,20 @@ class RollingRestart {
       if (absl::Now() >= deadline) {
         return TimeoutError(absl::StrCat(
             "member ", id, " was started and has not caught up in time; see ",
-            MemberLogPath(directory_, id)));
+            MemberLogPath(context_.directory, id)));
       }
       absl::SleepFor(kPause);
     }
   }
 
   Console Quiet() {
-    Console console = context_.console();
+    Console console = context_.console;
     console.json = true;  // tells nothing but results, and there are none
     return console;
   }
 
-  Context& context_;
-  const std::string directory_;
+  const ClusterContext& context_;
+
   const RollingRestartOptions& options_;
   std::unique_ptr<EnsembleContact> ensemble_;
   std::vector<uint64_t> remaining_;
@@ -275,11 +273,9 @@ class RollingRestart {
 
 }  // namespace
 
-absl::Status RunRollingRestart(Context& context,
+absl::Status RunRollingRestart(const ClusterContext& context,
                                const RollingRestartOptions& options) {
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return directory.status();
-  return RollingRestart(context, *directory, options).Run();
+  return RollingRestart(context, options).Run();
 }
 
 }  // namespace quorate::tools

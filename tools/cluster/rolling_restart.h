@@ -9,13 +9,14 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "tools/quorate/context.h"
+#include "tools/cluster/cluster_context.h"
 
 namespace quorate::tools {
 
 struct RollingRestartOptions {
   std::string coordd;                       // empty: found by itself
   absl::Duration wait = absl::Seconds(60);  // for each member, at each step
+  std::string ensemble_id;  // the only ensemble to act on; empty: any
 };
 
 // Learners first, the leader last, after it has handed over. Each is stopped
@@ -23,7 +24,7 @@ struct RollingRestartOptions {
 // one only once it serves and has caught up. Cut short, it begins again with
 // the first. Refused, with the rule: it could not be stopped in time. Timeout:
 // it did not come back in time. Local: it could not be started.
-absl::Status RunRollingRestart(Context& context,
+absl::Status RunRollingRestart(const ClusterContext& context,
                                const RollingRestartOptions& options);
 
 }  // namespace quorate::tools

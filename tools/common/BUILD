@@ -6,9 +6,9 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//coord/tree",
         "@com_github_cliutils_cli11//:cli11",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 
@@ -17,6 +17,6 @@ folder_tests(
     deps = [
         ":common",
         "//coord/client",
-        "@com_github_nlohmann_json//:json",
+        "//coord/runtime",
     ],
 )

@@ -14,14 +14,12 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "coord/client/error.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 
 namespace quorate::tools {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 constexpr char kUsageKind[] = "Usage";
 constexpr char kLocalKind[] = "Local";
@@ -178,9 +176,7 @@ void PrintJson(const Console& console, const absl::Status& status,
   if (!change_id.empty()) error["change_id"] = change_id;
   const std::string hint = HintFor(status);
   if (!hint.empty()) error["hint"] = hint;
-  console.err << Json{{"error", error}}.dump(-1, ' ', false,
-                                             Json::error_handler_t::replace)
-              << std::endl;
+  console.err << Json{{"error", error}}.dump() << std::endl;
 }
 
 }  // namespace

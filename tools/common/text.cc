@@ -19,9 +19,9 @@
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
 #include "coord/client/types.h"
+#include "coord/runtime/json.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
-#include "nlohmann/json.hpp"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -209,9 +209,7 @@ void SetDataJson(absl::string_view bytes, Json& json) {
   }
 }
 
-std::string Dump(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
+std::string Dump(const Json& json) { return json.dump(); }
 
 absl::StatusOr<client::Acl> ParseAcl(absl::string_view text) {
   client::Acl acl;

@@ -13,12 +13,11 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/types.h"
-#include "nlohmann/json_fwd.hpp"
+#include "coord/runtime/json.h"
 
 namespace quorate::tools {
 
-// Keys in the order in which they were set.
-using Json = nlohmann::ordered_json;
+using ::quorate::Json;
 
 std::string FormatZxid(client::Zxid zxid);  // "epoch:counter", such as "3:17"
 std::optional<client::Zxid> ParseZxid(absl::string_view text);

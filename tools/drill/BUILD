@@ -10,7 +10,6 @@ folder_library(
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/cluster",
-        "//tools/cluster:cluster_file",
         "//tools/common",
         "//tools/provision",
     ],

@@ -8,11 +8,10 @@ folder_library(
         "//coord/base",
         "//coord/client",
         "//coord/consensus",
+        "//coord/runtime",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/common",
-        "//tools/quorate:context",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 

@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
@@ -22,7 +22,6 @@
 #include "tools/provision/forecast.h"
 #include "tools/provision/provisioner.h"
 #include "tools/provision/report.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
@@ -31,28 +30,24 @@ constexpr size_t kMaxFileBytes = 1 << 20;
 // Of one call to one member: there are others to ask.
 constexpr int64_t kCallTimeoutMs = 2'000;
 
-absl::StatusOr<EnsembleContact> ContactOf(Context& context,
+absl::StatusOr<EnsembleContact> ContactOf(EnsembleContact::Options options,
                                           const Declaration& declaration) {
-  absl::StatusOr<std::vector<std::string>> endpoints = context.Endpoints();
-  if (!endpoints.ok()) return endpoints.status();
-  const absl::StatusOr<std::string> pinned = context.PinnedEnsemble();
-  if (!pinned.ok()) return pinned.status();
-  if (!pinned->empty() && !declaration.ensemble_id.empty() &&
-      declaration.ensemble_id != *pinned) {
+  const std::string& pinned = options.ensemble_id;
+  if (!pinned.empty() && !declaration.ensemble_id.empty() &&
+      declaration.ensemble_id != pinned) {
     return PinnedError(absl::StrCat("this client belongs to ensemble ",
-                                    FormatId(*pinned), ", and declared is ",
+                                    FormatId(pinned), ", and declared is ",
                                     FormatId(declaration.ensemble_id)));
   }
-  EnsembleContact::Options options;
-  options.endpoints = *std::move(endpoints);
   for (const DeclaredMember& member : declaration.members) {
     options.others.push_back(member.address);
   }
-  options.ensemble_id =
-      declaration.ensemble_id.empty() ? *pinned : declaration.ensemble_id;
-  options.timeout_ms = std::min(context.timeout_ms(), kCallTimeoutMs);
+  if (pinned.empty()) options.ensemble_id = declaration.ensemble_id;
+  options.timeout_ms = std::min(options.timeout_ms, kCallTimeoutMs);
   return EnsembleContact(std::move(options));
 }
+
+}  // namespace
 
 absl::StatusOr<Declaration> LoadDeclaration(const std::string& file) {
   const absl::StatusOr<std::string> text = ReadFile(file, kMaxFileBytes);
@@ -60,40 +55,33 @@ absl::StatusOr<Declaration> LoadDeclaration(const std::string& file) {
   return ParseDeclaration(*text, file == "-" ? "standard input" : file);
 }
 
-absl::Status DryRun(Context& context, const Declaration& declaration) {
-  absl::StatusOr<EnsembleContact> ensemble = ContactOf(context, declaration);
+absl::Status DryRun(const Console& console, const Declaration& declaration,
+                    const EnsembleContact::Options& contact) {
+  absl::StatusOr<EnsembleContact> ensemble = ContactOf(contact, declaration);
   if (!ensemble.ok()) return ensemble.status();
   const absl::StatusOr<Forecast> forecast = [&] {
-    const Progress progress(context.console(), "asking the members");
+    const Progress progress(console, "asking the members");
     return PlanProvision(*ensemble, declaration);
   }();
   if (!forecast.ok()) return forecast.status();
-  PrintForecast(context.console(), *forecast);
+  PrintForecast(console, *forecast);
   return forecast->blocked ? StatusOfStep(*forecast->blocked)
                            : absl::OkStatus();
 }
 
-}  // namespace
-
-absl::Status ApplyDeclaration(Context& context, const Declaration& declaration,
-                              const ProvisionOptions& options) {
-  absl::StatusOr<EnsembleContact> ensemble = ContactOf(context, declaration);
+absl::Status ApplyDeclaration(const Console& console,
+                              const Declaration& declaration,
+                              const ApplyOptions& options) {
+  absl::StatusOr<EnsembleContact> ensemble =
+      ContactOf(options.contact, declaration);
   if (!ensemble.ok()) return ensemble.status();
-  ProvisionReport report(context.console());
+  ProvisionReport report(console);
   const absl::StatusOr<coord::v1::MembersResponse> members =
-      Provision(*ensemble, declaration, options, report);
+      Provision(*ensemble, declaration, options.provision, report);
   report.Quiet();
   if (!members.ok()) return members.status();
   report.Finish(*members);
   return absl::OkStatus();
-}
-
-absl::Status RunApply(Context& context, const ApplyOptions& options) {
-  const absl::StatusOr<Declaration> declaration = LoadDeclaration(options.file);
-  if (!declaration.ok()) return declaration.status();
-  RemarkIfEven(context.console(), declaration->VoterCount());
-  if (options.dry_run) return DryRun(context, *declaration);
-  return ApplyDeclaration(context, *declaration, options.provision);
 }
 
 void RemarkIfEven(const Console& console, size_t voters) {
@@ -115,17 +103,18 @@ Declaration DeclarationOf(const coord::v1::MembersResponse& members) {
   return declaration;
 }
 
-absl::Status RunExport(Context& context) {
-  absl::StatusOr<EnsembleContact> ensemble = ContactOf(context, Declaration());
+absl::Status RunExport(const Console& console,
+                       const EnsembleContact::Options& contact) {
+  absl::StatusOr<EnsembleContact> ensemble = ContactOf(contact, Declaration());
   if (!ensemble.ok()) return ensemble.status();
   const absl::StatusOr<coord::v1::MembersResponse> members = [&] {
-    const Progress progress(context.console(), "waiting for the leader");
+    const Progress progress(console, "waiting for the leader");
     return ensemble->Look();
   }();
   if (!members.ok()) return members.status();
   const std::string text = FormatDeclaration(DeclarationOf(*members));
-  const Console& console = context.console();
-  console.out << (console.json ? Dump(Json::parse(text)) + "\n" : text)
+
+  console.out << (console.json ? Dump(Json::Parse(text).value()) + "\n" : text)
               << std::flush;
   return absl::OkStatus();
 }

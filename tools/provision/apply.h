@@ -8,29 +8,37 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
+#include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
 #include "tools/provision/provisioner.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
 struct ApplyOptions {
-  std::string file;  // "-": standard input
-  bool dry_run = false;
+  // A non-empty ensemble_id is the ensemble to which the caller is pinned.
+  EnsembleContact::Options contact;
   ProvisionOptions provision;
 };
 
-// Returns once the ensemble is as declared, or with the reason why not. With
-// dry_run prints the steps; an error if they do not lead there.
-absl::Status RunApply(Context& context, const ApplyOptions& options);
+// Reads standard input if `file` is "-".
+absl::StatusOr<Declaration> LoadDeclaration(const std::string& file);
 
-// The same for a declaration that is known already.
-absl::Status ApplyDeclaration(Context& context, const Declaration& declaration,
-                              const ProvisionOptions& options);
+// Returns once the ensemble matches the declaration, or with the reason why it
+// cannot.
+absl::Status ApplyDeclaration(const Console& console,
+                              const Declaration& declaration,
+                              const ApplyOptions& options);
 
-absl::Status RunExport(Context& context);
+// Prints the steps that ApplyDeclaration() would take. Fails if they are
+// blocked.
+absl::Status DryRun(const Console& console, const Declaration& declaration,
+                    const EnsembleContact::Options& contact);
+
+absl::Status RunExport(const Console& console,
+                       const EnsembleContact::Options& contact);
 
 // A remark if one voter fewer would survive as many failures.
 void RemarkIfEven(const Console& console, size_t voters);

@@ -16,9 +16,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
-#include "coord/base/json_nesting.h"
 #include "coord/consensus/membership/limits.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 
@@ -53,54 +52,6 @@ class Place {
   std::string path_;
 };
 
-// Keys that stand twice in one object: the parser would keep the last only.
-class DuplicateKeys {
- public:
-  bool operator()(int depth, Json::parse_event_t event, Json& parsed) {
-    const size_t level = static_cast<size_t>(depth);
-    if (event == Json::parse_event_t::object_start) {
-      keys_.resize(std::max(keys_.size(), level + 2));
-      keys_[level + 1].clear();
-    }
-    if (event == Json::parse_event_t::key) {
-      const auto& key = parsed.get_ref<const std::string&>();
-      if (!keys_[level].insert(key).second) found_.push_back(key);
-    }
-    return true;
-  }
-  const std::vector<std::string>& found() const { return found_; }
-
- private:
-  std::vector<std::set<std::string>> keys_;  // by depth
-  std::vector<std::string> found_;
-};
-
-absl::StatusOr<Json> ParseJson(absl::string_view text, const Place& place) {
-  if (JsonNesting(text) > kMaxJsonNesting) {
-    return place.Error("lists and objects are nested too deeply");
-  }
-  DuplicateKeys duplicates;
-  Json json;
-  try {
-    json = Json::parse(text.begin(), text.end(),
-                       [&](int depth, Json::parse_event_t event, Json& parsed) {
-                         return duplicates(depth, event, parsed);
-                       });
-  } catch (const Json::exception& error) {  // also a number beyond all
-    absl::string_view what = error.what();
-    // The library's own number of the error tells nothing to a user.
-    const size_t bracket = what.find("] ");
-    if (bracket != absl::string_view::npos) what.remove_prefix(bracket + 2);
-    return place.Error(absl::StrCat("no JSON: ", Printable(what, 200)));
-  }
-  if (!duplicates.found().empty()) {
-    return place.Error(absl::StrCat("the key \"",
-                                    Printable(duplicates.found().front(), 80),
-                                    "\" stands twice in one object"));
-  }
-  return json;
-}
-
 absl::Status CheckKeys(const Json& object,
                        const std::vector<absl::string_view>& needed,
                        const std::vector<absl::string_view>& optional,
@@ -116,7 +67,7 @@ absl::Status CheckKeys(const Json& object,
     }
   }
   for (const absl::string_view key : needed) {
-    if (!object.contains(std::string(key))) {
+    if (!object.contains(key)) {
       return place.Error(absl::StrCat("the key \"", key, "\" is missing"));
     }
   }
@@ -200,8 +151,9 @@ size_t Declaration::VoterCount() const {
 absl::StatusOr<Declaration> ParseDeclaration(absl::string_view text,
                                              absl::string_view source) {
   const Place place(source, "");
-  const absl::StatusOr<Json> json = ParseJson(text, place);
-  if (!json.ok()) return json.status();
+  const absl::StatusOr<Json> json =
+      Json::Parse(text, Json::DuplicateKeys::kReject);
+  if (!json.ok()) return place.Error(Printable(json.status().message(), 200));
   absl::Status status =
       CheckKeys(*json, {"format", "members"}, {"ensemble_id"}, place);
   if (!status.ok()) return status;

@@ -15,7 +15,7 @@ library(
     deps = [
         "//coord/base",
         "//coord/client",
-        "//tools/cluster:cluster_file",
+        "//tools/cluster",
         "//tools/common",
     ],
 )
@@ -29,7 +29,7 @@ program(
     deps = [
         ":context",
         "//coord/base",
-        "//coord/rpc:steady_waits",
+        "//third_party/grpc_compat:steady_waits",
         "//tools/common",
         "//tools/quorate/shell",
         "//tools/quorate/verbs",

@@ -18,6 +18,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -134,6 +135,13 @@ absl::StatusOr<std::string> Context::Directory() const {
   return UsageError(
       "which cluster? Give --dir DIR or set QUORATE_DIR; to make one: "
       "quorate cluster up --dir DIR");
+}
+
+absl::StatusOr<ClusterContext> Context::Cluster() const {
+  ASSIGN_OR_RETURN(std::string directory, Directory());
+  ClusterContext cluster{console_, std::move(directory), options_.program};
+  if (options_.timeout) cluster.timeout = timeout();
+  return cluster;
 }
 
 absl::StatusOr<client::Pin> Context::StartingPin() const {

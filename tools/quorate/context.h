@@ -22,6 +22,7 @@
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
+#include "tools/cluster/cluster_context.h"
 #include "tools/common/console.h"
 
 namespace quorate::tools {
@@ -65,6 +66,8 @@ class Context {
   absl::StatusOr<std::vector<std::string>> Endpoints();
   // --dir or QUORATE_DIR. Usage: neither is given.
   absl::StatusOr<std::string> Directory() const;
+  // The arguments of the commands in tools/cluster. Fails like Directory().
+  absl::StatusOr<ClusterContext> Cluster() const;
 
   // The id of the ensemble that was seen before, 16 bytes; empty: none was. No
   // other may be changed (rule 22). Local: the pin file cannot be read.

@@ -14,7 +14,6 @@ folder_library(
         "//tests/faults/links",
         "//tests/faults/preload",
         "//tools/cluster",
-        "//tools/cluster:cluster_file",
         "//tools/common",
     ],
 )

@@ -17,7 +17,7 @@ folder_library(
         "//tests/faults/checkers",
         "//tests/faults/links",
         "//tests/faults/site",
-        "//tools/cluster:cluster_file",
+        "//tools/cluster",
         "//tools/common",
     ],
 )

@@ -12,7 +12,6 @@ folder_library(
         "//coord/client",
         "//proto/coord/v1:admin_proto",
         "//tools/cluster",
-        "//tools/cluster:cluster_file",
         "//tools/common",
         "//tools/drill",
         "//tools/quorate:context",

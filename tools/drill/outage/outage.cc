@@ -15,7 +15,6 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "nlohmann/json.hpp"
-#include "tools/cluster/cluster_up.h"
 #include "tools/cluster/find_program.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
@@ -101,10 +100,10 @@ absl::Status RunOutageDrill(Context& context, const OutageOptions& options) {
       ReadInput(options.input.empty() ? kDefaultInput : options.input);
   if (!input.ok()) return input.status();
   const absl::StatusOr<std::string> coordd =
-      FindCoordd(context, options.coordd, "");
+      FindProgram(context.options().program, "coordd", options.coordd, "");
   if (!coordd.ok()) return coordd.status();
   const absl::StatusOr<std::string> brokerd = FindProgram(
-      context, "brokerd", "--brokerd", "QUORATE_BROKERD", options.brokerd, "");
+      context.options().program, "brokerd", options.brokerd, "");
   if (!brokerd.ok()) return brokerd.status();
   absl::Status status = MakeOut(options.out);
   if (!status.ok()) return status;

@@ -13,7 +13,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
-#include "tools/cluster/cluster_up.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -29,6 +28,7 @@
 #include "tools/drill/timeline.h"
 #include "tools/drill/workplace.h"
 #include "tools/quorate/context.h"
+#include "tools/cluster/find_program.h"
 
 namespace quorate::tools {
 namespace {
@@ -123,7 +123,7 @@ absl::StatusOr<Shared> Prepare(Context& context, const DrillOptions& options,
     shared.zookeeper = *std::move(zookeeper);
     shared.modes.insert(shared.modes.begin(), Mode::kZooKeeper);
   }
-  absl::StatusOr<std::string> coordd = FindCoordd(context, options.coordd, "");
+  absl::StatusOr<std::string> coordd = FindProgram(context.options().program, "coordd", options.coordd, "");
   if (!coordd.ok()) return coordd.status();
   shared.coordd = *std::move(coordd);
   const absl::Status made =

@@ -17,7 +17,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
 #include "coord/client/session.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"

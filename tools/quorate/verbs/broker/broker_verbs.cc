@@ -15,7 +15,7 @@
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
 #include "broker/image/cluster_image.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/table.h"

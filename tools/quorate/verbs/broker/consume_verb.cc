@@ -29,7 +29,7 @@
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"

@@ -19,7 +19,7 @@
 #include "broker/dlq/replay.h"
 #include "broker/record/record_batch.h"
 #include "coord/client/error.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"

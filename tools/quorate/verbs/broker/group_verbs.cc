@@ -21,7 +21,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"

@@ -22,7 +22,7 @@
 #include "broker/dlq/spool.h"
 #include "broker/dlq/topic_dlq.h"
 #include "coord/client/error.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"

@@ -5,6 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_logs.h"
 #include "tools/cluster/cluster_up.h"
@@ -15,6 +16,16 @@
 
 namespace quorate::tools {
 namespace {
+
+// An action that calls `run` with the local cluster and `*arguments...`.
+template <typename Run, typename... Arguments>
+auto OnCluster(Context& context, Run run,
+               const std::shared_ptr<Arguments>&... arguments) {
+  return [&context, run, arguments...]() -> absl::Status {
+    ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+    return run(cluster, *arguments...);
+  };
+}
 
 void AddUp(Verb& group, Context& context) {
   auto options = std::make_shared<UpOptions>();
@@ -46,7 +57,7 @@ void AddUp(Verb& group, Context& context) {
       .Example("quorate cluster up --dir demo --members 5 --base-port 7000")
       .Example("quorate cluster up --dir demo --members 3 --brokers 3")
       .Example("quorate cluster up --dir copy --from-snapshot backup.snap")
-      .Does([options, &context] { return RunUp(context, *options); });
+      .Does(OnCluster(context, RunUp, options));
 }
 
 constexpr char kWhich[] =
@@ -55,14 +66,14 @@ constexpr char kWhich[] =
 // A verb that does something with one member or broker.
 void AddOne(Verb& group, Context& context, const std::string& name,
             const std::string& help,
-            absl::Status (*run)(Context&, const std::string&)) {
+            absl::Status (*run)(const ClusterContext&, const std::string&)) {
   auto member = std::make_shared<std::string>();
   group.AddVerb(name, help)
       .Positional("ID", member.get(), kWhich)
       .Example(absl::StrCat("quorate cluster ", name, " 2 --dir demo"))
       .Example(absl::StrCat("quorate cluster ", name, " leader --dir demo"))
       .Example(absl::StrCat("quorate cluster ", name, " broker-1 --dir demo"))
-      .Does([member, run, &context] { return run(context, *member); });
+      .Does(OnCluster(context, run, member));
 }
 
 void AddLogs(Verb& group, Context& context) {
@@ -73,7 +84,7 @@ void AddLogs(Verb& group, Context& context) {
       .Option("--lines", Number{&options->lines, 1, 1'000'000}, "N",
               "only the last so many")
       .Example("quorate cluster logs 1 --dir demo --lines 20 --follow")
-      .Does([options, &context] { return RunLogs(context, *options); });
+      .Does(OnCluster(context, RunLogs, options));
 }
 
 }  // namespace
@@ -85,10 +96,10 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
   AddUp(group, context);
   group.AddVerb("status", "print the members, the brokers and their processes")
       .Example("quorate cluster status --dir demo")
-      .Does([&context] { return RunClusterStatus(context); });
+      .Does(OnCluster(context, RunClusterStatus));
   group.AddVerb("down", "stop every broker and member; the data stays")
       .Example("quorate cluster down --dir demo")
-      .Does([&context] { return RunDown(context); });
+      .Does(OnCluster(context, RunDown));
   AddOne(group, context, "kill",
          "end a member or broker as a crash would (SIGKILL)", RunKill);
   AddOne(group, context, "pause", "stop its clock (SIGSTOP)", RunPause);
@@ -100,7 +111,7 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
       .AddVerb("add",
                "start one more member, which asks the others to be admitted")
       .Example("quorate cluster add --dir demo")
-      .Does([&context] { return RunAdd(context); });
+      .Does(OnCluster(context, RunAdd));
   AddLogs(group, context);
   AddProvisionVerbs(group, context);
 }

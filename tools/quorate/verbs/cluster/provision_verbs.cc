@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/membership/limits.h"
 #include "tools/cluster/resize.h"
 #include "tools/cluster/rolling_restart.h"
@@ -26,8 +27,32 @@ void AddProvisionOptions(Verb& verb, ProvisionOptions& options) {
               "does not answer (default 30s)");
 }
 
+absl::StatusOr<EnsembleContact::Options> ContactOptions(Context& context) {
+  EnsembleContact::Options contact;
+  ASSIGN_OR_RETURN(contact.endpoints, context.Endpoints());
+  ASSIGN_OR_RETURN(contact.ensemble_id, context.PinnedEnsemble());
+  contact.timeout_ms = context.timeout_ms();
+  return contact;
+}
+
+struct ApplyArguments {
+  std::string file;
+  bool dry_run = false;
+  ProvisionOptions provision;
+};
+
+absl::Status RunApply(Context& context, const ApplyArguments& arguments) {
+  const Console& console = context.console();
+  ASSIGN_OR_RETURN(const Declaration declaration,
+                   LoadDeclaration(arguments.file));
+  RemarkIfEven(console, declaration.VoterCount());
+  ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+  if (arguments.dry_run) return DryRun(console, declaration, contact);
+  return ApplyDeclaration(console, declaration, {contact, arguments.provision});
+}
+
 void AddApply(Verb& group, Context& context) {
-  auto options = std::make_shared<ApplyOptions>();
+  auto options = std::make_shared<ApplyArguments>();
   Verb verb = group.AddVerb(
       "apply",
       "move the running ensemble to a declared one, one safe step at a time; "
@@ -53,15 +78,17 @@ struct ResizeArguments {
 void AddResize(Verb& group, Context& context, const std::string& name,
                const std::string& help, int64_t most,
                const std::string& argument, const std::string& argument_help,
-               absl::Status (*run)(Context&, int64_t,
-                                   const ProvisionOptions&)) {
+               absl::Status (*run)(const ClusterContext&, int64_t,
+                                   const ApplyOptions&)) {
   auto arguments = std::make_shared<ResizeArguments>();
   Verb verb = group.AddVerb(name, help);
   verb.Positional(argument, Number{&arguments->number, 1, most}, argument_help);
   AddProvisionOptions(verb, arguments->provision);
   verb.Example(absl::StrCat("quorate cluster ", name, " 3 --dir demo"))
-      .Does([arguments, run, &context] {
-        return run(context, arguments->number, arguments->provision);
+      .Does([arguments, run, &context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+        return run(cluster, arguments->number, {contact, arguments->provision});
       });
 }
 
@@ -79,8 +106,11 @@ void AddRollingRestart(Verb& group, Context& context) {
       .Example("quorate cluster rolling-restart --dir demo")
       .Example(
           "quorate cluster rolling-restart --dir demo --coordd /opt/new/coordd")
-      .Does(
-          [options, &context] { return RunRollingRestart(context, *options); });
+      .Does([options, &context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        ASSIGN_OR_RETURN(options->ensemble_id, context.PinnedEnsemble());
+        return RunRollingRestart(cluster, *options);
+      });
 }
 
 }  // namespace
@@ -92,7 +122,10 @@ void AddProvisionVerbs(Verb& group, Context& context) {
       .AddVerb("export",
                "print who belongs to the ensemble, as cluster apply takes it")
       .Example("quorate cluster export --endpoints 127.0.0.1:7401")
-      .Does([&context] { return RunExport(context); });
+      .Does([&context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+        return RunExport(context.console(), contact);
+      });
   AddResize(group, context, "grow",
             "start members and let them vote, until there are N voters", kMost,
             "N", "how many voters there are to be", RunGrow);

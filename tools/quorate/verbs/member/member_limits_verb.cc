@@ -20,7 +20,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "coord/client/admin.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
@@ -151,7 +151,7 @@ void Print(const Console& console, uint64_t version,
     Json values;
     for (int i = 0; i < all.field_count(); ++i) {
       values[all.field(i)->name()] =
-          Json::parse(ValueOf(limits, *all.field(i)));
+          Json::Parse(ValueOf(limits, *all.field(i))).value();
     }
     console.out << Dump(
                        {{"configuration_version", version}, {"limits", values}})

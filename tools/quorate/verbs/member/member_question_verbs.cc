@@ -8,7 +8,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/client/admin.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"

@@ -5,7 +5,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/client/error.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/common/text.h"
 

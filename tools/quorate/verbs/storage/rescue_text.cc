@@ -12,7 +12,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/offline/rescue.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/text.h"
 
 namespace quorate::tools {

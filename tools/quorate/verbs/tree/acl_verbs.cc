@@ -12,7 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/types.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/text.h"

@@ -13,7 +13,7 @@
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"

@@ -18,7 +18,7 @@
 #include "absl/time/time.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/interrupt.h"
