@@ -13,7 +13,6 @@ folder_library(
         "//coord/client",
         "//coord/runtime",
         "//coord/runtime:file_system",
-        "@com_github_cliutils_cli11//:cli11",
         "@com_github_grpc_grpc//:grpc++",
     ],
 )

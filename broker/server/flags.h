@@ -3,21 +3,12 @@
 #ifndef QUORATE_BROKER_SERVER_FLAGS_H_
 #define QUORATE_BROKER_SERVER_FLAGS_H_
 
-#include <optional>
-#include <string>
-
 #include "broker/server/settings.h"
+#include "coord/runtime/server_flags.h"
 
 namespace quorate::broker {
 
-struct ParsedFlags {
-  // Nothing: the program ends, after it has printed `text`.
-  std::optional<Settings> settings;
-  // Of --help and --version (for stdout), or what is wrong with the flags: one
-  // line that says what was expected and what was found (for stderr).
-  std::string text;
-  bool is_error = false;
-};
+using ParsedFlags = server::FlagsResult<Settings>;
 
 ParsedFlags ParseFlags(int argc, const char* const* argv);
 

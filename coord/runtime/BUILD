@@ -9,9 +9,10 @@ folder_library(
     deps = [
         ":file_system",
         "//coord/base",
+        "@com_github_cliutils_cli11//:cli11",
         "@com_github_gabime_spdlog//:spdlog",
         "@com_github_nlohmann_json//:json",
-        "@com_github_yhirose_cpp_httplib//:httplib",
+        "@org_gnu_libmicrohttpd//:microhttpd",
     ],
 )
 
@@ -30,6 +31,7 @@ library(
 
 folder_tests(
     separate = [
+        "listener_test.cc",
         "open_files_test.cc",
         "signal_thread_test.cc",
     ],

@@ -1,8 +1,7 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program", "test")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
 
 folder_library(
     name = "server",
-    exclude = ["accept.cc"],
     deps = [
         "//coord/base",
         "//coord/consensus",
@@ -12,27 +11,17 @@ folder_library(
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/storage",
-        "@com_github_cliutils_cli11//:cli11",
         "@com_github_jupp0r_prometheus_cpp//core",
     ],
-)
-
-library(
-    name = "accept",
-    srcs = ["accept.cc"],
-    alwayslink = True,
-    deps = ["//coord/runtime"],
 )
 
 library(
     name = "main",
     srcs = ["main.cc"],
     deps = [
-        ":accept",
         ":server",
-        "//coord/rpc:operation_tags",
-        "//coord/rpc:steady_waits",
-        "//coord/rpc:window_updates",
+        "//third_party/grpc_compat:operation_tags",
+        "//third_party/grpc_compat:steady_waits",
         "//coord/runtime",
     ],
 )
@@ -45,21 +34,9 @@ program(
     deps = [":main"],
 )
 
-test(
-    name = "accept_test",
-    size = "small",
-    srcs = ["accept_test.cc"],
-    deps = [
-        ":accept",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
-    ],
-)
-
 folder_tests(
     args = ["$(rootpath :coordd)"],
     data = [":coordd"],
-    exclude = ["accept_test.cc"],
     separate = [
         "coordd_start_test.cc",
         "coordd_test.cc",

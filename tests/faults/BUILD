@@ -7,6 +7,7 @@ program(
     grpc = True,
     level = 0,
     deps = [
+        "//coord/runtime",
         "//tests/faults/checkers",
         "//tests/faults/nemesis",
         "//tests/faults/report",

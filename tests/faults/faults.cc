@@ -21,6 +21,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/runtime/command_line.h"
 #include "nlohmann/json.hpp"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/fault.h"
@@ -34,7 +35,6 @@
 #include "tests/faults/workloads/client_breakage.h"
 #include "tests/faults/workloads/holder.h"
 #include "tools/common/atomic_file.h"
-#include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -73,8 +73,7 @@ struct Flags {
   bool list = false;
 };
 
-void Declare(tools::CommandLine& line, Flags& flags) {
-  using tools::Number;
+void Declare(CommandLine& line, Flags& flags) {
   line.global()
       .Option("--minutes", Number{&flags.minutes, 1, 60 * 24 * 30}, "N",
               "how long, about [10]")
@@ -107,7 +106,7 @@ void Declare(tools::CommandLine& line, Flags& flags) {
 }
 
 // The process that the workload "ephemerals" kills; not for people.
-void DeclareHolder(tools::CommandLine& line) {
+void DeclareHolder(CommandLine& line) {
   const auto endpoints = std::make_shared<std::string>();
   const auto path = std::make_shared<std::string>();
   line.AddVerb(kHoldVerb, "hold an ephemeral znode (a workload starts this)")
@@ -291,11 +290,10 @@ int Main(int argc, char** argv) {
                   .out_is_terminal = isatty(STDOUT_FILENO) != 0,
                   .err_is_terminal = isatty(STDERR_FILENO) != 0};
   Flags flags;
-  tools::CommandLine line("faults", kDescription);
+  CommandLine line("faults", kDescription);
   Declare(line, flags);
   DeclareHolder(line);
-  const absl::StatusOr<tools::Action> action =
-      line.Parse({argv + 1, argv + argc});
+  const absl::StatusOr<Action> action = line.Parse({argv + 1, argv + argc});
   absl::Status status = action.status();
   console.json = flags.json;
   if (status.ok()) {

@@ -137,6 +137,7 @@ fuzz_target(
     runs = 5000,
     deps = [
         "//coord/base",
+        "//coord/runtime",
         "//tools/common",
     ],
 )

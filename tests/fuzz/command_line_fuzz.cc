@@ -13,8 +13,8 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/runtime/command_line.h"
 #include "tests/fuzz/fuzz.h"
-#include "tools/common/command_line.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 
@@ -28,10 +28,10 @@ struct Tool {
     line.AddVerb("put", "")
         .Positional("PATH", &path, "")
         .OptionalPositional("DATA", &data, "")
-        .Option("--version", tools::Number{&version, -1, 9}, "N", "")
+        .Option("--version", Number{&version, -1, 9}, "N", "")
         .Option("-t,--time", &time, "TIME", "")
         .Option("--tag", &tags, "TAG", "")
-        .Option("--colour", tools::Choice{&colour, {"red", "blue"}}, "C", "")
+        .Option("--colour", Choice{&colour, {"red", "blue"}}, "C", "")
         .Does(nothing);
     line.AddVerb("group", "")
         .AddVerb("list", "")
@@ -39,7 +39,7 @@ struct Tool {
         .Does(nothing);
   }
 
-  tools::CommandLine line{"tool", "A tool."};
+  CommandLine line{"tool", "A tool."};
   bool json = false;
   std::string path;
   std::optional<std::string> data;
@@ -52,7 +52,7 @@ struct Tool {
 
 void CheckCommand(const std::vector<std::string>& words) {
   Tool tool;
-  const absl::StatusOr<tools::Action> action = tool.line.Parse(words);
+  const absl::StatusOr<Action> action = tool.line.Parse(words);
   if (!action.ok()) {
     QUORATE_CHECK(tools::ExitCodeOf(action.status()) ==
                   tools::ExitCode::kUsage);

@@ -6,10 +6,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/runtime/command_line.h"
 #include "tools/bench/load.h"
 #include "tools/bench/load_op.h"
 #include "tools/common/atomic_file.h"
-#include "tools/common/command_line.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {

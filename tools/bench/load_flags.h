@@ -10,8 +10,8 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
+#include "coord/runtime/command_line.h"
 #include "tools/bench/load.h"
-#include "tools/common/command_line.h"
 
 namespace quorate::tools {
 

@@ -8,7 +8,6 @@ folder_library(
         "//coord/client",
         "//coord/runtime",
         "//coord/tree",
-        "@com_github_cliutils_cli11//:cli11",
     ],
 )
 

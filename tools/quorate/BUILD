@@ -15,6 +15,7 @@ library(
     deps = [
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//tools/cluster",
         "//tools/common",
     ],
@@ -29,6 +30,7 @@ program(
     deps = [
         ":context",
         "//coord/base",
+        "//coord/runtime",
         "//third_party/grpc_compat:steady_waits",
         "//tools/common",
         "//tools/quorate/shell",
@@ -41,6 +43,7 @@ folder_tests(
     deps = [
         ":context",
         "//coord/client",
+        "//coord/runtime",
         "//proto/coord/v1:coord_grpc",
         "//tools/common",
         "@com_github_grpc_grpc//:grpc++",

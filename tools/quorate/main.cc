@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/version.h"
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"

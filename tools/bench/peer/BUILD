@@ -16,6 +16,7 @@ program(
     srcs = ["peer_load.cc"],
     deps = [
         ":peer",
+        "//coord/runtime",
         "//tools/bench",
         "//tools/common",
     ],

@@ -6,6 +6,7 @@ folder_library(
     level = 1,
     deps = [
         "//coord/client",
+        "//coord/runtime",
         "//coord/tree",
         "//tools/common",
         "//tools/quorate:context",

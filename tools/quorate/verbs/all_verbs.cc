@@ -1,4 +1,4 @@
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/client_verbs.h"
 #include "tools/quorate/verbs/verbs.h"

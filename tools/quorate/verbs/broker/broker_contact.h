@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {

@@ -3,7 +3,7 @@
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBER_VERBS_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBER_VERBS_H_
 
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {

@@ -13,8 +13,8 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "coord/client/admin.h"
+#include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/common/command_line.h"
 #include "tools/common/console.h"
 #include "tools/quorate/context.h"
 

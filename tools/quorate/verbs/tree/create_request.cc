@@ -6,8 +6,8 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "coord/client/types.h"
+#include "coord/runtime/command_line.h"
 #include "coord/tree/node_kind.h"
-#include "tools/common/command_line.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 

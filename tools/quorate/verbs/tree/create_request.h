@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "coord/client/types.h"
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 
 namespace quorate::tools {
 

@@ -15,7 +15,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/types.h"
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/common/words.h"

@@ -1,4 +1,4 @@
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 
 #include <cstdint>
 #include <optional>
@@ -10,10 +10,8 @@
 #include "absl/time/time.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tools/common/exit_code.h"
-#include "tools/common/failure.h"
 
-namespace quorate::tools {
+namespace quorate {
 namespace {
 
 using ::testing::ElementsAre;
@@ -46,7 +44,7 @@ class CommandLineTest : public ::testing::Test {
   // The message of the error that `words` lead to.
   std::string ErrorOf(const std::vector<std::string>& words) {
     const absl::Status status = line_.Parse(words).status();
-    EXPECT_EQ(ExitCodeOf(status), ExitCode::kUsage) << status;
+    EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << status;
     return std::string(status.message());
   }
 
@@ -107,11 +105,12 @@ TEST_F(CommandLineTest, NoVerbIsNoAction) {
 
 TEST_F(CommandLineTest, ErrorsSayWhatIsWrong) {
   EXPECT_THAT(ErrorOf({"putt"}), HasSubstr("did you mean put?"));
-  EXPECT_THAT(ErrorOf({"group"}), HasSubstr("which verb? One of list"));
+  EXPECT_THAT(ErrorOf({"group"}),
+              HasSubstr("expected one of these commands: list"));
   EXPECT_THAT(ErrorOf({"group", "lits"}), HasSubstr("did you mean list?"));
   EXPECT_THAT(ErrorOf({"put"}), HasSubstr("PATH is required"));
   EXPECT_THAT(ErrorOf({"put", "a", "b", "c"}),
-              HasSubstr("one argument too many: \"c\""));
+              HasSubstr("unexpected argument \"c\""));
   EXPECT_THAT(ErrorOf({"put", "a", "--versoin", "1"}),
               HasSubstr("did you mean --version?"));
   EXPECT_THAT(ErrorOf({"put", "a", "--version", "10"}),
@@ -158,4 +157,4 @@ TEST(ParseTimeTest, Forms) {
 }
 
 }  // namespace
-}  // namespace quorate::tools
+}  // namespace quorate

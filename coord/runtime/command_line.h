@@ -9,12 +9,12 @@
 //   absl::StatusOr<Action> action = line.Parse({"get", "/config"});
 //
 // CLI11 is behind this header because it is slow to compile, and because its
-// errors are made the same everywhere: kind Usage, with what was expected and
-// what was found. Not thread-safe. What the options point to must live until
-// the parsed action has run.
+// errors are made the same everywhere: InvalidArgument, with what was expected
+// and what was found. Not thread-safe. What the options point to must live
+// until the parsed action has run.
 
-#ifndef QUORATE_TOOLS_COMMON_COMMAND_LINE_H_
-#define QUORATE_TOOLS_COMMON_COMMAND_LINE_H_
+#ifndef QUORATE_COORD_RUNTIME_COMMAND_LINE_H_
+#define QUORATE_COORD_RUNTIME_COMMAND_LINE_H_
 
 #include <cstdint>
 #include <functional>
@@ -34,15 +34,16 @@ namespace CLI {
 class App;
 }  // namespace CLI
 
-namespace quorate::tools {
+namespace quorate {
 
 using Action = std::function<absl::Status()>;
 
 // A whole number within bounds.
 struct Number {
-  std::variant<int64_t*, std::optional<int64_t>*> value;
+  std::variant<int64_t*, std::optional<int64_t>*, int32_t*, uint64_t*> value;
   int64_t min = 0;
   int64_t max = std::numeric_limits<int64_t>::max();
+  bool digits_only = false;  // reject a sign and white space
 };
 
 // One of a few words.
@@ -75,7 +76,13 @@ class Verb {
   // `--name VALUE`.
   Verb& Option(const std::string& names, Target target,
                const std::string& value_name, const std::string& help);
-  Verb& Flag(const std::string& names, bool* target, const std::string& help);
+  // With `negatable`, --name=false is accepted too.
+  Verb& Flag(const std::string& names, bool* target, const std::string& help,
+             bool negatable = false);
+  // Constraints between options that have been added, named as in "--dir".
+  Verb& Require(const std::string& name);
+  Verb& Needs(const std::string& name, const std::string& other);
+  Verb& Excludes(const std::string& name, const std::string& other);
   // A command that works as it stands; at least one for every verb.
   Verb& Example(const std::string& example);
   Verb& Does(Action action);
@@ -102,11 +109,19 @@ class CommandLine {
 
   // The options before (or behind) any verb.
   Verb& global() { return *root_; }
+  // Sets the text at the end of the help.
+  void SetFooter(const std::string& footer);
+  // Adds --version, which makes help() return `text`.
+  void AddVersionFlag(const std::string& text);
+  // Adds `--config FILE`: a TOML file of further options. Unknown keys are
+  // errors, and the command line takes precedence.
+  void AddConfigOption(const std::string& help);
+
   Verb AddVerb(const std::string& name, const std::string& help);
 
   // Stores the values and returns what to do: the verb's action; an empty one
-  // if there is no verb. Usage: see above. If help was asked for, the action is
-  // empty and help() is not.
+  // if there is no verb. Errors: see above. If help was asked for, the action
+  // is empty and help() is not.
   absl::StatusOr<Action> Parse(const std::vector<std::string>& arguments);
   const std::string& help() const { return help_; }
 
@@ -129,6 +144,6 @@ class CommandLine {
 // "10", "1.5s", "300ms"; nothing if it is no time, or below zero.
 std::optional<absl::Duration> ParseTime(const std::string& text);
 
-}  // namespace quorate::tools
+}  // namespace quorate
 
-#endif  // QUORATE_TOOLS_COMMON_COMMAND_LINE_H_
+#endif  // QUORATE_COORD_RUNTIME_COMMAND_LINE_H_

@@ -1,4 +1,4 @@
-#include "tools/common/command_line.h"
+#include "coord/runtime/command_line.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -21,9 +21,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
-#include "tools/common/failure.h"
 
-namespace quorate::tools {
+namespace quorate {
 
 struct Verb::Parsed {
   Action action;  // of the verb that was given
@@ -42,7 +41,9 @@ int64_t ParseNumber(const std::string& name, const Number& number,
                     const std::string& text) {
   int64_t value = 0;
   if (!absl::SimpleAtoi(text, &value) || value < number.min ||
-      value > number.max) {
+      value > number.max ||
+      (number.digits_only &&
+       !std::all_of(text.begin(), text.end(), absl::ascii_isdigit))) {
     const bool unbounded = number.max == std::numeric_limits<int64_t>::max();
     Refuse(name,
            unbounded ? absl::StrCat("a whole number, at least ", number.min)
@@ -78,7 +79,9 @@ struct Store {
   }
   void operator()(const Number& number) const {
     const int64_t parsed = ParseNumber(name, number, text);
-    std::visit([parsed](auto* value) { *value = parsed; }, number.value);
+    std::visit(
+        [parsed]<typename T>(T* value) { *value = static_cast<T>(parsed); },
+        number.value);
   }
   void operator()(const Choice& choice) const {
     if (std::find(choice.words.begin(), choice.words.end(), text) ==
@@ -219,13 +222,29 @@ Verb& Verb::OptionalPositional(const std::string& name, Target target,
 Verb& Verb::Option(const std::string& names, Target target,
                    const std::string& value_name, const std::string& help) {
   const std::vector<std::string> all = absl::StrSplit(names, ',');
-  AddOption(app_, names, all.back(), target, help)->type_name(value_name);
+  AddOption(app_, names, all.back(), target, help)->option_text(value_name);
   return *this;
 }
 
 Verb& Verb::Flag(const std::string& names, bool* target,
-                 const std::string& help) {
-  app_->add_flag(names, *target, help)->disable_flag_override();
+                 const std::string& help, bool negatable) {
+  app_->add_flag(names, *target, help)->disable_flag_override(!negatable);
+  return *this;
+}
+
+Verb& Verb::Require(const std::string& name) {
+  CLI::Option* option = app_->get_option(name);
+  option->required()->option_text(option->get_option_text() + " REQUIRED");
+  return *this;
+}
+
+Verb& Verb::Needs(const std::string& name, const std::string& other) {
+  app_->get_option(name)->needs(app_->get_option(other));
+  return *this;
+}
+
+Verb& Verb::Excludes(const std::string& name, const std::string& other) {
+  app_->get_option(name)->excludes(app_->get_option(other));
   return *this;
 }
 
@@ -260,6 +279,17 @@ CommandLine::CommandLine(const std::string& name,
 
 CommandLine::~CommandLine() = default;
 
+void CommandLine::SetFooter(const std::string& footer) { app_->footer(footer); }
+
+void CommandLine::AddVersionFlag(const std::string& text) {
+  app_->set_version_flag("--version", text, "Print the version and exit");
+}
+
+void CommandLine::AddConfigOption(const std::string& help) {
+  app_->set_config("--config", "", help)->option_text("FILE");
+  app_->allow_config_extras(CLI::config_extras_mode::error);
+}
+
 Verb CommandLine::AddVerb(const std::string& name, const std::string& help) {
   return root_->AddVerb(name, help);
 }
@@ -276,7 +306,10 @@ absl::StatusOr<Action> CommandLine::Parse(
     const CLI::App* group = Reached(*app_).get_parent();
     help_ = Reached(*app_).help(group == nullptr ? "" : FullName(*group));
     return Action();
-  } catch (const CLI::ParseError& error) {
+  } catch (const CLI::CallForVersion& version) {
+    help_ = absl::StrCat(version.what(), "\n");
+    return Action();
+  } catch (const CLI::Error& error) {
     return Explain(error.get_exit_code(), error.what());
   }
   return root_->parsed_->action;
@@ -291,25 +324,26 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));
     const std::vector<std::string> path = absl::StrSplit(FullName(verb), ' ');
-    return UsageError(absl::StrCat(FullName(verb), ": unknown option ", option,
-                                   Suggestion(OptionNames(path), option),
-                                   help));
+    return absl::InvalidArgumentError(
+        absl::StrCat(FullName(verb), ": unknown option ", option,
+                     Suggestion(OptionNames(path), option), help));
   }
   if (!word.empty() && !names.empty()) {
-    return UsageError(absl::StrCat("unknown verb \"", word, "\"",
-                                   Suggestion(names, word), help));
+    return absl::InvalidArgumentError(absl::StrCat(
+        "unknown command \"", word, "\"", Suggestion(names, word), help));
   }
   if (code == static_cast<int>(CLI::ExitCodes::ExtrasError)) {
-    return UsageError(absl::StrCat(
-        FullName(verb), ": one argument too many: ", "\"", word, "\"", help));
+    return absl::InvalidArgumentError(absl::StrCat(
+        FullName(verb), ": unexpected argument \"", word, "\"", help));
   }
   if (code == static_cast<int>(CLI::ExitCodes::RequiredError) &&
       !names.empty()) {
-    return UsageError(absl::StrCat(FullName(verb), ": which verb? One of ",
-                                   absl::StrJoin(names, ", "), help));
+    return absl::InvalidArgumentError(
+        absl::StrCat(FullName(verb), ": expected one of these commands: ",
+                     absl::StrJoin(names, ", "), help));
   }
-  return UsageError(absl::StrCat(FullName(verb), ": ",
-                                 absl::StripAsciiWhitespace(what), help));
+  return absl::InvalidArgumentError(absl::StrCat(
+      FullName(verb), ": ", absl::StripAsciiWhitespace(what), help));
 }
 
 std::vector<std::string> CommandLine::VerbNames(
@@ -341,4 +375,4 @@ std::vector<std::string> CommandLine::OptionNames(
   return names;
 }
 
-}  // namespace quorate::tools
+}  // namespace quorate
