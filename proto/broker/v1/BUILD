@@ -34,3 +34,8 @@ SERVICES = [
         "//proto/coord/v1:error_proto",
     ],
 ) for service in SERVICES]
+
+filegroup(
+    name = "files",
+    srcs = glob(["*.proto"]),
+)

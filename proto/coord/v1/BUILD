@@ -72,3 +72,8 @@ cc_grpc(
         ":tree_proto",
     ],
 )
+
+filegroup(
+    name = "files",
+    srcs = glob(["*.proto"]),
+)

@@ -8,3 +8,8 @@ cc_proto(
     name = "health_proto",
     srcs = ["health.proto"],
 )
+
+filegroup(
+    name = "files",
+    srcs = glob(["*.proto"]),
+)

@@ -1,0 +1,122 @@
+# What was released keeps working: programs, protos and stored data.
+
+load("//tools/build_rules:defs.bzl", "program", "test")
+
+# The plain rule and the released labels, as in a user's BUILD file.
+cc_binary(
+    name = "user_program",
+    testonly = True,
+    srcs = ["user_program.cc"],
+    copts = [
+        "-O0",
+        "-U_FORTIFY_SOURCE",
+    ],
+    deps = [
+        "//broker/client:admin",
+        "//broker/client:circuit_breaker",
+        "//broker/client:client_options",
+        "//broker/client:clock",
+        "//broker/client:cluster_view",
+        "//broker/client:consumed_record",
+        "//broker/client:consumer",
+        "//broker/client:dead_letter_queue",
+        "//broker/client:delivery",
+        "//broker/client:fake_cluster",
+        "//broker/client:fetch_core",
+        "//broker/client:message_id",
+        "//broker/client:offset_at",
+        "//broker/client:producer",
+        "//broker/client:producer_core",
+        "//broker/client:topic_partition",
+        "//broker/dlq:cut_letter",
+        "//broker/dlq:letter_topic",
+        "//broker/dlq:replay",
+        "//broker/dlq:spool",
+        "//broker/dlq:sqlite",
+        "//broker/dlq:topic_dlq",
+        "//broker/error:broker_error",
+        "//broker/error:error_wire",
+        "//broker/image:cluster_image",
+        "//broker/processor:processor",
+        "//broker/processor:run",
+        "//broker/record:record_batch",
+        "//coord/base:check",
+        "//coord/base:seeded_random",
+        "//coord/client/recipes:barrier",
+        "//coord/client/recipes:counter",
+        "//coord/client/recipes:double_barrier",
+        "//coord/client/recipes:group_membership",
+        "//coord/client/recipes:leader_election",
+        "//coord/client/recipes:lock",
+        "//coord/client/recipes:queue",
+        "//coord/client/recipes:read_write_lock",
+        "//coord/client:admin",
+        "//coord/client:error",
+        "//coord/client:error_detail",
+        "//coord/client:fencing_token",
+        "//coord/client:grpc_session",
+        "//coord/client:session",
+        "//coord/client:types",
+        "//coord/rpc:operation_tags",
+        "//coord/rpc:steady_waits",
+        "//coord/rpc:window_updates",
+        "@com_google_absl//absl/status",
+    ],
+)
+
+program(
+    name = "adopt_copy",
+    testonly = True,
+    srcs = ["adopt_copy.cc"],
+    level = 0,
+    deps = [
+        "//coord/base",
+        "//coord/runtime",
+        "//coord/storage",
+    ],
+)
+
+PROGRAMS = [
+    "//tools/quorate",
+    "//coord/server:coordd",
+    "//broker/server:brokerd",
+    ":adopt_copy",
+    ":user_program",
+]
+
+sh_test(
+    name = "stored_data_test",
+    size = "medium",
+    srcs = ["stored_data_test.sh"],
+    args = ["$(rootpath %s)" % label for label in PROGRAMS],
+    data = PROGRAMS + [
+        "describe.sh",
+        "holds.py",
+        "released/data.tar.xz",
+        "released/described.json",
+        "//tests/end_to_end:cluster.sh",
+    ],
+)
+
+genrule(
+    name = "current_protos",
+    srcs = ["//proto/%s/v1:files" % api for api in [
+        "broker",
+        "coord",
+        "health",
+    ]],
+    outs = ["current_protos.pb"],
+    cmd = "/usr/bin/protoc --proto_path=. --descriptor_set_out=$@ $(SRCS)",
+)
+
+test(
+    name = "protos_test",
+    size = "small",
+    srcs = ["protos_test.cc"],
+    data = [
+        "released/protos.pb",
+        ":current_protos",
+    ],
+    grpc = True,
+    deps = ["@com_google_protobuf//:protobuf"],
+)

@@ -1,0 +1,54 @@
+#!/bin/bash
+# The files that release 0.1.0 wrote open whole, and a user's program runs.
+# Usage: stored_data_test.sh QUORATE COORDD BROKERD ADOPT_COPY USER_PROGRAM
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source tests/end_to_end/cluster.sh
+# shellcheck source=tests/compatibility/describe.sh
+source tests/compatibility/describe.sh
+
+root=${PWD}
+here=${root}/tests/compatibility
+cd -- "${SCRATCH}"
+tar --extract --no-same-owner --file "${here}/released/data.tar.xz"
+"${root}/$4" cluster/member-1/data
+export QUORATE_DIR=cluster
+
+# cluster.json, the member's and the broker's directories, and the spool.
+quorate cluster up --coordd "${QUORATE_COORDD}" --brokerd "${root}/$3"
+describe > described.json
+holds() { /usr/bin/python3 "${here}/holds.py" "$@"; }
+holds "${here}/released/described.json" described.json ||
+  fail "stored data has changed"
+sed 's/"version":1/"version":2/' described.json > changed.json
+if holds "${here}/released/described.json" changed.json > /dev/null; then
+  fail "a changed version was not noticed"
+fi
+expect 1 NoAuth get /app/secret
+
+equal "$( (seq 40 && echo "from the library") | sort)" \
+  "$(quorate consume orders --group readers --until-end |
+    cat read_by_group.txt - | sort)" "what the group reads, before and after"
+
+quorate topic create later
+quorate dlq replay --spool spool.db
+equal "$(seq 101 103)" "$(quorate consume later --until-end | sort)" \
+  "replayed dead letters"
+
+# The processor's database has 41 effects, and adds only the new record's.
+mapfile -t addresses < <(sed -n 's/.*"address": "\(.*\)".*/\1/p' \
+  cluster/cluster.json)
+equal $'read: after the snapshot\nprocessed: 1, failures: 0' \
+  "$("${root}/$5" "${addresses[@]}" processor.db 42)" "the user's program"
+
+cluster_up restored --from-snapshot saved.snap
+expect 0 größe get /app --dir restored
+expect 0 "job 3" get /app/job-0000000003 --dir restored
+
+# The pin file names the first ensemble, and no other.
+expect 0 "after the snapshot" get /app --pin-file pin
+if quorate get /app --dir restored --pin-file pin --timeout 2s; then
+  fail "the pin file let another ensemble answer"
+fi
+
+report
