@@ -35,8 +35,6 @@ namespace {
 
 // How often a leader tells its digest, if there is a new one.
 constexpr int64_t kTellDigestMs = 1'000;
-// Room for so many messages to clients at first: half a batch.
-constexpr size_t kManyDeliveries = 64;
 // Fewer records are applied sooner than a message is sent.
 constexpr size_t kMuchToApply = 16;
 
@@ -48,9 +46,10 @@ Replica::Impl::Impl(const Options& options, Recovered recovered, uint64_t seed)
       core_(options.core, std::move(recovered.durable), random_.Next()),
       logged_at_start_(core_.log().last()),
       state_(std::move(recovered.state)),
-      history_(options.watch_history_bytes),
-      snapshotter_(options.snapshot_piece_bytes) {
-  history_.Reset(state_->applied());
+      outbox_(core_, options.core.address, counters_),
+      watch_dispatcher_(options_, connections_, outbox_, state_->applied()),
+      forwarder_(core_, outbox_, counters_),
+      snapshots_(options_, core_, outbox_.output().jobs, counters_) {
   RecallSessions();
   ObserveCore();
 }
@@ -63,9 +62,9 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   if (!stop_reason_.ok()) return;
   LeaveLeadership();
   reads_.Retry([this](ConnectionId id) { return connections_.Find(id); });
-  writes_.Tick(now_ms_, options_.resend_ms);
+  forwarder_.writes().Tick(now_ms_, options_.resend_ms);
   // Whatever is under way, nobody waits for company longer than this.
-  send_all_ = NumWaitingWrites() > 0;
+  forwarder_.StopWaiting();
   SendTouches();
   if (proposer_.has_value()) {
     counters_.sessions_expired += proposer_->Advance(elapsed_ms, wall_ms);
@@ -73,8 +72,8 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   TickDeadlines();
   AdvanceConnecting();
   CloseLeaderless();
-  snapshotter_.MakePiece(output_.jobs);
-  MaybeTakeSnapshot();
+  snapshots_.MakePiece();
+  snapshots_.TakeIfDue(*state_, now_ms_);
   TellDigest();
 }
 
@@ -82,7 +81,7 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
 // elected; but it can take no write until then.
 void Replica::Impl::LeaveLeadership() {
   const auto* leader = std::get_if<consensus::Leader>(&core_.role());
-  if (!install_.has_value() || leader == nullptr) return;
+  if (!snapshots_.IsInstalling() || leader == nullptr) return;
   if (!leader->transfer_to.IsNone()) return;
   // If nobody else can lead, it stays.
   core_.TransferLeadership(MemberId()).IgnoreError();
@@ -99,7 +98,7 @@ void Replica::Impl::ObserveCore() {
     proposer_.reset();
   }
   // It refers to the state, which a snapshot on its way will replace.
-  if (leads && !proposer_.has_value() && !install_.has_value()) {
+  if (leads && !proposer_.has_value() && !snapshots_.IsInstalling()) {
     proposer_.emplace(options_, core_, *state_);
     proposer_->SetDiskFull(disk_full_);
   }
@@ -115,14 +114,14 @@ void Replica::Impl::ObserveCore() {
   if (leader == leader_) return;
   leader_ = leader;
   refused_changes_.Clear();
-  writes_.SendAllAgain();
+  forwarder_.writes().SendAllAgain();
   for (const ConnectionId id : connections_.Connecting()) {
     connections_.Find(id)->asked_ms.reset();
   }
 }
 
 bool Replica::Impl::CanSend() const {
-  if (install_.has_value() || core_.leader().IsNone()) return false;
+  if (snapshots_.IsInstalling() || core_.leader().IsNone()) return false;
   if (core_.IsLeader()) return proposer_.has_value() && proposer_->IsReady();
   return state_->applied().epoch() == core_.epoch();
 }
@@ -138,7 +137,11 @@ Output Replica::Impl::TakeOutput() {
   const bool applies_now = std::exchange(applies_next_, false);
   do {
     if (stop_reason_.ok()) {
-      SendWrites();
+      forwarder_.Send(CanSend(), proposer_.has_value() ? &*proposer_ : nullptr,
+                      now_ms_, wall_ms_,
+                      [this](const WriteKey& key, const Verdict& verdict) {
+                        OnVerdict(key, verdict);
+                      });
       if (const std::optional<uint64_t> token = reads_.TakeNew()) {
         core_.RequestRead(*token);
       }
@@ -146,41 +149,41 @@ Output Replica::Impl::TakeOutput() {
     Absorb(core_.TakeOutput());
     if (!stop_reason_.ok()) break;
     applies_next_ = !applies_now && OthersCanBegin();
-    if (applies_next_) return std::exchange(output_, Output());
+    if (applies_next_) return outbox_.Take();
     ApplyCommitted();
     AdvanceConnecting();
   } while (stop_reason_.ok() &&
-           (reads_.HasNew() || (CanSend() && IsTimeToSend())));
-  TellSome();
+           (reads_.HasNew() || (CanSend() && forwarder_.IsTimeToSend())));
+  watch_dispatcher_.EndTurn();
+  outbox_.EndTurn();
   ++outputs_taken_;
-  watchers_told_ = 0;
-  told_before_ = told_bytes_;
-  looked_before_ = history_.looked_at();
-  return std::exchange(output_, Output());
+  return outbox_.Take();
 }
 
 // What is for peers and the disk need not wait until much is applied here: they
 // work meanwhile.
 bool Replica::Impl::OthersCanBegin() const {
-  const bool have_work =
-      !output_.jobs.empty() || !output_.consensus_messages.empty();
-  return have_work && to_apply_.size() >= kMuchToApply && !install_.has_value();
+  const bool have_work = !outbox_.output().jobs.empty() ||
+                         !outbox_.output().consensus_messages.empty();
+  return have_work && to_apply_.size() >= kMuchToApply &&
+         !snapshots_.IsInstalling();
 }
 
 void Replica::Impl::Absorb(consensus::Output output) {
   ObserveCore();
-  output_.consensus_messages.insert(
-      output_.consensus_messages.end(),
+  outbox_.output().consensus_messages.insert(
+      outbox_.output().consensus_messages.end(),
       std::make_move_iterator(output.messages.begin()),
       std::make_move_iterator(output.messages.end()));
-  output_.events.insert(output_.events.end(), output.events.begin(),
-                        output.events.end());
+  outbox_.output().events.insert(outbox_.output().events.end(),
+                                 output.events.begin(), output.events.end());
   if (!stop_reason_.ok()) {
     SaveExclusion(output);
     return;
   }
   if (output.persist_id != 0) {
-    output_.jobs.emplace_back(WriteBatch{output.persist_id, ToBatch(output)});
+    outbox_.output().jobs.emplace_back(
+        WriteBatch{output.persist_id, ToBatch(output)});
   }
   if (output.install_snapshot.has_value()) {
     BeginInstall(output.persist_id, *output.install_snapshot);
@@ -190,7 +193,7 @@ void Replica::Impl::Absorb(consensus::Output output) {
     to_apply_bytes_ += record.SizeBytes();
     to_apply_.push_back(std::move(record));
   }
-  if (install_.has_value()) BoundWaiting();
+  if (snapshots_.IsInstalling()) BoundWaiting();
   for (const consensus::ReadResult& read : output.reads) reads_.Answer(read);
 }
 
@@ -203,7 +206,8 @@ void Replica::Impl::SaveExclusion(const consensus::Output& output) {
   if (!state.removed && state.refusal.empty()) return;
   consensus::Output exclusion;
   exclusion.hard_state = state;
-  output_.jobs.emplace_back(WriteBatch{output.persist_id, ToBatch(exclusion)});
+  outbox_.output().jobs.emplace_back(
+      WriteBatch{output.persist_id, ToBatch(exclusion)});
 }
 
 void Replica::Impl::Stop(const absl::Status& why) {
@@ -218,23 +222,57 @@ void Replica::Impl::Stop(const absl::Status& why) {
       const QueuedRequest& asked = connection.queue.front();
       Reply reply = GiveUp(asked, goodbye);
       reply.tag = asked.request.tag;
-      Deliver(id, std::move(reply));
+      watch_dispatcher_.Send(id, std::move(reply));
       Forget(connection);
     } else {
       Close(connection, goodbye);
     }
   }
   reads_.Clear();
-  forwards_.clear();
-  num_forwarded_ = 0;
+  forwarder_.DropForwards();
   ForgetCommitted();
-  install_.reset();
-  snapshotter_.Failed();
+  snapshots_.Stop();
 }
 
 void Replica::Impl::SetDiskFull(bool full) {
   disk_full_ = full;
   if (proposer_.has_value()) proposer_->SetDiskFull(full);
+}
+
+// Rules 1 and 4; UNSAFE members hear nobody outside their own list.
+bool Replica::Impl::IsAdmissible(EnsembleId ensemble, MemberKey peer) const {
+  const EnsembleId own = core_.hard_state().ensemble;
+  if (!stop_reason_.ok() || own.IsNone() || ensemble != own) return false;
+  const consensus::Member* known = core_.configuration().Find(peer.id);
+  if (known == nullptr) return !core_.IsUnsafe();
+  return known->incarnation == peer.incarnation;
+}
+
+// The touches of its sessions may be among what is lost, and it has answered
+// their clients already.
+void Replica::Impl::PeerReconnected(EnsembleId ensemble, MemberKey peer) {
+  if (!proposer_.has_value() || !IsAdmissible(ensemble, peer)) return;
+  proposer_->TouchAllOf(peer.id);
+}
+
+void Replica::Impl::OnPeer(PeerEnvelope envelope) {
+  if (!IsAdmissible(envelope.ensemble, envelope.from)) return;
+  if (!envelope.to.IsNone() && envelope.to != core_.key().id) return;
+  const PeerMessage& message = envelope.message;
+  if (std::holds_alternative<Forward>(message)) {
+    forwarder_.AddForward(std::move(envelope));
+  } else if (const auto* refused = std::get_if<ForwardRefused>(&message)) {
+    OnForwardRefused(envelope, *refused);
+  } else if (const auto* attach = std::get_if<AttachSession>(&message)) {
+    OnAttachSession(envelope, *attach);
+  } else if (const auto* attached = std::get_if<SessionAttached>(&message)) {
+    OnAttached(*attached);
+  } else if (const auto* touches = std::get_if<SessionTouches>(&message)) {
+    OnTouches(envelope, *touches);
+  } else if (const auto* told = std::get_if<StateDigest>(&message)) {
+    const auto divergence = digests_.Told(told->zxid, told->digest);
+    if (divergence.has_value()) Diverged(*divergence);
+  }
 }
 
 void Replica::Impl::TellDigest() {
@@ -245,42 +283,16 @@ void Replica::Impl::TellDigest() {
   tell_digest_at_ms_ = now_ms_ + kTellDigestMs;
   for (const consensus::Member& member : core_.configuration().members()) {
     if (member.id == core_.key().id) continue;
-    SendToPeer(member.id, member.address,
-               StateDigest{newest->first, newest->second});
+    outbox_.SendToPeer(member.id, member.address,
+                       StateDigest{newest->first, newest->second});
   }
-}
-
-void Replica::Impl::Deliver(ConnectionId id, ServerMessage&& message) {
-  if (!fan_out_.IsEmpty()) {
-    const Connection* connection = connections_.Find(id);
-    if (connection != nullptr) TellRest(connection->session);
-  }
-  Append(id, std::move(message));
-}
-
-void Replica::Impl::Append(ConnectionId id, ServerMessage&& message) {
-  if (const auto* reply = std::get_if<Reply>(&message)) {
-    if (reply->not_taken) ++counters_.not_taken;
-  } else if (std::holds_alternative<WatchEvent>(message)) {
-    ++counters_.watch_events;
-  }
-  told_bytes_ += SizeOf(message);
-  if (output_.deliveries.empty()) output_.deliveries.reserve(kManyDeliveries);
-  output_.deliveries.push_back({id, std::move(message)});
-}
-
-void Replica::Impl::SendToPeer(MemberId to, const std::string& address,
-                               PeerMessage message) {
-  output_.peer_messages.push_back({core_.hard_state().ensemble, core_.key(),
-                                   options_.core.address, to, address,
-                                   std::move(message)});
 }
 
 Counters Replica::Impl::CountersNow() const {
   Counters counters = counters_;
   counters.connections = connections_.size();
   counters.sessions = state_->sessions().sessions().size();
-  counters.watches = watches_.size();
+  counters.watches = watch_dispatcher_.watches().size();
   counters.znodes = state_->tree().size();
   counters.waiting_requests = connections_.queued();
   counters.waiting_bytes = connections_.queued_bytes();
@@ -317,8 +329,8 @@ void Replica::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   impl_->Tick(elapsed_ms, wall_ms);
 }
 
-void Replica::SendGathered() { impl_->SendGathered(); }
-bool Replica::IsCrowded() const { return impl_->IsCrowded(); }
+void Replica::SendGathered() { impl_->forwarder().SendGathered(); }
+bool Replica::IsCrowded() const { return impl_->forwarder().IsUnderLoad(); }
 
 void Replica::Written(uint64_t id) { impl_->Written(id); }
 void Replica::StorageFailed(const absl::Status& status) { impl_->Stop(status); }
@@ -326,12 +338,9 @@ void Replica::SetDiskFull(bool full) { impl_->SetDiskFull(full); }
 void Replica::ReportFsync(int64_t fsync_ms) {
   impl_->core().ReportFsync(fsync_ms);
 }
-void Replica::SnapshotPieceWritten() {
-  impl_->snapshotter().PieceWritten();
-  impl_->snapshotter().MakePiece(impl_->jobs());
-}
+void Replica::SnapshotPieceWritten() { impl_->snapshots().PieceWritten(); }
 void Replica::SnapshotPublished(consensus::Zxid zxid, uint64_t size_bytes) {
-  impl_->SnapshotPublished(zxid, size_bytes);
+  impl_->snapshots().Published(zxid, size_bytes);
 }
 void Replica::SnapshotFailed(const absl::Status& status) {
   impl_->SnapshotFailed(status);
@@ -378,10 +387,12 @@ absl::Status Replica::TransferLeadership(MemberId target) {
 absl::Status Replica::TakeSnapshot() { return impl_->TakeSnapshot(); }
 
 void Replica::BeginSave(consensus::Zxid snapshot) {
-  impl_->BeginSave(snapshot);
+  impl_->snapshots().BeginSave(snapshot);
 }
 
-void Replica::EndSave(consensus::Zxid snapshot) { impl_->EndSave(snapshot); }
+void Replica::EndSave(consensus::Zxid snapshot) {
+  impl_->snapshots().EndSave(snapshot);
+}
 
 Output Replica::TakeOutput() { return impl_->TakeOutput(); }
 bool Replica::HasMoreOutput() const { return impl_->HasMoreOutput(); }
@@ -402,7 +413,7 @@ bool Replica::IsAttachedHere(tree::SessionId session) const {
 bool Replica::IsServing() const { return impl_->IsServing(); }
 absl::Status Replica::stop_reason() const { return impl_->stop_reason(); }
 absl::Status Replica::snapshot_failure() const {
-  return impl_->snapshot_failure();
+  return impl_->snapshots().last_failure();
 }
 bool Replica::disk_full() const { return impl_->disk_full(); }
 

@@ -1,20 +1,28 @@
 // Applying what is committed, and telling those who wait for it.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
+#include "coord/replica/error.h"
+#include "coord/replica/reads/queries.h"
 #include "coord/replica/replica_impl.h"
 #include "coord/replica/writes/write_reply.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
+#include "coord/tree/sessions.h"
+#include "coord/tree/state_machine.h"
 #include "coord/tree/txn/txn_codec.h"
 
 namespace quorate::replica {
@@ -24,14 +32,11 @@ namespace {
 // with goes on answering its peers.
 constexpr size_t kApplyRecords = 20'000;
 constexpr size_t kApplyBytes = 16 << 20;
-// Once so many watchers were told of changes, the next output goes on: some
-// milliseconds' work.
-constexpr size_t kTellWatchers = 10'000;
 
 }  // namespace
 
 void Replica::Impl::ApplyCommitted() {
-  if (install_.has_value()) return;
+  if (snapshots_.IsInstalling()) return;
   size_t bytes = 0;
   for (size_t i = 0; i < kApplyRecords && bytes < kApplyBytes; ++i) {
     if (!MayApplyNext()) break;
@@ -50,13 +55,12 @@ void Replica::Impl::ApplyCommitted() {
     if (!stop_reason_.ok()) return;
   }
   for (const ConnectionId id : reads_.TakeReady(state_->applied())) Pump(id);
-  MaybeTakeSnapshot();
+  snapshots_.TakeIfDue(*state_, now_ms_);
 }
 
 bool Replica::Impl::MayApplyNext() {
   if (to_apply_.empty()) return false;
-  while (fan_out_.IsFull() && watchers_told_ < kTellWatchers) TellSome();
-  if (watchers_told_ < kTellWatchers) return true;
+  if (watch_dispatcher_.MakeRoom()) return true;
   // What waits takes memory. A member that is so far behind goes on: its acks
   // come late then, and the leader sends less.
   return to_apply_bytes_ > options_.core.max_uncommitted_bytes;
@@ -68,7 +72,7 @@ void Replica::Impl::ForgetCommitted() {
 }
 
 absl::Status Replica::Impl::ApplyRecord(const consensus::Record& record) {
-  applied_bytes_ += record.SizeBytes();
+  snapshots_.CountApplied(record.SizeBytes());
   if (record.kind == consensus::RecordKind::kTxn) {
     const absl::StatusOr<tree::Txn> txn = tree::DecodeTxn(
         record.payload != nullptr ? *record.payload : absl::string_view());
@@ -94,7 +98,7 @@ absl::Status Replica::Impl::ApplyTxn(consensus::Zxid zxid,
   if (!applied.ok()) return applied.status();
   ++counters_.txns;
   if (proposer_.has_value()) proposer_->OnApplied(zxid, &txn);
-  TellWatchers(applied->events);
+  watch_dispatcher_.Notify(applied->events);
   TellAsker(zxid, txn, std::move(applied->result));
   return absl::OkStatus();
 }
@@ -132,55 +136,6 @@ bool Replica::Impl::MayBeStray(const Connection& connection,
           zxid.epoch() > connection.serve_at.epoch());
 }
 
-void Replica::Impl::TellWatchers(const tree::TreeEvents& events) {
-  if (events.empty()) return;
-  for (tree::WatchFiring& firing : watches_.Fire(events)) {
-    if (firing.sessions.size() > FanOut::kAtOnce) {
-      while (fan_out_.IsFull()) TellSome();
-      fan_out_.Add(std::move(firing));
-      continue;
-    }
-    for (const tree::SessionId session : firing.sessions) {
-      TellRest(session);
-      TellWatcher(session, firing);
-    }
-  }
-  history_.Add(events);
-}
-
-void Replica::Impl::TellWatcher(tree::SessionId session,
-                                const tree::WatchFiring& firing) {
-  ++watchers_told_;
-  const tree::TreeEvent& event = firing.event;
-  const Connection* connection = connections_.FindServing(session);
-  if (connection == nullptr) return;
-  if (!firing.gap.has_value() &&
-      !tree::Permits(*event.acl, tree::kRead, connection->identities)) {
-    return;
-  }
-  WatchEvent told;
-  told.type = event.type;
-  told.path = event.path;
-  told.zxid = event.zxid;
-  told.gap = firing.gap.has_value();
-  told.kind = firing.gap.value_or(told.kind);
-  Append(connection->id, std::move(told));
-}
-
-void Replica::Impl::TellSome() {
-  fan_out_.TakeSome(
-      [this](tree::SessionId session, const tree::WatchFiring& firing) {
-        TellWatcher(session, firing);
-      });
-}
-
-void Replica::Impl::TellRest(tree::SessionId session) {
-  fan_out_.TakeOf(session, [this](tree::SessionId watcher,
-                                  const tree::WatchFiring& firing) {
-    TellWatcher(watcher, firing);
-  });
-}
-
 void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
                               tree::TxnResult result) {
   if (const auto* create = std::get_if<tree::CreateSessionTxn>(&txn.body)) {
@@ -190,7 +145,8 @@ void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
     return OnSessionClosed(zxid, txn, std::move(result));
   }
   if (txn.request_id == 0) return;
-  const ConnectionId asker = writes_.Take({txn.session, txn.request_id, ""});
+  const ConnectionId asker =
+      forwarder_.writes().Take({txn.session, txn.request_id, ""});
   if (!asker.IsNone()) ++counters_.writes;
   if (txn.session.IsNone()) {
     Connection* call = connections_.Find(asker);
@@ -204,7 +160,8 @@ void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
   if (connection == nullptr) return;
   // Most often it is the next to be answered, and need not be looked up.
   if (IsNext(*connection, txn.request_id) &&
-      !AnswerNext(*connection, ReplyOf(zxid, std::move(result)), told_bytes_)) {
+      !AnswerNext(*connection, ReplyOf(zxid, std::move(result)),
+                  outbox_.client_bytes())) {
     return;
   }
   Pump(connection->id);
@@ -213,7 +170,8 @@ void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
 void Replica::Impl::OnSessionOpened(const tree::Txn& txn,
                                     const std::string& password) {
   opened_.Add(password, txn.session);
-  const ConnectionId asker = writes_.Take({tree::SessionId(), 0, password});
+  const ConnectionId asker =
+      forwarder_.writes().Take({tree::SessionId(), 0, password});
   Connection* connection = connections_.Find(asker);
   if (connection == nullptr) return;
   ++counters_.writes;
@@ -223,7 +181,7 @@ void Replica::Impl::OnSessionOpened(const tree::Txn& txn,
 
 void Replica::Impl::OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
                                     tree::TxnResult result) {
-  writes_.Take({txn.session, txn.request_id, ""});
+  forwarder_.writes().Take({txn.session, txn.request_id, ""});
   Connection* connection = connections_.FindServing(txn.session);
   if (connection == nullptr) return;
   const auto* asked =
@@ -235,7 +193,7 @@ void Replica::Impl::OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
     ++counters_.writes;
     Reply reply = ReplyOf(zxid, std::move(result));
     reply.tag = connection->queue.front().request.tag;
-    Deliver(connection->id, std::move(reply));
+    watch_dispatcher_.Send(connection->id, std::move(reply));
     return Close(*connection, absl::OkStatus());
   }
   Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
@@ -252,6 +210,180 @@ void Replica::Impl::Diverged(const Divergence& divergence) {
 std::string Replica::Impl::WhyDiverged() const {
   if (!core_.IsUnsafe()) return "";
   return "; histories that diverge are what UNSAFE static membership leads to";
+}
+
+void Replica::Impl::BeginInstall(uint64_t batch,
+                                 const consensus::SnapshotMeta& meta) {
+  snapshots_.BeginInstall(batch, meta.zxid, now_ms_);
+  ForgetCommitted();
+  proposer_.reset();
+}
+
+// Once that is more than the snapshot that is being loaded, and than what a
+// leader sends to a slow disk, it must send less. Not earlier, as a quorum may
+// need this member's acks.
+void Replica::Impl::BoundWaiting() {
+  core_.HoldAcks(to_apply_bytes_ > std::max(options_.core.max_uncommitted_bytes,
+                                            core_.snapshot()->size_bytes));
+}
+
+void Replica::Impl::BeginRollBack() {
+  ForgetCommitted();
+  if (snapshots_.IsInstalling()) return;  // the snapshot is on its way already
+  proposer_.reset();
+  if (!snapshots_.BeginRollBack(now_ms_)) {
+    TakeState(std::make_unique<tree::StateMachine>());
+  }
+}
+
+void Replica::Impl::Written(uint64_t id) {
+  if (!stop_reason_.ok()) return;
+  core_.Persisted(id);
+  snapshots_.Written(id);
+  ObserveCore();
+}
+
+void Replica::Impl::SnapshotLoaded(
+    absl::StatusOr<std::unique_ptr<tree::StateMachine>> state) {
+  const std::optional<consensus::Zxid> expected = snapshots_.Loaded();
+  if (!expected.has_value()) return;
+  if (!state.ok()) return Stop(state.status());
+  if ((*state)->applied() != *expected) {
+    return Stop(absl::DataLossError(absl::StrCat(
+        "the snapshot at ", consensus::ToString(*expected),
+        " holds the state at ", consensus::ToString((*state)->applied()))));
+  }
+  snapshots_.FinishInstall();
+  core_.HoldAcks(false);
+  TakeState(*std::move(state));
+}
+
+void Replica::Impl::TakeState(std::unique_ptr<tree::StateMachine> state) {
+  SettleReadsBeforeLoad(*state);
+  state_ = std::move(state);
+  snapshots_.ResetApplied();
+  watch_dispatcher_.ForgetHistory(state_->applied());
+  digests_.Clear();
+  RecallSessions();
+  ObserveCore();
+  TellVoters();
+  watch_dispatcher_.NotifyGaps(state_->applied());
+  SettleWritesAfterLoad();
+  for (const ConnectionId id : connections_.All()) {
+    Connection* connection = connections_.Find(id);
+    if (connection == nullptr ||
+        connection->state != Connection::State::kServing) {
+      continue;
+    }
+    TakeInAll(*connection);
+    Pump(id);
+  }
+}
+
+// Where a session was opened by a txn that was never applied here, its client
+// must be found by its password all the same.
+void Replica::Impl::RecallSessions() {
+  const tree::SessionTable::Map& sessions = state_->sessions().sessions();
+  auto session = sessions.end();
+  for (size_t i = std::min(sessions.size(), kRecentSessions); i > 0; --i) {
+    --session;
+  }
+  for (; session != sessions.end(); ++session) {
+    opened_.Add(session->second->password, session->first);
+  }
+}
+
+// A read in front of a write of its own connection that the new state contains
+// must not see it. At the head of the queue it can still be answered from the
+// old state, if that is new enough for it; else from neither.
+void Replica::Impl::SettleReadsBeforeLoad(const tree::StateMachine& next) {
+  for (const ConnectionId id : connections_.All()) {
+    Connection* connection = connections_.Find(id);
+    if (connection == nullptr || connection->is_call ||
+        connection->state != Connection::State::kServing) {
+      continue;
+    }
+    const tree::Session* then = next.sessions().Find(connection->session);
+    if (then == nullptr) continue;  // it is closed below
+    const auto contained_to = [&] {
+      for (size_t i = connection->queue.size(); i > 0; --i) {
+        const QueuedRequest& queued = connection->queue[i - 1];
+        const auto* write = std::get_if<WriteRequest>(&queued.request.body);
+        if (write != nullptr && queued.answer == nullptr &&
+            write->request_id <= then->last_request_id) {
+          return i - 1;
+        }
+      }
+      return size_t{0};
+    };
+    RefuseReads(*connection, contained_to(), true);
+    Pump(id);
+    connection = connections_.Find(id);
+    if (connection != nullptr) RefuseReads(*connection, contained_to(), false);
+  }
+}
+
+void Replica::Impl::RefuseReads(Connection& connection, size_t end,
+                                bool linearizable_only) {
+  for (size_t i = 0; i < end; ++i) {
+    QueuedRequest& queued = connection.queue[i];
+    const auto* read = std::get_if<ReadRequest>(&queued.request.body);
+    const bool waits = read != nullptr && IsLinearizable(*read) &&
+                       !reads_.IsReady(queued.read_token);
+    const bool shows = read != nullptr ||
+                       std::holds_alternative<AddWatch>(queued.request.body);
+    if (queued.answer != nullptr || !(linearizable_only ? waits : shows)) {
+      continue;
+    }
+    Reply& reply = queued.Answer(Reply());
+    reply.not_taken = true;
+    // A kind with which clients ask again here. That ends: only another write
+    // of theirs, or another snapshot, can overtake the read once more.
+    reply.status = Error(ErrorKind::kNoLeader,
+                         "what is read has been overtaken by a later write of "
+                         "the same connection; ask again");
+  }
+}
+
+// The txns of waiting writes may be among those that were never seen here. A
+// session remembers its results, and its password; of other writes nothing
+// tells what became of them.
+void Replica::Impl::SettleWritesAfterLoad() {
+  for (const ConnectionId id : connections_.All()) {
+    Connection* connection = connections_.Find(id);
+    if (connection != nullptr && !connection->is_call &&
+        connection->state == Connection::State::kServing &&
+        !state_->sessions().Has(connection->session)) {
+      Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
+    }
+  }
+  std::vector<tree::SessionId> opened;
+  for (const auto& [id, session] : state_->sessions().sessions()) {
+    const WriteKey key{tree::SessionId(), 0, session->password};
+    if (forwarder_.writes().Find(key) != nullptr) opened.push_back(id);
+  }
+  for (const tree::SessionId id : opened) {
+    tree::Txn txn;
+    txn.session = id;
+    OnSessionOpened(txn, state_->sessions().Find(id)->password);
+  }
+  for (const WriteKey& key : forwarder_.writes().Keys()) {
+    const PendingWrites::Write* write = forwarder_.writes().Find(key);
+    if (!key.session.IsNone()) {
+      const tree::Session* session = state_->sessions().Find(key.session);
+      if (session == nullptr || key.request_id <= session->last_request_id) {
+        forwarder_.writes().Take(key);
+      }
+    } else if (key.password.empty() && write->was_sent) {
+      Connection* call = connections_.Find(forwarder_.writes().Take(key));
+      if (call == nullptr) continue;
+      Reply reply;
+      reply.status = Error(ErrorKind::kUnknownOutcome,
+                           "the member was brought up to date by a snapshot; "
+                           "the write may or may not be applied");
+      AnswerCall(*call, std::move(reply));
+    }
+  }
 }
 
 }  // namespace quorate::replica

@@ -33,7 +33,7 @@ constexpr int64_t kAskAgainMs = 50;
 void Replica::Impl::Connect(ConnectionId id, const Hello& hello) {
   if (connections_.Find(id) != nullptr) return;
   const auto refuse = [&](const absl::Status& why) {
-    Deliver(id, Goodbye{why});
+    watch_dispatcher_.Send(id, Goodbye{why});
   };
   if (!stop_reason_.ok()) {
     return refuse(Error(ErrorKind::kStopped, stop_reason_.message()));
@@ -83,7 +83,8 @@ void Replica::Impl::Call(ConnectionId id, const consensus::ClientPin& pin,
                                         " clients are connected; use another "
                                         "member"));
   }
-  if (!refusal.status.ok()) return Deliver(id, std::move(refusal));
+  if (!refusal.status.ok())
+    return watch_dispatcher_.Send(id, std::move(refusal));
   Connection& connection = connections_.Add(id);
   connection.is_call = true;
   connection.pin = pin;
@@ -107,14 +108,14 @@ void Replica::Impl::AdvanceOne(ConnectionId id) {
   Connection* connection = connections_.Find(id);
   if (connection == nullptr) return;
   const Connection::State before = connection->state;
-  if (!install_.has_value()) Advance(*connection);
+  if (!snapshots_.IsInstalling()) Advance(*connection);
   connection = connections_.Find(id);
   if (connection == nullptr || connection->state == Connection::State::kServing)
     return;
   if (connection->state != before) return AdvanceOne(id);
   const int64_t waited_ms = now_ms_ - connection->since_ms;
   // That may take minutes, and the others serve.
-  if (install_.has_value() && waited_ms >= kPinWaitMs) {
+  if (snapshots_.IsInstalling() && waited_ms >= kPinWaitMs) {
     return Refuse(*connection,
                   Error(ErrorKind::kNotServing,
                         "the member is loading a snapshot; use another"));
@@ -183,14 +184,14 @@ void Replica::Impl::Refuse(Connection& connection, const absl::Status& why) {
   reply.tag = connection.queue.front().request.tag;
   reply.status = why;
   reply.not_taken = true;
-  Deliver(connection.id, std::move(reply));
+  watch_dispatcher_.Send(connection.id, std::move(reply));
   Forget(connection);
 }
 
 void Replica::Impl::OpenSession(Connection& connection) {
   // The client may have opened it before, and not been told.
   const WriteKey key{tree::SessionId(), 0, connection.password};
-  if (const PendingWrites::Write* write = writes_.Find(key)) {
+  if (const PendingWrites::Write* write = forwarder_.writes().Find(key)) {
     Close(*connections_.Find(write->connection),
           tree::Error(tree::ErrorCode::kSessionMoved, "",
                       "its client has come again"));
@@ -206,7 +207,7 @@ void Replica::Impl::OpenSession(Connection& connection) {
   open.body =
       tree::CreateSessionRequest{connection.timeout_ms, connection.password};
   connection.state = Connection::State::kOpening;
-  writes_.Add(connection.id, std::move(open));
+  forwarder_.writes().Add(connection.id, std::move(open));
 }
 
 void Replica::Impl::AskForSession(Connection& connection) {
@@ -220,7 +221,7 @@ void Replica::Impl::AskForSession(Connection& connection) {
                              connection.attachment};
   if (proposer_.has_value()) return OnAttached(proposer_->Attach(attach));
   const auto& follower = std::get<consensus::Follower>(core_.role());
-  SendToPeer(follower.leader, follower.leader_address, attach);
+  outbox_.SendToPeer(follower.leader, follower.leader_address, attach);
 }
 
 void Replica::Impl::OnAttached(const SessionAttached& attached) {
@@ -266,21 +267,21 @@ void Replica::Impl::WelcomeOrClose(Connection& connection) {
   // The client counts what it sends; here, requests cost a little more.
   welcome.max_outstanding_bytes = options_.max_outstanding_bytes / 8 * 7;
   welcome.voters = CurrentVoters();
-  Deliver(connection.id, std::move(welcome));
+  watch_dispatcher_.Send(connection.id, std::move(welcome));
   Touch(connection);
   TakeInAll(connection);
   Pump(connection.id);
 }
 
 void Replica::Impl::Close(Connection& connection, const absl::Status& status) {
-  Deliver(connection.id, Goodbye{status});
+  watch_dispatcher_.Send(connection.id, Goodbye{status});
   Forget(connection);
 }
 
 // What is in the log already comes out of it, and nobody here is told.
 void Replica::Impl::Forget(Connection& connection) {
   if (connection.state == Connection::State::kOpening) {
-    writes_.Take({tree::SessionId(), 0, connection.password});
+    forwarder_.writes().Take({tree::SessionId(), 0, connection.password});
   }
   for (const QueuedRequest& queued : connection.queue) {
     const auto* write = std::get_if<WriteRequest>(&queued.request.body);
@@ -289,15 +290,13 @@ void Replica::Impl::Forget(Connection& connection) {
         connection.is_call
             ? WriteKey{tree::SessionId(), queued.random_id, ""}
             : WriteKey{connection.session, write->request_id, ""};
-    const PendingWrites::Write* pending = writes_.Find(key);
+    const PendingWrites::Write* pending = forwarder_.writes().Find(key);
     if (pending != nullptr && pending->connection == connection.id) {
-      writes_.Take(key);
+      forwarder_.writes().Take(key);
     }
   }
   if (!connection.is_call && connection.state == Connection::State::kServing) {
-    watches_.RemoveSession(connection.session);
-    fan_out_.TakeOf(connection.session,
-                    [](tree::SessionId, const tree::WatchFiring&) {});
+    watch_dispatcher_.RemoveSession(connection.session);
   }
   connections_.Remove(connection.id);
 }
@@ -326,7 +325,8 @@ void Replica::Impl::SendTouches() {
   }
   if (touches.touches.empty()) return;
   const auto& follower = std::get<consensus::Follower>(core_.role());
-  SendToPeer(follower.leader, follower.leader_address, std::move(touches));
+  outbox_.SendToPeer(follower.leader, follower.leader_address,
+                     std::move(touches));
 }
 
 Voters Replica::Impl::CurrentVoters() const {
@@ -344,7 +344,7 @@ void Replica::Impl::TellVoters() {
     if (connection.is_call || connection.state != Connection::State::kServing) {
       continue;
     }
-    Deliver(id, Voters(voters));
+    watch_dispatcher_.Send(id, Voters(voters));
   }
 }
 
@@ -362,6 +362,32 @@ void Replica::Impl::CloseLeaderless() {
     Close(connection, Error(ErrorKind::kNoLeader,
                             absl::StrCat("no leader for ", leaderless_ms,
                                          " ms; use another member")));
+  }
+}
+
+void Replica::Impl::OnAttachSession(const PeerEnvelope& envelope,
+                                    const AttachSession& attach) {
+  SessionAttached answer;
+  if (proposer_.has_value()) {
+    answer = proposer_->Attach(attach);
+  } else {
+    answer.session = attach.session;
+    answer.attachment = attach.attachment;
+    answer.status = NotLeading();
+  }
+  outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                     std::move(answer));
+}
+
+void Replica::Impl::OnTouches(const PeerEnvelope& envelope,
+                              const SessionTouches& touches) {
+  if (!proposer_.has_value()) return;
+  for (const SessionTouches::Touch& touch : touches.touches) {
+    if (proposer_->Touch(touch.session, touch.attachment, envelope.from.id)) {
+      continue;
+    }
+    outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                       Moved(touch.session, touch.attachment));
   }
 }
 

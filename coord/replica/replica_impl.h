@@ -1,12 +1,12 @@
 // Replica::Impl: ties the parts of the replica together.
 //
-//   replica_connections.cc   a connection from Hello to Goodbye
-//   replica_requests.cc      requests: taking in, answering in order
-//   replica_writes.cc        writes on their way to the leader
-//   replica_peers.cc         messages of the other replicas
-//   replica_apply.cc         applying, and who is told
-//   replica_snapshots.cc     snapshots, made and installed
-//   replica.cc               the rest: time, outputs, stopping
+//   replica_connections.cc   a connection and its session, from Hello to
+//   Goodbye replica_requests.cc      requests: taking them in, answering them
+//   in order replica_apply.cc         applying committed records and loaded
+//   snapshots replica.cc               time, peers, outputs, stopping
+//
+// Watches, snapshots and the way of writes to the leader belong to
+// WatchDispatcher, SnapshotManager and WriteForwarder.
 //
 // REPLICA.md tells how they work together.
 
@@ -35,6 +35,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/digest_log.h"
 #include "coord/replica/options.h"
+#include "coord/replica/outbox.h"
 #include "coord/replica/output.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/reads/read_batches.h"
@@ -42,12 +43,11 @@
 #include "coord/replica/replica.h"
 #include "coord/replica/sessions/connections.h"
 #include "coord/replica/sessions/recent_sessions.h"
-#include "coord/replica/snapshots/snapshotter.h"
-#include "coord/replica/watches/fan_out.h"
-#include "coord/replica/watches/watch_history.h"
-#include "coord/replica/writes/pace.h"
+#include "coord/replica/snapshots/snapshot_manager.h"
+#include "coord/replica/watches/watch_dispatcher.h"
 #include "coord/replica/writes/pending_writes.h"
 #include "coord/replica/writes/proposer.h"
+#include "coord/replica/writes/write_forwarder.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/event.h"
 #include "coord/tree/session_id.h"
@@ -57,13 +57,6 @@
 #include "coord/tree/watches.h"
 
 namespace quorate::replica {
-
-// A snapshot that is about to replace the state.
-struct SnapshotInstall {
-  consensus::Zxid zxid;
-  uint64_t batch = 0;  // that installs it; 0: it is durable
-  size_t loads = 0;    // LoadSnapshots that were not answered
-};
 
 class Replica::Impl {
  public:
@@ -75,13 +68,20 @@ class Replica::Impl {
   void ObserveCore();
   Output TakeOutput();
   bool HasMoreOutput() const {
-    return !fan_out_.IsEmpty() || (!to_apply_.empty() && !install_.has_value());
+    return watch_dispatcher_.HasUnsentEvents() ||
+           (!to_apply_.empty() && !snapshots_.IsInstalling());
   }
   bool AppliesNext() const { return applies_next_; }
   // Ends everything (rule 21, and what else cannot be mended).
   void Stop(const absl::Status& why);
   Counters CountersNow() const;
   bool IsServing() const;
+  void OnPeer(PeerEnvelope envelope);
+  void PeerReconnected(EnsembleId ensemble, MemberKey peer);
+  absl::Status TakeSnapshot() { return snapshots_.Take(*state_); }
+  void SnapshotFailed(const absl::Status& status) {
+    snapshots_.Failed(status, now_ms_);
+  }
 
   // replica_connections.cc
   void Connect(ConnectionId id, const Hello& hello);
@@ -92,23 +92,7 @@ class Replica::Impl {
   // replica_requests.cc
   void Submit(ConnectionId id, ClientRequest request);
 
-  // replica_writes.cc
-  void SendGathered() {
-    send_all_ = NumWaitingWrites() > 0;
-    pace_.Silence(NumWaitingWrites() + NumWritesUnderWay());
-  }
-  bool IsCrowded() const { return pace_.IsCrowded(); }
-
-  // replica_peers.cc
-  void OnPeer(PeerEnvelope envelope);
-  void PeerReconnected(EnsembleId ensemble, MemberKey peer);
-
-  // replica_snapshots.cc
-  absl::Status TakeSnapshot();
-  void BeginSave(consensus::Zxid snapshot);
-  void EndSave(consensus::Zxid snapshot);
-  void SnapshotPublished(consensus::Zxid zxid, uint64_t size_bytes);
-  void SnapshotFailed(const absl::Status& status);
+  // replica_apply.cc
   void Written(uint64_t id);
   void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
@@ -116,14 +100,13 @@ class Replica::Impl {
   consensus::Core& core() { return core_; }
   const consensus::Core& core() const { return core_; }
   const tree::StateMachine& state() const { return *state_; }
-  const tree::Watches& watches() const { return watches_; }
+  const tree::Watches& watches() const { return watch_dispatcher_.watches(); }
   const Connections& connections() const { return connections_; }
-  Snapshotter& snapshotter() { return snapshotter_; }
+  SnapshotManager& snapshots() { return snapshots_; }
+  WriteForwarder& forwarder() { return forwarder_; }
   RefusedChanges& refused_changes() { return refused_changes_; }
   const RefusedChanges& refused_changes() const { return refused_changes_; }
-  std::vector<Job>& jobs() { return output_.jobs; }
   const absl::Status& stop_reason() const { return stop_reason_; }
-  const absl::Status& snapshot_failure() const { return snapshot_failure_; }
   bool disk_full() const { return disk_full_; }
   void SetDiskFull(bool full);
 
@@ -143,10 +126,7 @@ class Replica::Impl {
   static constexpr size_t kRecentSessions = 50'000;
   static constexpr size_t kRefusedChanges = 64;
   void TellDigest();
-  // Behind all that the connection is to be told of what it watches.
-  void Deliver(ConnectionId id, ServerMessage&& message);
-  void Append(ConnectionId id, ServerMessage&& message);
-  void SendToPeer(MemberId to, const std::string& address, PeerMessage message);
+  bool IsAdmissible(EnsembleId ensemble, MemberKey peer) const;
 
   // --- replica_connections.cc
   // Takes all connections that are not served as far as they get now.
@@ -171,6 +151,9 @@ class Replica::Impl {
   void TellVoters();
   // Clients that had better look for another member.
   void CloseLeaderless();
+  void OnAttachSession(const PeerEnvelope& envelope,
+                       const AttachSession& attach);
+  void OnTouches(const PeerEnvelope& envelope, const SessionTouches& touches);
 
   // --- replica_requests.cc
   void Enqueue(Connection& connection, ClientRequest request);
@@ -199,8 +182,8 @@ class Replica::Impl {
   Reply AnswerPing() const;
   // The head of the queue is the session's write of this number, and waits.
   bool IsNext(const Connection& connection, int64_t request_id) const;
-  // Answers the head of the queue; `told_before` is what told_bytes_ was before
-  // the answer was looked for. False: the connection is gone.
+  // Answers the head of the queue; `told_before` is the outbox's client_bytes()
+  // before the answer was looked for. False: the connection is gone.
   bool AnswerNext(Connection& connection, Reply&& reply, uint64_t told_before);
   // An answer told the connection so many bytes. False: with all that it was
   // answered since the last output, that is too much.
@@ -209,14 +192,6 @@ class Replica::Impl {
   // sent. Then it may be logged, and is not to be sent again elsewhere.
   Reply GiveUp(const QueuedRequest& asked, const absl::Status& why);
   void TickDeadlines();
-
-  // --- replica_writes.cc
-  void SendWrites();
-  size_t NumWaitingWrites() const;
-  // What waits is worth a batch; see pace.h.
-  bool IsTimeToSend();
-  size_t NumWritesUnderWay() const;
-  void ForwardWrites();
   void OnVerdict(const WriteKey& key, const Verdict& verdict);
   // The leader has not taken the write and never will because of what it was
   // sent.
@@ -224,16 +199,8 @@ class Replica::Impl {
   void RefuseSessionWrite(Connection& connection, int64_t request_id,
                           const absl::Status& why);
   void AnswerCall(Connection& connection, Reply reply);
-
-  // --- replica_peers.cc
-  bool IsAdmissible(EnsembleId ensemble, MemberKey peer) const;
-  void TakeForwards();
-  void OnForward(const PeerEnvelope& envelope, Forward& forward);
   void OnForwardRefused(const PeerEnvelope& envelope,
                         const ForwardRefused& refused);
-  void OnAttachSession(const PeerEnvelope& envelope,
-                       const AttachSession& attach);
-  void OnTouches(const PeerEnvelope& envelope, const SessionTouches& touches);
 
   // --- replica_apply.cc
   // Applies what is committed, up to a bound of work.
@@ -249,11 +216,6 @@ class Replica::Impl {
   // The write may have been proposed before the connection submitted it.
   static bool MayBeStray(const Connection& connection, consensus::Zxid zxid,
                          int64_t request_id);
-  void TellWatchers(const tree::TreeEvents& events);
-  void TellWatcher(tree::SessionId session, const tree::WatchFiring& firing);
-  // Of what waits in `fan_out_`: the next part, or all of one session.
-  void TellSome();
-  void TellRest(tree::SessionId session);
   void TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
                  tree::TxnResult result);
   void OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
@@ -262,11 +224,6 @@ class Replica::Impl {
   void Diverged(const Divergence& divergence);
   // Where a divergence comes from, if the members are UNSAFE.
   std::string WhyDiverged() const;
-
-  // --- replica_snapshots.cc
-  void MaybeTakeSnapshot();
-  void BeginSnapshot();
-  void GiveUpSuperseded(consensus::Zxid newest);
   void BeginInstall(uint64_t batch, const consensus::SnapshotMeta& meta);
   // What is committed waits until the state is loaded.
   void BoundWaiting();
@@ -279,7 +236,6 @@ class Replica::Impl {
   // Of the first `end` requests, those not answered that show the state, or
   // only the linearizable reads that wait for their confirmation.
   void RefuseReads(Connection& connection, size_t end, bool linearizable_only);
-  void TellGaps();
   // Notes the newest sessions of a state that was loaded in `opened_`.
   void RecallSessions();
   void SettleWritesAfterLoad();
@@ -295,10 +251,8 @@ class Replica::Impl {
   bool disk_full_ = false;
   absl::Status stop_reason_;
   Counters counters_;
-  Output output_;
+  Outbox outbox_;
   uint64_t outputs_taken_ = 0;
-  uint64_t told_bytes_ = 0;   // to all clients, ever
-  uint64_t told_before_ = 0;  // the same, when the last output was taken
 
   // Who leads, as it was seen last.
   std::pair<MemberId, consensus::Epoch> leader_;
@@ -310,19 +264,9 @@ class Replica::Impl {
   Connections connections_;
   std::vector<ConnectionId> touched_;
   RecentSessions opened_{kRecentSessions};  // anywhere in the ensemble
-  PendingWrites writes_;
-  // Writes of other members' clients that wait for the next batch, each a
-  // Forward, and how many writes they are.
-  std::vector<PeerEnvelope> forwards_;
-  size_t num_forwarded_ = 0;
-  Pace pace_;
-  bool send_all_ = false;  // with the next output, however few they are
+  WatchDispatcher watch_dispatcher_;
+  WriteForwarder forwarder_;
   ReadBatches reads_;
-  tree::Watches watches_;
-  FanOut fan_out_;
-  size_t watchers_told_ = 0;  // since the last output
-  WatchHistory history_;
-  uint64_t looked_before_ = 0;  // at events of it, when the last was taken
   DigestLog digests_;
   consensus::Zxid digest_told_;
   int64_t tell_digest_at_ms_ = 0;
@@ -330,16 +274,7 @@ class Replica::Impl {
   std::deque<consensus::Record> to_apply_;
   uint64_t to_apply_bytes_ = 0;
   bool applies_next_ = false;  // the last output came before that
-  Snapshotter snapshotter_;
-  consensus::Zxid saved_;       // the newest that is being saved; none: none is
-  size_t savers_ = 0;           // of it
-  uint64_t applied_bytes_ = 0;  // of log, since the last snapshot
-  uint64_t snapshot_bytes_ = 0;    // the same, when the one under way began
-  int64_t snapshot_after_ms_ = 0;  // after a failure: not before
-  absl::Status snapshot_failure_;  // of the last one that failed
-
-  // Until it is loaded, nothing is applied or answered.
-  std::optional<SnapshotInstall> install_;
+  SnapshotManager snapshots_;
 };
 
 }  // namespace quorate::replica

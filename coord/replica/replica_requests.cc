@@ -33,9 +33,6 @@ constexpr int64_t kSilentHeartbeats = 3;
 // for a client to read it. A frame can ask for many thousand times that, and
 // what this member has at hand is answered at once.
 constexpr uint64_t kMaxAnswerBytes = 64 << 20;
-// Most past events that are looked at in one output, for watches that are
-// resumed: some 50 ms' work, during which no heartbeat goes out.
-constexpr uint64_t kMaxLookedAt = 1'000'000;
 // Most that the client of one connection can have proved.
 constexpr size_t kMaxIdentities = 64;
 
@@ -117,7 +114,8 @@ void Replica::Impl::Enqueue(Connection& connection, ClientRequest request) {
 }
 
 void Replica::Impl::TakeInAll(Connection& connection) {
-  if (connection.state != Connection::State::kServing || install_.has_value()) {
+  if (connection.state != Connection::State::kServing ||
+      snapshots_.IsInstalling()) {
     return;
   }
   while (connection.taken_in < connection.queue.size()) {
@@ -179,9 +177,10 @@ void Replica::Impl::TakeInWrite(Connection& connection, QueuedRequest& queued,
   forwarded.body = std::move(write.body);  // only its number is needed here
   do {
     forwarded.request_id = static_cast<int64_t>(random_.Next() >> 1);
-  } while (forwarded.request_id == 0 || writes_.Find(KeyOf(forwarded)));
+  } while (forwarded.request_id == 0 ||
+           forwarder_.writes().Find(KeyOf(forwarded)));
   queued.random_id = forwarded.request_id;
-  writes_.Add(connection.id, std::move(forwarded));
+  forwarder_.writes().Add(connection.id, std::move(forwarded));
 }
 
 // A session's writes travel in the order of their numbers. What was applied, or
@@ -225,7 +224,7 @@ void Replica::Impl::TakeInSessionWrite(Connection& connection,
   forwarded.identities = connection.newest_identities;
   forwarded.body = std::move(write.body);  // only its number is needed here
   connection.last_forwarded = id;
-  writes_.Add(connection.id, std::move(forwarded));
+  forwarder_.writes().Add(connection.id, std::move(forwarded));
 }
 
 std::optional<Reply> Replica::Impl::RefuseNew(const Connection& connection,
@@ -251,13 +250,14 @@ void Replica::Impl::Pump(ConnectionId id, std::optional<int64_t> before) {
       return;
     }
     QueuedRequest& queued = connection->queue.front();
-    const bool may_look = connection->taken_in > 0 && !install_.has_value();
+    const bool may_look =
+        connection->taken_in > 0 && !snapshots_.IsInstalling();
     if (!may_look && queued.answer == nullptr) return;
     if (before.has_value() && queued.answer == nullptr) {
       const auto* write = std::get_if<WriteRequest>(&queued.request.body);
       if (write != nullptr && write->request_id >= *before) return;
     }
-    const uint64_t told_before = told_bytes_;
+    const uint64_t told_before = outbox_.client_bytes();
     std::optional<Reply> reply =
         TryAnswer(*connection, queued, before.has_value());
     if (!reply.has_value()) return;
@@ -280,12 +280,13 @@ bool Replica::Impl::AnswerNext(Connection& connection, Reply&& reply,
   reply.tag = next.request.tag;
   if (next.had_no_room) --connection.refused;
   connections_.Pop(connection);
-  Deliver(connection.id, std::move(reply));
+  watch_dispatcher_.Send(connection.id, std::move(reply));
   if (connection.is_call) {
     Forget(connection);
     return false;
   }
-  if (CountAnswer(connection, told_bytes_ - told_before)) return true;
+  if (CountAnswer(connection, outbox_.client_bytes() - told_before))
+    return true;
   Close(connection, Error(ErrorKind::kOverloaded,
                           absl::StrCat("more than ", kMaxAnswerBytes,
                                        " bytes were asked for at once")));
@@ -361,19 +362,19 @@ Reply Replica::Impl::AnswerRead(Connection& connection,
   if (NeedsSession(read.query) && connection.is_call) {
     return Failed(Error(ErrorKind::kBadRequest, "needs a session"));
   }
-  if (WantsWatch(read.query) && watches_.size() >= options_.max_watches) {
-    return NotTaken(
-        Error(ErrorKind::kOverloaded,
-              absl::StrCat(watches_.size(), " watches are set here")));
+  if (WantsWatch(read.query)) {
+    const absl::Status capacity = watch_dispatcher_.CheckCapacity();
+    if (!capacity.ok()) return NotTaken(capacity);
   }
-  if (told_bytes_ - told_before_ > options_.max_told_bytes) {
+  if (outbox_.client_bytes_in_turn() > options_.max_told_bytes) {
     return NotTaken(Error(ErrorKind::kOverloaded,
                           "too much is read at this member; try later"));
   }
   Answer answer = AnswerQuery(*state_, connection.identities,
                               connection.session, read.query);
   if (answer.watch.has_value()) {
-    watches_.Add(connection.session, answer.watch->path, answer.watch->kind);
+    watch_dispatcher_.watches().Add(connection.session, answer.watch->path,
+                                    answer.watch->kind);
   }
   ++(read.local ? counters_.reads_local : counters_.reads_linearizable);
   Reply reply;
@@ -390,46 +391,9 @@ Reply Replica::Impl::AnswerAddWatch(Connection& connection,
   }
   const absl::Status path = tree::ValidatePath(add.path);
   if (!path.ok()) return Failed(path);
-  if (watches_.size() >= options_.max_watches) {
-    return NotTaken(
-        Error(ErrorKind::kOverloaded,
-              absl::StrCat(watches_.size(), " watches are set here")));
-  }
-  const bool one_shot =
-      add.kind == tree::WatchKind::kData || add.kind == tree::WatchKind::kChild;
-  bool leave = true;
-  if (add.resume_after.has_value()) {
-    // After a member has gone, thousands may resume at once. Beyond a bound
-    // they are to look again.
-    const bool is_too_much =
-        told_bytes_ - told_before_ > options_.max_told_bytes / 32 ||
-        history_.looked_at() - looked_before_ > kMaxLookedAt;
-    const auto missed =
-        is_too_much ? std::nullopt
-                    : history_.After(*add.resume_after, add.path, add.kind);
-    if (!missed.has_value()) {
-      WatchEvent gap;
-      gap.path = add.path;
-      gap.zxid = state_->applied();
-      gap.gap = true;
-      gap.kind = add.kind;
-      Deliver(connection.id, std::move(gap));
-      leave = !one_shot;
-    } else {
-      // Fired or not told: either way a one-shot watch would be gone.
-      if (one_shot && !missed->empty()) leave = false;
-      for (const tree::TreeEvent& event : *missed) {
-        if (tree::Permits(*event.acl, tree::kRead, connection.identities)) {
-          WatchEvent told;
-          told.type = event.type;
-          told.path = event.path;
-          told.zxid = event.zxid;
-          Deliver(connection.id, std::move(told));
-        }
-      }
-    }
-  }
-  if (leave) watches_.Add(connection.session, add.path, add.kind);
+  const absl::Status capacity = watch_dispatcher_.CheckCapacity();
+  if (!capacity.ok()) return NotTaken(capacity);
+  watch_dispatcher_.Add(connection, add, state_->applied());
   Reply reply;
   reply.zxid = state_->applied();
   return reply;
@@ -442,10 +406,11 @@ Reply Replica::Impl::AnswerRemoveWatch(Connection& connection,
   }
   Reply reply;
   reply.zxid = state_->applied();
-  reply.status =
-      remove.kind.has_value()
-          ? watches_.Remove(connection.session, remove.path, *remove.kind)
-          : watches_.RemoveAny(connection.session, remove.path);
+  reply.status = remove.kind.has_value()
+                     ? watch_dispatcher_.watches().Remove(
+                           connection.session, remove.path, *remove.kind)
+                     : watch_dispatcher_.watches().RemoveAny(connection.session,
+                                                             remove.path);
   return reply;
 }
 
@@ -467,9 +432,9 @@ Reply Replica::Impl::AnswerPing() const {
 Reply Replica::Impl::GiveUp(const QueuedRequest& asked,
                             const absl::Status& why) {
   const WriteKey key{tree::SessionId(), asked.random_id, ""};
-  const PendingWrites::Write* write = writes_.Find(key);
+  const PendingWrites::Write* write = forwarder_.writes().Find(key);
   const bool may_be_logged = write != nullptr && write->was_sent;
-  writes_.Take(key);
+  forwarder_.writes().Take(key);
   if (!may_be_logged) return NotTaken(why);
   return Failed(
       Error(ErrorKind::kUnknownOutcome, "the write may or may not be applied"));
@@ -496,6 +461,92 @@ void Replica::Impl::TickDeadlines() {
       head.Answer(GiveUp(head, no_leader));
     }
     Pump(id);
+  }
+}
+
+void Replica::Impl::OnVerdict(const WriteKey& key, const Verdict& verdict) {
+  switch (verdict.kind) {
+    case Verdict::Kind::kTaken:
+      return;
+    case Verdict::Kind::kComing:
+      ++counters_.duplicates;
+      return;
+    case Verdict::Kind::kMoved:
+      if (Connection* connection = connections_.FindServing(key.session)) {
+        Close(*connection, tree::Error(tree::ErrorCode::kSessionMoved, ""));
+      }
+      return;
+    case Verdict::Kind::kRefused:
+      return OnRefused(key, verdict.why);
+  }
+}
+
+void Replica::Impl::OnRefused(const WriteKey& key, const absl::Status& why) {
+  if (why.ok() || absl::IsUnavailable(why))
+    return forwarder_.writes().Defer(key);
+  Connection* connection = connections_.Find(forwarder_.writes().Take(key));
+  if (connection == nullptr) return;
+  if (connection->is_call) {
+    Reply reply;
+    reply.status = why;
+    reply.not_taken = absl::IsResourceExhausted(why);
+    return AnswerCall(*connection, std::move(reply));
+  }
+  if (connection->state == Connection::State::kOpening) {
+    return Close(*connection, why);
+  }
+  RefuseSessionWrite(*connection, key.request_id, why);
+}
+
+// The writes behind it cannot be taken either: their numbers do not follow.
+void Replica::Impl::RefuseSessionWrite(Connection& connection,
+                                       int64_t request_id,
+                                       const absl::Status& why) {
+  for (size_t i = 0; i < connection.taken_in; ++i) {
+    QueuedRequest& queued = connection.queue[i];
+    const auto* write = std::get_if<WriteRequest>(&queued.request.body);
+    if (write == nullptr || queued.answer != nullptr ||
+        write->request_id < request_id) {
+      continue;
+    }
+    Reply& reply = queued.Answer(Reply());
+    if (write->request_id == request_id) {
+      reply.status = why;
+      reply.not_taken = absl::IsResourceExhausted(why);
+      continue;
+    }
+    forwarder_.writes().Take({connection.session, write->request_id, ""});
+    reply.not_taken = true;
+    reply.status =
+        Error(ErrorKind::kOutOfOrder,
+              absl::StrCat("write ", request_id,
+                           " was not taken; send all unanswered ones again"));
+  }
+  connection.refused_through =
+      std::max(connection.refused_through, connection.last_forwarded);
+  connection.last_forwarded =
+      std::min(connection.last_forwarded, request_id - 1);
+  ++connection.round;
+  Pump(connection.id);
+}
+
+void Replica::Impl::AnswerCall(Connection& connection, Reply reply) {
+  connection.queue.front().Answer(std::move(reply));
+  Pump(connection.id);
+}
+
+// An earlier leader's refusal says nothing of what was sent to this one.
+void Replica::Impl::OnForwardRefused(const PeerEnvelope& envelope,
+                                     const ForwardRefused& refused) {
+  if (envelope.from.id != core_.leader() || refused.epoch != core_.epoch()) {
+    return;
+  }
+  for (const ForwardRefused::Item& item : refused.items) {
+    const WriteKey key = {item.session, item.request_id, item.password};
+    const PendingWrites::Write* write = forwarder_.writes().Find(key);
+    // One of an earlier round was told to the client already.
+    if (write == nullptr || write->request.round != item.round) continue;
+    OnRefused(key, item.status);
   }
 }
 

@@ -1,0 +1,28 @@
+#include "coord/replica/outbox.h"
+
+#include <cstddef>
+#include <variant>
+
+namespace quorate::replica {
+
+// The capacity to begin with: half a batch.
+constexpr size_t kManyDeliveries = 64;
+
+void Outbox::SendToClient(ConnectionId id, ServerMessage&& message) {
+  if (const auto* reply = std::get_if<Reply>(&message)) {
+    if (reply->not_taken) ++counters_.not_taken;
+  } else if (std::holds_alternative<WatchEvent>(message)) {
+    ++counters_.watch_events;
+  }
+  client_bytes_ += SizeOf(message);
+  if (output_.deliveries.empty()) output_.deliveries.reserve(kManyDeliveries);
+  output_.deliveries.push_back({id, std::move(message)});
+}
+
+void Outbox::SendToPeer(MemberId to, const std::string& address,
+                        PeerMessage message) {
+  output_.peer_messages.push_back({core_.hard_state().ensemble, core_.key(),
+                                   address_, to, address, std::move(message)});
+}
+
+}  // namespace quorate::replica

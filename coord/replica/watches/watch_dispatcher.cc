@@ -1,0 +1,188 @@
+#include "coord/replica/watches/watch_dispatcher.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "coord/replica/error.h"
+#include "coord/tree/acl.h"
+
+namespace quorate::replica {
+namespace {
+
+// How many watchers one turn notifies: a few milliseconds of work.
+constexpr size_t kMaxNotifiedInTurn = 10'000;
+// Most past events that are looked at in one output, for watches that are
+// resumed: some 50 ms' work, during which no heartbeat goes out.
+constexpr uint64_t kMaxLookedAt = 1'000'000;
+
+}  // namespace
+
+WatchDispatcher::WatchDispatcher(const Options& options,
+                                 Connections& connections, Outbox& outbox,
+                                 consensus::Zxid applied)
+    : options_(options),
+      connections_(connections),
+      outbox_(outbox),
+      history_(options.watch_history_bytes) {
+  history_.Reset(applied);
+}
+
+absl::Status WatchDispatcher::CheckCapacity() const {
+  if (watches_.size() < options_.max_watches) return absl::OkStatus();
+  return Error(ErrorKind::kOverloaded,
+               absl::StrCat(watches_.size(), " watches are set here"));
+}
+
+void WatchDispatcher::Add(const Connection& connection, const AddWatch& add,
+                          consensus::Zxid applied) {
+  const bool one_shot =
+      add.kind == tree::WatchKind::kData || add.kind == tree::WatchKind::kChild;
+  bool leave = true;
+  if (add.resume_after.has_value()) {
+    // After a member has gone, thousands may resume at once. Beyond a bound
+    // they are to look again.
+    const bool is_too_much =
+        outbox_.client_bytes_in_turn() > options_.max_told_bytes / 32 ||
+        history_.looked_at() - looked_before_turn_ > kMaxLookedAt;
+    const auto missed =
+        is_too_much ? std::nullopt
+                    : history_.After(*add.resume_after, add.path, add.kind);
+    if (!missed.has_value()) {
+      WatchEvent gap;
+      gap.path = add.path;
+      gap.zxid = applied;
+      gap.gap = true;
+      gap.kind = add.kind;
+      Send(connection.id, std::move(gap));
+      leave = !one_shot;
+    } else {
+      // Fired or not told: either way a one-shot watch would be gone.
+      if (one_shot && !missed->empty()) leave = false;
+      for (const tree::TreeEvent& event : *missed) {
+        if (tree::Permits(*event.acl, tree::kRead, connection.identities)) {
+          WatchEvent told;
+          told.type = event.type;
+          told.path = event.path;
+          told.zxid = event.zxid;
+          Send(connection.id, std::move(told));
+        }
+      }
+    }
+  }
+  if (leave) watches_.Add(connection.session, add.path, add.kind);
+}
+
+void WatchDispatcher::RemoveSession(tree::SessionId session) {
+  watches_.RemoveSession(session);
+  fan_out_.TakeOf(session, [](tree::SessionId, const tree::WatchFiring&) {});
+}
+
+void WatchDispatcher::Notify(const tree::TreeEvents& events) {
+  if (events.empty()) return;
+  for (tree::WatchFiring& firing : watches_.Fire(events)) {
+    if (firing.sessions.size() > FanOut::kAtOnce) {
+      while (fan_out_.IsFull()) NotifySome();
+      fan_out_.Add(std::move(firing));
+      continue;
+    }
+    for (const tree::SessionId session : firing.sessions) {
+      NotifyRest(session);
+      NotifyWatcher(session, firing);
+    }
+  }
+  history_.Add(events);
+}
+
+void WatchDispatcher::Send(ConnectionId id, ServerMessage&& message) {
+  if (!fan_out_.IsEmpty()) {
+    const Connection* connection = connections_.Find(id);
+    if (connection != nullptr) NotifyRest(connection->session);
+  }
+  outbox_.SendToClient(id, std::move(message));
+}
+
+// What happened between the old state and the new one is not known. Watches
+// that stay, stay; the others have fired with this.
+void WatchDispatcher::NotifyGaps(consensus::Zxid applied) {
+  struct Watch {
+    tree::SessionId session;
+    std::string path;
+    uint8_t kinds;
+  };
+  std::vector<Watch> watches;
+  watches_.ForEach(
+      [&](absl::string_view path, tree::SessionId session, uint8_t kinds) {
+        watches.push_back({session, std::string(path), kinds});
+        return true;
+      });
+  for (const Watch& watch : watches) {
+    for (const tree::WatchKind kind :
+         {tree::WatchKind::kData, tree::WatchKind::kChild,
+          tree::WatchKind::kPersistent, tree::WatchKind::kRecursive}) {
+      if ((watch.kinds & static_cast<uint8_t>(kind)) == 0) continue;
+      if (kind == tree::WatchKind::kData || kind == tree::WatchKind::kChild) {
+        watches_.Remove(watch.session, watch.path, kind).IgnoreError();
+      }
+      const Connection* connection = connections_.FindServing(watch.session);
+      if (connection == nullptr) continue;
+      WatchEvent gap;
+      gap.path = watch.path;
+      gap.zxid = applied;
+      gap.gap = true;
+      gap.kind = kind;
+      Send(connection->id, std::move(gap));
+    }
+  }
+}
+
+bool WatchDispatcher::MakeRoom() {
+  while (fan_out_.IsFull() && notified_in_turn_ < kMaxNotifiedInTurn) {
+    NotifySome();
+  }
+  return notified_in_turn_ < kMaxNotifiedInTurn;
+}
+
+void WatchDispatcher::EndTurn() {
+  NotifySome();
+  notified_in_turn_ = 0;
+  looked_before_turn_ = history_.looked_at();
+}
+
+void WatchDispatcher::NotifyWatcher(tree::SessionId session,
+                                    const tree::WatchFiring& firing) {
+  ++notified_in_turn_;
+  const tree::TreeEvent& event = firing.event;
+  const Connection* connection = connections_.FindServing(session);
+  if (connection == nullptr) return;
+  if (!firing.gap.has_value() &&
+      !tree::Permits(*event.acl, tree::kRead, connection->identities)) {
+    return;
+  }
+  WatchEvent told;
+  told.type = event.type;
+  told.path = event.path;
+  told.zxid = event.zxid;
+  told.gap = firing.gap.has_value();
+  told.kind = firing.gap.value_or(told.kind);
+  outbox_.SendToClient(connection->id, std::move(told));
+}
+
+void WatchDispatcher::NotifySome() {
+  fan_out_.TakeSome(
+      [this](tree::SessionId session, const tree::WatchFiring& firing) {
+        NotifyWatcher(session, firing);
+      });
+}
+
+void WatchDispatcher::NotifyRest(tree::SessionId session) {
+  fan_out_.TakeOf(session, [this](tree::SessionId watcher,
+                                  const tree::WatchFiring& firing) {
+    NotifyWatcher(watcher, firing);
+  });
+}
+
+}  // namespace quorate::replica

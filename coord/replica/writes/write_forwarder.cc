@@ -1,0 +1,140 @@
+#include "coord/replica/writes/write_forwarder.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "coord/consensus/log/log_view.h"
+#include "coord/consensus/roles.h"
+#include "coord/replica/error.h"
+#include "coord/replica/writes/request_size.h"
+#include "coord/tree/error.h"
+
+namespace quorate::replica {
+
+// What one Forward carries at most, unless a single request is larger.
+constexpr size_t kForwardBytes = 512 << 10;
+constexpr size_t kForwardRequests = 1'000;
+
+absl::Status NotLeading() {
+  return Error(ErrorKind::kNoLeader, "this member does not lead");
+}
+
+SessionAttached Moved(tree::SessionId session, uint64_t attachment) {
+  SessionAttached moved;
+  moved.session = session;
+  moved.attachment = attachment;
+  moved.status = tree::Error(tree::ErrorCode::kSessionMoved, "",
+                             "the session is used by another connection");
+  return moved;
+}
+
+void WriteForwarder::AddForward(PeerEnvelope envelope) {
+  num_forwarded_ += std::get<Forward>(envelope.message).requests.size();
+  forwards_.push_back(std::move(envelope));
+}
+
+void WriteForwarder::DropForwards() {
+  forwards_.clear();
+  num_forwarded_ = 0;
+}
+
+void WriteForwarder::SendGathered() {
+  StopWaiting();
+  pace_.Silence(NumWaiting() + NumInFlight());
+}
+
+size_t WriteForwarder::NumInFlight() const {
+  if (!core_.IsLeader()) return writes_.num_under_way();
+  const consensus::LogView& log = core_.log();
+  if (!log.Contains(core_.commit())) return 0;
+  return static_cast<size_t>(log.RecordsAfter(core_.commit()));
+}
+
+bool WriteForwarder::IsTimeToSend() {
+  const size_t waiting = NumWaiting();
+  if (waiting == 0) return false;
+  pace_.Observe(waiting, NumInFlight());
+  // What a follower sends waits again at the leader: less company will do here.
+  return send_all_ || pace_.IsBatch(core_.IsLeader() ? waiting : 2 * waiting);
+}
+
+void WriteForwarder::Send(bool can_send, Proposer* proposer, int64_t now_ms,
+                          int64_t wall_ms, OnVerdict on_verdict) {
+  // A member that does not lead refuses forwards at once.
+  if (!can_send || !core_.IsLeader()) ProposeForwards(proposer, wall_ms);
+  if (!can_send || !IsTimeToSend()) return;
+  send_all_ = false;
+  pace_.Sent();
+  ProposeForwards(proposer, wall_ms);
+  if (proposer == nullptr) return ForwardToLeader(now_ms);
+  while (PendingWrites::Write* write = writes_.NextToSend(now_ms)) {
+    const WriteKey key = KeyOf(write->request);
+    on_verdict(key, proposer->Take(write->request, wall_ms));
+  }
+}
+
+void WriteForwarder::ForwardToLeader(int64_t now_ms) {
+  const auto& follower = std::get<consensus::Follower>(core_.role());
+  Forward forward;
+  forward.epoch = core_.epoch();
+  size_t bytes = 0;
+  const auto send = [&] {
+    if (forward.requests.empty()) return;
+    outbox_.SendToPeer(
+        follower.leader, follower.leader_address,
+        Forward{forward.epoch, std::exchange(forward.requests, {})});
+    bytes = 0;
+  };
+  forward.requests.reserve(std::min(writes_.num_unsent(), kForwardRequests));
+  while (const PendingWrites::Write* write = writes_.NextToSend(now_ms)) {
+    const size_t size = SizeOf(write->request);
+    if (bytes + size > kForwardBytes ||
+        forward.requests.size() >= kForwardRequests) {
+      send();
+    }
+    bytes += size;
+    forward.requests.push_back(write->request);
+  }
+  send();
+}
+
+void WriteForwarder::ProposeForwards(Proposer* proposer, int64_t wall_ms) {
+  for (PeerEnvelope& envelope : std::exchange(forwards_, {})) {
+    Propose(envelope, proposer, wall_ms);
+  }
+  num_forwarded_ = 0;
+}
+
+void WriteForwarder::Propose(PeerEnvelope& envelope, Proposer* proposer,
+                             int64_t wall_ms) {
+  auto& forward = std::get<Forward>(envelope.message);
+  ForwardRefused refused;
+  refused.epoch = forward.epoch;
+  uint64_t moved = 0;  // the attachment that was told last
+  for (ForwardedRequest& request : forward.requests) {
+    const bool leads =
+        proposer != nullptr && proposer->epoch() == forward.epoch;
+    const Verdict verdict =
+        leads ? proposer->Take(request, wall_ms)
+              : Verdict{Verdict::Kind::kRefused, NotLeading()};
+    if (verdict.kind == Verdict::Kind::kRefused) {
+      WriteKey key = KeyOf(request);
+      refused.items.push_back({key.session, key.request_id,
+                               std::move(key.password), request.round,
+                               verdict.why});
+    } else if (verdict.kind == Verdict::Kind::kMoved &&
+               request.attachment != moved) {
+      moved = request.attachment;
+      outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                         Moved(request.session, moved));
+    } else if (verdict.kind == Verdict::Kind::kComing) {
+      ++counters_.duplicates;
+    }
+  }
+  if (refused.items.empty()) return;
+  outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                     std::move(refused));
+}
+
+}  // namespace quorate::replica
