@@ -23,6 +23,8 @@
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/founder.h"
+#include "coord/consensus/membership/joiner.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
@@ -134,7 +136,7 @@ void Core::StartRole() {
   if (!hard_state_.refusal.empty()) {
     return Stop({Rule::kIncarnation, hard_state_.refusal, {}, {}});
   }
-  if (MintedInVain()) {
+  if (Founder::MintedInVain(*this)) {
     hard_state_.ensemble = EnsembleId();
     return StartFounding();
   }
@@ -253,7 +255,60 @@ bool Core::AdmissibleSender(const Envelope& envelope) {
   return true;
 }
 
+void Core::StartFounding() {
+  if (auto refusal = Founder::CheckManifest(*this)) {
+    return Stop(*std::move(refusal));
+  }
+  hard_state_.manifest_hash = options_.manifest->Hash();
+  SaveHardState();
+  Founding founding;
+  founding.confirmed[hard_state_.member] = {hard_state_.incarnation, now_ms_};
+  role_ = std::move(founding);
+}
+
+void Core::EnterEnsemble(EnsembleId ensemble) {
+  hard_state_.ensemble = ensemble;
+  SaveHardState();
+  BecomeFollower(MemberId(), "");
+  ResetElectionTimer();
+}
+
+// The addresses that this member was told about, in turn, but its own.
+std::string Core::NextAddress() {
+  std::vector<std::string> addresses = options_.seeds;
+  if (configuration().version() != 0) {
+    addresses.clear();
+    for (const Member& member : configuration().members()) {
+      addresses.push_back(member.address);
+    }
+  } else if (options_.manifest.has_value()) {
+    for (const Manifest::Founder& founder : options_.manifest->founders) {
+      addresses.push_back(founder.address);
+    }
+  }
+  addresses.erase(
+      std::remove(addresses.begin(), addresses.end(), options_.address),
+      addresses.end());
+  if (addresses.empty()) return "";
+  return addresses[next_address_++ % addresses.size()];
+}
+
+std::string Core::WaitsFor() const {
+  if (const auto* founding = std::get_if<Founding>(&role_)) {
+    return Founder::WaitsFor(*this, *founding);
+  }
+  if (const auto* joining = std::get_if<Joining>(&role_)) {
+    return absl::StrCat("waiting to be admitted",
+                        joining->last_refusal.reason.empty() ? "" : ": ",
+                        joining->last_refusal.reason);
+  }
+  return "";
+}
+
 void Core::Dispatch(const Envelope& envelope) {
+  const auto founder = [this] {
+    return Founder(*this, *this, std::get_if<Founding>(&role_));
+  };
   std::visit(
       Overloaded{
           [&](const PreVote& m) { OnPreVote(envelope, m); },
@@ -272,11 +327,15 @@ void Core::Dispatch(const Envelope& envelope) {
           [&](const SnapshotAck& m) { OnSnapshotAck(envelope, m); },
           [&](const ReadRequest& m) { OnReadRequest(envelope, m); },
           [&](const ReadReply& m) { OnReadReply(envelope, m); },
-          [&](const FoundingConfirm& m) { OnFoundingConfirm(envelope, m); },
-          [&](const Founded& m) { OnFounded(envelope, m); },
-          [&](const FoundingVeto& m) { OnFoundingVeto(envelope, m); },
+          [&](const FoundingConfirm& m) { founder().OnConfirm(envelope, m); },
+          [&](const Founded& m) { founder().OnFounded(envelope, m); },
+          [&](const FoundingVeto& m) { founder().OnVeto(envelope, m); },
           [&](const JoinRequest&) { OnJoinRequest(envelope); },
-          [&](const JoinReply& m) { OnJoinReply(envelope, m); },
+          [&](const JoinReply& m) {
+            if (auto* joining = std::get_if<Joining>(&role_)) {
+              Joiner(*this, *this, *joining).OnReply(envelope, m);
+            }
+          },
           [&](const Refused& m) { OnRefused(envelope, m); },
       },
       envelope.message);
@@ -286,9 +345,9 @@ void Core::Tick(int64_t elapsed_ms) {
   if (IsStopped()) return;
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
   if (auto* founding = std::get_if<Founding>(&role_)) {
-    TickFounding(*founding);
+    Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
-    TickJoining(*joining);
+    Joiner(*this, *this, *joining).Tick();
   } else if (IsLeader()) {
     TickLeader();
   } else {

@@ -27,7 +27,6 @@
 #include <variant>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -39,6 +38,7 @@
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/rule.h"
@@ -60,7 +60,7 @@ enum class ChangeState {
 };
 absl::string_view ChangeStateName(ChangeState state);
 
-class Core {
+class Core final : private BootstrapActions {
  public:
   // `recovered` is what the driver found on disk; for an empty disk its hard
   // state names only the member id and a freshly drawn incarnation, and must be
@@ -174,20 +174,22 @@ class Core {
   bool AdmissibleSender(const Envelope& envelope);
   void RefuseOtherEnsemble(const Envelope& envelope);
   void Dispatch(const Envelope& envelope);
-  void Stop(Refusal why);
+  void Stop(Refusal why) override;
   void Send(const Envelope& to, Message message);  // answers `to`
   void SendTo(const Member& member, Message message);
-  void SendTo(MemberId id, const std::string& address, Message message);
+  void SendTo(MemberId id, const std::string& address,
+              Message message) override;
   // Sends once the newest hard state is durable.
-  void SendDurably(MemberId id, const std::string& address, Message message);
+  void SendDurably(MemberId id, const std::string& address,
+                   Message message) override;
   Envelope MakeEnvelope(MemberId id, const std::string& address,
                         Message message) const;
   void Refuse(const Envelope& envelope, Refusal refusal);
-  void Count(Rule rule, MemberId peer, const std::string& reason = "");
-  void Emit(Event event) { output_.events.push_back(event); }
+  void Count(Rule rule, MemberId peer, const std::string& reason = "") override;
+  void Emit(Event event) override { output_.events.push_back(event); }
   // What `hard_state_` says now is to be made durable.
   void SaveHardState() { output_.hard_state = hard_state_; }
-  void AppendToLog(Record record);
+  void AppendToLog(Record record) override;
   void TruncateLog(Zxid zxid);
   void ResetLog(const SnapshotMeta& meta);
   void HandOutCommitted();
@@ -198,25 +200,9 @@ class Core {
   const Configuration& Effective() const;
   bool MayCampaign() const;
   bool SettledAway(MemberId id) const;
-
-  // founding.cc: founders and joiners.
   void StartFounding();
-  void TickFounding(Founding& founding);
-  void TellMissing(Founding& founding);
-  std::string MissingFounders(const Founding& founding) const;
-  void TickJoining(Joining& joining);
-  void OnFoundingConfirm(const Envelope& envelope,
-                         const FoundingConfirm& confirm);
-  void OnFounded(const Envelope& envelope, const Founded& founded);
-  void OnFoundingVeto(const Envelope& envelope, const FoundingVeto& veto);
-  void FoundIfUnanimous(const Founding& founding);
-  void AnswerLateFounder(const Envelope& envelope,
-                         const FoundingConfirm& confirm,
-                         absl::FunctionRef<void(Rule, std::string)> veto);
-  void EnterEnsemble(EnsembleId ensemble);
-  bool MintedInVain() const;
-  std::string NextAddress();
-  void OnJoinReply(const Envelope& envelope, const JoinReply& reply);
+  void EnterEnsemble(EnsembleId ensemble) override;
+  std::string NextAddress() override;
 
   // election.cc: campaigns and votes.
   void ResetElectionTimer();
@@ -330,8 +316,8 @@ class Core {
   void ConfigurationChanged();
   void MembershipCommitted();
   void TellRemoved();
-  Refusal WasRemovedRefusal(MemberId id) const;
-  Refusal OtherIncarnation(const Member& known) const;
+  Refusal WasRemovedRefusal(MemberId id) const override;
+  Refusal OtherIncarnation(const Member& known) const override;
   void OnJoinRequest(const Envelope& envelope);
   void AdmitJoiner(const Envelope& envelope);
   void OnRefused(const Envelope& envelope, const Refused& refused);

@@ -1,0 +1,297 @@
+#include "coord/consensus/membership/founder.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "coord/base/unsafe_ensemble.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/guard.h"
+#include "coord/consensus/membership/quorum.h"
+#include "coord/consensus/membership/static_membership.h"
+#include "coord/consensus/options.h"
+
+namespace quorate::consensus {
+namespace {
+
+const Manifest::Founder* FindFounder(const Manifest& manifest, MemberId id) {
+  for (const Manifest::Founder& founder : manifest.founders) {
+    if (founder.id == id) return &founder;
+  }
+  return nullptr;
+}
+
+// In a veto, before the list that its sender was given.
+constexpr char kItHas[] = ". It has the founders ";
+// A founder tells so rarely whom it waits for.
+constexpr int64_t kTellHeartbeats = 30;
+// A confirmation that was not repeated for so many election time-outs does not
+// count any more. In that time it is sent at least six times.
+constexpr int64_t kConfirmedElections = 4;
+
+// "2 at host2:1, 3 at host3:1"; empty: all have confirmed the same list.
+std::string MissingFounders(const Core& core, const Founding& founding) {
+  std::string missing;
+  for (const Manifest::Founder& founder : core.options().manifest->founders) {
+    if (founding.confirmed.contains(founder.id)) continue;
+    absl::StrAppend(&missing, missing.empty() ? "" : ", ", ToString(founder.id),
+                    " at ", founder.address);
+  }
+  return missing;
+}
+
+}  // namespace
+
+std::optional<Refusal> Founder::CheckManifest(const Core& core) {
+  const Manifest& manifest = *core.options().manifest;
+  const absl::Status valid = ValidateManifest(manifest);
+  if (!valid.ok()) {
+    return Refusal{
+        Rule::kUnanimousBootstrap, std::string(valid.message()), {}, {}};
+  }
+  const Manifest::Founder* self =
+      FindFounder(manifest, core.hard_state().member);
+  if (self == nullptr || self->address != core.options().address) {
+    return Refusal{
+        Rule::kUnanimousBootstrap,
+        absl::StrCat("the manifest does not list member ",
+                     ToString(core.hard_state().member), " at ",
+                     core.options().address, "; correct one of them"),
+        {},
+        {}};
+  }
+  if (core.hard_state().manifest_hash != 0 &&
+      core.hard_state().manifest_hash != manifest.Hash()) {
+    return Refusal{
+        Rule::kUnanimousBootstrap,
+        absl::StrCat("this data directory has confirmed another list of "
+                     "founders than ",
+                     DescribeFounders(manifest),
+                     ", or other limits; start it with those, or with an empty "
+                     "disk: it belongs to no ensemble and holds no data"),
+        {},
+        {}};
+  }
+  return std::nullopt;
+}
+
+// True if a crash came between the ensemble id and the founding record of the
+// founder that mints. Nobody was told, so the id was never an ensemble's.
+bool Founder::MintedInVain(const Core& core) {
+  return !core.hard_state().ensemble.IsNone() && core.log().last().IsNone() &&
+         core.options().manifest.has_value() &&
+         core.options().manifest->Hash() == core.hard_state().manifest_hash &&
+         core.options().manifest->founders.front().id ==
+             core.hard_state().member;
+}
+
+std::string Founder::WaitsFor(const Core& core, const Founding& founding) {
+  if (founding.veto.rule != Rule::kNone) {
+    return absl::StrCat("founder ", ToString(founding.vetoed_by),
+                        " objects: ", founding.veto.reason);
+  }
+  const std::string missing = MissingFounders(core, founding);
+  return missing.empty() ? "waiting for the ensemble to be founded"
+                         : absl::StrCat("waiting for founders ", missing);
+}
+
+void Founder::Tick() {
+  Founding& founding = *founding_;
+  // Who is silent may have lost its disk, and belong to an ensemble by now.
+  std::erase_if(founding.confirmed, [&](const auto& entry) {
+    return entry.first != core_.hard_state().member &&
+           core_.now_ms() - entry.second.heard_ms >
+               kConfirmedElections * core_.options().election_ms;
+  });
+  if (core_.now_ms() < founding.send_at_ms) return;
+  founding.send_at_ms = core_.now_ms() + 2 * core_.options().heartbeat_ms;
+  for (const Manifest::Founder& founder : core_.options().manifest->founders) {
+    if (founder.id == core_.hard_state().member) continue;
+    actions_.SendDurably(founder.id, founder.address,
+                         FoundingConfirm{core_.hard_state().manifest_hash,
+                                         founding.heard[founder.id]});
+  }
+  ReportMissing(founding);
+  FoundIfUnanimous(founding);
+}
+
+// Tells now and then whom it still waits for.
+void Founder::ReportMissing(Founding& founding) {
+  const int64_t pause_ms = kTellHeartbeats * core_.options().heartbeat_ms;
+  const bool is_first = founding.tell_at_ms == 0;
+  if (!is_first && core_.now_ms() < founding.tell_at_ms) return;
+  founding.tell_at_ms = core_.now_ms() + pause_ms;
+  if (is_first) return;
+  const std::string missing = MissingFounders(core_, founding);
+  if (missing.empty()) return;
+  actions_.Emit(
+      {EventKind::kFoundingWaits, MemberId(), Rule::kUnanimousBootstrap, 0,
+       Zxid(),
+       absl::StrCat("nothing is founded yet: no confirmation of the same "
+                    "list by ",
+                    missing)});
+}
+
+// The founder with the lowest id mints; everybody else waits to be told. So no
+// two founders can mint from one manifest.
+void Founder::FoundIfUnanimous(const Founding& founding) {
+  const Manifest& manifest = *core_.options().manifest;
+  if (manifest.founders.front().id != core_.hard_state().member) return;
+  const size_t needed = On(Guard::kRule3UnanimousBootstrap)
+                            ? manifest.founders.size()
+                            : MajorityOf(manifest.founders.size());
+  if (founding.confirmed.size() < needed) return;
+  if (core_.options().fresh_ensemble_id.IsNone() ||
+      core_.options().fresh_ensemble_id == kUnsafeEnsemble) {
+    return actions_.Stop(
+        {Rule::kEnsembleId,
+         "no fresh ensemble id was drawn; start again with one",
+         {},
+         {}});
+  }
+  std::vector<Member> members;
+  for (const Manifest::Founder& founder : manifest.founders) {
+    const auto confirmed = founding.confirmed.find(founder.id);
+    if (confirmed == founding.confirmed.end()) continue;
+    members.push_back({founder.id, confirmed->second.incarnation,
+                       founder.address, true, false});
+  }
+  actions_.EnterEnsemble(core_.options().fresh_ensemble_id);
+  actions_.Emit(
+      {EventKind::kFounded, MemberId(), Rule::kNone, 0, kFoundingZxid});
+  actions_.AppendToLog(
+      {kFoundingZxid, RecordKind::kFounding, nullptr,
+       std::make_shared<const Configuration>(Configuration::Found(
+           core_.hard_state().ensemble, std::move(members), manifest.limits))});
+}
+
+void Founder::OnConfirm(const Envelope& envelope,
+                        const FoundingConfirm& confirm) {
+  auto veto = [&](Rule rule, std::string reason) {
+    actions_.Count(rule, envelope.from.id, reason);
+    actions_.SendTo(
+        envelope.from.id, envelope.from_address,
+        FoundingVeto{confirm.manifest_hash, {rule, std::move(reason), {}, {}}});
+  };
+  if (core_.IsUnsafe())
+    return veto(Rule::kEnsembleId, UnsafeEnsembleRefusal().reason);
+  if (Founding* founding = founding_; founding != nullptr) {
+    if (confirm.manifest_hash != core_.hard_state().manifest_hash) {
+      return veto(
+          Rule::kUnanimousBootstrap,
+          absl::StrCat("founder ", ToString(core_.hard_state().member),
+                       " was given another manifest than founder ",
+                       ToString(envelope.from.id), "; nothing was founded",
+                       kItHas, DescribeFounders(*core_.options().manifest),
+                       "; give all founders the same list and limits"));
+    }
+    const Manifest::Founder* founder =
+        FindFounder(*core_.options().manifest, envelope.from.id);
+    if (founder == nullptr || founder->address != envelope.from_address ||
+        envelope.from.incarnation.IsNone()) {
+      return veto(Rule::kUnanimousBootstrap,
+                  absl::StrCat("the manifest does not list member ",
+                               ToString(envelope.from.id), " at ",
+                               envelope.from_address));
+    }
+    if (founding->vetoed_by == envelope.from.id) founding->veto = {};
+    founding->heard[envelope.from.id] = envelope.from.incarnation;
+    // It may be for a disk that was here before, and very late: its sender may
+    // belong to an ensemble by now. Or it is the first from a new disk: then
+    // what the sender confirmed with the one before counts no more.
+    if (confirm.heard != core_.hard_state().incarnation) {
+      founding->confirmed.erase(envelope.from.id);
+      founding->send_at_ms = core_.now_ms();  // so that it hears of this one
+      return;
+    }
+    founding->confirmed[envelope.from.id] = {envelope.from.incarnation,
+                                             core_.now_ms()};
+    return FoundIfUnanimous(*founding);
+  }
+  if (core_.hard_state().ensemble.IsNone()) {
+    return veto(Rule::kUnanimousBootstrap,
+                absl::StrCat("member ", ToString(core_.hard_state().member),
+                             " at this address is joining, not founding"));
+  }
+  AnswerLateFounder(envelope, confirm, veto);
+}
+
+// A founder that was not told yet, or one that must not begin anew beside an
+// ensemble that exists.
+void Founder::AnswerLateFounder(
+    const Envelope& envelope, const FoundingConfirm& confirm,
+    absl::FunctionRef<void(Rule, std::string)> veto) {
+  const bool same = confirm.manifest_hash == core_.hard_state().manifest_hash;
+  // Only what is durable here may be told: a founder that hears it tells
+  // others.
+  if (same && core_.durable().IsNone()) return;
+  if (same && core_.configuration().Find(envelope.from) != nullptr) {
+    const ConfigurationHistory::Entry& first =
+        core_.configurations().At(kFoundingZxid);
+    return actions_.SendTo(
+        envelope.from.id, envelope.from_address,
+        Founded{confirm.manifest_hash, envelope.from.incarnation,
+                first.zxid == kFoundingZxid ? first.configuration : nullptr});
+  }
+  const Member* known = core_.configuration().Find(envelope.from.id);
+  if (same && known != nullptr) {
+    return veto(Rule::kIncarnation, actions_.OtherIncarnation(*known).reason);
+  }
+  if (same && core_.configuration().WasRemoved(envelope.from.id)) {
+    return veto(Rule::kNoResurrection,
+                actions_.WasRemovedRefusal(envelope.from.id).reason);
+  }
+  veto(Rule::kUnanimousBootstrap,
+       absl::StrCat("founder ", ToString(core_.hard_state().member),
+                    " belongs to ensemble ",
+                    ToString(core_.hard_state().ensemble),
+                    " already; join it, or found with empty disks only"));
+}
+
+void Founder::OnFounded(const Envelope& envelope, const Founded& founded) {
+  if (founding_ == nullptr ||
+      founded.manifest_hash != core_.hard_state().manifest_hash ||
+      founded.incarnation != core_.hard_state().incarnation ||
+      envelope.ensemble.IsNone() || envelope.ensemble == kUnsafeEnsemble) {
+    return;
+  }
+  actions_.EnterEnsemble(envelope.ensemble);
+  if (founded.configuration != nullptr && core_.log().last().IsNone()) {
+    actions_.AppendToLog(
+        {kFoundingZxid, RecordKind::kFounding, nullptr, founded.configuration});
+  }
+  actions_.Emit(
+      {EventKind::kFounded, envelope.from.id, Rule::kNone, 0, Zxid()});
+}
+
+void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
+  Founding* founding = founding_;
+  if (founding == nullptr ||
+      veto.manifest_hash != core_.hard_state().manifest_hash) {
+    return;
+  }
+  // Its disk may have been wiped since it confirmed.
+  founding->confirmed.erase(envelope.from.id);
+  founding->veto = veto.refusal;
+  founding->vetoed_by = envelope.from.id;
+  // The other one has said what it was given; here is with what it differs.
+  const std::string own = DescribeFounders(*core_.options().manifest);
+  if (absl::StrContains(veto.refusal.reason, kItHas)) {
+    const bool same_list =
+        absl::StrContains(veto.refusal.reason, absl::StrCat(kItHas, own, ";"));
+    absl::StrAppend(&founding->veto.reason,
+                    same_list ? "; here the list is the same, so a --limit "
+                                "differs"
+                              : "; here they are " + own);
+  }
+  actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id, veto.refusal.rule,
+                 IsFinal(veto.refusal), Zxid(), founding->veto.reason});
+}
+
+}  // namespace quorate::consensus

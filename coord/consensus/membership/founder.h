@@ -1,0 +1,51 @@
+// Founder: founds an ensemble once every listed founder has confirmed the same
+// manifest (rule 3), and answers founders that come after that.
+
+#ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_FOUNDER_H_
+#define QUORATE_COORD_CONSENSUS_MEMBERSHIP_FOUNDER_H_
+
+#include <optional>
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/membership/bootstrap.h"
+#include "coord/consensus/membership/rule.h"
+#include "coord/consensus/message.h"
+#include "coord/consensus/roles.h"
+
+namespace quorate::consensus {
+
+// Made for one input. What it remembers is in the role Founding.
+class Founder {
+ public:
+  // Returns why this member cannot found with the manifest of its options.
+  static std::optional<Refusal> CheckManifest(const Core& core);
+  static bool MintedInVain(const Core& core);
+  static std::string WaitsFor(const Core& core, const Founding& founding);
+
+  // `founding` is null if the member has another role.
+  Founder(const Core& core, BootstrapActions& actions, Founding* founding)
+      : core_(core), actions_(actions), founding_(founding) {}
+
+  // REQUIRES: the role is Founding.
+  void Tick();
+  void OnConfirm(const Envelope& envelope, const FoundingConfirm& confirm);
+  void OnFounded(const Envelope& envelope, const Founded& founded);
+  void OnVeto(const Envelope& envelope, const FoundingVeto& veto);
+
+ private:
+  void ReportMissing(Founding& founding);
+  void FoundIfUnanimous(const Founding& founding);
+  void AnswerLateFounder(const Envelope& envelope,
+                         const FoundingConfirm& confirm,
+                         absl::FunctionRef<void(Rule, std::string)> veto);
+
+  const Core& core_;
+  BootstrapActions& actions_;
+  Founding* const founding_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_MEMBERSHIP_FOUNDER_H_

@@ -1,0 +1,47 @@
+#include "coord/consensus/membership/joiner.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "coord/base/unsafe_ensemble.h"
+
+namespace quorate::consensus {
+
+void Joiner::Tick() {
+  if (core_.now_ms() < joining_.ask_at_ms) return;
+  joining_.ask_at_ms = core_.now_ms() + 3 * core_.options().heartbeat_ms;
+  const std::string address = joining_.redirect.empty()
+                                  ? actions_.NextAddress()
+                                  : std::exchange(joining_.redirect, "");
+  actions_.SendTo(MemberId(), address, JoinRequest{});
+}
+
+void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
+  if (reply.incarnation != core_.hard_state().incarnation ||
+      envelope.ensemble.IsNone()) {
+    return;
+  }
+  if (reply.admitted && envelope.ensemble != kUnsafeEnsemble) {
+    actions_.EnterEnsemble(envelope.ensemble);
+    actions_.Emit(
+        {EventKind::kAdmitted, envelope.from.id, Rule::kNone, 0, Zxid()});
+    return;
+  }
+  if (reply.refusal.rule != Rule::kNone) {
+    actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id,
+                   reply.refusal.rule, IsFinal(reply.refusal), Zxid(),
+                   reply.refusal.reason});
+  }
+  joining_.redirect = reply.leader_address;
+  joining_.last_refusal = reply.refusal;
+  const int64_t soonest = core_.options().heartbeat_ms;
+  const int64_t latest = 10 * core_.options().heartbeat_ms;
+  joining_.ask_at_ms =
+      core_.now_ms() +
+      std::clamp(reply.refusal.retry_after_ms.value_or(soonest), soonest,
+                 latest);
+}
+
+}  // namespace quorate::consensus
