@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
+#include <limits>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,13 +13,17 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "broker/client/backoff.h"
+#include "broker/client/cluster_view.h"
+#include "broker/client/delivery.h"
 #include "broker/client/message_id.h"
 #include "broker/client/partitioner.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
+#include "broker/record/gap.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
+#include "coord/client/error.h"
 
 namespace quorate::broker {
 namespace {
@@ -27,6 +33,37 @@ constexpr size_t kMaxTopicBytes = 200;
 constexpr size_t kOverheadBytes = 200;
 // Messages that come within a delivery time-out fill at least so many batches.
 constexpr int64_t kMinBatchesPerTimeout = 20;
+
+constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
+// The answer to a call whose time was over with the batch's comes by then.
+constexpr int64_t kGraceMs = 500;
+// Of one call: far below what a message may have, as a batch alone may be
+// large.
+constexpr size_t kMaxCallBytes = 4 << 20;
+// Former brokers refuse a call with more.
+constexpr size_t kMaxCallBatches = 4'000;
+
+absl::Status TooLate(int64_t timeout_ms, int32_t attempts, bool under_way,
+                     const absl::Status& last) {
+  const std::string message = absl::StrCat(
+      "not acknowledged within ", timeout_ms, " ms, after ", attempts,
+      " attempts",
+      last.ok() ? "" : "; the last error: ", std::string(last.message()),
+      under_way ? "; the answer to the last attempt is still missing" : "");
+  if (last.ok()) return BrokerError(ErrorKind::kRequestTimedOut, message);
+  // Its kind says most about the cause.
+  const auto info = client::ErrorInfoOf(last);
+  if (!info) return absl::Status(last.code(), message);
+  return client::MakeError(last.code(), message, *info);
+}
+
+std::string KindOf(const absl::Status& status) {
+  const auto info = client::ErrorInfoOf(status);
+  if (info && !info->kind.empty()) return info->kind;
+  return absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status)
+             ? "Unreachable"
+             : absl::StatusCodeToString(status.code());
+}
 
 }  // namespace
 
@@ -271,6 +308,482 @@ void ProducerCore::OnProducerIdFailed(const absl::Status& why, int64_t now_ms,
                          limits_.max_backoff_ms, random_);
   if (!IsWorthRetry(why)) FailStuck(why, now_ms, wall_ms);
   Wake(now_ms);
+}
+
+int64_t ProducerCore::DeadlineOf(const Batch& batch) const {
+  QUORATE_CHECK(!batch.messages.empty());
+  return batch.messages.front().taken_ms + limits_.delivery_timeout_ms;
+}
+
+ProducerOutput ProducerCore::TakeOutput(int64_t now_ms, int64_t wall_ms) {
+  next_tick_ms_ = kNever;
+  if (image_ != nullptr) PlaceWaiting(now_ms, wall_ms);
+  for (auto it = topics_.begin(); it != topics_.end();) {
+    auto& [name, topic] = *it;
+    ExpireWaiting(name, topic, now_ms, wall_ms);
+    bool idle = topic.waiting.empty();
+    for (auto& [number, partition] : topic.partitions) {
+      const TopicPartition where = {name, number};
+      Expire(where, partition, now_ms, wall_ms);
+      DropSettled(partition);
+      if (!partition.batches.empty()) {
+        FindDue(where, topic, partition, now_ms, wall_ms);
+        DropSettled(partition);
+      }
+      idle = idle && partition.batches.empty();
+    }
+    // Names of topics that are none must not pile up.
+    if (idle && topic.missing_ms >= 0) {
+      if (!topic.partitions.empty()) {
+        first_generation_ = identity_.generation + 1;
+      }
+      it = topics_.erase(it);
+    } else {
+      ++it;
+    }
+  }
+  if (now_ms >= metadata_taken_ms_ + limits_.metadata_max_age_ms) {
+    metadata_wanted_ = true;
+  }
+  if (metadata_wanted_) {
+    AskForMetadata(now_ms);
+  } else if (!metadata_asked_) {
+    Wake(metadata_taken_ms_ + limits_.metadata_max_age_ms);
+  }
+  if (identity_wanted_) AskForIdentity(now_ms);
+  return std::exchange(output_, {});
+}
+
+void ProducerCore::AskForMetadata(int64_t now_ms) {
+  if (metadata_asked_) return;
+  if (now_ms < metadata_at_ms_) return Wake(metadata_at_ms_);
+  metadata_asked_ = true;
+  output_.refresh_metadata = true;
+}
+
+void ProducerCore::AskForIdentity(int64_t now_ms) {
+  if (identity_asked_) return;
+  if (now_ms < identity_at_ms_) return Wake(identity_at_ms_);
+  identity_asked_ = true;
+  output_.init_producer = true;
+}
+
+void ProducerCore::ExpireWaiting(const std::string& name, Topic& topic,
+                                 int64_t now_ms, int64_t wall_ms) {
+  // Only brokers that answer can tell that there is no such topic.
+  const bool unknown = image_ != nullptr && topic.missing_ms >= 0 &&
+                       now_ms >= topic.missing_ms + limits_.unknown_topic_ms &&
+                       metadata_taken_ms_ > topic.missing_ms;
+  while (!topic.waiting.empty()) {
+    const int64_t deadline_ms =
+        topic.waiting.front().taken_ms + limits_.delivery_timeout_ms;
+    if (!unknown && now_ms < deadline_ms) {
+      Wake(deadline_ms);
+      break;
+    }
+    Pending pending = std::move(topic.waiting.front());
+    topic.waiting.pop_front();
+    const absl::Status why =
+        image_ == nullptr
+            ? BrokerError(
+                  ErrorKind::kNotReady,
+                  absl::StrCat("no broker has shown the cluster within ",
+                               limits_.delivery_timeout_ms, " ms"))
+            : BrokerError(ErrorKind::kNoTopic,
+                          absl::StrCat("there is no topic ", name));
+    const TopicPartition where = {name, pending.partition.value_or(-1)};
+    GiveUpPending(where, std::move(pending), nullptr, -1, why, now_ms, wall_ms);
+  }
+  if (topic.waiting.empty()) return;
+  metadata_wanted_ = true;
+  if (topic.missing_ms >= 0 &&
+      now_ms < topic.missing_ms + limits_.unknown_topic_ms) {
+    Wake(topic.missing_ms + limits_.unknown_topic_ms);
+  }
+}
+
+void ProducerCore::Expire(const TopicPartition& where, Partition& partition,
+                          int64_t now_ms, int64_t wall_ms) {
+  for (Batch& batch : partition.batches) {
+    if (batch.settled) continue;
+    const bool under_way = batch.call != 0;
+    const int64_t deadline_ms = DeadlineOf(batch) + (under_way ? kGraceMs : 0);
+    if (now_ms < deadline_ms) {
+      Wake(deadline_ms);
+      // Those behind it have more time, unless they wait for no answer.
+      if (!under_way) break;
+      continue;
+    }
+    GiveUp(where, partition, batch,
+           TooLate(limits_.delivery_timeout_ms, batch.attempts, under_way,
+                   batch.last_error),
+           now_ms, wall_ms);
+  }
+}
+
+bool ProducerCore::IsClosed(const Batch& batch, int64_t now_ms) {
+  if (batch.full || flushing_ || batch.failures > 0) return true;
+  const int64_t at_ms = batch.opened_ms + limits_.linger_ms;
+  if (now_ms >= at_ms) return true;
+  Wake(at_ms);
+  return false;
+}
+
+// Gives the batch its place in the partition's sequence. False: there is no
+// identity for it yet.
+bool ProducerCore::GiveIdentity(Partition& partition, Batch& batch) {
+  if (partition.identity.generation == 0 || partition.spoiled) {
+    if (identity_.generation == partition.identity.generation ||
+        identity_.generation < first_generation_) {
+      identity_wanted_ = true;
+      return false;
+    }
+    partition.identity = identity_;
+    partition.next_sequence = 0;
+    partition.spoiled = false;
+  }
+  batch.identity = partition.identity;
+  batch.base_sequence = partition.next_sequence;
+  std::vector<Record> records;
+  records.reserve(batch.messages.size());
+  for (const Pending& pending : batch.messages) {
+    records.push_back(pending.record);
+  }
+  absl::StatusOr<std::string> encoded =
+      EncodeBatch({.producer_id = batch.identity.producer_id,
+                   .producer_epoch = batch.identity.epoch,
+                   .base_sequence = batch.base_sequence},
+                  records);
+  // Place() has looked at every size.
+  QUORATE_CHECK(encoded.ok());
+  batch.encoded = std::make_shared<const std::string>(*std::move(encoded));
+  partition.next_sequence =
+      static_cast<int32_t>((static_cast<int64_t>(batch.base_sequence) +
+                            static_cast<int64_t>(records.size())) &
+                           0x7fffffff);
+  return true;
+}
+
+void ProducerCore::FindDue(const TopicPartition& where, Topic& topic,
+                           Partition& partition, int64_t now_ms,
+                           int64_t wall_ms) {
+  const int window = partition.careful ? 1 : limits_.max_in_flight;
+  int used = 0;
+  // One before it goes by an identity that is used no more: it may yet have to
+  // be sent anew, before all that come after it.
+  bool old_before = false;
+  for (Batch& batch : partition.batches) {
+    if (used >= window) break;
+    ++used;
+    if (batch.settled) continue;
+    const bool is_old =
+        batch.identity.generation != 0 &&
+        (partition.spoiled ||
+         batch.identity.generation != partition.identity.generation);
+    if (batch.identity.generation == 0 && old_before) break;
+    old_before = old_before || is_old;
+    if (batch.call != 0) continue;
+    if (now_ms < batch.retry_at_ms) {
+      Wake(batch.retry_at_ms);
+      break;
+    }
+    if (batch.identity.generation == 0 && !IsClosed(batch, now_ms)) break;
+    absl::StatusOr<std::string> address =
+        image_ == nullptr
+            ? BrokerError(ErrorKind::kNotReady, "no broker has answered yet")
+            : LeaderAddress(*image_, where.topic, where.partition);
+    if (!address.ok()) {
+      const bool gone = topic.missing_ms >= 0 &&
+                        now_ms >= topic.missing_ms + limits_.unknown_topic_ms;
+      if (!IsWorthRetry(address.status()) ||
+          (gone && Is(address.status(), ErrorKind::kNoTopic))) {
+        GiveUp(where, partition, batch, address.status(), now_ms, wall_ms);
+        continue;
+      }
+      Fail(batch, partition, address.status(), now_ms);
+      break;
+    }
+    if (batch.identity.generation == 0 && !GiveIdentity(partition, batch)) {
+      break;
+    }
+    Dispatch(where, *address, batch, now_ms);
+  }
+}
+
+void ProducerCore::Dispatch(const TopicPartition& where,
+                            const std::string& address, Batch& batch,
+                            int64_t now_ms) {
+  const int64_t timeout_ms =
+      std::min(limits_.request_timeout_ms, DeadlineOf(batch) - now_ms);
+  // Into a call that is being made, unless the partition is in it already.
+  ProduceCall* call = nullptr;
+  for (ProduceCall& other : output_.calls) {
+    if (other.address != address) continue;
+    if (other.batches.size() >= kMaxCallBatches) continue;
+    size_t bytes = batch.encoded->size();
+    bool there = false;
+    for (const ProduceCall::Batch& in : other.batches) {
+      bytes += in.bytes->size();
+      there = there || in.partition == where;
+    }
+    if (there || bytes > kMaxCallBytes) continue;
+    call = &other;
+    break;
+  }
+  if (call == nullptr) {
+    output_.calls.push_back({.id = ++last_call_, .address = address});
+    call = &output_.calls.back();
+  }
+  call->timeout_ms = std::max(call->timeout_ms, timeout_ms);
+  call->batches.push_back({.partition = where,
+                           .topic_id = image_->topics.at(where.topic).topic_id,
+                           .bytes = batch.encoded});
+  calls_[call->id].push_back(where);
+  batch.call = call->id;
+  ++batch.attempts;
+  Wake(DeadlineOf(batch) + kGraceMs);
+}
+
+void ProducerCore::OnProduced(uint64_t call, const absl::Status& status,
+                              const std::vector<ProduceAnswer>& answers,
+                              int64_t now_ms, int64_t wall_ms) {
+  const auto it = calls_.find(call);
+  if (it == calls_.end()) return;
+  const std::vector<TopicPartition> places = std::move(it->second);
+  calls_.erase(it);
+  absl::Status of_all = status;
+  if (of_all.ok() && answers.size() != places.size()) {
+    of_all = absl::UnavailableError(
+        absl::StrCat("the broker answered to ", answers.size(),
+                     " batches, it was asked for ", places.size()));
+  }
+  for (size_t i = 0; i < places.size(); ++i) {
+    const auto topic = topics_.find(places[i].topic);
+    if (topic == topics_.end()) continue;
+    const auto partition = topic->second.partitions.find(places[i].partition);
+    if (partition == topic->second.partitions.end()) continue;
+    std::deque<Batch>& batches = partition->second.batches;
+    for (size_t b = 0; b < batches.size(); ++b) {
+      if (batches[b].call != call) continue;
+      OnAnswer(places[i], partition->second, b,
+               of_all.ok() ? answers[i] : ProduceAnswer{.status = of_all},
+               now_ms, wall_ms);
+      break;
+    }
+    DropSettled(partition->second);
+  }
+  Wake(now_ms);
+}
+
+void ProducerCore::OnAnswer(const TopicPartition& where, Partition& partition,
+                            size_t index, const ProduceAnswer& answer,
+                            int64_t now_ms, int64_t wall_ms) {
+  Batch& batch = partition.batches[index];
+  batch.call = 0;
+  if (answer.status.ok()) {
+    partition.careful = false;
+    Acknowledge(where, batch, answer, now_ms);
+  } else if (Is(answer.status, ErrorKind::kOutOfOrderSequence) ||
+             Is(answer.status, ErrorKind::kFencedProducer)) {
+    OnOutOfOrder(partition, index, answer.status, now_ms);
+  } else if (IsWorthRetry(answer.status)) {
+    Fail(batch, partition, answer.status, now_ms);
+  } else {
+    GiveUp(where, partition, batch, answer.status, now_ms, wall_ms);
+  }
+}
+
+void ProducerCore::Fail(Batch& batch, Partition& partition,
+                        const absl::Status& why, int64_t now_ms) {
+  ++batch.failures;
+  batch.last_error = why;
+  partition.careful = true;
+  batch.retry_at_ms = now_ms + BackoffMs(batch.failures, limits_.min_backoff_ms,
+                                         limits_.max_backoff_ms, random_);
+  if (IsStaleMetadata(why)) metadata_wanted_ = true;
+  Wake(batch.retry_at_ms);
+}
+
+void ProducerCore::OnOutOfOrder(Partition& partition, size_t index,
+                                const absl::Status& why, int64_t now_ms) {
+  Batch& batch = partition.batches[index];
+  partition.careful = true;
+  for (size_t i = 0; i < index; ++i) {
+    const Batch& before = partition.batches[i];
+    if (before.settled ||
+        before.identity.generation != batch.identity.generation) {
+      continue;
+    }
+    // It has overtaken one that is not settled: it comes after it again.
+    batch.retry_at_ms = now_ms;
+    return;
+  }
+  // What lacks before it was given up, and is not sent again. But late packets
+  // may come yet, and of this batch, too: it must stay the same one.
+  if (!MayFollowGap(*PeekBatchHeader(*batch.encoded))) {
+    std::string marked = *batch.encoded;
+    LetFollowGap(&marked);
+    batch.encoded = std::make_shared<const std::string>(std::move(marked));
+    batch.retry_at_ms = now_ms;
+    return;
+  }
+  // The leader is of a former version, and will never take it as it is.
+  ++batch.failures;
+  batch.last_error = why;
+  batch.retry_at_ms = now_ms;
+  if (partition.identity.generation == batch.identity.generation) {
+    partition.spoiled = true;
+  }
+  batch.identity = {};
+  batch.encoded = nullptr;
+}
+
+void ProducerCore::Acknowledge(const TopicPartition& where, Batch& batch,
+                               const ProduceAnswer& answer, int64_t now_ms) {
+  batch.settled = true;
+  int64_t offset = answer.base_offset;
+  for (Pending& pending : batch.messages) {
+    breaker_.OnDelivered(now_ms);
+    Tell(pending.ticket, pending.bytes,
+         {.outcome = DeliveryOutcome::kAcknowledged,
+          .cause = absl::OkStatus(),
+          .message_id = MessageIdOf(pending.record),
+          .topic = where.topic,
+          .partition = where.partition,
+          .offset = offset++,
+          .duplicate = answer.duplicate,
+          .attempts = batch.attempts,
+          .failures = batch.failures,
+          .elapsed_ms = now_ms - pending.taken_ms});
+  }
+  batch.messages.clear();
+  batch.encoded = nullptr;
+}
+
+void ProducerCore::GiveUp(const TopicPartition& where, Partition& partition,
+                          Batch& batch, const absl::Status& why, int64_t now_ms,
+                          int64_t wall_ms) {
+  batch.settled = true;
+  batch.call = 0;
+  // What follows may find a gap.
+  if (batch.identity.generation != 0) partition.careful = true;
+  int32_t sequence = batch.identity.generation == 0 ? -1 : batch.base_sequence;
+  for (Pending& pending : batch.messages) {
+    GiveUpPending(where, std::move(pending), &batch, sequence, why, now_ms,
+                  wall_ms);
+    if (sequence >= 0) sequence = (sequence + 1) & 0x7fffffff;
+  }
+  batch.messages.clear();
+  batch.encoded = nullptr;
+  Wake(now_ms);
+}
+
+void ProducerCore::GiveUpPending(const TopicPartition& where, Pending pending,
+                                 const Batch* batch, int32_t sequence,
+                                 const absl::Status& why, int64_t now_ms,
+                                 int64_t wall_ms) {
+  Delivery delivery = {.outcome = DeliveryOutcome::kFailed,
+                       .cause = why,
+                       .message_id = MessageIdOf(pending.record),
+                       .topic = where.topic,
+                       .partition = where.partition,
+                       .elapsed_ms = now_ms - pending.taken_ms};
+  DeadLetter letter = {.message_id = delivery.message_id,
+                       .topic = where.topic,
+                       .partition = where.partition,
+                       .record = std::move(pending.record),
+                       .cause = KindOf(why),
+                       .message = std::string(why.message()),
+                       .first_ms = pending.taken_wall_ms,
+                       .last_ms = wall_ms,
+                       .sequence = sequence};
+  if (batch != nullptr) {
+    delivery.attempts = letter.attempts = batch->attempts;
+    delivery.failures = batch->failures;
+    letter.producer_id = batch->identity.producer_id;
+    letter.producer_epoch = batch->identity.epoch;
+  }
+  Wake(now_ms);
+  if (!dead_letters_) {
+    Tell(pending.ticket, pending.bytes, std::move(delivery));
+    return;
+  }
+  breaker_.OnDeadLetter(now_ms);
+  buried_[pending.ticket] = {.bytes = pending.bytes,
+                             .delivery = std::move(delivery)};
+  output_.burials.push_back(
+      {.ticket = pending.ticket, .letter = std::move(letter)});
+}
+
+void ProducerCore::OnBuried(const std::vector<uint64_t>& tickets,
+                            const absl::Status& status, int64_t now_ms) {
+  for (const uint64_t ticket : tickets) {
+    const auto it = buried_.find(ticket);
+    if (it == buried_.end()) continue;
+    Buried buried = std::move(it->second);
+    buried_.erase(it);
+    if (status.ok()) {
+      buried.delivery.outcome = DeliveryOutcome::kDeadLettered;
+    } else {
+      buried.delivery.cause = absl::Status(
+          status.code(),
+          absl::StrCat("neither delivered (", KindOf(buried.delivery.cause),
+                       ": ", std::string(buried.delivery.cause.message()),
+                       ") nor kept as a dead letter (",
+                       std::string(status.message()), ")"));
+    }
+    Tell(ticket, buried.bytes, std::move(buried.delivery));
+  }
+  Wake(now_ms);
+}
+
+void ProducerCore::FailStuck(const absl::Status& why, int64_t now_ms,
+                             int64_t wall_ms) {
+  for (auto& [name, topic] : topics_) {
+    while (!topic.waiting.empty()) {
+      Pending pending = std::move(topic.waiting.front());
+      topic.waiting.pop_front();
+      const TopicPartition where = {name, pending.partition.value_or(-1)};
+      GiveUpPending(where, std::move(pending), nullptr, -1, why, now_ms,
+                    wall_ms);
+    }
+    for (auto& [number, partition] : topic.partitions) {
+      for (Batch& batch : partition.batches) {
+        const bool stuck = batch.failures > 0 || batch.identity.generation == 0;
+        if (batch.settled || batch.call != 0 || !stuck) continue;
+        GiveUp({name, number}, partition, batch, why, now_ms, wall_ms);
+      }
+      DropSettled(partition);
+    }
+  }
+}
+
+void ProducerCore::GiveUpAll(const absl::Status& why, int64_t now_ms,
+                             int64_t wall_ms) {
+  FailStuck(why, now_ms, wall_ms);
+  for (auto& [name, topic] : topics_) {
+    for (auto& [number, partition] : topic.partitions) {
+      for (Batch& batch : partition.batches) {
+        if (batch.settled) continue;
+        GiveUp({name, number}, partition, batch, why, now_ms, wall_ms);
+      }
+      DropSettled(partition);
+    }
+  }
+}
+
+void ProducerCore::Tell(uint64_t ticket, size_t bytes, Delivery delivery) {
+  --unsettled_;
+  buffered_bytes_ -= bytes;
+  output_.deliveries.push_back(
+      {.ticket = ticket, .delivery = std::move(delivery)});
+}
+
+void ProducerCore::DropSettled(Partition& partition) {
+  while (!partition.batches.empty() && partition.batches.front().settled) {
+    partition.batches.pop_front();
+  }
+  if (partition.batches.empty()) partition.careful = false;
 }
 
 }  // namespace quorate::broker

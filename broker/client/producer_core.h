@@ -218,7 +218,7 @@ class ProducerCore {
     int64_t missing_ms = -1;  // since when it is not in the image; -1: it is
   };
 
-  // producer_core.cc: what comes in.
+  // What comes in.
   void Place(const std::string& name, Topic& topic, Pending pending,
              int64_t now_ms, int64_t wall_ms);
   void PlaceWaiting(int64_t now_ms, int64_t wall_ms);
@@ -227,7 +227,7 @@ class ProducerCore {
   int64_t DeadlineOf(const Batch& batch) const;
   void Wake(int64_t at_ms);
 
-  // producer_core_send.cc: what is due.
+  // What is due.
   void ExpireWaiting(const std::string& name, Topic& topic, int64_t now_ms,
                      int64_t wall_ms);
   void Expire(const TopicPartition& where, Partition& partition, int64_t now_ms,
@@ -241,7 +241,7 @@ class ProducerCore {
   void AskForMetadata(int64_t now_ms);
   void AskForIdentity(int64_t now_ms);
 
-  // producer_core_settle.cc: how things end.
+  // How things end.
   void OnAnswer(const TopicPartition& where, Partition& partition, size_t index,
                 const ProduceAnswer& answer, int64_t now_ms, int64_t wall_ms);
   void Fail(Batch& batch, Partition& partition, const absl::Status& why,

@@ -168,7 +168,7 @@ class SessionCore {
     int64_t sent_ms = 0;
   };
 
-  // session_core.cc: calls, connections, time.
+  // Calls, connections, time.
   uint64_t Enqueue(coord::v1::Request request, const absl::Status& valid);
   // The member need not tell of `key` any more, if nobody else uses it.
   void TakeBack(const WatchKey& key);
