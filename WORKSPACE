@@ -107,7 +107,13 @@ pkg_config_repository(
     libraries = {":json": "nlohmann_json"},
 )
 
-# Debian builds the library with these, and they change its classes.
+pkg_config_repository(
+    name = "org_gnu_libmicrohttpd",
+    libraries = {":microhttpd": "libmicrohttpd"},
+)
+
+# The HTTP client of tests. Debian builds the library with these macros, and
+# they change its classes.
 pkg_config_repository(
     name = "com_github_yhirose_cpp_httplib",
     defines = [
@@ -134,6 +140,11 @@ pkg_config_repository(
 pkg_config_repository(
     name = "com_github_nghttp2_nghttp2",
     libraries = {":nghttp2": "libnghttp2"},
+)
+
+pkg_config_repository(
+    name = "com_github_nemtrif_utfcpp",
+    libraries = {":utfcpp": ""},
 )
 
 pkg_config_repository(

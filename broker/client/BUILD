@@ -26,6 +26,7 @@ folder_library(
         "//broker/record",
         "//coord/base",
         "//coord/client",
+        "//coord/runtime",
         "//coord/runtime/grpc",
         "//proto/broker/v1:broker_grpc",
         "//proto/broker/v1:broker_proto",

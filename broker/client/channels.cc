@@ -9,7 +9,7 @@
 #include "broker/client/clock.h"
 #include "coord/client/channel.h"
 #include "coord/runtime/grpc/callback_threads.h"
-#include "coord/runtime/grpc/keepalive.h"
+#include "coord/runtime/grpc/channel.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
 #include "grpcpp/channel.h"
@@ -45,7 +45,7 @@ std::shared_ptr<grpc::Channel> Channels::To(const std::string& address) {
   }
   KeepCallbackThreads();
   grpc::ChannelArguments arguments;
-  SetKeepalive(arguments);
+  SetBrokerKeepalive(arguments);
   made = {client::NewChannel(address, arguments), MonotonicMs()};
   return made.channel;
 }

@@ -7,14 +7,11 @@
 #include <chrono>
 #include <cstdint>
 
+#include "coord/runtime/monotonic_clock.h"
+
 namespace quorate::broker {
 
-// Never goes back; its zero means nothing.
-inline int64_t MonotonicMs() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::steady_clock::now().time_since_epoch())
-      .count();
-}
+using quorate::MonotonicMs;
 
 // Since 1970, as this machine has it.
 inline int64_t WallMs() {

@@ -32,8 +32,8 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
-#include "coord/runtime/timer.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {
@@ -275,7 +275,7 @@ class ReignTest : public EnsembleTest {
   }
 
   TestLinks links_;
-  rpc::Timer timer_;
+  Executor timer_{1};
   server::Logger logger_{server::LogLevel::kWarn, server::LogFormat::kText};
   Counts counts_;
   std::map<BrokerId, std::unique_ptr<Session>> others_;

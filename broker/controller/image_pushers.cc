@@ -13,14 +13,14 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
-#include "coord/runtime/timer.h"
+#include "coord/runtime/executor.h"
 
 namespace quorate::broker {
 
 // Outlives the ImagePushers while calls or timers are under way.
 class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
  public:
-  Shared(OpenBrokerLink open, rpc::Timer& timer, OnAnswer on_answer)
+  Shared(OpenBrokerLink open, Executor& timer, OnAnswer on_answer)
       : open_(std::move(open)),
         timer_(timer),
         on_answer_(std::move(on_answer)) {}
@@ -144,7 +144,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
   }
 
   const OpenBrokerLink open_;
-  rpc::Timer& timer_;
+  Executor& timer_;
   const OnAnswer on_answer_;
   mutable absl::Mutex mutex_;
   uint64_t generations_ ABSL_GUARDED_BY(mutex_) = 0;
@@ -152,7 +152,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
   std::map<BrokerId, Target> targets_ ABSL_GUARDED_BY(mutex_);
 };
 
-ImagePushers::ImagePushers(OpenBrokerLink open, rpc::Timer& timer,
+ImagePushers::ImagePushers(OpenBrokerLink open, Executor& timer,
                            OnAnswer on_answer)
     : shared_(std::make_shared<Shared>(std::move(open), timer,
                                        std::move(on_answer))) {}

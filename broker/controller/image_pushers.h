@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "broker/controller/broker_link.h"
 #include "broker/image/cluster_image.h"
-#include "coord/runtime/timer.h"
+#include "coord/runtime/executor.h"
 
 namespace quorate::broker {
 
@@ -29,7 +29,7 @@ class ImagePushers {
   static constexpr int64_t kMaxNotReadyBackoffMs = 100;
 
   // `timer` must outlive this.
-  ImagePushers(OpenBrokerLink open, rpc::Timer& timer, OnAnswer on_answer);
+  ImagePushers(OpenBrokerLink open, Executor& timer, OnAnswer on_answer);
   // Gives up. No answer is told after it.
   ~ImagePushers();
   ImagePushers(const ImagePushers&) = delete;

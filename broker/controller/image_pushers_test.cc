@@ -10,7 +10,7 @@
 #include "broker/controller/testing/test_links.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
-#include "coord/runtime/timer.h"
+#include "coord/runtime/executor.h"
 #include "gtest/gtest.h"
 
 namespace quorate::broker {
@@ -31,7 +31,7 @@ std::shared_ptr<const ClusterImage> Image(
 class ImagePushersTest : public testing::Test {
  protected:
   TestLinks links_;
-  rpc::Timer timer_;
+  Executor timer_{1};
   std::atomic<int> answers_ = 0;
   std::atomic<int> refusals_ = 0;
   ImagePushers pushers_{links_.Opener(), timer_,
@@ -124,7 +124,7 @@ TEST(ImagePushers, ABrokerAtWorkIsToldAgainSoon) {
 
 TEST(ImagePushers, TellsNothingAfterItsEnd) {
   TestLinks links;
-  rpc::Timer timer;
+  Executor timer{1};
   int answers = 0;
   TestLinks::Told told;
   {

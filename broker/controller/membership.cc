@@ -40,7 +40,7 @@ constexpr int64_t kReopenMs = 1'000;
 constexpr int64_t kSavePinMs = 5'000;
 constexpr uint64_t kProducerIdBlock = 1'000;
 
-int64_t NowMs() { return server::MonotonicUs() / 1'000; }
+int64_t NowMs() { return MonotonicUs() / 1'000; }
 
 bool IsOver(const client::Session& session) {
   const client::SessionState state = session.state();

@@ -32,8 +32,8 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
 #include "coord/client/session.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
-#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 
@@ -53,7 +53,7 @@ struct MembershipOptions {
 // thread, and must not block for long.
 struct MembershipOutside {
   OpenBrokerLink open_link;
-  rpc::Timer* timer = nullptr;
+  Executor* timer = nullptr;
   server::Logger* logger = nullptr;
   std::vector<LeadershipListener*> listeners = {};
   // Registered, by this broker epoch; again after each session.

@@ -51,7 +51,7 @@ constexpr int64_t kTellMs = 10'000;
 constexpr int64_t kTellFirstMs = 3'000;
 constexpr int64_t kTellOfResignationMs = 2'000;
 
-int64_t NowMs() { return server::MonotonicUs() / 1'000; }
+int64_t NowMs() { return MonotonicUs() / 1'000; }
 
 absl::Status NotControllerError() {
   return BrokerError(ErrorKind::kNotController,
@@ -105,8 +105,8 @@ Reign::~Reign() {
 
 void Reign::Answered(BrokerId broker, const absl::Status& status) {
   if (status.ok()) return outside_.wake();
-  if (const auto left_out = push_failures_.Admit(static_cast<uint64_t>(broker),
-                                                 server::MonotonicUs())) {
+  if (const auto left_out =
+          push_failures_.Admit(static_cast<uint64_t>(broker), MonotonicUs())) {
     outside_.logger->Log(LogLevel::kWarn, "a broker has not taken the image",
                          {{"broker", broker},
                           {"why", std::string(status.message())},

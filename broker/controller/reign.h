@@ -32,9 +32,9 @@
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/rate_limiter.h"
-#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 
@@ -50,7 +50,7 @@ struct NewTopic {
 // What a reign needs of others; all must outlive it.
 struct ReignOutside {
   OpenBrokerLink open_link;
-  rpc::Timer* timer = nullptr;
+  Executor* timer = nullptr;
   server::Logger* logger = nullptr;
   std::vector<LeadershipListener*> listeners = {};
   // A broker has answered: Work() has something to do. On any thread.

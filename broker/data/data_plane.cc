@@ -30,12 +30,13 @@
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
 #include "broker/data/sync_thread.h"
-#include "broker/data/tasks.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/log/partition_log.h"
 #include "coord/base/check.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
@@ -147,8 +148,8 @@ class DataPlaneImpl final : public DataPlane {
   FetchSet follower_fetches_;
   bool stopping_ = false;
 
-  Tasks tasks_{kTaskThreads};
-  Tasks removals_{1};  // of their own: each may take seconds
+  Executor tasks_{kTaskThreads};
+  Executor removals_{1};  // of their own: each may take seconds
   SyncThread sync_;
 };
 

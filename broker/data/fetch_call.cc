@@ -10,10 +10,11 @@
 #include "absl/status/status.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
-#include "broker/data/tasks.h"
 #include "broker/error/broker_error.h"
 #include "broker/log/read_plan.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
@@ -34,7 +35,7 @@ int64_t BytesOf(const FetchQuery& query) {
 }  // namespace
 
 FetchCall::FetchCall(FetchQuery query, uint64_t rotation,
-                     storage::FileSystem& files, Tasks& tasks, Find find,
+                     storage::FileSystem& files, Executor& tasks, Find find,
                      Done done)
     : query_(std::move(query)),
       rotation_(rotation),
@@ -106,7 +107,7 @@ void FetchCall::Look() {
     if (state_ == State::kEnded) return;
     if (is_news_) continue;
     state_ = State::kWaiting;
-    if (timer_ == Tasks::Key()) {
+    if (timer_ == Executor::Key()) {
       timer_ =
           tasks_.After(left_ms, [self = shared_from_this()] { self->Wake(); });
     }

@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
-#include "broker/data/tasks.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/file_system.h"
 
 namespace quorate::broker {
@@ -27,7 +27,7 @@ class FetchCall : public Watcher,
 
   // `find` and what is referred to must outlive it until it has ended.
   FetchCall(FetchQuery query, uint64_t rotation, storage::FileSystem& files,
-            Tasks& tasks, Find find, Done done);
+            Executor& tasks, Find find, Done done);
 
   // Answers, or waits: for news, and no longer than was asked for.
   void Start();
@@ -49,7 +49,7 @@ class FetchCall : public Watcher,
   const FetchQuery query_;
   const uint64_t rotation_;  // with which partition it begins
   storage::FileSystem& files_;
-  Tasks& tasks_;
+  Executor& tasks_;
   const Find find_;
   const int64_t deadline_ms_;
 
@@ -57,7 +57,7 @@ class FetchCall : public Watcher,
   State state_ = State::kLooking;  // guarded by mutex_
   bool is_news_ = false;           // guarded by mutex_; while it looks
   Done done_;                      // guarded by mutex_
-  Tasks::Key timer_ = {};          // guarded by mutex_
+  Executor::Key timer_ = {};       // guarded by mutex_
 };
 
 }  // namespace quorate::broker

@@ -19,8 +19,9 @@
 #include "broker/data/outside.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
-#include "broker/data/tasks.h"
 #include "broker/image/cluster_image.h"
+#include "coord/runtime/executor.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::broker {
 namespace {

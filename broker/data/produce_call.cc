@@ -10,9 +10,9 @@
 #include "absl/status/statusor.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
-#include "broker/data/tasks.h"
 #include "broker/error/broker_error.h"
 #include "broker/record/record_batch.h"
+#include "coord/runtime/executor.h"
 
 namespace quorate::broker {
 namespace {

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
-#include "broker/data/tasks.h"
+#include "coord/runtime/executor.h"
 
 namespace quorate::broker {
 
@@ -25,7 +25,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
                                                       absl::Status*)>;
   using Done = std::function<void(ProduceReply)>;
 
-  ProduceCall(Tasks& tasks, Done done)
+  ProduceCall(Executor& tasks, Done done)
       : tasks_(tasks), done_(std::move(done)) {}
 
   // Hands the batches to their replicas. Call once. `find` as in FetchCall.
@@ -35,13 +35,13 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   void Answer(size_t at, BatchReply reply);
   void GiveUp();
 
-  Tasks& tasks_;
+  Executor& tasks_;
   std::mutex mutex_;
-  Done done_;               // guarded by mutex_
-  ProduceReply reply_;      // guarded by mutex_
-  size_t open_ = 0;         // guarded by mutex_; batches without an answer
-  bool has_timer_ = false;  // guarded by mutex_
-  Tasks::Key timer_ = {};   // guarded by mutex_
+  Done done_;                 // guarded by mutex_
+  ProduceReply reply_;        // guarded by mutex_
+  size_t open_ = 0;           // guarded by mutex_; batches without an answer
+  bool has_timer_ = false;    // guarded by mutex_
+  Executor::Key timer_ = {};  // guarded by mutex_
   // What to give up when time is up. Guarded by mutex_.
   std::vector<std::pair<std::shared_ptr<Replica>, uint64_t>> asked_;
 };

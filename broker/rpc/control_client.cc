@@ -2,8 +2,6 @@
 
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
-#include <grpcpp/create_channel.h>
-#include <grpcpp/security/credentials.h>
 #include <grpcpp/support/channel_arguments.h>
 #include <grpcpp/support/status.h>
 
@@ -25,8 +23,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
-#include "coord/runtime/grpc/callback_threads.h"
-#include "coord/runtime/grpc/keepalive.h"
+#include "coord/runtime/grpc/channel.h"
 #include "proto/broker/v1/control.grpc.pb.h"
 #include "proto/broker/v1/control.pb.h"
 
@@ -36,20 +33,10 @@ namespace {
 // A broker makes files before it acknowledges an image.
 constexpr auto kApplyDeadline = std::chrono::seconds(20);
 constexpr auto kAskDeadline = std::chrono::seconds(5);
-constexpr int kMaxBackoffMs = 1'000;
-constexpr int kMinBackoffMs = 50;
 
 std::shared_ptr<v1::Control::Stub> Connect(const std::string& address) {
-  KeepCallbackThreads();
-  grpc::ChannelArguments arguments;
-  // What one has failed to reach is tried at once by the next.
-  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kMinBackoffMs);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kMinBackoffMs);
-  arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kMaxBackoffMs);
-  SetKeepalive(arguments);
-  return v1::Control::NewStub(grpc::CreateCustomChannel(
-      address, grpc::InsecureChannelCredentials(), arguments));
+  return v1::Control::NewStub(
+      MakeGrpcChannel(address, ChannelKind::kBetweenBrokers));
 }
 
 // One call, alive until it is answered. The deadline that gRPC takes is a time

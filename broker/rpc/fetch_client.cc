@@ -4,8 +4,6 @@
 #include <grpc/support/time.h>
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
-#include <grpcpp/create_channel.h>
-#include <grpcpp/security/credentials.h>
 #include <grpcpp/support/channel_arguments.h>
 #include <grpcpp/support/status.h>
 
@@ -23,8 +21,7 @@
 #include "broker/data/requests.h"
 #include "broker/error/error_wire.h"
 #include "broker/rpc/data_codec.h"
-#include "coord/runtime/grpc/callback_threads.h"
-#include "coord/runtime/grpc/keepalive.h"
+#include "coord/runtime/grpc/channel.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/broker/v1/broker.pb.h"
 
@@ -33,25 +30,12 @@ namespace {
 
 // A cluster has fewer leaders; addresses that images name no more go.
 constexpr size_t kMaxStubs = 256;
-constexpr int kMaxMessageBytes = 16 << 20;
-constexpr int kMinBackoffMs = 50;
-constexpr int kMaxBackoffMs = 1'000;
 
 using Stub = std::shared_ptr<v1::Broker::Stub>;
 
 Stub Connect(const std::string& address) {
-  KeepCallbackThreads();
-  grpc::ChannelArguments arguments;
-  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // A leader that is back is found soon; gRPC itself would wait for minutes.
-  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kMinBackoffMs);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kMaxBackoffMs);
-  arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, kMaxBackoffMs);
-  arguments.SetMaxReceiveMessageSize(kMaxMessageBytes);
-  SetKeepalive(arguments);
-  return v1::Broker::NewStub(grpc::CreateCustomChannel(
-      address, grpc::InsecureChannelCredentials(), arguments));
+  return v1::Broker::NewStub(
+      MakeGrpcChannel(address, ChannelKind::kBetweenBrokers));
 }
 
 // One call, alive until it is answered.

@@ -13,6 +13,10 @@ namespace grpc {
 class Service;
 }  // namespace grpc
 
+namespace quorate {
+class GrpcServer;
+}  // namespace quorate
+
 namespace quorate::broker {
 
 class Server {
@@ -22,12 +26,19 @@ class Server {
       const std::string& listen_address,
       std::vector<std::unique_ptr<grpc::Service>> services);
   // As Shutdown().
-  virtual ~Server() = default;
+  ~Server();
 
-  virtual int port() const = 0;
+  int port() const { return port_; }
   // Refuses new calls; returns when all are finished. Whoever holds calls
   // answers them first.
-  virtual void Shutdown() = 0;
+  void Shutdown();
+
+ private:
+  explicit Server(std::vector<std::unique_ptr<grpc::Service>> services);
+
+  const std::vector<std::unique_ptr<grpc::Service>> services_;
+  int port_ = 0;
+  std::unique_ptr<GrpcServer> grpc_;  // null after Shutdown()
 };
 
 }  // namespace quorate::broker

@@ -42,6 +42,7 @@
 #include "broker/server/settings.h"
 #include "broker/server/status_page.h"
 #include "coord/client/session.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/host_port.h"
@@ -50,7 +51,6 @@
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/rate_limiter.h"
-#include "coord/runtime/timer.h"
 
 namespace quorate::broker {
 namespace {
@@ -104,7 +104,7 @@ class BrokerImpl final : public Broker {
   const Settings settings_;
   server::Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
-  rpc::Timer timer_;
+  Executor timer_{1};
   absl::Mutex refusals_mutex_;
   server::RateLimiter refusals_ ABSL_GUARDED_BY(refusals_mutex_);
   std::atomic<bool> is_open_ = false;  // what Facts() looks at is there
@@ -203,7 +203,7 @@ absl::Status BrokerImpl::OpenData(
                                  " has failed: ", why.message())));
   };
   options.on_disk_full = [this](bool is_full) { DiskFull(is_full); };
-  const int64_t begin_us = server::MonotonicUs();
+  const int64_t begin_us = MonotonicUs();
   absl::StatusOr<std::unique_ptr<DataPlane>> data =
       DataPlane::Open(std::move(options));
   if (!data.ok()) return data.status();
@@ -216,7 +216,7 @@ absl::Status BrokerImpl::OpenData(
   }
   logger_.Log(LogLevel::kInfo, "logs recovered",
               {{"replicas", replicas.size()},
-               {"ms", (server::MonotonicUs() - begin_us) / 1000}});
+               {"ms", (MonotonicUs() - begin_us) / 1000}});
   receiver_ = absl::make_unique<ImageReceiver>(
       directory_->owner().id, *fence_,
       [this](std::shared_ptr<const ClusterImage> image) {
@@ -334,7 +334,7 @@ void BrokerImpl::Refused(const absl::Status& why) {
   {
     absl::MutexLock lock(&refusals_mutex_);
     left_out = refusals_.Admit(Is(why, ErrorKind::kStaleController) ? 1 : 2,
-                               server::MonotonicUs());
+                               MonotonicUs());
   }
   if (!left_out) return;
   logger_.Log(LogLevel::kWarn, "refused a command",

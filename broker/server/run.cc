@@ -36,7 +36,7 @@ Ended Run(const Settings& settings) {
   int64_t first_us = 0;  // the signal thread's
   const server::SignalThread signal_thread([&](int number) {
     if (!is_running.load()) std::_Exit(static_cast<int>(ExitCode::kOk));
-    const int64_t now_us = server::MonotonicUs();
+    const int64_t now_us = MonotonicUs();
     if (first_us == 0) {
       first_us = now_us;
       latch.Signal();

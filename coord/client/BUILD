@@ -18,6 +18,7 @@ folder_library(
     grpc = True,
     deps = [
         "//coord/base",
+        "//coord/runtime/grpc",
         "//proto/coord/v1:admin_grpc",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:coord_grpc",

@@ -7,23 +7,16 @@
 
 #include "absl/status/status.h"
 #include "coord/client/error_detail.h"
+#include "coord/runtime/grpc/channel.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
 #include "grpcpp/alarm.h"
 #include "grpcpp/channel.h"
-#include "grpcpp/create_channel.h"
-#include "grpcpp/security/credentials.h"
 #include "grpcpp/support/channel_arguments.h"
 #include "grpcpp/support/status.h"
 
 namespace quorate::client {
 namespace {
-
-// The longest answer: the names of all children of a znode.
-constexpr int kMaxReceivedBytes = 256 << 20;
-
-// How long one attempt to connect may take; gRPC tries again no sooner.
-constexpr int kAttemptMs = 60'000;
 
 // Keeps a channel that nobody uses any more until its attempt to connect is
 // decided. gRPC before 1.52 forgets to close a connection whose channel goes
@@ -70,18 +63,8 @@ struct Used {
 
 std::shared_ptr<grpc::Channel> NewChannel(const std::string& endpoint,
                                           grpc::ChannelArguments arguments) {
-  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  // A proxy that is meant for the web is no way to an ensemble.
-  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // As members: see server.cc.
-  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
-  arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
-  arguments.SetMaxReceiveMessageSize(kMaxReceivedBytes);
-  arguments.SetMaxSendMessageSize(-1);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kAttemptMs);
-  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, kAttemptMs);
-  auto used = std::make_shared<Used>(grpc::CreateCustomChannel(
-      endpoint, grpc::InsecureChannelCredentials(), arguments));
+  auto used = std::make_shared<Used>(
+      MakeGrpcChannel(endpoint, ChannelKind::kClient, std::move(arguments)));
   grpc::Channel* const channel = used->channel.get();
   return std::shared_ptr<grpc::Channel>(std::move(used), channel);
 }

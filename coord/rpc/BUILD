@@ -1,12 +1,7 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests", "library", "test")
+load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
 
 folder_library(
     name = "rpc",
-    exclude = [
-        "operation_tags.cc",
-        "steady_waits.cc",
-        "window_updates.cc",
-    ],
     grpc = True,
     deps = [
         "//coord/base",
@@ -15,6 +10,7 @@ folder_library(
         "//coord/replica",
         "//coord/rpc/codec",
         "//coord/runtime",
+        "//coord/runtime/grpc",
         "//coord/tree",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:coord_proto",
@@ -30,38 +26,26 @@ folder_library(
     ],
 )
 
-library(
-    name = "steady_waits",
-    srcs = ["steady_waits.cc"],
-    alwayslink = True,
-)
+# Labels that users' programs may depend on.
+[
+    alias(
+        name = name,
+        actual = "//third_party/grpc_compat:" + name,
+        visibility = ["//visibility:public"],
+    )
+    for name in [
+        "operation_tags",
+        "steady_waits",
+    ]
+]
 
-library(
+cc_library(
     name = "window_updates",
-    srcs = ["window_updates.cc"],
-    alwayslink = True,
-)
-
-library(
-    name = "operation_tags",
-    srcs = ["operation_tags.cc"],
-    alwayslink = True,
-    deps = ["@com_github_grpc_grpc//:grpc++"],
-)
-
-test(
-    name = "window_updates_test",
-    size = "small",
-    srcs = ["window_updates_test.cc"],
-    deps = [
-        ":window_updates",
-        "//coord/base",
-        "//tests/support",
-    ],
+    deprecation = "This library is empty; remove the dependency.",
+    visibility = ["//visibility:public"],
 )
 
 folder_tests(
-    exclude = ["window_updates_test.cc"],
     grpc = True,
     deps = [
         ":rpc",

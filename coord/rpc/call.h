@@ -13,10 +13,10 @@
 #include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/ids.h"
+#include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/context.h"
-#include "coord/rpc/deliveries.h"
 #include "coord/rpc/one_request_call.h"
 #include "proto/coord/v1/coord.pb.h"
 

@@ -7,18 +7,17 @@
 #define QUORATE_COORD_RPC_CONTEXT_H_
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 
+#include "coord/host/deliveries.h"
 #include "coord/host/host.h"
 #include "coord/host/inbox.h"
-#include "coord/rpc/deliveries.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/one_request_call.h"
 #include "coord/rpc/open_calls.h"
 #include "coord/rpc/server_options.h"
-#include "coord/runtime/timer.h"
-#include "coord/runtime/workers.h"
+#include "coord/runtime/executor.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::rpc {
 
@@ -42,11 +41,7 @@ class Context {
         inbox(replica_host),
         snapshots(snapshot_source) {}
 
-  int64_t UptimeMs() const {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(
-               std::chrono::steady_clock::now() - started)
-        .count();
-  }
+  int64_t UptimeMs() const { return MonotonicMs() - started_ms; }
 
   const ServerOptions options;
   // To the replica.
@@ -58,11 +53,10 @@ class Context {
   Loop loop;
   Deliveries deliveries{loop, options.max_all_unsent_bytes};
   // Reads snapshots; one at a time is what a disk likes.
-  Workers disk{1};
-  Timer timer;
+  Executor disk{1};
+  Executor timer{1};
   AwaitedRequests awaited{loop, timer, options.request_timeout_ms};
-  const std::chrono::steady_clock::time_point started =
-      std::chrono::steady_clock::now();
+  const int64_t started_ms = MonotonicMs();
 };
 
 }  // namespace quorate::rpc

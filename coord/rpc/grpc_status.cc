@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/rpc/codec/error_codec.h"
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 #include "proto/coord/v1/error.pb.h"
 #include "proto/coord/v1/rpc_status.pb.h"
 #include "proto/coord/v1/tree.pb.h"

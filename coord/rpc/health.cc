@@ -8,10 +8,10 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/context.h"
-#include "coord/rpc/deliveries.h"
 #include "coord/rpc/grpc_status.h"
 #include "coord/rpc/one_request_call.h"
 #include "coord/rpc/server_call.h"

@@ -24,13 +24,12 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/host/event_loop.h"
 
 namespace quorate::rpc {
 
-class Loop {
+class Loop final : public EventLoop {
  public:
-  using Task = std::function<void()>;
-
   // The tag of an operation.
   class Event {
    public:
@@ -54,7 +53,7 @@ class Loop {
   };
 
   Loop() = default;
-  ~Loop();  // stops
+  ~Loop() override;  // stops
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
 
@@ -67,14 +66,12 @@ class Loop {
   // Runs tasks on the thread, in order. Thread-safe, does not block. After
   // Stop() they are destroyed without having run.
   void Add(Task task) ABSL_LOCKS_EXCLUDED(mutex_);
-  void Add(std::vector<Task> tasks) ABSL_LOCKS_EXCLUDED(mutex_);
+  void Add(std::vector<Task> tasks) override ABSL_LOCKS_EXCLUDED(mutex_);
   // The same, but called on the thread it runs them before it returns, ahead of
   // those that wait.
   void RunSoon(std::vector<Task> tasks) ABSL_LOCKS_EXCLUDED(mutex_);
-  // The same for so many that they run a few at a time, between which
-  // everything else has its turn; of each kind in order.
-  enum class Bulk : uint8_t { kAnswers, kNews };
-  void AddBulk(Bulk kind, std::vector<Task> tasks) ABSL_LOCKS_EXCLUDED(mutex_);
+  void AddBulk(Bulk kind, std::vector<Task> tasks) override
+      ABSL_LOCKS_EXCLUDED(mutex_);
 
   // Waits until nobody uses it and all operations have ended, and ends the
   // thread. No new ones may be begun. May be called again; not from a task.

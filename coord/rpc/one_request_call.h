@@ -13,7 +13,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_call.h"
-#include "coord/runtime/timer.h"
+#include "coord/runtime/executor.h"
 
 namespace quorate::rpc {
 
@@ -26,7 +26,7 @@ class OneRequestCall;
 class AwaitedRequests {
  public:
   // A call is given up after `timeout_ms`, or up to twice that.
-  AwaitedRequests(Loop& loop, Timer& timer, int64_t timeout_ms)
+  AwaitedRequests(Loop& loop, Executor& timer, int64_t timeout_ms)
       : loop_(loop), timer_(timer), timeout_ms_(timeout_ms) {}
 
   void Add(OneRequestCall* call);
@@ -37,7 +37,7 @@ class AwaitedRequests {
   void Look();
 
   Loop& loop_;
-  Timer& timer_;
+  Executor& timer_;
   const int64_t timeout_ms_;
   // Each with whether it was there at the last look.
   absl::flat_hash_map<OneRequestCall*, bool> calls_;

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "coord/rpc/context.h"
-#include "coord/rpc/peer_transport.h"
+#include "coord/rpc/peer/peer_transport.h"
 #include "coord/rpc/service.h"
 
 namespace quorate::rpc {

@@ -113,7 +113,7 @@ class SnapshotStream final : public OneRequestCall {
 
   void OnWriteDone(bool ok) override {
     if (!ok) return End(absl::CancelledError("the caller has given up"));
-    context_->disk.Add([stream = self_] { stream->Next(); });
+    context_->disk.Run([stream = self_] { stream->Next(); });
   }
 
   void OnCancel() override {

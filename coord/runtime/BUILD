@@ -11,6 +11,7 @@ folder_library(
         "//coord/base",
         "@com_github_cliutils_cli11//:cli11",
         "@com_github_gabime_spdlog//:spdlog",
+        "@com_github_nemtrif_utfcpp//:utfcpp",
         "@com_github_nlohmann_json//:json",
         "@org_gnu_libmicrohttpd//:microhttpd",
     ],

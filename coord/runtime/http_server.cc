@@ -1,103 +1,84 @@
 #include "coord/runtime/http_server.h"
 
+#include <microhttpd.h>
 #include <sys/socket.h>
 
-#include <cerrno>
-#include <cstring>
 #include <memory>
-#include <thread>
+#include <string>
 #include <utility>
 
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
-#include "absl/time/time.h"
-#include "coord/runtime/host_port.h"
-#include "httplib.h"
+#include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 
 namespace quorate::server {
 namespace {
 
-constexpr size_t kThreads = 4;
-constexpr time_t kTimeoutSeconds = 5;
-constexpr size_t kMaxRequestBytes = 4096;
-constexpr absl::Duration kStartPause = absl::Milliseconds(1);
+constexpr unsigned kThreads = 4;
+constexpr unsigned kMaxConnections = 256;
+constexpr unsigned kIdleTimeoutSeconds = 5;
 
-// Without SO_REUSEPORT, which would let two processes have one port.
-void SetSocketOptions(socket_t socket) {
-  const int yes = 1;
-  setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
+HttpAnswer Route(const HttpServer::Handlers& handlers, absl::string_view method,
+                 const std::string& path) {
+  const auto handler = handlers.find(path);
+  if (handler == handlers.end() || (method != "GET" && method != "HEAD")) {
+    return {MHD_HTTP_NOT_FOUND, ""};
+  }
+  return handler->second();
+}
+
+// Answers as soon as the headers have arrived. The library then closes the
+// connection and reads no body.
+MHD_Result OnRequest(void* handlers, MHD_Connection* connection,
+                     const char* path, const char* method,
+                     const char* /*version*/, const char* /*body*/,
+                     size_t* /*body_size*/, void** /*state*/) {
+  HttpAnswer answer =
+      Route(*static_cast<HttpServer::Handlers*>(handlers), method, path);
+  MHD_Response* response = MHD_create_response_from_buffer(
+      answer.text.size(), answer.text.data(), MHD_RESPMEM_MUST_COPY);
+  if (response == nullptr) return MHD_NO;
+  MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE,
+                          "text/plain; version=0.0.4; charset=utf-8");
+  const MHD_Result queued =
+      MHD_queue_response(connection, answer.status, response);
+  MHD_destroy_response(response);
+  return queued;
 }
 
 }  // namespace
 
-class HttpServer::Impl {
- public:
-  explicit Impl(Handlers handlers) {
-    server_.new_task_queue = [] { return new httplib::ThreadPool(kThreads); };
-    server_.set_socket_options(SetSocketOptions);
-    server_.set_read_timeout(kTimeoutSeconds);
-    server_.set_write_timeout(kTimeoutSeconds);
-    // An idle client keeps no thread.
-    server_.set_keep_alive_max_count(1);
-    server_.set_payload_max_length(kMaxRequestBytes);
-    for (auto& [path, handler] : handlers) {
-      server_.Get(
-          path, [handler = std::move(handler)](const httplib::Request&,
-                                               httplib::Response& response) {
-            HttpAnswer answer = handler();
-            response.status = answer.status;
-            response.set_content(std::move(answer.text),
-                                 "text/plain; version=0.0.4; charset=utf-8");
-          });
-    }
-  }
-
-  ~Impl() {
-    server_.stop();
-    if (thread_.joinable()) thread_.join();
-  }
-
-  absl::Status Start(const HostPort& address) {
-    errno = 0;
-    port_ = address.port;
-    if (port_ == 0) {
-      port_ = server_.bind_to_any_port(address.host);
-    } else if (!server_.bind_to_port(address.host, port_)) {
-      port_ = -1;
-    }
-    if (port_ < 0) {
-      return absl::UnavailableError(absl::StrCat(
-          "cannot listen on ", address.ToString(), ": ",
-          errno == 0 ? "no such address here" : std::strerror(errno),
-          "; stop who has it, or choose another address"));
-    }
-    thread_ = std::thread([this] { server_.listen_after_bind(); });
-    // stop() has no effect before.
-    while (!server_.is_running()) absl::SleepFor(kStartPause);
-    return absl::OkStatus();
-  }
-
-  int port() const { return port_; }
-
- private:
-  httplib::Server server_;
-  int port_ = 0;
-  std::thread thread_;
-};
-
-HttpServer::HttpServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-HttpServer::~HttpServer() = default;
-
-int HttpServer::port() const { return impl_->port(); }
-
 absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(
     const HostPort& address, Handlers handlers) {
-  auto impl = absl::make_unique<Impl>(std::move(handlers));
-  if (absl::Status s = impl->Start(address); !s.ok()) return s;
-  return absl::WrapUnique(new HttpServer(std::move(impl)));
+  auto server = absl::WrapUnique(new HttpServer(std::move(handlers)));
+  ASSIGN_OR_RETURN(server->listener_, Listener::Open(address));
+  server->daemon_ = MHD_start_daemon(
+      MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ITC,
+      /*port=*/0, nullptr, nullptr, &OnRequest, &server->handlers_,
+      MHD_OPTION_THREAD_POOL_SIZE, kThreads, MHD_OPTION_CONNECTION_LIMIT,
+      kMaxConnections, MHD_OPTION_CONNECTION_TIMEOUT, kIdleTimeoutSeconds,
+      MHD_OPTION_END);
+  if (server->daemon_ == nullptr) {
+    return absl::UnavailableError(
+        absl::StrCat("cannot serve HTTP on ", address.ToString(),
+                     ": the process is out of threads or file descriptors"));
+  }
+  server->listener_->Start([daemon = server->daemon_](int connection) {
+    sockaddr_storage peer = {};
+    socklen_t length = sizeof(peer);
+    auto* generic = reinterpret_cast<sockaddr*>(&peer);
+    (void)getpeername(connection, generic, &length);
+    // The library closes a connection that it cannot take.
+    (void)MHD_add_connection(daemon, connection, generic, length);
+  });
+  return server;
+}
+
+HttpServer::~HttpServer() {
+  listener_.reset();
+  if (daemon_ != nullptr) MHD_stop_daemon(daemon_);
 }
 
 }  // namespace quorate::server

@@ -8,9 +8,13 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "absl/status/statusor.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/listener.h"
+
+struct MHD_Daemon;
 
 namespace quorate::server {
 
@@ -32,13 +36,14 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  int port() const;
+  int port() const { return listener_->port(); }
 
  private:
-  class Impl;
-  explicit HttpServer(std::unique_ptr<Impl> impl);
+  explicit HttpServer(Handlers handlers) : handlers_(std::move(handlers)) {}
 
-  std::unique_ptr<Impl> impl_;
+  Handlers handlers_;
+  MHD_Daemon* daemon_ = nullptr;
+  std::unique_ptr<Listener> listener_;
 };
 
 }  // namespace quorate::server

@@ -16,7 +16,7 @@
 #include "coord/base/ids.h"
 #include "coord/rpc/codec/identity.h"
 #include "coord/rpc/codec/ids_codec.h"
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 #include "coord/tree/acl.h"
 #include "google/protobuf/stubs/common.h"
 #include "proto/coord/v1/coord.pb.h"
@@ -72,10 +72,10 @@ void CheckEnsembleId(absl::string_view bytes) {
 void CheckClean(Choices& choices) {
   const size_t max_bytes = choices.Word();
   const absl::string_view text = choices.rest();
-  const std::string clean = rpc::CleanUtf8(text, max_bytes);
+  const std::string clean = CleanUtf8(text, max_bytes);
   QUORATE_CHECK(clean.size() <= max_bytes && clean.size() <= text.size());
   QUORATE_CHECK(IsUtf8(clean));
-  QUORATE_CHECK(rpc::CleanUtf8(clean, max_bytes) == clean);
+  QUORATE_CHECK(CleanUtf8(clean, max_bytes) == clean);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@ folder_library(
         "//coord/consensus",
         "//coord/credential",
         "//coord/replica",
+        "//coord/runtime",
         "//coord/storage",
         "//coord/tree",
         "//proto/coord/v1:admin_proto",

@@ -7,7 +7,7 @@
 #include "coord/replica/record_codec.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error_codec.h"
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 #include "coord/storage/log_record.h"
 #include "proto/coord/v1/error.pb.h"
 #include "proto/coord/v1/peer.pb.h"

@@ -12,7 +12,7 @@
 #include "coord/consensus/membership/rule.h"
 #include "coord/replica/error.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 #include "coord/tree/error.h"
 #include "proto/coord/v1/error.pb.h"
 

@@ -14,7 +14,7 @@
 #include "absl/strings/strip.h"
 #include "coord/credential/digest.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 #include "coord/tree/acl.h"
 #include "proto/coord/v1/coord.pb.h"
 

@@ -3,5 +3,10 @@ load("//tools/build_rules:defs.bzl", "folder_library")
 folder_library(
     name = "grpc",
     grpc = True,
-    deps = ["@com_github_grpc_grpc//:grpc++"],
+    deps = [
+        "//coord/base",
+        "//coord/runtime",
+        "@com_github_grpc_grpc//:grpc++",
+        "@com_google_protobuf//:protobuf",
+    ],
 )

@@ -37,8 +37,6 @@
 namespace quorate::faults {
 namespace {
 
-using server::MonotonicUs;
-
 // Keys of epoll: the wake-up, then listeners by their node, then connections,
 // which have two each.
 constexpr uint64_t kWakeKey = 0;

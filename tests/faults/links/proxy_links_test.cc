@@ -156,12 +156,12 @@ TEST_F(ProxyLinksTest, LatencyIsThatOfOneDirection) {
   const TestSocket client = Connect(1);
   const TestSocket accepted = server_.Accept();
   ASSERT_TRUE(links_->Set(2, 1, {.latency_ms = 100}).ok());
-  const int64_t begin_us = server::MonotonicUs();
+  const int64_t begin_us = MonotonicUs();
   client.Send("?");
   ASSERT_EQ(accepted.Receive(1), "?");
   accepted.Send("!");
   ASSERT_EQ(client.Receive(1), "!");
-  EXPECT_GE(server::MonotonicUs() - begin_us, 100'000);
+  EXPECT_GE(MonotonicUs() - begin_us, 100'000);
 }
 
 TEST_F(ProxyLinksTest, HealingIsForWhatIsOnItsWayToo) {

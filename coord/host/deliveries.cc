@@ -1,4 +1,4 @@
-#include "coord/rpc/deliveries.h"
+#include "coord/host/deliveries.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,7 +10,6 @@
 #include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/replica/client_message.h"
-#include "coord/rpc/loop.h"
 
 namespace quorate::rpc {
 namespace {
@@ -38,8 +37,8 @@ void Deliveries::Remove(replica::ConnectionId id) {
 }
 
 void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
-  std::vector<Loop::Task> flushes;
-  std::vector<Loop::Task> news;
+  std::vector<EventLoop::Task> flushes;
+  std::vector<EventLoop::Task> news;
   {
     absl::ReaderMutexLock lock(&mutex_);
     for (replica::Delivery& delivery : deliveries) {
@@ -58,11 +57,11 @@ void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
     }
   }
   if (flushes.size() > kMostAtOnce) {
-    loop_.AddBulk(Loop::Bulk::kAnswers, std::move(flushes));
+    loop_.AddBulk(EventLoop::Bulk::kAnswers, std::move(flushes));
   } else if (!flushes.empty()) {
     loop_.Add(std::move(flushes));
   }
-  loop_.AddBulk(Loop::Bulk::kNews, std::move(news));
+  loop_.AddBulk(EventLoop::Bulk::kNews, std::move(news));
   if (HasTooMuch()) CutOffLargest();
 }
 

@@ -1,7 +1,7 @@
 // PeerTransport: sends what the replica has for its peers.
 
-#ifndef QUORATE_COORD_RPC_PEER_TRANSPORT_H_
-#define QUORATE_COORD_RPC_PEER_TRANSPORT_H_
+#ifndef QUORATE_COORD_RPC_PEER_PEER_TRANSPORT_H_
+#define QUORATE_COORD_RPC_PEER_PEER_TRANSPORT_H_
 
 #include <cstddef>
 #include <map>
@@ -18,7 +18,7 @@
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/loop.h"
-#include "coord/rpc/peer_link.h"
+#include "coord/rpc/peer/peer_link.h"
 
 namespace quorate::rpc {
 
@@ -69,4 +69,4 @@ class PeerTransport : public PeerSink,
 
 }  // namespace quorate::rpc
 
-#endif  // QUORATE_COORD_RPC_PEER_TRANSPORT_H_
+#endif  // QUORATE_COORD_RPC_PEER_PEER_TRANSPORT_H_

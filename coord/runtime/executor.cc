@@ -1,4 +1,4 @@
-#include "broker/data/tasks.h"
+#include "coord/runtime/executor.h"
 
 #include <chrono>
 #include <cstdint>
@@ -8,33 +8,35 @@
 #include <thread>
 #include <utility>
 
-namespace quorate::broker {
+#include "coord/runtime/monotonic_clock.h"
 
-Tasks::Tasks(int threads) {
+namespace quorate {
+
+Executor::Executor(int threads) {
   for (int i = 0; i < threads; ++i) {
     threads_.emplace_back([this] { Work(); });
   }
 }
 
-Tasks::~Tasks() { Stop(); }
+Executor::~Executor() { Stop(); }
 
-void Tasks::Run(Task task) {
+void Executor::Run(Task task) {
   const std::scoped_lock lock(mutex_);
   if (stopping_) return;
   now_.push_back(std::move(task));
   changed_.notify_one();
 }
 
-Tasks::Key Tasks::After(int64_t delay_ms, Task task) {
+Executor::Key Executor::After(int64_t delay_ms, Task task) {
   const std::scoped_lock lock(mutex_);
-  const Key key(MonotonicMs() + delay_ms, next_id_++);
+  const Key key(MonotonicUs() + delay_ms * 1'000, next_id_++);
   if (stopping_) return key;
   later_.emplace(key, std::move(task));
   if (later_.begin()->first == key) changed_.notify_one();
   return key;
 }
 
-void Tasks::Cancel(Key key) {
+void Executor::Cancel(Key key) {
   Task dropped;  // destroyed without the lock
   const std::scoped_lock lock(mutex_);
   const auto found = later_.find(key);
@@ -43,7 +45,7 @@ void Tasks::Cancel(Key key) {
   later_.erase(found);
 }
 
-void Tasks::Stop() {
+void Executor::Stop() {
   std::deque<Task> now;
   std::map<Key, Task> later;
   {
@@ -59,10 +61,10 @@ void Tasks::Stop() {
 }
 
 // There may always be one more of either kind: neither waits for the other.
-Tasks::Task Tasks::TakeDue() {
+Executor::Task Executor::TakeDue() {
   Task task;
   const bool is_due =
-      !later_.empty() && later_.begin()->first.first <= MonotonicMs();
+      !later_.empty() && later_.begin()->first.first <= MonotonicUs();
   if (is_due && (now_.empty() || !was_later_)) {
     task = std::move(later_.begin()->second);
     later_.erase(later_.begin());
@@ -75,7 +77,7 @@ Tasks::Task Tasks::TakeDue() {
   return task;
 }
 
-void Tasks::Work() {
+void Executor::Work() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
     Task task = TakeDue();
@@ -84,8 +86,8 @@ void Tasks::Work() {
       continue;
     }
     if (task == nullptr) {
-      changed_.wait_for(lock, std::chrono::milliseconds(
-                                  later_.begin()->first.first - MonotonicMs()));
+      changed_.wait_for(lock, std::chrono::microseconds(
+                                  later_.begin()->first.first - MonotonicUs()));
       continue;
     }
     // Another thread may see to what is due next.
@@ -97,4 +99,4 @@ void Tasks::Work() {
   }
 }
 
-}  // namespace quorate::broker
+}  // namespace quorate

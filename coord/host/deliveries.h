@@ -1,7 +1,7 @@
 // Deliveries: brings what the replica gives to the connection it is for.
 
-#ifndef QUORATE_COORD_RPC_DELIVERIES_H_
-#define QUORATE_COORD_RPC_DELIVERIES_H_
+#ifndef QUORATE_COORD_HOST_DELIVERIES_H_
+#define QUORATE_COORD_HOST_DELIVERIES_H_
 
 #include <atomic>
 #include <cstddef>
@@ -13,9 +13,9 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/host/event_loop.h"
 #include "coord/host/host.h"
 #include "coord/replica/client_message.h"
-#include "coord/rpc/loop.h"
 
 namespace quorate::rpc {
 
@@ -45,7 +45,7 @@ class Receiver {
 class Deliveries : public DeliverySink {
  public:
   // `max_unsent_bytes`: see ServerOptions::max_all_unsent_bytes.
-  Deliveries(Loop& loop, size_t max_unsent_bytes)
+  Deliveries(EventLoop& loop, size_t max_unsent_bytes)
       : loop_(loop), max_unsent_bytes_(max_unsent_bytes) {}
 
   // Ids begin at 1 and are never used twice.
@@ -73,7 +73,7 @@ class Deliveries : public DeliverySink {
   }
   void CutOffLargest() ABSL_LOCKS_EXCLUDED(mutex_);
 
-  Loop& loop_;
+  EventLoop& loop_;
   const size_t max_unsent_bytes_;
   std::atomic<size_t> unsent_bytes_{0};
   std::atomic<uint64_t> next_id_{1};
@@ -85,4 +85,4 @@ class Deliveries : public DeliverySink {
 
 }  // namespace quorate::rpc
 
-#endif  // QUORATE_COORD_RPC_DELIVERIES_H_
+#endif  // QUORATE_COORD_HOST_DELIVERIES_H_

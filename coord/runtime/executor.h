@@ -1,9 +1,8 @@
-// Tasks: a few threads that run small tasks, now or later.
+// Executor: a few threads that run small tasks, now or later.
 
-#ifndef QUORATE_BROKER_DATA_TASKS_H_
-#define QUORATE_BROKER_DATA_TASKS_H_
+#ifndef QUORATE_COORD_RUNTIME_EXECUTOR_H_
+#define QUORATE_COORD_RUNTIME_EXECUTOR_H_
 
-#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -14,26 +13,19 @@
 #include <utility>
 #include <vector>
 
-namespace quorate::broker {
-
-// Milliseconds of a monotonic clock.
-inline int64_t MonotonicMs() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-             std::chrono::steady_clock::now().time_since_epoch())
-      .count();
-}
+namespace quorate {
 
 // Thread-safe. Who posts sees to it that tasks stay few. What was posted for
 // now and what was posted for later, and is due, take turns.
-class Tasks {
+class Executor {
  public:
   using Task = std::function<void()>;
   using Key = std::pair<int64_t, uint64_t>;
 
-  explicit Tasks(int threads);
-  ~Tasks();  // stops
-  Tasks(const Tasks&) = delete;
-  Tasks& operator=(const Tasks&) = delete;
+  explicit Executor(int threads);
+  ~Executor();  // stops
+  Executor(const Executor&) = delete;
+  Executor& operator=(const Executor&) = delete;
 
   // After Stop(), tasks are destroyed without having run.
   void Run(Task task);
@@ -59,6 +51,6 @@ class Tasks {
   std::vector<std::thread> threads_;
 };
 
-}  // namespace quorate::broker
+}  // namespace quorate
 
-#endif  // QUORATE_BROKER_DATA_TASKS_H_
+#endif  // QUORATE_COORD_RUNTIME_EXECUTOR_H_

@@ -1,12 +1,10 @@
-#include "coord/rpc/peer_link.h"
+#include "coord/rpc/peer/peer_link.h"
 
 #include <google/protobuf/arena.h>
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
 #include <grpcpp/completion_queue.h>
-#include <grpcpp/create_channel.h>
 #include <grpcpp/generic/generic_stub.h>
-#include <grpcpp/security/credentials.h>
 #include <grpcpp/support/byte_buffer.h>
 #include <grpcpp/support/channel_arguments.h>
 #include <grpcpp/support/status.h>
@@ -30,6 +28,7 @@
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_options.h"
+#include "coord/runtime/grpc/channel.h"
 #include "proto/coord/v1/peer.pb.h"
 
 namespace quorate::rpc {
@@ -55,29 +54,6 @@ constexpr auto kProvenAfter = std::chrono::seconds(2);
 const char* MethodName(PeerMethod method) {
   return method == PeerMethod::kMessages ? "/quorate.coord.v1.Peer/Messages"
                                          : "/quorate.coord.v1.Peer/Snapshots";
-}
-
-std::shared_ptr<grpc::Channel> MakeChannel(const std::string& address) {
-  grpc::ChannelArguments arguments;
-  // gRPC allows no back-off below 100 ms. A member that has restarted serves
-  // only when its leader reaches it.
-  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
-  arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 100);
-  // This one bounds how long an attempt may take.
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 1'000);
-  arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
-  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // A peer that vanished without a word is noticed.
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 2'000);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 2'000);
-  arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
-  arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
-  // A connection for each channel.
-  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  // An address is never another kind of name, whatever a peer says.
-  return grpc::CreateCustomChannel(absl::StrCat("dns:///", address),
-                                   grpc::InsecureChannelCredentials(),
-                                   arguments);
 }
 
 class Stream;
@@ -292,7 +268,8 @@ void Link::Flush() {
 Stream* Link::OpenStream() {
   if (stream_ != nullptr) return stream_;
   if (Clock::now() < open_from_) return nullptr;
-  if (channel_ == nullptr) channel_ = MakeChannel(address_);
+  if (channel_ == nullptr)
+    channel_ = MakeGrpcChannel(address_, ChannelKind::kBetweenMembers);
   streams_ += 1;
   stream_ = new Stream(shared_from_this(), channel_, MethodName(method_),
                        context_->loop.queue());

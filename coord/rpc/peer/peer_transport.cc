@@ -1,4 +1,4 @@
-#include "coord/rpc/peer_transport.h"
+#include "coord/rpc/peer/peer_transport.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +16,7 @@
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"
-#include "coord/rpc/peer_link.h"
+#include "coord/rpc/peer/peer_link.h"
 
 namespace quorate::rpc {
 namespace {
@@ -100,7 +100,7 @@ void PeerTransport::SendChunk(consensus::Envelope envelope) {
     chunks_waiting_ += 1;
   }
   auto shared = std::make_shared<consensus::Envelope>(std::move(envelope));
-  context_->disk.Add([self = shared_from_this(), shared] {
+  context_->disk.Run([self = shared_from_this(), shared] {
     self->ReadChunk(std::move(*shared));
   });
 }

@@ -1,4 +1,4 @@
-#include "coord/rpc/peer_link.h"
+#include "coord/rpc/peer/peer_link.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,8 +1,8 @@
-#include "coord/rpc/codec/utf8.h"
+#include "coord/runtime/utf8.h"
 
 #include "gtest/gtest.h"
 
-namespace quorate::rpc {
+namespace quorate {
 namespace {
 
 TEST(CleanUtf8Test, LeavesValidTextAlone) {
@@ -30,4 +30,4 @@ TEST(CleanUtf8Test, CutsBetweenCharacters) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate

@@ -5,8 +5,8 @@
 // count on no message. Each link has a connection of its own, so that a
 // snapshot on one holds up nothing on the other.
 
-#ifndef QUORATE_COORD_RPC_PEER_LINK_H_
-#define QUORATE_COORD_RPC_PEER_LINK_H_
+#ifndef QUORATE_COORD_RPC_PEER_PEER_LINK_H_
+#define QUORATE_COORD_RPC_PEER_PEER_LINK_H_
 
 #include <cstdint>
 #include <memory>
@@ -43,4 +43,4 @@ class PeerLink {
 
 }  // namespace quorate::rpc
 
-#endif  // QUORATE_COORD_RPC_PEER_LINK_H_
+#endif  // QUORATE_COORD_RPC_PEER_PEER_LINK_H_

@@ -1,0 +1,76 @@
+#include "coord/runtime/grpc/channel.h"
+
+#include "coord/runtime/grpc/callback_threads.h"
+#include "grpc/grpc.h"
+#include "grpcpp/create_channel.h"
+#include "grpcpp/security/credentials.h"
+
+namespace quorate {
+namespace {
+
+// The longest answer to a client lists all children of a znode.
+constexpr int kMaxClientMessageBytes = 256 << 20;
+constexpr int kMaxBrokerMessageBytes = 16 << 20;
+constexpr int kShortestPauseMs = 100;  // gRPC allows no less.
+
+struct Reconnects {
+  int attempt_timeout_ms;
+  int first_pause_ms;
+  int longest_pause_ms;
+};
+
+void SetReconnects(grpc::ChannelArguments& arguments, Reconnects times) {
+  // Despite its name, this argument bounds how long an attempt may take.
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, times.attempt_timeout_ms);
+  arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, times.first_pause_ms);
+  arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, times.longest_pause_ms);
+}
+
+void SetKeepalive(grpc::ChannelArguments& arguments, int interval_ms,
+                  int timeout_ms) {
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, interval_ms);
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, timeout_ms);
+  // Keep pinging during a long call.
+  arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
+}
+
+}  // namespace
+
+void SetBrokerKeepalive(grpc::ChannelArguments& arguments) {
+  SetKeepalive(arguments, /*interval_ms=*/3'000, /*timeout_ms=*/5'000);
+}
+
+std::shared_ptr<grpc::Channel> MakeGrpcChannel(
+    const std::string& address, ChannelKind kind,
+    grpc::ChannelArguments arguments) {
+  // A new channel does not inherit the back-off of one that has failed.
+  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
+  switch (kind) {
+    case ChannelKind::kClient:
+      SetReconnects(arguments, {60'000, 60'000, 120'000});
+      // See GrpcServerOptions::grow_windows.
+      arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
+      arguments.SetMaxReceiveMessageSize(kMaxClientMessageBytes);
+      break;
+    case ChannelKind::kBetweenMembers:
+      // A restarted member serves only once its leader has reached it.
+      SetReconnects(arguments, {1'000, kShortestPauseMs, kShortestPauseMs});
+      arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
+      SetKeepalive(arguments, /*interval_ms=*/2'000, /*timeout_ms=*/2'000);
+      break;
+    case ChannelKind::kBetweenBrokers:
+      broker::KeepCallbackThreads();
+      SetReconnects(arguments, {1'000, kShortestPauseMs, 1'000});
+      SetBrokerKeepalive(arguments);
+      arguments.SetMaxReceiveMessageSize(kMaxBrokerMessageBytes);
+      break;
+  }
+  // An address that came over the network must not select another resolver.
+  return grpc::CreateCustomChannel(
+      kind == ChannelKind::kClient ? address : "dns:///" + address,
+      grpc::InsecureChannelCredentials(), arguments);
+}
+
+}  // namespace quorate

@@ -1,0 +1,91 @@
+#include "coord/runtime/grpc/server.h"
+
+#include <chrono>
+#include <climits>
+#include <cstddef>
+#include <utility>
+
+#include "absl/memory/memory.h"
+#include "coord/base/check.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/host_port.h"
+#include "google/protobuf/stubs/logging.h"
+#include "grpc/grpc.h"
+#include "grpcpp/resource_quota.h"
+#include "grpcpp/security/server_credentials.h"
+
+namespace quorate {
+namespace {
+
+// For each connection. A call whose request never arrives holds 12 KiB.
+constexpr int kMaxStreams = 1'000;
+constexpr size_t kMaxMemoryBytes = size_t{1} << 30;
+// Only reflection is synchronous: it takes a thread for each open stream.
+constexpr int kMaxSynchronousThreads = 8;
+constexpr auto kShutdownGrace = std::chrono::milliseconds(300);
+
+void SetLimits(const GrpcServerOptions& options, grpc::ServerBuilder& builder) {
+  builder.SetMaxReceiveMessageSize(options.max_receive_bytes);
+  builder.SetMaxSendMessageSize(options.max_send_bytes);
+  builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxStreams);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS,
+                             options.ping_clients ? 10'000 : INT_MAX);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 5'000);
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE,
+                             options.grow_windows ? 1 : 0);
+  // Nothing here compresses, and gRPC would consider it for each message.
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
+  // A client may ping twice a second, also without a call.
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
+  builder.AddChannelArgument(
+      GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 500);
+  builder.SetSyncServerOption(grpc::ServerBuilder::NUM_CQS, 1);
+  grpc::ResourceQuota quota("quorate");
+  quota.Resize(kMaxMemoryBytes);
+  quota.SetMaxThreads(kMaxSynchronousThreads);
+  builder.SetResourceQuota(quota);
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
+    const GrpcServerOptions& options,
+    absl::FunctionRef<void(grpc::ServerBuilder&)> add_services) {
+  ASSIGN_OR_RETURN(server::HostPort address,
+                   server::ParseHostPort(options.address));
+  // As everywhere in gRPC, 0.0.0.0 includes IPv6.
+  if (address.IsWildcard()) address.host = "::";
+  auto started = absl::WrapUnique(new GrpcServer());
+  ASSIGN_OR_RETURN(started->listener_, Listener::Open(address));
+  started->port_ = started->listener_->port();
+
+  // Otherwise anyone could fill our log by sending invalid UTF-8.
+  google::protobuf::SetLogHandler(nullptr);
+  grpc::ServerBuilder builder;
+  SetLimits(options, builder);
+  add_services(builder);
+  started->acceptor_ = builder.experimental().AddExternalConnectionAcceptor(
+      grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+      grpc::InsecureServerCredentials());
+  started->server_ = builder.BuildAndStart();
+  // Without a port of its own, only a mistake in the services can fail.
+  QUORATE_CHECK(started->server_ != nullptr);
+  started->listener_->Start([acceptor = started->acceptor_.get()](int socket) {
+    grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters
+        connection;
+    connection.fd = socket;
+    acceptor->HandleNewConnection(&connection);
+  });
+  return started;
+}
+
+void GrpcServer::Shutdown() {
+  if (listener_ == nullptr) return;
+  // First: gRPC leaks a connection that it is handed after its shutdown.
+  listener_.reset();
+  server_->Shutdown(std::chrono::system_clock::now() + kShutdownGrace);
+  server_->Wait();
+}
+
+}  // namespace quorate

@@ -1,0 +1,57 @@
+// GrpcServer: makes every gRPC server, so that limits and credentials are set
+// in one place. Its connections come from a Listener.
+
+#ifndef QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
+#define QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
+
+#include <memory>
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "coord/runtime/listener.h"
+#include "grpcpp/server.h"
+#include "grpcpp/server_builder.h"
+
+namespace quorate {
+
+struct GrpcServerOptions {
+  std::string address;  // "host:port"; port 0 picks a free one
+  int max_receive_bytes = 0;
+  int max_send_bytes = -1;  // -1: no limit
+  // Detects a client whose process hangs, at the cost of a timer for each
+  // message. The kernel detects a vanished machine either way.
+  bool ping_clients = false;
+  // Lets flow control windows grow, for bulk transfers. gRPC then measures the
+  // bandwidth with pings, two for each ping of an idle session. Without it, a
+  // message above 64 KiB takes one more round trip.
+  bool grow_windows = false;
+};
+
+// Not thread-safe.
+class GrpcServer {
+ public:
+  // `add_services` is called only if the port could be opened. Returns
+  // InvalidArgument for a malformed address, or Unavailable with the reason.
+  static absl::StatusOr<std::unique_ptr<GrpcServer>> Start(
+      const GrpcServerOptions& options,
+      absl::FunctionRef<void(grpc::ServerBuilder&)> add_services);
+  ~GrpcServer() { Shutdown(); }
+
+  int port() const { return port_; }
+
+  // Closes the port, gives open calls a moment to finish, and cancels the rest.
+  void Shutdown();
+
+ private:
+  GrpcServer() = default;
+
+  int port_ = 0;
+  std::unique_ptr<grpc::Server> server_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
+  std::unique_ptr<Listener> listener_;  // null after Shutdown()
+};
+
+}  // namespace quorate
+
+#endif  // QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
