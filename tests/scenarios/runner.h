@@ -3,7 +3,7 @@
 // After every command line all checks of the simulator must hold. Every file
 // ends with heal-and-converge.
 //
-// A program with many scenarios, such as //tests/simulation:mutations:
+// A program with many scenarios, such as //tests/simulation/core:mutations:
 //
 //   std::vector<ScenarioFile> files = ...;  // name and content
 //   std::optional<ScenarioFailure> failure = FirstFailure(files);

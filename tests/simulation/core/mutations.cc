@@ -2,8 +2,8 @@
 // (coord/consensus/guard.h), and runs the scenarios and the swarm's seeds until
 // something catches it.
 //
-//   bazel run -c opt //tests/simulation:mutations
-//   bazel run -c opt //tests/simulation:mutations -- --guard=rule14
+//   bazel run -c opt //tests/simulation/core:mutations
+//   bazel run -c opt //tests/simulation/core:mutations -- --guard=rule14
 //
 // Exit code 0: all caught; 1: one survived, or the core as it ships fails; 2: a
 // bad command line.

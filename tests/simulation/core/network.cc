@@ -103,14 +103,8 @@ void Network::Send(int from, Envelope envelope) {
 }
 
 void Network::Launch(int from, int to, Envelope envelope) {
-  Micros delay = random_.Between(options_.min_delay, options_.max_delay);
-  Micros& last_due = last_due_[from][to];
-  if (random_.Chance(options_.straggler_per_million)) {
-    delay += random_.Between(0, options_.straggler_delay);
-  } else {
-    last_due = std::max(last_due, queue_.now() + delay);
-    delay = last_due - queue_.now();
-  }
+  const Micros delay =
+      DrawDelay(options_, random_, queue_.now(), last_due_[from][to]);
   if (free_slots_.empty()) {
     free_slots_.push_back(flights_.size());
     flights_.emplace_back();

@@ -20,22 +20,11 @@
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/message.h"
 #include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/common/links.h"
 #include "tests/simulation/common/trace.h"
 #include "tests/simulation/core/statistics.h"
 
 namespace quorate::simulation {
-
-struct NetworkOptions {
-  // A message takes a time drawn evenly from here, but does not overtake those
-  // sent before it on its link.
-  Micros min_delay = 500;
-  Micros max_delay = 500;
-  uint32_t loss_per_million = 0;
-  uint32_t duplicate_per_million = 0;
-  // So many messages take up to straggler_delay and are overtaken.
-  uint32_t straggler_per_million = 0;
-  Micros straggler_delay = 100 * kMillisecond;
-};
 
 class Network {
  public:

@@ -1,8 +1,8 @@
 // Runs many seeds of the simulation and tells what it ran (see swarm_main.h).
 //
-//   bazel run -c opt //tests/simulation:swarm -- --seeds=1000
-//   bazel run -c opt //tests/simulation:swarm -- --minutes=30
-//   bazel run -c opt //tests/simulation:swarm -- --seed=17 --trace
+//   bazel run -c opt //tests/simulation/core:swarm -- --seeds=1000
+//   bazel run -c opt //tests/simulation/core:swarm -- --minutes=30
+//   bazel run -c opt //tests/simulation/core:swarm -- --seed=17 --trace
 
 #include <cstdint>
 #include <string>
@@ -35,7 +35,8 @@ struct Cores {
   }
   static std::string ReplayCommand(uint64_t seed) {
     std::string command = absl::StrFormat(
-        "bazel run -c opt //tests/simulation:swarm -- --seed=%d --trace", seed);
+        "bazel run -c opt //tests/simulation/core:swarm -- --seed=%d --trace",
+        seed);
     const uint32_t safety = absl::GetFlag(FLAGS_safety_seconds);
     if (safety != 60) {
       command += absl::StrFormat(" --safety-seconds=%d", safety);

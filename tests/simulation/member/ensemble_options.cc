@@ -12,21 +12,10 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/options.h"
+#include "tests/simulation/common/draw.h"
 
 namespace quorate::simulation {
 namespace {
-
-// Draws `yes` so many times in a hundred, else `no`.
-template <typename T>
-T Sometimes(SeededRandom& random, int percent, T yes, T no) {
-  return random.Below(100) < static_cast<uint64_t>(percent) ? yes : no;
-}
-
-// A mean time from [low, high], or never, for the rest of the percentage.
-Micros Rate(SeededRandom& random, int percent, Micros low, Micros high) {
-  const Micros rate = random.Between(low, high);
-  return Sometimes<Micros>(random, percent, rate, 0);
-}
 
 EnsembleFaultRates DrawRates(SeededRandom& random) {
   EnsembleFaultRates rates;

@@ -46,7 +46,7 @@ struct EnsembleOptions {
   int max_members = 8;  // in all, the dead ones included
   consensus::Limits limits;
   MemberDriverOptions member;
-  PeerNetworkOptions network;
+  NetworkOptions network = {.min_delay = 300, .max_delay = 1'000};
   WireOptions wire;
   std::vector<SimClientOptions> clients;
   EnsembleFaultRates rates;

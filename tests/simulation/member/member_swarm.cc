@@ -1,8 +1,8 @@
 // Runs many seeds of whole members and their clients, and tells what it ran
 // (see swarm_main.h).
 //
-//   bazel run -c opt //tests/simulation/ensemble:member_swarm -- --seeds=1000
-//   bazel run -c opt //tests/simulation/ensemble:member_swarm -- --seed=17
+//   bazel run -c opt //tests/simulation/member:member_swarm -- --seeds=1000
+//   bazel run -c opt //tests/simulation/member:member_swarm -- --seed=17
 //
 // Add --trace to see all that happens.
 
@@ -31,7 +31,7 @@ struct WholeMembers {
   }
   static std::string ReplayCommand(uint64_t seed) {
     return absl::StrCat(
-        "bazel run -c opt //tests/simulation/ensemble:member_swarm -- --seed=",
+        "bazel run -c opt //tests/simulation/member:member_swarm -- --seed=",
         seed, " --trace");
   }
   static absl::Status CheckFlags() { return absl::OkStatus(); }

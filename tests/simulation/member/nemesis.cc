@@ -134,7 +134,7 @@ void Nemesis::BreakConnections() {
 
 void Nemesis::BadNetwork() {
   Count("bad network");
-  PeerNetworkOptions bad = ensemble_.options().network;
+  NetworkOptions bad = ensemble_.options().network;
   bad.max_delay += world_.random.Between(0, 100 * kMillisecond);
   bad.loss_per_million = static_cast<uint32_t>(world_.random.Below(250'000));
   bad.duplicate_per_million =
@@ -243,7 +243,7 @@ void Nemesis::DiskError() {
 void Nemesis::Heal() {
   healed_ = true;
   ensemble_.peers().HealCuts();
-  PeerNetworkOptions good = ensemble_.options().network;
+  NetworkOptions good = ensemble_.options().network;
   good.loss_per_million = good.duplicate_per_million = 0;
   good.straggler_per_million = 0;
   ensemble_.peers().SetOptions(good);

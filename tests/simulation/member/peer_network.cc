@@ -94,14 +94,8 @@ void PeerNetwork::Send(int from, PeerPayload payload) {
 }
 
 void PeerNetwork::Launch(int from, int to, PeerPayload payload) {
-  Micros delay = world_.random.Between(options_.min_delay, options_.max_delay);
-  Micros& last_due = Link(from, to).last_due;
-  if (world_.random.Chance(options_.straggler_per_million)) {
-    delay += world_.random.Between(0, options_.straggler_delay);
-  } else {
-    last_due = std::max(last_due, world_.now() + delay);
-    delay = last_due - world_.now();
-  }
+  const Micros delay =
+      DrawDelay(options_, world_.random, world_.now(), Link(from, to).last_due);
   const auto shared = std::make_shared<const PeerPayload>(std::move(payload));
   world_.scheduler.After(delay, [this, from, to, shared] {
     if (Link(from, to).cut) return;

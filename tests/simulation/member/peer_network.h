@@ -16,23 +16,12 @@
 #include "coord/consensus/message.h"
 #include "coord/replica/peer_message.h"
 #include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/common/links.h"
 #include "tests/simulation/member/world.h"
 
 namespace quorate::simulation {
 
 using PeerPayload = std::variant<consensus::Envelope, replica::PeerEnvelope>;
-
-struct PeerNetworkOptions {
-  // A message takes a time drawn evenly from here, but does not overtake those
-  // sent before it on its link.
-  Micros min_delay = 300;
-  Micros max_delay = 1'000;
-  uint32_t loss_per_million = 0;
-  uint32_t duplicate_per_million = 0;
-  // So many messages take up to straggler_delay and are overtaken.
-  uint32_t straggler_per_million = 0;
-  Micros straggler_delay = 100 * kMillisecond;
-};
 
 class PeerNetwork {
  public:
@@ -46,8 +35,8 @@ class PeerNetwork {
         receiver_(std::move(receiver)),
         loser_(std::move(loser)) {}
 
-  void SetOptions(const PeerNetworkOptions& options) { options_ = options; }
-  const PeerNetworkOptions& options() const { return options_; }
+  void SetOptions(const NetworkOptions& options) { options_ = options; }
+  const NetworkOptions& options() const { return options_; }
 
   // `address` is that of member `index`, for ever.
   void Register(const std::string& address, int index);
@@ -72,7 +61,7 @@ class PeerNetwork {
   EnsembleWorld& world_;
   Receiver receiver_;
   Loser loser_;
-  PeerNetworkOptions options_;
+  NetworkOptions options_;
   std::map<std::string, int> addresses_;
   std::vector<std::vector<LinkState>> links_;  // [from][to]
 };
