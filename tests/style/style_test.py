@@ -72,9 +72,20 @@ class StyleTest(unittest.TestCase):
     def test_clean_file_passes(self):
         self.assertEqual(self.cxx("int F() { return 1; }\n"), [])
 
-    def test_file_length(self):
-        self.assertEqual(self.cxx("int x;\n" * 600), [])
-        self.assert_rule("file-length", "int x;\n" * 601, line=601)
+    def test_layers(self):
+        for path, name in (
+                ("coord/tree/a.cc", "coord/consensus/core.h"),
+                ("coord/replica/a.cc", "coord/runtime/logger.h"),
+                ("coord/replica/a.cc", "coord/tree/testing/test_member.h"),
+                ("coord/host/a.cc", "grpcpp/server.h"),
+                ("broker/data/a.cc", "coord/server/flags.h"),
+                ("tools/quorate/a.cc", "tools/drill/stage.h")):
+            self.assert_rule("layer", f'#include "{name}"\n', path=path)
+        self.assert_rule("layer", "", path="coord/unknown/a.cc")
+        for path, name in (
+                ("coord/replica/a.cc", "coord/runtime/file_system.h"),
+                ("coord/tree/a_test.cc", "coord/consensus/core.h")):
+            self.assertEqual(self.cxx(f'#include "{name}"\n', path), [])
 
     def test_function_length(self):
         self.assertEqual(self.cxx(function(70)), [])
@@ -212,9 +223,13 @@ class StyleTest(unittest.TestCase):
             "tests/commands/c.cc": "",
             "tests/other/d.cc": "",
             "broker/e.cc": "",
+            "tests/folder/BUILD": "folder_library()",
+            "tests/folder/f.cc": "",
+            "tests/folder/f_test.cc": "",
         }
         self.assertEqual(self.findings(files), [
             "broker/e.cc:1: no-target", "tests/b.cc:1: no-target",
+            "tests/folder/f_test.cc:1: no-target",
             "tests/other/d.cc:1: no-target"])
 
     def test_generated_folders_are_skipped(self):
