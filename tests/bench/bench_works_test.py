@@ -154,5 +154,27 @@ class SteadyLeaderTest(unittest.TestCase):
         self.assertIsNone(steady_leader.reign(members))
 
 
+class WarmUpTest(unittest.TestCase):
+
+    def loads(self, least, *rates):
+        """Returns the op of each load that a warm-up makes."""
+        system = FakeSystem("any", *({"requests_per_second": rate}
+                                     for rate in rates))
+        system.warm_up_loads = least
+        compare_works.warm_up(system, compare_works.QUICK)
+        return [load[load.index("--op") + 1] for load in system.loads]
+
+    def test_it_lasts_until_the_rate_is_level(self):
+        self.assertEqual(self.loads(0, 1, 2, 3, 4, 5, 5, 5, 5, *[9] * 4),
+                         ["set"] * 8 + ["get-local"] * 4)
+
+    def test_a_plateau_does_not_end_it_early(self):
+        self.assertEqual(self.loads(6, *[1] * 10).count("set"), 6)
+
+    def test_a_rate_that_never_levels_is_an_error(self):
+        with self.assertRaisesRegex(Failed, "still rising"):
+            self.loads(0, *(2 ** i for i in range(50)))
+
+
 if __name__ == "__main__":
     unittest.main()

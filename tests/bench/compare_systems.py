@@ -75,6 +75,8 @@ class System:
     """Three members, which are numbered from 1 on."""
 
     name = ""
+    # The least number of warm-up loads, which take 5 s by default.
+    warm_up_loads = 0
 
     def __init__(self, binaries, scratch):
         self.binaries = binaries
@@ -260,6 +262,7 @@ class Peer(System):
 
 class ZooKeeper(Peer):
     name = "zookeeper"
+    warm_up_loads = 12
     JAR = "/usr/share/java/zookeeper.jar"
     LOGGER = "/usr/share/java/slf4j-simple.jar"
 

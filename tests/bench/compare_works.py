@@ -24,6 +24,7 @@ FULL = Sizes(seconds=15, gap_seconds=20, pause_seconds=60, snapshot_pairs=9,
 # Of each load of a pair: too short for a member to be due to take a snapshot by
 # itself if it has just taken one.
 SNAPSHOT_LOAD_S = 6
+MAX_WARM_UP_LOADS = 40
 # Most that a member takes: it allows 1,000 streams on a connection.
 SESSIONS_PER_CONNECTION = 900
 
@@ -292,19 +293,32 @@ def idle(system, sizes):
     raise Failed("the leader's CPU time is not known")
 
 
+def is_level(rates):
+    """Whether the last two rates are at most 5 % above the two before them."""
+    return len(rates) >= 4 and sum(rates[-2:]) <= 1.05 * sum(rates[-4:-2])
+
+
 def warm_up(system, sizes):
-    """So that no system is measured while its code is being compiled."""
-    system.load(*flags(sizes.seconds / 2, op="set", sessions=64, outstanding=4,
-                       size=100))
+    """Loads a system until its rates stop rising, so that a JVM is not measured
+    while it compiles. A JVM's rate rises in steps, so it has a minimum."""
+    for op, at_least in (("set", system.warm_up_loads), ("get-local", 0)):
+        rates = []
+        while len(rates) < at_least or not is_level(rates):
+            if len(rates) == MAX_WARM_UP_LOADS:
+                raise Failed("the rate of %s is still rising after %d loads" %
+                             (op, len(rates)))
+            result = system.load(*flags(sizes.seconds / 2, op=op, sessions=64,
+                                        outstanding=4, size=100))
+            rates.append(result["requests_per_second"])
 
 
 # On each ensemble, in this order: what was measured before leaves traces, most
 # of all in a JVM's memory.
 ENSEMBLES = (
     ("one_write", "writes_64x4", "writes_64x16", "writes_1k_64x4",
-     "reads_local", "reads_linearizable", "fan_out", "idle"),
+     "reads_local", "reads_linearizable", "fan_out", "idle", "kill_leader",
+     "pause_leader"),
     ("memory", "restart", "snapshot"),
-    ("kill_leader", "pause_leader"),
 )
 WORKS = {
     "one_write": one_write,
