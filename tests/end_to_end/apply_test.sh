@@ -60,7 +60,7 @@ expect 4 "member ${gone}, declared at" cluster apply "${file}"
 # Those that belong are started again, the others are not.
 quorate cluster down > /dev/null
 expect 0 "serving at" cluster up
-expect 0 "removed for ever: " cluster status
+expect 0 "permanently removed: " cluster status
 expect 2 "is retired" cluster restart "${gone}"
 
 # Two operators at once, up and down again.
@@ -91,10 +91,10 @@ expect 3 "then it would wait" cluster apply "${file}.unreachable" --dry-run
 sed 's/"role": "voter"/"role": "learner"/' "${file}" > "${file}.learner"
 expect 2 "no voter" cluster apply "${file}.learner"
 sed '0,/"role": "voter"/s//"role": "learner"/' "${file}" > "${file}.learner"
-expect 2 "votes and is declared a learner" cluster apply "${file}.learner"
+expect 2 "is a voter but is declared a learner" cluster apply "${file}.learner"
 sed 's/"ensemble_id": "[0-9a-f]\{4\}/"ensemble_id": "0000/' \
   "${file}" > "${file}.other"
-expect 4 "and declared is" cluster apply "${file}.other"
+expect 4 "but the declaration names" cluster apply "${file}.other"
 other="${SCRATCH}/other"
 fast_cluster_up "${other}" --members 1 > /dev/null
 stranger=$(QUORATE_DIR="${other}" address_of 1)

@@ -10,8 +10,8 @@ export QUORATE_BROKERD
 unset QUORATE_BROKERS
 
 # Nobody to ask.
-expect 2 "which brokers?" topic list
-expect 2 "which brokers?" controller show
+expect 2 "no brokers given" topic list
+expect 2 "no brokers given" controller show
 expect 2 "Usage" topic list --brokers nowhere
 expect 2 "Usage" topic list --brokers localhost:99999
 expect 5 "holds no cluster" broker list --dir "${SCRATCH}/none"
@@ -28,7 +28,7 @@ expect 5 "has no brokers" topic list
 expect 2 "there is no member or broker \"broker-1\"" cluster kill broker-1
 expect 2 "no member or broker \"controller\"" cluster kill controller
 # A member is no broker.
-expect 3 "no such service" topic list --timeout 2s \
+expect 3 "does not offer this service" topic list --timeout 2s \
   --brokers "$(quorate cluster status --json | json_field address)"
 expect 5 "cannot run" cluster up --brokers 1 --brokerd /nowhere/brokerd
 expect 0 "brokers at" cluster up --brokers 1
@@ -77,15 +77,16 @@ expect 4 "" topic list --pin-file "${SCRATCH}/pin" --timeout 2s
 # knows nothing of the ensemble.
 for verb in "topic list" "topic describe t" "broker list"; do
   # shellcheck disable=SC2086
-  if [[ "$(quorate ${verb} 2>&1)" == *"may be old"* ]]; then
+  if [[ "$(quorate ${verb} 2>&1)" == *"may be stale"* ]]; then
     fail "${verb}: a warning, though the ensemble answers"
   fi
 done
 quorate cluster kill 1 > /dev/null
 for verb in "topic list" "topic describe t" "broker list"; do
   # shellcheck disable=SC2086
-  await 0 "lost the ensemble*may be old" ${verb} --brokers "${own}"
+  await 0 "lost its connection to the ensemble*may be stale" \
+    ${verb} --brokers "${own}"
 done
-expect 0 '{"warning":"*may be old' topic list --json
+expect 0 '{"warning":"*may be stale' topic list --json
 quorate cluster down > /dev/null
 report

@@ -33,8 +33,8 @@ export QUORATE_DIR="${dir}"
 mapfile -t first_pids < <(broker_pids)
 equal 3 "${#first_pids[@]}" "brokers that run"
 expect 5 "already running" cluster up
-expect 2 "they stay" cluster up --brokers 2
-expect 2 "without brokers" cluster up --brokerd-flag --x
+expect 2 "brokers cannot be removed" cluster up --brokers 2
+expect 2 "gets its first brokers" cluster up --brokerd-flag --x
 
 # All are registered, and agree about their controller.
 equal 3 "$(quorate broker list --json | grep --count '"registered":true')" \
@@ -121,7 +121,7 @@ quorate cluster down > /dev/null
 owner="${dir}/broker-1/data/broker.json"
 cp "${owner}" "${SCRATCH}/owner"
 echo "{}" > "${owner}"
-expect 5 "broker-1 has ended*the members serve" cluster up
+expect 5 "broker-1 has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
 cp "${SCRATCH}/owner" "${owner}"
 old=$(ensemble_id)
@@ -129,7 +129,7 @@ quorate cluster down > /dev/null
 
 # After a rescue no broker can, until it has an empty directory.
 quorate rescue --member 3 --confirm "${old}" > /dev/null
-expect 5 "has ended*the members serve" cluster up
+expect 5 "has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
 for id in 1 2 3 4; do
   data="${dir}/broker-${id}/data"

@@ -34,9 +34,9 @@ expect 2 "unknown option --version" get /a --version
 
 expect 2 "did you mean get?" gett /a
 expect 2 "did you mean list?" member lst
-expect 2 "which verb? One of get, set" acl
+expect 2 "expected one of these commands: get, set" acl
 expect 2 "did you mean --version?" set /a b --versoin 3
-expect 2 "whom to ask?" get /a
+expect 2 "no endpoints given" get /a
 expect 2 "HOST:PORT" get /a --endpoints nowhere
 expect 2 "HOST:PORT" get /a --endpoints 127.0.0.1:99999
 expect 2 "HOST:PORT" get /a --endpoints 127.0.0.1:70,
@@ -48,7 +48,7 @@ expect 2 "digest:USER:PASSWORD" get /a --endpoints "${NOBODY}" \
 expect 2 "SCHEME:SECRET" get /a --endpoints "${NOBODY}" --auth secret
 
 expect 2 "PATH is required" get
-expect 2 "one argument too many: \"/b\"" get /a /b
+expect 2 "unexpected argument \"/b\"" get /a /b
 for path in "" a a/b / // /a/ /a//b /a/./b /a/../b $'/a\nb' $'/\xff'; do
   case "${path}" in
     /) ;; # The root is a path.
@@ -72,9 +72,9 @@ expect 5 "Is a directory" create /a --file "${SCRATCH}"
 expect 5 "too large" create /a --file /dev/zero
 expect 2 "from 0 to 2147483647" set /a b --version -2
 expect 2 "from 0 to 2147483647" delete /a --version 2147483648
-expect 2 "does not go together" delete /a --recursive --version 1
-expect 2 "not two" create /a --ephemeral --container
-expect 2 "does not go together" create /a --sequential --container
+expect 2 "cannot be combined" delete /a --recursive --version 1
+expect 2 "use only one of" create /a --ephemeral --container
+expect 2 "cannot be combined" create /a --sequential --container
 expect 2 "expected a time" create /a --ttl none
 expect 2 "SCHEME:ID:PERMISSIONS" create /a --acl world:anyone
 expect 2 "SCHEME:ID:PERMISSIONS" acl set /a world:anyone:xyz
@@ -83,17 +83,17 @@ expect 2 "auth::PERMISSIONS" acl set /a digest:ann:secret:cdrwa
 expect 2 "auth::PERMISSIONS" create /a --acl digest:ann:secret:cdrwa
 expect 2 "ACL is required" acl set /a
 expect 2 "at least 1" watch /a --count 0
-expect 2 "which limit?" quota set /a
+expect 2 "no limit given" quota set /a
 expect 2 "at least -1" quota set /a --count -2
 expect 2 "no quota on /" quota set / --count 1
 expect 2 "no quota on /zookeeper" quota set /zookeeper --count 1
 
 printf 'create /a\nfrobnicate /b\n' > "${SCRATCH}/multi"
-expect 2 "line 2: unknown verb" multi "${SCRATCH}/multi"
+expect 2 "line 2: unknown command" multi "${SCRATCH}/multi"
 printf 'set /a\n' > "${SCRATCH}/multi"
 expect 2 "line 1:" multi "${SCRATCH}/multi"
 printf '# nothing\n\n' > "${SCRATCH}/multi"
-expect 2 "there is no op" multi "${SCRATCH}/multi"
+expect 2 "no operations given" multi "${SCRATCH}/multi"
 printf 'create /a "open\n' > "${SCRATCH}/multi"
 expect 2 "not closed" multi "${SCRATCH}/multi"
 printf 'create /a --ephemeral\n' > "${SCRATCH}/multi"
@@ -116,14 +116,14 @@ expect 2 "true or false" member limits --set auto_promote=2 \
   --endpoints "${NOBODY}"
 
 expect 2 "FILE is required" snapshot save
-expect 5 "there already" snapshot save "${SCRATCH}/multi" \
+expect 5 "already exists" snapshot save "${SCRATCH}/multi" \
   --endpoints "${NOBODY}"
 expect 5 "none" snapshot inspect "${SCRATCH}/none"
 expect 5 "does not begin as a saved snapshot" snapshot inspect "${QUORATE}"
 expect 2 "--address" snapshot restore "${SCRATCH}/multi" "${SCRATCH}/new"
 expect 5 "" snapshot restore "${SCRATCH}/multi" "${SCRATCH}/new" \
   --address "${NOBODY}"
-expect 2 "which member?" rescue
+expect 2 "no member given" rescue
 expect 2 "at least 1" rescue --member 0
 expect 5 "holds no cluster" rescue --member 1 --dir "${SCRATCH}"
 expect 5 "was never used" rescue "${SCRATCH}/none"
@@ -133,33 +133,33 @@ expect 5 "not a member's data directory" wal dump "${SCRATCH}"
 expect 5 "none" wal verify "${SCRATCH}/none"
 expect 2 "such as 3:17" wal dump "${SCRATCH}" --from 17
 
-expect 2 "which cluster?" cluster status
-expect 2 "which cluster?" cluster up
+expect 2 "no cluster directory given" cluster status
+expect 2 "no cluster directory given" cluster up
 expect 2 "1, 3, 5 or 7" cluster up --dir "${SCRATCH}/c" --members 4
 expect 2 "from 1 to 7" cluster up --dir "${SCRATCH}/c" --members 0
 expect 2 "from 1 to 65500" cluster up --dir "${SCRATCH}/c" --base-port 0
 expect 5 "neither empty nor a cluster" cluster up --dir "${SCRATCH}"
 expect 5 "cannot run" cluster up --dir "${SCRATCH}/c" --coordd /nowhere/coordd
 expect 5 "not a program" cluster up --dir "${SCRATCH}/c" --coordd /
-expect 5 "cannot make" cluster up --dir /dev/null/c
+expect 5 "cannot create" cluster up --dir /dev/null/c
 for verb in status down "kill 1" "pause 1" "resume 1" "restart 1" add \
   "logs 1" "grow 3" "shrink 3" "replace 3" rolling-restart; do
   # shellcheck disable=SC2086
   expect 5 "holds no cluster" cluster ${verb} --dir "${SCRATCH}"
 done
-expect 2 "which cluster?" cluster grow 3
+expect 2 "no cluster directory given" cluster grow 3
 expect 2 "from 1 to 31" cluster grow 0
 expect 2 "from 1 to 31" cluster shrink 32
 expect 2 "at least 1" cluster replace leader
 expect 2 "FILE is required" cluster apply
 expect 5 "cannot read" cluster apply "${SCRATCH}/none"
-expect 2 "multi: no JSON" cluster apply "${SCRATCH}/multi"
+expect 2 "multi: invalid JSON" cluster apply "${SCRATCH}/multi"
 echo '{"format": 1, "members": [{"address": "a:1"}]}' > "${SCRATCH}/declared"
 expect 2 "members?0?: the key \"role\" is missing" cluster apply \
   "${SCRATCH}/declared"
 echo '{"format": 1, "members": [{"address": "a:1", "role": "voter"}]}' \
   > "${SCRATCH}/declared"
-expect 2 "whom to ask?" cluster apply "${SCRATCH}/declared"
+expect 2 "no endpoints given" cluster apply "${SCRATCH}/declared"
 expect 3 "no leader answers" cluster apply "${SCRATCH}/declared" \
   --endpoints "${NOBODY}" --timeout 500ms --patience 1ms
 expect 3 "no leader answers" cluster export --endpoints "${NOBODY}" \
@@ -230,7 +230,7 @@ for verb in get delete; do
   expect 1 "no quota on /none" quota "${verb}" /none
 done
 expect 0 '"ephemeral_owner":"0x0"' stat /none --json
-expect 2 "leave out --json" cluster logs 1 --json
+expect 2 "omit --json" cluster logs 1 --json
 for verb in "get /none" "ls / --json" "create /full" status; do
   # shellcheck disable=SC2086
   said=$("${QUORATE}" ${verb} 2>&1 > /dev/full) || true
@@ -245,7 +245,7 @@ for signal in HUP TERM INT; do
   "${QUORATE}" create /held --ephemeral < /dev/null 2> "${SCRATCH}/held" &
   holding=$!
   started_pids+=("${holding}")
-  await_text "${SCRATCH}/held" "holds it until Ctrl-C"
+  await_text "${SCRATCH}/held" "keeps the znode until Ctrl-C"
   quorate sync
   expect 0 "ephemeral of" stat /held
   kill "-${signal}" "${holding}"
@@ -270,8 +270,8 @@ quorate "${mine[@]}" create /none/c --acl auth::cdrwa > /dev/null
 quorate create /none/e > /dev/null
 expect 0 "c *e *" ls /none --stat "${mine[@]}"
 expect 0 "c*e" ls /none
-expect 1 "may not be read*e *may not read /none/c" ls /none --stat
-expect 1 "/none/e*may not read /none/c" ls / --recursive
+expect 1 "may not be read*e *no permission to read /none/c" ls /none --stat
+expect 1 "/none/e*no permission to read /none/c" ls / --recursive
 expect 1 '"path":"/none/c","error":"NoAuth"*/none/e' ls /none --stat --json
 expect 1 "NoAuth" ls /none/c
 quorate delete /none/c > /dev/null
@@ -303,7 +303,7 @@ quorate cluster pause 1 > /dev/null
 expect 5 "already running, but paused: 1; *cluster resume" cluster up
 quorate cluster resume 1 > /dev/null
 expect 2 "there is no member" cluster kill 9
-expect 2 "for new ones" cluster up --members 3
+expect 2 "only to a new cluster" cluster up --members 3
 expect 1 "" member promote 7
 expect 1 "no voter" member remove 1
 

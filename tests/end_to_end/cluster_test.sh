@@ -77,7 +77,7 @@ check_all 100
 # One whose port somebody else has cannot start. The others go on.
 quorate cluster kill 2 > /dev/null
 take_port_of 2
-expect 5 "members that still run: 1, 3" cluster up
+expect 5 "members still running: 1, 3" cluster up
 equal 1 "$(quorate cluster up 2>&1 | grep --count "trying again")" \
   "remarks on a port that cannot change"
 kill "${other}"
@@ -129,7 +129,7 @@ for pid in "${first_pids[@]}" "${pids[@]}"; do
   if runs "${pid}"; then fail "process ${pid} still runs"; fi
 done
 expect 0 "no member was running" cluster down
-expect 3 "no member leads after 1ms" cluster kill leader --timeout 1ms
+expect 3 "no leader was found after 1ms" cluster kill leader --timeout 1ms
 expect 3 "no endpoint answered" get /data/1 --timeout 2s
 for id in 1 2 3; do
   expect 0 "ok" wal verify "${dir}/member-${id}/data"
@@ -185,7 +185,7 @@ expect 3 "not ready yet" cluster up "${flags[@]}"
 await 0 "/kept" create /kept v
 quorate cluster down > /dev/null
 take_port_of 1
-expect 5 "member 1 has ended" cluster up
+expect 5 "member 1 has exited" cluster up
 kill "${other}"
 wait "${other}" || true
 expect 0 "serving at" cluster up
@@ -196,12 +196,13 @@ quorate cluster down > /dev/null
 # given, or none. What has served keeps its flags.
 export QUORATE_DIR="${SCRATCH}/flags"
 good=(--coordd-flag --segment-bytes=4194304)
-expect 5 "none is kept: --bogus" cluster up --members 1 --coordd-flag --bogus
+expect 5 "none of these flags was saved*: --bogus" \
+  cluster up --members 1 --coordd-flag --bogus
 await_line "${QUORATE_DIR}/cluster.json" '"flags": []'
 expect 0 "serving at" cluster up "${good[@]}"
-expect 2 "for new ones" cluster up "${good[@]}"
+expect 2 "only to a new cluster" cluster up "${good[@]}"
 quorate cluster down > /dev/null
-expect 2 "for new ones" cluster up "${good[@]}"
+expect 2 "only to a new cluster" cluster up "${good[@]}"
 
 # Another cluster may have the addresses of one that is down. It is not taken for
 # that, neither by who writes nor by `up`.
@@ -211,8 +212,8 @@ export QUORATE_DIR="${SCRATCH}/kept"
 sed --in-place \
   "s/\"$(address_in "${QUORATE_DIR}" 1)\"/\"$(address_in "${other_dir}" 1)\"/" \
   "${QUORATE_DIR}/cluster.json"
-expect 4 "others have the addresses" create /stray
-expect 5 "member 1 has ended" cluster up
+expect 4 "another ensemble is using the addresses" create /stray
+expect 5 "member 1 has exited" cluster up
 expect 1 "NoNode" get /stray --dir "${other_dir}"
 quorate cluster down --dir "${other_dir}" > /dev/null
 

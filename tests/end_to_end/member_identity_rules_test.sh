@@ -62,7 +62,7 @@ expect 4 "rule 1 (ensemble id)*belongs to ensemble" \
 expect 4 "rule 1 (ensemble id)*belongs to ensemble" \
   member replace 1 --by "$(address_of 2)" --dir "${other}" --retry-for 1s
 equal "${before}" "$(version)" "configuration version of the other ensemble"
-expect 3 "founds an ensemble of its own" member add "${address}"
+expect 3 "is founding its own ensemble" member add "${address}"
 
 # --- 4: a wiped disk is another member -----------------------------------------
 quorate cluster kill 4 > /dev/null

@@ -106,7 +106,7 @@ limit min_voters=4
 expect 4 "rule 17 (careful removal)*number:  min_voters = 4" member remove 3
 expect 4 "rule 17 (careful removal)" member limits --set min_voters=5
 quorate cluster add > /dev/null # member 5
-expect 2 "votes already" member replace 3 --by 4
+expect 2 "is already a voter" member replace 3 --by 4
 expect 2 "there is no member 9" member replace 9 --by 5
 expect 0 "{1 2 4 5}" member replace 3 --by "$(address_of 5)" --retry-for 120s
 expect 0 "was made already" member replace 3 --by 5
@@ -115,7 +115,7 @@ limit min_voters=1
 # --- 20: who votes -------------------------------------------------------------
 quorate cluster add > /dev/null # member 6, a learner
 expect 0 "safe: member 6" member can-stop 6
-await 0 "safe: member 5*take down one at a time" member can-stop 5
+await 0 "safe: member 5*Take down only one member at a time" member can-stop 5
 quorate cluster kill 4 > /dev/null
 await 4 "rule 15 (live quorum)*number:  others_fit = 2*number:  needed = 3" \
   member can-stop 5

@@ -11,12 +11,14 @@ unset QUORATE_BROKERS
 SPOOL="${SCRATCH}/letters.spool"
 
 # Without a cluster.
-expect 2 "which brokers?" produce t
-expect 2 "which brokers?" consume t
-expect 2 "which letters?" dlq list
-expect 2 "which letters?" dlq replay --spool a --queue b --brokers localhost:1
+expect 2 "no brokers given" produce t
+expect 2 "no brokers given" consume t
+expect 2 "exactly one of --spool FILE and --queue" dlq list
+expect 2 "exactly one of --spool FILE and --queue" \
+  dlq replay --spool a --queue b --brokers localhost:1
 expect 2 "expected TOPIC" dlq list --queue no/topic@localhost:1
-expect 2 "give one" produce t --dlq a --dlq-topic b --brokers localhost:1
+expect 2 "--dlq or --dlq-topic, not both" \
+  produce t --dlq a --dlq-topic b --brokers localhost:1
 expect 5 "" dlq list --spool "${SCRATCH}/none"
 printf 'no database at all, whatever it is\n%.0s' {1..100} > "${SCRATCH}/other"
 expect 5 "" dlq list --spool "${SCRATCH}/other"
@@ -29,7 +31,8 @@ export QUORATE_DIR="${SCRATCH}/cluster"
 expect 0 "" topic create t --partitions 3
 expect 1 "NoTopic" consume nowhere --until-end
 expect 2 "there is no 9" consume t --partition 9 --until-end
-expect 2 "leave out --partition" consume t --group g --partition 1
+expect 2 "--partition cannot be combined with --group" \
+  consume t --group g --partition 1
 
 # What goes in comes out.
 seq -f 'key%.0f:value' 1000 > "${SCRATCH}/input"
@@ -56,7 +59,7 @@ await_exit "${producing}"
 exec 9>&-
 equal 1 "${exit_code}" "exit code of a produce that was interrupted"
 await_text "${SCRATCH}/interrupted" '"interrupted":true'
-await_text "${SCRATCH}/interrupted" "what follows the first 1 lines"
+await_text "${SCRATCH}/interrupted" "the input after the first 1 lines"
 
 # What could not be written is read again.
 if quorate consume t --group full --until-end > /dev/full 2>&1; then
@@ -92,7 +95,7 @@ lag() {
 }
 equal 3 "$(quorate consume t --group behind --max 3 | wc -l)" "of --max 3"
 equal 997 "$(lag behind)" "lag"
-expect 0 "behind goes on in t/2 at 0" group reset behind t --to earliest
+expect 0 "behind resumes t/2 at 0" group reset behind t --to earliest
 equal 1000 "$(lag behind)" "lag after a reset"
 expect 0 '"partition":1,"committed":2}' group reset behind t --partition 1 \
   --to 2 --json
@@ -147,7 +150,7 @@ equal 1000 "$(quorate dlq list --spool "${SPOOL}" --json | wc -l)" "letters"
 expect 0 "NoTopic" dlq list --spool "${SPOOL}" --limit 3
 expect 0 "quorate-message-id" dlq show 17 --spool "${SPOOL}"
 expect 1 "NoLetter" dlq show 7000 --spool "${SPOOL}"
-expect 2 "what to drop?" dlq drop --spool "${SPOOL}"
+expect 2 "exactly one of an ID" dlq drop --spool "${SPOOL}"
 expect 1 "could not be delivered" dlq replay --spool "${SPOOL}" --limit 5 \
   --delivery-timeout 10s
 expect 0 "" topic create later --partitions 2
@@ -180,7 +183,7 @@ expect 1 "NoLetter" dlq show 0/10 --queue dead
 expect 1 "NotFirst" dlq drop 0/1 --queue dead
 expect 0 "dropped 1" dlq drop 0/0 --queue dead
 expect 0 "" topic create last --partitions 1
-expect 2 "in their order" dlq replay --queue dead --topic last
+expect 2 "processed in order" dlq replay --queue dead --topic last
 expect 0 "4 sent again" dlq replay --queue dead --limit 4
 expect 0 "5 sent again" dlq replay --queue dead
 expect 0 "0 sent again" dlq replay --queue dead
@@ -194,8 +197,8 @@ expect 0 "" topic create alone --replication-factor 1
 leader=$(quorate topic describe alone --json |
   sed 's/.*"leader":\([0-9]*\).*/\1/')
 expect 0 "" cluster kill "broker-${leader}"
-expect 3 "its leader must run" consume alone --until-end --timeout 1s
-expect 3 "its leader must run" consume alone --timeout 1s
+expect 3 "leader must be running" consume alone --until-end --timeout 1s
+expect 3 "leader must be running" consume alone --timeout 1s
 expect 0 "brokers at" cluster up
 equal 1000 "$(quorate consume t --until-end | wc -l)" "after a restart"
 expect 0 "" cluster kill 1

@@ -29,7 +29,7 @@ survivor=$(address_in "${dir}" 3)
 # --- Refused as long as it would do harm ---------------------------------------
 data="${dir}/member-3/data"
 expect 5 "member 1 of" rescue --member 3
-expect 5 "the member runs" rescue "${data}" --confirm "${old}"
+expect 5 "the member is running" rescue "${data}" --confirm "${old}"
 # The others are asked, wherever the directory is from.
 quorate cluster kill 3 > /dev/null
 expect 4 "not rescued: ensemble ${old}" rescue "${data}" --confirm "${old}"
@@ -37,19 +37,21 @@ expect 0 "started" cluster restart 3
 quorate cluster kill 1 > /dev/null
 quorate cluster kill 2 > /dev/null
 expect 3 "" get /data/1 --timeout 2s
-await 0 "none of them serves*quorate rescue --help" status --timeout 2s
+await 0 "no member is serving*quorate rescue --help" status --timeout 2s
 await 0 "no leader answered*quorate rescue --help" member list --timeout 2s
-expect 3 "a majority of the voters must run" member remove 1 --timeout 2s
+expect 3 "a majority of the voters must be running" member remove 1 --timeout 2s
 quorate cluster down > /dev/null
-expect 2 "which member?" rescue
+expect 2 "choose a member with --member ID" rescue
 expect 2 "not both" rescue "${data}" --member 3
 expect 2 "there is no member" rescue --member 9
 expect 5 "was never used" rescue "${SCRATCH}/none"
 mkdir "${SCRATCH}/empty"
 expect 5 "was never used" rescue "${SCRATCH}/empty"
-expect 2 "there is no terminal to ask at" rescue "${data}"
-expect 2 "first 8 characters or more" rescue "${data}" --confirm "${old:0:7}"
-expect 2 "first 8 characters or more" rescue "${data}" --confirm 0123456789abcdef
+expect 2 "there is no terminal to ask for confirmation" rescue "${data}"
+expect 2 "at least the first 8 characters" \
+  rescue "${data}" --confirm "${old:0:7}"
+expect 2 "at least the first 8 characters" \
+  rescue "${data}" --confirm 0123456789abcdef
 
 # --- What there is ---------------------------------------------------------------
 expect 0 "v1 {1 2 3}; this member votes" rescue "${data}" --dry-run
@@ -61,6 +63,9 @@ for id in 1 2 3; do
 done
 
 # --- The rescue ------------------------------------------------------------------
+# The warning comes before the confirmation, and names the last surviving write.
+expect 2 "Writes after zxid ${last} WILL BE LOST*NEVER START THE OTHER OLD \
+MEMBERS AGAIN: members 1, 2*After the rescue*not rescued" rescue --member 3
 output=$(quorate rescue --member 3 --confirm "${old:0:8}")
 for text in "is now the only voter of ensemble" "which names ${old}" \
   "quorate cluster up --dir" "quorate member promote 4"; do
@@ -107,7 +112,7 @@ wait "${old_pids[@]}" || true
 expect 1 "which is no member" member promote 4
 quorate member promote 4 --retry-for 120s > "${SCRATCH}/promoted" 2>&1 &
 promoter=$!
-await_text "${SCRATCH}/promoted" "waiting until the newcomer has joined"
+await_text "${SCRATCH}/promoted" "waiting for the new member to join"
 expect 0 "member 4 runs" cluster add
 wait "${promoter}" || fail "member promote: $(< "${SCRATCH}/promoted")"
 await_text "${SCRATCH}/promoted" "{3 4}"
@@ -137,7 +142,7 @@ expect 0 "is now the only voter" rescue "${QUORATE_DIR}/member-3/data" \
   --confirm "${old}"
 expect 2 "is retired" cluster restart 1
 # Whoever deletes the old members at once has their empty directories refused.
-expect 0 "removed for ever: 1, 2" cluster status
+expect 0 "permanently removed: 1, 2" cluster status
 rm --recursive "${QUORATE_DIR}/member-1"
 expect 0 "serving at $(address_in "${QUORATE_DIR}" 3)" cluster up
 equal "" "$(running_pids "${QUORATE_DIR}" | sed 1d)" "members beside the third"
@@ -177,9 +182,9 @@ for id in 2 3; do
   expect 0 "is now the only voter" rescue "${QUORATE_DIR}/member-${id}/data" \
     --confirm "${old}"
 done
-expect 5 "are of different ensembles" cluster up
+expect 5 "belong to different ensembles" cluster up
 equal "" "$(running_pids "${QUORATE_DIR}")" "members that run"
-expect 5 "are of different ensembles" cluster status
+expect 5 "belong to different ensembles" cluster status
 expect 5 '"process":"stopped"*"kind"' cluster status --json
 # As the message says.
 mv "${QUORATE_DIR}/member-2" "${SCRATCH}/moved"

@@ -42,7 +42,7 @@ killed cluster shrink 5
 check_processes 5
 expect 0 "as declared" cluster shrink 4
 check_processes 4
-expect 0 "removed for ever: " cluster status
+expect 0 "permanently removed: " cluster status
 
 # A replacement, of the dead and of the living, by a tool that is killed.
 leader=$(leader_id)

@@ -42,7 +42,7 @@ script() {
 script 0 "/a" "create /a 1" "exit" "get /none"
 script 1 "line 2: get /none" "get /a" "get /none" "set /a 2"
 equal 1 "$(quorate get /a)" "what stands behind an error"
-script 2 "unknown verb" "gett /a"
+script 2 "unknown command" "gett /a"
 script 2 "not closed" "get \"/a"
 script 2 "unknown escape" "set /a \"\\q\""
 script 2 "unknown option --endpoints" "get /a --endpoints 127.0.0.1:1"

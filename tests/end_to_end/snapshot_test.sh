@@ -46,8 +46,8 @@ echo "create /eph here --ephemeral" >&9
 await_text "${SCRATCH}/session" "/eph"
 before=$(< "${SCRATCH}/count")
 file="${SCRATCH}/backup.snap"
-expect 0 "every byte was read and is right" snapshot save "${file}"
-expect 5 "there already" snapshot save "${file}"
+expect 0 "every byte was read and is intact" snapshot save "${file}"
+expect 5 "already exists" snapshot save "${file}"
 expect 0 '"verified":true,"quorum_answered":true' snapshot save "${file}" \
   --force --json --pin-file "${SCRATCH}/pin"
 touch "${SCRATCH}/stop"
@@ -66,10 +66,10 @@ for signal in INT KILL; do
   kill -"${signal}" "${pid}" 2> /dev/null || true
   wait "${pid}" 2> /dev/null || true
   if [[ -e "${SCRATCH}/cut.snap" ]]; then
-    expect 0 "is right" snapshot inspect "${SCRATCH}/cut.snap"
+    expect 0 "is intact" snapshot inspect "${SCRATCH}/cut.snap"
     rm "${SCRATCH}/cut.snap"
   fi
-  expect 0 "is right" snapshot save "${SCRATCH}/cut.snap"
+  expect 0 "is intact" snapshot save "${SCRATCH}/cut.snap"
   rm "${SCRATCH}/cut.snap"
 done
 expect 5 "No such file" snapshot save "${SCRATCH}/none/backup.snap"
@@ -146,7 +146,7 @@ for ((i = 0; i < 600; ++i)); do
   sleep 0.1
 done
 expect 1 "NoNode" get /eph
-expect 2 "for new ones" cluster up --from-snapshot "${file}"
+expect 2 "only to a new cluster" cluster up --from-snapshot "${file}"
 
 # --- Grown to three ------------------------------------------------------------------
 for id in 2 3; do

@@ -231,11 +231,12 @@ void Watch(const Shared& shared, const std::vector<WatchedProcess>& processes,
 
 absl::StatusOr<LoadOp> CheckLoad(const LoadOptions& options) {
   const std::optional<LoadOp> op = ParseLoadOp(options.op_name);
-  if (!op) return UsageError(absl::StrCat("no such op: ", options.op_name));
+  if (!op)
+    return UsageError(absl::StrCat("unknown operation: ", options.op_name));
   if (options.rate > 0 &&
       (*op == LoadOp::kSessionChurn || *op == LoadOp::kIdle)) {
-    return UsageError(absl::StrCat("--op ", options.op_name,
-                                   " has no rate: leave --rate out"));
+    return UsageError(
+        absl::StrCat("--op ", options.op_name, " has no rate: omit --rate"));
   }
   if (options.duration > absl::Hours(24) || options.warm_up > absl::Hours(24)) {
     return UsageError("expected at most 24 hours for --duration and --warm-up");

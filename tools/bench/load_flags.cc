@@ -26,37 +26,39 @@ void AddLoadFlags(Verb& verb, LoadFlags& flags) {
   LoadOptions& load = flags.load;
   verb.Option("--op", Choice{&load.op_name, LoadOpNames()}, "OP",
               "set, create, get-local, get-linearizable (or get), exists, "
-              "multi, mixed (1 set to 9 gets), watch-fanout, session-churn, "
-              "idle; default set")
+              "multi, mixed (1 set per 9 gets), watch-fanout, session-churn or "
+              "idle (default set)")
       .Option("--sessions", Number{&load.sessions, 1, 100'000}, "S",
-              "so many clients (default 4)")
+              "number of client sessions (default 4)")
       .Option("--outstanding", Number{&load.outstanding, 1, 1000}, "O",
-              "requests under way, of each session (default 16)")
-      .Option("--rate", Number{&flags.rate, 1, 10'000'000}, "R",
-              "an open loop: R requests a second, latency counted from when "
-              "each was meant to begin (default: a closed loop)")
+              "requests in flight per session (default 16)")
+      .Option(
+          "--rate", Number{&flags.rate, 1, 10'000'000}, "R",
+          "send R requests per second and measure latency from each request's "
+          "scheduled start (default: send the next request when one completes)")
       .Option("--duration", &load.duration, "TIME",
               "how long to measure (default 10s)")
       .Option("--warm-up", TimeOrZero{&load.warm_up}, "TIME",
-              "the same load before that, not counted; 0 for none (default 1s)")
+              "how long to run the load before measuring; 0 for no warm-up "
+              "(default 1s)")
       .Option("--size", Number{&load.size_bytes, 0, kMaxDataBytes}, "BYTES",
-              "of the data written (default 128)")
+              "size of the data written (default 128)")
       .Option("--keys", Number{&load.keys, 1, 1'000'000}, "N",
-              "znodes that are set and read (default 1000)")
+              "number of znodes to write and read (default 1000)")
       .Option("--skew", &flags.skew, "S",
-              "Zipf's exponent: 0 (default) takes all keys alike, 0.99 some "
-              "much more often")
+              "Zipf exponent of the key distribution: 0 (default) is uniform, "
+              "0.99 is highly skewed")
       .Option("--multi-size", Number{&load.multi_size, 1, 1000}, "N",
-              "sets of each multi (default 10)")
+              "set operations per multi (default 10)")
       .Option("--threads", Number{&load.threads, 1, 64}, "T",
-              "of the load generator (default 1)")
+              "threads of the load generator (default 1)")
       .Option("--sessions-per-connection",
               Number{&flags.sessions_per_connection, 1, 900}, "N",
-              "of a thread's sessions with a member (default 1, as if each "
-              "came from a machine of its own)")
+              "sessions of one thread that share a connection (default 1, as "
+              "if each client had its own machine)")
       .Option("--session-timeout", &flags.session_timeout, "TIME",
-              "1s to 10m; each session pings three times in it (default 10s; "
-              "for more than 10,000 sessions more)")
+              "1s to 10m; each session pings three times per timeout (default "
+              "10s, longer above 10,000 sessions)")
       .Option("--save", &flags.save, "FILE", "also write the result as JSON");
 }
 

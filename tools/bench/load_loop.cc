@@ -80,7 +80,7 @@ absl::Status LoadLoop::Connect(int64_t deadline) {
     if (IsOver(deadline)) {
       return absl::UnavailableError(
           absl::StrCat(ready_, " of ", options_.lanes,
-                       " sessions could be opened in time; the last trouble: ",
+                       " sessions could be opened in time; the last error: ",
                        last_trouble_.empty() ? "none" : last_trouble_));
     }
     Step(deadline);
@@ -435,7 +435,7 @@ void LoadLoop::OnBroken(size_t lane, absl::string_view why) {
   if (window_.end == 0) {
     if (lost > 0) {
       preparation_ = absl::UnavailableError(absl::StrCat(
-          "a session broke while the znodes were prepared: ", why));
+          "a session failed while the znodes were being created: ", why));
     }
     return;
   }

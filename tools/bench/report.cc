@@ -56,7 +56,7 @@ Json CostJson(const ProcessCost& cost, uint64_t operations) {
 
 std::string CostText(const ProcessCost& cost, uint64_t operations,
                      double window_seconds) {
-  std::string text = "gone, or started meanwhile";
+  std::string text = "exited or restarted during the run";
   if (cost.cpu_seconds) {
     text = absl::StrFormat("%.2f cores", *cost.cpu_seconds / window_seconds);
     if (operations > 0) {
@@ -145,7 +145,7 @@ Pairs LoadPairs(const LoadReport& report) {
   AddLatency("latency", result.latency_us, pairs);
   AddLatency("began late", result.late_us, pairs);
   AddLatency("the write itself", result.write_us, pairs);
-  AddLatency("until all were told", result.round_us, pairs);
+  AddLatency("until all were notified", result.round_us, pairs);
   if (result.unsent > 0) {
     pairs.push_back({"never sent", absl::StrCat(result.unsent)});
   }
@@ -177,7 +177,7 @@ absl::Status TellLoad(const Console& console, const LoadOptions& options,
     if (report.busiest_thread > kBusy) {
       console.Remark(absl::StrFormat(
           "a thread of the load generator was busy %.0f %% of the time and may "
-          "have been the limit: try --threads",
+          "have been the bottleneck: try --threads",
           report.busiest_thread * 100));
     }
   }

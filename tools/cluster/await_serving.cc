@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/types.h"
 #include "coord/runtime/posix_file_system.h"
@@ -30,22 +31,13 @@ namespace {
 constexpr absl::Duration kPause = absl::Milliseconds(20);
 constexpr int64_t kCallTimeoutMs = 1000;
 
-absl::Status ErrorOf(const LocalCluster& cluster, const EndedMember& ended) {
-  std::string how =
-      ended.exit_code ? absl::StrCat(" with exit code ", *ended.exit_code) : "";
-  return LocalError(absl::StrCat(
-      "member ", ended.id, " has ended", how,
-      ended.last_words.empty() ? "" : absl::StrCat(": ", ended.last_words),
-      "; see ", MemberLogPath(cluster.directory(), ended.id)));
-}
-
 // Whether it was the member itself that has answered. If another one has its
 // address, such as that of another cluster, ours is about to end.
 bool IsItself(const LocalCluster& cluster, uint64_t id,
               const coord::v1::StatusResponse& answer) {
-  const auto state = storage::ReadHardState(
-      *storage::MakePosixFileSystem(),
-      absl::StrCat(MemberDirectory(cluster.directory(), id), "/data"));
+  const auto state =
+      storage::ReadHardState(*storage::MakePosixFileSystem(),
+                             MemberDataDirectory(cluster.directory(), id));
   return state.ok() && state->member.incarnation.value == answer.incarnation();
 }
 
@@ -57,8 +49,7 @@ class Look {
 
   absl::Status operator()() {
     if (admin_ == nullptr) {
-      const absl::Status status = Connect();
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(Connect());
     }
     for (const uint64_t id : ids_) {
       const std::string address = AddressOf(id);
@@ -74,7 +65,7 @@ class Look {
       }
       if (what_ == WaitFor::kAdmitted && status->role() == "joining") {
         return absl::UnavailableError(
-            absl::StrCat("member ", id, " waits to be admitted"));
+            absl::StrCat("member ", id, " is waiting to be admitted"));
       }
       if (what_ == WaitFor::kServing && !status->serving()) {
         return absl::UnavailableError(absl::StrCat(
@@ -101,16 +92,15 @@ class Look {
       endpoints.push_back(AddressOf(id));
       if (!Listens(endpoints.back())) {
         return absl::UnavailableError(
-            absl::StrCat("member ", id, " does not listen yet"));
+            absl::StrCat("member ", id, " is not listening yet"));
       }
     }
     client::AdminOptions options;
     options.endpoints = std::move(endpoints);
     options.timeout_ms = kCallTimeoutMs;
-    absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
-        client::AdminClient::Create(std::move(options));
-    if (!admin.ok()) return admin.status();
-    admin_ = *std::move(admin);
+    ASSIGN_OR_RETURN(auto admin,
+                     client::AdminClient::Create(std::move(options)));
+    admin_ = std::move(admin);
     return absl::OkStatus();
   }
 
@@ -126,8 +116,9 @@ absl::StatusOr<LocalCluster> OpenCluster(const Console& console,
                                          const std::string& directory,
                                          storage::Copies copies) {
   const Progress progress(
-      console, absl::StrCat("waiting for another quorate that is at work on ",
-                            directory));
+      console,
+      absl::StrCat("waiting for another quorate command that is using ",
+                   directory));
   return LocalCluster::Open(directory, copies);
 }
 
@@ -136,15 +127,49 @@ absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
                           absl::Time deadline,
                           std::optional<EndedMember>* ended,
                           const Interrupt* interrupt) {
-  Progress progress(console, "starting the members");
   Look look(cluster, ids, what);
-  while (true) {
+  const auto check_alive = [&] {
     *ended = cluster.FindEnded(ids);
-    if (ended->has_value()) return ErrorOf(cluster, **ended);
+    if (!*ended) return absl::OkStatus();
+    const uint64_t id = (*ended)->id;
+    return ExitError(NameOf({.id = id}), **ended,
+                     MemberLogPath(cluster.directory(), id));
+  };
+  return AwaitReady(
+      console, cluster,
+      {"starting the members", check_alive, std::ref(look), kPause}, deadline,
+      interrupt);
+}
+
+absl::StatusOr<LocalCluster> OpenFounded(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(LocalCluster cluster,
+                   OpenCluster(context.console, context.directory));
+  if (cluster.file().founded) return cluster;
+  return LocalError(absl::StrCat(
+      context.directory,
+      " has not served yet; start it first: quorate cluster up --dir ",
+      context.directory));
+}
+
+absl::Status ExitError(const std::string& name, const EndedMember& ended,
+                       const std::string& log) {
+  return LocalError(absl::StrCat(
+      name, " has exited",
+      ended.exit_code ? absl::StrCat(" with exit code ", *ended.exit_code) : "",
+      ended.last_words.empty() ? "" : absl::StrCat(": ", ended.last_words),
+      "; see ", log));
+}
+
+absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
+                        const StartingProcesses& processes, absl::Time deadline,
+                        const Interrupt* interrupt) {
+  Progress progress(console, processes.progress_text);
+  while (true) {
+    RETURN_IF_ERROR(processes.check_alive());
     if (interrupt != nullptr && interrupt->HasCome()) {
       return LocalError("interrupted");
     }
-    const absl::Status status = look();
+    const absl::Status status = processes.check_ready();
     if (status.ok()) return status;
     progress.Update(std::string(status.message()));
     if (absl::Now() >= deadline) {
@@ -152,7 +177,7 @@ absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
                                        "; see the logs in ",
                                        cluster.directory()));
     }
-    absl::SleepFor(kPause);
+    absl::SleepFor(processes.poll_interval);
   }
 }
 

@@ -5,6 +5,7 @@
 #define QUORATE_TOOLS_CLUSTER_AWAIT_SERVING_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "coord/storage/hard_state_file.h"
+#include "tools/cluster/cluster_context.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/common/console.h"
 #include "tools/common/interrupt.h"
@@ -46,6 +48,27 @@ absl::Status StartMember(const Console& console, LocalCluster& cluster,
                          uint64_t id, WaitFor what,
                          absl::Duration patience = absl::Seconds(60),
                          const Interrupt* interrupt = nullptr);
+
+// Like OpenCluster(), but fails if the cluster has never served.
+absl::StatusOr<LocalCluster> OpenFounded(const ClusterContext& context);
+
+// The error for a member or broker that has exited by itself.
+absl::Status ExitError(const std::string& name, const EndedMember& ended,
+                       const std::string& log);
+
+// The processes that AwaitReady() waits for.
+struct StartingProcesses {
+  std::string progress_text;
+  std::function<absl::Status()> check_alive;  // an error ends the wait
+  std::function<absl::Status()> check_ready;  // an error says what is missing
+  absl::Duration poll_interval;
+};
+
+// Polls until the processes are ready, one exits, `interrupt` (which may be
+// null) fires, or the deadline passes.
+absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
+                        const StartingProcesses& processes, absl::Time deadline,
+                        const Interrupt* interrupt);
 
 }  // namespace quorate::tools
 

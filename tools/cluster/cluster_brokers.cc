@@ -1,12 +1,11 @@
 #include "tools/cluster/cluster_brokers.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -18,9 +17,11 @@
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/image/cluster_image.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
+#include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/local_cluster.h"
@@ -29,6 +30,7 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
+#include "tools/common/parallel.h"
 
 namespace quorate::tools {
 namespace {
@@ -38,19 +40,11 @@ constexpr int64_t kCallTimeoutMs = 1'000;
 constexpr absl::Duration kPause = absl::Milliseconds(50);
 constexpr absl::Duration kStartPatience = absl::Seconds(60);
 
-std::vector<std::string> Addresses(const ClusterFile& cluster) {
-  std::vector<std::string> addresses;
-  for (const ClusterBroker& broker : cluster.brokers) {
-    addresses.push_back(broker.address);
-  }
-  return addresses;
-}
-
 absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
     const ClusterFile& cluster) {
   // A local cluster knows which brokers are its own, and its members may be
   // unsafe on purpose.
-  return broker::Admin::Create({.bootstrap = Addresses(cluster),
+  return broker::Admin::Create({.bootstrap = cluster.BrokerAddresses(),
                                 .client_id = "quorate cluster",
                                 .unsafe_no_ensemble_pin = true},
                                kCallTimeoutMs);
@@ -59,15 +53,11 @@ absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
 // Whether somebody has made the brokers' znodes.
 absl::StatusOr<bool> IsBootstrapped(const ClusterFile& cluster) {
   client::AdminOptions options;
-  for (const ClusterMember* member : cluster.Present()) {
-    options.endpoints.push_back(member->address);
-  }
-  const absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
-      client::AdminClient::Create(std::move(options));
-  if (!admin.ok()) return admin.status();
+  options.endpoints = cluster.MemberAddresses();
+  ASSIGN_OR_RETURN(const auto admin,
+                   client::AdminClient::Create(std::move(options)));
   const absl::Status found =
-      (*admin)
-          ->Read(client::Exists{"/broker"}, client::Consistency::kLinearizable)
+      admin->Read(client::Exists{"/broker"}, client::Consistency::kLinearizable)
           .status();
   if (client::IsError(found, "NoNode")) return false;
   if (!found.ok()) return found;
@@ -80,12 +70,10 @@ absl::Status FormatAll(LocalCluster& cluster) {
     for (const ClusterBroker& broker : cluster.file().brokers) {
       if (broker.id != id || broker.formatted) continue;
       if (!bootstrapped) {
-        const absl::StatusOr<bool> found = IsBootstrapped(cluster.file());
-        if (!found.ok()) return found.status();
-        bootstrapped = *found;
+        ASSIGN_OR_RETURN(const bool found, IsBootstrapped(cluster.file()));
+        bootstrapped = found;
       }
-      const absl::Status status = cluster.FormatBroker(id, !*bootstrapped);
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(cluster.FormatBroker(id, !*bootstrapped));
       bootstrapped = true;
       break;
     }
@@ -93,20 +81,11 @@ absl::Status FormatAll(LocalCluster& cluster) {
   return absl::OkStatus();
 }
 
-absl::Status ErrorOf(const LocalCluster& cluster, const EndedMember& ended) {
-  const auto id = static_cast<int32_t>(ended.id);
-  return LocalError(absl::StrCat(
-      BrokerName(id), " has ended",
-      ended.exit_code ? absl::StrCat(" with exit code ", *ended.exit_code) : "",
-      ended.last_words.empty() ? "" : absl::StrCat(": ", ended.last_words),
-      "; see ", BrokerLogPath(cluster.directory(), id)));
-}
-
 // OK: it is registered, and knows a controller that is registered, too.
 absl::Status LookAt(broker::Admin& admin, const ClusterBroker& broker) {
   const std::string name = BrokerName(broker.id);
   if (!Listens(broker.address)) {
-    return absl::UnavailableError(absl::StrCat(name, " does not listen yet"));
+    return absl::UnavailableError(absl::StrCat(name, " is not listening yet"));
   }
   const absl::StatusOr<broker::MetadataView> view =
       admin.MetadataOf(broker.address);
@@ -121,7 +100,7 @@ absl::Status LookAt(broker::Admin& admin, const ClusterBroker& broker) {
   }
   if (brokers.count(view->image.controller.broker_id) == 0) {
     return absl::UnavailableError(
-        absl::StrCat(name, " waits for a controller to be elected"));
+        absl::StrCat(name, " is waiting for a controller to be elected"));
   }
   return absl::OkStatus();
 }
@@ -130,32 +109,24 @@ absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
                    const std::vector<int32_t>& ids, absl::Time deadline,
                    const Interrupt* interrupt,
                    std::optional<EndedMember>* ended) {
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      AdminOf(cluster.file());
-  if (!admin.ok()) return admin.status();
-  Progress progress(context.console, "starting the brokers");
-  while (true) {
+  ASSIGN_OR_RETURN(const auto admin, AdminOf(cluster.file()));
+  const auto check_alive = [&] {
     *ended = cluster.FindEndedBroker(ids);
-    if (ended->has_value()) return ErrorOf(cluster, **ended);
-    if (interrupt != nullptr && interrupt->HasCome()) {
-      return LocalError("interrupted");
-    }
-    absl::Status status;
+    if (!*ended) return absl::OkStatus();
+    const auto id = static_cast<int32_t>((*ended)->id);
+    return ExitError(BrokerName(id), **ended,
+                     BrokerLogPath(cluster.directory(), id));
+  };
+  const auto check_ready = [&] {
     for (const ClusterBroker& broker : cluster.file().brokers) {
-      for (const int32_t id : ids) {
-        if (id == broker.id) status.Update(LookAt(**admin, broker));
-      }
-      if (!status.ok()) break;
+      if (std::ranges::count(ids, broker.id) == 0) continue;
+      RETURN_IF_ERROR(LookAt(*admin, broker));
     }
-    if (status.ok()) return status;
-    progress.Update(std::string(status.message()));
-    if (absl::Now() >= deadline) {
-      return TimeoutError(absl::StrCat("not ready yet: ", status.message(),
-                                       "; see the logs in ",
-                                       cluster.directory()));
-    }
-    absl::SleepFor(kPause);
-  }
+    return absl::OkStatus();
+  };
+  return AwaitReady(context.console, cluster,
+                    {"starting the brokers", check_alive, check_ready, kPause},
+                    deadline, interrupt);
 }
 
 absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
@@ -173,19 +144,17 @@ absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
     if (status.ok()) return status;
     // Too slow is not dead: they may be ready yet.
     if (!ended && KindOf(status) == "Timeout") return status;
-    const absl::Status stopped = cluster.StopBrokers(ids);
-    if (!stopped.ok()) return stopped;
+    RETURN_IF_ERROR(cluster.StopBrokers(ids));
     const bool taken = ended && ended->exit_code == kCannotListen;
     if (!taken || attempt == kPortAttempts) {
       return LocalError(
           absl::StrCat(status.message(),
                        "; the brokers that were started were stopped again"));
     }
-    context.console.Remark("a port was taken meanwhile; trying again");
+    context.console.Remark("another process took a port; trying again");
     // It is registered anew with each start, so that it may be anywhere.
-    const absl::Status moved =
-        cluster.ChooseOtherBrokerPorts(static_cast<int32_t>(ended->id));
-    if (!moved.ok()) return moved;
+    RETURN_IF_ERROR(
+        cluster.ChooseOtherBrokerPorts(static_cast<int32_t>(ended->id)));
   }
 }
 
@@ -196,14 +165,15 @@ absl::StatusOr<std::string> CheckBrokerOptions(const ClusterContext& context,
                                                const BrokerUpOptions& options) {
   const auto present = static_cast<int64_t>(cluster.brokers.size());
   if (options.brokers.value_or(present) < present) {
-    return UsageError(absl::StrCat("this cluster has ", present,
-                                   " brokers already, and they stay: "
-                                   "--brokers ",
-                                   *options.brokers, " would be fewer"));
+    return UsageError(absl::StrCat(
+        "this cluster has ", present,
+        " brokers already, and brokers cannot be removed: --brokers ",
+        *options.brokers, " is too few"));
   }
   if (present != 0 && !options.flags.empty()) {
     return UsageError(
-        "--brokerd-flag is for a cluster without brokers; leave it out");
+        "--brokerd-flag applies only when a cluster gets its first brokers; "
+        "omit it");
   }
   if (options.brokers.value_or(present) == 0) {
     if (!options.flags.empty()) {
@@ -252,10 +222,9 @@ absl::Status BringBrokersUp(const ClusterContext& context,
 
 absl::Status StartBrokerAndWait(const ClusterContext& context,
                                 LocalCluster& cluster, int32_t id) {
-  const absl::StatusOr<std::string> brokerd =
-      CheckBrokerOptions(context, cluster.file(), {});
-  if (!brokerd.ok()) return brokerd.status();
-  absl::Status status = cluster.SetBrokerd(*brokerd);
+  ASSIGN_OR_RETURN(const std::string brokerd,
+                   CheckBrokerOptions(context, cluster.file(), {}));
+  absl::Status status = cluster.SetBrokerd(brokerd);
   if (status.ok()) status = FormatAll(cluster);
   if (!status.ok()) return status;
   return StartAndAwait(context, cluster, {id}, absl::Now() + kStartPatience,
@@ -263,31 +232,22 @@ absl::Status StartBrokerAndWait(const ClusterContext& context,
 }
 
 std::vector<SeenBroker> LookAtBrokers(const ClusterFile& cluster) {
-  std::vector<SeenBroker> seen(cluster.brokers.size());
-  if (seen.empty()) return seen;
+  if (cluster.brokers.empty()) return {};
   const absl::StatusOr<std::unique_ptr<broker::Admin>> admin = AdminOf(cluster);
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < seen.size(); ++i) {
-    const ClusterBroker& broker = cluster.brokers[i];
-    seen[i].state = StateOf(broker.process);
-    if (seen[i].state != ProcessState::kRunning || !admin.ok()) continue;
+  return AskInParallel(cluster.brokers, [&](const ClusterBroker& broker) {
+    SeenBroker seen;
+    seen.state = StateOf(broker.process);
+    if (seen.state != ProcessState::kRunning || !admin.ok()) return seen;
     if (!Listens(broker.address)) {
-      seen[i].image = absl::UnavailableError("it does not listen yet");
-      continue;
+      seen.image = absl::UnavailableError("it is not listening yet");
+    } else if (auto view = (*admin)->MetadataOf(broker.address); !view.ok()) {
+      seen.image = view.status();
+    } else {
+      seen.unsafe = view->unsafe;
+      seen.image = std::move(view->image);
     }
-    threads.emplace_back([&, i] {
-      absl::StatusOr<broker::MetadataView> view =
-          (*admin)->MetadataOf(cluster.brokers[i].address);
-      if (!view.ok()) {
-        seen[i].image = view.status();
-        return;
-      }
-      seen[i].unsafe = view->unsafe;
-      seen[i].image = std::move(view->image);
-    });
-  }
-  for (std::thread& thread : threads) thread.join();
-  return seen;
+    return seen;
+  });
 }
 
 absl::StatusOr<int32_t> FindController(const ClusterFile& cluster,
@@ -312,9 +272,8 @@ absl::StatusOr<int32_t> FindController(const ClusterFile& cluster,
       }
     }
     if (absl::Now() >= deadline) {
-      return TimeoutError(
-          absl::StrCat("no broker is known as controller after ",
-                       absl::FormatDuration(patience)));
+      return TimeoutError(absl::StrCat("no controller was found after ",
+                                       absl::FormatDuration(patience)));
     }
     absl::SleepFor(kPause);
   }

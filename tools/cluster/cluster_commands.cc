@@ -6,7 +6,6 @@
 #include <optional>
 #include <ostream>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -17,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -30,6 +30,7 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
+#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 
@@ -51,25 +52,20 @@ struct Seen {
 
 // What processes and members say, in the order of the file.
 std::vector<Seen> Look(const ClusterFile& cluster) {
-  std::vector<Seen> seen(cluster.members.size());
-  std::vector<std::string> endpoints;
-  for (const ClusterMember& member : cluster.members) {
-    endpoints.push_back(member.address);
-  }
   client::AdminOptions options;
-  options.endpoints = endpoints;
+  for (const ClusterMember& member : cluster.members) {
+    options.endpoints.push_back(member.address);
+  }
   options.timeout_ms = kStatusTimeoutMs;
   const absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
       client::AdminClient::Create(std::move(options));
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < cluster.members.size(); ++i) {
-    seen[i].state = StateOf(cluster.members[i].process);
-    if (seen[i].state != ProcessState::kRunning || !admin.ok()) continue;
-    threads.emplace_back(
-        [&, i] { seen[i].status = (*admin)->Status(endpoints[i]); });
-  }
-  for (std::thread& thread : threads) thread.join();
-  return seen;
+  return AskInParallel(cluster.members, [&](const ClusterMember& member) {
+    Seen seen{.state = StateOf(member.process)};
+    if (seen.state == ProcessState::kRunning && admin.ok()) {
+      seen.status = (*admin)->Status(member.address);
+    }
+    return seen;
+  });
 }
 
 const char* NameOf(ProcessState state) {
@@ -92,10 +88,6 @@ std::string RoleText(const Seen& seen) {
                       seen.status->unsafe() ? ", UNSAFE" : "");
 }
 
-int32_t BrokerIdOf(const ClusterNode& node) {
-  return static_cast<int32_t>(node.id);
-}
-
 std::string RoleText(const SeenBroker& seen, int32_t id) {
   if (seen.state != ProcessState::kRunning) return "";
   if (!seen.image.ok()) return "does not answer";
@@ -108,23 +100,26 @@ std::string RoleText(const SeenBroker& seen, int32_t id) {
 template <typename Act>
 absl::Status WithNode(const ClusterContext& context, const std::string& word,
                       const char* done, Act act) {
-  absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console, context.directory);
-  if (!cluster.ok()) return cluster.status();
-  const absl::StatusOr<ClusterNode> node =
-      FindNode(context, cluster->file(), word);
-  if (!node.ok()) return node.status();
-  const absl::Status status = act(*cluster, *node);
-  if (!status.ok()) return status;
-  const Console& console = context.console;
-  if (console.json) {
-    console.out << Dump({{node->is_broker ? "broker" : "member", node->id},
-                         {"done", done}})
-                << std::endl;
-  } else {
-    console.out << NameOf(*node) << " " << done << std::endl;
-  }
+  ASSIGN_OR_RETURN(LocalCluster cluster,
+                   OpenCluster(context.console, context.directory));
+  ASSIGN_OR_RETURN(const ClusterNode node,
+                   FindNode(context, cluster.file(), word));
+  RETURN_IF_ERROR(act(cluster, node));
+  context.console.Print(
+      {{node.is_broker ? "broker" : "member", node.id}, {"done", done}},
+      absl::StrCat(NameOf(node), " ", done));
   return absl::OkStatus();
+}
+
+absl::Status Signal(const ClusterContext& context, const std::string& word,
+                    const char* done,
+                    absl::Status (*signal)(const NamedProcess&)) {
+  return WithNode(context, word, done,
+                  [signal](LocalCluster& cluster, const ClusterNode& node) {
+                    ASSIGN_OR_RETURN(const NamedProcess process,
+                                     cluster.ProcessOf(node));
+                    return signal(process);
+                  });
 }
 
 absl::StatusOr<ClusterNode> FindLeader(const ClusterFile& cluster,
@@ -138,20 +133,15 @@ absl::StatusOr<ClusterNode> FindLeader(const ClusterFile& cluster,
       }
     }
     if (absl::Now() >= deadline) {
-      return TimeoutError(
-          absl::StrCat("no member leads after ", absl::FormatDuration(patience),
-                       "; a majority must run, see quorate cluster status"));
+      return TimeoutError(absl::StrCat(
+          "no leader was found after ", absl::FormatDuration(patience),
+          "; a majority must be running, see quorate cluster status"));
     }
     absl::SleepFor(absl::Milliseconds(50));
   }
 }
 
 }  // namespace
-
-std::string NameOf(const ClusterNode& node) {
-  return node.is_broker ? BrokerName(static_cast<int32_t>(node.id))
-                        : absl::StrCat("member ", node.id);
-}
 
 absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                                      const ClusterFile& cluster,
@@ -162,10 +152,10 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
     return FindLeader(cluster, context.timeout.value_or(kLeaderPatience));
   }
   if (word == "controller" && !cluster.brokers.empty()) {
-    const absl::StatusOr<int32_t> id =
-        FindController(cluster, context.timeout.value_or(kControllerPatience));
-    if (!id.ok()) return id.status();
-    return ClusterNode{.is_broker = true, .id = static_cast<uint64_t>(*id)};
+    ASSIGN_OR_RETURN(
+        const int32_t id,
+        FindController(cluster, context.timeout.value_or(kControllerPatience)));
+    return ClusterNode{.is_broker = true, .id = static_cast<uint64_t>(id)};
   }
   uint64_t id = 0;
   std::vector<std::string> words;
@@ -262,7 +252,7 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
   }
   table.Print(console);
   if (!retired.empty()) {
-    console.out << "\nremoved for ever: " << absl::StrJoin(retired, ", ")
+    console.out << "\npermanently removed: " << absl::StrJoin(retired, ", ")
                 << "\n";
   }
   console.out << std::flush;
@@ -273,12 +263,12 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
 // one does that the others refuse.
 absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
                            uint64_t id) {
-  const absl::StatusOr<std::string> coordd =
-      FindProgram(context.program, "coordd", "", cluster.file().coordd);
-  if (!coordd.ok()) return coordd.status();
+  ASSIGN_OR_RETURN(
+      const std::string coordd,
+      FindProgram(context.program, "coordd", "", cluster.file().coordd));
   const Interrupt interrupt;  // Ctrl-C does not leave it down
   absl::Status status = cluster.Stop({id});
-  if (status.ok()) status = cluster.SetCoordd(*coordd);
+  if (status.ok()) status = cluster.SetCoordd(coordd);
   if (status.ok()) {
     status = StartMember(context.console, cluster, id, WaitFor::kAnswers,
                          absl::Seconds(60), &interrupt);
@@ -293,41 +283,39 @@ absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
 }  // namespace
 
 absl::Status RunClusterStatus(const ClusterContext& context) {
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
-  if (!cluster.ok()) return cluster.status();
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
   std::vector<Seen> seen;
   std::vector<SeenBroker> brokers;
   {
     const Progress progress(context.console, "waiting for the members");
-    seen = Look(*cluster);
-    brokers = LookAtBrokers(*cluster);
+    seen = Look(cluster);
+    brokers = LookAtBrokers(cluster);
   }
   const Console& console = context.console;
   if (console.json) {
     for (size_t i = 0; i < seen.size(); ++i) {
-      console.out << Dump(StatusJson(cluster->members[i], seen[i])) << "\n";
+      console.out << Dump(StatusJson(cluster.members[i], seen[i])) << "\n";
     }
     for (size_t i = 0; i < brokers.size(); ++i) {
-      console.out << Dump(StatusJson(cluster->brokers[i], brokers[i])) << "\n";
+      console.out << Dump(StatusJson(cluster.brokers[i], brokers[i])) << "\n";
     }
     console.out << std::flush;
   } else {
-    PrintStatus(console, *cluster, seen, brokers);
+    PrintStatus(console, cluster, seen, brokers);
   }
-  const std::string split = DescribeSplit(context.directory, *cluster);
+  const std::string split = DescribeSplit(context.directory, cluster);
   return split.empty() ? absl::OkStatus() : LocalError(split);
 }
 
 absl::Status RunDown(const ClusterContext& context) {
-  absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console, context.directory);
-  if (!cluster.ok()) return cluster.status();
+  ASSIGN_OR_RETURN(LocalCluster cluster,
+                   OpenCluster(context.console, context.directory));
   int running = 0;
   int brokers = 0;
-  for (const ClusterMember& member : cluster->file().members) {
+  for (const ClusterMember& member : cluster.file().members) {
     running += StateOf(member.process) != ProcessState::kGone ? 1 : 0;
   }
-  for (const ClusterBroker& broker : cluster->file().brokers) {
+  for (const ClusterBroker& broker : cluster.file().brokers) {
     brokers += StateOf(broker.process) != ProcessState::kGone ? 1 : 0;
   }
   // Whatever happens to one of them, as many as can be are stopped.
@@ -335,11 +323,11 @@ absl::Status RunDown(const ClusterContext& context) {
   if (brokers > 0) {
     // First, and while the ensemble serves: they hand over.
     const Progress progress(context.console, "stopping the brokers");
-    status = cluster->StopBrokers(cluster->BrokerIds());
+    status = cluster.StopBrokers(cluster.BrokerIds());
   }
   {
     const Progress progress(context.console, "stopping the members");
-    status.Update(cluster->Stop(cluster->Ids()));
+    status.Update(cluster.Stop(cluster.Ids()));
   }
   if (!status.ok()) return status;
   const Console& console = context.console;
@@ -348,8 +336,8 @@ absl::Status RunDown(const ClusterContext& context) {
   };
   if (console.json) {
     Json json = {{"stopped", running}};
-    if (!cluster->file().brokers.empty()) json["stopped_brokers"] = brokers;
-    console.out << Dump(json) << std::endl;
+    if (!cluster.file().brokers.empty()) json["stopped_brokers"] = brokers;
+    console.Print(json);
   } else if (running + brokers == 0) {
     console.out << "no member was running" << std::endl;
   } else {
@@ -392,34 +380,17 @@ void AwaitSuccessor(const ClusterContext& context, const std::string& word) {
 }  // namespace
 
 absl::Status RunKill(const ClusterContext& context, const std::string& word) {
-  const absl::Status killed =
-      WithNode(context, word, "killed",
-               [](LocalCluster& cluster, const ClusterNode& node) {
-                 return node.is_broker ? cluster.KillBroker(BrokerIdOf(node))
-                                       : cluster.Kill(node.id);
-               });
-  if (killed.ok() && (word == "leader" || word == "controller")) {
-    AwaitSuccessor(context, word);
-  }
-  return killed;
+  RETURN_IF_ERROR(Signal(context, word, "killed", KillProcess));
+  if (word == "leader" || word == "controller") AwaitSuccessor(context, word);
+  return absl::OkStatus();
 }
 
 absl::Status RunPause(const ClusterContext& context, const std::string& word) {
-  return WithNode(context, word, "paused",
-                  [](LocalCluster& cluster, const ClusterNode& node) {
-                    return node.is_broker
-                               ? cluster.PauseBroker(BrokerIdOf(node))
-                               : cluster.Pause(node.id);
-                  });
+  return Signal(context, word, "paused", PauseProcess);
 }
 
 absl::Status RunResume(const ClusterContext& context, const std::string& word) {
-  return WithNode(context, word, "resumed",
-                  [](LocalCluster& cluster, const ClusterNode& node) {
-                    return node.is_broker
-                               ? cluster.ResumeBroker(BrokerIdOf(node))
-                               : cluster.Resume(node.id);
-                  });
+  return Signal(context, word, "resumed", ResumeProcess);
 }
 
 absl::Status RunRestart(const ClusterContext& context,
@@ -428,7 +399,7 @@ absl::Status RunRestart(const ClusterContext& context,
                   [&context](LocalCluster& cluster,
                              const ClusterNode& node) -> absl::Status {
                     if (node.is_broker) {
-                      const int32_t id = BrokerIdOf(node);
+                      const int32_t id = static_cast<int32_t>(node.id);
                       const absl::Status stopped = cluster.StopBrokers({id});
                       if (!stopped.ok()) return stopped;
                       return StartBrokerAndWait(context, cluster, id);
@@ -438,30 +409,16 @@ absl::Status RunRestart(const ClusterContext& context,
 }
 
 absl::Status RunAdd(const ClusterContext& context) {
-  absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console, context.directory);
-  if (!cluster.ok()) return cluster.status();
-  if (!cluster->file().founded) {
-    return LocalError(
-        absl::StrCat(context.directory,
-                     " has not served yet; first: quorate cluster up --dir ",
-                     context.directory));
-  }
-  const absl::StatusOr<uint64_t> id = cluster->Add();
-  if (!id.ok()) return id.status();
-  const absl::Status status =
-      StartMember(context.console, *cluster, *id, WaitFor::kAdmitted);
-  if (!status.ok()) return status;
-  const std::string& address = cluster->file().members.back().address;
-  const Console& console = context.console;
-  if (console.json) {
-    console.out << Dump({{"member", *id}, {"address", address}}) << std::endl;
-  } else {
-    console.out << "member " << *id << " runs at " << address
-                << " and was admitted as a learner; to let it vote: quorate "
-                   "member promote "
-                << *id << " --retry-for 1m" << std::endl;
-  }
+  ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
+  ASSIGN_OR_RETURN(const uint64_t id, cluster.Add());
+  RETURN_IF_ERROR(
+      StartMember(context.console, cluster, id, WaitFor::kAdmitted));
+  const std::string& address = cluster.file().members.back().address;
+  context.console.Print({{"member", id}, {"address", address}},
+                        absl::StrCat("member ", id, " runs at ", address,
+                                     " and was admitted as a learner; to "
+                                     "promote it: quorate member promote ",
+                                     id, " --retry-for 1m"));
   return absl::OkStatus();
 }
 

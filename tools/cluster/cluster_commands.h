@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "tools/cluster/cluster_context.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/local_cluster.h"
 
 namespace quorate::tools {
 
@@ -25,19 +26,12 @@ absl::Status RunRestart(const ClusterContext& context, const std::string& word);
 
 absl::Status RunAdd(const ClusterContext& context);
 
-// A member or a broker.
-struct ClusterNode {
-  bool is_broker = false;
-  uint64_t id = 0;
-};
 // What `word` means: "2" a member, which may be retired, "broker-2" a broker,
 // "leader", "controller", for whom it waits, and says so. Usage: there is none.
 // Timeout: nobody leads, or is controller, within --timeout.
 absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                                      const ClusterFile& cluster,
                                      const std::string& word);
-// "member 2", "broker-2".
-std::string NameOf(const ClusterNode& node);
 
 }  // namespace quorate::tools
 

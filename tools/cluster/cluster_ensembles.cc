@@ -23,7 +23,7 @@ std::map<EnsembleId, std::vector<uint64_t>> EnsemblesOf(
   std::map<EnsembleId, std::vector<uint64_t>> ensembles;
   for (const ClusterMember* member : cluster.Present()) {
     const auto slot = storage::ReadHardState(
-        *files, absl::StrCat(MemberDirectory(directory, member->id), "/data"));
+        *files, MemberDataDirectory(directory, member->id));
     // One that was not founded yet, or has not joined, belongs to none.
     if (!slot.ok() || slot->state.ensemble.IsNone()) continue;
     ensembles[slot->state.ensemble].push_back(member->id);
@@ -41,10 +41,10 @@ std::string DescribeSplit(const std::string& directory,
                         absl::StrJoin(ensemble.second, ", "));
       });
   return absl::StrCat(
-      "the members of ", directory, " are of different ensembles: ", each,
-      ". One can stay: quorate cluster down --dir ", directory,
-      ", then move the directories of the members that are not wanted away (",
-      directory, "/member-N)");
+      "the members of ", directory, " belong to different ensembles: ", each,
+      ". Only one can stay: run quorate cluster down --dir ", directory,
+      ", then move away the directories of the unwanted members (", directory,
+      "/member-N)");
 }
 
 }  // namespace quorate::tools

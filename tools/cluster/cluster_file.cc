@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
@@ -113,8 +114,7 @@ std::vector<MemberData> ReadData(const std::string& directory,
   std::vector<MemberData> all;
   for (ClusterMember& member : cluster.members) {
     if (member.retired) continue;
-    const std::string data =
-        absl::StrCat(MemberDirectory(directory, member.id), "/data");
+    const std::string data = MemberDataDirectory(directory, member.id);
     const auto state = storage::ReadHardState(*files, data);
     const auto here = files->DirectoryIdentity(data);
     if (!state.ok() || !here.ok()) continue;
@@ -171,12 +171,28 @@ std::vector<const ClusterMember*> ClusterFile::Present() const {
   return present;
 }
 
+std::vector<std::string> ClusterFile::MemberAddresses() const {
+  std::vector<std::string> result;
+  for (const ClusterMember* one : Present()) result.push_back(one->address);
+  return result;
+}
+
+std::vector<std::string> ClusterFile::BrokerAddresses() const {
+  std::vector<std::string> result;
+  for (const ClusterBroker& one : brokers) result.push_back(one.address);
+  return result;
+}
+
 std::string ClusterFilePath(absl::string_view directory) {
   return absl::StrCat(directory, "/cluster.json");
 }
 
 std::string MemberDirectory(absl::string_view directory, uint64_t id) {
   return absl::StrCat(directory, "/member-", id);
+}
+
+std::string MemberDataDirectory(absl::string_view directory, uint64_t id) {
+  return MemberDirectory(directory, id) + "/data";
 }
 
 std::string MemberLogPath(absl::string_view directory, uint64_t id) {
@@ -222,9 +238,10 @@ absl::StatusOr<ClusterFile> ParseCluster(absl::string_view text,
   const Json& json = *document;
   try {
     if (json.at("format").get<int>() != kFormat) {
-      return LocalError(absl::StrCat(
-          path, ": written by another release of quorate: format ",
-          json.at("format").dump(), ", and this one knows ", kFormat));
+      return LocalError(
+          absl::StrCat(path, ": written by another release of quorate: format ",
+                       json.at("format").dump(),
+                       ", but this release reads format ", kFormat));
     }
     ClusterFile cluster;
     cluster.coordd = json.at("coordd").get<std::string>();
@@ -245,8 +262,7 @@ absl::StatusOr<ClusterFile> ParseCluster(absl::string_view text,
     }
     // Files of earlier releases know nothing of brokers.
     if (json.contains("brokers")) {
-      const absl::Status brokers = ParseBrokers(json, path, cluster);
-      if (!brokers.ok()) return brokers;
+      RETURN_IF_ERROR(ParseBrokers(json, path, cluster));
     }
     return cluster;
   } catch (const Json::Error& error) {
@@ -260,11 +276,10 @@ absl::StatusOr<ClusterFile> LoadCluster(const std::string& directory,
   if (!FileExists(path)) {
     return LocalError(
         absl::StrCat(directory, " holds no cluster (there is no ", path,
-                     "); to make one: quorate cluster up --dir ", directory));
+                     "); to create one: quorate cluster up --dir ", directory));
   }
-  const absl::StatusOr<std::string> text = ReadFile(path, kMaxBytes);
-  if (!text.ok()) return text.status();
-  absl::StatusOr<ClusterFile> cluster = ParseCluster(*text, path);
+  ASSIGN_OR_RETURN(const std::string text, ReadFile(path, kMaxBytes));
+  absl::StatusOr<ClusterFile> cluster = ParseCluster(text, path);
   if (!cluster.ok()) return cluster;
   // In a copy of a cluster's directory these are the original's.
   bool any_runs = false;
@@ -287,12 +302,12 @@ absl::StatusOr<ClusterFile> LoadCluster(const std::string& directory,
   }
   return LocalError(absl::StrCat(
       directory,
-      " is a copy of a cluster: its addresses are those of the original, and "
-      "its members may not run a second time. Use the original; for another "
-      "cluster with the same data: quorate snapshot save FILE --dir ORIGINAL, "
-      "then quorate cluster up --dir EMPTY_DIR --from-snapshot FILE. If the "
-      "original is gone for good, as after a move to another disk or with a "
-      "backup of its files, begin a new ensemble with the data of one member: "
+      " is a copy of a cluster: it has the original's addresses, and a member "
+      "must never run twice. Use the original. To create another cluster with "
+      "the same data: quorate snapshot save FILE --dir ORIGINAL, then quorate "
+      "cluster up --dir EMPTY_DIR --from-snapshot FILE. If the original no "
+      "longer exists, for example after a move to another disk or a restore "
+      "from a file backup, start a new ensemble from the data of one member: "
       "quorate rescue --member ID --dir ",
       directory));
 }

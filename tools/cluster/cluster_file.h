@@ -67,12 +67,16 @@ struct ClusterFile {
   ClusterBroker* FindBroker(int32_t id);  // nullptr: no such broker
   // Those that are not retired, by id.
   std::vector<const ClusterMember*> Present() const;
+  // The addresses of the members that are not retired, and of the brokers.
+  std::vector<std::string> MemberAddresses() const;
+  std::vector<std::string> BrokerAddresses() const;
 
   bool operator==(const ClusterFile&) const = default;
 };
 
 std::string ClusterFilePath(absl::string_view directory);
 std::string MemberDirectory(absl::string_view directory, uint64_t id);
+std::string MemberDataDirectory(absl::string_view directory, uint64_t id);
 std::string MemberLogPath(absl::string_view directory, uint64_t id);
 
 std::string BrokerDirectory(absl::string_view directory, int32_t id);

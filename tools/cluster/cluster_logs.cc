@@ -12,9 +12,9 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/common/console.h"
@@ -81,18 +81,16 @@ void Follow(const std::string& path, ino_t inode, std::ifstream& file,
 absl::Status RunLogs(const ClusterContext& context, const LogOptions& options) {
   if (context.console.json) {
     return UsageError(
-        "a log is printed as it was written: leave out --json; members write "
-        "JSON if the cluster is made with --coordd-flag --log-format=json");
+        "logs are printed unchanged, so omit --json; for JSON logs, create the "
+        "cluster with --coordd-flag --log-format=json");
   }
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
-  if (!cluster.ok()) return cluster.status();
-  const absl::StatusOr<ClusterNode> node =
-      FindNode(context, *cluster, options.member);
-  if (!node.ok()) return node.status();
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  ASSIGN_OR_RETURN(const ClusterNode node,
+                   FindNode(context, cluster, options.member));
   const std::string path =
-      node->is_broker
-          ? BrokerLogPath(context.directory, static_cast<int32_t>(node->id))
-          : MemberLogPath(context.directory, node->id);
+      node.is_broker
+          ? BrokerLogPath(context.directory, static_cast<int32_t>(node.id))
+          : MemberLogPath(context.directory, node.id);
   std::optional<Interrupt> interrupt;
   if (options.follow) interrupt.emplace();
   struct stat opened = {};

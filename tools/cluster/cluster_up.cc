@@ -17,6 +17,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -45,8 +46,7 @@ constexpr int64_t kDefaultMembers = 3;
 
 absl::Status StartAll(LocalCluster& cluster, const std::vector<uint64_t>& ids) {
   for (const uint64_t id : ids) {
-    const absl::Status status = cluster.Start(id);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(cluster.Start(id));
   }
   return absl::OkStatus();
 }
@@ -67,12 +67,8 @@ absl::Status RetireRemoved(LocalCluster& cluster,
   const absl::StatusOr<coord::v1::MembersResponse> members = ensemble.Look();
   if (!members.ok()) return why;
   for (const uint64_t id : resigned) {
-    const auto& removed = members->removed();
-    if (std::find(removed.begin(), removed.end(), id) == removed.end()) {
-      return why;
-    }
-    const absl::Status retired = cluster.Retire(id);
-    if (!retired.ok()) return retired;
+    if (!WasRemoved(*members, id)) return why;
+    RETURN_IF_ERROR(cluster.Retire(id));
   }
   return absl::OkStatus();
 }
@@ -136,10 +132,10 @@ absl::StatusOr<std::string> ForgetBadFlags(
                        cluster.MayChangeFlags();
   if (!are_bad) return std::string();
   const std::string flags = absl::StrJoin(cluster.file().flags, " ");
-  const absl::Status forgotten = cluster.SetFlags({});
-  if (!forgotten.ok()) return forgotten;
-  return absl::StrCat("; give those flags again that are right, none is kept: ",
-                      flags);
+  RETURN_IF_ERROR(cluster.SetFlags({}));
+  return absl::StrCat(
+      "; none of these flags was saved, so pass the correct ones again: ",
+      flags);
 }
 
 // Which members run now that `ids` do no more.
@@ -147,8 +143,7 @@ std::string WhatRuns(const LocalCluster& cluster,
                      const std::vector<uint64_t>& ids) {
   const std::vector<uint64_t> others = OthersThatRun(cluster, ids);
   if (others.empty()) return "; the members were stopped again";
-  return absl::StrCat("; members that still run: ",
-                      absl::StrJoin(others, ", "));
+  return absl::StrCat("; members still running: ", absl::StrJoin(others, ", "));
 }
 
 // Starts `ids`, which are all founders of a new cluster, or any of an old one.
@@ -172,69 +167,53 @@ absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
     }
     if (!stopped.ok()) return stopped;
     if (!taken || attempt == kPortAttempts) {
-      const absl::StatusOr<std::string> flags = ForgetBadFlags(cluster, ended);
-      if (!flags.ok()) return flags.status();
+      ASSIGN_OR_RETURN(const std::string flags, ForgetBadFlags(cluster, ended));
       return LocalError(
-          absl::StrCat(status.message(), WhatRuns(cluster, ids), *flags));
+          absl::StrCat(status.message(), WhatRuns(cluster, ids), flags));
     }
     if (may_move && !cluster.HoldsEnsemble()) {
-      context.console.Remark("a port was taken meanwhile; trying others");
-      const absl::Status moved = cluster.ChooseOtherPorts();
-      if (!moved.ok()) return moved;
+      context.console.Remark("another process took a port; trying other ports");
+      RETURN_IF_ERROR(cluster.ChooseOtherPorts());
     } else if (attempt == 1) {
       // It may be one that a client of anything was given for a moment.
       context.console.Remark(
-          absl::StrCat("somebody else has a port of member ", ended->id,
-                       ", and it cannot have another; trying again"));
+          absl::StrCat("another process is using a port of member ", ended->id,
+                       ", whose address cannot change; trying again"));
     }
   }
 }
 
 void Print(const Console& console, const LocalCluster& cluster) {
-  if (console.json) {
-    Json json = {{"dir", cluster.directory()}, {"members", Json::array()}};
-    for (const ClusterMember* member : cluster.file().Present()) {
-      json["members"].push_back(
-          {{"id", member->id},
-           {"address", member->address},
-           {"metrics", member->metrics},
-           {"pid", member->process.pid},
-           {"log", MemberLogPath(cluster.directory(), member->id)}});
-    }
-    for (const ClusterBroker& broker : cluster.file().brokers) {
-      json["brokers"].push_back(
-          {{"broker", broker.id},
-           {"address", broker.address},
-           {"metrics", broker.metrics},
-           {"pid", broker.process.pid},
-           {"log", BrokerLogPath(cluster.directory(), broker.id)}});
-    }
-    console.out << Dump(json) << std::endl;
-    return;
-  }
+  const ClusterFile& file = cluster.file();
+  Json json = {{"dir", cluster.directory()}, {"members", Json::array()}};
   Table table({"MEMBER", "ADDRESS", "METRICS", "PID", "LOG"});
-  std::vector<std::string> addresses;
-  for (const ClusterMember* member : cluster.file().Present()) {
-    table.Add({absl::StrCat(member->id), member->address,
-               absl::StrCat("http://", member->metrics, "/metrics"),
-               absl::StrCat(member->process.pid),
-               MemberLogPath(cluster.directory(), member->id)});
-    addresses.push_back(member->address);
+  const auto add = [&table](const char* key, const std::string& name,
+                            const auto& node, const std::string& log) -> Json {
+    table.Add({name, node.address, "http://" + node.metrics + "/metrics",
+               absl::StrCat(node.process.pid), log});
+    return {{key, node.id},
+            {"address", node.address},
+            {"metrics", node.metrics},
+            {"pid", node.process.pid},
+            {"log", log}};
+  };
+  for (const ClusterMember* member : file.Present()) {
+    json["members"].push_back(
+        add("id", absl::StrCat(member->id), *member,
+            MemberLogPath(cluster.directory(), member->id)));
   }
-  std::vector<std::string> brokers;
-  for (const ClusterBroker& broker : cluster.file().brokers) {
-    table.Add({BrokerName(broker.id), broker.address,
-               absl::StrCat("http://", broker.metrics, "/metrics"),
-               absl::StrCat(broker.process.pid),
-               BrokerLogPath(cluster.directory(), broker.id)});
-    brokers.push_back(broker.address);
+  for (const ClusterBroker& broker : file.brokers) {
+    json["brokers"].push_back(
+        add("broker", BrokerName(broker.id), broker,
+            BrokerLogPath(cluster.directory(), broker.id)));
   }
+  if (console.json) return console.Print(json);
   table.Print(console);
-  console.out << "\nserving at " << absl::StrJoin(addresses, ",") << "\n";
-  if (!brokers.empty()) {
-    console.out << "brokers at " << absl::StrJoin(brokers, ",") << "\n";
-  }
-  console.out << std::flush;
+  console.out << "\nserving at " << absl::StrJoin(file.MemberAddresses(), ",")
+              << std::endl;
+  if (file.brokers.empty()) return;
+  console.out << "brokers at " << absl::StrJoin(file.BrokerAddresses(), ",")
+              << std::endl;
 }
 
 // The data of the only member, before it is started.
@@ -255,12 +234,12 @@ absl::Status RestoreInto(const ClusterContext& context, LocalCluster& cluster,
     status = cluster.Forget();
     return status.ok() ? restored.status() : status;
   }
-  context.console.Remark(absl::StrCat(
-      "restored ", ToString(restored->zxid), " as ensemble ",
-      ToString(restored->ensemble), ", which names ",
-      ToString(restored->parent),
-      " as its parent; grow it with quorate cluster add and quorate member "
-      "promote"));
+  context.console.Remark(
+      absl::StrCat("restored ", ToString(restored->zxid), " as ensemble ",
+                   ToString(restored->ensemble), ", which names ",
+                   ToString(restored->parent),
+                   " as its parent; grow it with quorate cluster add and "
+                   "quorate member promote"));
   return absl::OkStatus();
 }
 
@@ -278,14 +257,13 @@ absl::Status FinishUp(const ClusterContext& context, LocalCluster& cluster,
 // What an `up --from-snapshot` has left that was cut short: nothing ran yet.
 absl::Status ForgetHalfRestored(const std::string& directory) {
   if (!FileExists(ClusterFilePath(directory))) return absl::OkStatus();
-  absl::StatusOr<LocalCluster> cluster = LocalCluster::Open(directory);
-  if (!cluster.ok()) return cluster.status();
-  const std::vector<ClusterMember>& members = cluster->file().members;
-  const bool is_half = !cluster->file().founded && members.size() == 1 &&
+  ASSIGN_OR_RETURN(LocalCluster cluster, LocalCluster::Open(directory));
+  const std::vector<ClusterMember>& members = cluster.file().members;
+  const bool is_half = !cluster.file().founded && members.size() == 1 &&
                        members[0].joins &&
                        StateOf(members[0].process) == ProcessState::kGone &&
-                       !cluster->HoldsEnsemble();
-  return is_half ? cluster->Forget() : absl::OkStatus();
+                       !cluster.HoldsEnsemble();
+  return is_half ? cluster.Forget() : absl::OkStatus();
 }
 
 // An `up` before this one was too impatient: all members run, and may serve
@@ -298,7 +276,8 @@ absl::Status AwaitCutShort(const ClusterContext& context, LocalCluster& cluster,
   if (status.ok()) return cluster.SetFounded();
   if (ended || !interrupt.HasCome()) return status;
   return LocalError(absl::StrCat(
-      status.message(), "; the members run on, and quorate cluster down --dir ",
+      status.message(),
+      "; the members are still running, and quorate cluster down --dir ",
       cluster.directory(), " stops them"));
 }
 
@@ -314,20 +293,20 @@ absl::Status CheckOptionsAgain(const LocalCluster& cluster,
       options.from_snapshot.empty()) {
     return absl::OkStatus();
   }
-  return UsageError(absl::StrCat(
-      cluster.directory(), " holds a cluster of ", founders,
-      " founders already: --members, --base-port, --coordd-flag and "
-      "--from-snapshot are for new ones; name another directory, or leave "
-      "them out"));
+  return UsageError(
+      absl::StrCat(cluster.directory(), " holds a cluster of ", founders,
+                   " founders already: --members, --base-port, --coordd-flag "
+                   "and --from-snapshot apply only to a new cluster; choose "
+                   "another directory, or omit them"));
 }
 
 // Which program runs from now on, and how.
 absl::Status SetProgram(const ClusterContext& context, LocalCluster& cluster,
                         const UpOptions& options) {
-  const absl::StatusOr<std::string> coordd = FindProgram(
-      context.program, "coordd", options.coordd, cluster.file().coordd);
-  if (!coordd.ok()) return coordd.status();
-  const absl::Status status = cluster.SetCoordd(*coordd);
+  ASSIGN_OR_RETURN(const std::string coordd,
+                   FindProgram(context.program, "coordd", options.coordd,
+                               cluster.file().coordd));
+  const absl::Status status = cluster.SetCoordd(coordd);
   if (!status.ok() || options.flags.empty()) return status;
   return cluster.SetFlags(options.flags);
 }
@@ -367,44 +346,43 @@ absl::Status AlreadyRunning(const std::string& directory,
                             const ClusterFile& cluster) {
   const std::string paused = DescribePaused(cluster);
   if (!paused.empty()) {
-    return LocalError(absl::StrCat("already running, but paused: ", paused,
-                                   "; to let one go on: quorate cluster "
-                                   "resume ID --dir ",
-                                   directory));
+    return LocalError(absl::StrCat(
+        "already running, but paused: ", paused,
+        "; to resume: quorate cluster resume ID --dir ", directory));
   }
-  return LocalError(absl::StrCat("already running: all of ", directory,
-                                 " runs; see quorate cluster status --dir ",
-                                 directory));
+  return LocalError(
+      absl::StrCat("already running: all members and brokers of ", directory,
+                   " are up; see quorate cluster status --dir ", directory));
 }
 
 absl::Status UpAgain(const ClusterContext& context,
                      const std::string& directory, const UpOptions& options,
                      absl::Time deadline) {
-  absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console, directory);
-  if (!cluster.ok()) return cluster.status();
-  absl::Status status = CheckOptionsAgain(*cluster, options);
+  ASSIGN_OR_RETURN(LocalCluster cluster,
+                   OpenCluster(context.console, directory));
+  absl::Status status = CheckOptionsAgain(cluster, options);
   if (!status.ok()) return status;
-  const absl::StatusOr<std::string> brokerd =
-      CheckBrokerOptions(context, cluster->file(), options.brokers);
-  if (!brokerd.ok()) return brokerd.status();
-  const std::vector<uint64_t> stopped = StoppedMembers(*cluster);
-  if (stopped.empty() && cluster->file().founded &&
-      !BrokersAreMissing(cluster->file(), options.brokers)) {
-    return AlreadyRunning(directory, cluster->file());
+  ASSIGN_OR_RETURN(
+      const std::string brokerd,
+      CheckBrokerOptions(context, cluster.file(), options.brokers));
+  const std::vector<uint64_t> stopped = StoppedMembers(cluster);
+  if (stopped.empty() && cluster.file().founded &&
+      !BrokersAreMissing(cluster.file(), options.brokers)) {
+    return AlreadyRunning(directory, cluster.file());
   }
-  const std::string split = DescribeSplit(directory, cluster->file());
+  const std::string split = DescribeSplit(directory, cluster.file());
   if (!split.empty()) return LocalError(split);
-  status = SetProgram(context, *cluster, options);
+  status = SetProgram(context, cluster, options);
   if (!status.ok()) return status;
   const Interrupt interrupt;
-  status = BringMembersUp(context, *cluster, stopped, deadline, interrupt);
+  status = BringMembersUp(context, cluster, stopped, deadline, interrupt);
   if (!status.ok()) return status;
-  status = FinishUp(context, *cluster, *brokerd, options, deadline, interrupt);
+  status = FinishUp(context, cluster, brokerd, options, deadline, interrupt);
   if (status.ok() || KindOf(status) != "Local") return status;
   // The ensemble has data and clients of its own, whatever a broker lacks; and
   // after a rescue none of the old brokers can serve.
-  return LocalError(absl::StrCat(status.message(), "; the members serve"));
+  return LocalError(
+      absl::StrCat(status.message(), "; the members are serving"));
 }
 
 absl::Status UpNew(const ClusterContext& context, const std::string& directory,
@@ -414,26 +392,24 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
       options.members.value_or(restores ? 1 : kDefaultMembers);
   if (restores && members != 1) {
     return UsageError(absl::StrCat(
-        "--from-snapshot makes a cluster of one member; found --members ",
+        "--from-snapshot creates a cluster of one member; found --members ",
         members,
-        ". Others join it afterwards: quorate cluster add, quorate member "
+        ". Add members afterwards: quorate cluster add, quorate member "
         "promote"));
   }
   if (members % 2 == 0) {
-    return UsageError(absl::StrCat("--members is 1, 3, 5 or 7: ", members,
+    return UsageError(absl::StrCat("--members must be 1, 3, 5 or 7: ", members,
                                    " would survive no more failures than ",
                                    members - 1));
   }
-  const absl::StatusOr<std::string> coordd =
-      FindProgram(context.program, "coordd", options.coordd, "");
-  if (!coordd.ok()) return coordd.status();
-  const absl::StatusOr<std::string> brokerd =
-      CheckBrokerOptions(context, ClusterFile(), options.brokers);
-  if (!brokerd.ok()) return brokerd.status();
+  ASSIGN_OR_RETURN(const std::string coordd,
+                   FindProgram(context.program, "coordd", options.coordd, ""));
+  ASSIGN_OR_RETURN(const std::string brokerd,
+                   CheckBrokerOptions(context, ClusterFile(), options.brokers));
   absl::StatusOr<LocalCluster> cluster =
       LocalCluster::Make(directory, static_cast<uint64_t>(members),
                          static_cast<uint16_t>(options.base_port.value_or(0)),
-                         *coordd, options.flags);
+                         coordd, options.flags);
   if (!cluster.ok()) {
     // Another `up` may have been quicker.
     return FileExists(ClusterFilePath(directory))
@@ -441,9 +417,7 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
                : cluster.status();
   }
   if (restores) {
-    const absl::Status restored =
-        RestoreInto(context, *cluster, options.from_snapshot);
-    if (!restored.ok()) return restored;
+    RETURN_IF_ERROR(RestoreInto(context, *cluster, options.from_snapshot));
   }
   // Where a restored member is, is in its data.
   const bool may_move = !options.base_port && !restores;
@@ -451,7 +425,7 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
   absl::Status status = StartAndAwait(context, *cluster, cluster->Ids(),
                                       may_move, deadline, interrupt);
   if (!status.ok()) return status;
-  status = FinishUp(context, *cluster, *brokerd, options, deadline, interrupt);
+  status = FinishUp(context, *cluster, brokerd, options, deadline, interrupt);
   // Too slow is not dead: they may be ready yet.
   if (status.ok() || KindOf(status) == "Timeout") return status;
   // Nobody needs a new ensemble yet that lacks what it was made for.
@@ -464,8 +438,7 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
 absl::Status RunUp(const ClusterContext& context, const UpOptions& options) {
   const absl::Time deadline = absl::Now() + options.wait;
   if (!options.from_snapshot.empty()) {
-    const absl::Status forgotten = ForgetHalfRestored(context.directory);
-    if (!forgotten.ok()) return forgotten;
+    RETURN_IF_ERROR(ForgetHalfRestored(context.directory));
   }
   return FileExists(ClusterFilePath(context.directory))
              ? UpAgain(context, context.directory, options, deadline)

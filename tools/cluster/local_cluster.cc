@@ -10,7 +10,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +26,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/storage_error.h"
@@ -71,7 +71,7 @@ absl::Status CheckEmpty(const std::string& directory) {
     if (name == kLockName || absl::StartsWith(name, "cluster.json.")) continue;
     return LocalError(
         absl::StrCat(directory, " is neither empty nor a cluster (it holds ",
-                     name, " and no cluster.json); name another directory"));
+                     name, " and no cluster.json); choose another directory"));
   }
   if (error) return LocalError(absl::StrCat(directory, ": ", error.message()));
   return absl::OkStatus();
@@ -82,29 +82,50 @@ absl::Status MakeDirectory(const std::string& directory) {
   fs::create_directories(directory, error);
   if (error) {
     return LocalError(
-        absl::StrCat("cannot make ", directory, ": ", error.message()));
+        absl::StrCat("cannot create ", directory, ": ", error.message()));
   }
   return absl::OkStatus();
 }
 
+// A broker gives its partitions to others before it stops.
+constexpr absl::Duration kBrokerStopPatience = absl::Seconds(20);
+constexpr absl::Duration kFormatPatience = absl::Seconds(30);
+
+absl::Status CheckStopped(const ClusterNode& node, const Process& process) {
+  if (StateOf(process) == ProcessState::kGone) return absl::OkStatus();
+  return LocalError(absl::StrCat(
+      NameOf(node), " is already running, as process ", process.pid));
+}
+
+ClusterNode BrokerNode(int32_t id) {
+  return {.is_broker = true, .id = static_cast<uint64_t>(id)};
+}
+
+std::string DataDirectory(const std::string& directory, int32_t id) {
+  return absl::StrCat(BrokerDirectory(directory, id), "/data");
+}
+
 }  // namespace
+
+std::string NameOf(const ClusterNode& node) {
+  return node.is_broker ? BrokerName(static_cast<int32_t>(node.id))
+                        : absl::StrCat("member ", node.id);
+}
 
 absl::StatusOr<LocalCluster> LocalCluster::Make(
     const std::string& directory, uint64_t size, uint16_t base_port,
     const std::string& coordd, const std::vector<std::string>& flags) {
   absl::Status status = MakeDirectory(directory);
   if (!status.ok()) return status;
-  absl::StatusOr<std::string> real = RealPath(directory);
-  if (!real.ok()) return real.status();
+  ASSIGN_OR_RETURN(std::string real, RealPath(directory));
   // Before anything is made in a directory that is none of ours.
-  status = CheckEmpty(*real);
+  status = CheckEmpty(real);
   if (!status.ok()) return status;
-  absl::StatusOr<LockFile> lock = LockFile::Lock(LockPath(*real));
-  if (!lock.ok()) return lock.status();
+  ASSIGN_OR_RETURN(LockFile lock, LockFile::Lock(LockPath(real)));
   // Somebody may have made a cluster of it meanwhile.
-  status = CheckEmpty(*real);
+  status = CheckEmpty(real);
   if (!status.ok()) return status;
-  LocalCluster cluster(*std::move(real), *std::move(lock),
+  LocalCluster cluster(std::move(real), std::move(lock),
                        {.coordd = coordd, .flags = flags});
   for (uint64_t id = 1; id <= size; ++id) {
     cluster.file_.members.push_back({.id = id});
@@ -124,13 +145,11 @@ absl::StatusOr<LocalCluster> LocalCluster::Open(const std::string& directory,
   // Before anything is made in a directory that may be none of ours.
   absl::StatusOr<ClusterFile> file = LoadCluster(directory, copies);
   if (!file.ok()) return file.status();
-  absl::StatusOr<std::string> real = RealPath(directory);
-  if (!real.ok()) return real.status();
-  absl::StatusOr<LockFile> lock = LockFile::Lock(LockPath(*real));
-  if (!lock.ok()) return lock.status();
-  file = LoadCluster(*real, copies);
+  ASSIGN_OR_RETURN(std::string real, RealPath(directory));
+  ASSIGN_OR_RETURN(LockFile lock, LockFile::Lock(LockPath(real)));
+  file = LoadCluster(real, copies);
   if (!file.ok()) return file.status();
-  return LocalCluster(*std::move(real), *std::move(lock), *std::move(file));
+  return LocalCluster(std::move(real), std::move(lock), *std::move(file));
 }
 
 bool LocalCluster::IsGiven(const std::string& address) const {
@@ -149,24 +168,11 @@ bool LocalCluster::IsGiven(const std::string& address) const {
 absl::Status LocalCluster::ChoosePorts(uint16_t base_port,
                                        std::vector<ClusterMember*> members) {
   uint16_t next = base_port;
-  const auto choose = [&]() -> absl::StatusOr<std::string> {
-    while (true) {
-      absl::StatusOr<HeldPort> held =
-          base_port == 0 ? HeldPort::AnyFree() : HeldPort::Hold(next++);
-      if (!held.ok()) return held.status();
-      std::string address = absl::StrCat("127.0.0.1:", held->port());
-      // It may be free only because its member does not run, or never will.
-      if (base_port == 0 && IsGiven(address)) continue;
-      ports_[address] = *std::move(held);
-      return address;
-    }
-  };
   // First the members' ports in a row, then those of their metrics.
   for (const bool metrics : {false, true}) {
     for (ClusterMember* member : members) {
-      absl::StatusOr<std::string> address = choose();
-      if (!address.ok()) return address.status();
-      (metrics ? member->metrics : member->address) = *std::move(address);
+      ASSIGN_OR_RETURN((metrics ? member->metrics : member->address),
+                       ChooseAddress(base_port == 0 ? 0 : next++));
     }
   }
   return absl::OkStatus();
@@ -185,14 +191,10 @@ std::vector<std::string> LocalCluster::ArgumentsOf(
     }
   }
   std::vector<std::string> arguments = {
-      "--dir",
-      absl::StrCat(MemberDirectory(directory_, member.id), "/data"),
-      "--id",
-      absl::StrCat(member.id),
-      "--listen",
-      member.address,
-      "--metrics",
-      member.metrics};
+      "--dir",     MemberDataDirectory(directory_, member.id),
+      "--id",      absl::StrCat(member.id),
+      "--listen",  member.address,
+      "--metrics", member.metrics};
   if (member.joins && !seeds.empty()) {
     arguments.insert(arguments.end(), {"--join", absl::StrJoin(seeds, ",")});
   } else if (!member.joins) {
@@ -215,65 +217,61 @@ absl::StatusOr<ClusterMember*> LocalCluster::FindMember(uint64_t id) {
                                    absl::StrJoin(Ids(), ", ")));
   }
   if (member->retired) {
-    return UsageError(absl::StrCat("member ", id,
-                                   " is retired: it was removed from the "
-                                   "ensemble, which is for ever"));
+    return UsageError(absl::StrCat(
+        "member ", id,
+        " is retired: it was permanently removed from the ensemble"));
   }
   return member;
 }
 
-absl::Status LocalCluster::Start(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  if (StateOf((*member)->process) != ProcessState::kGone) {
-    return LocalError(absl::StrCat("member ", id, " runs already, as process ",
-                                   (*member)->process.pid));
+absl::StatusOr<NamedProcess> LocalCluster::ProcessOf(const ClusterNode& node) {
+  if (node.is_broker) {
+    ASSIGN_OR_RETURN(ClusterBroker * broker,
+                     FindBroker(static_cast<int32_t>(node.id)));
+    return NamedProcess{NameOf(node), &broker->process};
   }
-  const std::string home = MemberDirectory(directory_, id);
-  absl::Status status = MakeDirectory(home);
-  if (!status.ok()) return status;
-  const std::string log = MemberLogPath(directory_, id);
+  ASSIGN_OR_RETURN(ClusterMember * member, FindMember(node.id));
+  return NamedProcess{NameOf(node), &member->process};
+}
+
+absl::Status LocalCluster::Launch(const ClusterNode& node,
+                                  std::vector<std::string> arguments) {
+  ASSIGN_OR_RETURN(const NamedProcess named, ProcessOf(node));
+  const auto broker = static_cast<int32_t>(node.id);
+  const std::string home = node.is_broker
+                               ? BrokerDirectory(directory_, broker)
+                               : MemberDirectory(directory_, node.id);
+  const std::string log = node.is_broker ? BrokerLogPath(directory_, broker)
+                                         : MemberLogPath(directory_, node.id);
+  RETURN_IF_ERROR(MakeDirectory(home));
   KeepLogShort(log);
-  ports_.erase((*member)->address);
-  ports_.erase((*member)->metrics);
-  const absl::StatusOr<Process> process =
-      StartDetached({.executable = file_.coordd,
-                     .arguments = ArgumentsOf(**member),
-                     .working_directory = home,
-                     .log_path = log,
-                     .record = [&](const Process& started) {
-                       (*member)->process = started;
-                       return Save();
-                     }});
-  return process.status();
+  return StartDetached(
+             {.executable = node.is_broker ? file_.brokerd : file_.coordd,
+              .arguments = std::move(arguments),
+              .working_directory = home,
+              .log_path = log,
+              .record =
+                  [&](const Process& started) {
+                    *named.process = started;
+                    return Save();
+                  }})
+      .status();
+}
+
+absl::Status LocalCluster::Start(uint64_t id) {
+  ASSIGN_OR_RETURN(const ClusterMember* member, FindMember(id));
+  RETURN_IF_ERROR(CheckStopped({.id = id}, member->process));
+  ports_.erase(member->address);
+  ports_.erase(member->metrics);
+  return Launch({.id = id}, ArgumentsOf(*member));
 }
 
 absl::Status LocalCluster::Stop(const std::vector<uint64_t>& ids) {
   std::vector<NamedProcess> processes;
   for (const uint64_t id : ids) {
-    const absl::StatusOr<ClusterMember*> member = FindMember(id);
-    if (!member.ok()) return member.status();
-    processes.push_back({absl::StrCat("member ", id), &(*member)->process});
+    ASSIGN_OR_RETURN(processes.emplace_back(), ProcessOf({.id = id}));
   }
   return StopProcesses(processes, kStopPatience);
-}
-
-absl::Status LocalCluster::Kill(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  return KillProcess({absl::StrCat("member ", id), &(*member)->process});
-}
-
-absl::Status LocalCluster::Pause(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  return PauseProcess({absl::StrCat("member ", id), &(*member)->process});
-}
-
-absl::Status LocalCluster::Resume(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  return ResumeProcess({absl::StrCat("member ", id), &(*member)->process});
 }
 
 absl::StatusOr<uint64_t> LocalCluster::Add() {
@@ -289,37 +287,32 @@ absl::StatusOr<uint64_t> LocalCluster::Add() {
 }
 
 absl::Status LocalCluster::Retire(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  if (StateOf((*member)->process) == ProcessState::kRunning) {
-    WaitUntilGone((*member)->process, kRetirePatience);
+  ASSIGN_OR_RETURN(ClusterMember * member, FindMember(id));
+  if (StateOf(member->process) == ProcessState::kRunning) {
+    WaitUntilGone(member->process, kRetirePatience);
   }
-  const absl::Status status = Stop({id});
-  if (!status.ok()) return status;
-  (*member)->retired = true;
+  RETURN_IF_ERROR(Stop({id}));
+  member->retired = true;
   return Save();
 }
 
 bool LocalCluster::HoldsEnsemble() const {
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
-  return std::any_of(
-      file_.members.begin(), file_.members.end(),
-      [&](const ClusterMember& member) {
-        const auto slot = storage::ReadHardState(
-            *files,
-            absl::StrCat(MemberDirectory(directory_, member.id), "/data"));
-        if (slot.ok()) return !slot->state.ensemble.IsNone();
-        return storage::StorageErrorOf(slot.status()).kind !=
-               storage::StorageErrorKind::kUnused;
-      });
+  return std::any_of(file_.members.begin(), file_.members.end(),
+                     [&](const ClusterMember& member) {
+                       const auto slot = storage::ReadHardState(
+                           *files, MemberDataDirectory(directory_, member.id));
+                       if (slot.ok()) return !slot->state.ensemble.IsNone();
+                       return storage::StorageErrorOf(slot.status()).kind !=
+                              storage::StorageErrorKind::kUnused;
+                     });
 }
 
 absl::Status LocalCluster::DeleteData() {
   QUORATE_CHECK(!HoldsEnsemble());
   for (const ClusterMember& member : file_.members) {
-    const std::string data =
-        absl::StrCat(MemberDirectory(directory_, member.id), "/data");
+    const std::string data = MemberDataDirectory(directory_, member.id);
     std::error_code error;
     fs::remove_all(data, error);
     if (error) {
@@ -352,8 +345,7 @@ bool LocalCluster::MayChangeFlags() const {
 absl::Status LocalCluster::SetFlags(const std::vector<std::string>& flags) {
   QUORATE_CHECK(MayChangeFlags());
   if (!HoldsEnsemble()) {
-    const absl::Status deleted = DeleteData();
-    if (!deleted.ok()) return deleted;
+    RETURN_IF_ERROR(DeleteData());
   }
   file_.flags = flags;
   return Save();
@@ -406,9 +398,158 @@ std::vector<uint64_t> LocalCluster::Ids() const {
 }
 
 absl::StatusOr<ProcessState> LocalCluster::StateOfMember(uint64_t id) {
-  const absl::StatusOr<ClusterMember*> member = FindMember(id);
-  if (!member.ok()) return member.status();
-  return StateOf((*member)->process);
+  ASSIGN_OR_RETURN(ClusterMember * member, FindMember(id));
+  return StateOf(member->process);
+}
+
+absl::StatusOr<ClusterBroker*> LocalCluster::FindBroker(int32_t id) {
+  ClusterBroker* broker = file_.FindBroker(id);
+  if (broker != nullptr) return broker;
+  std::vector<std::string> names;
+  for (const ClusterBroker& other : file_.brokers) {
+    names.push_back(BrokerName(other.id));
+  }
+  return UsageError(
+      absl::StrCat("there is no ", BrokerName(id), " in this cluster; it has ",
+                   names.empty() ? "no brokers" : absl::StrJoin(names, ", ")));
+}
+
+absl::StatusOr<std::string> LocalCluster::ChooseAddress(uint16_t port) {
+  while (true) {
+    ASSIGN_OR_RETURN(HeldPort held,
+                     port == 0 ? HeldPort::AnyFree() : HeldPort::Hold(port));
+    std::string address = absl::StrCat("127.0.0.1:", held.port());
+    // It may be free only because its member does not run, or never will.
+    if (port == 0 && IsGiven(address)) continue;
+    ports_[address] = std::move(held);
+    return address;
+  }
+}
+
+absl::Status LocalCluster::AddBrokers(int32_t count, const std::string& brokerd,
+                                      const std::vector<std::string>& flags) {
+  const ClusterFile before = file_;
+  file_.brokerd = brokerd;
+  file_.broker_flags = flags;
+  for (int32_t i = 0; i < count; ++i) {
+    ClusterBroker broker;
+    broker.id = file_.brokers.empty() ? 1 : file_.brokers.back().id + 1;
+    for (std::string* address : {&broker.address, &broker.metrics}) {
+      absl::StatusOr<std::string> chosen = ChooseAddress();
+      if (!chosen.ok()) {
+        file_ = before;
+        return chosen.status();
+      }
+      *address = *std::move(chosen);
+    }
+    file_.brokers.push_back(std::move(broker));
+  }
+  return Save();
+}
+
+std::vector<std::string> LocalCluster::ArgumentsOf(
+    const ClusterBroker& broker) const {
+  std::vector<std::string> arguments = {
+      "--dir",       DataDirectory(directory_, broker.id),
+      "--listen",    broker.address,
+      "--metrics",   broker.metrics,
+      "--endpoints", absl::StrJoin(file_.MemberAddresses(), ",")};
+  arguments.insert(arguments.end(), file_.broker_flags.begin(),
+                   file_.broker_flags.end());
+  return arguments;
+}
+
+absl::Status LocalCluster::FormatBroker(int32_t id, bool bootstrap) {
+  ASSIGN_OR_RETURN(ClusterBroker * broker, FindBroker(id));
+  const std::string home = BrokerDirectory(directory_, id);
+  std::error_code error;
+  fs::remove_all(DataDirectory(directory_, id), error);
+  if (!error) fs::create_directories(home, error);
+  if (error) {
+    return LocalError(
+        absl::StrCat("cannot prepare ", home, ": ", error.message()));
+  }
+  std::vector<std::string> arguments = {
+      "--format",
+      "--dir",
+      DataDirectory(directory_, id),
+      "--id",
+      absl::StrCat(id),
+      "--endpoints",
+      absl::StrJoin(file_.MemberAddresses(), ",")};
+  if (bootstrap) arguments.push_back("--bootstrap");
+  const std::string log = BrokerLogPath(directory_, id);
+  RETURN_IF_ERROR(Launch(BrokerNode(id), std::move(arguments)));
+  const Process process = broker->process;
+  if (!WaitUntilGone(process, kFormatPatience)) {
+    absl::Status status = KillProcess({BrokerName(id), &broker->process});
+    status.Update(Save());
+    status.Update(TimeoutError(absl::StrCat(
+        "formatting ", BrokerName(id), " did not finish in time; see ", log)));
+    return status;
+  }
+  const std::optional<int> code = TakeExitCode(process);
+  broker->process = Process();
+  if (code != 0) {
+    absl::Status status = Save();
+    status.Update(
+        LocalError(absl::StrCat("cannot format ", BrokerName(id), ": ",
+                                file_.brokerd, " has exited with exit code ",
+                                code.value_or(-1), ": ", LastLine(log))));
+    return status;
+  }
+  broker->formatted = true;
+  return Save();
+}
+
+absl::Status LocalCluster::StartBroker(int32_t id) {
+  ASSIGN_OR_RETURN(const ClusterBroker* broker, FindBroker(id));
+  RETURN_IF_ERROR(CheckStopped(BrokerNode(id), broker->process));
+  ports_.erase(broker->address);
+  ports_.erase(broker->metrics);
+  return Launch(BrokerNode(id), ArgumentsOf(*broker));
+}
+
+absl::Status LocalCluster::StopBrokers(const std::vector<int32_t>& ids) {
+  std::vector<NamedProcess> processes;
+  for (const int32_t id : ids) {
+    ASSIGN_OR_RETURN(processes.emplace_back(), ProcessOf(BrokerNode(id)));
+  }
+  return StopProcesses(processes, kBrokerStopPatience);
+}
+
+absl::Status LocalCluster::ChooseOtherBrokerPorts(int32_t id) {
+  ASSIGN_OR_RETURN(ClusterBroker * broker, FindBroker(id));
+  ASSIGN_OR_RETURN(std::string address, ChooseAddress());
+  ASSIGN_OR_RETURN(broker->metrics, ChooseAddress());
+  broker->address = std::move(address);
+  return Save();
+}
+
+absl::Status LocalCluster::SetBrokerd(const std::string& brokerd) {
+  if (file_.brokerd == brokerd) return absl::OkStatus();
+  file_.brokerd = brokerd;
+  return Save();
+}
+
+std::optional<EndedMember> LocalCluster::FindEndedBroker(
+    const std::vector<int32_t>& ids) {
+  for (const int32_t id : ids) {
+    const ClusterBroker* broker = file_.FindBroker(id);
+    if (broker == nullptr || StateOf(broker->process) != ProcessState::kGone) {
+      continue;
+    }
+    return EndedMember{.id = static_cast<uint64_t>(id),
+                       .exit_code = TakeExitCode(broker->process),
+                       .last_words = LastLine(BrokerLogPath(directory_, id))};
+  }
+  return std::nullopt;
+}
+
+std::vector<int32_t> LocalCluster::BrokerIds() const {
+  std::vector<int32_t> ids;
+  for (const ClusterBroker& broker : file_.brokers) ids.push_back(broker.id);
+  return ids;
 }
 
 }  // namespace quorate::tools

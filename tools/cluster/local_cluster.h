@@ -22,6 +22,7 @@
 #include "coord/storage/hard_state_file.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/port.h"
+#include "tools/cluster/process_control.h"
 #include "tools/common/atomic_file.h"
 
 namespace quorate::tools {
@@ -42,6 +43,14 @@ struct EndedMember {
   std::string last_words;        // the last line of its log
 };
 
+// A member or a broker.
+struct ClusterNode {
+  bool is_broker = false;
+  uint64_t id = 0;
+};
+// "member 2", "broker-2".
+std::string NameOf(const ClusterNode& node);
+
 class LocalCluster {
  public:
   // A directory that is empty or not there yet becomes a cluster of `size`
@@ -61,11 +70,10 @@ class LocalCluster {
   // stopped after a while. None of them runs afterwards, or an error says
   // which.
   absl::Status Stop(const std::vector<uint64_t>& ids);
-  // SIGKILL, SIGSTOP, SIGCONT; returns when it has taken effect. The member
-  // must run (be paused).
-  absl::Status Kill(uint64_t id);
-  absl::Status Pause(uint64_t id);
-  absl::Status Resume(uint64_t id);
+  // The process of a member or broker, for KillProcess() and the like. Returns
+  // a
+  // Usage error if there is no such node or it is retired.
+  absl::StatusOr<NamedProcess> ProcessOf(const ClusterNode& node);
 
   // One more member, which asks the others to be admitted. It does not run yet.
   absl::StatusOr<uint64_t> Add();
@@ -122,9 +130,6 @@ class LocalCluster {
   // As for members.
   absl::Status StartBroker(int32_t id);
   absl::Status StopBrokers(const std::vector<int32_t>& ids);
-  absl::Status KillBroker(int32_t id);
-  absl::Status PauseBroker(int32_t id);
-  absl::Status ResumeBroker(int32_t id);
   // Other ports for a broker that does not run.
   absl::Status ChooseOtherBrokerPorts(int32_t id);
   absl::Status SetBrokerd(const std::string& brokerd);
@@ -145,7 +150,11 @@ class LocalCluster {
   std::vector<std::string> ArgumentsOf(const ClusterBroker& broker) const;
   // Usage: no such broker.
   absl::StatusOr<ClusterBroker*> FindBroker(int32_t id);
-  absl::StatusOr<std::string> ChooseAddress();
+  // Holds `port`, or any port that the cluster does not use if it is 0.
+  absl::StatusOr<std::string> ChooseAddress(uint16_t port = 0);
+  // Runs the node's program in its directory and records the process.
+  absl::Status Launch(const ClusterNode& node,
+                      std::vector<std::string> arguments);
   // Whether an address is a member's, retired ones too, or a broker's.
   bool IsGiven(const std::string& address) const;
   // REQUIRES: none runs, !HoldsEnsemble().

@@ -111,7 +111,7 @@ TEST_F(LocalClusterTest, WhoRunsIsNotRetiredByARescue) {
   ASSERT_TRUE(started.ok()) << started;
   ASSERT_TRUE(Rescue(3).ok());
   EXPECT_THAT(SavedIds(), ElementsAre(1, 2, 3));
-  ASSERT_TRUE(cluster_->Kill(1).ok());
+  ASSERT_TRUE(KillProcess(cluster_->ProcessOf({.id = 1}).value()).ok());
   EXPECT_THAT(SavedIds(), ElementsAre(2, 3));
 }
 
@@ -144,7 +144,8 @@ TEST_F(LocalClusterTest, StopsThoughTheDiskIsFull) {
   std::filesystem::remove(ClusterFilePath(directory_));
   std::filesystem::create_directory(ClusterFilePath(directory_));
   EXPECT_FALSE(cluster_->SetFounded().ok());
-  const absl::Status killed = cluster_->Kill(1);
+  const absl::Status killed =
+      KillProcess(cluster_->ProcessOf({.id = 1}).value());
   EXPECT_TRUE(killed.ok()) << killed;
   const absl::Status stopped = cluster_->Stop({2});
   EXPECT_TRUE(stopped.ok()) << stopped;

@@ -34,7 +34,7 @@ bool Await(const Process& process, ProcessState wanted) {
 }
 
 absl::Status NotRunning(const NamedProcess& named) {
-  return LocalError(absl::StrCat(named.name, " does not run"));
+  return LocalError(absl::StrCat(named.name, " is not running"));
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ absl::Status StopProcesses(const std::vector<NamedProcess>& processes,
   for (const NamedProcess& named : processes) {
     if (!WaitUntilGone(*named.process, kKillPatience)) {
       status.Update(LocalError(absl::StrCat(
-          named.name, " does not end: process ", named.process->pid)));
+          named.name, " did not exit: process ", named.process->pid)));
       continue;
     }
     TakeExitCode(*named.process);
@@ -70,7 +70,7 @@ absl::Status KillProcess(const NamedProcess& named) {
   const absl::Status status = SendSignal(*named.process, SIGKILL);
   if (!status.ok()) return status;
   if (!WaitUntilGone(*named.process, kKillPatience)) {
-    return LocalError(absl::StrCat(named.name, " does not end"));
+    return LocalError(absl::StrCat(named.name, " did not exit"));
   }
   TakeExitCode(*named.process);
   *named.process = Process();
@@ -81,7 +81,7 @@ absl::Status PauseProcess(const NamedProcess& named) {
   const ProcessState state = StateOf(*named.process);
   if (state == ProcessState::kGone) return NotRunning(named);
   if (state == ProcessState::kPaused) {
-    return LocalError(absl::StrCat(named.name, " is paused already"));
+    return LocalError(absl::StrCat(named.name, " is already paused"));
   }
   const absl::Status status = SendSignal(*named.process, SIGSTOP);
   if (!status.ok()) return status;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_file.h"
@@ -30,35 +32,15 @@ namespace {
 
 using coord::v1::MembersResponse;
 
-// The cluster of the context, which has to have served once.
-absl::StatusOr<LocalCluster> OpenFounded(const ClusterContext& context) {
-  absl::StatusOr<LocalCluster> cluster =
-      OpenCluster(context.console, context.directory);
-  if (cluster.ok() && !cluster->file().founded) {
-    return LocalError(
-        absl::StrCat(context.directory,
-                     " has not served yet; first: quorate cluster up --dir ",
-                     context.directory));
-  }
-  return cluster;
-}
-
 absl::StatusOr<MembersResponse> Look(const ClusterContext& context,
                                      const ClusterFile& file,
                                      const ApplyOptions& apply) {
   EnsembleContact::Options options;
   options.ensemble_id = apply.contact.ensemble_id;
-  for (const ClusterMember& member : file.members) {
-    if (!member.retired) options.endpoints.push_back(member.address);
-  }
+  options.endpoints = file.MemberAddresses();
   EnsembleContact ensemble(std::move(options));
   const Progress progress(context.console, "waiting for the leader");
   return ensemble.AwaitLeader(apply.provision.patience);
-}
-
-bool WasRemoved(const MembersResponse& members, uint64_t id) {
-  return std::find(members.removed().begin(), members.removed().end(), id) !=
-         members.removed().end();
 }
 
 // As a member of the declaration; nullptr: it is none.
@@ -93,12 +75,10 @@ std::vector<uint64_t> Spare(const LocalCluster& cluster,
 absl::Status StartAndDeclare(const ClusterContext& context,
                              LocalCluster& cluster, uint64_t id, bool voter,
                              Declaration& declaration) {
-  const absl::StatusOr<ProcessState> state = cluster.StateOfMember(id);
-  if (!state.ok()) return state.status();
-  if (*state == ProcessState::kGone) {
-    const absl::Status started =
-        StartMember(context.console, cluster, id, WaitFor::kAnswers);
-    if (!started.ok()) return started;
+  ASSIGN_OR_RETURN(const ProcessState state, cluster.StateOfMember(id));
+  if (state == ProcessState::kGone) {
+    RETURN_IF_ERROR(
+        StartMember(context.console, cluster, id, WaitFor::kAnswers));
   }
   Leave(declaration, id);
   for (const ClusterMember& member : cluster.file().members) {
@@ -115,15 +95,12 @@ absl::Status BringIn(const ClusterContext& context, LocalCluster& cluster,
                      std::vector<uint64_t> spare, size_t count, bool voters,
                      Declaration& declaration) {
   while (spare.size() < count) {
-    const absl::StatusOr<uint64_t> id = cluster.Add();
-    if (!id.ok()) return id.status();
-    spare.push_back(*id);
+    ASSIGN_OR_RETURN(const uint64_t id, cluster.Add());
+    spare.push_back(id);
   }
   spare.resize(count);
   for (const uint64_t id : spare) {
-    const absl::Status status =
-        StartAndDeclare(context, cluster, id, voters, declaration);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(StartAndDeclare(context, cluster, id, voters, declaration));
   }
   return absl::OkStatus();
 }
@@ -134,131 +111,114 @@ absl::Status Settle(const ClusterContext& context,
                     const ApplyOptions& options) {
   absl::Status status = ApplyDeclaration(context.console, declaration, options);
   if (!status.ok()) return status;
-  absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
-  if (!cluster.ok()) return cluster.status();
-  const absl::StatusOr<MembersResponse> members =
-      Look(context, cluster->file(), options);
-  if (!members.ok()) return members.status();
-  const Progress progress(context.console, "stopping who was removed");
-  for (const uint64_t id : cluster->Ids()) {
-    if (!WasRemoved(*members, id)) continue;
-    status = cluster->Retire(id);
+  ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
+  ASSIGN_OR_RETURN(const MembersResponse members,
+                   Look(context, cluster.file(), options));
+  const Progress progress(context.console, "stopping the removed members");
+  for (const uint64_t id : cluster.Ids()) {
+    if (!WasRemoved(members, id)) continue;
+    status = cluster.Retire(id);
     if (!status.ok()) return status;
   }
   return absl::OkStatus();
 }
 
-int64_t VotersOf(const Declaration& declaration) {
-  return static_cast<int64_t>(declaration.VoterCount());
+// What Resize() gives to a command to plan its change with.
+struct Plan {
+  LocalCluster& cluster;
+  const MembersResponse& members;
+  const Declaration before;
+  // Only the members that join or leave: other commands may change the
+  // membership while this one waits.
+  Declaration change = {};
+
+  int64_t voters() const { return static_cast<int64_t>(before.VoterCount()); }
+};
+
+absl::Status Resize(const ClusterContext& context, const ApplyOptions& options,
+                    const std::function<absl::Status(Plan&)>& make_plan) {
+  Declaration change;
+  {
+    // Not held while the rules let time pass: others may want to kill a member.
+    ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
+    ASSIGN_OR_RETURN(const MembersResponse members,
+                     Look(context, cluster.file(), options));
+    Plan plan{cluster, members, DeclarationOf(members)};
+    plan.change.ensemble_id = plan.before.ensemble_id;
+    plan.change.leaving.emplace();
+    RETURN_IF_ERROR(make_plan(plan));
+    change = std::move(plan.change);
+  }
+  return Settle(context, change, options);
 }
 
 }  // namespace
 
 absl::Status RunGrow(const ClusterContext& context, int64_t voters,
                      const ApplyOptions& options) {
-  Declaration declaration;
-  {
-    // Not held while the rules let time pass: others may want to kill a member.
-    absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
-    if (!cluster.ok()) return cluster.status();
-    const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options);
-    if (!members.ok()) return members.status();
-    const Declaration before = DeclarationOf(*members);
-    const int64_t present = VotersOf(before);
-    if (present > voters) {
-      return UsageError(
-          absl::StrCat("there are ", present,
-                       " voters, more "
-                       "than ",
-                       voters, "; for fewer: quorate cluster shrink ", voters));
+  return Resize(context, options, [&](Plan& plan) {
+    if (plan.voters() > voters) {
+      return UsageError(absl::StrCat(
+          "there are ", plan.voters(), " voters, more than ", voters,
+          "; to remove some: quorate cluster shrink ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
-    // Only who comes: others may add members, too, while this one waits.
-    declaration.ensemble_id = before.ensemble_id;
-    declaration.leaving.emplace();
-    const absl::Status status = BringIn(
-        context, *cluster,
-        Spare(*cluster, *members, before, /*to_vote=*/true, 0),
-        static_cast<size_t>(voters - present), /*voters=*/true, declaration);
-    if (!status.ok()) return status;
-  }
-  return Settle(context, declaration, options);
+    return BringIn(
+        context, plan.cluster,
+        Spare(plan.cluster, plan.members, plan.before, /*to_vote=*/true, 0),
+        static_cast<size_t>(voters - plan.voters()), /*voters=*/true,
+        plan.change);
+  });
 }
 
 absl::Status RunShrink(const ClusterContext& context, int64_t voters,
                        const ApplyOptions& options) {
-  Declaration declaration;
-  {
-    absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
-    if (!cluster.ok()) return cluster.status();
-    const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options);
-    if (!members.ok()) return members.status();
-    const Declaration before = DeclarationOf(*members);
-    const int64_t present = VotersOf(before);
-    if (present < voters) {
+  return Resize(context, options, [&](Plan& plan) {
+    if (plan.voters() < voters) {
       return UsageError(
-          absl::StrCat("there are ", present,
-                       " voters, fewer "
-                       "than ",
-                       voters, "; for more: quorate cluster grow ", voters));
+          absl::StrCat("there are ", plan.voters(), " voters, fewer than ",
+                       voters, "; to add some: quorate cluster grow ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
     // The leader stays, whoever does not run goes first, then the newest.
     std::vector<std::tuple<bool, bool, uint64_t>> ranks;
-    for (const DeclaredMember& member : before.members) {
+    for (const DeclaredMember& member : plan.before.members) {
       if (!member.voter) continue;
       const absl::StatusOr<ProcessState> state =
-          cluster->StateOfMember(member.id);
+          plan.cluster.StateOfMember(member.id);
       const bool gone = state.ok() && *state == ProcessState::kGone;
-      ranks.emplace_back(member.id != members->leader_id(), gone, member.id);
+      ranks.emplace_back(member.id != plan.members.leader_id(), gone,
+                         member.id);
     }
     std::sort(ranks.rbegin(), ranks.rend());
-    ranks.resize(static_cast<size_t>(present - voters));
-    // Only who leaves: others may add members while this one waits.
-    declaration.ensemble_id = before.ensemble_id;
-    declaration.leaving.emplace();
+    ranks.resize(static_cast<size_t>(plan.voters() - voters));
     for (const auto& [stays, gone, id] : ranks) {
-      declaration.leaving->push_back(id);
+      plan.change.leaving->push_back(id);
     }
-  }
-  return Settle(context, declaration, options);
+    return absl::OkStatus();
+  });
 }
 
 absl::Status RunReplace(const ClusterContext& context, int64_t id,
                         const ApplyOptions& options) {
   const auto old = static_cast<uint64_t>(id);
-  Declaration declaration;
-  {
-    absl::StatusOr<LocalCluster> cluster = OpenFounded(context);
-    if (!cluster.ok()) return cluster.status();
-    const absl::StatusOr<MembersResponse> members =
-        Look(context, cluster->file(), options);
-    if (!members.ok()) return members.status();
-    const Declaration before = DeclarationOf(*members);
-    const DeclaredMember* member = Find(before, old);
-    if (member == nullptr && !WasRemoved(*members, old)) {
-      return UsageError(absl::StrCat(
-          "no member ", id, " belongs to the ensemble; those are ",
-          absl::StrJoin(before.members, ", ",
-                        [](std::string* out, const DeclaredMember& other) {
-                          absl::StrAppend(out, other.id);
-                        })));
+  return Resize(context, options, [&](Plan& plan) {
+    plan.change.leaving = {old};
+    if (const DeclaredMember* member = Find(plan.before, old)) {
+      return BringIn(
+          context, plan.cluster,
+          Spare(plan.cluster, plan.members, plan.before, member->voter, old), 1,
+          member->voter, plan.change);
     }
-    declaration.ensemble_id = before.ensemble_id;
-    declaration.leaving = {old};
     // If it is gone already, only its process may be left to be stopped.
-    if (member != nullptr) {
-      const bool voter = member->voter;
-      const std::vector<uint64_t> spare =
-          Spare(*cluster, *members, before, voter, old);
-      const absl::Status status =
-          BringIn(context, *cluster, spare, 1, voter, declaration);
-      if (!status.ok()) return status;
-    }
-  }
-  return Settle(context, declaration, options);
+    if (WasRemoved(plan.members, old)) return absl::OkStatus();
+    return UsageError(absl::StrCat(
+        "the ensemble has no member ", id, "; its members are ",
+        absl::StrJoin(plan.before.members, ", ",
+                      [](std::string* out, const DeclaredMember& other) {
+                        absl::StrAppend(out, other.id);
+                      })));
+  });
 }
 
 }  // namespace quorate::tools

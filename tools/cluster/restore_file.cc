@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <random>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -15,6 +14,7 @@
 #include "coord/replica/record_codec.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
+#include "coord/runtime/random_bits.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/console.h"
 #include "tools/common/text.h"
@@ -26,14 +26,11 @@ namespace {
 // coordd is told.
 constexpr uint64_t kSegmentBytes = 4 << 20;
 
-uint64_t DrawBits() {
-  std::random_device random;
-  uint64_t bits = 0;
-  while (bits == 0) bits = uint64_t{random()} << 32 | random();
-  return bits;
-}
-
 }  // namespace
+
+EnsembleId DrawEnsembleId() {
+  return {.high = server::RandomBits(), .low = server::RandomBits()};
+}
 
 absl::StatusOr<Restored> RestoreFile(const Console& console,
                                      const RestoreOrder& order) {
@@ -47,9 +44,9 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
       replica::DecodeSnapshotMeta(info.zxid, info.size_bytes, info.meta);
   if (!meta.ok()) return AsLocal(meta.status());
   replica::RestorePlan plan;
-  plan.member = {.id = {order.id}, .incarnation = {DrawBits()}};
+  plan.member = {.id = {order.id}, .incarnation = {server::RandomBits()}};
   plan.address = order.address;
-  plan.ensemble = {.high = DrawBits(), .low = DrawBits()};
+  plan.ensemble = DrawEnsembleId();
   plan.parent = info.ensemble;
   if (meta->configuration != nullptr) {
     plan.limits = meta->configuration->limits();

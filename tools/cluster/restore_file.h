@@ -32,6 +32,9 @@ struct Restored {
 absl::StatusOr<Restored> RestoreFile(const Console& console,
                                      const RestoreOrder& order);
 
+// A random id for a new ensemble.
+EnsembleId DrawEnsembleId();
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_CLUSTER_RESTORE_FILE_H_

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error_detail.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -84,31 +84,23 @@ class RollingRestart {
       if (done_.size() > before) Tell(done_.back());
     }
     const Console& console = context_.console;
-    if (console.json) {
-      console.out << Dump({{"outcome", "restarted"}, {"members", done_}})
-                  << std::endl;
-    } else {
-      console.out << "restarted " << absl::StrJoin(done_, ", ") << std::endl;
-    }
+    console.Print({{"outcome", "restarted"}, {"members", done_}},
+                  absl::StrCat("restarted ", absl::StrJoin(done_, ", ")));
     return absl::OkStatus();
   }
 
  private:
   absl::Status Begin() {
-    absl::StatusOr<LocalCluster> cluster =
-        OpenCluster(context_.console, context_.directory);
-    if (!cluster.ok()) return cluster.status();
-    const absl::StatusOr<std::string> coordd = FindProgram(
-        context_.program, "coordd", options_.coordd, cluster->file().coordd);
-    if (!coordd.ok()) return coordd.status();
-    const absl::Status status = cluster->SetCoordd(*coordd);
-    if (!status.ok()) return status;
-    remaining_ = cluster->Ids();
+    ASSIGN_OR_RETURN(LocalCluster cluster,
+                     OpenCluster(context_.console, context_.directory));
+    ASSIGN_OR_RETURN(const std::string coordd,
+                     FindProgram(context_.program, "coordd", options_.coordd,
+                                 cluster.file().coordd));
+    RETURN_IF_ERROR(cluster.SetCoordd(coordd));
+    remaining_ = cluster.Ids();
     EnsembleContact::Options contact;
     contact.ensemble_id = options_.ensemble_id;
-    for (const ClusterMember& member : cluster->file().members) {
-      if (!member.retired) contact.endpoints.push_back(member.address);
-    }
+    contact.endpoints = cluster.file().MemberAddresses();
     ensemble_ = std::make_unique<EnsembleContact>(std::move(contact));
     return absl::OkStatus();
   }
@@ -116,7 +108,7 @@ class RollingRestart {
   void Tell(uint64_t id) const {
     const Console& console = context_.console;
     if (console.json) {
-      console.out << Dump({{"member", id}, {"done", "restarted"}}) << std::endl;
+      console.Print({{"member", id}, {"done", "restarted"}});
     } else {
       console.Remark(
           absl::StrCat("done: restart ", id, "; ", remaining_.size(), " left"));
@@ -126,16 +118,13 @@ class RollingRestart {
   // Restarts one more, or prepares for it.
   absl::Status TakeNext(const MembersResponse& members) {
     // One that was removed has nothing to come back to.
-    std::erase_if(remaining_, [&](uint64_t id) {
-      return std::find(members.removed().begin(), members.removed().end(),
-                       id) != members.removed().end();
-    });
+    std::erase_if(remaining_,
+                  [&](uint64_t id) { return WasRemoved(members, id); });
     if (remaining_.empty()) return absl::OkStatus();
-    const absl::StatusOr<ClusterFile> file = LoadCluster(context_.directory);
-    if (!file.ok()) return file.status();
+    ASSIGN_OR_RETURN(const ClusterFile file, LoadCluster(context_.directory));
     // Who is down comes first of all: while it is, others may not be spared.
     const auto rank = [&](uint64_t id) {
-      if (!Runs(*file, id)) return 0;
+      if (!Runs(file, id)) return 0;
       return id == members.leader_id() ? 3 : Votes(members, id) ? 2 : 1;
     };
     const uint64_t next = *std::min_element(
@@ -153,8 +142,8 @@ class RollingRestart {
   // So that the next look finds another leader.
   absl::Status HandOver(uint64_t leader, absl::Time deadline,
                         Progress& progress) {
-    progress.Update(
-        absl::StrCat("waiting until member ", leader, " has handed over"));
+    progress.Update(absl::StrCat("waiting until member ", leader,
+                                 " has transferred leadership"));
     absl::Status last;
     while (absl::Now() < deadline) {
       // Asked whether it may go, the leader knows whether another could lead.
@@ -172,42 +161,38 @@ class RollingRestart {
       ensemble_->Look().IgnoreError();
     }
     if (!last.ok()) return last;
-    return TimeoutError(
-        absl::StrCat("leadership was offered by member ", leader,
-                     ", and was not taken in time; see quorate status"));
+    return TimeoutError(absl::StrCat(
+        "member ", leader,
+        " did not transfer leadership in time; see quorate status"));
   }
 
   absl::Status AskCanStop(uint64_t id) {
-    const absl::StatusOr<coord::v1::CanStopResponse> answer =
-        ensemble_->CanStop(id);
-    if (!answer.ok()) return answer.status();
-    return answer->safe() ? absl::OkStatus()
-                          : client::StatusOf(answer->refusal());
+    ASSIGN_OR_RETURN(const coord::v1::CanStopResponse answer,
+                     ensemble_->CanStop(id));
+    return answer.safe() ? absl::OkStatus()
+                         : client::StatusOf(answer.refusal());
   }
 
   absl::Status Restart(uint64_t id, const std::optional<MemberInfo>& member,
                        absl::Time deadline, Progress& progress) {
-    const absl::StatusOr<ClusterFile> file = LoadCluster(context_.directory);
-    if (!file.ok()) return file.status();
-    if (member && Runs(*file, id)) {
+    ASSIGN_OR_RETURN(const ClusterFile file, LoadCluster(context_.directory));
+    if (member && Runs(file, id)) {
       progress.Update(
           absl::StrCat("waiting until member ", id, " may be stopped"));
-      const absl::Status safe = AwaitSafe(id, deadline);
-      if (!safe.ok()) return safe;
+      RETURN_IF_ERROR(AwaitSafe(id, deadline));
     }
     progress.Update(absl::StrCat("restarting member ", id));
     const bool serves = member.has_value();
     {
-      absl::StatusOr<LocalCluster> cluster =
-          LocalCluster::Open(context_.directory);
-      if (!cluster.ok()) return cluster.status();
+      ASSIGN_OR_RETURN(LocalCluster cluster,
+                       LocalCluster::Open(context_.directory));
       // Ctrl-C leaves no member down.
       const Interrupt interrupt;
-      absl::Status status = cluster->Stop({id});
+      absl::Status status = cluster.Stop({id});
       if (!status.ok()) return status;
       // The outer progress goes on; two at a time would mix.
       const Console quiet = Quiet();
-      status = StartMember(quiet, *cluster, id,
+      status = StartMember(quiet, cluster, id,
                            serves ? WaitFor::kServing : WaitFor::kAnswers,
                            options_.wait, &interrupt);
       if (!status.ok()) return status;
@@ -215,9 +200,7 @@ class RollingRestart {
     progress.Update(
         absl::StrCat("waiting until member ", id, " has caught up"));
     if (serves) {
-      const absl::Status caught_up =
-          AwaitCaughtUp(id, absl::Now() + options_.wait);
-      if (!caught_up.ok()) return caught_up;
+      RETURN_IF_ERROR(AwaitCaughtUp(id, absl::Now() + options_.wait));
     }
     std::erase(remaining_, id);
     done_.push_back(id);
@@ -250,7 +233,7 @@ class RollingRestart {
       }
       if (absl::Now() >= deadline) {
         return TimeoutError(absl::StrCat(
-            "member ", id, " was started and has not caught up in time; see ",
+            "member ", id, " was started but did not catch up in time; see ",
             MemberLogPath(context_.directory, id)));
       }
       absl::SleepFor(kPause);

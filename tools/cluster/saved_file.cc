@@ -16,6 +16,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/client/admin.h"
 #include "coord/client/types.h"
@@ -54,14 +55,14 @@ class Receiver {
       case coord::v1::SnapshotPart::kXxh3:
         if (writer_ == nullptr) break;
         if (part.xxh3() != sum_.Value()) {
-          return LocalError("the snapshot was altered on its way: try again");
+          return LocalError("the snapshot was corrupted in transit; try again");
         }
         complete_ = true;
         return absl::OkStatus();
       case coord::v1::SnapshotPart::PART_NOT_SET:
         break;
     }
-    return LocalError("the member sent what is no snapshot");
+    return LocalError("the member sent data that is not a snapshot");
   }
 
   absl::Status Finish() {
@@ -74,13 +75,13 @@ class Receiver {
  private:
   absl::Status Begin(const coord::v1::SnapshotPart::Head& head) {
     if (writer_ != nullptr || head.ensemble_id().size() != kIdBytes) {
-      return LocalError("the member sent what is no snapshot");
+      return LocalError("the member sent data that is not a snapshot");
     }
     // The client itself checks only what answers its reads and writes.
     if (!pinned_.empty() && head.ensemble_id() != pinned_) {
       return PinnedError(absl::StrCat(
           "this client belongs to ensemble ", ToString(EnsembleIdOf(pinned_)),
-          ", and the snapshot is of ensemble ",
+          ", but the snapshot is from ensemble ",
           ToString(EnsembleIdOf(head.ensemble_id()))));
     }
     absl::StatusOr<std::unique_ptr<replica::SavedSnapshotWriter>> writer =
@@ -146,7 +147,7 @@ client::Zxid AcknowledgedZxid(client::AdminClient& admin,
   if (read.ok()) return admin.pin().highest_zxid;
   console.Remark(absl::StrCat(
       "no quorum answers (", Printable(read.message(), 120),
-      "): what is saved may lack what other members have acknowledged"));
+      "): the snapshot may lack writes that other members have acknowledged"));
   return 0;
 }
 
@@ -157,15 +158,15 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
   absl::Status last;
   client::Zxid wanted = 0;  // not known yet
   while (true) {
-    const absl::StatusOr<coord::v1::StatusResponse> status =
-        admin.Status(endpoint);
-    if (!status.ok()) return status.status();
-    if (wanted == 0) wanted = std::max(at_least, status->applied_zxid());
-    if (status->snapshot_zxid() >= wanted) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const coord::v1::StatusResponse status,
+                     admin.Status(endpoint));
+    if (wanted == 0) wanted = std::max(at_least, status.applied_zxid());
+    if (status.snapshot_zxid() >= wanted) return absl::OkStatus();
     if (absl::Now() >= deadline) {
       return last.ok() ? TimeoutError(absl::StrCat(
                              endpoint, " is behind: it has not applied ",
-                             FormatZxid(wanted), " yet; name another member"))
+                             FormatZxid(wanted),
+                             " yet; choose another member with --from"))
                        : last;
     }
     last = admin.TakeSnapshot(endpoint).status();

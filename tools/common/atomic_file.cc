@@ -76,7 +76,7 @@ absl::StatusOr<std::string> ReadFile(const std::string& path,
     if (content.size() > max_bytes) {
       return LocalError(absl::StrCat(is_input ? "standard input" : path,
                                      " is too large: at most ", max_bytes,
-                                     " bytes are taken"));
+                                     " bytes are accepted"));
     }
   }
 }

@@ -43,6 +43,13 @@ void Console::Remark(absl::string_view text) const {
   if (!json) err << text << std::endl;
 }
 
+void Console::Print(const Json& value) const { out << value << std::endl; }
+
+void Console::Print(const Json& value, absl::string_view text) const {
+  if (json) return Print(value);
+  out << text << std::endl;
+}
+
 struct Progress::State {
   explicit State(const Console& printer) : console(printer) {}
 

@@ -14,6 +14,7 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
+#include "coord/runtime/json.h"
 
 namespace quorate::tools {
 
@@ -31,6 +32,11 @@ struct Console {
 
   // A remark for people; nothing with `json`.
   void Remark(absl::string_view text) const;
+
+  // Prints one line of JSON to `out` and flushes it.
+  void Print(const Json& value) const;
+  // Prints a result as one line: `value` with `json`, otherwise `text`.
+  void Print(const Json& value, absl::string_view text) const;
 };
 
 // Tells on `err` what is being waited for, once that has taken two seconds: on
@@ -50,6 +56,14 @@ class Progress {
   struct State;
   const std::unique_ptr<State> state_;
 };
+
+// Returns `call()`, and shows `text` as a Progress while it runs.
+template <typename Call>
+auto WithProgress(const Console& console, absl::string_view text,
+                  const Call& call) {
+  const Progress progress(console, text);
+  return call();
+}
 
 }  // namespace quorate::tools
 

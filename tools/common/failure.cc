@@ -31,13 +31,6 @@ constexpr char kToldPayload[] = "quorate.tools/already-told";
 constexpr char kChangePayload[] = "quorate.tools/change-id";
 constexpr char kHintPayload[] = "quorate.tools/hint";
 
-absl::Status Own(absl::StatusCode code, absl::string_view kind,
-                 absl::string_view message) {
-  client::ErrorInfo info;
-  info.kind = std::string(kind);
-  return client::MakeError(code, message, info);
-}
-
 struct KindFacts {
   const char* kind;
   ExitCode exit_code;
@@ -49,72 +42,81 @@ constexpr KindFacts kKinds[] = {
     {kUsageKind, ExitCode::kUsage, ""},
     {kLocalKind, ExitCode::kLocal, ""},
     {kTimeoutKind, ExitCode::kUnreachable,
-     "look at quorate status; --timeout waits longer"},
+     "check quorate status, or increase --timeout"},
     {kUnreachableKind, ExitCode::kUnreachable,
-     "check --endpoints or --brokers, and whether they run: quorate status, "
-     "quorate cluster status"},
+     "check --endpoints or --brokers, and that the servers are running: "
+     "quorate status, quorate cluster status"},
     {kPinnedKind, ExitCode::kRefused,
-     "these are not the members you spoke to before, or one that is behind; "
-     "if that is meant, and there is a pin file, remove it"},
+     "these members belong to another ensemble, or have older data than this "
+     "client has seen; if this is intended, delete the pin file, if there is "
+     "one"},
     {kNotObservedKind, ExitCode::kNotObserved,
-     "run it again with the same --seed, and with --keep, for the logs"},
+     "run it again with the same --seed and with --keep to keep the logs"},
     {"NoLeader", ExitCode::kUnreachable,
-     "a majority of the voters must run; look at quorate status"},
+     "a majority of the voters must be running; check quorate status"},
     {"NotLeader", ExitCode::kUnreachable,
-     "a majority of the voters must run; look at quorate status"},
+     "a majority of the voters must be running; check quorate status"},
     {"NotServing", ExitCode::kUnreachable,
-     "the member is joining or starting; look at quorate status"},
+     "the member is joining or starting; check quorate status"},
     {"Stopped", ExitCode::kUnreachable,
-     "this member has stopped for good; name others with --endpoints"},
+     "this member has stopped permanently; pass other members to --endpoints"},
     {"UnknownOutcome", ExitCode::kUnreachable,
-     "the write may or may not have been applied: look before trying again"},
+     "the write may or may not have been applied; check before you retry"},
     {"Overloaded", ExitCode::kAnswered,
-     "try again after a pause; if quorate status shows a full disk, make room"},
+     "retry later; if quorate status shows a full disk, free some space"},
     {"DiskFull", ExitCode::kAnswered,
-     "make room on the members' disks; they recover by themselves"},
-    {"NoNode", ExitCode::kAnswered, "quorate ls shows what there is"},
+     "free space on the members' disks; the members then recover "
+     "automatically"},
+    {"NoNode", ExitCode::kAnswered, "quorate ls lists the existing znodes"},
     {"NodeExists", ExitCode::kAnswered,
-     "quorate set changes the data of a znode that is there"},
+     "quorate set changes the data of an existing znode"},
     {"BadVersion", ExitCode::kAnswered,
-     "it has been changed meanwhile: read it again with quorate get --stat"},
+     "the znode has changed since you read it; read it again with quorate get "
+     "--stat"},
     {"NotEmpty", ExitCode::kAnswered,
      "delete its children first, or use --recursive"},
     {"NoAuth", ExitCode::kAnswered,
-     "--auth digest:USER:PASSWORD proves who you are; whoever may read or "
-     "administer the znode sees with quorate acl get who else may"},
-    {"NoQuota", ExitCode::kAnswered, "quorate quota set sets one"},
+     "authenticate with --auth digest:USER:PASSWORD; a user with read or admin "
+     "permission can see the ACL with quorate acl get"},
+    {"NoQuota", ExitCode::kAnswered, "create one with quorate quota set"},
     {"InvalidAcl", ExitCode::kAnswered,
-     "an ACL reads SCHEME:ID:PERMISSIONS, such as world:anyone:cdrwa"},
+     "an ACL has the form SCHEME:ID:PERMISSIONS, such as world:anyone:cdrwa"},
     {"SessionExpired", ExitCode::kAnswered,
-     "its ephemerals and watches are gone; open a new session"},
+     "the session's ephemeral znodes and watches were removed; open a new "
+     "session"},
     {"QuotaExceeded", ExitCode::kAnswered,
-     "quorate quota get shows the limit and what is used"},
+     "quorate quota get shows the limits and the current usage"},
     {"UNIMPLEMENTED", ExitCode::kUnreachable,
-     "who listens there offers no such service: --brokers names brokers, "
-     "--endpoints members of the ensemble"},
-    {"NoTopic", ExitCode::kAnswered, "quorate topic list shows what there is"},
+     "the server at this address does not offer this service: pass brokers to "
+     "--brokers and ensemble members to --endpoints"},
+    {"NoTopic", ExitCode::kAnswered,
+     "quorate topic list shows the existing topics"},
     {"TopicExists", ExitCode::kAnswered,
-     "quorate topic describe shows it; its settings stay as they are"},
+     "the existing topic was not changed; see quorate topic describe"},
     {"NotEnoughBrokers", ExitCode::kAnswered,
-     "quorate broker list shows those that are registered"},
-    {"NoGroup", ExitCode::kAnswered, "quorate group list shows what there is"},
+     "quorate broker list shows the registered brokers"},
+    {"NoGroup", ExitCode::kAnswered,
+     "quorate group list shows the existing groups"},
     {"GroupNotEmpty", ExitCode::kAnswered,
      "quorate group describe shows its members; stop them first"},
     {"NotController", ExitCode::kUnreachable,
-     "a controller is being elected; look at quorate controller show"},
+     "a controller is being elected; check quorate controller show"},
     {"NotReady", ExitCode::kUnreachable,
-     "it is starting, or has lost the ensemble; look at quorate status"},
-    {"Stopping", ExitCode::kUnreachable, "name others with --brokers"},
+     "the broker is starting or has lost its connection to the ensemble; check "
+     "quorate status"},
+    {"Stopping", ExitCode::kUnreachable, "pass other brokers to --brokers"},
     {"RequestTimedOut", ExitCode::kUnreachable,
-     "it may or may not have been done: look before trying again"},
+     "the request may or may not have been applied; check before you retry"},
     {"WrongEnsemble", ExitCode::kRefused,
-     "these are not the brokers you spoke to before, or one has strayed; "
-     "quorate controller show tells"},
-    {"NoLetter", ExitCode::kAnswered, "quorate dlq list shows what there is"},
+     "a broker belongs to another ensemble than expected; quorate controller "
+     "show lists each broker's ensemble"},
+    {"NoLetter", ExitCode::kAnswered,
+     "quorate dlq list shows the dead letters"},
     {"ReplayRunning", ExitCode::kLocal,
-     "wait for its end, or interrupt it, and run this again"},
+     "wait for the other replay to finish, or interrupt it, then retry"},
     {"SpoolFull", ExitCode::kLocal,
-     "quorate dlq replay sends what waits; quorate dlq drop removes it"},
+     "send the dead letters with quorate dlq replay, or delete them with "
+     "quorate dlq drop"},
     {"LocalFile", ExitCode::kLocal, ""},
     {"Damaged", ExitCode::kLocal, ""},
     {"WrongSchema", ExitCode::kLocal, ""},
@@ -181,12 +183,19 @@ void PrintJson(const Console& console, const absl::Status& status,
 
 }  // namespace
 
+absl::Status KindError(absl::StatusCode code, absl::string_view kind,
+                       absl::string_view message) {
+  client::ErrorInfo info;
+  info.kind = std::string(kind);
+  return client::MakeError(code, message, info);
+}
+
 absl::Status UsageError(absl::string_view message) {
-  return Own(absl::StatusCode::kInvalidArgument, kUsageKind, message);
+  return KindError(absl::StatusCode::kInvalidArgument, kUsageKind, message);
 }
 
 absl::Status LocalError(absl::string_view message) {
-  return Own(absl::StatusCode::kInternal, kLocalKind, message);
+  return KindError(absl::StatusCode::kInternal, kLocalKind, message);
 }
 
 absl::Status SystemError(absl::string_view what, int error_number) {
@@ -195,15 +204,15 @@ absl::Status SystemError(absl::string_view what, int error_number) {
 }
 
 absl::Status TimeoutError(absl::string_view message) {
-  return Own(absl::StatusCode::kDeadlineExceeded, kTimeoutKind, message);
+  return KindError(absl::StatusCode::kDeadlineExceeded, kTimeoutKind, message);
 }
 
 absl::Status PinnedError(absl::string_view message) {
-  return Own(absl::StatusCode::kFailedPrecondition, kPinnedKind, message);
+  return KindError(absl::StatusCode::kFailedPrecondition, kPinnedKind, message);
 }
 
 absl::Status NotObservedError(absl::string_view message) {
-  return Own(absl::StatusCode::kAborted, kNotObservedKind, message);
+  return KindError(absl::StatusCode::kAborted, kNotObservedKind, message);
 }
 
 absl::Status AlreadyTold(const absl::Status& status) {
@@ -285,7 +294,8 @@ void PrintFailure(const Console& console, const absl::Status& status) {
   }
   const std::string change_id = ChangeIdOf(status);
   if (!change_id.empty()) {
-    console.err << "  change:  " << change_id << "; where it stands: quorate "
+    console.err << "  change:  " << change_id
+                << "; to check its state: quorate "
                 << "member change-state " << change_id << "; to send it again: "
                 << "--change-id " << change_id << "\n";
   }

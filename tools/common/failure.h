@@ -16,6 +16,10 @@
 
 namespace quorate::tools {
 
+// An error of the given kind, such as "NoQuota".
+absl::Status KindError(absl::StatusCode code, absl::string_view kind,
+                       absl::string_view message);
+
 // kUsage. The message says what was expected and what was found.
 absl::Status UsageError(absl::string_view message);
 

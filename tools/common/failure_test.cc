@@ -85,9 +85,10 @@ TEST(FailureTest, ARefusalHasRuleNumbersAndTime) {
 
 TEST(FailureTest, AChangeThatWasSentIsNamed) {
   const absl::Status status = WithChangeId(TimeoutError("late"), 0xabc);
-  EXPECT_THAT(Printed(status, false),
-              HasSubstr("  change:  0000000000000abc; where it stands: quorate "
-                        "member change-state 0000000000000abc"));
+  EXPECT_THAT(
+      Printed(status, false),
+      HasSubstr("  change:  0000000000000abc; to check its state: quorate "
+                "member change-state 0000000000000abc"));
   EXPECT_THAT(Printed(status, true),
               HasSubstr("\"change_id\":\"0000000000000abc\""));
   EXPECT_EQ(ExitCodeOf(status), ExitCode::kUnreachable);

@@ -41,12 +41,21 @@ void Table::Add(std::vector<std::string> cells) {
   rows_.push_back({.cells = std::move(cells)});
 }
 
+void Table::Add(std::vector<std::string> cells, Json record) {
+  Add(std::move(cells));
+  rows_.back().record = std::move(record);
+}
+
 void Table::PaintLast(Colour colour) {
   rows_.back().painted = true;
   rows_.back().colour = colour;
 }
 
 void Table::Print(const Console& console) const {
+  if (console.json) {
+    for (const Row& row : rows_) console.Print(row.record);
+    return;
+  }
   std::vector<size_t> widths;
   for (const std::string& head : heads_) widths.push_back(WidthOf(head));
   for (const Row& row : rows_) {
@@ -60,6 +69,7 @@ void Table::Print(const Console& console) const {
     console.out << (row.painted ? console.Paint(row.colour, line) : line)
                 << "\n";
   }
+  console.out << std::flush;
 }
 
 void PrintPairs(const Console& console,
@@ -72,6 +82,7 @@ void PrintPairs(const Console& console,
     console.out << name << std::string(width - WidthOf(name) + 2, ' ')
                 << (value.empty() ? "-" : value) << "\n";
   }
+  console.out << std::flush;
 }
 
 }  // namespace quorate::tools

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "coord/runtime/json.h"
 #include "tools/common/console.h"
 
 namespace quorate::tools {
@@ -18,10 +19,13 @@ class Table {
 
   // REQUIRES: as many cells as there are heads. An empty one shows as "-".
   void Add(std::vector<std::string> cells);
+  // Adds a row that is printed as `record` if the console prints JSON.
+  void Add(std::vector<std::string> cells, Json record);
   // Colours the last row added, if the console has colours.
   void PaintLast(Colour colour);
 
   // Columns are as wide as their widest cell; the last one is not padded.
+  // With JSON, prints each row's record on a line of its own instead.
   void Print(const Console& console) const;
 
  private:
@@ -29,6 +33,7 @@ class Table {
     std::vector<std::string> cells;
     bool painted = false;
     Colour colour = Colour::kBold;
+    Json record = nullptr;
   };
 
   std::vector<std::string> heads_;

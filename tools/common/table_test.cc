@@ -35,5 +35,14 @@ TEST(PairsTest, AlignsValues) {
   EXPECT_EQ(out.str(), "a     1\nlong  -\n");
 }
 
+TEST(TableTest, PrintsRecordsAsJsonLines) {
+  std::ostringstream out;
+  Table table({"ID"});
+  table.Add({"one"}, {{"id", 1}});
+  table.Add({"two"}, {{"id", 2}});
+  table.Print({.out = out, .err = out, .json = true});
+  EXPECT_EQ(out.str(), "{\"id\":1}\n{\"id\":2}\n");
+}
+
 }  // namespace
 }  // namespace quorate::tools

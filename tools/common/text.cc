@@ -20,6 +20,7 @@
 #include "absl/time/time.h"
 #include "coord/client/types.h"
 #include "coord/runtime/json.h"
+#include "coord/runtime/utf8.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "tools/common/failure.h"
@@ -60,24 +61,6 @@ bool IsDigestId(absl::string_view id) {
   std::string sum;
   return absl::Base64Unescape(hash, &sum) && sum.size() == kSha1Bytes &&
          absl::Base64Escape(sum) == hash;
-}
-
-// Length of the UTF-8 sequence at the start of `bytes`; 0: there is none.
-size_t Utf8Length(absl::string_view bytes) {
-  const auto at = [bytes](size_t i) { return static_cast<uint8_t>(bytes[i]); };
-  const uint8_t lead = at(0);
-  if (lead < 0x80) return 1;
-  const size_t length = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-  if (lead < 0xc2 || lead > 0xf4 || bytes.size() < length) return 0;
-  for (size_t i = 1; i < length; ++i) {
-    if ((at(i) & 0xc0) != 0x80) return 0;
-  }
-  // Too long, a surrogate, or beyond U+10FFFF.
-  if (lead == 0xe0 && at(1) < 0xa0) return 0;
-  if (lead == 0xed && at(1) >= 0xa0) return 0;
-  if (lead == 0xf0 && at(1) < 0x90) return 0;
-  if (lead == 0xf4 && at(1) >= 0x90) return 0;
-  return length;
 }
 
 }  // namespace
@@ -222,8 +205,8 @@ absl::StatusOr<client::Acl> ParseAcl(absl::string_view text) {
     }
     if (!permissions || scheme_end == 0) {
       return UsageError(absl::StrCat(
-          "an ACL entry reads SCHEME:ID:PERMISSIONS with letters of cdrwa, "
-          "such as world:anyone:cdrwa or auth::rw; found \"",
+          "expected an ACL entry SCHEME:ID:PERMISSIONS with permissions from "
+          "cdrwa, such as world:anyone:cdrwa or auth::rw; found \"",
           Printable(entry, 200), "\""));
     }
     const absl::string_view scheme = entry.substr(0, scheme_end);
@@ -232,10 +215,10 @@ absl::StatusOr<client::Acl> ParseAcl(absl::string_view text) {
     if (scheme == "digest" && !IsDigestId(id)) {
       // The entry is not repeated: it may hold a password.
       return UsageError(
-          "an ACL entry digest:USER:HASH:PERMISSIONS holds a hash, the 28 "
-          "characters of BASE64(SHA1(USER:PASSWORD)); found something else. "
-          "With a password: --auth digest:USER:PASSWORD, and auth::PERMISSIONS "
-          "as the entry");
+          "an ACL entry digest:USER:HASH:PERMISSIONS needs a hash, the 28 "
+          "characters of BASE64(SHA1(USER:PASSWORD)). To use a password, pass "
+          "--auth digest:USER:PASSWORD and write the entry as "
+          "auth::PERMISSIONS");
     }
     acl.push_back({.permissions = *permissions,
                    .scheme = std::string(scheme),
@@ -267,7 +250,7 @@ absl::Status CheckEndpoint(absl::string_view endpoint) {
       port > 65535 ||
       endpoint.find_first_of(" \t\n/") != absl::string_view::npos) {
     return UsageError(absl::StrCat(
-        "an endpoint reads HOST:PORT, such as 127.0.0.1:7001; found \"",
+        "expected an endpoint HOST:PORT, such as 127.0.0.1:7001; found \"",
         Printable(endpoint, 200), "\""));
   }
   return absl::OkStatus();
@@ -278,7 +261,7 @@ absl::StatusOr<Auth> ParseAuth(absl::string_view text) {
   if (colon == 0 || colon == absl::string_view::npos) {
     // The secret is not repeated: it might end in a log.
     return UsageError(
-        "--auth reads SCHEME:SECRET, such as digest:user:password");
+        "--auth: expected SCHEME:SECRET, such as digest:user:password");
   }
   Auth auth{.scheme = std::string(text.substr(0, colon)),
             .secret = std::string(text.substr(colon + 1))};

@@ -42,8 +42,8 @@ Json StatJson(const client::Stat& stat);
 void SetDataJson(absl::string_view bytes, Json& json);
 // What a person is told of members that run with --unsafe-static-membership.
 inline constexpr absl::string_view kUnsafeNote =
-    "UNSAFE: static membership, to show an outage; each member believes its "
-    "own list";
+    "UNSAFE: static membership, for demonstrating an outage; each member "
+    "trusts its own member list";
 // On one line. What is no UTF-8 is replaced.
 std::string Dump(const Json& json);
 

@@ -108,9 +108,9 @@ class Splitter {
         }
         return UsageError("\\x needs two hexadecimal digits");
       default:
-        return UsageError(absl::StrCat(
-            "unknown escape \\", std::string(1, c),
-            "; inside \"...\" there are \\\" \\\\ \\n \\t \\r and \\xHH"));
+        return UsageError(absl::StrCat("unknown escape \\", std::string(1, c),
+                                       "; inside \"...\" the escapes are \\\" "
+                                       "\\\\ \\n \\t \\r and \\xHH"));
     }
   }
 

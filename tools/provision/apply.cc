@@ -6,7 +6,6 @@
 #include <ostream>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -35,9 +34,9 @@ absl::StatusOr<EnsembleContact> ContactOf(EnsembleContact::Options options,
   const std::string& pinned = options.ensemble_id;
   if (!pinned.empty() && !declaration.ensemble_id.empty() &&
       declaration.ensemble_id != pinned) {
-    return PinnedError(absl::StrCat("this client belongs to ensemble ",
-                                    FormatId(pinned), ", and declared is ",
-                                    FormatId(declaration.ensemble_id)));
+    return PinnedError(absl::StrCat(
+        "this client belongs to ensemble ", FormatId(pinned),
+        ", but the declaration names ", FormatId(declaration.ensemble_id)));
   }
   for (const DeclaredMember& member : declaration.members) {
     options.others.push_back(member.address);
@@ -59,10 +58,9 @@ absl::Status DryRun(const Console& console, const Declaration& declaration,
                     const EnsembleContact::Options& contact) {
   absl::StatusOr<EnsembleContact> ensemble = ContactOf(contact, declaration);
   if (!ensemble.ok()) return ensemble.status();
-  const absl::StatusOr<Forecast> forecast = [&] {
-    const Progress progress(console, "asking the members");
-    return PlanProvision(*ensemble, declaration);
-  }();
+  const absl::StatusOr<Forecast> forecast =
+      WithProgress(console, "asking the members",
+                   [&] { return PlanProvision(*ensemble, declaration); });
   if (!forecast.ok()) return forecast.status();
   PrintForecast(console, *forecast);
   return forecast->blocked ? StatusOfStep(*forecast->blocked)
@@ -107,10 +105,8 @@ absl::Status RunExport(const Console& console,
                        const EnsembleContact::Options& contact) {
   absl::StatusOr<EnsembleContact> ensemble = ContactOf(contact, Declaration());
   if (!ensemble.ok()) return ensemble.status();
-  const absl::StatusOr<coord::v1::MembersResponse> members = [&] {
-    const Progress progress(console, "waiting for the leader");
-    return ensemble->Look();
-  }();
+  const absl::StatusOr<coord::v1::MembersResponse> members = WithProgress(
+      console, "waiting for the leader", [&] { return ensemble->Look(); });
   if (!members.ok()) return members.status();
   const std::string text = FormatDeclaration(DeclarationOf(*members));
 

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -15,10 +14,12 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/provision/target.h"
 #include "tools/provision/view.h"
@@ -38,6 +39,19 @@ void AddOnce(std::vector<std::string>& list, const std::string& address) {
 }
 
 }  // namespace
+
+const v1::MemberInfo* FindMember(const v1::MembersResponse& members,
+                                 uint64_t id) {
+  for (const v1::MemberInfo& member : members.members()) {
+    if (member.id() == id) return &member;
+  }
+  return nullptr;
+}
+
+bool WasRemoved(const v1::MembersResponse& members, uint64_t id) {
+  return std::count(members.removed().begin(), members.removed().end(), id) !=
+         0;
+}
 
 EnsembleContact::EnsembleContact(Options options)
     : options_(std::move(options)), ensemble_id_(options_.ensemble_id) {}
@@ -93,14 +107,15 @@ absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
     if (!members.ok()) {
       absl::StrAppend(&tried, separator, members.status().message());
     } else if (!members->from_leader()) {
-      absl::StrAppend(&tried, separator, address, ": knows no leader");
+      absl::StrAppend(&tried, separator, address, ": knows of no leader");
     } else if (!ensemble_id_.empty() &&
                members->ensemble_id() != ensemble_id_) {
-      foreign =
-          RuleError(consensus::Rule::kEnsembleId,
-                    absl::StrCat("the members at ", address, " are ensemble ",
-                                 FormatId(members->ensemble_id()),
-                                 ", and meant is ", FormatId(ensemble_id_)));
+      foreign = RuleError(
+          consensus::Rule::kEnsembleId,
+          absl::StrCat("the members at ", address, " belong to ensemble ",
+                       FormatId(members->ensemble_id()),
+                       ", not to the expected ensemble ",
+                       FormatId(ensemble_id_)));
     } else {
       Remember(*members, address);
       return members;
@@ -163,20 +178,17 @@ absl::StatusOr<v1::StatusResponse> EnsembleContact::Ask(
 }
 
 Answers EnsembleContact::AskAll(const std::vector<std::string>& addresses) {
-  std::vector<absl::StatusOr<v1::StatusResponse>> found(
-      addresses.size(), absl::UnknownError("not asked"));
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < addresses.size(); ++i) {
-    const absl::StatusOr<client::AdminClient*> client = ClientOf(addresses[i]);
-    if (!client.ok()) {
-      found[i] = client.status();
-      continue;
-    }
-    threads.emplace_back([&found, &addresses, i, client = *client] {
-      found[i] = client->Status(addresses[i]);
-    });
+  // ClientOf() is not thread-safe.
+  std::map<std::string, absl::StatusOr<client::AdminClient*>> clients;
+  for (const std::string& address : addresses) {
+    clients.emplace(address, ClientOf(address));
   }
-  for (std::thread& thread : threads) thread.join();
+  auto found = AskInParallel(
+      addresses,
+      [&](const std::string& address) -> absl::StatusOr<v1::StatusResponse> {
+        ASSIGN_OR_RETURN(client::AdminClient * client, clients.at(address));
+        return client->Status(address);
+      });
   Answers answers;
   for (size_t i = 0; i < addresses.size(); ++i) {
     answers.emplace(addresses[i], std::move(found[i]));

@@ -22,6 +22,11 @@
 
 namespace quorate::tools {
 
+// Returns nullptr if `id` is not a member.
+const coord::v1::MemberInfo* FindMember(
+    const coord::v1::MembersResponse& members, uint64_t id);
+bool WasRemoved(const coord::v1::MembersResponse& members, uint64_t id);
+
 class EnsembleContact {
  public:
   struct Options {

@@ -62,7 +62,7 @@ absl::Status CheckKeys(const Json& object,
   for (const auto& [key, value] : object.items()) {
     if (std::find(known.begin(), known.end(), key) == known.end()) {
       return place.Error(absl::StrCat("unknown key \"", Printable(key, 80),
-                                      "\"; there are ",
+                                      "\"; the keys are ",
                                       absl::StrJoin(known, ", ")));
     }
   }
@@ -84,7 +84,7 @@ absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
     constexpr uint64_t kMaxId = std::numeric_limits<int64_t>::max();
     if (!id.is_number_unsigned() || id.get<uint64_t>() == 0 ||
         id.get<uint64_t>() > kMaxId) {
-      return place.Field("id").Expected("a whole number from 1 on", id);
+      return place.Field("id").Expected("a positive integer", id);
     }
     member.id = id.get<uint64_t>();
   }
@@ -126,7 +126,7 @@ absl::Status CheckWhole(const Declaration& declaration, const Place& place) {
   const size_t learners = declaration.members.size() - voters;
   const Place members = place.Field("members");
   if (voters == 0) {
-    return members.Error("no voter; an ensemble has at least one");
+    return members.Error("no voter; an ensemble needs at least one");
   }
   if (voters > consensus::kMaxVoters) {
     return members.Error(absl::StrCat(voters, " voters; at most ",

@@ -66,7 +66,7 @@ void ExpectRefused(const Bad& bad) {
 
 TEST(Declaration, TellsWhatIsWrongWithTheWhole) {
   const Bad bads[] = {
-      {"", "file: no JSON"},
+      {"", "file: invalid JSON"},
       {"{\n\"format\" 1}", "line 2"},
       {"[]", "expected an object, found []"},
       {"{}", "the key \"format\" is missing"},
@@ -79,7 +79,7 @@ TEST(Declaration, TellsWhatIsWrongWithTheWhole) {
       {R"({"format": 1, "members": [], "member": 1})",
        "unknown key \"member\""},
       {R"({"format": 1, "members": [], "members": []})",
-       "\"members\" stands twice"},
+       "\"members\" appears twice"},
       {R"({"format": 1, "members": 3})", "members: expected a list, found 3"},
       {R"({"format": 1, "ensemble_id": "12", "members": []})",
        "ensemble_id: expected 32 hexadecimal digits"},
@@ -98,7 +98,7 @@ TEST(Declaration, TellsWhatIsWrongWithWhichMember) {
       {WithMembers(absl::StrCat(kVoter, R"(,{"address": "b:1", "rôle": 1})")),
        "members[1]: unknown key"},
       {WithMembers(R"({"address": "a:1", "address": "a:2", "role": "voter"})"),
-       "\"address\" stands twice"},
+       "\"address\" appears twice"},
       {WithMembers(R"({"address": "a:1", "role": "leader"})"),
        "members[0].role: expected \"voter\" or \"learner\", found \"leader\""},
       {WithMembers(R"({"address": "nowhere", "role": "voter"})"),
@@ -109,7 +109,7 @@ TEST(Declaration, TellsWhatIsWrongWithWhichMember) {
                                 R"(:1", "role": "voter"})")),
        "longer than 512 bytes"},
       {WithMembers(R"({"id": 0, "address": "a:1", "role": "voter"})"),
-       "members[0].id: expected a whole number from 1 on, found 0"},
+       "members[0].id: expected a positive integer, found 0"},
       {WithMembers(R"({"id": -1, "address": "a:1", "role": "voter"})"),
        "found -1"},
       {WithMembers(R"({"id": 1.5, "address": "a:1", "role": "voter"})"),
@@ -130,7 +130,7 @@ TEST(Declaration, TellsWhatIsWrongWithWhichMember) {
   for (const Bad& bad : bads) ExpectRefused(bad);
 }
 
-// The same key in different objects is none that stands twice.
+// The same key in different objects is none that appears twice.
 TEST(Declaration, TakesTheSameKeysInEachMember) {
   EXPECT_TRUE(
       ParseDeclaration(WithMembers(R"({"address": "a:1", "role": "voter"},

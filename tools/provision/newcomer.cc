@@ -17,20 +17,22 @@ using consensus::Rule;
 absl::Status CheckCanEverJoin(const coord::v1::StatusResponse& status,
                               absl::string_view address,
                               absl::string_view ensemble_id) {
-  const std::string who = absl::StrCat("who answers at ", address);
+  const std::string who = absl::StrCat("the member at ", address);
   if (status.unsafe()) {
-    return RuleError(Rule::kEnsembleId,
-                     absl::StrCat(who,
-                                  " runs without membership rules "
-                                  "(--unsafe-static-membership); such a member "
-                                  "can never join"));
+    return RuleError(
+        Rule::kEnsembleId,
+        absl::StrCat(
+            who,
+            " runs without membership rules (--unsafe-static-membership); such "
+            "a member can never join"));
   }
   if (!status.ensemble_id().empty() && status.ensemble_id() != ensemble_id) {
-    return RuleError(Rule::kEnsembleId,
-                     absl::StrCat(who, " belongs to ensemble ",
-                                  FormatId(status.ensemble_id()),
-                                  ", and this is ", FormatId(ensemble_id),
-                                  "; name a newcomer that has an empty disk"));
+    return RuleError(
+        Rule::kEnsembleId,
+        absl::StrCat(who, " belongs to ensemble ",
+                     FormatId(status.ensemble_id()), ", not to this ensemble, ",
+                     FormatId(ensemble_id),
+                     "; use a new member with an empty data directory"));
   }
   return absl::OkStatus();
 }
@@ -42,12 +44,12 @@ std::string WhyNotJoining(const coord::v1::StatusResponse& status,
     return absl::StrCat(who, " has stopped: ", status.stopped().message());
   }
   if (status.member_id() == 0 || status.incarnation() == 0) {
-    return absl::StrCat(who, " does not say who it is yet");
+    return absl::StrCat(who, " has not reported its id yet");
   }
   if (status.role() == "founding") {
     return absl::StrCat(who,
-                        " founds an ensemble of its own; start it with an "
-                        "empty disk and --join");
+                        " is founding its own ensemble; start it with an empty "
+                        "data directory and --join");
   }
   return "";
 }

@@ -240,8 +240,8 @@ class Difference {
     if (full) {
       offers.Block(
           Rule::kBoundedJoining,
-          absl::StrCat("there are ", learners, " learners, at most ", most,
-                       " may be at once, and others are to join"),
+          absl::StrCat("there are ", learners, " learners, the limit is ", most,
+                       ", and more members have to join"),
           MembershipChange());
     }
     return false;
@@ -311,7 +311,7 @@ Step NextStep(const TargetMembers& target, const AdmissionFacts& facts,
     step.kind = Step::Kind::kWait;
     step.wait_ms = facts.configuration->limits().contact_ms;
     step.refusal.rule = Rule::kOneAtATime;
-    step.refusal.reason = "a change is under way";
+    step.refusal.reason = "another change is in progress";
     return step;
   }
   const Difference difference(target, facts, leader);

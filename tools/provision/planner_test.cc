@@ -242,7 +242,7 @@ TEST_F(PlannerTest, LearnersThatStayDoNotShutOutVoters) {
   sim_->Stop(4);
   EXPECT_THAT(Steps(Declare({1, 4}, {2, 3})),
               ElementsAre("add 2 (host:2) as a learner",
-                          HasSubstr("newcomer at host:4 does not answer")));
+                          HasSubstr("new member at host:4 does not answer")));
   sim_->Start(4);
   EXPECT_THAT(Steps(Declare({1, 4}, {2, 3})),
               ElementsAre("add 4 (host:4), 2 (host:2) as learners", "promote 4",
@@ -269,7 +269,7 @@ TEST_F(PlannerTest, TellsThatThereIsNoRoom) {
   const Step step = Next(Declare({1, 2, 3, 5}, {4}));
   EXPECT_EQ(step.kind, Step::Kind::kBlocked);
   EXPECT_EQ(step.refusal.rule, Rule::kBoundedJoining);
-  EXPECT_THAT(step.refusal.reason, HasSubstr("at most 1 may be at once"));
+  EXPECT_THAT(step.refusal.reason, HasSubstr("the limit is 1"));
 }
 
 TEST_F(PlannerTest, ASilentLearnerIsNoReasonToWait) {
@@ -289,7 +289,7 @@ TEST_F(PlannerTest, WhoAnswersComesEvenIfAnotherDoesNot) {
   Run({5});
   EXPECT_THAT(Steps(Declare({1, 2, 3, 4, 5})),
               ElementsAre("add 5 (host:5) as a learner", "promote 5",
-                          HasSubstr("newcomer at host:4 does not answer")));
+                          HasSubstr("new member at host:4 does not answer")));
 }
 
 TEST_F(PlannerTest, TooFewVotersInContactBlockIt) {

@@ -131,8 +131,8 @@ class Provisioner {
         return TimeoutError(absl::StrCat(
             "not as declared after ",
             FormatAge(absl::ToInt64Milliseconds(options_.wait)), ", ", why_,
-            "; what was done stays: run it again to go on, --wait waits "
-            "longer"));
+            "; completed steps are kept: run it again to continue, or increase "
+            "--wait"));
       }
     }
   }
@@ -292,7 +292,7 @@ class Provisioner {
   const ProvisionOptions& options_;
   ProvisionListener& listener_;
   const absl::Time deadline_;
-  std::string why_ = "no time was given";
+  std::string why_ = "the timeout was too short to start";
   std::optional<absl::Time> hindered_since_;
   std::optional<v1::MembersResponse> arrived_;
 };

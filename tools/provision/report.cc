@@ -59,7 +59,7 @@ void ProvisionReport::OnDone(const std::string& what,
                  {"version", members.configuration_version()},
                  {"configuration", members.configuration()}};
     if (left_ms_) json["left_ms"] = *left_ms_;
-    console_.out << Dump(json) << std::endl;
+    console_.Print(json);
     return;
   }
   console_.Remark(absl::StrCat("done: ", what, "; ", members.configuration(),
@@ -76,12 +76,11 @@ void ProvisionReport::Finish(const coord::v1::MembersResponse& members) {
   Quiet();
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started_);
   if (console_.json) {
-    console_.out << Dump({{"outcome", "as declared"},
-                          {"version", members.configuration_version()},
-                          {"configuration", members.configuration()},
-                          {"steps", changes_},
-                          {"elapsed_ms", took_ms}})
-                 << std::endl;
+    console_.Print({{"outcome", "as declared"},
+                    {"version", members.configuration_version()},
+                    {"configuration", members.configuration()},
+                    {"steps", changes_},
+                    {"elapsed_ms", took_ms}});
     return;
   }
   console_.out << "as declared: " << members.configuration();
@@ -108,7 +107,7 @@ void PrintForecast(const Console& console, const Forecast& forecast) {
     } else {
       json["estimate_ms"] = forecast.total_ms;
     }
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
     return;
   }
   if (!forecast.steps.empty()) {
@@ -129,7 +128,7 @@ void PrintForecast(const Console& console, const Forecast& forecast) {
   } else {
     console.out << "\nestimate: "
                 << FormatAge((forecast.total_ms + 999) / 1000 * 1000)
-                << ", if whoever runs goes on running" << std::endl;
+                << ", if no running member stops" << std::endl;
   }
 }
 

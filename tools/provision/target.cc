@@ -39,17 +39,17 @@ absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
                                            const Member& member) {
   const std::string name = absl::StrCat("member ", ToString(member.id));
   if (member.address != declared.address) {
-    return UsageError(absl::StrCat(
-        name, " is declared at ", declared.address, " and stands at ",
-        member.address,
-        "; the address of a member never changes: declare a newcomer with an "
-        "id that was never used"));
+    return UsageError(
+        absl::StrCat(name, " is declared at ", declared.address,
+                     " but has the address ", member.address,
+                     "; the address of a member never changes: declare a new "
+                     "member with an id that was never used"));
   }
   if (member.voter && !declared.voter) {
     return UsageError(absl::StrCat(
         name,
-        " votes and is declared a learner; a voter cannot become one: leave "
-        "it out and declare a newcomer with an id that was never used"));
+        " is a voter but is declared a learner; a voter cannot be demoted: "
+        "remove it and declare a new member with an id that was never used"));
   }
   return TargetMember{.id = member.id,
                       .incarnation = {},
@@ -61,10 +61,10 @@ absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
 absl::Status WasRemovedError(MemberId id, const std::string& address) {
   return RuleError(
       Rule::kNoResurrection,
-      absl::StrCat("member ", ToString(id), ", declared at ", address,
-                   ", was removed before, and that is for ever; start a "
-                   "newcomer with an empty disk, under an id that was never "
-                   "used, and declare that one"));
+      absl::StrCat(
+          "member ", ToString(id), ", declared at ", address,
+          ", was removed permanently; start a new member with an empty data "
+          "directory and an id that was never used, and declare that one"));
 }
 
 // Whether who answers at a declared address could ever be added.
@@ -73,13 +73,13 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
                            const EnsembleView& view) {
   const Configuration& configuration = view.configuration();
   const MemberId id{status.member_id()};
-  const std::string who = absl::StrCat("who answers at ", declared.address);
+  const std::string who = absl::StrCat("the member at ", declared.address);
   const absl::Status possible =
       CheckCanEverJoin(status, declared.address, view.ensemble_id);
   if (!possible.ok()) return possible;
   if (declared.id != 0 && !id.IsNone() && id.value != declared.id) {
     return UsageError(absl::StrCat(who, " is member ", ToString(id),
-                                   ", and declared is ", declared.id,
+                                   ", but the declaration says ", declared.id,
                                    "; correct the id or the address"));
   }
   if (configuration.WasRemoved(id))
@@ -89,11 +89,11 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
         Rule::kNoResurrection,
         absl::StrCat(who, " has the id ", ToString(id),
                      ", which the member at ", holder->address,
-                     " has; give the newcomer an id that was never used"));
+                     " has; give the new member an id that was never used"));
   }
   if (!status.address().empty() && status.address() != declared.address) {
     return UsageError(absl::StrCat(
-        who, " tells others to reach it at ", Printable(status.address(), 200),
+        who, " advertises the address ", Printable(status.address(), 200),
         " (--advertise); declare that address, or start it with this one"));
   }
   return absl::OkStatus();
@@ -110,8 +110,8 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
   if (holder != nullptr) {
     return UsageError(absl::StrCat(
         "member ", ToString(id), " is declared at ", declared.address,
-        ", where member ", ToString(holder->id),
-        " stands; an address is given to one member only: declare another"));
+        ", the address of member ", ToString(holder->id),
+        "; each member needs its own address: declare another"));
   }
   TargetMember member{.id = id,
                       .incarnation = {},
@@ -121,11 +121,11 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
   const auto answer = answers.find(declared.address);
   if (answer == answers.end() || !answer->second.ok()) {
     member.trouble = absl::StrCat(
-        "the newcomer at ", declared.address, " does not answer",
+        "the new member at ", declared.address, " does not answer",
         answer == answers.end()
             ? ""
             : absl::StrCat(" (", answer->second.status().message(), ")"),
-        "; start it with an empty disk and --join");
+        "; start it with an empty data directory and --join");
     return member;
   }
   const coord::v1::StatusResponse& status = *answer->second;
@@ -135,7 +135,7 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
   member.trouble = WhyNotJoining(status, declared.address);
   if (member.trouble.empty() && !status.ensemble_id().empty()) {
     member.trouble = absl::StrCat("the member at ", declared.address,
-                                  " has come or gone just now");
+                                  " has just joined or left");
   }
   if (member.trouble.empty()) {
     member.incarnation = Incarnation{status.incarnation()};
@@ -171,17 +171,18 @@ absl::Status CheckAgainstLimits(const TargetMembers& target,
   if (voters < limits.min_voters) {
     return RuleError(
         Rule::kCarefulRemoval,
-        absl::StrCat(voters, " voters are declared, and ", limits.min_voters,
-                     " is this ensemble's floor (min_voters); declare more"));
+        absl::StrCat(
+            voters,
+            " voters are declared, but this ensemble requires at least ",
+            limits.min_voters, " (min_voters); declare more"));
   }
   if (learners > limits.max_learners) {
     return RuleError(
         Rule::kBoundedJoining,
-        absl::StrCat(learners,
-                     " learners are declared, and this ensemble has "
-                     "at most ",
-                     limits.max_learners,
-                     " at once (max_learners); declare fewer"));
+        absl::StrCat(
+            learners,
+            " learners are declared, but this ensemble allows at most ",
+            limits.max_learners, " (max_learners); declare fewer"));
   }
   return absl::OkStatus();
 }
@@ -217,11 +218,11 @@ absl::StatusOr<TargetMembers> Resolve(const Declaration& declaration,
                                       const Answers& answers) {
   if (!declaration.ensemble_id.empty() &&
       declaration.ensemble_id != view.ensemble_id) {
-    return RuleError(
-        Rule::kEnsembleId,
-        absl::StrCat("declared is ensemble ", FormatId(declaration.ensemble_id),
-                     ", and the one that answers is ",
-                     FormatId(view.ensemble_id)));
+    return RuleError(Rule::kEnsembleId,
+                     absl::StrCat("the declaration names ensemble ",
+                                  FormatId(declaration.ensemble_id),
+                                  ", but the members belong to ",
+                                  FormatId(view.ensemble_id)));
   }
   TargetMembers target;
   for (const DeclaredMember& declared : declaration.members) {

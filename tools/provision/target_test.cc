@@ -141,13 +141,13 @@ TEST_F(TargetTest, NewcomersTellWhoTheyAre) {
 
 TEST_F(TargetTest, WhatNewcomersMayRecoverFromIsTrouble) {
   Declare(5, "h:5");
-  ExpectTrouble("the newcomer at h:5 does not answer");
+  ExpectTrouble("the new member at h:5 does not answer");
   answers_.insert_or_assign("h:5", absl::UnavailableError("refused"));
   ExpectTrouble("does not answer (refused); start it");
   coord::v1::StatusResponse status = Newcomer();
   status.set_role("founding");
   answers_.insert_or_assign("h:5", status);
-  ExpectTrouble("founds an ensemble of its own");
+  ExpectTrouble("is founding its own ensemble");
   status = Newcomer();
   status.mutable_stopped()->set_message("disk on fire");
   answers_.insert_or_assign("h:5", status);
@@ -155,11 +155,11 @@ TEST_F(TargetTest, WhatNewcomersMayRecoverFromIsTrouble) {
   status = Newcomer();
   status.set_incarnation(0);
   answers_.insert_or_assign("h:5", status);
-  ExpectTrouble("does not say who it is");
+  ExpectTrouble("has not reported its id");
   status = Newcomer();
   status.set_ensemble_id(kOurs);
   answers_.insert_or_assign("h:5", status);
-  ExpectTrouble("has come or gone just now");
+  ExpectTrouble("has just joined or left");
 }
 
 TEST_F(TargetTest, RefusesMembersOfAnotherEnsemble) {
@@ -176,7 +176,7 @@ TEST_F(TargetTest, RefusesMembersOfAnotherEnsemble) {
 
 TEST_F(TargetTest, RefusesAnotherEnsembleThanDeclared) {
   declaration_.ensemble_id = kOther;
-  ExpectError(ExitCode::kRefused, "the one that answers is");
+  ExpectError(ExitCode::kRefused, "but the members belong to");
   declaration_.ensemble_id = kOurs;
   EXPECT_TRUE(Resolved().ok());
 }
@@ -193,17 +193,18 @@ TEST_F(TargetTest, RefusesWhoWasRemoved) {
 TEST_F(TargetTest, RefusesIdsAndAddressesOfOthers) {
   declaration_.members.pop_back();
   Declare(3, "h:5");
-  ExpectError(ExitCode::kUsage, "stands at h:3; the address of a member never");
+  ExpectError(ExitCode::kUsage,
+              "has the address h:3; the address of a member never");
   declaration_.members.pop_back();
   Declare(5, "h:3");
-  ExpectError(ExitCode::kUsage, "where member 3 stands");
+  ExpectError(ExitCode::kUsage, "the address of member 3");
   declaration_.members.pop_back();
   Declare(0, "h:5");
   answers_.insert_or_assign("h:5", Newcomer(3));
   ExpectError(ExitCode::kRefused, "has the id 3, which the member at h:3 has");
   declaration_.members.back().id = 6;
   answers_.insert_or_assign("h:5", Newcomer());
-  ExpectError(ExitCode::kUsage, "is member 5, and declared is 6");
+  ExpectError(ExitCode::kUsage, "is member 5, but the declaration says 6");
   declaration_.members.back() = {.id = 0, .address = "h:5"};
   Declare(5, "h:6");
   ExpectError(ExitCode::kUsage, "member 5 is declared at");
@@ -214,24 +215,25 @@ TEST_F(TargetTest, RefusesAnAddressThatOthersDoNotKnow) {
   coord::v1::StatusResponse status = Newcomer();
   status.set_address("elsewhere:5");
   answers_.emplace("h:5", status);
-  ExpectError(ExitCode::kUsage, "tells others to reach it at elsewhere:5");
+  ExpectError(ExitCode::kUsage, "advertises the address elsewhere:5");
 }
 
 TEST_F(TargetTest, AVoterCannotBecomeALearner) {
   declaration_.members.back().voter = false;
-  ExpectError(ExitCode::kUsage, "member 3 votes and is declared a learner");
+  ExpectError(ExitCode::kUsage,
+              "member 3 is a voter but is declared a learner");
 }
 
 TEST_F(TargetTest, KeepsToTheLimits) {
   declaration_.members.resize(1);
-  ExpectError(ExitCode::kRefused, "2 is this ensemble's floor");
+  ExpectError(ExitCode::kRefused, "requires at least 2 (min_voters)");
   Declare(2, "h:2");
   EXPECT_TRUE(Resolved().ok());
   Declare(4, "h:4", false);
   Declare(5, "h:5", false);
   EXPECT_TRUE(Resolved().ok());
   Declare(6, "h:6", false);
-  ExpectError(ExitCode::kRefused, "at most 2 at once (max_learners)");
+  ExpectError(ExitCode::kRefused, "at most 2 (max_learners)");
 }
 
 }  // namespace

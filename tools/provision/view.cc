@@ -32,7 +32,7 @@ int64_t Ago(int64_t ms) { return kNowMs - std::clamp<int64_t>(ms, 0, kNowMs); }
 
 absl::Status Senseless(absl::string_view what) {
   return absl::InternalError(absl::StrCat(
-      "the leader's answer makes no sense to this release of quorate: ", what));
+      "this release of quorate cannot interpret the leader's answer: ", what));
 }
 
 consensus::Limits LimitsOf(const v1::MembershipLimits& proto) {
@@ -131,7 +131,7 @@ void FindLastPromotion(const v1::MembersResponse& members,
 
 absl::StatusOr<EnsembleView> ViewOf(const v1::MembersResponse& members) {
   QUORATE_CHECK(members.from_leader());
-  if (!members.has_limits()) return Senseless("it tells no limits");
+  if (!members.has_limits()) return Senseless("it contains no limits");
   const consensus::Limits limits = LimitsOf(members.limits());
   const absl::Status valid = consensus::ValidateLimits(limits);
   if (!valid.ok()) return Senseless(valid.message());

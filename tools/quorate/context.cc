@@ -55,13 +55,8 @@ std::string EnsembleIn(const std::string& directory) {
 
 absl::StatusOr<std::vector<std::string>> EndpointsOf(
     const std::string& directory) {
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  if (!cluster.ok()) return cluster.status();
-  std::vector<std::string> endpoints;
-  for (const ClusterMember& member : cluster->members) {
-    if (!member.retired) endpoints.push_back(member.address);
-  }
-  return endpoints;
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
+  return cluster.MemberAddresses();
 }
 
 // The same error, which says `more` behind its message.
@@ -86,8 +81,7 @@ absl::StatusOr<std::vector<std::string>> SplitEndpoints(
   std::vector<std::string> endpoints;
   for (const std::string& list : lists) {
     for (const absl::string_view endpoint : absl::StrSplit(list, ',')) {
-      const absl::Status status = CheckEndpoint(endpoint);
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(CheckEndpoint(endpoint));
       if (std::find(endpoints.begin(), endpoints.end(), endpoint) ==
           endpoints.end()) {
         endpoints.emplace_back(endpoint);
@@ -119,8 +113,8 @@ absl::StatusOr<std::vector<std::string>> Context::Endpoints() {
     found = EndpointsOf(Environment("QUORATE_DIR"));
   } else {
     return UsageError(
-        "whom to ask? Give --endpoints HOST:PORT,... or --dir DIR of a local "
-        "cluster, or set QUORATE_ENDPOINTS or QUORATE_DIR");
+        "no endpoints given; pass --endpoints HOST:PORT,... or --dir DIR of a "
+        "local cluster, or set QUORATE_ENDPOINTS or QUORATE_DIR");
   }
   // A member that is added later is not among those of a local cluster's file
   // as it was read before.
@@ -133,8 +127,8 @@ absl::StatusOr<std::string> Context::Directory() const {
   std::string variable = Environment("QUORATE_DIR");
   if (!variable.empty()) return variable;
   return UsageError(
-      "which cluster? Give --dir DIR or set QUORATE_DIR; to make one: "
-      "quorate cluster up --dir DIR");
+      "no cluster directory given; pass --dir DIR or set QUORATE_DIR. To "
+      "create a cluster: quorate cluster up --dir DIR");
 }
 
 absl::StatusOr<ClusterContext> Context::Cluster() const {
@@ -156,58 +150,43 @@ absl::StatusOr<client::Pin> Context::StartingPin() const {
 }
 
 absl::StatusOr<std::string> Context::PinnedEnsemble() const {
-  absl::StatusOr<client::Pin> pin = StartingPin();
-  if (!pin.ok()) return pin.status();
-  return std::move(pin->ensemble_id);
+  ASSIGN_OR_RETURN(client::Pin pin, StartingPin());
+  return std::move(pin.ensemble_id);
 }
 
 absl::StatusOr<std::vector<client::Credential>> Context::Credentials() const {
   std::vector<client::Credential> credentials;
   for (const std::string& text : options_.auth) {
-    absl::StatusOr<Auth> auth = ParseAuth(text);
-    if (!auth.ok()) return auth.status();
+    ASSIGN_OR_RETURN(Auth auth, ParseAuth(text));
     credentials.push_back(
-        {.scheme = std::move(auth->scheme), .secret = std::move(auth->secret)});
+        {.scheme = std::move(auth.scheme), .secret = std::move(auth.secret)});
   }
   return credentials;
 }
 
 absl::StatusOr<client::AdminClient*> Context::Admin() {
   if (admin_ != nullptr) return admin_.get();
-  absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
-      NewAdmin(timeout());
-  if (!admin.ok()) return admin.status();
-  admin_ = *std::move(admin);
+  ASSIGN_OR_RETURN(auto admin, NewAdmin(timeout()));
+  admin_ = std::move(admin);
   return admin_.get();
 }
 
 absl::StatusOr<std::unique_ptr<client::AdminClient>> Context::NewAdmin(
     absl::Duration patience) {
-  absl::StatusOr<std::vector<std::string>> endpoints = Endpoints();
-  if (!endpoints.ok()) return endpoints.status();
-  absl::StatusOr<client::Pin> pin = StartingPin();
-  if (!pin.ok()) return pin.status();
-  absl::StatusOr<std::vector<client::Credential>> credentials = Credentials();
-  if (!credentials.ok()) return credentials.status();
+  ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
   return client::AdminClient::Create(
-      {.endpoints = *std::move(endpoints),
+      {.endpoints = std::move(options.endpoints),
        .timeout_ms = absl::ToInt64Milliseconds(std::min(patience, timeout())),
-       .pin = *std::move(pin),
-       .credentials = *std::move(credentials)});
+       .pin = std::move(options.pin),
+       .credentials = std::move(options.credentials)});
 }
 
 absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
-  absl::StatusOr<std::vector<std::string>> endpoints = Endpoints();
-  if (!endpoints.ok()) return endpoints.status();
-  absl::StatusOr<client::Pin> pin = StartingPin();
-  if (!pin.ok()) return pin.status();
-  absl::StatusOr<std::vector<client::Credential>> credentials = Credentials();
-  if (!credentials.ok()) return credentials.status();
   client::SessionOptions options;
-  options.endpoints = *std::move(endpoints);
+  ASSIGN_OR_RETURN(options.endpoints, Endpoints());
+  ASSIGN_OR_RETURN(options.pin, StartingPin());
+  ASSIGN_OR_RETURN(options.credentials, Credentials());
   options.call_timeout_ms = timeout_ms();
-  options.pin = *std::move(pin);
-  options.credentials = *std::move(credentials);
   return options;
 }
 
@@ -216,59 +195,41 @@ absl::StatusOr<client::Session*> Context::Session() {
       session_->state() != client::SessionState::kExpired) {
     return session_.get();
   }
-  absl::StatusOr<client::SessionOptions> options = NewSessionOptions();
-  if (!options.ok()) return options.status();
+  ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
   if (session_ != nullptr) {
     console_.Remark(
-        "the session has expired, its ephemerals are gone; opening another");
+        "the session has expired and its ephemeral znodes were deleted; "
+        "opening a new session");
   }
   const Progress progress(
       console_,
-      absl::StrCat("connecting to ", absl::StrJoin(options->endpoints, ",")));
+      absl::StrCat("connecting to ", absl::StrJoin(options.endpoints, ",")));
   absl::StatusOr<std::unique_ptr<client::Session>> session =
-      client::Session::Open(*std::move(options));
+      client::Session::Open(std::move(options));
   if (!session.ok()) return MentionPin(session.status());
   session_ = *std::move(session);
   return session_.get();
 }
 
-absl::StatusOr<client::WriteResult> Context::Write(client::Write write) {
-  if (shell_) {
-    const absl::StatusOr<client::Session*> session = Session();
-    if (!session.ok()) return session.status();
-    const Progress progress(console_, "waiting for the ensemble");
-    absl::StatusOr<client::WriteResult> result =
-        (*session)->Write(std::move(write));
-    if (!result.ok()) return MentionPin(result.status());
-    return result;
-  }
-  const absl::StatusOr<client::AdminClient*> admin = Admin();
-  if (!admin.ok()) return admin.status();
+template <typename Result, typename Request>
+absl::StatusOr<Result> Context::Send(const Request& request) {
+  RETURN_IF_ERROR(shell_ ? Session().status() : Admin().status());
   const Progress progress(console_, "waiting for the ensemble");
-  absl::StatusOr<client::WriteResult> result =
-      (*admin)->Write(std::move(write));
+  absl::StatusOr<Result> result =
+      shell_ ? request(*session_) : request(*admin_);
   if (!result.ok()) return MentionPin(result.status());
   return result;
 }
 
+absl::StatusOr<client::WriteResult> Context::Write(client::Write write) {
+  return Send<client::WriteResult>(
+      [&](auto& sender) { return sender.Write(std::move(write)); });
+}
+
 absl::StatusOr<client::ReadResult> Context::Read(
     client::Read read, client::Consistency consistency) {
-  if (shell_) {
-    const absl::StatusOr<client::Session*> session = Session();
-    if (!session.ok()) return session.status();
-    const Progress progress(console_, "waiting for the ensemble");
-    absl::StatusOr<client::ReadResult> result =
-        (*session)->Read(std::move(read), consistency);
-    if (!result.ok()) return MentionPin(result.status());
-    return result;
-  }
-  const absl::StatusOr<client::AdminClient*> admin = Admin();
-  if (!admin.ok()) return admin.status();
-  const Progress progress(console_, "waiting for the ensemble");
-  absl::StatusOr<client::ReadResult> result =
-      (*admin)->Read(std::move(read), consistency);
-  if (!result.ok()) return MentionPin(result.status());
-  return result;
+  return Send<client::ReadResult>(
+      [&](auto& sender) { return sender.Read(std::move(read), consistency); });
 }
 
 absl::Status Context::MentionPin(const absl::Status& status) const {
@@ -277,22 +238,23 @@ absl::Status Context::MentionPin(const absl::Status& status) const {
     if (KindOf(status) != "Pinned" || cluster.empty()) return status;
     return SayMore(
         status,
-        absl::StrCat("; others have the addresses of ", cluster,
-                     ", whose members do not run: see quorate cluster status "
-                     "--dir ",
+        absl::StrCat("; another ensemble is using the addresses of ", cluster,
+                     ", whose members are not running: see quorate cluster "
+                     "status --dir ",
                      cluster));
   }
   if (KindOf(status) == "Pinned") {
-    return SayMore(status, absl::StrCat("; to follow, if that is meant: rm ",
-                                        options_.pin_file));
+    return SayMore(status,
+                   absl::StrCat("; if this is intended, reset the pin: rm ",
+                                options_.pin_file));
   }
   if (ExitCodeOf(status) != ExitCode::kUnreachable) return status;
   const absl::StatusOr<client::Pin> pin = LoadPin(options_.pin_file);
   if (!pin.ok() || pin->ensemble_id.empty()) return status;
-  return SayMore(status,
-                 absl::StrCat("; a member that is behind ",
-                              FormatZxid(pin->highest_zxid), ", which ",
-                              options_.pin_file, " has seen, does not answer"));
+  return SayMore(
+      status, absl::StrCat("; members refuse to answer until they reach zxid ",
+                           FormatZxid(pin->highest_zxid),
+                           ", the highest recorded in ", options_.pin_file));
 }
 
 absl::Status Context::RememberPin() {

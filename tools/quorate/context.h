@@ -30,6 +30,7 @@ namespace quorate::tools {
 // What may be given with every verb.
 struct GlobalOptions {
   std::vector<std::string> endpoints;  // each may hold many, with commas
+  std::vector<std::string> brokers;    // likewise; only some commands take it
   std::string directory;               // of a local cluster; empty: none
   bool json = false;
   std::optional<absl::Duration> timeout;  // of each request
@@ -109,6 +110,9 @@ class Context {
  private:
   absl::StatusOr<client::Pin> StartingPin() const;
   absl::StatusOr<std::vector<client::Credential>> Credentials() const;
+  // Calls `request` with the shell's session, or else with the admin client.
+  template <typename Result, typename Request>
+  absl::StatusOr<Result> Send(const Request& request);
   absl::Status RememberPin();
   // Adds to a failure to reach anybody that the pin may be why.
   absl::Status MentionPin(const absl::Status& status) const;

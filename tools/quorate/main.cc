@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/version.h"
 #include "coord/runtime/command_line.h"
 #include "tools/common/console.h"
@@ -24,13 +24,14 @@ namespace {
 
 constexpr char kDescription[] =
     "The command line tool of Quorate, a coordination service.\n"
-    "Without a verb: a shell, or the commands of standard input, one a line.\n"
+    "Without a command it starts a shell, or runs each line of standard "
+    "input.\n"
     "\n"
-    "Exit codes: 0 done; 1 the ensemble answered with an error, such as\n"
-    "NoNode; 2 usage; 3 could not reach a member, or none served in time;\n"
-    "4 refused by a membership rule or by the pin; 5 a file, process or port\n"
-    "of this machine failed; 6 a drill has not shown what it claims.\n"
-    "`quorate VERB --help` shows examples, `quorate --version` the release.";
+    "Exit codes: 0 success; 1 the ensemble answered with an error, such as\n"
+    "NoNode; 2 invalid usage; 3 no member was reachable or served in time;\n"
+    "4 refused by a membership rule or by the pin file; 5 a local file,\n"
+    "process or port failed; 6 a drill did not observe all of its claims.\n"
+    "`quorate COMMAND --help` shows examples; `quorate --version` the version.";
 
 bool UsesColours(int fd) {
   return isatty(fd) != 0 && std::getenv("NO_COLOR") == nullptr;
@@ -57,15 +58,14 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   CommandLine line("quorate", kDescription);
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
-  const absl::StatusOr<Action> action = line.Parse(arguments);
-  if (!action.ok()) return action.status();
+  ASSIGN_OR_RETURN(const Action action, line.Parse(arguments));
   console.json = context.options().json;
   if (!line.help().empty()) {
     console.out << line.help();
     return absl::OkStatus();
   }
-  if (*action) {
-    absl::Status status = (*action)();
+  if (action) {
+    absl::Status status = action();
     const absl::Status finished = context.Finish();
     return status.ok() ? finished : status;
   }

@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
@@ -51,32 +52,29 @@ std::optional<client::Pin> ParsePin(absl::string_view text) {
 
 absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
   if (!FileExists(path)) return client::Pin();
-  const absl::StatusOr<std::string> text = ReadFile(path, kMaxBytes);
-  if (!text.ok()) return text.status();
-  const std::optional<client::Pin> pin = ParsePin(*text);
+  ASSIGN_OR_RETURN(const std::string text, ReadFile(path, kMaxBytes));
+  const std::optional<client::Pin> pin = ParsePin(text);
   if (!pin) {
     return LocalError(absl::StrCat(
-        path, " is not a pin file; name another, or remove it to start anew"));
+        path, " is not a pin file; choose another file, or delete this one"));
   }
   return *pin;
 }
 
 absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   if (pin.ensemble_id.empty()) return absl::OkStatus();
-  const absl::StatusOr<LockFile> lock =
-      LockFile::Lock(absl::StrCat(path, ".lock"));
-  if (!lock.ok()) return lock.status();
-  const absl::StatusOr<client::Pin> before = LoadPin(path);
-  if (!before.ok()) return before.status();
-  if (!before->ensemble_id.empty() && before->ensemble_id != pin.ensemble_id) {
+  ASSIGN_OR_RETURN(const LockFile lock,
+                   LockFile::Lock(absl::StrCat(path, ".lock")));
+  ASSIGN_OR_RETURN(const client::Pin before, LoadPin(path));
+  if (!before.ensemble_id.empty() && before.ensemble_id != pin.ensemble_id) {
     return PinnedError(absl::StrCat(
-        path, " names ensemble ", absl::BytesToHexString(before->ensemble_id),
-        ", and the members that answered are of ensemble ",
+        path, " names ensemble ", absl::BytesToHexString(before.ensemble_id),
+        ", but the members that answered belong to ensemble ",
         absl::BytesToHexString(pin.ensemble_id)));
   }
   client::Pin raised = pin;
-  raised.highest_zxid = std::max(pin.highest_zxid, before->highest_zxid);
-  if (raised == *before) return absl::OkStatus();
+  raised.highest_zxid = std::max(pin.highest_zxid, before.highest_zxid);
+  if (raised == before) return absl::OkStatus();
   return WriteFileAtomically(path, FormatPin(raised));
 }
 

@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
 #include "coord/tree/path.h"
@@ -40,7 +41,8 @@ absl::Status RunWords(Context& context, std::vector<std::string> words) {
   // What a line sets is for that line only.
   const GlobalOptions options = context.options();
   const bool json = console.json;
-  CommandLine line("quorate", "In the shell; exit or Ctrl-D leaves it.");
+  CommandLine line(
+      "quorate", "The interactive shell. Type exit or press Ctrl-D to leave.");
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
   if (words[0] == "help") {
@@ -129,8 +131,8 @@ absl::StatusOr<std::vector<std::string>> WordsOf(const LineEditor& editor,
                                                  const std::string& text) {
   if (!editor.WasMisread()) return SplitWords(text);
   return UsageError(
-      "not run: each ? that you did not type is a character that your locale "
-      "does not know; use one with UTF-8, or write \"\\xHH\"");
+      "the line was not run: it contains characters that your locale cannot "
+      "represent, shown as ?; use a UTF-8 locale, or write \"\\xHH\"");
 }
 
 }  // namespace
@@ -144,7 +146,7 @@ absl::Status RunScript(Context& context, std::istream& input) {
     absl::StatusOr<std::vector<std::string>> words = std::vector<std::string>();
     if (text.size() > kMaxLineBytes) {
       words = UsageError(
-          absl::StrCat("a line has at most ", kMaxLineBytes, " bytes"));
+          absl::StrCat("a line may have at most ", kMaxLineBytes, " bytes"));
     } else {
       words = SplitWords(text);
     }
@@ -166,11 +168,10 @@ absl::Status RunScript(Context& context, std::istream& input) {
 }
 
 absl::Status RunInteractive(Context& context) {
-  const absl::StatusOr<std::vector<std::string>> endpoints =
-      context.Endpoints();
-  if (!endpoints.ok()) return endpoints.status();
+  ASSIGN_OR_RETURN(const std::vector<std::string> endpoints,
+                   context.Endpoints());
   context.console().Remark(
-      "quorate: help shows the verbs, Tab completes, Ctrl-D leaves");
+      "quorate: type help for a list of commands; Tab completes, Ctrl-D exits");
   Completer completer(context);
   LineEditor editor(HistoryPath(),
                     [&completer](const std::vector<std::string>& words) {

@@ -1,6 +1,5 @@
 #include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/broker/client_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -8,21 +7,21 @@ namespace quorate::tools {
 void AddGlobalOptions(CommandLine& line, Context& context) {
   GlobalOptions& options = context.options();
   Verb& global = line.global();
-  global.Flag("--json", &options.json, "print JSON, errors too");
+  global.Flag("--json", &options.json, "print results and errors as JSON");
   if (context.in_shell()) return;
-  global.Option(
-      "--timeout", &options.timeout, "TIME",
-      "how long each request may take: 5s, 500ms (default 10s; 30s for "
-      "the brokers' controller, 1m for consume)");
+  global.Option("--timeout", &options.timeout, "TIME",
+                "timeout of each request, such as 5s or 500ms (default 10s; "
+                "30s for requests to the controller, 1m for consume)");
   global.Option("--endpoints", &options.endpoints, "HOST:PORT,...",
-                "members to ask; else QUORATE_ENDPOINTS");
+                "members to connect to (default: QUORATE_ENDPOINTS)");
   global.Option("--dir", &options.directory, "DIR",
-                "a local cluster; else QUORATE_DIR");
-  global.Option("--pin-file", &options.pin_file, "FILE",
-                "remember ensemble id and highest zxid from call to call, and "
-                "refuse other ensembles and members behind");
+                "directory of a local cluster (default: QUORATE_DIR)");
+  global.Option(
+      "--pin-file", &options.pin_file, "FILE",
+      "record the ensemble id and the highest zxid seen in FILE; later calls "
+      "refuse another ensemble or a member with older data");
   global.Option("--auth", &options.auth, "SCHEME:SECRET",
-                "prove who you are: digest:USER:PASSWORD; may be repeated");
+                "authenticate as digest:USER:PASSWORD; may be repeated");
 }
 
 void AddAllVerbs(CommandLine& line, Context& context) {

@@ -16,6 +16,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -76,7 +77,8 @@ absl::Status RemoveRoot(client::Session& session, const std::string& root,
     if (names.size() < kMaxRecursive) break;
     while (names.size() >= kMaxRecursive) {
       if (absl::Now() >= deadline) {
-        return TimeoutError(absl::StrCat("some znodes are left, below ", root));
+        return TimeoutError(
+            absl::StrCat("some znodes were not deleted under ", root));
       }
       client::Multi multi;
       for (size_t i = 0; i < kDeletesInMulti; ++i) {
@@ -84,8 +86,7 @@ absl::Status RemoveRoot(client::Session& session, const std::string& root,
             client::Delete{.path = absl::StrCat(root, "/", names.back())});
         names.pop_back();
       }
-      const absl::Status status = session.Write(std::move(multi)).status();
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(session.Write(std::move(multi)).status());
     }
   }
   return session.Write(client::DeleteRecursive{root}).status();
@@ -93,10 +94,8 @@ absl::Status RemoveRoot(client::Session& session, const std::string& root,
 
 absl::Status CleanUp(const client::SessionOptions& options,
                      const std::string& root, absl::Time deadline) {
-  const absl::StatusOr<std::unique_ptr<client::Session>> session =
-      client::Session::Open(options);
-  if (!session.ok()) return session.status();
-  return RemoveRoot(**session, root, deadline);
+  ASSIGN_OR_RETURN(const auto session, client::Session::Open(options));
+  return RemoveRoot(*session, root, deadline);
 }
 
 // Each session pings three times in its timeout. Of very many, those pings
@@ -114,24 +113,23 @@ int32_t TimeoutMs(const client::SessionOptions& options,
 absl::Status Run(Context& context, BenchOptions& options) {
   absl::Status status = FinishLoadFlags(options.flags);
   if (!status.ok()) return status;
-  const absl::StatusOr<client::SessionOptions> session_options =
-      context.NewSessionOptions();
-  if (!session_options.ok()) return session_options.status();
+  ASSIGN_OR_RETURN(const client::SessionOptions session_options,
+                   context.NewSessionOptions());
   LoadOptions load = options.flags.load;
   std::random_device random;
   load.root = absl::StrFormat("/quorate-bench-%08x", random());
   load.patience = context.timeout();
   QuorateDriverOptions driver{
-      .endpoints = session_options->endpoints,
-      .session_timeout_ms = TimeoutMs(*session_options, options.flags),
+      .endpoints = session_options.endpoints,
+      .session_timeout_ms = TimeoutMs(session_options, options.flags),
       .sessions_per_connection = options.flags.sessions_per_connection,
-      .ensemble_id = session_options->pin.ensemble_id,
-      .highest_zxid = session_options->pin.highest_zxid};
-  for (const client::Credential& credential : session_options->credentials) {
+      .ensemble_id = session_options.pin.ensemble_id,
+      .highest_zxid = session_options.pin.highest_zxid};
+  for (const client::Credential& credential : session_options.credentials) {
     driver.credentials.push_back({credential.scheme, credential.secret});
   }
   const Console& console = context.console();
-  Progress progress(console, "beginning");
+  Progress progress(console, "starting");
   std::optional<Interrupt> interrupt(std::in_place);
   load.is_stopped = [&interrupt] { return interrupt->HasCome(); };
   const absl::StatusOr<LoadReport> report =
@@ -147,7 +145,7 @@ absl::Status Run(Context& context, BenchOptions& options) {
   if (!options.keep && !is_clean) {
     progress.Update("removing the znodes");
     status.Update(CleanUp(
-        *session_options, load.root,
+        session_options, load.root,
         interrupted ? absl::Now() + kCleanUpPatience : absl::InfiniteFuture()));
   }
   if (interrupted) status.Update(LocalError("interrupted; there is no result"));
@@ -158,10 +156,10 @@ absl::Status Run(Context& context, BenchOptions& options) {
 
 void AddBenchVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<BenchOptions>();
-  Verb verb = line.AddVerb(
-      "bench",
-      "measure throughput, latency, and CPU and memory of a local cluster's "
-      "members; works below a znode of its own, which it removes");
+  Verb verb = line.AddVerb("bench",
+                           "measure throughput, latency, and the CPU and "
+                           "memory use of a local cluster's members. It works "
+                           "under a temporary znode and deletes it afterwards");
   AddLoadFlags(verb, options->flags);
   verb.Flag("--keep", &options->keep, "do not remove the znodes at the end")
       .Example("quorate bench --op mixed --sessions 10 --duration 30s")

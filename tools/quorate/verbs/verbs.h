@@ -24,10 +24,18 @@ void AddRescueVerb(CommandLine& line, Context& context);
 void AddWalVerbs(CommandLine& line, Context& context);
 void AddClusterVerbs(CommandLine& line, Context& context);
 void AddTopicVerbs(CommandLine& line, Context& context);
+void AddProduceVerb(CommandLine& line, Context& context);
+void AddConsumeVerb(CommandLine& line, Context& context);
+void AddDlqVerbs(CommandLine& line, Context& context);
 void AddGroupVerbs(CommandLine& line, Context& context);
 void AddBrokerVerbs(CommandLine& line, Context& context);
 void AddBenchVerb(CommandLine& line, Context& context);
 void AddDrillVerb(CommandLine& line, Context& context);
+
+// Parts of AddMemberVerbs().
+void AddMemberListVerb(Verb& group, Context& context);
+void AddMemberReplaceVerb(Verb& group, Context& context);
+void AddMemberLimitsVerb(Verb& group, Context& context);
 
 // All of the above, in the order of the help.
 void AddAllVerbs(CommandLine& line, Context& context);
@@ -35,6 +43,9 @@ void AddAllVerbs(CommandLine& line, Context& context);
 // Options that may stand before or behind any verb, stored in
 // context.options(). In a shell only those that can differ from line to line.
 void AddGlobalOptions(CommandLine& line, Context& context);
+
+inline constexpr char kLocalHelp[] =
+    "read from one member without asking the leader: faster, but may be stale";
 
 }  // namespace quorate::tools
 

@@ -14,8 +14,10 @@
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
+#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -36,12 +38,8 @@ constexpr absl::Duration kControllerPatience = absl::Seconds(30);
 
 absl::StatusOr<std::vector<std::string>> BrokersOf(
     const std::string& directory) {
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  if (!cluster.ok()) return cluster.status();
-  std::vector<std::string> endpoints;
-  for (const ClusterBroker& broker : cluster->brokers) {
-    endpoints.push_back(broker.address);
-  }
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
+  std::vector<std::string> endpoints = cluster.BrokerAddresses();
   if (endpoints.empty()) {
     return LocalError(absl::StrCat(
         directory, " has no brokers; to start some: quorate cluster up --dir ",
@@ -66,22 +64,35 @@ absl::StatusOr<broker::MetadataView> AskForNewest(broker::Admin& admin) {
 // Brokers that have lost the ensemble go on telling what they knew.
 void SayOld(const Console& console) {
   constexpr char kOld[] =
-      "the broker that was asked has lost the ensemble, so what it says may be "
-      "old";
+      "the broker that answered has lost its connection to the ensemble, so "
+      "its metadata may be stale";
   if (console.json) {
     console.err << Dump({{"warning", kOld}}) << std::endl;
   } else {
-    console.Remark(absl::StrCat("warning: ", kOld, "; look at quorate status"));
+    console.Remark(absl::StrCat("warning: ", kOld, "; check quorate status"));
   }
 }
 
 }  // namespace
 
-BrokerLists AddBrokersOption(Verb& verb) {
-  auto lists = std::make_shared<std::vector<std::string>>();
-  verb.Option("--brokers", lists.get(), "HOST:PORT,...",
-              "brokers to ask; else those of --dir, or QUORATE_BROKERS");
-  return lists;
+Verb AddBrokerCommand(Verb& group, Context& context, const std::string& name,
+                      const std::string& help) {
+  return group.AddVerb(name, help)
+      .Option("--brokers", &context.options().brokers, "HOST:PORT,...",
+              "brokers to connect to (default: those of --dir, or "
+              "QUORATE_BROKERS)");
+}
+
+void AddNamedBrokerCommand(Verb& group, Context& context,
+                           const std::string& noun, const std::string& name,
+                           const std::string& help,
+                           absl::Status (*run)(Context&, const std::string&)) {
+  auto argument = std::make_shared<std::string>();
+  AddBrokerCommand(group, context, name, help)
+      .Positional("NAME", argument.get(), "the " + noun)
+      .Example(absl::StrCat("quorate ", noun, " ", name,
+                            noun == "topic" ? " orders" : " billing"))
+      .Does([argument, run, &context] { return run(context, *argument); });
 }
 
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
@@ -95,24 +106,22 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
   const std::string directory = Environment("QUORATE_DIR");
   if (!directory.empty()) return BrokersOf(directory);
   return UsageError(
-      "which brokers? Give --brokers HOST:PORT,... or --dir DIR of a local "
+      "no brokers given; pass --brokers HOST:PORT,... or --dir DIR of a local "
       "cluster, or set QUORATE_BROKERS or QUORATE_DIR");
 }
 
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists) {
-  absl::StatusOr<std::vector<std::string>> endpoints =
-      BrokerEndpoints(context, lists);
-  if (!endpoints.ok()) return endpoints.status();
+  ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
+                   BrokerEndpoints(context, lists));
   broker::ClientOptions options;
-  options.bootstrap = *std::move(endpoints);
+  options.bootstrap = std::move(endpoints);
   options.client_id = "quorate";
   options.call_timeout_ms =
       std::min(options.call_timeout_ms, context.timeout_ms());
   if (!context.options().pin_file.empty()) {
-    absl::StatusOr<client::Pin> pin = LoadPin(context.options().pin_file);
-    if (!pin.ok()) return pin.status();
-    options.ensemble_id = std::move(pin->ensemble_id);
+    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
+    options.ensemble_id = std::move(pin.ensemble_id);
   }
   return options;
 }
@@ -128,38 +137,70 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
   }
   std::vector<std::string> brokers;
   if (at != std::string::npos) brokers.push_back(text.substr(at + 1));
-  absl::StatusOr<broker::ClientOptions> client =
-      BrokerClientOptions(context, brokers);
-  if (!client.ok()) return client.status();
+  ASSIGN_OR_RETURN(broker::ClientOptions client,
+                   BrokerClientOptions(context, brokers));
   // The pin file is about the other cluster.
-  if (!brokers.empty()) client->ensemble_id.clear();
-  return LetterQueue{topic, *std::move(client)};
+  if (!brokers.empty()) client.ensemble_id.clear();
+  return LetterQueue{topic, std::move(client)};
 }
 
 absl::StatusOr<std::unique_ptr<broker::Admin>> BrokerAdmin(
-    const Context& context, const std::vector<std::string>& lists) {
-  absl::StatusOr<broker::ClientOptions> options =
-      BrokerClientOptions(context, lists);
-  if (!options.ok()) return options.status();
+    const Context& context) {
+  ASSIGN_OR_RETURN(broker::ClientOptions options,
+                   BrokerClientOptions(context, context.options().brokers));
   return broker::Admin::Create(
-      *std::move(options),
+      std::move(options),
       absl::ToInt64Milliseconds(context.timeout(kControllerPatience)));
 }
 
-absl::StatusOr<broker::MetadataView> NewestView(
-    Context& context, const std::vector<std::string>& lists) {
-  absl::StatusOr<broker::ClientOptions> options =
-      BrokerClientOptions(context, lists);
-  if (!options.ok()) return options.status();
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      broker::Admin::Create(*std::move(options), context.timeout_ms());
-  if (!admin.ok()) return admin.status();
-  absl::StatusOr<broker::MetadataView> view = [&] {
-    const Progress progress(context.console(), "waiting for a broker");
-    return AskForNewest(**admin);
-  }();
+absl::StatusOr<broker::MetadataView> NewestView(Context& context) {
+  ASSIGN_OR_RETURN(broker::ClientOptions options,
+                   BrokerClientOptions(context, context.options().brokers));
+  ASSIGN_OR_RETURN(
+      const auto admin,
+      broker::Admin::Create(std::move(options), context.timeout_ms()));
+  absl::StatusOr<broker::MetadataView> view =
+      WithProgress(context.console(), "waiting for a broker",
+                   [&] { return AskForNewest(*admin); });
   if (view.ok() && view->lost_ensemble) SayOld(context.console());
   return view;
+}
+
+absl::StatusOr<broker::TopicState> FindTopic(const broker::MetadataView& view,
+                                             const std::string& name) {
+  const auto found = view.image.topics.find(name);
+  if (found != view.image.topics.end()) return found->second;
+  return broker::BrokerError(broker::ErrorKind::kNoTopic,
+                             absl::StrCat("there is no topic \"", name, "\""));
+}
+
+absl::StatusOr<std::vector<broker::TopicPartition>> SelectPartitions(
+    const std::string& name, const broker::TopicState& topic,
+    std::optional<int64_t> only) {
+  const auto count = static_cast<int32_t>(topic.partitions.size());
+  if (only.value_or(0) >= count) {
+    return UsageError(
+        absl::StrCat("topic ", name, " has ", count,
+                     " partitions, numbered from 0; there is no partition ",
+                     only.value_or(0)));
+  }
+  std::vector<broker::TopicPartition> partitions;
+  for (int32_t p = 0; p < count; ++p) {
+    if (only.value_or(p) == p) partitions.push_back({name, p});
+  }
+  return partitions;
+}
+
+absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
+    const Context& context, absl::Duration delivery_timeout) {
+  broker::ProducerOptions producer;
+  ASSIGN_OR_RETURN(producer.client,
+                   BrokerClientOptions(context, context.options().brokers));
+  auto& limits = producer.limits;
+  limits.delivery_timeout_ms = absl::ToInt64Milliseconds(delivery_timeout);
+  limits.request_timeout_ms =
+      std::min(limits.request_timeout_ms, limits.delivery_timeout_ms);
+  return producer;
 }
 
 absl::Status PartitionError(const absl::Status& status,
@@ -167,9 +208,10 @@ absl::Status PartitionError(const absl::Status& status,
   if (ExitCodeOf(status) != ExitCode::kUnreachable) return status;
   return WithHint(
       status,
-      absl::StrCat("its leader must run: quorate topic describe ", topic,
-                   " names it, quorate broker list shows "
-                   "which brokers are there"));
+      absl::StrCat(
+          "the partition's leader must be running: quorate topic describe ",
+          topic,
+          " shows the leader, and quorate broker list the registered brokers"));
 }
 
 }  // namespace quorate::tools

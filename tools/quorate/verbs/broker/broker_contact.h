@@ -4,23 +4,30 @@
 #define QUORATE_TOOLS_QUORATE_VERBS_BROKER_BROKER_CONTACT_H_
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
+#include "broker/client/producer.h"
 #include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {
 
-// What --brokers was given; may be repeated, and each may hold many.
-using BrokerLists = std::shared_ptr<std::vector<std::string>>;
+// Adds a command that takes --brokers, stored in context.options().
+Verb AddBrokerCommand(Verb& group, Context& context, const std::string& name,
+                      const std::string& help);
 
-// Adds --brokers to a verb.
-BrokerLists AddBrokersOption(Verb& verb);
+// Adds such a command to `group`. Its only argument is a `noun`'s name.
+void AddNamedBrokerCommand(Verb& group, Context& context,
+                           const std::string& noun, const std::string& name,
+                           const std::string& help,
+                           absl::Status (*run)(Context&, const std::string&));
 
 // From --brokers, --dir, QUORATE_BROKERS or QUORATE_DIR, the first that is
 // given. Usage: none is, or one is malformed. Local: a directory that holds no
@@ -45,13 +52,26 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
 
 // For requests to the controller, which may have to be elected first.
 absl::StatusOr<std::unique_ptr<broker::Admin>> BrokerAdmin(
-    const Context& context, const std::vector<std::string>& lists);
+    const Context& context);
 
 // What the controller says, whom some broker names; if that one does not
 // answer, what that broker says. Warns if whoever has said it has lost the
 // ensemble.
-absl::StatusOr<broker::MetadataView> NewestView(
-    Context& context, const std::vector<std::string>& lists);
+absl::StatusOr<broker::MetadataView> NewestView(Context& context);
+
+// Returns a NoTopic error if `view` has no such topic.
+absl::StatusOr<broker::TopicState> FindTopic(const broker::MetadataView& view,
+                                             const std::string& name);
+
+// All partitions of a topic, or `only` that one. Returns a Usage error if it
+// does not exist.
+absl::StatusOr<std::vector<broker::TopicPartition>> SelectPartitions(
+    const std::string& name, const broker::TopicState& topic,
+    std::optional<int64_t> only);
+
+// Options for a producer that tries each message for `delivery_timeout`.
+absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
+    const Context& context, absl::Duration delivery_timeout);
 
 // An error of who leads a partition. The ensemble calls some of its own the
 // same, but it is the brokers that must be looked at.

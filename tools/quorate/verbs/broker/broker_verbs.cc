@@ -2,11 +2,9 @@
 
 #include <cstddef>
 #include <map>
-#include <memory>
 #include <ostream>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -15,9 +13,11 @@
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
 #include "broker/image/cluster_image.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
+#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
@@ -31,8 +31,8 @@ namespace {
 constexpr size_t kMaxAsked = 100;
 
 constexpr char kUnpinned[] =
-    "UNSAFE: some brokers run without their pin on the ensemble, to show an "
-    "outage";
+    "UNSAFE: some brokers accept any ensemble (--unsafe-no-ensemble-pin), for "
+    "demonstrating an outage";
 
 struct Share {
   int leads = 0;
@@ -56,10 +56,9 @@ std::map<broker::BrokerId, Share> SharesOf(const broker::ClusterImage& image) {
   return shares;
 }
 
-absl::Status RunList(Context& context, const std::vector<std::string>& lists) {
-  const absl::StatusOr<broker::MetadataView> view = NewestView(context, lists);
-  if (!view.ok()) return view.status();
-  const broker::ClusterImage& image = view->image;
+absl::Status RunList(Context& context) {
+  ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
+  const broker::ClusterImage& image = view.image;
   std::map<broker::BrokerId, Share> shares = SharesOf(image);
   // Those that have replicas, and are not there, are told, too.
   std::set<broker::BrokerId> ids;
@@ -73,37 +72,32 @@ absl::Status RunList(Context& context, const std::vector<std::string>& lists) {
     const bool is_there = found != image.brokers.end();
     const bool is_controller = image.controller.broker_id == id;
     const Share& share = shares[id];
-    if (console.json) {
-      Json json = {{"broker", id}, {"registered", is_there}};
-      if (is_there) {
-        json["address"] = found->second.address;
-        json["broker_epoch"] = FormatZxid(found->second.broker_epoch);
-      }
-      json["leads"] = share.leads;
-      json["replicas"] = share.replicas;
-      json["in_sync"] = share.in_sync;
-      json["controller"] = is_controller;
-      console.out << Dump(json) << "\n";
-      continue;
+    Json json = {{"broker", id}, {"registered", is_there}};
+    if (is_there) {
+      json["address"] = found->second.address;
+      json["broker_epoch"] = FormatZxid(found->second.broker_epoch);
     }
-    table.Add({absl::StrCat(id),
-               is_there ? found->second.address : "not registered",
-               is_there ? FormatZxid(found->second.broker_epoch) : "",
-               absl::StrCat(share.leads), absl::StrCat(share.replicas),
-               absl::StrCat(share.in_sync), is_controller ? "yes" : ""});
+    json["leads"] = share.leads;
+    json["replicas"] = share.replicas;
+    json["in_sync"] = share.in_sync;
+    json["controller"] = is_controller;
+
+    table.Add(
+        {absl::StrCat(id), is_there ? found->second.address : "not registered",
+         is_there ? FormatZxid(found->second.broker_epoch) : "",
+         absl::StrCat(share.leads), absl::StrCat(share.replicas),
+         absl::StrCat(share.in_sync), is_controller ? "yes" : ""},
+        json);
     if (!is_there) {
       table.PaintLast(Colour::kRed);
     } else if (is_controller) {
       table.PaintLast(Colour::kGreen);
     }
   }
-  if (!console.json) {
-    table.Print(console);
-    if (view->unsafe) {
-      console.out << "\n" << console.Paint(Colour::kRed, kUnpinned) << "\n";
-    }
+  table.Print(console);
+  if (view.unsafe && !console.json) {
+    console.out << "\n" << console.Paint(Colour::kRed, kUnpinned) << std::endl;
   }
-  console.out << std::flush;
   return absl::OkStatus();
 }
 
@@ -112,19 +106,18 @@ using Views = std::map<std::string, absl::StatusOr<broker::MetadataView>>;
 // Asks each of `addresses` that was not asked before.
 void Ask(broker::Admin& admin, const std::set<std::string>& addresses,
          Views& views) {
-  std::map<std::string, absl::StatusOr<broker::MetadataView>*> places;
+  std::vector<std::string> fresh;
   for (const std::string& address : addresses) {
-    if (views.count(address) != 0 || views.size() >= kMaxAsked) continue;
-    places[address] =
-        &views.emplace(address, absl::UnknownError("not asked")).first->second;
+    if (!views.contains(address) && views.size() + fresh.size() < kMaxAsked) {
+      fresh.push_back(address);
+    }
   }
-  std::vector<std::thread> threads;
-  for (const auto& [address, place] : places) {
-    threads.emplace_back([&admin, &address = address, place = place] {
-      *place = admin.MetadataOf(address);
-    });
+  auto answers = AskInParallel(fresh, [&](const std::string& address) {
+    return admin.MetadataOf(address);
+  });
+  for (size_t i = 0; i < fresh.size(); ++i) {
+    views.emplace(fresh[i], std::move(answers[i]));
   }
-  for (std::thread& thread : threads) thread.join();
 }
 
 void PrintViews(const Console& console, const Views& views) {
@@ -132,8 +125,9 @@ void PrintViews(const Console& console, const Views& views) {
   std::set<std::string> opinions;
   bool unsafe = false;
   for (const auto& [address, view] : views) {
+    Json json = {{"asked", address}, {"answers", view.ok()}};
     if (!view.ok()) {
-      table.Add({address, "does not answer", "", "", "", ""});
+      table.Add({address, "does not answer", "", "", "", ""}, json);
       table.PaintLast(Colour::kYellow);
       continue;
     }
@@ -142,18 +136,27 @@ void PrintViews(const Console& console, const Views& views) {
     opinions.insert(absl::StrCat(token.broker_id, " ", token.controller_epoch,
                                  " ", ensemble));
     unsafe = unsafe || view->unsafe;
-    table.Add({address, absl::StrCat(view->broker_id),
-               absl::StrCat(token.broker_id),
-               absl::StrCat(token.controller_epoch),
-               absl::StrCat(view->image.version), ensemble});
+    json["broker"] = view->broker_id;
+    json["controller"] = token.broker_id;
+    json["controller_epoch"] = token.controller_epoch;
+    json["czxid"] = FormatZxid(token.token.czxid);
+    json["image_version"] = view->image.version;
+    json["ensemble_id"] = ensemble;
+    json["unsafe"] = view->unsafe;
+    table.Add(
+        {address, absl::StrCat(view->broker_id), absl::StrCat(token.broker_id),
+         absl::StrCat(token.controller_epoch),
+         absl::StrCat(view->image.version), ensemble},
+        json);
     if (token.broker_id == view->broker_id) table.PaintLast(Colour::kGreen);
   }
   table.Print(console);
+  if (console.json) return;
   if (opinions.size() > 1) {
     console.out << "\n"
                 << console.Paint(Colour::kYellow,
-                                 "they do not agree; a broker that has just "
-                                 "been cut off, or a new election, is why")
+                                 "the brokers do not agree: one was recently "
+                                 "cut off, or an election is in progress")
                 << "\n";
   }
   if (unsafe) {
@@ -161,21 +164,19 @@ void PrintViews(const Console& console, const Views& views) {
   }
 }
 
-absl::Status RunShow(Context& context, const std::vector<std::string>& lists) {
-  absl::StatusOr<broker::ClientOptions> options =
-      BrokerClientOptions(context, lists);
-  if (!options.ok()) return options.status();
+absl::Status RunShow(Context& context) {
+  ASSIGN_OR_RETURN(broker::ClientOptions options,
+                   BrokerClientOptions(context, context.options().brokers));
   // It is to show what each of them says, also one that has strayed.
-  options->unsafe_no_ensemble_pin = options->ensemble_id.empty();
-  const std::set<std::string> given(options->bootstrap.begin(),
-                                    options->bootstrap.end());
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      broker::Admin::Create(*options, context.timeout_ms());
-  if (!admin.ok()) return admin.status();
+  options.unsafe_no_ensemble_pin = options.ensemble_id.empty();
+  const std::set<std::string> given(options.bootstrap.begin(),
+                                    options.bootstrap.end());
+  ASSIGN_OR_RETURN(const auto admin,
+                   broker::Admin::Create(options, context.timeout_ms()));
   Views views;
   {
     const Progress progress(context.console(), "waiting for the brokers");
-    Ask(**admin, given, views);
+    Ask(*admin, given, views);
     std::set<std::string> named;
     for (const auto& [address, view] : views) {
       if (!view.ok()) continue;
@@ -183,7 +184,7 @@ absl::Status RunShow(Context& context, const std::vector<std::string>& lists) {
         named.insert(info.address);
       }
     }
-    Ask(**admin, named, views);
+    Ask(*admin, named, views);
   }
   absl::Status failure;
   bool answered = false;
@@ -192,46 +193,26 @@ absl::Status RunShow(Context& context, const std::vector<std::string>& lists) {
     answered = answered || view.ok();
   }
   if (!answered) return failure;
-  const Console& console = context.console();
-  if (!console.json) {
-    PrintViews(console, views);
-    console.out << std::flush;
-    return absl::OkStatus();
-  }
-  for (const auto& [address, view] : views) {
-    Json json = {{"asked", address}, {"answers", view.ok()}};
-    if (view.ok()) {
-      const broker::ControllerToken& token = view->image.controller;
-      json["broker"] = view->broker_id;
-      json["controller"] = token.broker_id;
-      json["controller_epoch"] = token.controller_epoch;
-      json["czxid"] = FormatZxid(token.token.czxid);
-      json["image_version"] = view->image.version;
-      json["ensemble_id"] = FormatId(view->ensemble_id);
-      json["unsafe"] = view->unsafe;
-    }
-    console.out << Dump(json) << "\n";
-  }
-  console.out << std::flush;
+  PrintViews(context.console(), views);
+  context.console().out << std::flush;
   return absl::OkStatus();
 }
 
 }  // namespace
 
 void AddBrokerVerbs(CommandLine& line, Context& context) {
-  Verb broker = line.AddVerb("broker", "brokers of the cluster");
-  Verb list = broker.AddVerb("list", "print the brokers, and what they hold");
-  const BrokerLists list_lists = AddBrokersOption(list);
-  list.Example("quorate broker list").Does([list_lists, &context] {
-    return RunList(context, *list_lists);
-  });
-  Verb controller = line.AddVerb("controller", "who decides for the brokers");
-  Verb show =
-      controller.AddVerb("show", "print whom each broker takes for controller");
-  const BrokerLists show_lists = AddBrokersOption(show);
-  show.Example("quorate controller show").Does([show_lists, &context] {
-    return RunShow(context, *show_lists);
-  });
+  Verb broker = line.AddVerb("broker", "inspect the brokers");
+  AddBrokerCommand(broker, context, "list",
+                   "list the brokers and their partition counts")
+      .Example("quorate broker list")
+      .Does([&context] { return RunList(context); });
+  Verb controller = line.AddVerb(
+      "controller",
+      "inspect the controller, the broker that assigns partitions");
+  AddBrokerCommand(controller, context, "show",
+                   "show which broker each broker considers the controller")
+      .Example("quorate controller show")
+      .Does([&context] { return RunShow(context); });
 }
 
 }  // namespace quorate::tools

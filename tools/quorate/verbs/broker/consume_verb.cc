@@ -28,7 +28,7 @@
 #include "broker/client/fetch_core.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
-#include "broker/error/broker_error.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
@@ -38,8 +38,8 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
-#include "tools/quorate/verbs/broker/client_verbs.h"
 #include "tools/quorate/verbs/broker/record_json.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
@@ -87,43 +87,31 @@ void SayReset(const Console& console, const broker::PositionReset& reset) {
   }
   console.Remark(absl::StrCat(
       ToString(reset.partition), " has no offset ", reset.missing,
-      reset.missing < reset.next ? " any more: retention has passed it" : "",
-      "; reading goes on at ", reset.next));
+      reset.missing < reset.next ? " any more: retention deleted it" : "",
+      "; resuming at ", reset.next));
 }
 
 // The partitions of the topic that are wanted, and where each ends now.
 absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
     Context& context, const broker::ClientOptions& client,
     const ConsumeOptions& options) {
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
+  ASSIGN_OR_RETURN(
+      const auto admin,
       broker::Admin::Create(
-          client, absl::ToInt64Milliseconds(context.timeout(kPatience)));
-  if (!admin.ok()) return admin.status();
+          client, absl::ToInt64Milliseconds(context.timeout(kPatience))));
   Progress progress(context.console(), "waiting for a broker");
-  const absl::StatusOr<broker::MetadataView> view = (*admin)->Metadata();
-  if (!view.ok()) return view.status();
-  const auto topic = view->image.topics.find(options.topic);
-  if (topic == view->image.topics.end()) {
-    return broker::BrokerError(
-        broker::ErrorKind::kNoTopic,
-        absl::StrCat("there is no topic ", options.topic));
-  }
-  const auto count = static_cast<int32_t>(topic->second.partitions.size());
-  if (options.partition.value_or(0) >= count) {
-    return UsageError(absl::StrCat("topic ", options.topic, " has ", count,
-                                   " partitions, from 0 on; there is no ",
-                                   *options.partition));
-  }
+  ASSIGN_OR_RETURN(const broker::MetadataView view, admin->Metadata());
+  ASSIGN_OR_RETURN(const auto topic, FindTopic(view, options.topic));
+  ASSIGN_OR_RETURN(const auto partitions,
+                   SelectPartitions(options.topic, topic, options.partition));
   std::map<TopicPartition, int64_t> ends;
-  for (int32_t p = 0; p < count; ++p) {
-    if (options.partition && *options.partition != p) continue;
-    const TopicPartition partition = {options.topic, p};
+  for (const TopicPartition& partition : partitions) {
     int64_t end = 0;
     if (options.until_end) {
       progress.Update(
           absl::StrCat("waiting for the leader of ", ToString(partition)));
       const absl::StatusOr<int64_t> found =
-          (*admin)->ListOffset(partition, broker::OffsetAt::kLatest);
+          admin->ListOffset(partition, broker::OffsetAt::kLatest);
       if (!found.ok()) return PartitionError(found.status(), options.topic);
       end = *found;
     }
@@ -161,8 +149,8 @@ class Patience {
     if (absl::Now() - since_ < limit_) return absl::OkStatus();
     if (!is_outside) return PartitionError(obstacle, options_.topic);
     return WithHint(obstacle,
-                    "a group needs the controller, and that the ensemble: look "
-                    "at quorate controller show and quorate status");
+                    "a group needs the controller, which needs the ensemble: "
+                    "check quorate controller show and quorate status");
   }
 
  private:
@@ -193,8 +181,7 @@ absl::Status GiveBack(broker::Consumer& consumer,
   std::set<TopicPartition> given_back;
   for (const broker::ConsumedRecord& record : records) {
     if (!given_back.insert(record.partition).second) continue;
-    const absl::Status sought = consumer.Seek(record.partition, record.offset);
-    if (!sought.ok()) return sought;
+    RETURN_IF_ERROR(consumer.Seek(record.partition, record.offset));
   }
   return absl::OkStatus();
 }
@@ -207,20 +194,15 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
   Patience patience(context, options);
   int64_t count = 0;
   while (!interrupt.HasCome() && count < options.max) {
-    const absl::StatusOr<std::vector<broker::ConsumedRecord>> records =
-        consumer.Poll(kPollMs);
-    if (!records.ok()) return records.status();
+    ASSIGN_OR_RETURN(const std::vector<broker::ConsumedRecord> records,
+                     consumer.Poll(kPollMs));
     if (!IsStillRead(console.out)) break;
-    const absl::Status waited =
-        patience.Look(console, consumer, !records->empty());
-    if (!waited.ok()) return waited;
-    for (size_t i = 0; i < records->size(); ++i) {
-      const broker::ConsumedRecord& record = (*records)[i];
+    RETURN_IF_ERROR(patience.Look(console, consumer, !records.empty()));
+    for (size_t i = 0; i < records.size(); ++i) {
+      const broker::ConsumedRecord& record = records[i];
       const auto end = ends.find(record.partition);
       if (count == options.max) {
-        const absl::Status given =
-            GiveBack(consumer, std::span(*records).subspan(i));
-        if (!given.ok()) return given;
+        RETURN_IF_ERROR(GiveBack(consumer, std::span(records).subspan(i)));
         break;
       }
       // What stands behind the end came later; a group reads it all the same.
@@ -233,7 +215,7 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
     }
     console.out << std::flush;
     if (!console.out) {
-      (void)GiveBack(consumer, *records);
+      (void)GiveBack(consumer, records);
       break;  // the program tells of it
     }
     if (!options.until_end || !IsAtEnd(consumer, ends)) continue;
@@ -246,19 +228,17 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
   return absl::OkStatus();
 }
 
-absl::Status Run(Context& context, const ConsumeOptions& options,
-                 const std::vector<std::string>& brokers) {
+absl::Status Run(Context& context, const ConsumeOptions& options) {
   if (!options.group.empty() && options.partition) {
-    return UsageError("a group shares all partitions: leave out --partition");
+    return UsageError(
+        "--partition cannot be combined with --group, whose members share all "
+        "partitions");
   }
-  absl::StatusOr<broker::ClientOptions> client =
-      BrokerClientOptions(context, brokers);
-  if (!client.ok()) return client.status();
-  const absl::StatusOr<std::map<TopicPartition, int64_t>> ends =
-      Ends(context, *client, options);
-  if (!ends.ok()) return ends.status();
+  ASSIGN_OR_RETURN(broker::ClientOptions client,
+                   BrokerClientOptions(context, context.options().brokers));
+  ASSIGN_OR_RETURN(const auto ends, Ends(context, client, options));
   broker::ConsumerOptions consumer_options;
-  consumer_options.client = *std::move(client);
+  consumer_options.client = std::move(client);
   consumer_options.group = options.group;
   if (!options.group.empty()) consumer_options.topics = {options.topic};
   consumer_options.max_records =
@@ -275,18 +255,16 @@ absl::Status Run(Context& context, const ConsumeOptions& options,
   consumer_options.is_processed = [&interrupt] {
     return AwaitReader(STDOUT_FILENO, interrupt);
   };
-  absl::StatusOr<std::unique_ptr<broker::Consumer>> consumer =
-      broker::Consumer::Create(std::move(consumer_options));
-  if (!consumer.ok()) return consumer.status();
+  ASSIGN_OR_RETURN(auto consumer,
+                   broker::Consumer::Create(std::move(consumer_options)));
   if (options.group.empty()) {
     std::map<TopicPartition, std::optional<int64_t>> partitions;
-    for (const auto& [partition, end] : *ends) partitions[partition];
-    const absl::Status assigned = (*consumer)->Assign(partitions);
-    if (!assigned.ok()) return assigned;
+    for (const auto& [partition, end] : ends) partitions[partition];
+    RETURN_IF_ERROR(consumer->Assign(partitions));
   }
   const absl::Status read =
-      ReadAll(context, options, **consumer, *ends, interrupt);
-  const absl::Status closed = (*consumer)->Close();
+      ReadAll(context, options, *consumer, ends, interrupt);
+  const absl::Status closed = consumer->Close();
   return read.ok() ? closed : read;
 }
 
@@ -294,29 +272,26 @@ absl::Status Run(Context& context, const ConsumeOptions& options,
 
 void AddConsumeVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ConsumeOptions>();
-  Verb verb = line.AddVerb(
-      "consume", "print the values of a topic's records, a line each");
-  verb.Positional("TOPIC", &options->topic, "what to read")
+  Verb verb =
+      AddBrokerCommand(line.global(), context, "consume",
+                       "print the values of a topic's records, one per line");
+  verb.Positional("TOPIC", &options->topic, "the topic to read")
       .Option("--group", &options->group, "G",
-              "as a member of this group, whose offsets are committed")
-      .Option(
-          "--from", Choice{&options->from, {"earliest", "latest"}}, "WHERE",
-          "where nothing is committed, or retention has passed it: earliest "
-          "(default) or latest")
+              "join this consumer group and commit its offsets")
+      .Option("--from", Choice{&options->from, {"earliest", "latest"}}, "WHERE",
+              "where to start if no offset is committed or retention has "
+              "deleted it: earliest (default) or latest")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
-              "only this one")
+              "only this partition")
       .Option("--max", Number{&options->max, 1, kEndless}, "N",
-              "end after so many records")
+              "stop after N records")
       .Flag("--until-end", &options->until_end,
-            "end behind the last record that is there now")
+            "stop at the current end of the topic")
       .Option("--key-separator", &options->key_separator, "TEXT",
-              "print keys too, before it")
+              "print each key and this separator before the value")
       .Example("quorate consume orders --until-end")
-      .Example("quorate consume orders --group billing --max 100 --json");
-  const BrokerLists brokers = AddBrokersOption(verb);
-  verb.Does([options, brokers, &context] {
-    return Run(context, *options, *brokers);
-  });
+      .Example("quorate consume orders --group billing --max 100 --json")
+      .Does([options, &context] { return Run(context, *options); });
 }
 
 }  // namespace quorate::tools

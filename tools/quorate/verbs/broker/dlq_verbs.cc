@@ -18,7 +18,7 @@
 #include "broker/client/producer.h"
 #include "broker/dlq/replay.h"
 #include "broker/record/record_batch.h"
-#include "coord/client/error.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
@@ -28,9 +28,9 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
-#include "tools/quorate/verbs/broker/client_verbs.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 #include "tools/quorate/verbs/broker/record_json.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
@@ -52,13 +52,12 @@ absl::StatusOr<std::unique_ptr<LetterStore>> Open(const Context& context,
                                                   const DlqOptions& options) {
   if (options.spool.empty() == options.queue.empty()) {
     return UsageError(
-        "which letters? Give --spool FILE, or --queue TOPIC@HOST:PORT,...");
+        "pass exactly one of --spool FILE and --queue TOPIC@HOST:PORT,...");
   }
   if (!options.spool.empty()) return OpenSpoolStore(options.spool);
-  const absl::StatusOr<LetterQueue> queue =
-      ParseLetterQueue(context, options.queue);
-  if (!queue.ok()) return queue.status();
-  return MakeTopicStore(queue->client, queue->topic);
+  ASSIGN_OR_RETURN(const LetterQueue queue,
+                   ParseLetterQueue(context, options.queue));
+  return MakeTopicStore(queue.client, queue.topic);
 }
 
 std::string StateOf(const StoredLetter& stored) {
@@ -102,15 +101,14 @@ Json JsonOf(const StoredLetter& stored) {
 }
 
 absl::Status RunList(Context& context, const DlqOptions& options) {
-  const auto store = Open(context, options);
-  if (!store.ok()) return store.status();
+  ASSIGN_OR_RETURN(const auto store, Open(context, options));
   const Console& console = context.console();
   Table table({"ID", "STATE", "TOPIC", "KEY", "CAUSE", "ATTEMPTS", "FIRST",
                "LAST", "VALUE"});
   LetterFilter filter = options.filter;
   filter.done = options.all;
   const absl::Status listed =
-      (*store)->List(filter, [&](const StoredLetter& stored) {
+      store->List(filter, [&](const StoredLetter& stored) {
         if (console.json) {
           console.out << Dump(JsonOf(stored)) << "\n";
           return;
@@ -124,14 +122,13 @@ absl::Status RunList(Context& context, const DlqOptions& options) {
       });
   if (!listed.ok()) return listed;
   if (!console.json) {
-    const absl::StatusOr<LetterCounts> counts = (*store)->Count();
-    if (!counts.ok()) return counts.status();
+    ASSIGN_OR_RETURN(const LetterCounts counts, store->Count());
     table.Print(console);
     std::string remark =
-        absl::StrCat(counts->waiting, " waiting, ", counts->done, " done");
-    if (counts->bytes) {
+        absl::StrCat(counts.waiting, " waiting, ", counts.done, " done");
+    if (counts.bytes) {
       absl::StrAppend(&remark, ", ",
-                      FormatBytes(static_cast<uint64_t>(*counts->bytes)),
+                      FormatBytes(static_cast<uint64_t>(*counts.bytes)),
                       " in all");
     }
     console.Remark(remark);
@@ -141,19 +138,17 @@ absl::Status RunList(Context& context, const DlqOptions& options) {
 }
 
 absl::Status RunShow(Context& context, const DlqOptions& options) {
-  const auto store = Open(context, options);
-  if (!store.ok()) return store.status();
-  const absl::StatusOr<StoredLetter> stored = (*store)->Get(options.id);
-  if (!stored.ok()) return stored.status();
+  ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(const StoredLetter stored, store->Get(options.id));
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump(JsonOf(*stored)) << std::endl;
+    console.Print(JsonOf(stored));
     return absl::OkStatus();
   }
-  const broker::DeadLetter& letter = stored->letter;
+  const broker::DeadLetter& letter = stored.letter;
   std::vector<std::pair<std::string, std::string>> pairs = {
-      {"id", stored->id},
-      {"state", StateOf(*stored)},
+      {"id", stored.id},
+      {"state", StateOf(stored)},
       {"message id", letter.message_id},
       {"topic", letter.topic},
       {"partition",
@@ -163,9 +158,9 @@ absl::Status RunShow(Context& context, const DlqOptions& options) {
       {"attempts", absl::StrCat(letter.attempts)},
       {"first", FormatTime(letter.first_ms)},
       {"last", FormatTime(letter.last_ms)}};
-  if (stored->spooled) {
+  if (stored.spooled) {
     pairs.push_back(
-        {"replays that failed", absl::StrCat(stored->spooled->replays)});
+        {"replays that failed", absl::StrCat(stored.spooled->replays)});
   }
   if (letter.sequence >= 0) {
     pairs.push_back({"sequence", absl::StrCat(letter.sequence, " of producer ",
@@ -185,31 +180,15 @@ absl::Status RunShow(Context& context, const DlqOptions& options) {
   }
   pairs.push_back({"value", Printable(letter.record.value)});
   PrintPairs(console, pairs);
-  console.out << std::flush;
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
-    const Context& context, const DlqOptions& options,
-    const std::vector<std::string>& brokers) {
-  absl::StatusOr<broker::ClientOptions> client =
-      BrokerClientOptions(context, brokers);
-  if (!client.ok()) return client.status();
-  broker::ProducerOptions producer;
-  producer.client = *std::move(client);
-  producer.limits.delivery_timeout_ms =
-      absl::ToInt64Milliseconds(options.delivery_timeout);
-  producer.limits.request_timeout_ms = std::min(
-      producer.limits.request_timeout_ms, producer.limits.delivery_timeout_ms);
-  return broker::Producer::Create(std::move(producer));
-}
-
-absl::Status RunReplay(Context& context, const DlqOptions& options,
-                       const std::vector<std::string>& brokers) {
-  const auto store = Open(context, options);
-  if (!store.ok()) return store.status();
-  const auto producer = NewProducer(context, options, brokers);
-  if (!producer.ok()) return producer.status();
+absl::Status RunReplay(Context& context, const DlqOptions& options) {
+  ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(broker::ProducerOptions producer_options,
+                   NewProducerOptions(context, options.delivery_timeout));
+  ASSIGN_OR_RETURN(const auto producer,
+                   broker::Producer::Create(std::move(producer_options)));
   const Interrupt interrupt;
   absl::StatusOr<broker::ReplayResult> result = broker::ReplayResult();
   {
@@ -219,74 +198,61 @@ absl::Status RunReplay(Context& context, const DlqOptions& options,
     replay.on_progress = [&progress](int64_t done, int64_t failed) {
       progress.Update(absl::StrCat(done, " sent, ", failed, " failed"));
     };
-    result = (*store)->Replay(**producer, options.filter, replay);
+    result = store->Replay(*producer, options.filter, replay);
   }
   if (!result.ok()) return result.status();
-  const absl::StatusOr<LetterCounts> counts = (*store)->Count();
-  if (!counts.ok()) return counts.status();
+  ASSIGN_OR_RETURN(const LetterCounts counts, store->Count());
   const Console& console = context.console();
-  if (console.json) {
-    console.out << Dump({{"done", result->done},
-                         {"failed", result->failed},
-                         {"interrupted", result->stopped},
-                         {"waiting", counts->waiting}})
-                << std::endl;
-  } else {
-    console.out << result->done << " sent again, " << result->failed
-                << " failed" << (result->stopped ? ", interrupted" : "") << "; "
-                << counts->waiting << " wait\n"
-                << std::flush;
-  }
+  console.Print(
+      {{"done", result->done},
+       {"failed", result->failed},
+       {"interrupted", result->stopped},
+       {"waiting", counts.waiting}},
+      absl::StrCat(result->done, " sent again, ", result->failed, " failed",
+                   (result->stopped ? ", interrupted" : ""), "; ",
+                   counts.waiting, " waiting"));
   if (result->failed == 0) return absl::OkStatus();
-  client::ErrorInfo info;
-  info.kind = "NotDelivered";
-  return client::MakeError(
-      absl::StatusCode::kAborted,
-      absl::StrCat(result->failed,
-                   " letters could not be delivered, and wait "
-                   "on; the first: ",
-                   KindOf(result->first_failure), ": ",
-                   std::string(result->first_failure.message())),
-      info);
+  return KindError(absl::StatusCode::kAborted, "NotDelivered",
+                   absl::StrCat(result->failed,
+                                " dead letters could not be delivered and are "
+                                "still waiting; the first error: ",
+                                KindOf(result->first_failure), ": ",
+                                result->first_failure.message()));
 }
 
 absl::Status RunDrop(Context& context, const DlqOptions& options) {
   if (!options.id.empty() + options.all + options.done != 1) {
     return UsageError(
-        "what to drop? Give an ID, or --done for those that were replayed, or "
-        "--all for those that wait, too");
+        "pass exactly one of an ID, --done (replayed dead letters) and --all "
+        "(including waiting ones)");
   }
-  const auto store = Open(context, options);
-  if (!store.ok()) return store.status();
+  ASSIGN_OR_RETURN(const auto store, Open(context, options));
   int64_t dropped = 1;
   if (!options.id.empty()) {
-    const absl::Status status = (*store)->DropOne(options.id);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(store->DropOne(options.id));
   } else {
-    const absl::StatusOr<int64_t> count =
-        (*store)->Drop(options.filter, options.all);
-    if (!count.ok()) return count.status();
-    dropped = *count;
+    ASSIGN_OR_RETURN(const int64_t count,
+                     store->Drop(options.filter, options.all));
+    dropped = count;
   }
-  const Console& console = context.console();
-  if (console.json) {
-    console.out << Dump({{"dropped", dropped}}) << std::endl;
-  } else {
-    console.out << "dropped " << dropped << "\n" << std::flush;
-  }
+  context.console().Print({{"dropped", dropped}},
+                          absl::StrCat("dropped ", dropped));
   return absl::OkStatus();
 }
 
 void AddStore(Verb& verb, DlqOptions& options) {
-  verb.Option("--spool", &options.spool, "FILE", "the letters of this file");
-  verb.Option("--queue", &options.queue, "TOPIC@HOST:PORT,...",
-              "the letters of this topic, of the cluster of these brokers");
+  verb.Option("--spool", &options.spool, "FILE",
+              "use the dead letters in this spool file");
+  verb.Option(
+      "--queue", &options.queue, "TOPIC@HOST:PORT,...",
+      "use the dead letters in this topic, on the cluster of these brokers");
 }
 
 void AddFilter(Verb& verb, DlqOptions& options) {
-  verb.Option("--topic", &options.filter.topic, "TOPIC", "only of this topic");
+  verb.Option("--topic", &options.filter.topic, "TOPIC",
+              "only dead letters addressed to this topic");
   verb.Option("--group", &options.filter.group, "G",
-              "only those that this group could not process");
+              "only dead letters that this group could not process");
 }
 
 }  // namespace
@@ -294,49 +260,48 @@ void AddFilter(Verb& verb, DlqOptions& options) {
 void AddDlqVerbs(CommandLine& line, Context& context) {
   auto options = std::make_shared<DlqOptions>();
   Verb dlq = line.AddVerb("dlq",
-                          "messages that could not be delivered: dead letters, "
+                          "manage dead letters: undeliverable messages stored "
                           "in a file or a topic");
-  Verb list = dlq.AddVerb("list", "the letters that wait");
+  Verb list = dlq.AddVerb(
+      "list", "list the dead letters that are waiting to be replayed");
   AddStore(list, *options);
   AddFilter(list, *options);
-  list.Flag("--all", &options->all, "also those that were replayed")
+  list.Flag("--all", &options->all, "also list replayed dead letters")
       .Option("--limit", Number{&options->filter.limit, 1, kEndless}, "N",
-              "at most so many")
+              "at most N dead letters")
       .Example("quorate dlq list --spool orders.spool")
       .Example("quorate dlq list --queue dead@10.0.1.1:7500 --all")
       .Does([options, &context] { return RunList(context, *options); });
 
-  Verb show = dlq.AddVerb("show", "all of one letter");
-  show.Positional("ID", &options->id, "as list shows it");
+  Verb show = dlq.AddVerb("show", "print one dead letter in full");
+  show.Positional("ID", &options->id, "the id shown by dlq list");
   AddStore(show, *options);
   show.Example("quorate dlq show 17 --spool orders.spool")
       .Does([options, &context] { return RunShow(context, *options); });
 
-  Verb replay = dlq.AddVerb(
-      "replay",
-      "send the letters that wait again; each is marked once acknowledged, so "
-      "it can be cut short and run again");
+  Verb replay = AddBrokerCommand(
+      dlq, context, "replay",
+      "resend the waiting dead letters. Each is marked as done once "
+      "acknowledged, so the command can be interrupted and run again");
   AddStore(replay, *options);
   AddFilter(replay, *options);
   replay.Option("--limit", Number{&options->filter.limit, 1, kEndless}, "N",
-                "at most so many");
+                "at most N dead letters");
   replay.Option("--to", &options->to_topic, "TOPIC",
-                "to this topic; else each to its own");
+                "send to this topic (default: each message's original topic)");
   replay.Option("--delivery-timeout", &options->delivery_timeout, "TIME",
-                "how long each is tried (default 30s)");
-  const BrokerLists brokers = AddBrokersOption(replay);
+                "how long to retry each message (default 30s)");
   replay.Example("quorate dlq replay --spool orders.spool")
       .Example("quorate dlq replay --queue dead@10.0.1.1:7500 --limit 100")
-      .Does([options, brokers, &context] {
-        return RunReplay(context, *options, *brokers);
-      });
+      .Does([options, &context] { return RunReplay(context, *options); });
 
-  Verb drop = dlq.AddVerb("drop", "remove letters for good");
-  drop.OptionalPositional("ID", &options->id, "as list shows it");
+  Verb drop = dlq.AddVerb("drop", "delete dead letters permanently");
+  drop.OptionalPositional("ID", &options->id, "the id shown by dlq list");
   AddStore(drop, *options);
   AddFilter(drop, *options);
-  drop.Flag("--done", &options->done, "those that were replayed")
-      .Flag("--all", &options->all, "all, those that wait too")
+  drop.Flag("--done", &options->done, "delete the replayed dead letters")
+      .Flag("--all", &options->all,
+            "delete all dead letters, including waiting ones")
       .Example("quorate dlq drop --done --spool orders.spool")
       .Example("quorate dlq drop 0/17 --queue dead@10.0.1.1:7500")
       .Does([options, &context] { return RunDrop(context, *options); });

@@ -18,9 +18,9 @@
 #include "broker/client/admin.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
-#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
@@ -58,26 +58,21 @@ std::string Text(const std::optional<int64_t>& number) {
 // Groups' names are made as topics' are.
 absl::Status CheckName(const std::string& name) {
   if (broker::CheckTopicName(name).ok()) return absl::OkStatus();
-  return UsageError(absl::StrCat(
-      "a group's name is 1 to 200 of letters, digits, '.', '_' and '-'; found "
-      "\"",
-      Printable(name, 100), "\""));
+  return UsageError(
+      absl::StrCat("a group name must be 1 to 200 letters, digits, '.', '_' "
+                   "and '-'; found \"",
+                   Printable(name, 100), "\""));
 }
 
-absl::Status RunList(Context& context, const std::vector<std::string>& lists) {
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<std::vector<std::string>> groups = [&] {
-    const Progress progress(context.console(), "waiting for the controller");
-    return (*admin)->ListGroups();
-  }();
-  if (!groups.ok()) return groups.status();
+absl::Status RunList(Context& context) {
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  ASSIGN_OR_RETURN(const std::vector<std::string> groups,
+                   WithProgress(context.console(), "waiting for the controller",
+                                [&] { return admin->ListGroups(); }));
   const Console& console = context.console();
-  for (const std::string& group : *groups) {
-    console.out << (console.json ? Dump({{"group", group}}) : group) << "\n";
+  for (const std::string& group : groups) {
+    console.Print({{"group", group}}, group);
   }
-  console.out << std::flush;
   return absl::OkStatus();
 }
 
@@ -114,18 +109,17 @@ absl::StatusOr<std::map<TopicPartition, Progressed>> ProgressOf(
   for (const auto& [partition, offset] : group.offsets) {
     progress[partition].committed = offset;
   }
-  const absl::StatusOr<broker::MetadataView> view = admin.Metadata();
-  if (!view.ok()) return view.status();
+  ASSIGN_OR_RETURN(const broker::MetadataView view, admin.Metadata());
   // Where nothing is committed there is all to be read.
   std::set<std::string> topics;
   for (const auto& [where, entry] : progress) topics.insert(where.topic);
   for (const std::string& topic : topics) {
-    const auto found = view->image.topics.find(topic);
-    if (found == view->image.topics.end()) continue;
+    const auto found = view.image.topics.find(topic);
+    if (found == view.image.topics.end()) continue;
     const auto count = static_cast<int32_t>(found->second.partitions.size());
     for (int32_t p = 0; p < count; ++p) progress[{topic, p}];
   }
-  FindBounds(admin, view->image, progress);
+  FindBounds(admin, view.image, progress);
   return progress;
 }
 
@@ -152,7 +146,7 @@ void PrintJson(const Console& console, const std::string& name,
     if (entry.lag()) item["lag"] = *entry.lag();
     json["partitions"].push_back(std::move(item));
   }
-  console.out << Dump(json) << std::endl;
+  console.Print(json);
 }
 
 void PrintText(const Console& console, const std::string& name,
@@ -184,28 +178,21 @@ void PrintText(const Console& console, const std::string& name,
   console.out << std::flush;
 }
 
-absl::Status RunDescribe(Context& context, const std::string& name,
-                         const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(name);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  absl::StatusOr<broker::GroupView> group = broker::GroupView();
-  absl::StatusOr<std::map<TopicPartition, Progressed>> progress =
-      std::map<TopicPartition, Progressed>();
+absl::Status RunDescribe(Context& context, const std::string& name) {
+  RETURN_IF_ERROR(CheckName(name));
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  broker::GroupView group;
+  std::map<TopicPartition, Progressed> progress;
   {
     const Progress waiting(context.console(), "waiting for the controller");
-    group = (*admin)->DescribeGroup(name);
-    if (!group.ok()) return group.status();
-    progress = ProgressOf(**admin, *group);
-    if (!progress.ok()) return progress.status();
+    ASSIGN_OR_RETURN(group, admin->DescribeGroup(name));
+    ASSIGN_OR_RETURN(progress, ProgressOf(*admin, group));
   }
   const Console& console = context.console();
   if (console.json) {
-    PrintJson(console, name, *group, *progress);
+    PrintJson(console, name, group, progress);
   } else {
-    PrintText(console, name, *group, *progress);
+    PrintText(console, name, group, progress);
   }
   return absl::OkStatus();
 }
@@ -236,29 +223,13 @@ absl::StatusOr<int64_t> OffsetFor(broker::Admin& admin,
   return *options.offset;
 }
 
-absl::StatusOr<broker::TopicState> FindTopic(broker::Admin& admin,
-                                             const std::string& name) {
-  const absl::StatusOr<broker::MetadataView> view = admin.Metadata();
-  if (!view.ok()) return view.status();
-  const auto topic = view->image.topics.find(name);
-  if (topic != view->image.topics.end()) return topic->second;
-  return broker::BrokerError(broker::ErrorKind::kNoTopic,
-                             absl::StrCat("there is no topic ", name));
-}
-
 absl::StatusOr<std::map<TopicPartition, int64_t>> OffsetsFor(
     broker::Admin& admin, const broker::TopicState& topic,
     const ResetOptions& options) {
-  const auto count = static_cast<int32_t>(topic.partitions.size());
-  if (options.partition.value_or(0) >= count) {
-    return UsageError(absl::StrCat("topic ", options.topic, " has ", count,
-                                   " partitions, from 0 on; there is no ",
-                                   *options.partition));
-  }
+  ASSIGN_OR_RETURN(const auto partitions,
+                   SelectPartitions(options.topic, topic, options.partition));
   std::map<TopicPartition, int64_t> offsets;
-  for (int32_t p = 0; p < count; ++p) {
-    if (options.partition.value_or(p) != p) continue;
-    const TopicPartition where = {options.topic, p};
+  for (const TopicPartition& where : partitions) {
     const absl::StatusOr<int64_t> offset = OffsetFor(admin, where, options);
     if (!offset.ok()) return PartitionError(offset.status(), options.topic);
     offsets[where] = *offset;
@@ -266,46 +237,34 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> OffsetsFor(
   return offsets;
 }
 
-absl::Status RunReset(Context& context, ResetOptions options,
-                      const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(options.group);
-  if (!valid.ok()) return valid;
+absl::Status RunReset(Context& context, ResetOptions options) {
+  RETURN_IF_ERROR(CheckName(options.group));
   if (int64_t offset = 0; absl::SimpleAtoi(options.to, &offset)) {
     options.offset = offset;
   } else if (options.to != "earliest" && options.to != "latest") {
-    return UsageError(absl::StrCat(
-        "where to? Give --to earliest, latest or an offset; found \"",
-        Printable(options.to), "\""));
+    return UsageError(
+        absl::StrCat("--to: expected earliest, latest or an offset; found \"",
+                     Printable(options.to), "\""));
   }
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  absl::StatusOr<std::map<TopicPartition, int64_t>> offsets =
-      std::map<TopicPartition, int64_t>();
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  std::map<TopicPartition, int64_t> offsets;
   {
     const Progress waiting(context.console(), "waiting for the brokers");
-    const absl::StatusOr<broker::TopicState> topic =
-        FindTopic(**admin, options.topic);
-    if (!topic.ok()) return topic.status();
-    offsets = OffsetsFor(**admin, *topic, options);
-    if (!offsets.ok()) return offsets.status();
-    const absl::Status committed = (*admin)->CommitOffsets(
-        options.group, *offsets, {{options.topic, topic->topic_id}},
-        /*rewind=*/true);
-    if (!committed.ok()) return committed;
+    ASSIGN_OR_RETURN(const broker::MetadataView view, admin->Metadata());
+    ASSIGN_OR_RETURN(const auto topic, FindTopic(view, options.topic));
+    ASSIGN_OR_RETURN(offsets, OffsetsFor(*admin, topic, options));
+    RETURN_IF_ERROR(admin->CommitOffsets(options.group, offsets,
+                                         {{options.topic, topic.topic_id}},
+                                         /*rewind=*/true));
   }
   const Console& console = context.console();
-  for (const auto& [where, offset] : *offsets) {
-    if (console.json) {
-      console.out << Dump({{"group", options.group},
-                           {"topic", where.topic},
-                           {"partition", where.partition},
-                           {"committed", offset}})
-                  << "\n";
-    } else {
-      console.out << options.group << " goes on in " << ToString(where)
-                  << " at " << offset << "\n";
-    }
+  for (const auto& [where, offset] : offsets) {
+    console.Print({{"group", options.group},
+                   {"topic", where.topic},
+                   {"partition", where.partition},
+                   {"committed", offset}},
+                  absl::StrCat(options.group, " resumes ", ToString(where),
+                               " at ", offset));
   }
   console.out << std::flush;
   return absl::OkStatus();
@@ -313,69 +272,45 @@ absl::Status RunReset(Context& context, ResetOptions options,
 
 void AddReset(Verb& group, Context& context) {
   auto options = std::make_shared<ResetOptions>();
-  Verb verb = group.AddVerb(
-      "reset", "set where a group without members goes on in a topic");
-  const BrokerLists lists = AddBrokersOption(verb);
+  Verb verb = AddBrokerCommand(group, context, "reset",
+                               "set a group's committed offsets for a topic; "
+                               "the group must have no members");
   verb.Positional("GROUP", &options->group, "the group")
       .Positional("TOPIC", &options->topic, "the topic")
       .Option("--to", &options->to, "WHERE", "earliest, latest or an offset")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
-              "only this one")
+              "only this partition")
       .Example("quorate group reset billing orders --to earliest")
       .Example("quorate group reset billing orders --partition 2 --to 1700")
-      .Does([options, lists, &context] {
-        return RunReset(context, *options, *lists);
-      });
+      .Does([options, &context] { return RunReset(context, *options); });
 }
 
-absl::Status RunDelete(Context& context, const std::string& name,
-                       const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(name);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  const absl::Status status = [&] {
-    const Progress progress(context.console(), "waiting for the controller");
-    return (*admin)->DeleteGroup(name);
-  }();
-  if (!status.ok()) return status;
-  const Console& console = context.console();
-  if (console.json) {
-    console.out << Dump({{"group", name}, {"done", "deleted"}}) << std::endl;
-  } else {
-    console.out << "deleted " << name << std::endl;
-  }
+absl::Status RunDelete(Context& context, const std::string& name) {
+  RETURN_IF_ERROR(CheckName(name));
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  RETURN_IF_ERROR(WithProgress(context.console(), "waiting for the controller",
+                               [&] { return admin->DeleteGroup(name); }));
+  context.console().Print({{"group", name}, {"done", "deleted"}},
+                          absl::StrCat("deleted ", name));
   return absl::OkStatus();
-}
-
-// A verb with the name of a group alone.
-void AddNamed(Verb& group, Context& context, const std::string& name,
-              const std::string& help,
-              absl::Status (*run)(Context&, const std::string&,
-                                  const std::vector<std::string>&)) {
-  auto id = std::make_shared<std::string>();
-  Verb verb = group.AddVerb(name, help);
-  const BrokerLists lists = AddBrokersOption(verb);
-  verb.Positional("NAME", id.get(), "the group")
-      .Example(absl::StrCat("quorate group ", name, " billing"))
-      .Does([id, lists, run, &context] { return run(context, *id, *lists); });
 }
 
 }  // namespace
 
 void AddGroupVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("group", "groups of consumers");
-  Verb list = group.AddVerb("list", "print the groups");
-  const BrokerLists lists = AddBrokersOption(list);
-  list.Example("quorate group list").Does([lists, &context] {
-    return RunList(context, *lists);
-  });
-  AddNamed(group, context, "describe",
-           "print a group's members, and how far it has come", RunDescribe);
+  Verb group =
+      line.AddVerb("group", "inspect, reset and delete consumer groups");
+  AddBrokerCommand(group, context, "list", "list the consumer groups")
+      .Example("quorate group list")
+      .Does([&context] { return RunList(context); });
+  AddNamedBrokerCommand(group, context, "group", "describe",
+                        "print a group's members, committed offsets and lag",
+                        RunDescribe);
   AddReset(group, context);
-  AddNamed(group, context, "delete",
-           "delete a group without members, with its offsets", RunDelete);
+  AddNamedBrokerCommand(
+      group, context, "group", "delete",
+      "delete a group and its offsets; the group must have no members",
+      RunDelete);
 }
 
 }  // namespace quorate::tools

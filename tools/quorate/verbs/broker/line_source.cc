@@ -15,6 +15,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -81,8 +82,7 @@ absl::StatusOr<std::optional<std::string>> LineSource::Next() {
     }
     if (at_end_ || interrupted_) break;
     const size_t waiting = buffer_.size() - begin_;
-    const absl::StatusOr<bool> more = Fill();
-    if (!more.ok()) return more.status();
+    RETURN_IF_ERROR(Fill().status());
     searched = begin_ + waiting;
     if (interrupted_) return std::optional<std::string>();
   }

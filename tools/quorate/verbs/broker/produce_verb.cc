@@ -1,6 +1,5 @@
 // produce
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -21,7 +20,7 @@
 #include "broker/client/producer_core.h"
 #include "broker/dlq/spool.h"
 #include "broker/dlq/topic_dlq.h"
-#include "coord/client/error.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
@@ -31,8 +30,8 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
-#include "tools/quorate/verbs/broker/client_verbs.h"
 #include "tools/quorate/verbs/broker/line_source.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
@@ -116,31 +115,30 @@ broker::Message MessageOf(const ProduceOptions& options, std::string line) {
 std::string ProgressText(const broker::ProducerStats& stats) {
   return absl::StrCat(stats.acknowledged, " acknowledged, ",
                       stats.dead_lettered, " dead letters, ", stats.failed,
-                      " failed, ", stats.unsettled, " under way");
+                      " failed, ", stats.unsettled, " in flight");
 }
 
 // The error that tells that not all was acknowledged.
 absl::Status Verdict(const ProduceOptions& options, int64_t dead,
                      int64_t failed, const absl::Status& first_failure) {
   if (dead == 0 && failed == 0) return absl::OkStatus();
-  client::ErrorInfo info;
-  info.kind = failed > 0 ? "NotDelivered" : "DeadLettered";
+
   std::string text;
   if (failed > 0) {
     absl::StrAppend(&text, failed,
-                    " messages were neither acknowledged nor "
-                    "kept as dead letters; the first: ",
-                    KindOf(first_failure), ": ",
-                    std::string(first_failure.message()));
+                    " messages were neither acknowledged nor kept as dead "
+                    "letters; the first error: ",
+                    KindOf(first_failure), ": ", first_failure.message());
   }
   if (dead > 0) {
-    absl::StrAppend(&text, text.empty() ? "" : "; ", dead,
-                    " messages are dead letters; to send them again: quorate "
-                    "dlq replay ",
-                    options.dlq.empty() ? "--queue " : "--spool ", options.dlq,
-                    options.dlq_topic);
+    absl::StrAppend(
+        &text, text.empty() ? "" : "; ", dead,
+        " messages are dead letters; to send them again: quorate dlq replay ",
+        options.dlq.empty() ? "--queue " : "--spool ", options.dlq,
+        options.dlq_topic);
   }
-  return client::MakeError(absl::StatusCode::kAborted, text, info);
+  return KindError(absl::StatusCode::kAborted,
+                   failed > 0 ? "NotDelivered" : "DeadLettered", text);
 }
 
 // The error that tells that Ctrl-C came before the last line. `unsent`: how
@@ -148,17 +146,15 @@ absl::Status Verdict(const ProduceOptions& options, int64_t dead,
 // read.
 absl::Status Interrupted(int64_t read, std::optional<int64_t> unsent,
                          const absl::Status& verdict) {
-  client::ErrorInfo info;
-  info.kind = "Interrupted";
   std::string text =
       unsent
           ? absl::StrCat(*unsent, " lines were not sent, only the first ", read)
-          : absl::StrCat("what follows the first ", read,
+          : absl::StrCat("the input after the first ", read,
                          " lines was not sent");
   if (!verdict.ok()) {
-    absl::StrAppend(&text, "; of these, ", std::string(verdict.message()));
+    absl::StrAppend(&text, "; of these, ", verdict.message());
   }
-  return client::MakeError(absl::StatusCode::kAborted, text, info);
+  return KindError(absl::StatusCode::kAborted, "Interrupted", text);
 }
 
 void PrintSummary(const Console& console, const broker::ProducerStats& stats,
@@ -175,7 +171,7 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
     for (const auto& [kind, count] : tally.causes()) {
       json["causes"][kind] = count;
     }
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
     return;
   }
   std::vector<std::pair<std::string, std::string>> pairs = {
@@ -188,22 +184,13 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
     pairs.push_back({absl::StrCat("  ", kind), absl::StrCat(count)});
   }
   PrintPairs(console, pairs);
-  console.out << std::flush;
 }
 
 absl::StatusOr<broker::ProducerOptions> ProducerOptionsOf(
-    const Context& context, const ProduceOptions& options,
-    const std::vector<std::string>& brokers) {
-  absl::StatusOr<broker::ClientOptions> client =
-      BrokerClientOptions(context, brokers);
-  if (!client.ok()) return client.status();
-  broker::ProducerOptions producer;
-  producer.client = *std::move(client);
+    const Context& context, const ProduceOptions& options) {
+  ASSIGN_OR_RETURN(broker::ProducerOptions producer,
+                   NewProducerOptions(context, options.delivery_timeout));
   producer.client.unsafe_no_ensemble_pin = options.unsafe_no_pin;
-  producer.limits.delivery_timeout_ms =
-      absl::ToInt64Milliseconds(options.delivery_timeout);
-  producer.limits.request_timeout_ms = std::min(
-      producer.limits.request_timeout_ms, producer.limits.delivery_timeout_ms);
   producer.limits.linger_ms = options.linger_ms;
   producer.limits.batch_bytes = static_cast<size_t>(options.batch_bytes);
   producer.max_block_ms = producer.limits.delivery_timeout_ms + kCloseSlackMs;
@@ -214,70 +201,62 @@ absl::StatusOr<broker::ProducerOptions> ProducerOptionsOf(
   }
   if (!options.dlq_topic.empty()) {
     if (!options.dlq.empty()) {
-      return UsageError("dead letters go to --dlq or --dlq-topic: give one");
+      return UsageError("pass --dlq or --dlq-topic, not both");
     }
-    absl::StatusOr<LetterQueue> queue =
-        ParseLetterQueue(context, options.dlq_topic);
-    if (!queue.ok()) return queue.status();
-    auto letters = broker::TopicDlq::Create(
-        {.client = std::move(queue->client)}, std::move(queue->topic));
-    if (!letters.ok()) return letters.status();
-    producer.dead_letters = *std::move(letters);
+    ASSIGN_OR_RETURN(LetterQueue queue,
+                     ParseLetterQueue(context, options.dlq_topic));
+    ASSIGN_OR_RETURN(auto letters, broker::TopicDlq::Create(
+                                       {.client = std::move(queue.client)},
+                                       std::move(queue.topic)));
+    producer.dead_letters = std::move(letters);
     return producer;
   }
   if (options.dlq.empty()) return producer;
-  absl::StatusOr<std::unique_ptr<broker::SpoolDlq>> spool =
-      broker::SpoolDlq::Open(options.dlq);
-  if (!spool.ok()) return spool.status();
-  producer.dead_letters = *std::move(spool);
+  ASSIGN_OR_RETURN(auto spool, broker::SpoolDlq::Open(options.dlq));
+  producer.dead_letters = std::move(spool);
   return producer;
 }
 
-absl::Status Run(Context& context, const ProduceOptions& options,
-                 const std::vector<std::string>& brokers) {
+absl::Status Run(Context& context, const ProduceOptions& options) {
   if (context.in_shell() && options.file.empty()) {
-    return UsageError("a shell reads standard input itself: give --file FILE");
+    return UsageError("the shell is reading standard input; use --file FILE");
   }
   const Interrupt interrupt;
-  absl::StatusOr<std::unique_ptr<LineSource>> lines =
-      LineSource::Open(options.file, interrupt.fd());
-  if (!lines.ok()) return lines.status();
-  absl::StatusOr<broker::ProducerOptions> producer_options =
-      ProducerOptionsOf(context, options, brokers);
-  if (!producer_options.ok()) return producer_options.status();
+  ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
+  ASSIGN_OR_RETURN(broker::ProducerOptions producer_options,
+                   ProducerOptionsOf(context, options));
   const int64_t patience_ms =
-      producer_options->limits.delivery_timeout_ms + kCloseSlackMs;
+      producer_options.limits.delivery_timeout_ms + kCloseSlackMs;
   Tally tally;  // outlives the producer
-  absl::StatusOr<std::unique_ptr<broker::Producer>> producer =
-      broker::Producer::Create(*std::move(producer_options));
-  if (!producer.ok()) return producer.status();
+  ASSIGN_OR_RETURN(auto producer,
+                   broker::Producer::Create(std::move(producer_options)));
   int64_t read = 0;
   absl::Status input;
   {
     Progress progress(context.console(), "sending");
     for (;;) {
-      absl::StatusOr<std::optional<std::string>> line = (*lines)->Next();
+      absl::StatusOr<std::optional<std::string>> line = lines->Next();
       input = line.status();
       if (!line.ok() || !line->has_value()) break;
       ++read;
       const absl::Status sent =
-          (*producer)->Send(MessageOf(options, **std::move(line)),
-                            [&tally](const broker::Delivery& delivery) {
-                              tally.OnDelivery(delivery);
-                            });
+          producer->Send(MessageOf(options, **std::move(line)),
+                         [&tally](const broker::Delivery& delivery) {
+                           tally.OnDelivery(delivery);
+                         });
       if (!sent.ok()) tally.OnRefused(sent);
       if (read % 1'000 == 0) {
-        progress.Update(ProgressText((*producer)->stats()));
+        progress.Update(ProgressText(producer->stats()));
       }
     }
     progress.Update("waiting for the last acknowledgements");
     // Whatever has no end in time becomes a dead letter, and is counted.
-    static_cast<void>((*producer)->Close(patience_ms));
+    static_cast<void>(producer->Close(patience_ms));
   }
-  const broker::ProducerStats stats = (*producer)->stats();
+  const broker::ProducerStats stats = producer->stats();
   // Ctrl-C may have come behind the last line.
   std::optional<int64_t> unsent = 0;
-  if ((*lines)->interrupted()) unsent = (*lines)->CountRest();
+  if (lines->interrupted()) unsent = lines->CountRest();
   const bool interrupted = unsent != 0;
   PrintSummary(context.console(), stats, tally, read, interrupted);
   if (!input.ok()) return input;
@@ -291,36 +270,37 @@ absl::Status Run(Context& context, const ProduceOptions& options,
 
 void AddProduceVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ProduceOptions>();
-  Verb verb = line.AddVerb(
-      "produce",
-      "send each line as a message, acknowledged by all in-sync replicas; exit "
-      "code 0 only if all were");
-  verb.Positional("TOPIC", &options->topic, "where to")
+  Verb verb =
+      AddBrokerCommand(line.global(), context, "produce",
+                       "send each input line as a message; exits with 0 only "
+                       "if all in-sync replicas acknowledged every message");
+  verb.Positional("TOPIC", &options->topic, "the topic to write to")
       .Option("--file", &options->file, "FILE",
-              "whose lines; else those of standard input")
+              "read the lines from FILE (default: standard input)")
       .Option("--key-separator", &options->key_separator, "TEXT",
-              "what stands before it in a line is the message's key")
+              "use the text before this separator as the message's key")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
-              "send all to this one; else by the key's hash, or in turns")
+              "send all messages to this partition (default: by the key's "
+              "hash, or round-robin)")
       .Option("--dlq", &options->dlq, "SPOOL",
-              "keep in this file what cannot be delivered; else it fails")
+              "store undeliverable messages in this file as dead letters "
+              "(default: they fail)")
       .Option("--dlq-topic", &options->dlq_topic, "TOPIC@HOST:PORT,...",
-              "or in this topic, best of another cluster")
+              "store dead letters in this topic instead, preferably on another "
+              "cluster")
       .Option("--delivery-timeout", &options->delivery_timeout, "TIME",
-              "how long each message is tried (default 30s)")
+              "how long to retry each message (default 30s)")
       .Option("--linger-ms", Number{&options->linger_ms, 0, 60'000}, "MS",
               "how long a batch waits for more messages (default 5)")
       .Option("--batch-bytes", Number{&options->batch_bytes, 1, kMaxBatchBytes},
-              "BYTES", "how large a batch may get (default 262144)")
-      .Flag("--unsafe-no-ensemble-pin", &options->unsafe_no_pin,
-            "believe brokers of any ensemble, to show an outage")
+              "BYTES", "maximum size of a batch (default 262144)")
+      .Flag(
+          "--unsafe-no-ensemble-pin", &options->unsafe_no_pin,
+          "UNSAFE: accept brokers of any ensemble, for demonstrating an outage")
       .Example("quorate produce orders --file /etc/services --dlq orders.spool")
       .Example("quorate produce orders --key-separator : < orders.txt")
-      .Example("quorate produce orders --dlq-topic dead@10.0.1.1:7500");
-  const BrokerLists brokers = AddBrokersOption(verb);
-  verb.Does([options, brokers, &context] {
-    return Run(context, *options, *brokers);
-  });
+      .Example("quorate produce orders --dlq-topic dead@10.0.1.1:7500")
+      .Does([options, &context] { return Run(context, *options); });
 }
 
 }  // namespace quorate::tools

@@ -15,6 +15,7 @@
 #include "broker/client/producer.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 
@@ -58,23 +59,20 @@ class SpoolStore final : public LetterStore {
     broker::SpoolFilter next = FilterOf(filter);
     for (int64_t left = filter.limit; left > 0;) {
       next.limit = std::min(kPage, left);
-      auto letters = spool_->List(next);
-      if (!letters.ok()) return letters.status();
-      if (letters->empty()) break;
-      next.after_id = letters->back().id;
-      left -= static_cast<int64_t>(letters->size());
-      for (broker::SpooledLetter& letter : *letters) {
+      ASSIGN_OR_RETURN(auto letters, spool_->List(next));
+      if (letters.empty()) break;
+      next.after_id = letters.back().id;
+      left -= static_cast<int64_t>(letters.size());
+      for (broker::SpooledLetter& letter : letters) {
         each(Stored(std::move(letter)));
       }
     }
     return absl::OkStatus();
   }
   absl::StatusOr<StoredLetter> Get(const std::string& id) override {
-    const absl::StatusOr<int64_t> number = ParseId(id);
-    if (!number.ok()) return number.status();
-    auto letter = spool_->Get(*number);
-    if (!letter.ok()) return letter.status();
-    return Stored(*std::move(letter));
+    ASSIGN_OR_RETURN(const int64_t number, ParseId(id));
+    ASSIGN_OR_RETURN(auto letter, spool_->Get(number));
+    return Stored(std::move(letter));
   }
   absl::StatusOr<broker::ReplayResult> Replay(
       broker::Producer& producer, const LetterFilter& filter,
@@ -95,9 +93,8 @@ class SpoolStore final : public LetterStore {
     return spool_->Drop(which);
   }
   absl::StatusOr<LetterCounts> Count() override {
-    const absl::StatusOr<broker::SpoolStats> stats = spool_->Stats();
-    if (!stats.ok()) return stats.status();
-    return LetterCounts{stats->waiting, stats->done, stats->bytes};
+    ASSIGN_OR_RETURN(const broker::SpoolStats stats, spool_->Stats());
+    return LetterCounts{stats.waiting, stats.done, stats.bytes};
   }
 
  private:
@@ -108,10 +105,8 @@ class SpoolStore final : public LetterStore {
 
 absl::StatusOr<std::unique_ptr<LetterStore>> OpenSpoolStore(
     const std::string& path) {
-  absl::StatusOr<std::unique_ptr<broker::SpoolDlq>> spool =
-      broker::SpoolDlq::Open(path, {.create = false});
-  if (!spool.ok()) return spool.status();
-  return std::make_unique<SpoolStore>(*std::move(spool));
+  ASSIGN_OR_RETURN(auto spool, broker::SpoolDlq::Open(path, {.create = false}));
+  return std::make_unique<SpoolStore>(std::move(spool));
 }
 
 }  // namespace quorate::tools

@@ -17,6 +17,7 @@
 #include "broker/dlq/letter_topic.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/topic_dlq.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 
@@ -65,21 +66,19 @@ class TopicStore final : public LetterStore {
     });
   }
   absl::StatusOr<StoredLetter> Get(const std::string& id) override {
-    const absl::StatusOr<Place> place = ParseId(id);
-    if (!place.ok()) return place.status();
-    absl::StatusOr<broker::TopicLetter> letter =
-        letters_.Get(place->partition, place->offset);
-    if (!letter.ok()) return letter.status();
-    return Stored(*std::move(letter));
+    ASSIGN_OR_RETURN(const Place place, ParseId(id));
+    ASSIGN_OR_RETURN(broker::TopicLetter letter,
+                     letters_.Get(place.partition, place.offset));
+    return Stored(std::move(letter));
   }
   absl::StatusOr<broker::ReplayResult> Replay(
       broker::Producer& producer, const LetterFilter& filter,
       broker::ReplayOptions options) override {
     if (absl::Status s = CheckWhole(filter); !s.ok()) return s;
-    const auto queue = broker::TopicDlq::Create({.client = client_}, topic_);
-    if (!queue.ok()) return queue.status();
+    ASSIGN_OR_RETURN(const auto queue,
+                     broker::TopicDlq::Create({.client = client_}, topic_));
     options.filter.limit = filter.limit;
-    return letters_.Replay(producer, **queue, options);
+    return letters_.Replay(producer, *queue, options);
   }
   absl::Status DropOne(const std::string& id) override {
     const absl::StatusOr<Place> place = ParseId(id);
@@ -91,21 +90,20 @@ class TopicStore final : public LetterStore {
     if (absl::Status s = CheckWhole(filter); !s.ok()) return s;
     if (waiting) return letters_.DropAll();
     return UsageError(
-        "letters in a topic that are done go by the topic's retention; --all "
-        "passes over those that wait");
+        "replayed dead letters in a topic are deleted only by the topic's "
+        "retention; --all marks the waiting ones as done");
   }
   absl::StatusOr<LetterCounts> Count() override {
-    const auto counts = letters_.Count();
-    if (!counts.ok()) return counts.status();
-    return LetterCounts{counts->waiting, counts->done};
+    ASSIGN_OR_RETURN(const auto counts, letters_.Count());
+    return LetterCounts{counts.waiting, counts.done};
   }
 
  private:
   static absl::Status CheckWhole(const LetterFilter& filter) {
     if (filter.topic.empty() && filter.group.empty()) return absl::OkStatus();
     return UsageError(
-        "letters in a topic are dealt with in their order: leave out --topic "
-        "and --group");
+        "dead letters in a topic are processed in order: omit --topic and "
+        "--group");
   }
 
   const broker::ClientOptions client_;

@@ -8,17 +8,15 @@
 #include <ostream>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
-#include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
@@ -95,8 +93,7 @@ constexpr size_t kDefaultReplicas = 3;
 
 // Brokers that there are, registered or not, as far as is known: those that may
 // be asked, and those that have replicas.
-size_t KnownBrokers(const Context& context, broker::Admin& admin,
-                    const std::vector<std::string>& lists) {
+size_t KnownBrokers(const Context& context, broker::Admin& admin) {
   std::set<broker::BrokerId> ids;
   if (const auto view = admin.Metadata(); view.ok()) {
     for (const auto& [id, info] : view->image.brokers) ids.insert(id);
@@ -106,7 +103,7 @@ size_t KnownBrokers(const Context& context, broker::Admin& admin,
       }
     }
   }
-  const auto endpoints = BrokerEndpoints(context, lists);
+  const auto endpoints = BrokerEndpoints(context, context.options().brokers);
   return std::max(ids.size(), endpoints.ok() ? endpoints->size() : 0);
 }
 
@@ -118,18 +115,16 @@ void WarnOfFewReplicas(const Console& console, const std::string& name,
   if (replicas >= wanted) return;
   console.Remark(absl::StrCat(
       "warning: only ", replicas, " of ", known, " brokers are registered, so ",
-      name, " has ", replicas, " instead of ", wanted, " replicas for good",
+      name, " has ", replicas, " instead of ", wanted, " replicas permanently",
       config.min_insync_replicas == config.replication_factor
-          ? ", and takes no writes with acks=all while one of them is missing"
+          ? ", and rejects writes with acks=all while one of them is down"
           : "",
-      ". For more, start all brokers (quorate broker list), then delete the "
-      "topic and create it again"));
+      ". To get more replicas, start all brokers (quorate broker list), then "
+      "delete the topic and create it again"));
 }
 
-absl::Status RunCreate(Context& context, const CreateOptions& options,
-                       const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(options.name);
-  if (!valid.ok()) return valid;
+absl::Status RunCreate(Context& context, const CreateOptions& options) {
+  RETURN_IF_ERROR(CheckName(options.name));
   broker::TopicConfig config;
   config.replication_factor = static_cast<int32_t>(options.replication_factor);
   config.min_insync_replicas = static_cast<int32_t>(options.min_insync);
@@ -140,65 +135,56 @@ absl::Status RunCreate(Context& context, const CreateOptions& options,
           : 0;
   config.segment_bytes = options.segment_bytes;
   config.max_batch_bytes = static_cast<int32_t>(options.max_batch_bytes);
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<TopicState> topic = [&] {
-    const Progress progress(context.console(), "waiting for the controller");
-    return (*admin)->CreateTopic(
-        options.name, static_cast<int32_t>(options.partitions), config);
-  }();
-  if (!topic.ok()) return topic.status();
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  ASSIGN_OR_RETURN(
+      const TopicState topic,
+      WithProgress(context.console(), "waiting for the controller", [&] {
+        return admin->CreateTopic(
+            options.name, static_cast<int32_t>(options.partitions), config);
+      }));
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump(TopicJson(options.name, *topic)) << std::endl;
+    console.Print(TopicJson(options.name, topic));
     return absl::OkStatus();
   }
-  console.out << "created " << options.name << ": " << topic->partitions.size()
-              << (topic->partitions.size() == 1 ? " partition" : " partitions")
-              << ", " << topic->config.replication_factor
-              << (topic->config.replication_factor == 1 ? " replica each"
-                                                        : " replicas each")
-              << ", of which " << topic->config.min_insync_replicas
+  console.out << "created " << options.name << ": " << topic.partitions.size()
+              << (topic.partitions.size() == 1 ? " partition" : " partitions")
+              << ", " << topic.config.replication_factor
+              << (topic.config.replication_factor == 1 ? " replica each"
+                                                       : " replicas each")
+              << ", of which " << topic.config.min_insync_replicas
               << " must be in sync" << std::endl;
   if (options.replication_factor == 0) {
-    WarnOfFewReplicas(console, options.name, topic->config,
-                      KnownBrokers(context, **admin, lists));
+    WarnOfFewReplicas(console, options.name, topic.config,
+                      KnownBrokers(context, *admin));
   }
   return absl::OkStatus();
 }
 
-absl::Status RunList(Context& context, const std::vector<std::string>& lists) {
-  const absl::StatusOr<broker::MetadataView> view = NewestView(context, lists);
-  if (!view.ok()) return view.status();
+absl::Status RunList(Context& context) {
+  ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
   const Console& console = context.console();
   Table table({"TOPIC", "PARTITIONS", "REPLICAS", "MIN IN SYNC", "NO LEADER",
                "NOT ALL IN SYNC"});
-  for (const auto& [name, topic] : view->image.topics) {
+  for (const auto& [name, topic] : view.image.topics) {
     const Health health = HealthOf(topic);
-    if (console.json) {
-      console.out
-          << Dump({{"topic", name},
-                   {"partitions", topic.partitions.size()},
-                   {"replication_factor", topic.config.replication_factor},
-                   {"min_insync_replicas", topic.config.min_insync_replicas},
-                   {"leaderless", health.leaderless},
-                   {"not_all_in_sync", health.lagging}})
-          << "\n";
-      continue;
-    }
     table.Add({name, absl::StrCat(topic.partitions.size()),
                absl::StrCat(topic.config.replication_factor),
                absl::StrCat(topic.config.min_insync_replicas),
-               absl::StrCat(health.leaderless), absl::StrCat(health.lagging)});
+               absl::StrCat(health.leaderless), absl::StrCat(health.lagging)},
+              {{"topic", name},
+               {"partitions", topic.partitions.size()},
+               {"replication_factor", topic.config.replication_factor},
+               {"min_insync_replicas", topic.config.min_insync_replicas},
+               {"leaderless", health.leaderless},
+               {"not_all_in_sync", health.lagging}});
     if (health.leaderless > 0) {
       table.PaintLast(Colour::kRed);
     } else if (health.lagging > 0) {
       table.PaintLast(Colour::kYellow);
     }
   }
-  if (!console.json) table.Print(console);
-  console.out << std::flush;
+  table.Print(console);
   return absl::OkStatus();
 }
 
@@ -242,116 +228,79 @@ void Print(const Console& console, const std::string& name,
     }
   }
   table.Print(console);
-  console.out << std::flush;
 }
 
-absl::Status RunDescribe(Context& context, const std::string& name,
-                         const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(name);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<broker::MetadataView> view = NewestView(context, lists);
-  if (!view.ok()) return view.status();
-  const auto found = view->image.topics.find(name);
-  if (found == view->image.topics.end()) {
-    return broker::BrokerError(
-        broker::ErrorKind::kNoTopic,
-        absl::StrCat("there is no topic \"", name, "\""));
-  }
+absl::Status RunDescribe(Context& context, const std::string& name) {
+  RETURN_IF_ERROR(CheckName(name));
+  ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
+  ASSIGN_OR_RETURN(const TopicState topic, FindTopic(view, name));
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump(TopicJson(name, found->second)) << std::endl;
+    console.Print(TopicJson(name, topic));
   } else {
-    Print(console, name, found->second);
+    Print(console, name, topic);
   }
   return absl::OkStatus();
 }
 
-absl::Status RunDelete(Context& context, const std::string& name,
-                       const std::vector<std::string>& lists) {
-  const absl::Status valid = CheckName(name);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
-      BrokerAdmin(context, lists);
-  if (!admin.ok()) return admin.status();
-  const absl::Status status = [&] {
-    const Progress progress(context.console(), "waiting for the controller");
-    return (*admin)->DeleteTopic(name);
-  }();
-  if (!status.ok()) return status;
-  const Console& console = context.console();
-  if (console.json) {
-    console.out << Dump({{"topic", name}, {"done", "deleted"}}) << std::endl;
-  } else {
-    console.out << "deleted " << name << std::endl;
-  }
+absl::Status RunDelete(Context& context, const std::string& name) {
+  RETURN_IF_ERROR(CheckName(name));
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  RETURN_IF_ERROR(WithProgress(context.console(), "waiting for the controller",
+                               [&] { return admin->DeleteTopic(name); }));
+  context.console().Print({{"topic", name}, {"done", "deleted"}},
+                          absl::StrCat("deleted ", name));
   return absl::OkStatus();
 }
 
 void AddCreate(Verb& group, Context& context) {
   auto options = std::make_shared<CreateOptions>();
-  Verb verb = group.AddVerb("create", "make a topic");
-  const BrokerLists lists = AddBrokersOption(verb);
+  Verb verb = AddBrokerCommand(group, context, "create", "create a topic");
   verb.Positional("NAME", &options->name,
-                  "1 to 200 of letters, digits, '.', '_', '-'")
+                  "1 to 200 letters, digits, '.', '_' and '-'")
       .Option("--partitions",
               Number{&options->partitions, 1, broker::kMaxPartitionsOfTopic},
-              "N", "how many (default 1)")
+              "N", "number of partitions (default 1)")
       .Option("--replication-factor",
               Number{&options->replication_factor, 1, 100}, "N",
-              "replicas of each (default 3, or as many as there are brokers)")
+              "replicas per partition (default 3, or the number of registered "
+              "brokers if that is lower)")
       .Option("--min-insync", Number{&options->min_insync, 1, 100}, "N",
               "replicas that must be in sync for acks=all (default 2, or the "
-              "replication factor)")
+              "replication factor if that is lower)")
       .Option("--retention", &options->retention, "TIME",
-              "how long records are kept (default: for ever)")
+              "how long records are kept (default: forever)")
       .Option("--retention-bytes", Number{&options->retention_bytes, 1}, "N",
-              "of each partition (default: no limit)")
+              "bytes to keep per partition (default: no limit)")
       .Option("--segment-bytes",
               Number{&options->segment_bytes, broker::kMinSegmentBytes,
                      broker::kMaxSegmentBytes},
-              "N", "of a log's files (default 64 MiB)")
+              "N", "size of each log segment file (default 64 MiB)")
       .Option("--max-batch-bytes",
               Number{&options->max_batch_bytes, broker::kMinBatchLimitBytes,
                      broker::kMaxBatchLimitBytes},
-              "N", "the largest batch that is taken (default 1 MiB)")
+              "N", "size of the largest batch accepted (default 1 MiB)")
       .Example("quorate topic create orders --partitions 6")
       .Example(
           "quorate topic create audit --replication-factor 3 --min-insync 3 "
           "--retention 48h")
-      .Does([options, lists, &context] {
-        return RunCreate(context, *options, *lists);
-      });
-}
-
-// A verb with the name of a topic alone.
-void AddNamed(Verb& group, Context& context, const std::string& name,
-              const std::string& help,
-              absl::Status (*run)(Context&, const std::string&,
-                                  const std::vector<std::string>&)) {
-  auto topic = std::make_shared<std::string>();
-  Verb verb = group.AddVerb(name, help);
-  const BrokerLists lists = AddBrokersOption(verb);
-  verb.Positional("NAME", topic.get(), "the topic")
-      .Example(absl::StrCat("quorate topic ", name, " orders"))
-      .Does([topic, lists, run, &context] {
-        return run(context, *topic, *lists);
-      });
+      .Does([options, &context] { return RunCreate(context, *options); });
 }
 
 }  // namespace
 
 void AddTopicVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("topic", "topics of the brokers");
+  Verb group = line.AddVerb("topic", "create, inspect and delete topics");
   AddCreate(group, context);
-  Verb list = group.AddVerb("list", "print the topics");
-  const BrokerLists lists = AddBrokersOption(list);
-  list.Example("quorate topic list")
+  AddBrokerCommand(group, context, "list", "list the topics")
+      .Example("quorate topic list")
       .Example("quorate topic list --brokers localhost:9092 --json")
-      .Does([lists, &context] { return RunList(context, *lists); });
-  AddNamed(group, context, "describe",
-           "print a topic's settings and its partitions", RunDescribe);
-  AddNamed(group, context, "delete", "delete a topic with its records",
-           RunDelete);
+      .Does([&context] { return RunList(context); });
+  AddNamedBrokerCommand(group, context, "topic", "describe",
+                        "print a topic's settings and its partitions",
+                        RunDescribe);
+  AddNamedBrokerCommand(group, context, "topic", "delete",
+                        "delete a topic and its records", RunDelete);
 }
 
 }  // namespace quorate::tools

@@ -1,17 +1,23 @@
 // cluster up, status, down, kill, pause, resume, restart, add, logs
 
+#include <cstdint>
+#include <limits>
 #include <memory>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/runtime/command_line.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_logs.h"
 #include "tools/cluster/cluster_up.h"
+#include "tools/cluster/resize.h"
+#include "tools/cluster/rolling_restart.h"
+#include "tools/provision/apply.h"
+#include "tools/provision/provisioner.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/cluster/provision_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -31,28 +37,30 @@ void AddUp(Verb& group, Context& context) {
   auto options = std::make_shared<UpOptions>();
   group
       .AddVerb("up",
-               "make an ensemble of this machine's processes, or start one "
-               "again with its data")
+               "create and start a local cluster, or restart a stopped one "
+               "with its data")
       .Option("--members", Number{&options->members, 1, 7}, "N",
-              "how many founders: 1, 3, 5 or 7 (default 3)")
-      .Option("--base-port", Number{&options->base_port, 1, 65500}, "P",
-              "the first of two ports a member; else any that are free")
+              "number of founding members: 1, 3, 5 or 7 (default 3)")
+      .Option(
+          "--base-port", Number{&options->base_port, 1, 65500}, "P",
+          "first port to use; each member needs two (default: any free ports)")
       .Option("--coordd", &options->coordd, "PATH",
-              "the program; else QUORATE_COORDD, or coordd beside quorate")
+              "the coordd program (default: QUORATE_COORDD, or coordd beside "
+              "quorate)")
       .Option("--coordd-flag", &options->flags, "FLAG",
-              "hand this to every coordd too; may be repeated")
+              "pass this flag to every coordd; may be repeated")
       .Option("--from-snapshot", &options->from_snapshot, "FILE",
-              "begin with this saved snapshot: a new ensemble of one member, "
-              "for others to join")
+              "create a new ensemble of one member from this saved snapshot; "
+              "add members afterwards")
       .Option("--brokers", Number{&options->brokers.brokers, 0, 100}, "N",
-              "how many brokers beside the members (default as many as there "
-              "are)")
+              "number of brokers (default: as many as the cluster already has)")
       .Option("--brokerd", &options->brokers.brokerd, "PATH",
-              "the program; else QUORATE_BROKERD, or brokerd beside quorate")
+              "the brokerd program (default: QUORATE_BROKERD, or brokerd "
+              "beside quorate)")
       .Option("--brokerd-flag", &options->brokers.flags, "FLAG",
-              "hand this to every brokerd too; may be repeated")
+              "pass this flag to every brokerd; may be repeated")
       .Option("--wait", &options->wait, "TIME",
-              "how long to wait until it serves (default 60s)")
+              "how long to wait for the cluster to serve (default 60s)")
       .Example("quorate cluster up --dir demo")
       .Example("quorate cluster up --dir demo --members 5 --base-port 7000")
       .Example("quorate cluster up --dir demo --members 3 --brokers 3")
@@ -61,7 +69,7 @@ void AddUp(Verb& group, Context& context) {
 }
 
 constexpr char kWhich[] =
-    "a member's id, leader, a broker as broker-1, or controller";
+    "a member's id, a broker's name such as broker-1, leader or controller";
 
 // A verb that does something with one member or broker.
 void AddOne(Verb& group, Context& context, const std::string& name,
@@ -78,38 +86,158 @@ void AddOne(Verb& group, Context& context, const std::string& name,
 
 void AddLogs(Verb& group, Context& context) {
   auto options = std::make_shared<LogOptions>();
-  group.AddVerb("logs", "print what a member or broker has written")
+  group.AddVerb("logs", "print the log of a member or broker")
       .Positional("ID", &options->member, kWhich)
-      .Flag("-f,--follow", &options->follow, "go on until Ctrl-C")
+      .Flag("-f,--follow", &options->follow,
+            "keep printing new lines until Ctrl-C")
       .Option("--lines", Number{&options->lines, 1, 1'000'000}, "N",
-              "only the last so many")
+              "print only the last N lines")
       .Example("quorate cluster logs 1 --dir demo --lines 20 --follow")
       .Does(OnCluster(context, RunLogs, options));
+}
+
+void AddProvisionOptions(Verb& verb, ProvisionOptions& options) {
+  verb.Option("--wait", &options.wait, "TIME",
+              "timeout of the whole operation (default 1h)")
+      .Option("--patience", &options.patience, "TIME",
+              "how long to wait for an obstacle that may be permanent, such as "
+              "a member that does not answer (default 30s)");
+}
+
+absl::StatusOr<EnsembleContact::Options> ContactOptions(Context& context) {
+  EnsembleContact::Options contact;
+  ASSIGN_OR_RETURN(contact.endpoints, context.Endpoints());
+  ASSIGN_OR_RETURN(contact.ensemble_id, context.PinnedEnsemble());
+  contact.timeout_ms = context.timeout_ms();
+  return contact;
+}
+
+struct ApplyArguments {
+  std::string file;
+  bool dry_run = false;
+  ProvisionOptions provision;
+};
+
+absl::Status RunApply(Context& context, const ApplyArguments& arguments) {
+  const Console& console = context.console();
+  ASSIGN_OR_RETURN(const Declaration declaration,
+                   LoadDeclaration(arguments.file));
+  RemarkIfEven(console, declaration.VoterCount());
+  ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+  if (arguments.dry_run) return DryRun(console, declaration, contact);
+  return ApplyDeclaration(console, declaration, {contact, arguments.provision});
+}
+
+void AddApply(Verb& group, Context& context) {
+  auto options = std::make_shared<ApplyArguments>();
+  Verb verb = group.AddVerb(
+      "apply",
+      "change the membership to the one declared in a file, one safe step at a "
+      "time. The command can be interrupted and run again, from any machine");
+  verb.Positional("FILE", &options->file,
+                  "the desired members, in the format of cluster export; - "
+                  "reads standard input")
+      .Flag("--dry-run", &options->dry_run,
+            "only print the steps and the estimated time");
+  AddProvisionOptions(verb, options->provision);
+  verb.Example("quorate cluster export > ensemble.json   # then edit it")
+      .Example("quorate cluster apply ensemble.json --dry-run")
+      .Example("quorate cluster apply ensemble.json --wait 10m")
+      .Example("quorate cluster export | quorate cluster apply -   # no change")
+      .Does([options, &context] { return RunApply(context, *options); });
+}
+
+struct ResizeArguments {
+  int64_t number = 0;
+  ProvisionOptions provision;
+};
+
+void AddResize(Verb& group, Context& context, const std::string& name,
+               const std::string& help, int64_t most,
+               const std::string& argument, const std::string& argument_help,
+               absl::Status (*run)(const ClusterContext&, int64_t,
+                                   const ApplyOptions&)) {
+  auto arguments = std::make_shared<ResizeArguments>();
+  Verb verb = group.AddVerb(name, help);
+  verb.Positional(argument, Number{&arguments->number, 1, most}, argument_help);
+  AddProvisionOptions(verb, arguments->provision);
+  verb.Example(absl::StrCat("quorate cluster ", name, " 3 --dir demo"))
+      .Does([arguments, run, &context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+        return run(cluster, arguments->number, {contact, arguments->provision});
+      });
+}
+
+void AddRollingRestart(Verb& group, Context& context) {
+  auto options = std::make_shared<RollingRestartOptions>();
+  group
+      .AddVerb("rolling-restart",
+               "restart the members one at a time while the ensemble keeps "
+               "serving; with --coordd, this is a rolling upgrade")
+      .Option("--coordd", &options->coordd, "PATH",
+              "the coordd program to use from now on (default: QUORATE_COORDD, "
+              "coordd beside quorate, or the one in use)")
+      .Option("--wait", &options->wait, "TIME",
+              "timeout of each step for each member (default 60s)")
+      .Example("quorate cluster rolling-restart --dir demo")
+      .Example(
+          "quorate cluster rolling-restart --dir demo --coordd /opt/new/coordd")
+      .Does([options, &context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        ASSIGN_OR_RETURN(options->ensemble_id, context.PinnedEnsemble());
+        return RunRollingRestart(cluster, *options);
+      });
+}
+
+void AddProvisionVerbs(Verb& group, Context& context) {
+  constexpr auto kMost = static_cast<int64_t>(consensus::kMaxVoters);
+  AddApply(group, context);
+  group
+      .AddVerb(
+          "export",
+          "print the ensemble's members in the format that cluster apply reads")
+      .Example("quorate cluster export --endpoints 127.0.0.1:7401")
+      .Does([&context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
+        return RunExport(context.console(), contact);
+      });
+  AddResize(group, context, "grow",
+            "start and promote members until there are N voters", kMost, "N",
+            "the desired number of voters", RunGrow);
+  AddResize(group, context, "shrink", "remove and stop voters until N are left",
+            kMost, "N", "the desired number of voters", RunShrink);
+  AddResize(group, context, "replace",
+            "replace a member with a new one; the old member is permanently "
+            "removed and stopped",
+            std::numeric_limits<int64_t>::max(), "ID", "the member to replace",
+            RunReplace);
+  AddRollingRestart(group, context);
 }
 
 }  // namespace
 
 void AddClusterVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("cluster",
-                            "an ensemble of this machine's processes (--dir); "
-                            "apply and export: any ensemble");
+  Verb group = line.AddVerb(
+      "cluster",
+      "manage a local cluster (--dir); apply and export work on any ensemble");
   AddUp(group, context);
   group.AddVerb("status", "print the members, the brokers and their processes")
       .Example("quorate cluster status --dir demo")
       .Does(OnCluster(context, RunClusterStatus));
-  group.AddVerb("down", "stop every broker and member; the data stays")
+  group.AddVerb("down", "stop all brokers and members and keep their data")
       .Example("quorate cluster down --dir demo")
       .Does(OnCluster(context, RunDown));
   AddOne(group, context, "kill",
-         "end a member or broker as a crash would (SIGKILL)", RunKill);
-  AddOne(group, context, "pause", "stop its clock (SIGSTOP)", RunPause);
-  AddOne(group, context, "resume", "let one that is paused go on (SIGCONT)",
+         "kill a member or broker, as in a crash (SIGKILL)", RunKill);
+  AddOne(group, context, "pause", "suspend a member or broker (SIGSTOP)",
+         RunPause);
+  AddOne(group, context, "resume", "resume a paused member or broker (SIGCONT)",
          RunResume);
   AddOne(group, context, "restart",
-         "start it anew, stopping it first if it runs", RunRestart);
-  group
-      .AddVerb("add",
-               "start one more member, which asks the others to be admitted")
+         "start a member or broker, stopping it first if it is running",
+         RunRestart);
+  group.AddVerb("add", "start one more member, which joins as a learner")
       .Example("quorate cluster add --dir demo")
       .Does(OnCluster(context, RunAdd));
   AddLogs(group, context);

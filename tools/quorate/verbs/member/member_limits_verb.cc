@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -28,8 +28,8 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/member_verbs.h"
 #include "tools/quorate/verbs/member/membership_change.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
@@ -50,18 +50,19 @@ struct Meaning {
 };
 
 constexpr Meaning kMeanings[] = {
-    {"stabilisation_ms", "how long a member must have been well (13, 14)"},
-    {"promotion_distance_ms", "least time between two promotions (14)"},
-    {"contact_ms", "not heard for longer: not in contact (12 to 15)"},
-    {"dead_ms", "not heard for longer: dead (17)"},
-    {"max_lag_records", "most records a learner may lack (12)"},
-    {"max_lag_bytes", "most bytes of records a learner may lack (12)"},
-    {"max_fsync_ms", "slowest fsync of a learner (12)"},
-    {"max_learners", "most learners at once (16)"},
-    {"max_snapshot_transfers", "most snapshots on their way at once (16)"},
-    {"min_voters", "the floor: no change leaves fewer voters (17)"},
-    {"auto_promote", "the leader promotes proven learners by itself"},
-    {"auto_remove_dead", "the leader removes dead voters by itself (17)"},
+    {"stabilisation_ms", "how long a member must have been healthy (13, 14)"},
+    {"promotion_distance_ms", "minimum time between two promotions (14)"},
+    {"contact_ms", "a member silent for longer is out of contact (12 to 15)"},
+    {"dead_ms", "a member silent for longer is considered dead (17)"},
+    {"max_lag_records", "maximum lag of a learner, in records (12)"},
+    {"max_lag_bytes", "maximum lag of a learner, in bytes (12)"},
+    {"max_fsync_ms", "maximum fsync time of a learner (12)"},
+    {"max_learners", "maximum number of learners (16)"},
+    {"max_snapshot_transfers",
+     "maximum number of concurrent snapshot transfers (16)"},
+    {"min_voters", "no change may leave fewer voters than this (17)"},
+    {"auto_promote", "the leader promotes eligible learners automatically"},
+    {"auto_remove_dead", "the leader removes dead voters automatically (17)"},
 };
 
 std::string MeaningOf(const std::string& name) {
@@ -133,7 +134,7 @@ absl::Status SetOne(const std::string& text, MembershipLimits& limits) {
     }
     return UsageError(absl::StrCat("there is no limit \"",
                                    Printable(parts.first, 100),
-                                   "\"; there are ", names));
+                                   "\"; the limits are ", names));
   }
   if (!SetValue(limits, *field, parts.second)) {
     const bool is_switch = field->cpp_type() == FieldDescriptor::CPPTYPE_BOOL;
@@ -153,9 +154,7 @@ void Print(const Console& console, uint64_t version,
       values[all.field(i)->name()] =
           Json::Parse(ValueOf(limits, *all.field(i))).value();
     }
-    console.out << Dump(
-                       {{"configuration_version", version}, {"limits", values}})
-                << std::endl;
+    console.Print({{"configuration_version", version}, {"limits", values}});
     return;
   }
   Table table({"LIMIT", "VALUE", "MEANING (RULE)"});
@@ -164,43 +163,36 @@ void Print(const Console& console, uint64_t version,
     table.Add({field.name(), ValueOf(limits, field), MeaningOf(field.name())});
   }
   table.Print(console);
-  console.out << "\nin force since configuration v" << version << " or before"
+  console.out << "\nin force since configuration v" << version << " or earlier"
               << std::endl;
 }
 
 absl::Status RunLimits(Context& context, const LimitsOptions& options) {
   MembershipLimits tried;
   for (const std::string& text : options.set) {
-    const absl::Status status = SetOne(text, tried);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(SetOne(text, tried));
   }
-  const absl::StatusOr<uint64_t> change_id = ChangeIdFor(options.change);
-  if (!change_id.ok()) return change_id.status();
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<coord::v1::MembersResponse> all = (*admin)->Members();
-  if (!all.ok()) return all.status();
+  ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, admin->Members());
   if (options.set.empty()) {
-    Print(context.console(), all->configuration_version(), all->limits());
+    Print(context.console(), all.configuration_version(), all.limits());
     return absl::OkStatus();
   }
   ChangeMembershipRequest request;
-  request.set_change_id(*change_id);
-  *request.mutable_limits() = all->limits();
+  request.set_change_id(change_id);
+  *request.mutable_limits() = all.limits();
   for (const std::string& text : options.set) {
-    const absl::Status status = SetOne(text, *request.mutable_limits());
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(SetOne(text, *request.mutable_limits()));
   }
   // What others set meanwhile is not to be taken back.
   ChangeOptions change = options.change;
   if (change.expected_version == 0) {
-    change.expected_version =
-        static_cast<int64_t>(all->configuration_version());
+    change.expected_version = static_cast<int64_t>(all.configuration_version());
   }
-  const absl::StatusOr<ChangeMembershipResponse> response =
-      CarryOut(context, request, change);
-  if (!response.ok()) return response.status();
-  PrintChange(context.console(), request, *response, change.no_wait);
+  ASSIGN_OR_RETURN(const ChangeMembershipResponse response,
+                   CarryOut(context, request, change));
+  PrintChange(context.console(), request, response, change.no_wait);
   return absl::OkStatus();
 }
 
@@ -208,11 +200,11 @@ absl::Status RunLimits(Context& context, const LimitsOptions& options) {
 
 void AddMemberLimitsVerb(Verb& group, Context& context) {
   auto options = std::make_shared<LimitsOptions>();
-  Verb verb = group.AddVerb(
-      "limits",
-      "print the times and bounds of the membership rules, or change some; no "
-      "value switches a rule off");
-  verb.Option("--set", &options->set, "NAME=VALUE", "may be repeated");
+  Verb verb = group.AddVerb("limits",
+                            "print or change the limits of the membership "
+                            "rules; no value disables a rule");
+  verb.Option("--set", &options->set, "NAME=VALUE",
+              "change a limit; may be repeated");
   AddChangeOptions(verb, options->change);
   verb.Example("quorate member limits")
       .Example("quorate member limits --set min_voters=3")

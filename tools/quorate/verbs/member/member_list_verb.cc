@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -19,8 +19,8 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/member_verbs.h"
 #include "tools/quorate/verbs/member/refusal.h"
+#include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
@@ -142,42 +142,39 @@ void PrintLearners(const Console& console, const MembersResponse& all) {
 }
 
 absl::Status RunList(Context& context) {
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<MembersResponse> all = [&] {
-    const Progress progress(context.console(), "waiting for the members");
-    return (*admin)->Members();
-  }();
-  if (!all.ok()) return all.status();
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const MembersResponse all,
+                   WithProgress(context.console(), "waiting for the members",
+                                [&] { return admin->Members(); }));
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump(MembersJson(*all)) << std::endl;
+    console.Print(MembersJson(all));
     return absl::OkStatus();
   }
   Table table({"ID", "INCARNATION", "ADDRESS", "ROLE", "LAST ZXID", "LAG",
                "HEARD", "FSYNC", "SEASONED"});
-  for (const MemberInfo& member : all->members()) {
-    table.Add(RowOf(*all, member));
-    if (member.id() == all->leader_id()) table.PaintLast(Colour::kGreen);
+  for (const MemberInfo& member : all.members()) {
+    table.Add(RowOf(all, member));
+    if (member.id() == all.leader_id()) table.PaintLast(Colour::kGreen);
   }
   table.Print(console);
-  PrintLearners(console, *all);
-  console.out << "\nconfiguration " << all->configuration() << ", ensemble "
-              << FormatId(all->ensemble_id()) << "\n";
-  if (all->removed_size() > 0) {
-    console.out << "removed for ever: " << absl::StrJoin(all->removed(), ", ")
+  PrintLearners(console, all);
+  console.out << "\nconfiguration " << all.configuration() << ", ensemble "
+              << FormatId(all.ensemble_id()) << "\n";
+  if (all.removed_size() > 0) {
+    console.out << "permanently removed: " << absl::StrJoin(all.removed(), ", ")
                 << "\n";
   }
-  if (all->unsafe()) {
+  if (all.unsafe()) {
     console.out << console.Paint(Colour::kRed, kUnsafeNote) << "\n";
   }
-  if (all->ensemble_id().empty()) {
-    console.out << "who was asked belongs to no ensemble yet; quorate status "
-                   "shows what it waits for\n";
-  } else if (!all->from_leader()) {
-    console.out << "no leader answered; this may be old. A majority of the "
-                   "voters must run; if it is lost for good: quorate rescue "
-                   "--help\n";
+  if (all.ensemble_id().empty()) {
+    console.out << "the member that answered belongs to no ensemble yet; "
+                   "quorate status shows what it is waiting for\n";
+  } else if (!all.from_leader()) {
+    console.out << "no leader answered, so this list may be stale. A majority "
+                   "of the voters must be running; if it is permanently lost, "
+                   "see quorate rescue --help\n";
   }
   console.out << std::flush;
   return absl::OkStatus();
@@ -188,8 +185,8 @@ absl::Status RunList(Context& context) {
 void AddMemberListVerb(Verb& group, Context& context) {
   group
       .AddVerb("list",
-               "print the members as the leader sees them, and whether its "
-               "learners could be promoted")
+               "print the members as the leader sees them, and whether each "
+               "learner can be promoted")
       .Example("quorate member list")
       .Example("quorate member list --json")
       .Does([&context] { return RunList(context); });

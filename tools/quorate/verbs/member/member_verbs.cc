@@ -1,16 +1,16 @@
 // member plan, change, add, promote, remove, transfer; and the group
 
-#include "tools/quorate/verbs/member/member_verbs.h"
-
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <ostream>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -20,6 +20,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
+#include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -27,28 +28,29 @@ namespace {
 
 void AddChangeFlags(Verb& verb, ChangeOptions& options) {
   verb.Option("--add", &options.add, "HOST:PORT",
-              "add the member that runs there, as a learner; may be repeated")
+              "add the member at this address as a learner; may be repeated")
       .Option("--promote", &options.promote, "ID",
-              "let a learner vote; may be repeated")
+              "promote a learner to voter; may be repeated")
       .Option("--remove", &options.remove, "ID",
-              "remove a member for ever; may be repeated");
+              "remove a member permanently; may be repeated");
 }
 
 void AddPlanAndChange(Verb& group, Context& context) {
   auto plan = std::make_shared<ChangeOptions>();
   plan->dry_run = true;
   Verb verb = group.AddVerb(
-      "plan", "ask whether a change would be accepted, without making it");
+      "plan", "check whether a change would be accepted, without making it");
   AddChangeFlags(verb, *plan);
   verb.Option("--expect-version", Number{&plan->expected_version, 1}, "N",
-              "as if decided on this version of the configuration")
+              "fail unless the configuration has this version")
       .Example("quorate member plan --promote 4")
       .Example(
           "quorate member plan --promote 4 --promote 5 --promote 6 --promote 7")
       .Example("quorate member plan --promote 4 --remove 1")
       .Does([plan, &context] { return ChangeMembership(context, *plan); });
   auto change = std::make_shared<ChangeOptions>();
-  verb = group.AddVerb("change", "several things in one step");
+  verb =
+      group.AddVerb("change", "add, promote and remove members in one change");
   AddChangeFlags(verb, *change);
   AddChangeOptions(verb, *change);
   verb.Example("quorate member change --promote 4 --remove 1   # replace 1")
@@ -59,22 +61,24 @@ void AddPlanAndChange(Verb& group, Context& context) {
 void AddSimpleChanges(Verb& group, Context& context) {
   auto add = std::make_shared<ChangeOptions>();
   Verb verb = group.AddVerb(
-      "add", "add members that run and wait to join, as learners");
-  verb.Positional("ADDRESS", &add->add, "where they listen: HOST:PORT");
+      "add",
+      "add running members as learners, which receive the log but do not vote");
+  verb.Positional("ADDRESS", &add->add,
+                  "the new members' addresses, HOST:PORT");
   AddChangeOptions(verb, *add);
   verb.Example("quorate member add 127.0.0.1:7004").Does([add, &context] {
     return ChangeMembership(context, *add);
   });
   auto promote = std::make_shared<ChangeOptions>();
-  verb = group.AddVerb("promote", "let learners vote");
-  verb.Positional("ID", &promote->promote, "their ids");
+  verb = group.AddVerb("promote", "promote learners to voters");
+  verb.Positional("ID", &promote->promote, "the members' ids");
   AddChangeOptions(verb, *promote);
   verb.Example("quorate member promote 4 --retry-for 2m")
       .Does(
           [promote, &context] { return ChangeMembership(context, *promote); });
   auto remove = std::make_shared<ChangeOptions>();
-  verb = group.AddVerb("remove", "remove members for ever");
-  verb.Positional("ID", &remove->remove, "their ids");
+  verb = group.AddVerb("remove", "remove members permanently");
+  verb.Positional("ID", &remove->remove, "the members' ids");
   AddChangeOptions(verb, *remove);
   verb.Example("quorate member remove 2").Does([remove, &context] {
     return ChangeMembership(context, *remove);
@@ -92,16 +96,13 @@ absl::Status AwaitLeader(Context& context, client::AdminClient& admin,
         (target == 0 ? all->leader_id() != before
                      : all->leader_id() == target)) {
       const Console& console = context.console();
-      if (console.json) {
-        console.out << Dump({{"leader_id", all->leader_id()}}) << std::endl;
-      } else {
-        console.out << "member " << all->leader_id() << " leads" << std::endl;
-      }
+      console.Print({{"leader_id", all->leader_id()}},
+                    absl::StrCat("member ", all->leader_id(), " leads"));
       return absl::OkStatus();
     }
     if (absl::Now() >= deadline) {
       return TimeoutError(
-          "leadership was offered, and was not taken in time; see quorate "
+          "the leadership transfer did not complete in time; see quorate "
           "status");
     }
     absl::SleepFor(absl::Milliseconds(50));
@@ -109,25 +110,91 @@ absl::Status AwaitLeader(Context& context, client::AdminClient& admin,
 }
 
 absl::Status RunTransfer(Context& context, std::optional<int64_t> target) {
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  const absl::Status pinned = CheckPinned(**admin);
-  if (!pinned.ok()) return pinned;
-  const absl::StatusOr<coord::v1::MembersResponse> before = (*admin)->Members();
-  if (!before.ok()) return before.status();
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  RETURN_IF_ERROR(CheckPinned(*admin));
+  ASSIGN_OR_RETURN(const coord::v1::MembersResponse before, admin->Members());
   const uint64_t id = static_cast<uint64_t>(target.value_or(0));
-  if (id == 0 || id != before->leader_id()) {
-    const absl::Status status =
-        (*admin)->TransferLeadership(before->leader_id(), id);
-    if (!status.ok()) return status;
+  if (id == 0 || id != before.leader_id()) {
+    RETURN_IF_ERROR(admin->TransferLeadership(before.leader_id(), id));
   }
-  return AwaitLeader(context, **admin, before->leader_id(), id);
+  return AwaitLeader(context, *admin, before.leader_id(), id);
+}
+
+absl::Status RunCanStop(Context& context, const std::string& word) {
+  ASSIGN_OR_RETURN(const uint64_t id, ParseMemberId(word));
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const coord::v1::CanStopResponse answer,
+                   WithProgress(context.console(), "asking the leader",
+                                [&] { return admin->CanStop(id); }));
+  if (!answer.safe()) return StatusOfRefusal(answer.refusal());
+  context.console().Print(
+      {{"member", id}, {"safe", true}},
+      absl::StrCat("safe: member ", id,
+                   " may be taken down; the others keep serving without it. "
+                   "Take down only one member at a time"));
+  return absl::OkStatus();
+}
+
+void PrintState(const Console& console, uint64_t id,
+                const coord::v1::ChangeStateResponse& answer) {
+  if (console.json) {
+    Json json = {{"change_id", FormatChangeId(id)}, {"state", answer.state()}};
+    if (answer.version() != 0) json["version"] = answer.version();
+    if (answer.has_refusal()) json["refusal"] = RefusalJson(answer.refusal());
+    console.Print(json);
+    return;
+  }
+  console.out << answer.state();
+  if (answer.version() != 0) {
+    console.out << ": configuration v" << answer.version();
+  }
+  if (answer.has_refusal()) {
+    const coord::v1::ErrorDetail& refusal = answer.refusal();
+    console.out << " by " << NameOfRefusal(refusal) << ": "
+                << refusal.message();
+    for (const coord::v1::Number& number : refusal.numbers()) {
+      console.out << "\n  number:  " << number.name() << " = "
+                  << number.value();
+    }
+  }
+  console.out << std::endl;
+}
+
+absl::Status RunChangeState(Context& context, const std::string& word) {
+  ASSIGN_OR_RETURN(const uint64_t id, ParseChangeId(word));
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const coord::v1::ChangeStateResponse answer,
+                   WithProgress(context.console(), "asking the leader",
+                                [&] { return admin->ChangeState(id); }));
+  PrintState(context.console(), id, answer);
+  return absl::OkStatus();
+}
+
+void AddMemberQuestionVerbs(Verb& group, Context& context) {
+  auto member = std::make_shared<std::string>();
+  group
+      .AddVerb("can-stop",
+               "check whether one member can be stopped temporarily; exits "
+               "with 0 if it can and 4 if a rule forbids it. The answer "
+               "reserves nothing, so stop one member at a time")
+      .Positional("ID", member.get(), "the member")
+      .Example("quorate member can-stop 2")
+      .Does([member, &context] { return RunCanStop(context, *member); });
+  auto change = std::make_shared<std::string>();
+  group
+      .AddVerb("change-state",
+               "print the state of a membership change: PENDING, JOINT, "
+               "COMMITTED, DONE, REFUSED or UNKNOWN")
+      .Positional("CHANGE", change.get(),
+                  "the change id that the command printed")
+      .Example("quorate member change-state 00c4b5f0a1d2e3f4")
+      .Does([change, &context] { return RunChangeState(context, *change); });
 }
 
 }  // namespace
 
 void AddMemberVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("member", "who belongs to the ensemble");
+  Verb group = line.AddVerb("member", "list and change the ensemble's members");
   AddMemberListVerb(group, context);
   AddPlanAndChange(group, context);
   AddSimpleChanges(group, context);
@@ -135,9 +202,9 @@ void AddMemberVerbs(CommandLine& line, Context& context) {
   AddMemberQuestionVerbs(group, context);
   AddMemberLimitsVerb(group, context);
   auto target = std::make_shared<std::optional<int64_t>>();
-  group.AddVerb("transfer", "hand leadership over, and wait for it")
+  group.AddVerb("transfer", "transfer leadership and wait for the new leader")
       .OptionalPositional("ID", Number{target.get(), 1},
-                          "to this voter; else to the one that is furthest")
+                          "the new leader (default: the most up-to-date voter)")
       .Example("quorate member transfer 2")
       .Does([target, &context] { return RunTransfer(context, *target); });
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <ostream>
-#include <random>
 #include <string>
 
 #include "absl/status/status.h"
@@ -13,15 +12,17 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
-#include "coord/client/error.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
+#include "coord/runtime/random_bits.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/provision/contact.h"
 #include "tools/provision/newcomer.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/refusal.h"
@@ -35,36 +36,26 @@ using coord::v1::ChangeStateResponse;
 
 constexpr absl::Duration kPollPause = absl::Milliseconds(50);
 
-uint64_t DrawChangeId() {
-  std::random_device random;
-  uint64_t id = 0;
-  while (id == 0) id = uint64_t{random()} << 32 | random();
-  return id;
-}
-
 absl::StatusOr<ChangeMembershipRequest> MakeRequest(
     client::AdminClient& admin, const ChangeOptions& options) {
   ChangeMembershipRequest request;
   request.set_dry_run(options.dry_run);
   for (const std::string& word : options.promote) {
-    const absl::StatusOr<uint64_t> id = ParseMemberId(word);
-    if (!id.ok()) return id.status();
-    request.add_promote(*id);
+    ASSIGN_OR_RETURN(const uint64_t id, ParseMemberId(word));
+    request.add_promote(id);
   }
   for (const std::string& word : options.remove) {
-    const absl::StatusOr<uint64_t> id = ParseMemberId(word);
-    if (!id.ok()) return id.status();
-    request.add_remove(*id);
+    ASSIGN_OR_RETURN(const uint64_t id, ParseMemberId(word));
+    request.add_remove(id);
   }
   for (const std::string& address : options.add) {
-    const absl::StatusOr<coord::v1::NewMember> member =
-        AskNewcomer(admin, address);
-    if (!member.ok()) return member.status();
-    *request.add_add_learners() = *member;
+    ASSIGN_OR_RETURN(const coord::v1::NewMember member,
+                     AskNewcomer(admin, address));
+    *request.add_add_learners() = member;
   }
   if (options.add.empty() && options.promote.empty() &&
       options.remove.empty()) {
-    return UsageError("nothing to do: give --add, --promote or --remove");
+    return UsageError("nothing to do: pass --add, --promote or --remove");
   }
   return request;
 }
@@ -82,20 +73,13 @@ bool AwaitsNewcomer(client::AdminClient& admin,
   if (!members.ok()) return false;
   return std::any_of(
       request.promote().begin(), request.promote().end(), [&](uint64_t id) {
-        const auto& removed = members->removed();
-        const auto& all = members->members();
-        return std::none_of(all.begin(), all.end(),
-                            [&](const coord::v1::MemberInfo& member) {
-                              return member.id() == id;
-                            }) &&
-               std::find(removed.begin(), removed.end(), id) == removed.end();
+        return FindMember(*members, id) == nullptr && !WasRemoved(*members, id);
       });
 }
 
 absl::StatusOr<ChangeMembershipResponse> Send(
     client::AdminClient& admin, const ChangeMembershipRequest& request) {
-  const absl::Status pinned = CheckPinned(admin);
-  if (!pinned.ok()) return pinned;
+  RETURN_IF_ERROR(CheckPinned(admin));
   return admin.ChangeMembership(request);
 }
 
@@ -113,12 +97,12 @@ absl::StatusOr<ChangeMembershipResponse> Ask(
       if (ExitCodeOf(response.status()) != ExitCode::kUnreachable) {
         return response;
       }
-      progress.Update("nobody answers, trying again");
+      progress.Update("no member answers; retrying");
     } else if (response->outcome() ==
                    ChangeMembershipResponse::OUTCOME_INVALID &&
                absl::Now() + pause <= deadline &&
                AwaitsNewcomer(admin, request)) {
-      progress.Update("waiting until the newcomer has joined");
+      progress.Update("waiting for the new member to join");
     } else if (!IsRefused(*response) ||
                !response->refusal().has_retry_after_ms()) {
       return response;
@@ -137,14 +121,11 @@ absl::StatusOr<ChangeMembershipResponse> Ask(
 }
 
 absl::Status TakenBackError(const std::string& state) {
-  client::ErrorInfo info;
-  info.kind = "TakenBack";
-  return client::MakeError(
-      absl::StatusCode::kAborted,
-      absl::StrCat("the change was accepted by a leader that lost its reign "
-                   "before the change was committed; it is ",
-                   state, " to the present one, and was not made"),
-      info);
+  return KindError(
+      absl::StatusCode::kAborted, "TakenBack",
+      absl::StrCat("the change was accepted by a leader that lost leadership "
+                   "before committing it; the current leader reports it as ",
+                   state, ", so it was not made"));
 }
 
 // Sets the configuration of `response` to the one in force once it is done.
@@ -193,32 +174,33 @@ absl::Status CheckNewcomer(client::AdminClient& admin,
     return why_not.empty() ? absl::OkStatus() : absl::UnavailableError(why_not);
   }
   // One of this ensemble was added before: the same change may come again.
-  const absl::StatusOr<coord::v1::MembersResponse> members = admin.Members();
-  if (!members.ok()) return members.status();
-  return CheckCanEverJoin(status, address, members->ensemble_id());
+  ASSIGN_OR_RETURN(const coord::v1::MembersResponse members, admin.Members());
+  return CheckCanEverJoin(status, address, members.ensemble_id());
 }
 
 }  // namespace
 
 void AddChangeOptions(Verb& verb, ChangeOptions& options) {
-  verb.Option("--expect-version", Number{&options.expected_version, 1}, "N",
-              "only if the configuration has this version (member list)")
+  verb.Option(
+          "--expect-version", Number{&options.expected_version, 1}, "N",
+          "fail unless the configuration has this version (see member list)")
       .Option("--change-id", &options.change_id, "HEX",
-              "send the change of this id again: it is made once at most")
+              "resend the change with this id; it is applied at most once")
       .Option("--retry-for", TimeOrZero{&options.retry_for}, "TIME",
-              "if a rule refuses for now, or a newcomer has not joined yet, "
-              "go on trying for so long; 0: not at all")
+              "keep retrying for this long while a rule refuses temporarily or "
+              "a new member has not joined yet; 0 disables retries")
       .Option("--wait", &options.wait, "TIME",
-              "how long to wait until it is done (default 30s)")
-      .Flag("--no-wait", &options.no_wait, "return as soon as it was accepted");
+              "how long to wait for the change to complete (default 30s)")
+      .Flag("--no-wait", &options.no_wait,
+            "return as soon as the change is accepted");
 }
 
 absl::StatusOr<uint64_t> ParseMemberId(const std::string& word) {
   uint64_t id = 0;
   if (!absl::SimpleAtoi(word, &id) || id == 0) {
-    return UsageError(absl::StrCat("expected the id of a member, a whole ",
-                                   "number from 1 on; found \"",
-                                   Printable(word, 200), "\""));
+    return UsageError(absl::StrCat(
+        "expected the id of a member, a positive integer; found \"",
+        Printable(word, 200), "\""));
   }
   return id;
 }
@@ -229,10 +211,10 @@ absl::StatusOr<uint64_t> ParseChangeId(const std::string& word) {
       !word.empty() && word.size() <= 16 &&
       word.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
   if (!digits || !absl::SimpleHexAtoi(word, &id) || id == 0) {
-    return UsageError(absl::StrCat(
-        "expected the id of a change, 1 to 16 hexadecimal digits and not 0; "
-        "found \"",
-        Printable(word, 200), "\""));
+    return UsageError(
+        absl::StrCat("expected the id of a change, 1 to 16 hexadecimal digits "
+                     "and not 0; found \"",
+                     Printable(word, 200), "\""));
   }
   return id;
 }
@@ -244,41 +226,37 @@ std::string FormatChangeId(uint64_t change_id) {
 absl::Status CheckPinned(client::AdminClient& admin) {
   const std::string pinned = admin.pin().ensemble_id;
   if (pinned.empty()) return absl::OkStatus();
-  const absl::StatusOr<coord::v1::MembersResponse> members = admin.Members();
-  if (!members.ok()) return members.status();
-  if (members->ensemble_id() == pinned) return absl::OkStatus();
-  return PinnedError(absl::StrCat(
-      "this client belongs to ensemble ", FormatId(pinned),
-      ", and the members are of ensemble ", FormatId(members->ensemble_id())));
+  ASSIGN_OR_RETURN(const coord::v1::MembersResponse members, admin.Members());
+  if (members.ensemble_id() == pinned) return absl::OkStatus();
+  return PinnedError(absl::StrCat("this client belongs to ensemble ",
+                                  FormatId(pinned),
+                                  ", but the members belong to ensemble ",
+                                  FormatId(members.ensemble_id())));
 }
 
 absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
                                                  const std::string& address) {
-  const absl::Status valid = CheckEndpoint(address);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<coord::v1::StatusResponse> status =
-      admin.Status(address);
-  if (!status.ok()) return status.status();
-  const absl::Status can_join = CheckNewcomer(admin, address, *status);
-  if (!can_join.ok()) return can_join;
+  RETURN_IF_ERROR(CheckEndpoint(address));
+  ASSIGN_OR_RETURN(const coord::v1::StatusResponse status,
+                   admin.Status(address));
+  RETURN_IF_ERROR(CheckNewcomer(admin, address, status));
   coord::v1::NewMember member;
-  member.set_id(status->member_id());
-  member.set_incarnation(status->incarnation());
-  member.set_address(status->address().empty() ? address : status->address());
+  member.set_id(status.member_id());
+  member.set_incarnation(status.incarnation());
+  member.set_address(status.address().empty() ? address : status.address());
   return member;
 }
 
 absl::StatusOr<ChangeMembershipResponse> CarryOut(
     Context& context, ChangeMembershipRequest request,
     const ChangeOptions& options) {
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   const uint64_t id = request.change_id();
   request.set_expected_version(static_cast<uint64_t>(options.expected_version));
   const absl::Time deadline =
       absl::Now() + options.retry_for.value_or(absl::ZeroDuration());
   absl::StatusOr<ChangeMembershipResponse> response =
-      Ask(context.console(), **admin, request, deadline);
+      Ask(context.console(), *admin, request, deadline);
   absl::Status failure = response.status();
   if (response.ok() && IsRefused(*response)) {
     failure = StatusOfRefusal(response->refusal());
@@ -290,8 +268,7 @@ absl::StatusOr<ChangeMembershipResponse> CarryOut(
           ? response->outcome() == ChangeMembershipResponse::OUTCOME_INVALID
           : KindOf(failure) == "Pinned";
   if (failure.ok() && !request.dry_run() && !options.no_wait) {
-    failure =
-        AwaitDone(context.console(), **admin, id, options.wait, *response);
+    failure = AwaitDone(context.console(), *admin, id, options.wait, *response);
   }
   if (failure.ok()) return response;
   return request.dry_run() || never ? failure : WithChangeId(failure, id);
@@ -299,7 +276,7 @@ absl::StatusOr<ChangeMembershipResponse> CarryOut(
 
 absl::StatusOr<uint64_t> ChangeIdFor(const ChangeOptions& options) {
   if (!options.change_id.empty()) return ParseChangeId(options.change_id);
-  return DrawChangeId();
+  return server::RandomBits();
 }
 
 void PrintChange(const Console& console, const ChangeMembershipRequest& request,
@@ -317,7 +294,7 @@ void PrintChange(const Console& console, const ChangeMembershipRequest& request,
                  {"configuration", response.configuration()}};
     // As text: JSON numbers are not exact beyond 2^53.
     if (!request.dry_run()) json["change_id"] = id;
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
     return;
   }
   console.out << outcome;
@@ -332,23 +309,20 @@ void PrintChange(const Console& console, const ChangeMembershipRequest& request,
 }
 
 absl::Status ChangeMembership(Context& context, const ChangeOptions& options) {
-  const absl::StatusOr<uint64_t> id = ChangeIdFor(options);
-  if (!id.ok()) return id.status();
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
+  ASSIGN_OR_RETURN(const uint64_t id, ChangeIdFor(options));
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   absl::StatusOr<ChangeMembershipRequest> request =
-      MakeRequest(**admin, options);
+      MakeRequest(*admin, options);
   // A newcomer that was added may be down by now.
   if (!request.ok() && ExitCodeOf(request.status()) == ExitCode::kUnreachable &&
-      !options.change_id.empty() && IsKnown(**admin, *id)) {
+      !options.change_id.empty() && IsKnown(*admin, id)) {
     request = ChangeMembershipRequest();
   }
   if (!request.ok()) return request.status();
-  if (!options.dry_run) request->set_change_id(*id);
-  const absl::StatusOr<ChangeMembershipResponse> response =
-      CarryOut(context, *request, options);
-  if (!response.ok()) return response.status();
-  PrintChange(context.console(), *request, *response, options.no_wait);
+  if (!options.dry_run) request->set_change_id(id);
+  ASSIGN_OR_RETURN(const ChangeMembershipResponse response,
+                   CarryOut(context, *request, options));
+  PrintChange(context.console(), *request, response, options.no_wait);
   return absl::OkStatus();
 }
 

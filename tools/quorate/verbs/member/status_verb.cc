@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <memory>
 #include <ostream>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -14,12 +12,14 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
@@ -32,19 +32,6 @@ using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 
 // Who answers at all does so at once. If nobody does, --timeout counts.
 constexpr absl::Duration kPatience = absl::Seconds(1);
-
-// Asks all at once, so that one that hangs holds up no other.
-std::vector<StatusAnswer> AskAll(client::AdminClient& admin,
-                                 const std::vector<std::string>& endpoints) {
-  std::vector<StatusAnswer> answers(endpoints.size(),
-                                    absl::UnknownError("not asked"));
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < endpoints.size(); ++i) {
-    threads.emplace_back([&, i] { answers[i] = admin.Status(endpoints[i]); });
-  }
-  for (std::thread& thread : threads) thread.join();
-  return answers;
-}
 
 // What else there is to say about a member.
 std::string NotesOn(const coord::v1::StatusResponse& status) {
@@ -61,28 +48,6 @@ std::string NotesOn(const coord::v1::StatusResponse& status) {
     notes.push_back("not serving");
   }
   return absl::StrJoin(notes, "; ");
-}
-
-void AddRow(Table& table, const std::string& endpoint,
-            const StatusAnswer& answer) {
-  if (!answer.ok()) {
-    table.Add({endpoint, "", "unreachable", "", "", "", "", "", "",
-               Printable(answer.status().message(), 120)});
-    table.PaintLast(Colour::kRed);
-    return;
-  }
-  const coord::v1::StatusResponse& status = *answer;
-  table.Add({endpoint, absl::StrCat(status.member_id()), status.role(),
-             absl::StrCat(status.epoch()), FormatZxid(status.last_zxid()),
-             FormatZxid(status.applied_zxid()),
-             absl::StrCat("v", status.configuration_version()),
-             absl::StrCat(status.znodes()), absl::StrCat(status.sessions()),
-             NotesOn(status)});
-  if (!status.serving() || status.disk_full() || status.unsafe()) {
-    table.PaintLast(Colour::kYellow);
-  } else if (status.role() == "leader") {
-    table.PaintLast(Colour::kGreen);
-  }
 }
 
 Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
@@ -125,6 +90,30 @@ Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
   return json;
 }
 
+void AddRow(Table& table, const std::string& endpoint,
+            const StatusAnswer& answer) {
+  if (!answer.ok()) {
+    table.Add({endpoint, "", "unreachable", "", "", "", "", "", "",
+               Printable(answer.status().message(), 120)},
+              StatusJson(endpoint, answer));
+    table.PaintLast(Colour::kRed);
+    return;
+  }
+  const coord::v1::StatusResponse& status = *answer;
+  table.Add({endpoint, absl::StrCat(status.member_id()), status.role(),
+             absl::StrCat(status.epoch()), FormatZxid(status.last_zxid()),
+             FormatZxid(status.applied_zxid()),
+             absl::StrCat("v", status.configuration_version()),
+             absl::StrCat(status.znodes()), absl::StrCat(status.sessions()),
+             NotesOn(status)},
+            StatusJson(endpoint, answer));
+  if (!status.serving() || status.disk_full() || status.unsafe()) {
+    table.PaintLast(Colour::kYellow);
+  } else if (status.role() == "leader") {
+    table.PaintLast(Colour::kGreen);
+  }
+}
+
 // The ensembles that answered; more than one is a mistake in the endpoints, or
 // worse.
 std::vector<std::string> Ensembles(const std::vector<StatusAnswer>& answers) {
@@ -145,19 +134,13 @@ bool AnyAnswers(const std::vector<StatusAnswer>& answers) {
 
 void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
               const std::vector<StatusAnswer>& answers) {
-  if (console.json) {
-    for (size_t i = 0; i < endpoints.size(); ++i) {
-      console.out << Dump(StatusJson(endpoints[i], answers[i])) << "\n";
-    }
-    console.out << std::flush;
-    return;
-  }
   Table table({"ENDPOINT", "ID", "ROLE", "EPOCH", "LOGGED", "APPLIED",
                "MEMBERS", "ZNODES", "SESSIONS", "NOTES"});
   for (size_t i = 0; i < endpoints.size(); ++i) {
     AddRow(table, endpoints[i], answers[i]);
   }
   table.Print(console);
+  if (console.json) return;
   const std::vector<std::string> ensembles = Ensembles(answers);
   if (!ensembles.empty()) {
     console.out << "\nensemble " << absl::StrJoin(ensembles, " and ") << "\n";
@@ -171,11 +154,12 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
                                         return answer.ok() && answer->serving();
                                       });
   if (AnyAnswers(answers) && ensembles.empty()) {
-    console.out << "none of them belongs to an ensemble yet\n";
+    console.out << "none of these members belongs to an ensemble yet\n";
   } else if (!any_serves) {
-    console.out << "none of them serves: a majority of the voters must run and "
-                   "reach each other (quorate member list shows who votes); "
-                   "if it is lost for good: quorate rescue --help\n";
+    console.out
+        << "no member is serving: a majority of the voters must be running and "
+           "able to reach each other (quorate member list shows the voters). "
+           "If the majority is permanently lost, see quorate rescue --help\n";
   }
   for (const StatusAnswer& answer : answers) {
     if (!answer.ok() || !answer->unsafe()) continue;
@@ -191,11 +175,11 @@ absl::Status Run(Context& context) {
   {
     const Progress progress(context.console(), "waiting for the members");
     for (const absl::Duration patience : {kPatience, context.timeout()}) {
-      const absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
-          context.NewAdmin(patience);
-      if (!admin.ok()) return admin.status();
-      endpoints = (*admin)->endpoints();
-      answers = AskAll(**admin, endpoints);
+      ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(patience));
+      endpoints = admin->endpoints();
+      answers = AskInParallel(endpoints, [&](const std::string& endpoint) {
+        return admin->Status(endpoint);
+      });
       if (AnyAnswers(answers)) break;
     }
   }
@@ -209,7 +193,8 @@ absl::Status Run(Context& context) {
 
 void AddStatusVerb(CommandLine& line, Context& context) {
   line.AddVerb("status",
-               "what every endpoint is and does; fails only if none answers")
+               "print the role and state of every endpoint; fails only if none "
+               "answers")
       .Example("quorate status")
       .Example("quorate status --json | jq .role")
       .Does([&context] { return Run(context); });

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/substitute.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/configuration.h"
@@ -44,6 +45,21 @@ std::vector<uint64_t> Others(const RescueFindings& findings) {
     if (member.id != findings.member.id) others.push_back(member.id.value);
   }
   return others;
+}
+
+// Empty if the old ensemble had no other members.
+std::string OldMembersWarning(const RescueFindings& findings) {
+  const std::vector<uint64_t> others = Others(findings);
+  if (others.empty()) return "";
+  return absl::StrCat(
+      "  - NEVER START THE OTHER OLD MEMBERS AGAIN: ",
+      others.size() == 1 ? "member " : "members ", absl::StrJoin(others, ", "),
+      ".\n"
+      "    They can never join the new ensemble. If a majority of the old "
+      "voters\n"
+      "    ran again, two ensembles would accept writes that can never be "
+      "merged.\n"
+      "    Once the new ensemble works, their directories can be deleted.\n");
 }
 
 // An id that was never used.
@@ -112,111 +128,104 @@ std::vector<std::string> RescueWarnings(const RescueFindings& findings) {
   const consensus::Configuration& configuration = *findings.configuration;
   if (findings.MaySurelyLack()) {
     warnings.push_back(absl::StrCat(
-        "it took part in epoch ", findings.accepted_epoch,
-        ", but its last record is of epoch ", findings.last.epoch(),
-        ": a later leader may have committed what is not here. Look at the "
-        "other old members first"));
+        "this member took part in epoch ", findings.accepted_epoch,
+        ", but its last record is from epoch ", findings.last.epoch(),
+        ": a later leader may have committed writes that it does not have. "
+        "Check the other old members first"));
   }
   if (findings.refused) {
     warnings.push_back(
-        "its ensemble refused it, as its disk was copied back or lost writes: "
-        "what it had acknowledged is not all here. Look at the other old "
-        "members first");
+        "the ensemble refused this member because its disk was restored from a "
+        "copy or lost writes: it lacks writes that it had acknowledged. Check "
+        "the other old members first");
   }
   if (findings.copied) {
     warnings.push_back(
-        "it was copied here, or restored from a backup: what was acknowledged "
-        "after that is not here. If the original still exists, use that, or "
-        "make sure that it never runs again: clients would write to one or the "
-        "other, and nothing brings the two together");
+        "this directory was copied or restored from a backup: it lacks all "
+        "writes made after the copy. If the original still exists, use it "
+        "instead, or make sure that it never runs again: clients could write "
+        "to both, and the two histories can never be merged");
   }
   if (!configuration.IsVoter(findings.member)) {
     warnings.push_back(
-        "it is a learner and may be far behind. If an old voter is left, "
-        "rescue that one");
+        "this member is a learner and may be far behind. If an old voter "
+        "survives, rescue that one instead");
   } else if (configuration.voters().size() == 1 && !configuration.IsJoint() &&
              !findings.copied) {
     warnings.push_back(
-        "it is the only voter, a quorum by itself: it needs no rescue. Start "
-        "it");
+        "this member is the only voter and a quorum by itself: it needs no "
+        "rescue. Start it instead");
   }
   return warnings;
 }
 
 std::string RescueConsequences(const RescueFindings& findings) {
-  const std::vector<uint64_t> others = Others(findings);
-  std::string text = absl::StrCat(
-      "A rescue makes member ", findings.member.id.value,
-      " the only voter of a NEW ensemble with the data that is here.\n",
-      "  - Lost: what the old ensemble acknowledged and this member does not\n"
-      "    have, that is, anything behind ",
+  return absl::StrCat(
+      "WARNING: a rescue can lose acknowledged writes, and it cannot be "
+      "undone.\n"
+      "It makes member ",
+      findings.member.id.value,
+      " the only voter of a NEW ensemble that has only the data\n"
+      "in this directory.\n\n"
+      "  - Writes after zxid ",
       ToString(findings.last),
-      ".\n"
-      "  - Kept: all that is here, also what was never acknowledged.\n");
-  if (!others.empty()) {
-    absl::StrAppend(&text, "  - Removed for ever: ",
-                    others.size() == 1 ? "member " : "members ",
-                    absl::StrJoin(others, ", "),
-                    ". Started again, they refuse and\n"
-                    "    are refused by the new ensemble. If a majority of "
-                    "them still lives or can\n"
-                    "    be repaired, do not go on: start them instead.\n");
-  }
-  absl::StrAppend(
-      &text,
-      "  - Clients that remember the old ensemble must be told to follow.\n"
-      "If more than one old member is left, rescue the one with the highest "
-      "last zxid,\n"
-      "and only that one: compare them with quorate rescue DATA_DIR "
-      "--dry-run\n");
-  return text;
+      " WILL BE LOST, even if the old ensemble\n"
+      "    acknowledged them. All writes in this directory are kept, "
+      "including\n"
+      "    any that were never acknowledged.\n",
+      OldMembersWarning(findings),
+      "  - Clients that remember the old ensemble's id refuse the new "
+      "ensemble\n"
+      "    until they are reset. Brokers must start over with empty "
+      "directories.\n\n"
+      "Before you continue:\n"
+      "  1. If a majority of the old voters can be started or repaired, stop "
+      "here\n"
+      "     and start them instead. That loses nothing.\n"
+      "  2. If several old members survive, run quorate rescue DATA_DIR "
+      "--dry-run\n"
+      "     on each, and rescue only the one with the highest last zxid.\n"
+      "After the rescue, start this member and add new, empty members. The "
+      "exact\n"
+      "commands will be printed.\n");
 }
 
 std::string RescueNextSteps(const std::string& directory,
                             const std::string& cluster,
                             const RescueFindings& findings, EnsembleId fresh) {
   const std::string& address = findings.Self()->address;
-  const std::vector<uint64_t> others = Others(findings);
   const uint64_t id = FreshId(findings);
-  std::string text =
-      absl::StrCat("member ", findings.member.id.value,
-                   " is now the only voter of ensemble ", ToString(fresh),
-                   ",\nwhich names ", ToString(findings.ensemble),
-                   " as its parent. Next:\n"
-                   "1. Start it:\n     ");
-  if (cluster.empty()) {
-    absl::StrAppend(&text, "coordd --dir ", directory, " --listen ", address,
-                    "\n");
-  } else {
-    absl::StrAppend(&text, "quorate cluster up --dir ", cluster, "\n");
-  }
-  absl::StrAppend(&text, "2. Look:\n     quorate status --endpoints ", address,
-                  "\n3. Let others join it, each with an empty directory and "
-                  "an id never used before:\n     ");
-  if (cluster.empty()) {
-    absl::StrAppend(&text, "coordd --dir EMPTY_DIR --id ", id,
-                    " --listen HOST:PORT --join ", address, "\n     ");
-  } else {
-    absl::StrAppend(&text, "quorate cluster add --dir ", cluster, "\n     ");
-  }
-  absl::StrAppend(
-      &text, "quorate member promote ", id, " --retry-for 10m --endpoints ",
-      address,
-      "\n4. Clients that remember the old ensemble refuse this one until they "
-      "are told to\n   follow; those of quorate by\n"
+  const std::string start =
+      cluster.empty()
+          ? absl::StrCat("coordd --dir ", directory, " --listen ", address)
+          : "quorate cluster up --dir " + cluster;
+  const std::string add =
+      cluster.empty() ? absl::StrCat("coordd --dir EMPTY_DIR --id ", id,
+                                     " --listen HOST:PORT --join ", address)
+                      : "quorate cluster add --dir " + cluster;
+  const std::string broker_directory =
+      cluster.empty() ? "EMPTY_DIR" : cluster + "/broker-N/data";
+  std::string text = absl::Substitute(
+      "member $0 is now the only voter of ensemble $1,\n"
+      "which names $2 as its parent. Next steps:\n"
+      "1. Start the member:\n"
+      "     $3\n"
+      "2. Check that it is the leader:\n"
+      "     quorate status --endpoints $4\n"
+      "3. Add members, each with an empty directory and an id never used "
+      "before:\n"
+      "     $5\n"
+      "     quorate member promote $6 --retry-for 10m --endpoints $4\n"
+      "4. Reset clients that remember the old ensemble's id. For quorate:\n"
       "     rm PIN_FILE\n"
-      "5. Brokers of the old ensemble, if there are any, refuse this one for "
-      "good. For each\n   move its directory away, and format an empty one in "
-      "its place:\n"
-      "     brokerd --format --dir ",
-      cluster.empty() ? "EMPTY_DIR" : absl::StrCat(cluster, "/broker-N/data"),
-      " --id N --endpoints ", address, "\n");
-  if (!others.empty()) {
-    absl::StrAppend(&text,
-                    "Never start the old members again; their directories can "
-                    "be deleted (",
-                    absl::StrJoin(others, ", "), ").\n");
-  }
+      "5. Brokers of the old ensemble can never join this one. Move each "
+      "broker's\n"
+      "   directory away, and format an empty one in its place:\n"
+      "     brokerd --format --dir $7 --id N --endpoints $4\n",
+      findings.member.id.value, ToString(fresh), ToString(findings.ensemble),
+      start, address, add, id, broker_directory);
+  const std::string warning = OldMembersWarning(findings);
+  if (!warning.empty()) absl::StrAppend(&text, "WARNING:\n", warning);
   return text;
 }
 

@@ -8,7 +8,6 @@
 #include <memory>
 #include <optional>
 #include <ostream>
-#include <random>
 #include <set>
 #include <string>
 #include <utility>
@@ -22,6 +21,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/offline/rescue.h"
@@ -37,6 +37,7 @@
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/cluster/restore_file.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
@@ -72,14 +73,6 @@ struct Place {
   std::optional<LocalCluster> cluster;  // nothing: not of a local cluster
 };
 
-EnsembleId DrawEnsembleId() {
-  std::random_device random;
-  const auto bits = [&random] { return uint64_t{random()} << 32 | random(); };
-  EnsembleId id;
-  while (id.IsNone()) id = {.high = bits(), .low = bits()};
-  return id;
-}
-
 absl::Status Refused(absl::string_view message) {
   client::ErrorInfo info;
   info.kind = "Refused";
@@ -93,12 +86,12 @@ absl::Status Refused(absl::string_view message) {
 absl::Status CheckNobodyRuns(const LocalCluster& cluster) {
   for (const ClusterMember* member : cluster.file().Present()) {
     if (StateOf(member->process) == ProcessState::kGone) continue;
-    return LocalError(absl::StrCat(
-        "member ", member->id, " of ", cluster.directory(),
-        " runs. A rescue is for an ensemble whose quorum is lost for good; if "
-        "this one's is, stop what is left of it first: quorate cluster down "
-        "--dir ",
-        cluster.directory()));
+    return LocalError(
+        absl::StrCat("member ", member->id, " of ", cluster.directory(),
+                     " is running. Rescue only an ensemble whose quorum is "
+                     "permanently lost; in that case, stop its remaining "
+                     "members first: quorate cluster down --dir ",
+                     cluster.directory()));
   }
   return absl::OkStatus();
 }
@@ -107,50 +100,49 @@ absl::StatusOr<Place> FindPlace(Context& context,
                                 const RescueOptions& options) {
   if (!options.directory.empty()) {
     if (options.member) {
-      return UsageError("DATA_DIR or --member ID of --dir CLUSTER, not both");
+      return UsageError(
+          "pass DATA_DIR, or --member ID with --dir CLUSTER, not both");
     }
     return Place{options.directory, std::nullopt};
   }
   const absl::StatusOr<std::string> directory = context.Directory();
   if (!directory.ok()) {
     return UsageError(
-        "which member? Give its DATA_DIR, or --member ID and --dir CLUSTER");
+        "no member given; pass its DATA_DIR, or --member ID and --dir CLUSTER");
   }
   // --dir may as well name the data directory.
   if (!options.member && !FileExists(ClusterFilePath(*directory))) {
     return Place{*directory, std::nullopt};
   }
-  absl::StatusOr<LocalCluster> cluster = OpenCluster(
-      context.console(), *directory, storage::Copies::kTakenForRescue);
-  if (!cluster.ok()) return cluster.status();
+  ASSIGN_OR_RETURN(LocalCluster cluster,
+                   OpenCluster(context.console(), *directory,
+                               storage::Copies::kTakenForRescue));
   if (!options.member) {
     return UsageError(absl::StrCat(
-        *directory, " holds a local cluster: which member? Give --member ID"));
+        *directory,
+        " holds a local cluster; choose a member with --member ID"));
   }
   const auto id = static_cast<uint64_t>(*options.member);
-  const absl::Status known = cluster->StateOfMember(id).status();
-  if (!known.ok()) return known;
-  const absl::Status stopped = CheckNobodyRuns(*cluster);
-  if (!stopped.ok()) return stopped;
-  std::string data =
-      absl::StrCat(MemberDirectory(cluster->directory(), id), "/data");
-  return Place{std::move(data), *std::move(cluster)};
+  RETURN_IF_ERROR(cluster.StateOfMember(id).status());
+  RETURN_IF_ERROR(CheckNobodyRuns(cluster));
+  std::string data = MemberDataDirectory(cluster.directory(), id);
+  return Place{std::move(data), std::move(cluster)};
 }
 
 absl::Status OpenError(const std::string& directory,
                        const absl::Status& status) {
   switch (storage::StorageErrorOf(status).kind) {
     case storage::StorageErrorKind::kUnused:
-      return LocalError(absl::StrCat(
-          directory,
-          " was never used by a member: there is nothing to rescue. Expected "
-          "a member's data directory; in a local cluster it is "
-          "DIR/member-N/data"));
+      return LocalError(
+          absl::StrCat(directory,
+                       " was never used by a member: there is nothing to "
+                       "rescue. Expected a member's data directory; in a local "
+                       "cluster it is DIR/member-N/data"));
     case storage::StorageErrorKind::kLocked:
       return LocalError(
           absl::StrCat(status.message(),
-                       ": the member runs. Stop it first, and make sure "
-                       "that the quorum is lost for good"));
+                       ": the member is running. Make sure that the quorum is "
+                       "permanently lost, then stop it"));
     case storage::StorageErrorKind::kDamaged:
       return LocalError(absl::StrCat(
           status.message(),
@@ -174,10 +166,8 @@ absl::Status CheckQuorumIsLost(Context& context,
   EnsembleContact::Options options;
   options.timeout_ms = std::min(context.timeout_ms(), kAskTimeoutMs);
   EnsembleContact contact(std::move(options));
-  const auto answers = [&] {
-    const Progress progress(context.console(), "asking the old members");
-    return contact.AskAll(addresses);
-  }();
+  const auto answers = WithProgress(context.console(), "asking the old members",
+                                    [&] { return contact.AskAll(addresses); });
   std::set<std::string> living;
   bool any_serves = false;
   for (const auto& [address, answer] : answers) {
@@ -194,11 +184,11 @@ absl::Status CheckQuorumIsLost(Context& context,
   if (!any_serves && !has_quorum) return absl::OkStatus();
   return Refused(absl::StrCat(
       "not rescued: ensemble ", ToString(findings.ensemble), " ",
-      any_serves ? "serves" : "has a majority of its voters", ", at ",
-      absl::StrJoin(living, ", "),
+      any_serves ? "is still serving" : "still has a majority of its voters",
+      " at ", absl::StrJoin(living, ", "),
       findings.copied ? ". This is a copy: use the original"
-                      : ". Start this member instead, and it catches up",
-      ". Nothing overrides this: to give that ensemble up all the same, stop "
+                      : ". Start this member instead; it will catch up",
+      ". No option overrides this check: to abandon that ensemble anyway, stop "
       "those members first"));
 }
 
@@ -207,10 +197,10 @@ absl::Status CheckTyped(const std::string& typed, EnsembleId ensemble) {
       absl::StartsWith(ToString(ensemble), typed)) {
     return absl::OkStatus();
   }
-  return UsageError(absl::StrCat(
-      "not rescued: expected the first ", kIdCharacters,
-      " characters or more of the old ensemble's id, ", ToString(ensemble),
-      "; found \"", Printable(typed, 100), "\""));
+  return UsageError(
+      absl::StrCat("not rescued: expected at least the first ", kIdCharacters,
+                   " characters of the old ensemble's id, ", ToString(ensemble),
+                   "; found \"", Printable(typed, 100), "\""));
 }
 
 absl::Status Confirm(Context& context, const RescueOptions& options,
@@ -221,11 +211,11 @@ absl::Status Confirm(Context& context, const RescueOptions& options,
   const Console& console = context.console();
   if (console.json || isatty(STDIN_FILENO) == 0) {
     return UsageError(absl::StrCat(
-        "not rescued: there is no terminal to ask at. To go on, give --confirm "
-        "with the old ensemble's id: --confirm ",
+        "not rescued: there is no terminal to ask for confirmation. To "
+        "continue, pass the old ensemble's id: --confirm ",
         ToString(findings.ensemble)));
   }
-  console.out << "\nTo go on, type the first " << kIdCharacters
+  console.out << "\nTo continue, type the first " << kIdCharacters
               << " characters of the old ensemble's id: " << std::flush;
   std::string typed;
   std::getline(std::cin, typed);
@@ -247,8 +237,7 @@ absl::Status DoRescue(Context& context, const Place& place,
                       replica::StoppedMember& member) {
   const EnsembleId fresh = DrawEnsembleId();
   const replica::RescueFindings findings = member.findings();
-  const absl::Status status = AsLocal(member.Rescue(fresh));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(AsLocal(member.Rescue(fresh)));
   const Console& console = context.console();
   if (console.json) {
     Json json = FindingsJson(place.directory, findings);
@@ -256,7 +245,7 @@ absl::Status DoRescue(Context& context, const Place& place,
     json["address"] = findings.Self()->address;
     json["ensemble_id"] = ToString(fresh);
     json["parent_ensemble_id"] = ToString(findings.ensemble);
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
     return absl::OkStatus();
   }
   console.out << "\n"
@@ -269,43 +258,40 @@ absl::Status DoRescue(Context& context, const Place& place,
 }
 
 absl::Status Run(Context& context, const RescueOptions& options) {
-  absl::StatusOr<Place> place = FindPlace(context, options);
-  if (!place.ok()) return place.status();
+  ASSIGN_OR_RETURN(Place place, FindPlace(context, options));
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
   const absl::StatusOr<std::unique_ptr<replica::StoppedMember>> member = [&] {
     Progress progress(context.console(),
-                      absl::StrCat("reading ", place->directory));
+                      absl::StrCat("reading ", place.directory));
     return replica::StoppedMember::Open(
-        *files, place->directory, {.segment_bytes = kSegmentBytes},
+        *files, place.directory, {.segment_bytes = kSegmentBytes},
         [&](uint64_t done, uint64_t all) {
           progress.Update(
               absl::StrCat("loading the snapshot: ", FormatBytes(done), " of ",
                            FormatBytes(all)));
         });
   }();
-  if (!member.ok()) return OpenError(place->directory, member.status());
+  if (!member.ok()) return OpenError(place.directory, member.status());
   const replica::RescueFindings& findings = (*member)->findings();
   const Console& console = context.console();
-  if (!console.json) PrintFindings(console, place->directory, findings);
+  if (!console.json) PrintFindings(console, place.directory, findings);
   const absl::Status possible = (*member)->Check(DrawEnsembleId());
   if (!possible.ok()) return Refused(possible.message());
   if (options.dry_run) {
     if (console.json) {
-      Json json = FindingsJson(place->directory, findings);
+      Json json = FindingsJson(place.directory, findings);
       json["rescued"] = false;
-      console.out << Dump(json) << std::endl;
+      console.Print(json);
     }
     return absl::OkStatus();
   }
-  const absl::Status lost = CheckQuorumIsLost(context, findings);
-  if (!lost.ok()) return lost;
+  RETURN_IF_ERROR(CheckQuorumIsLost(context, findings));
   if (!console.json) {
     console.out << "\n" << RescueConsequences(findings) << std::flush;
   }
-  const absl::Status confirmed = Confirm(context, options, findings);
-  if (!confirmed.ok()) return confirmed;
-  return DoRescue(context, *place, **member);
+  RETURN_IF_ERROR(Confirm(context, options, findings));
+  return DoRescue(context, place, **member);
 }
 
 }  // namespace
@@ -313,18 +299,20 @@ absl::Status Run(Context& context, const RescueOptions& options) {
 void AddRescueVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<RescueOptions>();
   line.AddVerb("rescue",
-               "when the quorum is lost for good: make one stopped member the "
-               "first of a new ensemble, with its data")
+               "last resort when the quorum is permanently lost: start a new "
+               "ensemble from the data of one stopped member. Writes that this "
+               "member lacks are lost, and the other old members must never be "
+               "started again")
       .OptionalPositional("DATA_DIR", &options->directory,
                           "the stopped member's data directory")
       .Option("--member", Number{&options->member, 1}, "ID",
-              "this member of the local cluster in --dir, which is down")
+              "rescue this member of the stopped local cluster in --dir")
       .Flag("--dry-run", &options->dry_run,
-            "only say what is there; to choose among several old members: the "
-            "one with the highest last zxid")
+            "only describe the member's data. If several old members survive, "
+            "rescue the one with the highest last zxid")
       .Option("--confirm", &options->confirm, "ENSEMBLE_ID",
-              "the old ensemble's id, 8 characters or more, in place of being "
-              "asked")
+              "confirm without a prompt: at least the first 8 characters of "
+              "the old ensemble's id")
       .Example("quorate rescue /var/lib/quorate --dry-run")
       .Example("quorate rescue /var/lib/quorate")
       .Example("quorate rescue --dir demo --member 3")

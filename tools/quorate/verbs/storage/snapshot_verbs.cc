@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/types.h"
 #include "coord/consensus/log/durable_state.h"
@@ -42,45 +43,38 @@ namespace {
 absl::StatusOr<std::vector<std::string>> EndpointsFor(
     const client::AdminClient& admin, const std::string& named) {
   if (named.empty()) return admin.endpoints();
-  const absl::Status valid = CheckEndpoint(named);
-  if (!valid.ok()) return valid;
+  RETURN_IF_ERROR(CheckEndpoint(named));
   return std::vector<std::string>{named};
 }
 
 absl::Status RunTake(Context& context, const std::string& from) {
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<std::vector<std::string>> endpoints =
-      EndpointsFor(**admin, from);
-  if (!endpoints.ok()) return endpoints.status();
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const std::vector<std::string> endpoints,
+                   EndpointsFor(*admin, from));
   const Console& console = context.console();
   Table table({"ENDPOINT", "ZXID", "SIZE", "NOTES"});
   absl::Status first_failure;
-  for (const std::string& endpoint : *endpoints) {
+  for (const std::string& endpoint : endpoints) {
     const Progress progress(
         console, absl::StrCat("waiting for the snapshot of ", endpoint));
     const absl::StatusOr<coord::v1::TakeSnapshotResponse> taken =
-        (*admin)->TakeSnapshot(endpoint);
+        admin->TakeSnapshot(endpoint);
     first_failure.Update(taken.status());
-    if (console.json) {
-      Json json = {{"endpoint", endpoint}, {"taken", taken.ok()}};
-      if (taken.ok()) {
-        json["zxid"] = FormatZxid(taken->zxid());
-        json["size_bytes"] = taken->size_bytes();
-      } else {
-        json["error"] = std::string(taken.status().message());
-      }
-      console.out << Dump(json) << "\n";
-    } else if (taken.ok()) {
+    Json json = {{"endpoint", endpoint}, {"taken", taken.ok()}};
+    if (taken.ok()) {
+      json["zxid"] = FormatZxid(taken->zxid());
+      json["size_bytes"] = taken->size_bytes();
       table.Add({endpoint, FormatZxid(taken->zxid()),
-                 FormatBytes(taken->size_bytes()), ""});
+                 FormatBytes(taken->size_bytes()), ""},
+                json);
     } else {
-      table.Add({endpoint, "", "", Printable(taken.status().message(), 200)});
+      json["error"] = taken.status().message();
+      table.Add({endpoint, "", "", Printable(taken.status().message(), 200)},
+                json);
       table.PaintLast(Colour::kRed);
     }
   }
-  if (!console.json) table.Print(console);
-  console.out << std::flush;
+  table.Print(console);
   return first_failure;
 }
 
@@ -104,7 +98,7 @@ void PrintInfo(const Console& console, const std::string& path,
                  {"configuration", configuration},
                  {"verified", true}};
     if (quorum_answered) json["quorum_answered"] = *quorum_answered;
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
     return;
   }
   PrintPairs(console, {{"file", path},
@@ -112,8 +106,7 @@ void PrintInfo(const Console& console, const std::string& path,
                        {"zxid", ToString(info.zxid)},
                        {"content", FormatBytes(info.size_bytes)},
                        {"configuration", configuration},
-                       {"verified", "every byte was read and is right"}});
-  console.out << std::flush;
+                       {"verified", "every byte was read and is intact"}});
 }
 
 struct SaveOptions {
@@ -132,9 +125,8 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
       storage::MakePosixFileSystem();
   Progress progress(context.console(),
                     absl::StrCat("waiting for the snapshot of ", endpoint));
-  const absl::Status taken =
-      TakeFreshSnapshot(admin, endpoint, at_least, context.timeout());
-  if (!taken.ok()) return taken;
+  RETURN_IF_ERROR(
+      TakeFreshSnapshot(admin, endpoint, at_least, context.timeout()));
   const Interrupt interrupt;
   return SaveSnapshot(admin, endpoint, *files, file,
                       [&](uint64_t done, uint64_t all) -> absl::Status {
@@ -149,18 +141,16 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
 absl::Status RunSave(Context& context, const SaveOptions& options) {
   if (FileExists(options.file) && !options.force) {
     return LocalError(absl::StrCat(
-        options.file, " is there already; name another, or use --force"));
+        options.file, " already exists; choose another name, or use --force"));
   }
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  const absl::StatusOr<std::vector<std::string>> endpoints =
-      EndpointsFor(**admin, options.from);
-  if (!endpoints.ok()) return endpoints.status();
-  const client::Zxid at_least = AcknowledgedZxid(**admin, context.console());
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const std::vector<std::string> endpoints,
+                   EndpointsFor(*admin, options.from));
+  const client::Zxid at_least = AcknowledgedZxid(*admin, context.console());
   absl::Status first_failure;
-  for (const std::string& endpoint : *endpoints) {
+  for (const std::string& endpoint : endpoints) {
     const absl::StatusOr<replica::SavedSnapshotInfo> info =
-        SaveFrom(context, **admin, endpoint, at_least, options.file);
+        SaveFrom(context, *admin, endpoint, at_least, options.file);
     if (info.ok()) {
       PrintInfo(context.console(), options.file, *info, at_least != 0);
       return absl::OkStatus();
@@ -190,10 +180,9 @@ absl::Status RunInspect(Context& context, const std::string& path) {
                .meta = report.info.meta});
     return absl::OkStatus();
   }
-  const absl::StatusOr<replica::SavedSnapshotInfo> info =
-      VerifySavedSnapshot(*files, path);
-  if (!info.ok()) return info.status();
-  PrintInfo(context.console(), path, *info);
+  ASSIGN_OR_RETURN(const replica::SavedSnapshotInfo info,
+                   VerifySavedSnapshot(*files, path));
+  PrintInfo(context.console(), path, info);
   return absl::OkStatus();
 }
 
@@ -205,63 +194,61 @@ struct RestoreOptions {
 };
 
 absl::Status RunRestore(Context& context, const RestoreOptions& options) {
-  const absl::Status valid = CheckEndpoint(options.address);
-  if (!valid.ok()) return valid;
-  const absl::StatusOr<Restored> restored =
+  RETURN_IF_ERROR(CheckEndpoint(options.address));
+  ASSIGN_OR_RETURN(
+      const Restored restored,
       RestoreFile(context.console(), {.file = options.file,
                                       .directory = options.directory,
                                       .id = static_cast<uint64_t>(options.id),
-                                      .address = options.address});
-  if (!restored.ok()) return restored.status();
+                                      .address = options.address}));
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump({{"dir", options.directory},
-                         {"member_id", options.id},
-                         {"address", options.address},
-                         {"ensemble_id", ToString(restored->ensemble)},
-                         {"parent_ensemble_id", ToString(restored->parent)}})
-                << std::endl;
+    console.Print({{"dir", options.directory},
+                   {"member_id", options.id},
+                   {"address", options.address},
+                   {"ensemble_id", ToString(restored.ensemble)},
+                   {"parent_ensemble_id", ToString(restored.parent)}});
     return absl::OkStatus();
   }
-  console.out
-      << "restored " << ToString(restored->zxid) << " as ensemble "
-      << ToString(restored->ensemble) << ", which names "
-      << ToString(restored->parent)
-      << " as its parent.\nIts only voter is member " << options.id
-      << "; start it with\n  coordd --dir " << options.directory << " --listen "
-      << options.address
-      << "\nand let others join it, each with an empty directory and an id "
-         "of its own:\n  coordd --dir EMPTY_DIR --id "
-      << options.id + 1 << " --listen HOST:PORT --join " << options.address
-      << "\n  quorate member promote " << options.id + 1
-      << " --retry-for 10m --endpoints " << options.address
-      << "\nThe sessions of the old ensemble expire; clients that "
-         "remember it must be told to\nfollow, those of quorate by rm "
-         "PIN_FILE.\n"
-      << std::flush;
+  console.out << "restored " << ToString(restored.zxid) << " as ensemble "
+              << ToString(restored.ensemble) << ", which names "
+              << ToString(restored.parent)
+              << " as its parent.\nIts only voter is member " << options.id
+              << "; start it with\n  coordd --dir " << options.directory
+              << " --listen " << options.address
+              << "\nThen add members, each with an empty directory and a new "
+                 "id:\n  coordd --dir EMPTY_DIR --id "
+              << options.id + 1 << " --listen HOST:PORT --join "
+              << options.address << "\n  quorate member promote "
+              << options.id + 1 << " --retry-for 10m --endpoints "
+              << options.address
+              << "\nThe sessions of the old ensemble expire; clients that "
+                 "remember its id refuse the\nnew ensemble until they are "
+                 "reset. For quorate: rm PIN_FILE\n"
+              << std::flush;
   return absl::OkStatus();
 }
 
 void AddRestore(Verb& group, Context& context) {
   auto options = std::make_shared<RestoreOptions>();
   group
-      .AddVerb("restore",
-               "make the first member of a new ensemble from a saved snapshot")
-      .Positional("FILE", &options->file, "as written by snapshot save")
+      .AddVerb(
+          "restore",
+          "create the first member of a new ensemble from a saved snapshot")
+      .Positional("FILE", &options->file, "a file written by snapshot save")
       .Positional("DATA_DIR", &options->directory,
-                  "the member's data directory; empty, or not there yet")
+                  "the member's data directory; it must be empty or not exist")
       .Option("--id", Number{&options->id, 1}, "N",
               "the member's id (default 1)")
       .Option("--address", &options->address, "HOST:PORT",
-              "where clients and peers will reach it")
+              "the address at which clients and peers will reach the member")
       .Example(
-          "quorate snapshot restore backup.snap data "
-          "--address 127.0.0.1:7001")
+          "quorate snapshot restore backup.snap data --address 127.0.0.1:7001")
       .Does([options, &context] {
         if (options->address.empty()) {
           return UsageError(
-              "--address HOST:PORT is needed: where clients and "
-              "peers will reach the member");
+              "--address HOST:PORT is required: the address at which clients "
+              "and peers will reach the member");
         }
         return RunRestore(context, *options);
       });
@@ -270,25 +257,30 @@ void AddRestore(Verb& group, Context& context) {
 }  // namespace
 
 void AddSnapshotVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("snapshot", "copies of the whole state");
+  Verb group = line.AddVerb(
+      "snapshot",
+      "take, save, inspect and restore snapshots of the whole tree");
   auto from = std::make_shared<std::string>();
-  group.AddVerb("take", "let members write a snapshot to their disks now")
-      .Option("--from", from.get(), "HOST:PORT", "this member; else all")
+  group.AddVerb("take", "make members write a snapshot to their disks now")
+      .Option("--from", from.get(), "HOST:PORT",
+              "only this member (default: all)")
       .Example("quorate snapshot take")
       .Does([from, &context] { return RunTake(context, *from); });
   auto save = std::make_shared<SaveOptions>();
   group
-      .AddVerb("save",
-               "save the state of the running ensemble to a file, verified")
-      .Positional("FILE", &save->file, "the file to be made")
+      .AddVerb(
+          "save",
+          "save the state of the running ensemble to a file, and verify it")
+      .Positional("FILE", &save->file, "the file to create")
       .Option("--from", &save->from, "HOST:PORT",
-              "this member; else the first that can")
-      .Flag("--force", &save->force, "replace the file if it is there")
+              "the member to fetch from (default: the first that succeeds)")
+      .Flag("--force", &save->force, "overwrite the file if it exists")
       .Example("quorate snapshot save backup.snap")
       .Does([save, &context] { return RunSave(context, *save); });
   auto file = std::make_shared<std::string>();
-  group.AddVerb("inspect", "read a snapshot file, check all of it, describe it")
-      .Positional("FILE", file.get(), "saved, or of a member's data directory")
+  group.AddVerb("inspect", "verify and describe a snapshot file")
+      .Positional("FILE", file.get(),
+                  "a saved snapshot, or one in a member's data directory")
       .Example("quorate snapshot inspect backup.snap")
       .Does([file, &context] { return RunInspect(context, *file); });
   AddRestore(group, context);

@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/offline/inspect.h"
 #include "coord/runtime/command_line.h"
@@ -43,8 +44,8 @@ absl::StatusOr<std::vector<std::string>> ListMember(
   }
   return LocalError(
       absl::StrCat(directory,
-                   " is not a member's data directory: neither hard state nor "
-                   "log in it; in a local cluster it is DIR/member-N/data"));
+                   " is not a member's data directory: it has no hard state "
+                   "and no log; in a local cluster it is DIR/member-N/data"));
 }
 
 struct DumpOptions {
@@ -67,38 +68,31 @@ absl::StatusOr<consensus::Zxid> ParseBound(const std::string& text,
 }
 
 absl::Status RunDump(Context& context, const DumpOptions& options) {
-  const absl::StatusOr<consensus::Zxid> from =
-      ParseBound(options.from, "--from", 0);
-  if (!from.ok()) return from.status();
-  const absl::StatusOr<consensus::Zxid> to =
-      ParseBound(options.to, "--to", ~uint64_t{0});
-  if (!to.ok()) return to.status();
+  ASSIGN_OR_RETURN(const consensus::Zxid from,
+                   ParseBound(options.from, "--from", 0));
+  ASSIGN_OR_RETURN(const consensus::Zxid to,
+                   ParseBound(options.to, "--to", ~uint64_t{0}));
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
-  const absl::StatusOr<std::vector<std::string>> names =
-      ListMember(*files, options.directory);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const std::vector<std::string> names,
+                   ListMember(*files, options.directory));
   const Console& console = context.console();
   absl::Status damage;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     if (!storage::ParseSegmentName(name)) continue;
     const storage::SegmentReport report = storage::ReadSegment(
         *files, storage::JoinPath(options.directory, name),
         [&](uint64_t offset, const storage::LogEntry& entry) {
           if (entry.type == storage::EntryType::kRecord &&
-              (entry.record.zxid < *from || entry.record.zxid > *to)) {
+              (entry.record.zxid < from || entry.record.zxid > to)) {
             return;
           }
           const std::string text = DescribeEntry(entry);
-          if (console.json) {
-            console.out << Dump({{"segment", name},
-                                 {"offset", offset},
-                                 {"zxid", ToString(entry.record.zxid)},
-                                 {"text", text}})
-                        << "\n";
-          } else {
-            console.out << name << ":" << offset << "  " << text << "\n";
-          }
+          console.Print({{"segment", name},
+                         {"offset", offset},
+                         {"zxid", ToString(entry.record.zxid)},
+                         {"text", text}},
+                        absl::StrCat(name, ":", offset, "  ", text));
         });
     damage.Update(report.status);
   }
@@ -121,7 +115,7 @@ void PrintReport(const Console& console,
   }
   console.out << "log         " << state(report.log.status);
   if (report.log.status.ok()) {
-    console.out << ", " << report.log.records << " records behind "
+    console.out << ", " << report.log.records << " records after "
                 << ToString(report.log.base) << ", last "
                 << ToString(report.log.last);
   }
@@ -143,10 +137,9 @@ void PrintReport(const Console& console,
     const bool spare =
         name == storage::kSpareName || name == storage::kKeptName;
     table.Add({name, "", "", "", "",
-               spare ? "prepared for the log" : "under way, or unknown"});
+               spare ? "prepared for the log" : "being written, or unknown"});
   }
   table.Print(console);
-  console.out << std::flush;
 }
 
 Json ReportJson(const storage::DirectoryReport& report) {
@@ -158,20 +151,18 @@ Json ReportJson(const storage::DirectoryReport& report) {
                {"segments", Json::array()},
                {"snapshots", Json::array()}};
   for (const storage::SegmentReport& segment : report.log.segments) {
-    json["segments"].push_back(
-        {{"file", segment.path},
-         {"records", segment.records},
-         {"bytes", segment.end_bytes},
-         {"torn_bytes", segment.torn_bytes},
-         {"ok", segment.status.ok()},
-         {"error", std::string(segment.status.message())}});
+    json["segments"].push_back({{"file", segment.path},
+                                {"records", segment.records},
+                                {"bytes", segment.end_bytes},
+                                {"torn_bytes", segment.torn_bytes},
+                                {"ok", segment.status.ok()},
+                                {"error", segment.status.message()}});
   }
   for (const storage::SnapshotReport& snapshot : report.snapshots) {
-    json["snapshots"].push_back(
-        {{"file", snapshot.path},
-         {"zxid", ToString(snapshot.info.zxid)},
-         {"ok", snapshot.status.ok()},
-         {"error", std::string(snapshot.status.message())}});
+    json["snapshots"].push_back({{"file", snapshot.path},
+                                 {"zxid", ToString(snapshot.info.zxid)},
+                                 {"ok", snapshot.status.ok()},
+                                 {"error", snapshot.status.message()}});
   }
   return json;
 }
@@ -179,45 +170,46 @@ Json ReportJson(const storage::DirectoryReport& report) {
 absl::Status RunVerify(Context& context, const std::string& directory) {
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
-  const absl::Status member = ListMember(*files, directory).status();
-  if (!member.ok()) return member;
-  const absl::StatusOr<storage::DirectoryReport> report = [&] {
-    const Progress progress(context.console(),
-                            absl::StrCat("reading ", directory));
-    return storage::VerifyDirectory(*files, directory);
-  }();
+  RETURN_IF_ERROR(ListMember(*files, directory).status());
+  const absl::StatusOr<storage::DirectoryReport> report =
+      WithProgress(context.console(), absl::StrCat("reading ", directory),
+                   [&] { return storage::VerifyDirectory(*files, directory); });
   if (!report.ok()) return AsLocal(report.status());
   if (context.console().json) {
-    context.console().out << Dump(ReportJson(*report)) << std::endl;
+    context.console().Print(ReportJson(*report));
   } else {
     PrintReport(context.console(), *report);
   }
   if (report->ok()) return absl::OkStatus();
   if (report->HasOtherVersions()) {
-    return LocalError(absl::StrCat(
-        directory,
-        " was written by another release: see above. Verify it with that one"));
+    return LocalError(absl::StrCat(directory,
+                                   " was written by another release: see "
+                                   "above. Verify it with that release"));
   }
   return LocalError(
       absl::StrCat(directory,
-                   " is damaged: see above. Let the member be replaced by an "
-                   "empty one that joins: the others have the data"));
+                   " is damaged: see above. Replace the member with a new, "
+                   "empty one; it gets the data from the other members"));
 }
 
 }  // namespace
 
 void AddWalVerbs(CommandLine& line, Context& context) {
   Verb group =
-      line.AddVerb("wal", "look into the data directory of a stopped member");
+      line.AddVerb("wal", "inspect the data directory of a stopped member");
   auto dump = std::make_shared<DumpOptions>();
   group.AddVerb("dump", "print the records of the log, decoded")
       .Positional("DATA_DIR", &dump->directory, "the member's data directory")
-      .Option("--from", &dump->from, "ZXID", "only records from here on")
-      .Option("--to", &dump->to, "ZXID", "only records up to here")
+      .Option("--from", &dump->from, "ZXID",
+              "print only records at or after this zxid")
+      .Option("--to", &dump->to, "ZXID",
+              "print only records at or before this zxid")
       .Example("quorate wal dump demo/member-1/data --from 2:0")
       .Does([dump, &context] { return RunDump(context, *dump); });
   auto directory = std::make_shared<std::string>();
-  group.AddVerb("verify", "read and check every byte; changes nothing")
+  group
+      .AddVerb("verify",
+               "verify every byte of the data directory without changing it")
       .Positional("DATA_DIR", directory.get(), "the member's data directory")
       .Example("quorate wal verify demo/member-1/data")
       .Does([directory, &context] { return RunVerify(context, *directory); });

@@ -5,6 +5,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
 #include "coord/tree/node_kind.h"
@@ -16,35 +17,34 @@ namespace quorate::tools {
 using client::CreateMode;
 
 void AddCreateOptions(Verb& verb, CreateRequest& request) {
-  verb.Flag("-e,--ephemeral", &request.ephemeral, "goes when the session ends")
+  verb.Flag("-e,--ephemeral", &request.ephemeral,
+            "delete the znode when the session ends")
       .Flag("-s,--sequential", &request.sequential,
-            "the ensemble appends a number that grows")
+            "append an increasing sequence number to the name")
       .Flag("-c,--container", &request.container,
-            "goes once its last child has gone")
+            "delete the znode when its last child is deleted")
       .Option("--ttl", &request.ttl, "TIME",
-              "goes after so long without a change, if it has no children")
+              "delete the znode when it has no children and has not changed "
+              "for this long")
       .Option("--acl", &request.acl, "ACL",
-              "who may do what: world:anyone:cdrwa, auth::cdrwa, "
-              "digest:USER:HASH:r; many with commas");
+              "comma-separated ACL entries, such as world:anyone:cdrwa, "
+              "auth::cdrwa or digest:USER:HASH:r");
 }
 
 absl::StatusOr<client::Create> ToCreate(const CreateRequest& request) {
-  const absl::Status path = CheckPath(request.path, request.sequential);
-  if (!path.ok()) return path;
+  RETURN_IF_ERROR(CheckPath(request.path, request.sequential));
   const int kinds = request.ephemeral + request.container +
                     static_cast<int>(request.ttl.has_value());
   if (kinds > 1) {
-    return UsageError(
-        "a znode is one of --ephemeral, --container and --ttl, not two");
+    return UsageError("use only one of --ephemeral, --container and --ttl");
   }
   if (request.container && request.sequential) {
-    return UsageError("--container does not go together with --sequential");
+    return UsageError("--container cannot be combined with --sequential");
   }
   client::Create create{.path = request.path, .data = request.data};
   if (!request.acl.empty()) {
-    absl::StatusOr<client::Acl> acl = ParseAcl(request.acl);
-    if (!acl.ok()) return acl.status();
-    create.acl = *std::move(acl);
+    ASSIGN_OR_RETURN(client::Acl acl, ParseAcl(request.acl));
+    create.acl = std::move(acl);
   }
   const bool sequential = request.sequential;
   if (request.ephemeral) {
@@ -57,7 +57,7 @@ absl::StatusOr<client::Create> ToCreate(const CreateRequest& request) {
                              : CreateMode::kPersistentWithTtl;
     create.ttl_ms = absl::ToInt64Milliseconds(*request.ttl);
     if (!tree::IsValidTtl(create.ttl_ms)) {
-      return UsageError("--ttl is at least 1ms and less than 34 years");
+      return UsageError("--ttl must be at least 1ms and less than 34 years");
     }
   } else if (sequential) {
     create.mode = CreateMode::kPersistentSequential;

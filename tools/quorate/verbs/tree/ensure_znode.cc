@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/recipes/paths.h"
 #include "coord/client/types.h"
 #include "tools/quorate/context.h"
@@ -21,8 +22,7 @@ absl::Status EnsureZnode(Context& context, const std::string& path,
 absl::Status EnsureParents(Context& context, const std::string& path) {
   for (size_t end = path.find('/', 1); end != std::string::npos;
        end = path.find('/', end + 1)) {
-    const absl::Status status = EnsureZnode(context, path.substr(0, end), "");
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(EnsureZnode(context, path.substr(0, end), ""));
   }
   return absl::OkStatus();
 }

@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "coord/client/error.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -85,12 +85,10 @@ class Lister {
     if (unreadable_ > named_.size()) {
       absl::StrAppend(&which, " and ", unreadable_ - named_.size(), " more");
     }
-    client::ErrorInfo info;
-    info.kind = kNoAuth;
-    return client::MakeError(
-        absl::StatusCode::kPermissionDenied,
-        absl::StrCat("the list is not complete: you may not read ", which),
-        info);
+    return KindError(
+        absl::StatusCode::kPermissionDenied, kNoAuth,
+        absl::StrCat("the list is incomplete: you have no permission to read ",
+                     which));
   }
 
   // NoAuth: it is marked.
@@ -98,11 +96,7 @@ class Lister {
     const Console& console = context_.console();
     const std::string& shown = options_.recursive ? path : name;
     if (!options_.stat) {
-      if (console.json) {
-        console.out << Dump({{"path", path}}) << "\n";
-      } else {
-        console.out << Printable(shown) << "\n";
-      }
+      console.Print({{"path", path}}, Printable(shown));
       return absl::OkStatus();
     }
     const absl::StatusOr<client::Stat> stat =
@@ -141,17 +135,15 @@ class Lister {
 void AddListVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ListOptions>();
   line.AddVerb("ls", "list the children of a znode")
-      .OptionalPositional("PATH", &options->path, "the znode; / unless given")
+      .OptionalPositional("PATH", &options->path, "the znode (default /)")
       .Flag("-r,--recursive", &options->recursive,
-            "all that is below it, as full paths")
-      .Flag("--stat", &options->stat, "with versions, sizes and times")
-      .Flag("--local", &options->local,
-            "what one member has: quicker, may be old")
+            "list all descendants, with full paths")
+      .Flag("--stat", &options->stat, "also print versions, sizes and times")
+      .Flag("--local", &options->local, kLocalHelp)
       .Example("quorate ls /")
       .Example("quorate ls --recursive --stat /jobs")
       .Does([options, &context] {
-        const absl::Status path = CheckPath(options->path);
-        if (!path.ok()) return path;
+        RETURN_IF_ERROR(CheckPath(options->path));
         return Lister(context, *options).Run();
       });
 }

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
 #include "tools/common/failure.h"
@@ -43,9 +44,8 @@ void DeclareCreate(CommandLine& grammar, Line& line) {
       .OptionalPositional("DATA", &line.create.data, "");
   AddCreateOptions(verb, line.create);
   verb.Does([&line] {
-    absl::StatusOr<client::Create> create = ToCreate(line.create);
-    if (!create.ok()) return create.status();
-    line.op = client::MultiOp(*std::move(create));
+    ASSIGN_OR_RETURN(client::Create create, ToCreate(line.create));
+    line.op = client::MultiOp(std::move(create));
     return absl::OkStatus();
   });
 }
@@ -59,8 +59,7 @@ Verb Declare(CommandLine& grammar, Line& line, const char* name, bool has_data,
   if (has_data) verb.Positional("DATA", &line.data, "");
   verb.Option("--version", Number{&line.version, 0, kMaxVersion}, "N", "")
       .Does([&line, make] {
-        const absl::Status path = CheckPath(line.path);
-        if (!path.ok()) return path;
+        RETURN_IF_ERROR(CheckPath(line.path));
         line.op = client::MultiOp(
             make(line.path, line.data, static_cast<int32_t>(line.version)));
         return absl::OkStatus();
@@ -85,17 +84,14 @@ absl::StatusOr<client::MultiOp> ParseOp(const std::vector<std::string>& words) {
             return client::Check{std::move(path), version};
           })
       .Option("--czxid", &line.czxid, "ZXID", "");
-  const absl::StatusOr<Action> action = grammar.Parse(words);
-  if (!action.ok()) return action.status();
-  if (!*action) return UsageError("expected create, set, delete or check");
-  const absl::Status status = (*action)();
-  if (!status.ok()) return status;
+  ASSIGN_OR_RETURN(const Action action, grammar.Parse(words));
+  if (!action) return UsageError("expected create, set, delete or check");
+  RETURN_IF_ERROR(action());
   if (line.czxid) {
     const client::Zxid czxid = ParseZxid(*line.czxid).value_or(0);
     if (czxid == 0) {
       return UsageError(
-          absl::StrCat("--czxid is EPOCH:COUNTER, such as 3:17; "
-                       "found '",
+          absl::StrCat("--czxid: expected EPOCH:COUNTER, such as 3:17; found '",
                        *line.czxid, "'"));
     }
     std::get<client::Check>(*line.op).czxid = czxid;
@@ -119,14 +115,15 @@ absl::StatusOr<std::vector<client::MultiOp>> ParseMulti(
     if (words->empty()) continue;
     if (ops.size() == kMaxOps) {
       return UsageError(absl::StrCat("line ", number, ": a multi has at most ",
-                                     kMaxOps, " ops"));
+                                     kMaxOps, " operations"));
     }
     absl::StatusOr<client::MultiOp> op = ParseOp(*words);
     if (!op.ok()) return refuse(op.status());
     ops.push_back(*std::move(op));
   }
   if (ops.empty()) {
-    return UsageError("there is no op; one a line, such as: create /a data");
+    return UsageError(
+        "no operations given; write one per line, such as: create /a data");
   }
   return ops;
 }

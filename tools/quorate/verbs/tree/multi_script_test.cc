@@ -49,7 +49,8 @@ TEST(MultiScriptTest, ErrorsNameTheLine) {
   EXPECT_THAT(ErrorOf("create /a\nmove /a /b"), StartsWith("line 2: "));
   EXPECT_THAT(ErrorOf("set /a"), HasSubstr("DATA is required"));
   EXPECT_THAT(ErrorOf("create a"), HasSubstr("bad path"));
-  EXPECT_THAT(ErrorOf("create /a --ttl 1s --ephemeral"), HasSubstr("not two"));
+  EXPECT_THAT(ErrorOf("create /a --ttl 1s --ephemeral"),
+              HasSubstr("use only one of"));
   EXPECT_THAT(ErrorOf("set /a 'b"), HasSubstr("not closed"));
   EXPECT_THAT(ErrorOf("check /a --version -1"), HasSubstr("from 0 to"));
   for (const char* czxid : {"17", "''", "0:0"}) {

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
@@ -109,23 +110,21 @@ void Print(const Console& console, const std::vector<client::MultiOp>& ops,
 
 absl::Status Run(Context& context, const std::string& file) {
   if (file == "-" && context.in_shell()) {
-    return UsageError("standard input is the shell's; name a file");
+    return UsageError("the shell is reading standard input; pass a file");
   }
-  const absl::StatusOr<std::string> text = ReadFile(file, kMaxScriptBytes);
-  if (!text.ok()) return text.status();
-  const absl::StatusOr<std::vector<client::MultiOp>> ops = ParseMulti(*text);
-  if (!ops.ok()) return ops.status();
-  for (const client::MultiOp& op : *ops) {
+  ASSIGN_OR_RETURN(const std::string text, ReadFile(file, kMaxScriptBytes));
+  ASSIGN_OR_RETURN(const std::vector<client::MultiOp> ops, ParseMulti(text));
+  for (const client::MultiOp& op : ops) {
     if (IsEphemeral(op) && !context.in_shell()) {
       return UsageError(
-          "an ephemeral znode would go at once, as multi has no session "
-          "outside of the shell; use quorate create --ephemeral");
+          "an ephemeral znode would be deleted immediately, because multi has "
+          "no session outside the shell; use quorate create --ephemeral");
     }
   }
   const absl::StatusOr<client::WriteResult> result =
-      context.Write(client::Multi{*ops});
-  if (!result.ok()) return NameOp(result.status(), *ops);
-  Print(context.console(), *ops, *result);
+      context.Write(client::Multi{ops});
+  if (!result.ok()) return NameOp(result.status(), ops);
+  Print(context.console(), ops, *result);
   return absl::OkStatus();
 }
 
@@ -134,13 +133,13 @@ absl::Status Run(Context& context, const std::string& file) {
 void AddMultiVerb(CommandLine& line, Context& context) {
   auto file = std::make_shared<std::string>("-");
   line.AddVerb("multi",
-               "several changes as one, all or none: one op a line, of\n"
+               "apply several operations atomically; write one per line:\n"
                "  create PATH [DATA] [options of create]\n"
                "  set PATH DATA [--version N]\n"
                "  delete PATH [--version N]\n"
                "  check PATH [--version N] [--czxid ZXID]")
       .OptionalPositional("FILE", file.get(),
-                          "the ops; standard input unless given")
+                          "file with the operations (default: standard input)")
       .Example("quorate multi ops.txt")
       .Example("printf 'check /a --version 3\\nset /b new\\n' | quorate multi")
       .Does([file, &context] { return Run(context, *file); });

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <string>
 #include <vector>
 
@@ -12,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
@@ -30,8 +30,7 @@ namespace quorate::tools {
 namespace {
 
 absl::Status CheckQuotaPath(const std::string& path) {
-  const absl::Status valid = CheckPath(path);
-  if (!valid.ok()) return valid;
+  RETURN_IF_ERROR(CheckPath(path));
   if (path == tree::kRootPath || tree::IsAtOrBelow(path, tree::kSystemPath)) {
     return UsageError(absl::StrCat("there is no quota on ", path,
                                    "; set one on a znode below /"));
@@ -61,8 +60,7 @@ absl::Status CheckExists(Context& context, const std::string& path) {
 absl::Status SayNoQuota(Context& context, const std::string& path,
                         const absl::Status& status) {
   if (status.ok() || KindOf(status) != "NoNode") return status;
-  const absl::Status exists = CheckExists(context, path);
-  if (!exists.ok()) return exists;
+  RETURN_IF_ERROR(CheckExists(context, path));
   client::ErrorInfo info;
   info.kind = "NoQuota";
   info.path = path;
@@ -73,15 +71,15 @@ absl::Status SayNoQuota(Context& context, const std::string& path,
 // NoNode: there is none.
 absl::StatusOr<tree::QuotaLimits> ReadLimits(Context& context,
                                              const std::string& path) {
-  const absl::StatusOr<client::Data> data = context.ReadAs<client::Data>(
-      client::GetData{tree::QuotaLimitsPath(path)});
-  if (!data.ok()) return data.status();
+  ASSIGN_OR_RETURN(const client::Data data,
+                   context.ReadAs<client::Data>(
+                       client::GetData{tree::QuotaLimitsPath(path)}));
   const std::optional<tree::QuotaLimits> limits =
-      tree::ParseQuotaLimits(data->data);
+      tree::ParseQuotaLimits(data.data);
   if (!limits) {
-    return absl::DataLossError(absl::StrCat("the quota of ", path, " reads \"",
-                                            Printable(data->data, 200),
-                                            "\", which is none; set it anew"));
+    return absl::DataLossError(
+        absl::StrCat("invalid quota \"", Printable(data.data, 200), "\" on ",
+                     path, "; set it again with quorate quota set"));
   }
   return *limits;
 }
@@ -91,28 +89,26 @@ std::string LimitText(int64_t limit) {
 }
 
 absl::Status RunGet(Context& context, const std::string& path) {
-  const absl::Status valid = CheckQuotaPath(path);
-  if (!valid.ok()) return valid;
+  RETURN_IF_ERROR(CheckQuotaPath(path));
   const absl::StatusOr<tree::QuotaLimits> limits = ReadLimits(context, path);
   if (!limits.ok()) return SayNoQuota(context, path, limits.status());
-  const absl::StatusOr<client::Data> stats =
-      context.ReadAs<client::Data>(client::GetData{tree::QuotaStatsPath(path)});
-  if (!stats.ok()) return stats.status();
+  ASSIGN_OR_RETURN(const client::Data stats,
+                   context.ReadAs<client::Data>(
+                       client::GetData{tree::QuotaStatsPath(path)}));
   // What is used is written in the same words as what is allowed.
   const tree::QuotaLimits used =
-      tree::ParseQuotaLimits(stats->data).value_or(tree::QuotaLimits());
+      tree::ParseQuotaLimits(stats.data).value_or(tree::QuotaLimits());
   const Console& console = context.console();
   if (console.json) {
-    console.out << Dump({{"path", path},
-                         {"count",
-                          {{"used", used.count},
-                           {"soft", limits->count},
-                           {"hard", limits->count_hard}}},
-                         {"bytes",
-                          {{"used", used.bytes},
-                           {"soft", limits->bytes},
-                           {"hard", limits->bytes_hard}}}})
-                << std::endl;
+    console.Print({{"path", path},
+                   {"count",
+                    {{"used", used.count},
+                     {"soft", limits->count},
+                     {"hard", limits->count_hard}}},
+                   {"bytes",
+                    {{"used", used.bytes},
+                     {"soft", limits->bytes},
+                     {"hard", limits->bytes_hard}}}});
     return absl::OkStatus();
   }
   Table table({"", "USED", "SOFT LIMIT", "HARD LIMIT"});
@@ -121,7 +117,6 @@ absl::Status RunGet(Context& context, const std::string& path) {
   table.Add({"bytes", absl::StrCat(used.bytes), LimitText(limits->bytes),
              LimitText(limits->bytes_hard)});
   table.Print(console);
-  console.out << std::flush;
   return absl::OkStatus();
 }
 
@@ -149,15 +144,13 @@ absl::Status WriteLimits(Context& context, const std::string& path,
 }
 
 absl::Status RunSet(Context& context, const SetOptions& options) {
-  const absl::Status valid = CheckQuotaPath(options.path);
-  if (!valid.ok()) return valid;
+  RETURN_IF_ERROR(CheckQuotaPath(options.path));
   if (!options.count && !options.bytes && !options.count_hard &&
       !options.bytes_hard) {
     return UsageError(
-        "which limit? Give --count, --bytes, --hard-count or --hard-bytes");
+        "no limit given; pass --count, --bytes, --hard-count or --hard-bytes");
   }
-  const absl::Status exists = CheckExists(context, options.path);
-  if (!exists.ok()) return exists;
+  RETURN_IF_ERROR(CheckExists(context, options.path));
   absl::StatusOr<tree::QuotaLimits> limits = ReadLimits(context, options.path);
   if (!limits.ok() && KindOf(limits.status()) == "NoNode") {
     limits = tree::QuotaLimits();
@@ -167,16 +160,13 @@ absl::Status RunSet(Context& context, const SetOptions& options) {
   limits->bytes = options.bytes.value_or(limits->bytes);
   limits->count_hard = options.count_hard.value_or(limits->count_hard);
   limits->bytes_hard = options.bytes_hard.value_or(limits->bytes_hard);
-  const absl::Status status =
-      WriteLimits(context, options.path, FormatLimits(*limits));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteLimits(context, options.path, FormatLimits(*limits)));
   return RunGet(context, options.path);
 }
 
 // Deletes the limits, what is used, and what then leads nowhere.
 absl::Status RunDelete(Context& context, const std::string& path) {
-  const absl::Status valid = CheckQuotaPath(path);
-  if (!valid.ok()) return valid;
+  RETURN_IF_ERROR(CheckQuotaPath(path));
   const absl::Status status =
       context.Write(client::Delete{.path = tree::QuotaLimitsPath(path)})
           .status();
@@ -192,8 +182,7 @@ absl::Status RunDelete(Context& context, const std::string& path) {
     rest = std::string(tree::ParentPath(rest));
   }
   if (context.console().json) {
-    context.console().out << Dump({{"path", path}, {"deleted", true}})
-                          << std::endl;
+    context.console().Print({{"path", path}, {"deleted", true}});
   }
   return absl::OkStatus();
 }
@@ -201,28 +190,30 @@ absl::Status RunDelete(Context& context, const std::string& path) {
 }  // namespace
 
 void AddQuotaVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("quota", "limits on the size of a subtree");
+  Verb group = line.AddVerb("quota", "limit the size of a subtree");
   auto get_path = std::make_shared<std::string>();
-  group.AddVerb("get", "print limits and what is used")
-      .Positional("PATH", get_path.get(), "the top of the subtree")
+  group.AddVerb("get", "print the limits and the current usage")
+      .Positional("PATH", get_path.get(), "the root of the subtree")
       .Example("quorate quota get /jobs")
       .Does([get_path, &context] { return RunGet(context, *get_path); });
   auto options = std::make_shared<SetOptions>();
-  group.AddVerb("set", "set limits; those not named stay. -1: no limit")
-      .Positional("PATH", &options->path, "the top of the subtree")
+  group
+      .AddVerb("set",
+               "set the given limits and keep the others; -1 means no limit")
+      .Positional("PATH", &options->path, "the root of the subtree")
       .Option("--count", Number{&options->count, -1}, "N",
-              "znodes; soft: reported only")
+              "soft limit on the number of znodes; reported, not enforced")
       .Option("--bytes", Number{&options->bytes, -1}, "N",
-              "bytes of data; soft: reported only")
+              "soft limit on bytes of data; reported, not enforced")
       .Option("--hard-count", Number{&options->count_hard, -1}, "N",
-              "znodes; what goes beyond is refused")
+              "hard limit on the number of znodes; writes that exceed it fail")
       .Option("--hard-bytes", Number{&options->bytes_hard, -1}, "N",
-              "bytes of data; what goes beyond is refused")
+              "hard limit on bytes of data; writes that exceed it fail")
       .Example("quorate quota set /jobs --hard-count 1000 --bytes 1000000")
       .Does([options, &context] { return RunSet(context, *options); });
   auto delete_path = std::make_shared<std::string>();
   group.AddVerb("delete", "remove all limits")
-      .Positional("PATH", delete_path.get(), "the top of the subtree")
+      .Positional("PATH", delete_path.get(), "the root of the subtree")
       .Example("quorate quota delete /jobs")
       .Does(
           [delete_path, &context] { return RunDelete(context, *delete_path); });

@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -26,25 +27,22 @@ namespace quorate::tools {
 namespace {
 
 absl::Status RunInfo(Context& context) {
-  const absl::StatusOr<client::Session*> session = context.Session();
-  if (!session.ok()) return session.status();
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
   const Console& console = context.console();
-  const client::Pin pin = (*session)->pin();
+  const client::Pin pin = session->pin();
   if (console.json) {
-    console.out << Dump({{"session", FormatSession((*session)->id())},
-                         {"timeout_ms", (*session)->timeout_ms()},
-                         {"endpoint", (*session)->endpoint()},
-                         {"ensemble_id", FormatId(pin.ensemble_id)},
-                         {"highest_zxid", FormatZxid(pin.highest_zxid)}})
-                << std::endl;
+    console.Print({{"session", FormatSession(session->id())},
+                   {"timeout_ms", session->timeout_ms()},
+                   {"endpoint", session->endpoint()},
+                   {"ensemble_id", FormatId(pin.ensemble_id)},
+                   {"highest_zxid", FormatZxid(pin.highest_zxid)}});
     return absl::OkStatus();
   }
-  PrintPairs(console, {{"session", FormatSession((*session)->id())},
-                       {"timeout", FormatAge((*session)->timeout_ms())},
-                       {"connected to", (*session)->endpoint()},
+  PrintPairs(console, {{"session", FormatSession(session->id())},
+                       {"timeout", FormatAge(session->timeout_ms())},
+                       {"connected to", session->endpoint()},
                        {"ensemble", FormatId(pin.ensemble_id)},
                        {"seen up to", FormatZxid(pin.highest_zxid)}});
-  console.out << std::flush;
   return absl::OkStatus();
 }
 
@@ -74,14 +72,14 @@ void PrintDump(const Console& console, const std::string& endpoint,
     watches.Add({FormatSession(watch.session_id()), KindsText(watch.kinds()),
                  Printable(watch.path())});
   }
-  console.out << "sessions, as " << endpoint << " sees them\n";
+  console.out << "sessions known to " << endpoint << "\n";
   sessions.Print(console);
   console.out << "\nwatches set at " << endpoint << "\n";
   watches.Print(console);
   if (dump.unsafe()) {
     console.out << "\n" << console.Paint(Colour::kRed, kUnsafeNote) << "\n";
   }
-  if (dump.more()) console.out << "\nthere are more; see --limit\n";
+  if (dump.more()) console.out << "\nthe list is truncated; increase --limit\n";
   console.out << std::flush;
 }
 
@@ -114,25 +112,23 @@ struct DumpOptions {
 
 absl::Status RunDump(Context& context, const DumpOptions& options) {
   if (!options.endpoint.empty()) {
-    const absl::Status valid = CheckEndpoint(options.endpoint);
-    if (!valid.ok()) return valid;
+    RETURN_IF_ERROR(CheckEndpoint(options.endpoint));
   }
-  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
-  if (!admin.ok()) return admin.status();
-  std::vector<std::string> endpoints = (*admin)->endpoints();
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  std::vector<std::string> endpoints = admin->endpoints();
   if (!options.endpoint.empty()) endpoints = {options.endpoint};
   absl::Status first_failure;
   for (const std::string& endpoint : endpoints) {
     const Progress progress(context.console(),
                             absl::StrCat("waiting for ", endpoint));
     const absl::StatusOr<coord::v1::DumpResponse> dump =
-        (*admin)->Dump(endpoint, static_cast<uint32_t>(options.limit));
+        admin->Dump(endpoint, static_cast<uint32_t>(options.limit));
     if (!dump.ok()) {
       first_failure.Update(dump.status());
       continue;
     }
     if (context.console().json) {
-      context.console().out << Dump(DumpJson(endpoint, *dump)) << std::endl;
+      context.console().Print(DumpJson(endpoint, *dump));
     } else {
       PrintDump(context.console(), endpoint, *dump);
     }
@@ -144,17 +140,18 @@ absl::Status RunDump(Context& context, const DumpOptions& options) {
 }  // namespace
 
 void AddSessionVerbs(CommandLine& line, Context& context) {
-  line.AddVerb("session", "about sessions")
+  line.AddVerb("session", "inspect sessions")
       .AddVerb("info",
-               "open a session, or take the shell's, and say what it got")
+               "open a session, or use the shell's, and print its id, timeout "
+               "and endpoint")
       .Example("quorate session info")
       .Does([&context] { return RunInfo(context); });
   auto options = std::make_shared<DumpOptions>();
   line.AddVerb("dump", "list sessions, and the watches set at one member")
       .Option("--from", &options->endpoint, "HOST:PORT",
-              "that member; else the first that answers")
+              "the member to ask (default: the first that answers)")
       .Option("--limit", Number{&options->limit, 1, 1'000'000}, "N",
-              "at most so many of each (default 1000)")
+              "print at most N sessions and N watches (default 1000)")
       .Example("quorate dump")
       .Does([options, &context] { return RunDump(context, *options); });
 }

@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
@@ -40,7 +41,7 @@ struct DataSource {
   void Declare(Verb& verb) {
     verb.OptionalPositional("DATA", &argument,
                             "the data; - reads standard input");
-    verb.Option("--file", &file, "FILE", "take the data from a file");
+    verb.Option("--file", &file, "FILE", "read the data from a file");
   }
 };
 
@@ -52,14 +53,14 @@ absl::StatusOr<std::string> ReadData(const Context& context,
   if (source.file.empty() && source.argument != "-") {
     if (required && !source.argument) {
       return UsageError(
-          "the data is missing: give it behind the path (\"\" for none), "
-          "- for standard input, or --file FILE");
+          "the data is missing: pass it after the path (\"\" for none), pass - "
+          "for standard input, or use --file FILE");
     }
     return source.argument.value_or("");
   }
   const std::string path = source.file.empty() ? std::string("-") : source.file;
   if (path == "-" && context.in_shell()) {
-    return UsageError("standard input is the shell's; use --file FILE");
+    return UsageError("the shell is reading standard input; use --file FILE");
   }
   return ReadFile(path, tree::kMaxDataBytes);
 }
@@ -70,7 +71,7 @@ void PrintWritten(Context& context, const std::string& path,
   if (console.json) {
     Json json = {{"path", path}, {"zxid", FormatZxid(result.zxid)}};
     if (result.stat) json["stat"] = StatJson(*result.stat);
-    console.out << Dump(json) << std::endl;
+    console.Print(json);
   } else if (result.stat) {
     console.out << path << "  version " << result.stat->version << std::endl;
   }
@@ -82,11 +83,12 @@ void PrintWritten(Context& context, const std::string& path,
 absl::Status HoldSession(Context& context, client::Session& session,
                          const Interrupt& interrupt) {
   context.console().Remark(absl::StrCat("session ", FormatSession(session.id()),
-                                        " holds it until Ctrl-C"));
+                                        " keeps the znode until Ctrl-C"));
   while (session.state() != client::SessionState::kExpired) {
     if (interrupt.Wait(absl::Milliseconds(200))) return absl::OkStatus();
   }
-  return absl::AbortedError("the session has expired; its ephemerals are gone");
+  return absl::AbortedError(
+      "the session has expired and its ephemeral znodes were deleted");
 }
 
 struct CreateOptions {
@@ -96,45 +98,39 @@ struct CreateOptions {
 };
 
 absl::Status RunCreate(Context& context, CreateOptions& options) {
-  absl::StatusOr<std::string> data = ReadData(context, options.data, false);
-  if (!data.ok()) return data.status();
-  options.request.data = *std::move(data);
-  absl::StatusOr<client::Create> create = ToCreate(options.request);
-  if (!create.ok()) return create.status();
+  ASSIGN_OR_RETURN(std::string data, ReadData(context, options.data, false));
+  options.request.data = std::move(data);
+  ASSIGN_OR_RETURN(client::Create create, ToCreate(options.request));
   if (options.parents) {
-    const absl::Status status = EnsureParents(context, create->path);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(EnsureParents(context, create.path));
   }
   const bool hold = options.request.ephemeral && !context.in_shell();
   std::optional<Interrupt> interrupt;
   client::Session* session = nullptr;
   if (hold) {
     interrupt.emplace();
-    const absl::StatusOr<client::Session*> opened = context.Session();
-    if (!opened.ok()) return opened.status();
-    session = *opened;
+    ASSIGN_OR_RETURN(client::Session * opened, context.Session());
+    session = opened;
   }
-  const absl::StatusOr<client::WriteResult> result =
-      hold ? session->Write(*std::move(create))
-           : context.Write(*std::move(create));
-  if (!result.ok()) return result.status();
+  ASSIGN_OR_RETURN(const client::WriteResult result,
+                   hold ? session->Write(std::move(create))
+                        : context.Write(std::move(create)));
   const Console& console = context.console();
   if (console.json) {
-    PrintWritten(context, result->path, *result);
+    PrintWritten(context, result.path, result);
   } else {
-    console.out << result->path << std::endl;
+    console.out << result.path << std::endl;
   }
   return hold ? HoldSession(context, *session, *interrupt) : absl::OkStatus();
 }
 
 void AddCreate(CommandLine& line, Context& context) {
   auto options = std::make_shared<CreateOptions>();
-  Verb verb = line.AddVerb("create", "create a znode; prints its path");
+  Verb verb = line.AddVerb("create", "create a znode and print its path");
   verb.Positional("PATH", &options->request.path, "the znode, such as /jobs/a");
   options->data.Declare(verb);
   AddCreateOptions(verb, options->request);
-  verb.Flag("-p,--parents", &options->parents,
-            "create what is missing above it")
+  verb.Flag("-p,--parents", &options->parents, "create missing parent znodes")
       .Example("quorate create /config '{\"rate\": 5}'")
       .Example("quorate create /jobs/job- --sequential --file job.json")
       .Example("quorate create /workers/w1 --ephemeral   # until Ctrl-C")
@@ -170,22 +166,21 @@ client::Consistency ConsistencyOf(bool local) {
 }
 
 absl::Status RunGet(Context& context, const GetOptions& options) {
-  const absl::Status path = CheckPath(options.path);
-  if (!path.ok()) return path;
-  const absl::StatusOr<client::Data> data = context.ReadAs<client::Data>(
-      client::GetData{options.path}, ConsistencyOf(options.local));
-  if (!data.ok()) return data.status();
+  RETURN_IF_ERROR(CheckPath(options.path));
+  ASSIGN_OR_RETURN(const client::Data data,
+                   context.ReadAs<client::Data>(client::GetData{options.path},
+                                                ConsistencyOf(options.local)));
   const Console& console = context.console();
   if (console.json) {
     Json json = {{"path", options.path}};
-    SetDataJson(data->data, json);
-    json["stat"] = StatJson(data->stat);
-    console.out << Dump(json) << std::endl;
+    SetDataJson(data.data, json);
+    json["stat"] = StatJson(data.stat);
+    console.Print(json);
     return absl::OkStatus();
   }
-  console.out << data->data;
+  console.out << data.data;
   if (!options.raw) console.out << "\n";
-  if (options.stat) PrintStat(console, data->stat);
+  if (options.stat) PrintStat(console, data.stat);
   console.out << std::flush;
   return absl::OkStatus();
 }
@@ -194,10 +189,10 @@ void AddGet(CommandLine& line, Context& context) {
   auto options = std::make_shared<GetOptions>();
   line.AddVerb("get", "print the data of a znode")
       .Positional("PATH", &options->path, "the znode")
-      .Flag("--stat", &options->stat, "print its Stat too")
-      .Flag("--raw", &options->raw, "the bytes alone, without a newline")
-      .Flag("--local", &options->local,
-            "what one member has: quicker, may be old")
+      .Flag("--stat", &options->stat, "also print the znode's Stat")
+      .Flag("--raw", &options->raw,
+            "print only the data, without a trailing newline")
+      .Flag("--local", &options->local, kLocalHelp)
       .Example("quorate get /config")
       .Example("quorate get /config --stat --json")
       .Does([options, &context] { return RunGet(context, *options); });
@@ -207,22 +202,19 @@ void AddStat(CommandLine& line, Context& context) {
   auto options = std::make_shared<GetOptions>();
   line.AddVerb("stat", "print a znode's versions, times and kind")
       .Positional("PATH", &options->path, "the znode")
-      .Flag("--local", &options->local,
-            "what one member has: quicker, may be old")
+      .Flag("--local", &options->local, kLocalHelp)
       .Example("quorate stat /config")
       .Does([options, &context] {
-        const absl::Status path = CheckPath(options->path);
-        if (!path.ok()) return path;
-        const absl::StatusOr<client::Stat> stat = context.ReadAs<client::Stat>(
-            client::Exists{options->path}, ConsistencyOf(options->local));
-        if (!stat.ok()) return stat.status();
+        RETURN_IF_ERROR(CheckPath(options->path));
+        ASSIGN_OR_RETURN(
+            const client::Stat stat,
+            context.ReadAs<client::Stat>(client::Exists{options->path},
+                                         ConsistencyOf(options->local)));
         const Console& console = context.console();
         if (console.json) {
-          console.out << Dump({{"path", options->path},
-                               {"stat", StatJson(*stat)}})
-                      << std::endl;
+          console.Print({{"path", options->path}, {"stat", StatJson(stat)}});
         } else {
-          PrintStat(console, *stat);
+          PrintStat(console, stat);
         }
         return absl::OkStatus();
       });
@@ -240,21 +232,20 @@ void AddSet(CommandLine& line, Context& context) {
   verb.Positional("PATH", &options->path, "the znode");
   options->data.Declare(verb);
   verb.Option("--version", Number{&options->version, 0, kMaxVersion}, "N",
-              "only if the data has this version")
+              "fail unless the data has this version")
       .Example("quorate set /config '{\"rate\": 6}' --version 3")
       .Example("quorate set /config - < config.json")
       .Does([options, &context] {
-        const absl::Status path = CheckPath(options->path);
-        if (!path.ok()) return path;
-        absl::StatusOr<std::string> data =
-            ReadData(context, options->data, true);
-        if (!data.ok()) return data.status();
-        const absl::StatusOr<client::WriteResult> result = context.Write(
-            client::SetData{.path = options->path,
-                            .data = *std::move(data),
-                            .version = static_cast<int32_t>(options->version)});
-        if (!result.ok()) return result.status();
-        PrintWritten(context, options->path, *result);
+        RETURN_IF_ERROR(CheckPath(options->path));
+        ASSIGN_OR_RETURN(std::string data,
+                         ReadData(context, options->data, true));
+        ASSIGN_OR_RETURN(
+            const client::WriteResult result,
+            context.Write(client::SetData{
+                .path = options->path,
+                .data = std::move(data),
+                .version = static_cast<int32_t>(options->version)}));
+        PrintWritten(context, options->path, result);
         return absl::OkStatus();
       });
 }
@@ -266,10 +257,9 @@ struct DeleteOptions {
 };
 
 absl::Status RunDelete(Context& context, const DeleteOptions& options) {
-  const absl::Status path = CheckPath(options.path);
-  if (!path.ok()) return path;
+  RETURN_IF_ERROR(CheckPath(options.path));
   if (options.recursive && options.version) {
-    return UsageError("--version does not go together with --recursive");
+    return UsageError("--version cannot be combined with --recursive");
   }
   client::Write write = client::DeleteRecursive{options.path};
   if (!options.recursive) {
@@ -277,10 +267,9 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
                            .version = static_cast<int32_t>(
                                options.version.value_or(client::kAnyVersion))};
   }
-  const absl::StatusOr<client::WriteResult> result =
-      context.Write(std::move(write));
-  if (!result.ok()) return result.status();
-  if (context.console().json) PrintWritten(context, options.path, *result);
+  ASSIGN_OR_RETURN(const client::WriteResult result,
+                   context.Write(std::move(write)));
+  if (context.console().json) PrintWritten(context, options.path, result);
   return absl::OkStatus();
 }
 
@@ -289,23 +278,25 @@ void AddDelete(CommandLine& line, Context& context) {
   line.AddVerb("delete", "delete a znode")
       .Positional("PATH", &options->path, "the znode")
       .Option("--version", Number{&options->version, 0, kMaxVersion}, "N",
-              "only if the data has this version")
+              "fail unless the data has this version")
       .Flag("-r,--recursive", &options->recursive,
-            "all that is below it too, as one change")
+            "also delete all descendants, atomically")
       .Example("quorate delete /jobs/job-0000000007")
       .Example("quorate delete --recursive /jobs")
       .Does([options, &context] { return RunDelete(context, *options); });
 }
 
 void AddSync(CommandLine& line, Context& context) {
-  line.AddVerb("sync", "wait until the member asked has all that was committed")
+  line.AddVerb(
+          "sync",
+          "wait until the connected member has applied all committed writes")
       .Example("quorate sync && quorate get --local /config")
       .Does([&context] {
-        const absl::StatusOr<client::ReadResult> result =
-            context.Read(client::Sync{}, client::Consistency::kLinearizable);
-        if (!result.ok()) return result.status();
+        ASSIGN_OR_RETURN(
+            const client::ReadResult result,
+            context.Read(client::Sync{}, client::Consistency::kLinearizable));
         if (context.console().json) {
-          context.console().out << Dump({{"synced", true}}) << std::endl;
+          context.console().Print({{"synced", true}});
         }
         return absl::OkStatus();
       });

@@ -6,7 +6,6 @@
 #include <deque>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <string>
 #include <utility>
 
@@ -16,6 +15,7 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
@@ -88,15 +88,11 @@ class EventQueue {
 };
 
 void Print(const Console& console, const client::Event& event) {
-  if (console.json) {
-    console.out << Dump({{"event", NameOf(event.type)},
-                         {"path", event.path},
-                         {"zxid", FormatZxid(event.zxid)}})
-                << std::endl;
-  } else {
-    console.out << NameOf(event.type) << " " << Printable(event.path) << "  "
-                << FormatZxid(event.zxid) << std::endl;
-  }
+  console.Print({{"event", NameOf(event.type)},
+                 {"path", event.path},
+                 {"zxid", FormatZxid(event.zxid)}},
+                absl::StrCat(NameOf(event.type), " ", Printable(event.path),
+                             "  ", FormatZxid(event.zxid)));
 }
 
 // Prints events until there were enough, time is up, Ctrl-C, nobody reads them,
@@ -117,19 +113,17 @@ absl::Status PrintEvents(const Console& console, const WatchOptions& options,
       Print(console, *event);
       ++printed;
     } else if (session.state() == client::SessionState::kExpired) {
-      return absl::AbortedError("the session has expired; watch again");
+      return absl::AbortedError("the session has expired; run watch again");
     }
   }
   return absl::OkStatus();
 }
 
 absl::Status Run(Context& context, const WatchOptions& options) {
-  const absl::Status path = CheckPath(options.path);
-  if (!path.ok()) return path;
-  const absl::StatusOr<client::Session*> session = context.Session();
-  if (!session.ok()) return session.status();
+  RETURN_IF_ERROR(CheckPath(options.path));
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
   auto queue = std::make_shared<EventQueue>();
-  const absl::StatusOr<uint64_t> watch = (*session)->AddWatch(
+  const absl::StatusOr<uint64_t> watch = session->AddWatch(
       options.path,
       options.recursive ? client::WatchKind::kRecursive
                         : client::WatchKind::kPersistent,
@@ -137,9 +131,9 @@ absl::Status Run(Context& context, const WatchOptions& options) {
   if (!watch.ok()) return watch.status();
   context.console().Remark(absl::StrCat("watching ", Printable(options.path)));
   const absl::Status status =
-      PrintEvents(context.console(), options, **session, *queue);
+      PrintEvents(context.console(), options, *session, *queue);
   // In a shell the session lives on. If it is over, so is the watch.
-  if (context.in_shell()) (*session)->RemoveWatch(*watch).IgnoreError();
+  if (context.in_shell()) session->RemoveWatch(*watch).IgnoreError();
   return status;
 }
 
@@ -148,13 +142,14 @@ absl::Status Run(Context& context, const WatchOptions& options) {
 void AddWatchVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<WatchOptions>();
   line.AddVerb("watch",
-               "print changes as they happen, until Ctrl-C: created, deleted, "
-               "changed (data), children (come or go); gap: look again")
-      .Positional("PATH", &options->path, "the znode; it may not exist yet")
-      .Flag("-r,--recursive", &options->recursive, "all that is below it too")
-      .Option("--count", Number{&options->count, 1}, "N",
-              "stop after so many events")
-      .Option("--for", &options->duration, "TIME", "stop after so long")
+               "print events until Ctrl-C: created, deleted, changed (data), "
+               "children (added or removed), and gap (events were missed; read "
+               "the znodes again)")
+      .Positional("PATH", &options->path,
+                  "the znode; it does not have to exist yet")
+      .Flag("-r,--recursive", &options->recursive, "also watch all descendants")
+      .Option("--count", Number{&options->count, 1}, "N", "stop after N events")
+      .Option("--for", &options->duration, "TIME", "stop after this time")
       .Example("quorate watch --recursive /jobs")
       .Example("quorate watch /config --count 1 && quorate get /config")
       .Does([options, &context] { return Run(context, *options); });
