@@ -13,7 +13,10 @@
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -21,16 +24,19 @@
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
+#include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
@@ -65,6 +71,7 @@ struct ChildPlan {
   char* const* arguments;
   char* const* environment;
   const char* working_directory;
+  int output_fd;
   int log_fd;
   int null_fd;
   int go_fd;      // a byte: run; the end: do not
@@ -94,7 +101,7 @@ struct ChildPlan {
   setsid();
   errno = chdir_error;
   if (chdir_error == 0 && dup2(plan.null_fd, STDIN_FILENO) >= 0 &&
-      dup2(plan.log_fd, STDOUT_FILENO) >= 0 &&
+      dup2(plan.output_fd, STDOUT_FILENO) >= 0 &&
       dup2(plan.log_fd, STDERR_FILENO) >= 0) {
     // Everything else is ours; close_range() marks what was not marked.
     constexpr unsigned kCloseOnExec = 1u << 2;
@@ -163,7 +170,8 @@ absl::StatusOr<Process> Release(const StartOptions& options, pid_t child,
   if (!stat) return give_up(LocalError("/proc does not show our child"));
   Process process{
       .pid = child, .start_ticks = stat->start_ticks, .boot_id = BootId()};
-  const absl::Status recorded = options.record(process);
+  const absl::Status recorded =
+      options.record ? options.record(process) : absl::OkStatus();
   if (!recorded.ok()) return give_up(recorded);
   if (write(go.get(), "!", 1) != 1) {
     return give_up(SystemError("cannot start the process", errno));
@@ -227,10 +235,16 @@ bool RunsElsewhere(const Process& process, const std::string& directory) {
 }
 
 absl::StatusOr<Process> StartDetached(const StartOptions& options) {
-  const Fd log(open(options.log_path.c_str(),
-                    O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  constexpr int kAppend = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
+  const Fd log(open(options.log_path.c_str(), kAppend, 0600));
   if (log.get() < 0) {
     return SystemError(absl::StrCat("cannot open ", options.log_path), errno);
+  }
+  const std::string& output_path =
+      options.output_path.empty() ? options.log_path : options.output_path;
+  const Fd output(open(output_path.c_str(), kAppend, 0600));
+  if (output.get() < 0) {
+    return SystemError(absl::StrCat("cannot open ", output_path), errno);
   }
   const Fd null(open("/dev/null", O_RDONLY | O_CLOEXEC));
   int go[2];
@@ -253,6 +267,7 @@ absl::StatusOr<Process> StartDetached(const StartOptions& options) {
                        .arguments = arguments.data(),
                        .environment = environment.data(),
                        .working_directory = options.working_directory.c_str(),
+                       .output_fd = output.get(),
                        .log_fd = log.get(),
                        .null_fd = null.get(),
                        .go_fd = go_read.get(),
@@ -335,6 +350,65 @@ std::optional<int> TakeExitCode(const Process& process) {
     return std::nullopt;
   }
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+}
+
+std::string LastLine(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  constexpr std::streamoff kMaxBytes = 4096;
+  file.seekg(0, std::ios::end);
+  const std::streamoff size = file.tellg();
+  if (size <= 0) return "";
+  file.seekg(std::max<std::streamoff>(0, size - kMaxBytes));
+  std::string last;
+  std::string line;
+  while (std::getline(file, line)) {
+    if (!absl::StripAsciiWhitespace(line).empty()) last = line;
+  }
+  return last;
+}
+
+absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(
+    StartOptions options) {
+  options.ends_with_us = true;
+  ASSIGN_OR_RETURN(Process process, StartDetached(options));
+  return absl::WrapUnique(
+      new ChildProcess(std::move(process), std::move(options.log_path)));
+}
+
+absl::Status ChildProcess::Run(StartOptions options, absl::Duration timeout) {
+  const std::string command = absl::StrCat(
+      options.executable, " ", absl::StrJoin(options.arguments, " "));
+  ASSIGN_OR_RETURN(const std::unique_ptr<ChildProcess> child,
+                   Start(std::move(options)));
+  const std::optional<int> code = child->Wait(timeout);
+  if (code == 0) return absl::OkStatus();
+  return LocalError(
+      absl::StrCat(command,
+                   code ? absl::StrCat(" exited with code ", *code)
+                        : absl::StrCat(" did not exit within ",
+                                       absl::FormatDuration(timeout)),
+                   ": ", child->LastLogLine()));
+}
+
+std::optional<int> ChildProcess::Wait(absl::Duration timeout) {
+  if (!WaitUntilGone(process_, timeout)) return std::nullopt;
+  const std::lock_guard<std::mutex> lock(mutex_);
+  // There is no exit code if we inherited an ignored SIGCHLD.
+  if (!exit_code_) exit_code_ = TakeExitCode(process_).value_or(-1);
+  return exit_code_;
+}
+
+absl::StatusOr<int> ChildProcess::Kill() {
+  constexpr absl::Duration kTimeout = absl::Seconds(20);
+  RETURN_IF_ERROR(Signal(SIGKILL));
+  if (const std::optional<int> code = Wait(kTimeout)) return *code;
+  return LocalError(absl::StrCat("process ", pid(), " survived SIGKILL"));
+}
+
+absl::StatusOr<int> ChildProcess::Stop(absl::Duration timeout) {
+  RETURN_IF_ERROR(Signal(SIGTERM));
+  if (const std::optional<int> code = Wait(timeout)) return *code;
+  return Kill();
 }
 
 }  // namespace quorate::tools

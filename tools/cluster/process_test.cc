@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <thread>
@@ -15,6 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "gtest/gtest.h"
@@ -226,6 +228,67 @@ TEST(ProcStatTest, NamesMayHoldAnything) {
   EXPECT_EQ(stat->start_ticks, 777u);
   EXPECT_FALSE(ParseProcStat(text));
   EXPECT_FALSE(ParseProcStat(""));
+}
+
+class ChildProcessTest : public ProcessTest {
+ protected:
+  StartOptions Options(const std::string& command) const {
+    return {
+        .executable = Shell(), .arguments = {"-c", command}, .log_path = log_};
+  }
+
+  // Starts a command and waits until it has printed "ready".
+  std::unique_ptr<ChildProcess> StartReady(const std::string& command) const {
+    std::unique_ptr<ChildProcess> child =
+        ChildProcess::Start(Options(command)).value();
+    while (child->LastLogLine() != "ready" &&
+           !child->Wait(absl::Milliseconds(1))) {
+    }
+    return child;
+  }
+};
+
+TEST_F(ChildProcessTest, RemembersTheExitCode) {
+  const auto child = ChildProcess::Start(Options("exit 7")).value();
+  EXPECT_EQ(child->Wait(kLong), 7);
+  EXPECT_EQ(child->Wait(absl::ZeroDuration()), 7);
+  EXPECT_EQ(child->Kill().value(), 7);
+}
+
+TEST_F(ChildProcessTest, StopSendsSigtermFirst) {
+  const auto child = StartReady("echo ready; exec sleep 600");
+  EXPECT_EQ(child->Wait(absl::ZeroDuration()), std::nullopt);
+  EXPECT_EQ(child->Stop(kLong).value(), 128 + SIGTERM);
+}
+
+TEST_F(ChildProcessTest, StopKillsAProcessThatIgnoresSigterm) {
+  const auto child = StartReady("trap '' TERM; echo ready; exec sleep 600");
+  EXPECT_EQ(child->Stop(absl::Milliseconds(50)).value(), 128 + SIGKILL);
+}
+
+TEST_F(ChildProcessTest, DestructorKillsAndReaps) {
+  const int pid = StartReady("echo ready; exec sleep 600")->pid();
+  EXPECT_FALSE(FileExists(absl::StrCat("/proc/", pid)));
+}
+
+TEST_F(ChildProcessTest, RunReportsFailureAndTimeout) {
+  EXPECT_TRUE(ChildProcess::Run(Options("true"), kLong).ok());
+  const absl::Status failed =
+      ChildProcess::Run(Options("echo no space >&2; exit 3"), kLong);
+  EXPECT_EQ(ExitCodeOf(failed), ExitCode::kLocal);
+  EXPECT_TRUE(absl::EndsWith(failed.message(), "exited with code 3: no space"))
+      << failed;
+  const absl::Status slow =
+      ChildProcess::Run(Options("exec sleep 600"), absl::Milliseconds(50));
+  EXPECT_TRUE(absl::StrContains(slow.message(), "did not exit")) << slow;
+}
+
+TEST_F(ChildProcessTest, CanSeparateOutputFromTheLog) {
+  StartOptions options = Options("echo error >&2; echo output");
+  options.output_path = log_ + ".out";
+  ASSERT_TRUE(ChildProcess::Run(options, kLong).ok());
+  EXPECT_EQ(LastLine(log_), "error");
+  EXPECT_EQ(LastLine(options.output_path), "output");
 }
 
 }  // namespace

@@ -4,5 +4,8 @@ folder_library(
     name = "testing",
     testonly = True,
     level = 1,
-    deps = ["//coord/base"],
+    deps = [
+        "//coord/base",
+        "//tools/cluster:process",
+    ],
 )

@@ -1,18 +1,14 @@
 #include "coord/server/testing/coordd_process.h"
 
-#include <fcntl.h>
-#include <netinet/in.h>
-#include <signal.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <fstream>
+#include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -23,6 +19,8 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "tools/cluster/port.h"
+#include "tools/cluster/process.h"
 
 namespace quorate::server {
 namespace {
@@ -30,10 +28,7 @@ namespace {
 // Only a failing test waits so long.
 constexpr absl::Duration kPatience = absl::Seconds(30);
 constexpr absl::Duration kPause = absl::Milliseconds(5);
-// Below the ports that the system gives to outgoing connections: one of those
-// could be taken before a member listens.
-constexpr int kFirstPort = 10'000;
-constexpr int kPorts = 20'000;
+constexpr int kFirstSignalCode = 128;
 
 std::string Fresh(const char* what) {
   static std::atomic<int> number = 0;
@@ -47,29 +42,14 @@ std::string ReadAll(const std::string& path) {
   return text.str();
 }
 
-void Redirect(int descriptor, const std::string& path) {
-  const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  dup2(file, descriptor);
-}
-
 }  // namespace
 
 int FreePort() {
-  static int next = kFirstPort + static_cast<int>(getpid() % kPorts);
-  for (int tries = 0; tries < kPorts; ++tries) {
-    const int port = kFirstPort + (next++ - kFirstPort) % kPorts;
-    const int socket_fd = socket(AF_INET, SOCK_STREAM, 0);
-    QUORATE_CHECK(socket_fd >= 0);
-    sockaddr_in address = {};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    address.sin_port = htons(static_cast<uint16_t>(port));
-    const bool is_free = bind(socket_fd, reinterpret_cast<sockaddr*>(&address),
-                              sizeof(address)) == 0;
-    close(socket_fd);
-    if (is_free) return port;
+  static auto* used = new std::set<int>();
+  while (true) {
+    const int port = tools::HeldPort::AnyFree().value().port();
+    if (used->insert(port).second) return port;
   }
-  QUORATE_CHECK(false);
 }
 
 std::string FreshDirectory() {
@@ -89,57 +69,35 @@ bool Eventually(absl::FunctionRef<bool()> is_so) {
 
 CoorddProcess::CoorddProcess(std::string program,
                              std::vector<std::string> flags)
-    : stdout_path_(Fresh("stdout")), stderr_path_(Fresh("stderr")) {
-  std::vector<char*> argv = {program.data()};
-  for (std::string& flag : flags) argv.push_back(flag.data());
-  argv.push_back(nullptr);
-  pid_ = fork();
-  QUORATE_CHECK(pid_ >= 0);
-  if (pid_ != 0) return;
-  Redirect(STDOUT_FILENO, stdout_path_);
-  Redirect(STDERR_FILENO, stderr_path_);
-  execv(program.c_str(), argv.data());
-  _exit(127);
-}
-
-CoorddProcess::~CoorddProcess() {
-  if (HasEnded()) return;
-  Kill(SIGKILL);
-  Wait();
-}
+    : stdout_path_(Fresh("stdout")),
+      stderr_path_(Fresh("stderr")),
+      child_(tools::ChildProcess::Start({.executable = std::move(program),
+                                         .arguments = std::move(flags),
+                                         .log_path = stderr_path_,
+                                         .output_path = stdout_path_})
+                 .value()) {}
 
 void CoorddProcess::Kill(int signal) {
-  if (!HasEnded()) kill(pid_, signal);
+  QUORATE_CHECK(child_->Signal(signal).ok());
 }
 
 void CoorddProcess::LimitOpenFiles(uint64_t most) {
   const rlimit limit = {.rlim_cur = most, .rlim_max = most};
-  QUORATE_CHECK(prlimit(pid_, RLIMIT_NOFILE, &limit, nullptr) == 0);
-}
-
-bool CoorddProcess::HasEnded() {
-  if (ended_) return true;
-  int status = 0;
-  if (waitpid(pid_, &status, WNOHANG) != pid_) return false;
-  ended_ = true;
-  code_ = WIFSIGNALED(status) ? -WTERMSIG(status) : WEXITSTATUS(status);
-  return true;
+  QUORATE_CHECK(prlimit(child_->pid(), RLIMIT_NOFILE, &limit, nullptr) == 0);
 }
 
 int CoorddProcess::Wait() {
-  if (!Eventually([this] { return HasEnded(); })) {
-    kill(pid_, SIGKILL);
-    waitpid(pid_, nullptr, 0);
-    ended_ = true;
-    code_ = -1000;
+  if (const std::optional<int> code = child_->Wait(kPatience)) {
+    return *code > kFirstSignalCode ? kFirstSignalCode - *code : *code;
   }
-  return code_;
+  child_->Kill().IgnoreError();
+  return -1000;
 }
 
 bool CoorddProcess::WaitFor(const std::string& text) {
   bool found = false;
   Eventually([&] {
-    const bool ended = HasEnded();
+    const bool ended = child_->state() == tools::ProcessState::kGone;
     found = Stderr().find(text) != std::string::npos;
     return found || ended;
   });
@@ -148,12 +106,5 @@ bool CoorddProcess::WaitFor(const std::string& text) {
 
 std::string CoorddProcess::Stdout() const { return ReadAll(stdout_path_); }
 std::string CoorddProcess::Stderr() const { return ReadAll(stderr_path_); }
-
-std::string CoorddProcess::LastLine() const {
-  std::istringstream lines(Stderr());
-  std::string last;
-  for (std::string line; std::getline(lines, line);) last = std::move(line);
-  return last;
-}
 
 }  // namespace quorate::server

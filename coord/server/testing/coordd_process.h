@@ -4,13 +4,13 @@
 #ifndef QUORATE_COORD_SERVER_TESTING_COORDD_PROCESS_H_
 #define QUORATE_COORD_SERVER_TESTING_COORDD_PROCESS_H_
 
-#include <sys/types.h>
-
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "tools/cluster/process.h"
 
 namespace quorate::server {
 
@@ -28,9 +28,6 @@ class CoorddProcess {
  public:
   // `program` is where coordd is, `flags` what it is given.
   CoorddProcess(std::string program, std::vector<std::string> flags);
-  ~CoorddProcess();
-  CoorddProcess(const CoorddProcess&) = delete;
-  CoorddProcess& operator=(const CoorddProcess&) = delete;
 
   // Sends a signal.
   void Kill(int signal);
@@ -46,17 +43,12 @@ class CoorddProcess {
   std::string Stdout() const;
   std::string Stderr() const;
   // The last line on stderr.
-  std::string LastLine() const;
+  std::string LastLine() const { return child_->LastLogLine(); }
 
  private:
-  // True if it has ended; notes how.
-  bool HasEnded();
-
   std::string stdout_path_;
   std::string stderr_path_;
-  pid_t pid_ = -1;
-  bool ended_ = false;
-  int code_ = 0;
+  std::unique_ptr<tools::ChildProcess> child_;
 };
 
 }  // namespace quorate::server

@@ -8,6 +8,8 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/client",
+        "//coord/server/testing",
+        "//tools/cluster:process",
         "@com_google_googletest//:gtest",
     ],
 )

@@ -6,8 +6,6 @@
 #ifndef QUORATE_TESTS_END_TO_END_CLIENT_ENSEMBLE_H_
 #define QUORATE_TESTS_END_TO_END_CLIENT_ENSEMBLE_H_
 
-#include <sys/types.h>
-
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -15,6 +13,7 @@
 #include <vector>
 
 #include "coord/client/session.h"
+#include "tools/cluster/process.h"
 
 namespace quorate {
 
@@ -63,7 +62,8 @@ class Ensemble {
   const EnsembleOptions options_;
   std::string folder_;
   std::vector<std::string> endpoints_;
-  std::vector<pid_t> processes_;  // -1: not running
+  // nullptr: not running.
+  std::vector<std::unique_ptr<tools::ChildProcess>> processes_;
 };
 
 }  // namespace quorate

@@ -18,11 +18,11 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/preload/control.h"
 #include "tests/faults/site/node_flags.h"
-#include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/failure.h"
 
@@ -31,10 +31,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+using tools::ChildProcess;
 using tools::LocalError;
-using tools::Process;
 
-constexpr absl::Duration kKillPatience = absl::Seconds(20);
 constexpr absl::Duration kFormatPatience = absl::Seconds(60);
 constexpr absl::Duration kPause = absl::Milliseconds(2);
 constexpr int kFirstSignalCode = 128;
@@ -79,17 +78,6 @@ absl::StatusOr<std::unique_ptr<Site>> Site::Make(SiteOptions options,
   return site;
 }
 
-Site::~Site() {
-  const absl::MutexLock lock(&mutex_);
-  for (const auto& [node, entry] : entries_) {
-    SendSignal(entry.process, SIGKILL).IgnoreError();
-  }
-  for (const auto& [node, entry] : entries_) {
-    WaitUntilGone(entry.process, kKillPatience);
-    TakeExitCode(entry.process);
-  }
-}
-
 absl::Status Site::Add(Node node) {
   absl::StatusOr<Links::Place> place = links_->AddNode(node);
   if (!place.ok()) return place.status();
@@ -107,25 +95,16 @@ absl::Status Site::Add(Node node) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<Process> Site::Launch(Node node, const std::string& program,
-                                     const std::vector<std::string>& flags) {
-  absl::StatusOr<Process> process = absl::UnknownError("");
-  const absl::Status status = links_->StartIn(node, [&] {
-    process = tools::StartDetached(
-        {.executable = program,
-         .arguments = flags,
-         .environment = ControlOf(node).Environment(
-             {.library = options_.libfaulty,
-              .directory = DataDirectoryOf(node),
-              .source_address = SourceAddressOf(node)}),
-         .working_directory = HomeOf(node),
-         .log_path = LogPathOf(node),
-         .record = [](const Process&) { return absl::OkStatus(); },
-         .ends_with_us = true});
-    return process.status();
-  });
-  if (!status.ok()) return status;
-  return process;
+tools::StartOptions Site::OptionsOf(Node node,
+                                    std::vector<std::string> flags) const {
+  return {.executable = IsBroker(node) ? options_.brokerd : options_.coordd,
+          .arguments = std::move(flags),
+          .environment = ControlOf(node).Environment(
+              {.library = options_.libfaulty,
+               .directory = DataDirectoryOf(node),
+               .source_address = SourceAddressOf(node)}),
+          .working_directory = HomeOf(node),
+          .log_path = LogPathOf(node)};
 }
 
 absl::Status Site::Start(Node node) {
@@ -141,30 +120,23 @@ absl::Status Site::Start(Node node) {
     const std::vector<std::string>& more = entries_.at(node).flags;
     flags.insert(flags.end(), more.begin(), more.end());
   }
-  absl::StatusOr<Process> process =
-      Launch(node, IsBroker(node) ? options_.brokerd : options_.coordd, flags);
-  if (!process.ok()) return process.status();
-  const absl::MutexLock lock(&mutex_);
-  Entry& entry = entries_.at(node);
-  entry.process = *std::move(process);
-  entry.may_end = false;
-  entry.end.reset();
-  return absl::OkStatus();
+  return links_->StartIn(node, [&]() -> absl::Status {
+    ASSIGN_OR_RETURN(std::unique_ptr<ChildProcess> process,
+                     ChildProcess::Start(OptionsOf(node, flags)));
+    const absl::MutexLock lock(&mutex_);
+    Entry& entry = entries_.at(node);
+    entry.process = std::move(process);
+    entry.may_end = false;
+    return absl::OkStatus();
+  });
 }
 
 absl::Status Site::FormatBroker(Node node) {
-  const absl::StatusOr<Process> process =
-      Launch(node, options_.brokerd,
-             FormatFlags(node, DataDirectoryOf(node), MemberEndpoints(),
-                         node == kFirstBroker + 1));
-  if (!process.ok()) return process.status();
-  if (!WaitUntilGone(*process, kFormatPatience)) {
-    SendSignal(*process, SIGKILL).IgnoreError();
-    return LocalError(absl::StrCat(NameOf(node), ": --format does not end"));
-  }
-  if (TakeExitCode(*process) == 0) return absl::OkStatus();
-  return LocalError(absl::StrCat(
-      NameOf(node), ": --format failed: ", tools::LastLine(LogPathOf(node))));
+  const tools::StartOptions options =
+      OptionsOf(node, FormatFlags(node, DataDirectoryOf(node),
+                                  MemberEndpoints(), node == kFirstBroker + 1));
+  return links_->StartIn(
+      node, [&] { return ChildProcess::Run(options, kFormatPatience); });
 }
 
 absl::Status Site::Open(absl::Duration patience) {
@@ -193,12 +165,12 @@ absl::StatusOr<Node> Site::Join() {
   return node;
 }
 
-Process Site::ProcessOf(Node node) const {
+std::shared_ptr<ChildProcess> Site::ProcessOf(Node node) const {
   const absl::MutexLock lock(&mutex_);
   return entries_.at(node).process;
 }
 
-Process Site::Release(Node node) {
+std::shared_ptr<ChildProcess> Site::Release(Node node) {
   const absl::MutexLock lock(&mutex_);
   Entry& entry = entries_.at(node);
   entry.may_end = true;
@@ -210,24 +182,16 @@ absl::Status Site::Kill(Node node) {
   if (state != NodeState::kRunning && state != NodeState::kPaused) {
     return absl::OkStatus();
   }
-  const Process process = Release(node);
-  const absl::Status status = SendSignal(process, SIGKILL);
-  if (!status.ok()) return status;
-  if (!WaitUntilGone(process, kKillPatience)) {
-    return LocalError(absl::StrCat(NameOf(node), " does not end"));
-  }
-  TakeExitCode(process);
-  return status;
+  return Release(node)->Kill().status();
 }
 
 absl::Status Site::Stop(Node node, absl::Duration patience) {
   absl::Status status = Resume(node);
   if (!status.ok() || StateOf(node) != NodeState::kRunning) return status;
-  status = SendSignal(ProcessOf(node), SIGTERM);
+  status = ProcessOf(node)->Signal(SIGTERM);
   if (!status.ok()) return status;
-  if (!WaitUntilGone(ProcessOf(node), patience)) return Kill(node);
-  const Process process = Release(node);
-  const int code = TakeExitCode(process).value_or(0);
+  if (!ProcessOf(node)->Wait(patience)) return Kill(node);
+  const int code = Release(node)->Wait(absl::ZeroDuration()).value_or(0);
   // One that has only just begun may not know the signal yet.
   if (code < kFirstSignalCode || code == kFirstSignalCode + SIGTERM) {
     return status;
@@ -239,7 +203,7 @@ absl::Status Site::Stop(Node node, absl::Duration patience) {
 
 absl::Status Site::Pause(Node node) {
   if (StateOf(node) != NodeState::kRunning) return absl::OkStatus();
-  const absl::Status status = SendSignal(ProcessOf(node), SIGSTOP);
+  const absl::Status status = ProcessOf(node)->Signal(SIGSTOP);
   while (status.ok() && StateOf(node) == NodeState::kRunning) {
     absl::SleepFor(kPause);
   }
@@ -248,7 +212,7 @@ absl::Status Site::Pause(Node node) {
 
 absl::Status Site::Resume(Node node) {
   if (StateOf(node) != NodeState::kPaused) return absl::OkStatus();
-  const absl::Status status = SendSignal(ProcessOf(node), SIGCONT);
+  const absl::Status status = ProcessOf(node)->Signal(SIGCONT);
   while (status.ok() && StateOf(node) == NodeState::kPaused) {
     absl::SleepFor(kPause);
   }

@@ -59,7 +59,6 @@ class Site {
   // Nodes 1 to `members`, and the brokers. None runs yet.
   static absl::StatusOr<std::unique_ptr<Site>> Make(
       SiteOptions options, std::unique_ptr<Links> links);
-  ~Site();
   Site(const Site&) = delete;
   Site& operator=(const Site&) = delete;
 
@@ -125,9 +124,9 @@ class Site {
     Links::Place place;
     std::unique_ptr<Control> control;
     std::vector<std::string> flags;  // beside those that change
-    tools::Process process = {};     // the latest one, whatever became of it
-    bool may_end = true;             // nobody is surprised if it is gone
-    std::optional<End> end = std::nullopt;  // once somebody has asked
+    // The latest one, whatever became of it; nullptr if it was never started.
+    std::shared_ptr<tools::ChildProcess> process = nullptr;
+    bool may_end = true;  // nobody is surprised if it is gone
     bool is_forgotten = false;
   };
 
@@ -137,25 +136,24 @@ class Site {
         last_member_(options_.members) {}
 
   absl::Status Add(Node node);
-  // A process of this node.
-  absl::StatusOr<tools::Process> Launch(Node node, const std::string& program,
-                                        const std::vector<std::string>& flags);
+  tools::StartOptions OptionsOf(Node node,
+                                std::vector<std::string> flags) const;
   absl::Status FormatBroker(Node node);
   // Its process, of which nobody is surprised any more if it is gone.
-  tools::Process Release(Node node);
+  std::shared_ptr<tools::ChildProcess> Release(Node node);
   absl::Status CheckServing(Node node) const;
 
   std::string HomeOf(Node node) const;
   std::vector<Node> NodesBetween(Node first, Node last) const;
   Links::Place PlaceOf(Node node) const;
-  tools::Process ProcessOf(Node node) const;
+  std::shared_ptr<tools::ChildProcess> ProcessOf(Node node) const;
 
   const SiteOptions options_;
   const std::unique_ptr<Links> links_;
   Node last_member_;  // numbers are never used again
   mutable absl::Mutex mutex_;
   // Grows, and never shrinks.
-  mutable std::map<Node, Entry> entries_ ABSL_GUARDED_BY(mutex_);
+  std::map<Node, Entry> entries_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::faults

@@ -21,7 +21,6 @@
 #include "tests/faults/links/node.h"
 #include "tests/faults/preload/control.h"
 #include "tests/faults/site/site.h"
-#include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/failure.h"
 
@@ -110,7 +109,8 @@ std::vector<std::string> Site::BrokerEndpoints() const {
 NodeState Site::StateOf(Node node) const {
   const absl::MutexLock lock(&mutex_);
   const Entry& entry = entries_.at(node);
-  switch (tools::StateOf(entry.process)) {
+  if (entry.process == nullptr) return NodeState::kStopped;
+  switch (entry.process->state()) {
     case tools::ProcessState::kRunning:
       return NodeState::kRunning;
     case tools::ProcessState::kPaused:
@@ -126,18 +126,15 @@ int Site::PidOf(Node node) const {
   const bool is_there =
       state == NodeState::kRunning || state == NodeState::kPaused;
   const absl::MutexLock lock(&mutex_);
-  return is_there ? entries_.at(node).process.pid : 0;
+  return is_there ? entries_.at(node).process->pid() : 0;
 }
 
 std::optional<End> Site::EndOf(Node node) const {
   if (StateOf(node) != NodeState::kEnded) return std::nullopt;
-  const absl::MutexLock lock(&mutex_);
-  Entry& entry = entries_.at(node);
-  if (!entry.end) {
-    entry.end = {.exit_code = TakeExitCode(entry.process).value_or(0),
-                 .last_words = tools::LastLine(LogPathOf(node))};
-  }
-  return entry.end;
+  const std::shared_ptr<tools::ChildProcess> process = ProcessOf(node);
+  const std::optional<int> code = process->Wait(absl::ZeroDuration());
+  if (!code) return std::nullopt;  // It has just been restarted.
+  return End{.exit_code = *code, .last_words = process->LastLogLine()};
 }
 
 absl::StatusOr<coord::v1::StatusResponse> Site::LookAtMember(

@@ -84,24 +84,18 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
     const std::string path = PathOf(number);
     const std::string log =
         absl::StrCat(setting().directory, "/holder-", number);
-    const absl::StatusOr<tools::Process> process = tools::StartDetached(
+    const auto process = tools::ChildProcess::Start(
         {.executable = std::filesystem::read_symlink("/proc/self/exe"),
          .arguments = {kHoldVerb, "--endpoints",
                        absl::StrJoin(setting().site.MemberEndpoints(), ","),
                        "--path", path},
          .working_directory = setting().directory,
-         .log_path = log,
-         .record = [](const tools::Process&) { return absl::OkStatus(); },
-         .ends_with_us = true});
+         .log_path = log});
     if (!process.ok()) return;
     holders_.Wait(random.Between(1'500, 6'000));
     const bool leaves = random.Below(3) == 0;
-    (void)tools::SendSignal(*process, leaves ? SIGTERM : SIGKILL);
-    if (leaves && !tools::WaitUntilGone(*process, absl::Seconds(10))) {
-      (void)tools::SendSignal(*process, SIGKILL);
-    }
-    (void)tools::WaitUntilGone(*process, absl::InfiniteDuration());
-    (void)tools::TakeExitCode(*process);
+    (void)(leaves ? (*process)->Stop(absl::Seconds(10)) : (*process)->Kill());
+    (*process)->Wait(absl::InfiniteDuration());
     const Micros gone = Now();
 
     HolderTale tale = ReadTale(tools::ReadFile(log, kMaxTaleBytes).value_or(""),
