@@ -8,21 +8,25 @@ sh_test(
     srcs = ["readme_test.sh"],
     args = [
         "$(rootpath //:README.md)",
+        "$(rootpath //docs:drills.md)",
         "$(rootpath //docs:testing.md)",
         "$(rootpath //tests/simulation/core:swarm)",
         "$(rootpath //tests/simulation/core:mutations)",
         "$(rootpath //tests/simulation/member:member_swarm)",
+        "$(rootpath //tools/drill:quorate-drill)",
         "$(rootpath //tools/quorate)",
         "$(rootpath //coord/server:coordd)",
         "$(rootpath //broker/server:brokerd)",
     ],
     data = [
         "//:README.md",
+        "//docs:drills.md",
         "//docs:testing.md",
         "//tests/scenarios:files",
         "//tests/simulation/core:mutations",
         "//tests/simulation/core:swarm",
         "//tests/simulation/member:member_swarm",
+        "//tools/drill:quorate-drill",
         "//tools/quorate",
         "//broker/server:brokerd",
         "//coord/server:coordd",
@@ -140,10 +144,12 @@ sh_test(
     args = [
         "$(rootpath //tools/quorate)",
         "$(rootpath //coord/server:coordd)",
+        "$(rootpath //tools/drill:quorate-drill)",
     ],
     data = [
         "cluster.sh",
         "//coord/server:coordd",
+        "//tools/drill:quorate-drill",
         "//tools/quorate",
     ],
 )
@@ -156,11 +162,15 @@ sh_test(
         "$(rootpath //tools/quorate)",
         "$(rootpath //coord/server:coordd)",
         "$(rootpath //broker/server:brokerd)",
+        "$(rootpath //tools/drill:quorate-drill)",
     ],
     data = [
         "cluster.sh",
         "//broker/server:brokerd",
         "//coord/server:coordd",
+        "//tools/drill:quorate-drill",
         "//tools/quorate",
     ],
 )
+
+exports_files(["cluster.sh"])

@@ -3,12 +3,17 @@
 # says of bad input; its report; nothing is left running, also if it is
 # interrupted.
 #
-# The test is called with QUORATE COORDD BROKERD.
+# The test is called with QUORATE COORDD BROKERD QUORATE-DRILL.
 
 QUORATE_BROKERD="${PWD}/$3"
 export QUORATE_BROKERD
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname "$0")/cluster.sh"
+
+# quorate finds the drill beside itself.
+mkdir "${SCRATCH}/bin"
+ln -s "${QUORATE}" "${PWD}/$4" "${SCRATCH}/bin/"
+QUORATE="${SCRATCH}/bin/quorate"
 
 # Processes whose command line names something below a directory.
 processes_below() {
@@ -43,10 +48,15 @@ TMPDIR="${SCRATCH}" quorate drill outage --input "${SCRATCH}/input" --seed 1 \
   fail "the demo: exit code $?: $(tail --lines=60 "${SCRATCH}/out")"
 grep --quiet '"observed":true' "${SCRATCH}/report/outage.json" ||
   fail "the facts do not say that everything was observed"
-grep --quiet 'Everything that is claimed was seen' \
+grep --quiet 'Every claim was observed' \
   "${SCRATCH}/report/outage.html" || fail "the report does not say so"
 ! grep --quiet --extended-regexp 'https?:|<script' \
   "${SCRATCH}/report/outage.html" || fail "the report needs something else"
+for file in outage.html outage.json; do
+  equal 644 "$(stat --format=%a "${SCRATCH}/report/${file}")" "mode of ${file}"
+done
+[[ "$(grep --max-count=1 ': refused' "${SCRATCH}/out")" == *'refused by rule'* ]] ||
+  fail "the first refusal is not a rule's"
 equal '' "$(processes_below "${SCRATCH}")" "processes after the demo"
 equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the demo"
@@ -55,7 +65,7 @@ echo "interrupted"
 "${QUORATE}" drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" \
   --keep > "${SCRATCH}/out" 2>&1 &
 demo=$!
-until grep --quiet 'newcomer . started' "${SCRATCH}/out"; do
+until grep --quiet 'new member . started' "${SCRATCH}/out"; do
   kill -0 "${demo}" 2> /dev/null || break
   sleep 0.1
 done

@@ -1,6 +1,8 @@
 #!/bin/bash
 # quorate drill: two schedules with and without membership rules; what it says
 # of bad input; nothing is left running.
+#
+# The test is called with QUORATE COORDD QUORATE-DRILL.
 
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname "$0")/cluster.sh"
@@ -22,6 +24,30 @@ field() {
   grep --only-matching "\"$2\":[^,}]*" <<< "$1" | cut --delimiter=: --fields=2 |
     tr '\n' ' '
 }
+
+echo "finding quorate-drill"
+mkdir "${SCRATCH}/bin" "${SCRATCH}/servers"
+cp "${QUORATE}" "${SCRATCH}/bin/"
+cp "${QUORATE_COORDD}" "${SCRATCH}/servers/"
+QUORATE="${SCRATCH}/bin/quorate"
+QUORATE_COORDD="${SCRATCH}/servers/coordd"
+expect 5 'no executable quorate-drill beside' drill split-brain
+expect 0 'split-brain' drill --help
+expect 0 '--brokerd' drill outage --help
+! grep --quiet --text libzookeeper "${QUORATE}" ||
+  fail "quorate links ZooKeeper's client"
+# From here on it is beside coordd; demo_test.sh has it beside quorate.
+ln -s "${PWD}/$3" "${SCRATCH}/servers/"
+
+echo "global options and the shell"
+expect 2 '"kind":"Usage"' --json --timeout 5s --endpoints 127.0.0.1:1 \
+  drill split-brain --schedule fast
+code=0
+quorate <<< 'drill split-brain --schedule fast' > "${SCRATCH}/out" 2>&1 ||
+  code=$?
+equal 2 "${code}" "exit code of a drill in a script"
+equal 1 "$(grep --count 'there is no schedule' "${SCRATCH}/out")" \
+  "messages of a drill in a script"
 
 echo "bad input"
 expect 2 'there is no schedule "fast"' drill split-brain --schedule quick,fast
@@ -48,6 +74,8 @@ equal 0 "${quick_lists}" "lost in quick with lists"
 equal 0 "${quick_rules}" "lost in quick with rules"
 equal 0 "${rolling_rules}" "lost in rolling with rules"
 ((rolling_lists > 0)) || fail "nothing was lost in rolling with lists"
+read -r first_rule _ <<< "$(field "${json}" rule)"
+((first_rule > 0)) || fail "the first refusal is not a rule's"
 equal '' "$(members_below "${SCRATCH}")" "members after the drill"
 equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the drill"
@@ -57,7 +85,7 @@ echo "interrupted"
 "${QUORATE}" drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/kept" \
   --keep > "${SCRATCH}/out" 2>&1 &
 drill=$!
-until grep --quiet 'newcomer . started' "${SCRATCH}/out"; do
+until grep --quiet 'new member . started' "${SCRATCH}/out"; do
   kill -0 "${drill}" 2> /dev/null || break
   sleep 0.1
 done
@@ -72,7 +100,7 @@ echo "killed"
 "${QUORATE}" drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/killed" \
   > "${SCRATCH}/out" 2>&1 &
 drill=$!
-until grep --quiet 'newcomer . started' "${SCRATCH}/out"; do
+until grep --quiet 'new member . started' "${SCRATCH}/out"; do
   kill -0 "${drill}" 2> /dev/null || break
   sleep 0.1
 done

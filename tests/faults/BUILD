@@ -15,7 +15,6 @@ program(
         "//tests/faults/workloads",
         "//tools/common",
         "//tools/drill",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 

@@ -22,7 +22,6 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/runtime/command_line.h"
-#include "nlohmann/json.hpp"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/report/facts.h"

@@ -35,22 +35,19 @@ th, td { text-align: left; padding: 4px 14px 4px 0;
 th { font-weight: 600; }
 td.count, th.count { text-align: right; font-variant-numeric: tabular-nums; }
 code { font: 12.5px ui-monospace, monospace; word-break: break-all; }
-.legend { display: flex; flex-wrap: wrap; gap: 4px 18px; margin: 6px 0 0 92px;
-  font-size: 13px; color: #444; }
-.legend i { display: inline-block; width: 12px; height: 12px;
-  margin-right: 5px; vertical-align: -1px; }
 .columns { display: grid; grid-template-columns: 5fr 6fr; gap: 0 40px; }
 ol, ul { margin: 4px 0; padding-left: 24px; }
-.claims { list-style: none; padding: 0; }
-.claims li { padding: 2px 0 2px 26px; text-indent: -26px; }
-.yes::before { content: "\2713"; color: #2e8b57; font-weight: 700;
-  display: inline-block; width: 26px; text-indent: 0; }
-.no::before { content: "\2717"; color: #c81e1e; font-weight: 700;
-  display: inline-block; width: 26px; text-indent: 0; }
-.bar { display: inline-block; height: 12px; background: #1f6fb4;
-  vertical-align: -1px; margin-right: 8px; }
 details { margin: 8px 0; }
-summary { cursor: pointer; color: #1f5f9b; }
+summary { cursor: pointer; text-decoration: underline; }
+svg { display: block; max-width: 100%; height: auto; }
+svg text { font: 11.5px system-ui, sans-serif; fill: #333; }
+svg .head, svg .caption { paint-order: stroke; stroke: #fff;
+  stroke-width: 4px; }
+svg .head { font-weight: 600; }
+svg .name { fill: #555; }
+svg .inside { fill: #fff; font-size: 11px; pointer-events: none; }
+svg .grid { stroke: #e6e6e6; }
+svg .axis { stroke: #777; }
 )";
 
 }  // namespace

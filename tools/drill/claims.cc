@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -30,11 +29,7 @@ std::vector<const Round*> RoundsOf(const Record& record, Phase phase) {
   return rounds;
 }
 
-Verdict Found(Claim claim, bool met, std::string seen) {
-  return {claim, met, std::move(seen)};
-}
-
-Verdict TwoLeaders(const Record& record) {
+Evidence TwoLeaders(const Record& record) {
   std::string pair;
   for (const Round& round : record.rounds) {
     const std::optional<Split> split = SplitOf(round);
@@ -44,12 +39,12 @@ Verdict TwoLeaders(const Record& record) {
     }
   }
   const int rounds = SplitRounds(record);
-  return Found(Claim::kTwoLeaders, rounds >= kWatchRounds,
-               absl::StrCat(pair, rounds, " rounds"));
+  return {rounds >= kWatchRounds, absl::StrCat(pair, rounds, " rounds")};
 }
 
 // The trees that leaders served while the mistake was being made.
-Verdict SecondTree(Claim claim, const Record& record) {
+template <Claim claim>
+Evidence SecondTree(const Record& record) {
   std::map<uint64_t, bool> has_old;
   for (const TreeLook& look : record.trees) {
     if (look.phase == Phase::kDuring) has_old[look.leader] = look.has_old_data;
@@ -64,7 +59,7 @@ Verdict SecondTree(Claim claim, const Record& record) {
   }
   const bool met = claim == Claim::kSecondIsEmpty ? full >= 1 && empty >= 1
                                                   : full >= 2 && empty == 0;
-  return Found(claim, met, absl::StrJoin(seen, ", "));
+  return {met, absl::StrJoin(seen, ", ")};
 }
 
 std::string Text(const Losses& losses) {
@@ -72,25 +67,25 @@ std::string Text(const Losses& losses) {
                       losses.parted, " on one side only");
 }
 
-Verdict OfLosses(Claim claim, const Record& record) {
+Evidence Parted(const Record& record) {
   const Losses losses = LossesOf(record);
-  bool met = false;
-  std::string seen = Text(losses);
-  switch (claim) {
-    case Claim::kParted:
-      met = losses.parted > 0;
-      break;
-    case Claim::kLost:
-      met = losses.lost > 0;
-      break;
-    case Claim::kTruncated:
-      met = losses.truncated > 0;
-      seen = absl::StrCat(losses.truncated, " writes");
-      break;
-    default:
-      met = losses.acked > 0 && losses.lost == 0 && losses.parted == 0;
-  }
-  return Found(claim, met, std::move(seen));
+  return {losses.parted > 0, Text(losses)};
+}
+
+Evidence Lost(const Record& record) {
+  const Losses losses = LossesOf(record);
+  return {losses.lost > 0, Text(losses)};
+}
+
+Evidence Truncated(const Record& record) {
+  const Losses losses = LossesOf(record);
+  return {losses.truncated > 0, absl::StrCat(losses.truncated, " writes")};
+}
+
+Evidence NothingLost(const Record& record) {
+  const Losses losses = LossesOf(record);
+  return {losses.acked > 0 && losses.lost == 0 && losses.parted == 0,
+          Text(losses)};
 }
 
 // The only leader of the last round; 0: there is none.
@@ -100,7 +95,7 @@ uint64_t LastLeader(const Record& record) {
   return leaders.size() == 1 ? leaders.front() : 0;
 }
 
-Verdict Disagree(const Record& record) {
+Evidence Disagree(const Record& record) {
   const uint64_t leader = LastLeader(record);
   bool all_serve = leader != 0;
   if (leader != 0) {
@@ -109,23 +104,22 @@ Verdict Disagree(const Record& record) {
     }
   }
   const Losses losses = LossesOf(record);
-  return Found(Claim::kDisagree, all_serve && losses.parted > 0,
-               absl::StrCat(losses.parted, " writes at some and not at others",
-                            all_serve ? absl::StrCat(", under ", leader)
-                                      : std::string()));
+  return {all_serve && losses.parted > 0,
+          absl::StrCat(losses.parted, " writes on some members only",
+                       all_serve ? absl::StrCat(", under leader ", leader)
+                                 : std::string())};
 }
 
-Verdict EmptyTree(const Record& record) {
+Evidence EmptyTree(const Record& record) {
   for (const TreeLook& look : record.trees) {
     if (IsNewcomer(look.leader) && !look.has_old_data) {
-      return Found(Claim::kEmptyTree, true,
-                   absl::StrCat("member ", look.leader));
+      return {true, absl::StrCat("member ", look.leader)};
     }
   }
-  return Found(Claim::kEmptyTree, false, "none");
+  return {false, "none"};
 }
 
-Verdict EmptyTreeWins(const Record& record) {
+Evidence EmptyTreeWins(const Record& record) {
   const uint64_t leader = LastLeader(record);
   int base = 0;
   int missing = 0;
@@ -135,12 +129,11 @@ Verdict EmptyTreeWins(const Record& record) {
     missing += static_cast<int>(
         std::count(fate.missing_at.begin(), fate.missing_at.end(), leader));
   }
-  return Found(
-      Claim::kEmptyTreeWins, leader != 0 && base > 0 && missing == base,
-      absl::StrCat("member ", leader, " lacks ", missing, " of ", base));
+  return {leader != 0 && base > 0 && missing == base,
+          absl::StrCat("member ", leader, " lacks ", missing, " of ", base)};
 }
 
-Verdict OldShutOut(const Record& record) {
+Evidence OldShutOut(const Record& record) {
   int rounds = 0;
   for (const Round* round : RoundsOf(record, Phase::kAfter)) {
     bool old_serves = false;
@@ -151,8 +144,7 @@ Verdict OldShutOut(const Record& record) {
     }
     rounds = !old_serves && newcomer_leads ? rounds + 1 : 0;
   }
-  return Found(Claim::kOldShutOut, rounds >= kWatchRounds,
-               absl::StrCat("the last ", rounds, " rounds"));
+  return {rounds >= kWatchRounds, absl::StrCat("the last ", rounds, " rounds")};
 }
 
 // In how many rounds of a phase a write was taken.
@@ -182,25 +174,25 @@ bool Stands(const Service& service) {
   return service.rounds >= kWatchRounds && service.taken == 0;
 }
 
-Verdict WritesGoOn(const Record& record) {
+Evidence WritesGoOn(const Record& record) {
   const Service during = ServiceOf(record, Phase::kDuring);
   const Service after = ServiceOf(record, Phase::kAfter);
   const Service both = {during.rounds + after.rounds,
                         during.taken + after.taken};
-  return Found(Claim::kWritesGoOn, Goes(during) && Goes(both), Text(both));
+  return {Goes(during) && Goes(both), Text(both)};
 }
 
-Verdict NobodyElseServes(const Record& record) {
+Evidence NobodyElseServes(const Record& record) {
   const Service during = ServiceOf(record, Phase::kDuring);
   bool served = false;
   for (const Round* round : RoundsOf(record, Phase::kDuring)) {
     for (const View& view : round->views) served |= view.serving;
   }
-  return Found(Claim::kNobodyElseServes, Stands(during) && !served,
-               Text(during));
+  return {Stands(during) && !served, Text(during)};
 }
 
-Verdict Leaders(Claim claim, const Record& record) {
+template <Claim claim>
+Evidence Leaders(const Record& record) {
   const int splits = SplitRounds(record);
   bool newcomer_led = false;
   for (const Round& round : record.rounds) {
@@ -209,13 +201,12 @@ Verdict Leaders(Claim claim, const Record& record) {
   }
   const bool met = static_cast<int>(record.rounds.size()) >= kWatchRounds &&
                    splits == 0 && (claim == Claim::kOneLeader || !newcomer_led);
-  return Found(claim, met,
-               absl::StrCat(record.rounds.size(), " rounds, ", splits,
+  return {met, absl::StrCat(record.rounds.size(), " rounds, ", splits,
                             " with two leaders",
-                            newcomer_led ? ", a newcomer led" : ""));
+                            newcomer_led ? ", a new member led" : "")};
 }
 
-Verdict NewcomersWait(const Record& record) {
+Evidence NewcomersWait(const Record& record) {
   int views = 0;
   std::map<std::string, int> roles;
   for (const Round& round : record.rounds) {
@@ -231,12 +222,12 @@ Verdict NewcomersWait(const Record& record) {
   for (const auto& [role, count] : roles) {
     if (count > 0) seen.push_back(absl::StrCat(role, " ", count, " times"));
   }
-  return Found(
-      Claim::kNewcomersWait, views > 0 && waiting == views,
-      seen.empty() ? "no newcomer answered" : absl::StrJoin(seen, ", "));
+  return {views > 0 && waiting == views,
+          seen.empty() ? "no new member answered" : absl::StrJoin(seen, ", ")};
 }
 
-Verdict PromotionsRefused(Claim claim, const Record& record) {
+template <Claim claim>
+Evidence PromotionsRefused(const Record& record) {
   int asked = 0;
   int refused = 0;
   bool seasoned = false;
@@ -256,13 +247,13 @@ Verdict PromotionsRefused(Claim claim, const Record& record) {
   }
   rules.erase(std::unique(rules.begin(), rules.end()), rules.end());
   const bool met = claim == Claim::kUnknownRefused || (by_rules && seasoned);
-  return Found(
-      claim, asked > 0 && refused == asked && met,
+  return {
+      asked > 0 && refused == asked && met,
       absl::StrCat(refused, " of ", asked, " refused",
-                   rules.empty() ? "" : " by ", absl::StrJoin(rules, ", ")));
+                   rules.empty() ? "" : " by ", absl::StrJoin(rules, ", "))};
 }
 
-Verdict RestartsRefused(const Record& record) {
+Evidence RestartsRefused(const Record& record) {
   size_t refused = 0;
   for (const Restart& restart : record.restarts) {
     if (!restart.came_up && restart.refusal &&
@@ -270,13 +261,12 @@ Verdict RestartsRefused(const Record& record) {
       ++refused;
     }
   }
-  return Found(Claim::kRestartsRefused,
-               refused > 0 && refused == record.restarts.size(),
-               absl::StrCat(refused, " of ", record.restarts.size(),
-                            " refused by rule ", kOneTruth));
+  return {refused > 0 && refused == record.restarts.size(),
+          absl::StrCat(refused, " of ", record.restarts.size(),
+                       " refused by rule ", kOneTruth)};
 }
 
-Verdict Grown(const Record& record) {
+Evidence Grown(const Record& record) {
   const Losses losses = LossesOf(record);
   size_t everywhere = 0;
   for (const Fate& fate : record.fates) {
@@ -284,70 +274,77 @@ Verdict Grown(const Record& record) {
   }
   const bool met = record.voters.size() == kAllMembers && losses.acked > 0 &&
                    everywhere == record.fates.size();
-  return Found(Claim::kGrown, met,
-               absl::StrCat(record.voters.size(), " voters; ", everywhere,
+  return {met, absl::StrCat(record.voters.size(), " voters; ", everywhere,
                             " of ", record.fates.size(),
-                            " acknowledged writes at all ", kAllMembers));
+                            " acknowledged writes on all ", kAllMembers)};
 }
 
-struct Words {
-  Claim claim;
-  const char* name;
-  const char* sentence;
-};
-constexpr Words kWords[] = {
+Evidence ServiceStopped(const Record& record) {
+  const Service during = ServiceOf(record, Phase::kDuring);
+  return {Stands(during), Text(during)};
+}
+
+Evidence ServiceResumes(const Record& record) {
+  const Service after = ServiceOf(record, Phase::kAfter);
+  return {Goes(after), Text(after)};
+}
+
+constexpr ClaimRow<Claim, Record> kClaims[] = {
     {Claim::kTwoLeaders, "two-leaders",
-     "two leaders take writes at the same moment, in five rounds"},
+     "two leaders accept writes at the same time, in five rounds", TwoLeaders},
     {Claim::kSecondIsEmpty, "second-is-empty",
-     "the second leader serves an empty tree"},
+     "the second leader serves an empty tree",
+     SecondTree<Claim::kSecondIsEmpty>},
     {Claim::kSecondHasOld, "second-has-old",
-     "the second leader serves the old data"},
+     "the second leader serves the old data", SecondTree<Claim::kSecondHasOld>},
     {Claim::kParted, "parted",
-     "acknowledged writes can be read on one side only"},
-    {Claim::kLost, "lost", "acknowledged writes are gone everywhere"},
+     "some acknowledged writes can be read on one side only", Parted},
+    {Claim::kLost, "lost", "some acknowledged writes are lost on every member",
+     Lost},
     {Claim::kTruncated, "truncated",
-     "what old members acknowledged is gone at most of them"},
+     "most old members lose writes that they had acknowledged", Truncated},
     {Claim::kDisagree, "disagree",
-     "members that serve under one leader have different trees"},
+     "members that follow the same leader have different trees", Disagree},
     {Claim::kEmptyTree, "empty-tree",
-     "a newcomer leads, and serves an empty tree"},
+     "a new member becomes leader and serves an empty tree", EmptyTree},
     {Claim::kEmptyTreeWins, "empty-tree-wins",
-     "in the end the only leader has nothing of what was there before"},
-    {Claim::kOldShutOut, "old-shut-out", "no old member can rejoin"},
-    {Claim::kServiceStopped, "service-stopped", "nobody takes a write"},
-    {Claim::kOneLeader, "one-leader", "there are never two leaders"},
+     "the final leader has none of the original data", EmptyTreeWins},
+    {Claim::kOldShutOut, "old-shut-out", "no old member can rejoin",
+     OldShutOut},
+    {Claim::kServiceStopped, "service-stopped", "no member accepts writes",
+     ServiceStopped},
+    {Claim::kOneLeader, "one-leader", "there are never two leaders",
+     Leaders<Claim::kOneLeader>},
     {Claim::kNothingLost, "nothing-lost",
-     "every acknowledged write can be read at every serving member"},
+     "every serving member has every acknowledged write", NothingLost},
     {Claim::kNoSecondLeader, "no-second-leader",
-     "there is no second leader, and no newcomer leads"},
+     "there is no second leader, and no new member leads",
+     Leaders<Claim::kNoSecondLeader>},
     {Claim::kNewcomersWait, "newcomers-wait",
-     "newcomers are joining or learners, none votes"},
+     "the new members have no vote: they are joining or learners",
+     NewcomersWait},
     {Claim::kPromotionsRefused, "promotions-refused",
-     "promoting all newcomers at once is refused by a rule, also once each "
-     "is proven"},
+     "a rule refuses to promote all new members at once, even after each has "
+     "caught up",
+     PromotionsRefused<Claim::kPromotionsRefused>},
     {Claim::kUnknownRefused, "unknown-refused",
-     "newcomers that have not joined cannot be promoted"},
+     "members that have not joined cannot be promoted",
+     PromotionsRefused<Claim::kUnknownRefused>},
     {Claim::kRestartsRefused, "restarts-refused",
-     "old members refuse another list"},
-    {Claim::kWritesGoOn, "writes-go-on", "a write is taken in every round"},
+     "old members refuse to start with a different member list",
+     RestartsRefused},
+    {Claim::kWritesGoOn, "writes-go-on",
+     "the ensemble accepts a write in every round", WritesGoOn},
     {Claim::kNobodyElseServes, "nobody-else-serves",
-     "while the old members are down, nobody serves in their place"},
+     "no new member serves while the old members are down", NobodyElseServes},
     {Claim::kServiceResumes, "service-resumes",
-     "once they are back, a write is taken in every round"},
-    {Claim::kGrown, "grown", "in the end seven voters hold everything"},
+     "after the old members return, every round accepts a write",
+     ServiceResumes},
+    {Claim::kGrown, "grown",
+     "the ensemble ends with seven voters that each have every write", Grown},
 };
-
-const Words& WordsOf(Claim claim) {
-  return *std::find_if(
-      std::begin(kWords), std::end(kWords),
-      [&](const Words& words) { return words.claim == claim; });
-}
 
 }  // namespace
-
-const char* NameOf(Claim claim) { return WordsOf(claim).name; }
-
-std::string SentenceOf(Claim claim) { return WordsOf(claim).sentence; }
 
 int SplitRounds(const Record& record) {
   return static_cast<int>(std::count_if(
@@ -369,52 +366,8 @@ Losses LossesOf(const Record& record) {
   return losses;
 }
 
-Verdict Judge(Claim claim, const Record& record) {
-  switch (claim) {
-    case Claim::kTwoLeaders:
-      return TwoLeaders(record);
-    case Claim::kSecondIsEmpty:
-    case Claim::kSecondHasOld:
-      return SecondTree(claim, record);
-    case Claim::kParted:
-    case Claim::kLost:
-    case Claim::kTruncated:
-    case Claim::kNothingLost:
-      return OfLosses(claim, record);
-    case Claim::kDisagree:
-      return Disagree(record);
-    case Claim::kEmptyTree:
-      return EmptyTree(record);
-    case Claim::kEmptyTreeWins:
-      return EmptyTreeWins(record);
-    case Claim::kOldShutOut:
-      return OldShutOut(record);
-    case Claim::kServiceStopped: {
-      const Service during = ServiceOf(record, Phase::kDuring);
-      return Found(claim, Stands(during), Text(during));
-    }
-    case Claim::kOneLeader:
-    case Claim::kNoSecondLeader:
-      return Leaders(claim, record);
-    case Claim::kNewcomersWait:
-      return NewcomersWait(record);
-    case Claim::kPromotionsRefused:
-    case Claim::kUnknownRefused:
-      return PromotionsRefused(claim, record);
-    case Claim::kRestartsRefused:
-      return RestartsRefused(record);
-    case Claim::kWritesGoOn:
-      return WritesGoOn(record);
-    case Claim::kNobodyElseServes:
-      return NobodyElseServes(record);
-    case Claim::kServiceResumes: {
-      const Service after = ServiceOf(record, Phase::kAfter);
-      return Found(claim, Goes(after), Text(after));
-    }
-    case Claim::kGrown:
-      return Grown(record);
-  }
-  return Found(claim, false, "");
+Finding Judge(Claim claim, const Record& record) {
+  return JudgeByTable(kClaims, claim, record);
 }
 
 }  // namespace quorate::tools

@@ -6,8 +6,7 @@
 #ifndef QUORATE_TOOLS_DRILL_CLAIMS_H_
 #define QUORATE_TOOLS_DRILL_CLAIMS_H_
 
-#include <string>
-
+#include "tools/drill/finding.h"
 #include "tools/drill/record.h"
 
 namespace quorate::tools {
@@ -45,16 +44,7 @@ enum class Claim {
   kGrown,              // seven voters in the end, each with everything
 };
 
-const char* NameOf(Claim claim);  // "two-leaders"
-std::string SentenceOf(
-    Claim claim);  // "two leaders took writes at the same ..."
-
-struct Verdict {
-  Claim claim = Claim::kTwoLeaders;
-  bool met = false;
-  std::string seen = {};  // the figures that decided
-};
-Verdict Judge(Claim claim, const Record& record);
+Finding Judge(Claim claim, const Record& record);
 
 // The rounds in which two leaders took writes.
 int SplitRounds(const Record& record);

@@ -64,8 +64,9 @@ bool Met(Claim claim, const Record& record) { return Judge(claim, record).met; }
 
 TEST(ClaimsTest, NothingIsShownByNothing) {
   for (const Claim claim : kAll) {
-    EXPECT_FALSE(Met(claim, Record())) << NameOf(claim);
-    EXPECT_FALSE(SentenceOf(claim).empty());
+    const Finding finding = Judge(claim, Record());
+    EXPECT_FALSE(finding.met) << finding.name;
+    EXPECT_FALSE(finding.sentence.empty());
   }
 }
 

@@ -121,6 +121,7 @@ View CoorddStage::Look(uint64_t id) {
   view.role = status->role();
   view.serving = status->serving();
   view.epoch = status->epoch();
+  view.leader = status->leader_id();
   return view;
 }
 

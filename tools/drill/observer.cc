@@ -30,13 +30,6 @@ constexpr absl::Duration kSurely = absl::Seconds(60);
 // How long a member that serves may take to answer for every write.
 constexpr absl::Duration kAccountPatience = absl::Seconds(30);
 
-// Runs `work(0)` to `work(count - 1)` at the same time.
-void AtOnce(size_t count, const std::function<void(size_t)>& work) {
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < count; ++i) threads.emplace_back(work, i);
-  for (std::thread& thread : threads) thread.join();
-}
-
 std::string Describe(const std::vector<View>& views) {
   std::vector<std::string> leaders;
   std::vector<uint64_t> serving;
@@ -44,18 +37,18 @@ std::string Describe(const std::vector<View>& views) {
   for (const View& view : views) {
     if (view.leads()) {
       leaders.push_back(
-          absl::StrCat(view.id, " leads (epoch ", view.epoch, ")"));
+          absl::StrCat("member ", view.id, " leads (epoch ", view.epoch, ")"));
     } else if (view.serving) {
       serving.push_back(view.id);
     } else {
-      others.push_back(
-          absl::StrCat(view.id, " ", view.answers ? view.role : "silent"));
+      others.push_back(absl::StrCat(
+          view.id, " (", view.answers ? view.role : "no answer", ")"));
     }
   }
   std::string text =
-      leaders.empty() ? "nobody leads" : absl::StrJoin(leaders, ", ");
+      leaders.empty() ? "no leader" : absl::StrJoin(leaders, ", ");
   if (!serving.empty()) {
-    absl::StrAppend(&text, "; serving: ", absl::StrJoin(serving, " "));
+    absl::StrAppend(&text, "; also serving: ", absl::StrJoin(serving, " "));
   }
   if (!others.empty()) {
     absl::StrAppend(&text, "; not serving: ", absl::StrJoin(others, ", "));
@@ -64,6 +57,12 @@ std::string Describe(const std::vector<View>& views) {
 }
 
 }  // namespace
+
+void AtOnce(size_t count, const std::function<void(size_t)>& work) {
+  std::vector<std::thread> threads;
+  for (size_t i = 0; i < count; ++i) threads.emplace_back(work, i);
+  for (std::thread& thread : threads) thread.join();
+}
 
 std::vector<View> Observer::LookAtAll() {
   const std::vector<uint64_t> ids = stage_.Running();
@@ -97,7 +96,7 @@ absl::Status Observer::WriteSurely(uint64_t id, Phase phase,
     return found.ok() && found->contains(path);
   };
   const absl::Status status = patience_.Until(
-      try_once, kSurely, absl::StrCat("member ", id, " takes a write"));
+      try_once, kSurely, absl::StrCat("member ", id, " to accept a write"));
   if (status.ok()) acked_.push_back({path, phase, id});
   return status;
 }
@@ -179,7 +178,7 @@ void Observer::Tell(const Round& round) {
   const std::optional<Split> split = SplitOf(round);
   if (split) {
     timeline_.Say(absl::StrCat(
-        "round ", number, ": ", split->first, " and ", split->second,
+        "round ", number, ": members ", split->first, " and ", split->second,
         " each acknowledged a write that the other does not have"));
     return;
   }
@@ -187,10 +186,20 @@ void Observer::Tell(const Round& round) {
   for (const Attempt& write : round.writes) {
     if (write.acked) by.push_back(write.member);
   }
-  timeline_.Say(by.empty()
-                    ? absl::StrCat("round ", number, ": nobody takes a write")
-                    : absl::StrCat("round ", number, ": acknowledged by ",
-                                   absl::StrJoin(by, " and ")));
+  timeline_.Say(
+      by.empty()
+          ? absl::StrCat("round ", number, ": no member accepts a write")
+          : absl::StrCat("round ", number, ": write acknowledged by member ",
+                         absl::StrJoin(by, " and ")));
+}
+
+// A member that misses one status request on a busy machine is still asked.
+bool Observer::ShouldServe(uint64_t id) {
+  if (stage_.admin() != nullptr || Serves(id)) return true;
+  return !record_.rounds.empty() &&
+         std::ranges::any_of(
+             record_.rounds.back().views,
+             [id](const View& view) { return view.id == id && view.serving; });
 }
 
 absl::Status Observer::Account() {
@@ -204,7 +213,7 @@ absl::Status Observer::Account() {
     absl::StatusOr<std::set<std::string>> found =
         absl::UnavailableError("not asked");
     const absl::Time deadline = absl::Now() + kAccountPatience;
-    while (!found.ok() && absl::Now() < deadline && Serves(id)) {
+    while (!found.ok() && absl::Now() < deadline && ShouldServe(id)) {
       found = stage_.Find(id, paths, kAccountPatience);
       const absl::Status status = patience_.Wait(absl::Milliseconds(10));
       if (!status.ok()) return status;

@@ -7,7 +7,9 @@
 #ifndef QUORATE_TOOLS_DRILL_OBSERVER_H_
 #define QUORATE_TOOLS_DRILL_OBSERVER_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -22,6 +24,9 @@ namespace quorate::tools {
 
 // The znode whose presence tells the old tree from an empty one.
 inline constexpr char kOldRoot[] = "/drill";
+
+// Runs `work(0)` to `work(count - 1)` at the same time.
+void AtOnce(size_t count, const std::function<void(size_t)>& work);
 
 class Observer {
  public:
@@ -58,6 +63,8 @@ class Observer {
     uint64_t by;
   };
 
+  // Whether the member has to answer when the writes are accounted for.
+  bool ShouldServe(uint64_t id);
   void CrossCheck(Round& round);
   void LookAtTrees(const Round& round);
   void Tell(const Round& round);

@@ -33,6 +33,7 @@ class FakeStage final : public Stage {
   std::map<int, std::set<std::string>> trees;
   std::set<uint64_t> leaders;
   std::set<uint64_t> silent;
+  uint64_t misses_next_look = 0;  // a member's id
 
   absl::Status Start(uint64_t, ListOf) override { return absl::OkStatus(); }
   absl::Status Stop(uint64_t id) override {
@@ -49,6 +50,10 @@ class FakeStage final : public Stage {
 
   View Look(uint64_t id) override {
     if (silent.contains(id)) return {.id = id};
+    if (id == misses_next_look) {
+      misses_next_look = 0;
+      return {.id = id};
+    }
     return {.id = id,
             .answers = true,
             .role = leaders.contains(id) ? "leader" : "follower",
@@ -126,12 +131,12 @@ TEST_F(ObserverTest, WritesThroughEverybodyIfNobodyLeads) {
 TEST_F(ObserverTest, AccountsForEveryAcknowledgedWrite) {
   TwoEnsembles();
   ASSERT_TRUE(observer_.WriteSurely(1, Phase::kBefore, "/one").ok());
+  stage_.silent = {4};
   observer_.MakeRound(Phase::kDuring, kLong);
   // The first ensemble joins the second, which has none of its writes; one
   // member is silent and knows nothing to tell.
   stage_.tree_of = {{1, 1}, {3, 1}, {4, 1}, {7, 1}};
   stage_.leaders = {7};
-  stage_.silent = {4};
   stage_.tree_of.erase(3);
   ASSERT_TRUE(observer_.Account().ok());
   ASSERT_EQ(record_.fates.size(), 3u);
@@ -143,6 +148,16 @@ TEST_F(ObserverTest, AccountsForEveryAcknowledgedWrite) {
   EXPECT_TRUE(record_.fates[1].lost());
   EXPECT_EQ(record_.fates[2].acked_by, 7u);
   EXPECT_TRUE(record_.fates[2].everywhere());
+}
+
+TEST_F(ObserverTest, AccountsForAMemberThatMissesOneStatusRequest) {
+  stage_.tree_of = {{1, 0}, {2, 0}};
+  stage_.leaders = {1};
+  observer_.MakeRound(Phase::kDuring, kLong);
+  stage_.misses_next_look = 2;
+  ASSERT_TRUE(observer_.Account().ok());
+  ASSERT_EQ(record_.fates.size(), 1u);
+  EXPECT_EQ(record_.fates[0].readable_at, std::vector<uint64_t>({1, 2}));
 }
 
 TEST_F(ObserverTest, StopsForCtrlC) {

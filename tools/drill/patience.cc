@@ -28,8 +28,9 @@ absl::Status Patience::Until(const std::function<bool()>& is_true,
   const absl::Time deadline = absl::Now() + longest;
   while (!is_true()) {
     if (absl::Now() >= deadline) {
-      return TimeoutError(
-          absl::StrCat(what, ": not within ", absl::FormatDuration(longest)));
+      return TimeoutError(absl::StrCat("timed out after ",
+                                       absl::FormatDuration(longest),
+                                       " waiting for ", what));
     }
     const absl::Status status = Wait(kPause);
     if (!status.ok()) return status;

@@ -21,7 +21,7 @@ class Patience {
   // Cancelled: the user wants to stop.
   absl::Status Wait(absl::Duration time) const;
   // Asks again and again, until it is true. Timeout: it is not after `longest`;
-  // the message names `what`. Cancelled: as above.
+  // the message ends in "waiting for WHAT". Cancelled: as above.
   absl::Status Until(const std::function<bool()>& is_true,
                      absl::Duration longest, const std::string& what) const;
 

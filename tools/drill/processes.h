@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,9 +25,6 @@ class Processes {
   // `directory` is there. `kind`: what they are called, as in "member 1".
   explicit Processes(std::string directory, std::string kind = "member")
       : directory_(std::move(directory)), kind_(std::move(kind)) {}
-  Processes(const Processes&) = delete;
-  Processes& operator=(const Processes&) = delete;
-  ~Processes();
 
   // "DIRECTORY/KIND-N", made if it is not there.
   absl::StatusOr<std::string> Home(uint64_t id) const;
@@ -34,18 +32,24 @@ class Processes {
   // The program's path has no symbolic links in it.
   absl::Status Start(uint64_t id, const std::string& program,
                      const std::vector<std::string>& arguments);
+  // Runs a program to completion in the directory of `id`.
+  absl::Status Run(uint64_t id, const std::string& program,
+                   const std::vector<std::string>& arguments) const;
   // Asks it to end, and after a while kills it. Nothing to do if it has ended.
   absl::Status Stop(uint64_t id);
   // The last line of the log of one that has ended by itself.
   std::optional<std::string> Ended(uint64_t id) const;
-  std::string LogPath(uint64_t id) const;
   // Started and not stopped.
   std::vector<uint64_t> Ids() const;
 
  private:
+  absl::StatusOr<StartOptions> OptionsOf(
+      uint64_t id, const std::string& program,
+      const std::vector<std::string>& arguments) const;
+
   const std::string directory_;
   const std::string kind_;
-  std::map<uint64_t, Process> processes_;
+  std::map<uint64_t, std::unique_ptr<ChildProcess>> processes_;
 };
 
 }  // namespace quorate::tools

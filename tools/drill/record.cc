@@ -97,7 +97,7 @@ std::string Describe(const Refusal& refusal) {
     absl::StrAppend(&text, "]");
   }
   if (refusal.retry_after_ms) {
-    absl::StrAppendFormat(&text, ", again in %.1f s",
+    absl::StrAppendFormat(&text, ", retry in %.1f s",
                           *refusal.retry_after_ms / 1000.0);
   }
   return text;

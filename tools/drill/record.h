@@ -36,7 +36,8 @@ struct View {
   // does not serve is "looking".
   std::string role = {};
   bool serving = false;
-  uint32_t epoch = 0;  // 0: not known
+  uint32_t epoch = 0;   // 0: not known
+  uint64_t leader = 0;  // 0: not known
 
   bool leads() const { return answers && role == "leader"; }
 };
@@ -76,6 +77,7 @@ struct Ask {
   bool all_at_once = false;  // of every newcomer that runs
   bool ready = false;        // each of them was proven, as the leader saw it
   std::optional<Refusal> refusal = {};  // nothing: accepted
+  int64_t at_ms = 0;                    // on the timeline
 };
 
 // An old member that was started with a list of all seven members.
@@ -135,7 +137,7 @@ const char* NameOf(Phase phase);  // "before"
 // A refusal in the last words of a program, "... rule 6 (one truth): why"; with
 // rule 0 and all of the words if they name none.
 Refusal ParseRefusal(absl::string_view words);
-// "refused by rule 14 (seasoned majority): why [voters=7 ...], again in 0.8 s"
+// "refused by rule 14 (seasoned majority): why [voters=7 ...], retry in 0.8 s"
 std::string Describe(const Refusal& refusal);
 
 }  // namespace quorate::tools

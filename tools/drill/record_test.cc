@@ -88,7 +88,7 @@ TEST(RefusalTest, IsDescribedWithNumbersAndRetry) {
                       .numbers = {{"seasoned", 3}, {"needed", 4}},
                       .retry_after_ms = 840}),
             "refused by rule 14 (seasoned majority): too few [seasoned=3 "
-            "needed=4], again in 0.8 s");
+            "needed=4], retry in 0.8 s");
   EXPECT_EQ(Describe({.message = "why not"}), "refused: why not");
 }
 

@@ -84,7 +84,7 @@ class GrowthTimeline final : public ProvisionListener {
 
   void OnDone(const std::string& what,
               const coord::v1::MembersResponse& members) override {
-    asks_.push_back({.what = what});
+    asks_.push_back({.what = what, .at_ms = timeline_.NowMs()});
     timeline_.Say(absl::StrCat("done: ", what, "; ", members.configuration()));
   }
 
@@ -95,7 +95,9 @@ class GrowthTimeline final : public ProvisionListener {
     if (standstill.refusal.rule != consensus::Rule::kNone) {
       const Refusal refusal = ToRefusal(standstill.refusal);
       text = absl::StrCat(standstill.what, ": ", Describe(refusal));
-      asks_.push_back({.what = standstill.what, .refusal = refusal});
+      asks_.push_back({.what = standstill.what,
+                       .refusal = refusal,
+                       .at_ms = timeline_.NowMs()});
     }
     if (standstill.left_ms) {
       absl::StrAppendFormat(&text, "; about %.1f s left",

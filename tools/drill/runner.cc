@@ -5,14 +5,17 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tools/drill/observer.h"
 #include "tools/drill/patience.h"
 #include "tools/drill/record.h"
@@ -99,8 +102,8 @@ absl::Status Runner::Found() {
     status = observer_.WriteSurely(id, phase_, absl::StrCat(kOldRoot, "/", i));
   }
   if (status.ok()) {
-    timeline_.Say(absl::StrCat("members 1 2 3 serve, ", plan_.base_writes + 1,
-                               " writes acknowledged"));
+    timeline_.Say(absl::StrCat("members 1 2 3 are serving; ",
+                               plan_.base_writes + 1, " writes acknowledged"));
   }
   return status;
 }
@@ -110,22 +113,27 @@ absl::Status Runner::AwaitServing(const std::vector<uint64_t>& ids) {
       [&] { return observer_.AllServe(ids) && observer_.OnlyLeader() != 0; },
       kLongest,
       absl::StrCat("members ", absl::StrJoin(ids, " "),
-                   " serve under one leader"));
+                   " to serve under one leader"));
 }
 
 absl::Status Runner::Do(const Elections& step) {
   for (int i = 0; i < step.count; ++i) {
-    const uint64_t leader = observer_.OnlyLeader();
+    uint64_t leader = 0;
+    const auto has_leader = [&] {
+      leader = observer_.OnlyLeader();
+      return leader != 0;
+    };
+    RETURN_IF_ERROR(patience_.Until(has_leader, kLongest, "a leader"));
     absl::Status status = stage_.Stop(leader);
     if (status.ok()) {
       status = patience_.Until([&] { return observer_.OnlyLeader() != 0; },
-                               kLongest, "the others elect a leader");
+                               kLongest, "a new leader");
     }
     if (status.ok()) status = stage_.Start(leader, ListOf::kThree);
     if (status.ok()) status = AwaitServing(OldMembers());
     if (!status.ok()) return status;
-    timeline_.Say(absl::StrCat("leader ", leader, " restarted; ",
-                               observer_.OnlyLeader(), " leads now"));
+    timeline_.Say(absl::StrCat("leader ", leader, " restarted; member ",
+                               observer_.OnlyLeader(), " now leads"));
   }
   return absl::OkStatus();
 }
@@ -137,7 +145,10 @@ absl::Status Runner::Do(const StartNewcomers& step) {
     absl::Status status = patience_.Wait(absl::Milliseconds(plan_.gaps_ms[i]));
     if (status.ok()) status = stage_.Start(plan_.newcomers[i], list);
     if (!status.ok()) return status;
-    timeline_.Say(absl::StrCat("newcomer ", plan_.newcomers[i], " started"));
+    timeline_.Say(absl::StrCat("new member ", plan_.newcomers[i], " started"));
+    if (i == 0 && step.await_first) {
+      RETURN_IF_ERROR(AwaitServing({plan_.newcomers[i]}));
+    }
   }
   return stage_.admin() != nullptr && !old_down_ ? Hurry(step.cut_off)
                                                  : absl::OkStatus();
@@ -178,7 +189,7 @@ absl::Status Runner::Restart(uint64_t id) {
   if (!status.ok()) return status;
   timeline_.Say(absl::StrCat("member ", id, " restarted with the list of 7"));
   status = patience_.Until([&] { return observer_.Serves(id); },
-                           kRestartPatience, "it serves");
+                           kRestartPatience, "it to serve");
   // The operator goes on either way.
   return absl::IsCancelled(status) ? status : absl::OkStatus();
 }
@@ -192,13 +203,13 @@ absl::Status Runner::TryOtherList(uint64_t id) {
         words = stage_.Ended(id);
         return words.has_value() || observer_.Serves(id);
       },
-      kLongest, absl::StrCat("member ", id, " ends or serves"));
+      kLongest, absl::StrCat("member ", id, " to exit or serve"));
   if (!status.ok()) return status;
   struct Restart restart = {.id = id, .came_up = !words.has_value()};
   if (words) restart.refusal = ParseRefusal(*words);
   record_.restarts.push_back(restart);
   timeline_.Say(absl::StrCat("member ", id, " restarted with a list of 7: ",
-                             words ? *words : "it serves"));
+                             words ? *words : "it is serving"));
   return stage_.Stop(id);
 }
 
@@ -249,6 +260,119 @@ absl::Status Runner::Do(const Watch& step) {
     const absl::Status status = patience_.Wait(kBetweenRounds);
     if (!status.ok()) return status;
   }
+  return absl::OkStatus();
+}
+
+absl::Status Runner::Hurry(bool cut_off) {
+  // The rules only judge promotions of learners, so the operator waits until
+  // the newcomers have joined, unless they cannot.
+  const auto are_ready = [&] {
+    return std::ranges::all_of(
+               plan_.newcomers,
+               [&](uint64_t id) { return stage_.Look(id).answers; }) &&
+           (cut_off || AllAreLearners(/*proven=*/false));
+  };
+  RETURN_IF_ERROR(
+      patience_.Until(are_ready, kLongest, "the new members to join"));
+  absl::Status status = AskAllWays();
+  if (!status.ok() || cut_off) return status;
+  // Once each of them is fit for promotion by itself, only their number stands
+  // in the way.
+  bool told = false;
+  const auto refused_as_proven = [&] {
+    if (!AllAreLearners(/*proven=*/true)) return false;
+    if (!Ask(plan_.newcomers, /*ready=*/true, /*dry_run=*/true).ok()) {
+      return false;
+    }
+    told = true;
+    return record_.asks.back().refusal.has_value() &&
+           record_.asks.back().refusal->rule == 14;
+  };
+  status = patience_.Until(refused_as_proven, kLongest,
+                           "the new members to catch up");
+  if (absl::IsCancelled(status) || !told) return status;
+  return Ask(plan_.newcomers, /*ready=*/true, /*dry_run=*/false);
+}
+
+bool Runner::AllAreLearners(bool proven) {
+  const absl::StatusOr<std::vector<Operator::Member>> members =
+      stage_.admin()->Members();
+  if (!members.ok()) return false;
+  size_t learners = 0;
+  for (const Operator::Member& member : *members) {
+    if (!member.voter && (member.proven || !proven)) ++learners;
+  }
+  return learners == plan_.newcomers.size();
+}
+
+absl::Status Runner::AskAllWays() {
+  absl::Status status;
+  for (const bool dry_run : {true, false}) {
+    if (status.ok()) status = Ask(plan_.newcomers, /*ready=*/false, dry_run);
+  }
+  for (const uint64_t id : plan_.newcomers) {
+    if (status.ok()) status = Ask({id}, /*ready=*/false, /*dry_run=*/true);
+  }
+  return status;
+}
+
+absl::Status Runner::Ask(std::vector<uint64_t> ids, bool ready, bool dry_run) {
+  std::sort(ids.begin(), ids.end());
+  struct Ask ask = {.what = absl::StrCat("promote ", absl::StrJoin(ids, " "),
+                                         dry_run ? " (dry run)" : ""),
+                    .all_at_once = ids.size() == plan_.newcomers.size(),
+                    .ready = ready};
+  // The leader may have changed a moment ago: then it is asked again.
+  const auto is_answered = [&] {
+    const absl::StatusOr<std::optional<Refusal>> answer =
+        stage_.admin()->Promote(ids, dry_run);
+    if (answer.ok()) ask.refusal = *answer;
+    return answer.ok();
+  };
+  const absl::Status status = patience_.Until(
+      is_answered, kLongest, absl::StrCat("an answer to ", ask.what));
+  if (!status.ok()) return status;
+  timeline_.Say(absl::StrCat(
+      ask.what, ": ", ask.refusal ? Describe(*ask.refusal) : "accepted"));
+  ask.at_ms = timeline_.NowMs();
+  record_.asks.push_back(std::move(ask));
+  return absl::OkStatus();
+}
+
+absl::Status Runner::Grow() {
+  phase_ = Phase::kRegular;
+  timeline_.Say("growing safely to seven voters, as `cluster apply` does");
+  const std::vector<uint64_t> running = stage_.Running();
+  for (uint64_t id = kOldMembers + 1; id <= kAllMembers; ++id) {
+    const bool runs =
+        std::find(running.begin(), running.end(), id) != running.end();
+    absl::Status status;
+    if (runs && cut_off_) status = stage_.Stop(id);
+    if (status.ok() && (!runs || cut_off_)) {
+      status = stage_.Start(id, ListOf::kSeven);
+    }
+    if (!status.ok()) return status;
+  }
+  absl::Status status =
+      stage_.admin()->GrowToSeven(absl::Now() + kLongest, record_.asks);
+  if (absl::IsCancelled(status)) return status;
+  if (!status.ok()) timeline_.Say(status.message());
+  std::vector<uint64_t> all;
+  for (uint64_t id = 1; id <= kAllMembers; ++id) all.push_back(id);
+  status = patience_.Until([&] { return observer_.AllServe(all); }, kLongest,
+                           "all seven members to serve");
+  if (absl::IsCancelled(status)) return status;
+  observer_.MakeRound(phase_, kWriteTimeout);
+  absl::StatusOr<std::vector<Operator::Member>> members;
+  const auto is_listed = [&] {
+    members = stage_.admin()->Members();
+    return members.ok();
+  };
+  RETURN_IF_ERROR(patience_.Until(is_listed, kLongest, "the member list"));
+  for (const Operator::Member& member : *members) {
+    if (member.voter) record_.voters.push_back(member.id);
+  }
+  timeline_.Say(absl::StrCat("voters: ", absl::StrJoin(record_.voters, " ")));
   return absl::OkStatus();
 }
 

@@ -48,9 +48,6 @@ class Runner {
   // What became of the writes.
   absl::Status Account() { return observer_.Account(); }
 
-  // For what is done besides the schedule.
-  Observer& observer() { return observer_; }
-
  private:
   absl::Status Do(const Elections& step);
   absl::Status Do(const StartNewcomers& step);
@@ -74,7 +71,8 @@ class Runner {
   // To promote all newcomers, with and without dry run, and each by itself.
   absl::Status AskAllWays();
   absl::Status Ask(std::vector<uint64_t> ids, bool ready, bool dry_run);
-  bool AllProven();
+  // Whether every newcomer is a learner; with `proven`, one fit for promotion.
+  bool AllAreLearners(bool proven);
 
   const Schedule& schedule_;
   const Plan& plan_;

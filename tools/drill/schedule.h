@@ -12,7 +12,6 @@
 #include <variant>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "tools/drill/claims.h"
 
 namespace quorate::tools {
@@ -44,6 +43,9 @@ struct StartNewcomers {
   uint64_t last = kAllMembers;
   int gap_ms = 0;        // between two of them; the plan adds its jitter
   bool cut_off = false;  // they cannot reach the old members
+  // The others start only when the first one serves. Otherwise it is a race
+  // whether they elect a leader before the old members do.
+  bool await_first = false;
 };
 // A follower is stopped, and started again with the list of seven.
 struct RestartFollower {};
@@ -74,13 +76,8 @@ struct Schedule {
   const std::vector<Claim>& ClaimsOf(Mode mode) const;
 };
 
-// All of them, in the order in which they are shown.
-const std::vector<Schedule>& AllSchedules();
-
-// Those that `lists` name ("quick", "quick,rolling"); all if it is empty.
-// Usage: there is none of that name.
-absl::StatusOr<std::vector<Schedule>> SchedulesNamed(
-    const std::vector<std::string>& lists);
+// The schedule of the outage, which both drills run.
+Schedule Quick();
 
 // Whatever chance decides, drawn before anything runs: the same seed and
 // schedule give the same plan, in every mode.

@@ -54,8 +54,8 @@ absl::Status Workplace::MakeTemporary() {
   std::error_code error;
   const fs::path parent = fs::temp_directory_path(error);
   if (error) {
-    return LocalError(
-        absl::StrCat("no directory for temporary files: ", error.message()));
+    return LocalError(absl::StrCat(
+        "cannot find a directory for temporary files: ", error.message()));
   }
   std::string name = (parent / "quorate-drill.XXXXXX").string();
   if (mkdtemp(name.data()) == nullptr) return SystemError(name, errno);

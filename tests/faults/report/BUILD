@@ -9,7 +9,6 @@ folder_library(
         "//tests/faults/workloads",
         "//tools/bench",
         "//tools/common",
-        "@com_github_nlohmann_json//:json",
     ],
 )
 
@@ -18,6 +17,5 @@ folder_tests(
         ":report",
         "//tests/faults/checkers",
         "//tools/common",
-        "@com_github_nlohmann_json//:json",
     ],
 )

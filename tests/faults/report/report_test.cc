@@ -9,7 +9,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "gtest/gtest.h"
-#include "nlohmann/json.hpp"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/facts.h"

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
-#include "nlohmann/json.hpp"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/facts.h"
 #include "tools/common/console.h"

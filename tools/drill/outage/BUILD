@@ -14,8 +14,6 @@ folder_library(
         "//tools/cluster",
         "//tools/common",
         "//tools/drill",
-        "//tools/quorate:context",
-        "@com_github_nlohmann_json//:json",
         "@openssl//:crypto",
         "@sqlite//:sqlite3",
     ],
@@ -28,7 +26,6 @@ folder_tests(
         "//tools/common",
         "//tools/drill",
         "//tools/drill/outage/testing",
-        "@com_github_nlohmann_json//:json",
         "@sqlite//:sqlite3",
     ],
 )

@@ -12,19 +12,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/time/time.h"
-#include "tools/cluster/local_cluster.h"
+#include "coord/base/status_macros.h"
 #include "tools/cluster/port.h"
-#include "tools/cluster/process.h"
 #include "tools/common/failure.h"
 #include "tools/drill/processes.h"
 
 namespace quorate::tools {
-namespace {
-
-constexpr absl::Duration kFormatPatience = absl::Seconds(60);
-
-}  // namespace
 
 absl::StatusOr<std::unique_ptr<BrokerStage>> BrokerStage::Make(
     const std::string& directory, const std::string& brokerd, int count,
@@ -41,37 +34,15 @@ absl::StatusOr<std::unique_ptr<BrokerStage>> BrokerStage::Make(
 
 absl::Status BrokerStage::Format(const std::vector<std::string>& endpoints) {
   for (const int id : Ids()) {
-    const absl::Status status = FormatOne(id, endpoints);
-    if (!status.ok()) return status;
+    const uint64_t key = static_cast<uint64_t>(id);
+    ASSIGN_OR_RETURN(const std::string home, processes_.Home(key));
+    std::vector<std::string> arguments = {
+        "--format",       "--dir",       absl::StrCat(home, "/data"),  "--id",
+        absl::StrCat(id), "--endpoints", absl::StrJoin(endpoints, ",")};
+    if (id == 1) arguments.push_back("--bootstrap");
+    RETURN_IF_ERROR(processes_.Run(key, brokerd_, arguments));
   }
   return absl::OkStatus();
-}
-
-absl::Status BrokerStage::FormatOne(int id,
-                                    const std::vector<std::string>& endpoints) {
-  const uint64_t key = static_cast<uint64_t>(id);
-  const absl::StatusOr<std::string> home = processes_.Home(key);
-  if (!home.ok()) return home.status();
-  std::vector<std::string> arguments = {
-      "--format",       "--dir",       absl::StrCat(*home, "/data"), "--id",
-      absl::StrCat(id), "--endpoints", absl::StrJoin(endpoints, ",")};
-  if (id == 1) arguments.push_back("--bootstrap");
-  const absl::StatusOr<Process> process =
-      StartDetached({.executable = brokerd_,
-                     .arguments = arguments,
-                     .working_directory = *home,
-                     .log_path = processes_.LogPath(key),
-                     .record = [](const Process&) { return absl::OkStatus(); },
-                     .ends_with_us = true});
-  if (!process.ok()) return process.status();
-  if (!WaitUntilGone(*process, kFormatPatience)) {
-    return LocalError(
-        absl::StrCat("brokerd --format of broker ", id, " does not end"));
-  }
-  const std::optional<int> code = TakeExitCode(*process);
-  if (code == 0) return absl::OkStatus();
-  return LocalError(absl::StrCat("brokerd --format of broker ", id, " failed: ",
-                                 LastLine(processes_.LogPath(key))));
 }
 
 absl::Status BrokerStage::Start(int id,
@@ -96,7 +67,7 @@ absl::Status BrokerStage::CheckAll() const {
     const std::optional<std::string> words = processes_.Ended(id);
     if (words) {
       return LocalError(
-          absl::StrCat("broker ", id, " has ended by itself: ", *words));
+          absl::StrCat("broker ", id, " exited unexpectedly: ", *words));
     }
   }
   return absl::OkStatus();

@@ -49,8 +49,6 @@ class BrokerStage {
         pinned_(pinned),
         processes_(directory, "broker") {}
 
-  absl::Status FormatOne(int id, const std::vector<std::string>& endpoints);
-
   const std::string brokerd_;
   const bool pinned_;
   std::map<int, std::string> addresses_;

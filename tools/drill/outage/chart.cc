@@ -3,257 +3,226 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/string_view.h"
+#include "absl/strings/str_join.h"
 #include "tools/common/markup.h"
-#include "tools/drill/outage/facts.h"
+#include "tools/common/time_chart.h"
+#include "tools/drill/claims.h"
+#include "tools/drill/record.h"
 
 namespace quorate::tools {
 namespace {
 
-constexpr double kWidth = 1180;
-constexpr double kLeft = 92;
-constexpr double kRight = 24;
-constexpr double kLaneHeight = 20;
-constexpr double kLaneStep = 24;
-constexpr double kHeadHeight = 24;
-constexpr double kMarksHeight = 26;
-constexpr double kBarsHeight = 150;
-constexpr double kAxisHeight = 24;
+constexpr double kMarksHeight = 22;
 constexpr double kMarkRadius = 8;
-// Narrower than this, a span's words do not fit.
-constexpr double kLetterWidth = 6.2;
-constexpr int kMostBuckets = 90;
+constexpr double kBarsHeight = 84;
+constexpr double kNarrowestBar = 9;
+// Refusals closer together than this share a caption.
+constexpr double kCaptionWidth = 170;
 
-class Chart {
- public:
-  explicit Chart(const ActFacts& act) : act_(act) {
-    length_ms_ = std::max<int64_t>(1, act.end_ms - act.begin_ms);
-  }
-
-  std::string Draw() {
-    y_ = kMarksHeight;
-    DrawLanes("each member: whom it takes for the leader", act_.members, 'm');
-    DrawLanes("each broker: whom it takes for the controller", act_.brokers,
-              'c');
-    DrawWrites();
-    DrawAxis();
-    const std::string marks = Marks();
-    return absl::StrFormat(
-        "<svg viewBox=\"0 0 %.0f %.0f\" width=\"%.0f\" height=\"%.0f\" "
-        "role=\"img\" aria-label=\"%s\">\n%s%s</svg>\n",
-        kWidth, y_, kWidth, y_, Escape(act_.title), marks, body_);
-  }
-
- private:
-  double X(int64_t at_ms) const {
-    const double share = static_cast<double>(at_ms - act_.begin_ms) /
-                         static_cast<double>(length_ms_);
-    return kLeft + std::clamp(share, 0.0, 1.0) * (kWidth - kLeft - kRight);
-  }
-
-  void Head(absl::string_view text) {
-    body_ += Text(kLeft, y_ + kHeadHeight - 8, "head", "start", text);
-    y_ += kHeadHeight;
-  }
-
-  void DrawLanes(absl::string_view head, const std::vector<Lane>& lanes,
-                 char kind);
-  void DrawWrites();
-  void DrawBar(const WriteBucket& bucket, int64_t width_ms, int64_t most);
-  void DrawAxis();
-  std::string Marks() const;
-
-  const ActFacts& act_;
-  int64_t length_ms_ = 1;
-  double y_ = 0;
-  std::string body_ = {};
+// Each colour has one meaning in all charts.
+struct Paint {
+  const char* style;
+  const char* colour;
+  const char* meaning;
+};
+constexpr Paint kPaints[] = {
+    {"original", "#1f6fb4", "in the original ensemble"},
+    {"learner", "#b5d4ee", "learner (no vote)"},
+    {"second", "#d9641c", "in the second ensemble"},
+    {"unattached", "#c9c9c9", "no leader or no answer"},
+    {"refusal", "#111", "change refused"},
+    {"at-once", "#7fb58f", "write acknowledged"},
+    {"by-retry", "#f2c200", "saved by a retry"},
+    {"dead-lettered", "#7c3aed", "dead-lettered"},
+    {"failed", "#c81e1e", "lost"},
 };
 
-std::string WordsOf(const Belief& belief) {
-  if (belief.state == "leads" || belief.state == "controls") {
-    return absl::StrCat(belief.state, " (epoch ", belief.epoch, ")");
-  }
-  if (belief.whom != 0) {
-    return absl::StrCat(belief.state, " ", belief.whom);
-  }
-  return belief.state;
+bool IsInCharge(const Belief& belief) {
+  return belief.state == "leads" || belief.state == "controls";
 }
 
-void Chart::DrawLanes(absl::string_view head, const std::vector<Lane>& lanes,
-                      char kind) {
-  if (lanes.empty()) return;
-  Head(head);
+std::string LabelOf(const Belief& belief) {
+  if (belief.state == "leads") return "LEADER";
+  if (belief.state == "controls") return "CONTROLLER";
+  if (belief.state == "follows" && belief.whom != 0) {
+    return absl::StrCat("follows member ", belief.whom);
+  }
+  if (belief.state == "obeys")
+    return absl::StrCat("follows broker ", belief.whom);
+  if (belief.state == "silent") return "no answer";
+  return belief.state == "learner" || belief.state == "joining" ? belief.state
+                                                                : "no leader";
+}
+
+// `is_second` says whether a leader or controller is the second ensemble's.
+void DrawLanes(const std::vector<Lane>& lanes,
+               const std::function<bool(int64_t)>& is_second,
+               TimeChart& chart) {
   for (const Lane& lane : lanes) {
-    body_ += Text(kLeft - 8, y_ + kLaneHeight - 6, "name", "end", lane.name);
-    body_ += Line(kLeft, y_ + kLaneHeight / 2, kWidth - kRight,
-                  y_ + kLaneHeight / 2, "rail");
+    chart.LaneName(lane.name);
     for (const Span& span : lane.spans) {
-      if (span.belief.state == "down") continue;
-      const double x = X(span.begin_ms);
-      const double width = std::max(1.0, X(span.end_ms) - x);
-      const std::string words = WordsOf(span.belief);
-      const bool rules =
-          span.belief.state == "leads" || span.belief.state == "controls";
-      body_ += Rect(
-          x, y_, width, kLaneHeight,
-          absl::StrCat(StyleOf(span.belief, kind), rules ? " rules" : ""),
-          absl::StrCat(lane.name, ": ", span.belief.state,
-                       span.belief.whom != 0
-                           ? absl::StrCat(", believes in ", span.belief.whom,
-                                          " (epoch ", span.belief.epoch, ")")
-                           : "",
-                       ", from ", AsSeconds(span.begin_ms), " to ",
-                       AsSeconds(span.end_ms)));
-      if (width > kLetterWidth * static_cast<double>(words.size()) + 6) {
-        body_ += Text(x + width / 2, y_ + kLaneHeight - 6,
-                      span.belief.whom != 0 ? "inside" : "inside dark",
-                      "middle", words);
-      }
+      const Belief& belief = span.belief;
+      if (belief.state == "down") continue;
+      const char* style = belief.whom == 0            ? "unattached"
+                          : is_second(belief.whom)    ? "second"
+                          : belief.state == "learner" ? "learner"
+                                                      : "original";
+      const std::string label = LabelOf(belief);
+      chart.Span(
+          span.begin_ms, span.end_ms,
+          absl::StrCat(style, IsInCharge(belief) ? " in-charge" : ""), label,
+          absl::StrCat(lane.name, ": ", label, ", epoch ", belief.epoch));
     }
-    y_ += kLaneStep;
+    chart.Advance();
   }
 }
 
-void Chart::DrawWrites() {
-  const int64_t width_ms = AxisStep(length_ms_, kMostBuckets, 100);
-  const std::vector<WriteBucket> buckets =
-      BucketsOf(act_.writes, act_.begin_ms, act_.end_ms, width_ms);
-  int64_t most = 1;
-  for (const WriteBucket& bucket : buckets) {
-    most = std::max(most, bucket.sums.sent());
+// The controller that most brokers name first in this act.
+int64_t OriginalController(const ActFacts& act) {
+  std::map<int64_t, int> votes;
+  int64_t controller = 0;
+  for (const Lane& lane : act.brokers) {
+    for (const Span& span : lane.spans) {
+      const int64_t named = span.belief.whom;
+      if (named == 0) continue;
+      if (++votes[named] > votes[controller]) controller = named;
+      break;
+    }
   }
-  Head(absl::StrCat("writes, by when they were sent and what became of them, ",
-                    "per ", AsSeconds(width_ms)));
-  const int64_t step = AxisStep(most, 4, 1);
-  for (int64_t value = 0; value <= most; value += step) {
-    const double y =
-        y_ + kBarsHeight -
-        kBarsHeight * static_cast<double>(value) / static_cast<double>(most);
-    body_ += Line(kLeft, y, kWidth - kRight, y, "grid");
-    body_ += Text(kLeft - 8, y + 4, "name", "end", Grouped(value));
-  }
-  for (const WriteBucket& bucket : buckets) DrawBar(bucket, width_ms, most);
-  y_ += kBarsHeight;
+  return controller;
 }
 
-void Chart::DrawBar(const WriteBucket& bucket, int64_t width_ms, int64_t most) {
-  if (bucket.sums.sent() == 0) return;
-  const double x = X(bucket.begin_ms);
-  const double width = std::max(1.0, X(bucket.begin_ms + width_ms) - x - 1);
-  double top = y_ + kBarsHeight;
-  for (const Outcome outcome : {Outcome::kAtOnce, Outcome::kByRetry,
-                                Outcome::kDeadLettered, Outcome::kFailed}) {
-    const int64_t count = bucket.sums.Of(outcome);
-    if (count == 0) continue;
-    const double height =
-        kBarsHeight * static_cast<double>(count) / static_cast<double>(most);
-    top -= height;
-    body_ += Rect(x, top, width, height, StyleOf(outcome),
-                  absl::StrCat(AsSeconds(bucket.begin_ms), ": ", count, " ",
-                               NameOf(outcome)));
+void DrawRefusals(const ActFacts& act, TimeChart& chart) {
+  std::vector<std::vector<const Ask*>> groups;
+  for (const Ask& ask : act.record.asks) {
+    if (!ask.refusal) continue;
+    if (groups.empty() ||
+        chart.X(ask.at_ms) - chart.X(groups.back().back()->at_ms) >
+            kCaptionWidth) {
+      groups.emplace_back();
+    }
+    groups.back().push_back(&ask);
   }
+  chart.LaneName("refusals");
+  if (groups.empty()) chart.Caption(act.begin_ms, act.begin_ms, "none");
+  for (const std::vector<const Ask*>& group : groups) {
+    std::set<uint32_t> rules;
+    for (const Ask* ask : group) {
+      if (ask->refusal->rule != 0) rules.insert(ask->refusal->rule);
+      chart.Add(absl::StrFormat(
+          "<path d=\"M%.1f %.1f l6 7 -6 7 -6 -7z\" class=\"refusal\">"
+          "<title>%s: %s</title></path>\n",
+          chart.X(ask->at_ms), chart.y() + 2, Escape(ask->what),
+          Escape(Describe(*ask->refusal))));
+    }
+    const char* by = rules.empty()       ? ""
+                     : rules.size() == 1 ? " by rule "
+                                         : " by rules ";
+    chart.Caption(group.front()->at_ms, group.back()->at_ms,
+                  absl::StrCat(group.size(), by, absl::StrJoin(rules, ", ")));
+  }
+  chart.Advance();
 }
 
-void Chart::DrawAxis() {
-  const int64_t step = AxisStep(length_ms_, 12, 1'000);
-  body_ += Line(kLeft, y_, kWidth - kRight, y_, "axis");
-  // In seconds of the whole run, as in the timeline.
-  for (int64_t at_ms = (act_.begin_ms + step - 1) / step * step;
-       at_ms <= act_.end_ms; at_ms += step) {
-    body_ += Line(X(at_ms), y_, X(at_ms), y_ + 4, "axis");
-    body_ += Text(X(at_ms), y_ + 17, "name", "middle",
-                  absl::StrCat(at_ms / 1000, " s"));
+void DrawWrites(const ActFacts& act, double width, TimeChart& chart) {
+  const int64_t bar_ms =
+      AxisStep(act.end_ms - act.begin_ms,
+               static_cast<int64_t>(width / kNarrowestBar), 100);
+  std::vector<TimeChart::Bar> bars;
+  for (const WriteBucket& bucket :
+       BucketsOf(act.writes, act.begin_ms, act.end_ms, bar_ms)) {
+    const auto segment = [&](Outcome outcome, const char* style) {
+      return TimeChart::Segment{bucket.sums.Of(outcome), style,
+                                NameOf(outcome)};
+    };
+    bars.push_back({bucket.begin_ms,
+                    {segment(Outcome::kAtOnce, "at-once"),
+                     segment(Outcome::kByRetry, "by-retry"),
+                     segment(Outcome::kDeadLettered, "dead-lettered"),
+                     segment(Outcome::kFailed, "failed")}});
   }
-  y_ += kAxisHeight;
+  chart.Heading(
+      absl::StrCat("Writes sent per ", AsSeconds(bar_ms), ", by outcome"));
+  chart.StackedBars(bars, bar_ms, kBarsHeight);
 }
 
-std::string Chart::Marks() const {
-  std::string marks;
-  double last = -kWidth;
-  for (size_t i = 0; i < act_.marks.size(); ++i) {
-    const double x = X(act_.marks[i].at_ms);
-    // Those that come close to one another stand side by side.
-    const double centre = std::max(x, last + 2 * kMarkRadius + 1);
-    last = centre;
-    absl::StrAppend(
-        &marks, Line(x, kMarksHeight - 4, x, y_ - kAxisHeight, "mark"),
-        Line(centre, kMarksHeight - 12, x, kMarksHeight - 4, "mark"));
-    absl::StrAppendFormat(
-        &marks,
-        "<circle cx=\"%.1f\" cy=\"10\" r=\"%.1f\" class=\"bubble\">"
+void DrawMarks(const ActFacts& act, TimeChart& chart) {
+  double centre = 0;
+  for (size_t i = 0; i < act.marks.size(); ++i) {
+    const double x = chart.X(act.marks[i].at_ms);
+    // Marks that are close in time are moved apart.
+    centre = std::max(x, centre + 2 * kMarkRadius + 1);
+    chart.AddBehind(Line(x, kMarksHeight + 2, x, chart.y(), "mark"));
+    chart.AddBehind(Line(centre, 2 * kMarkRadius, x, kMarksHeight + 2, "mark"));
+    chart.Add(absl::StrFormat(
+        "<circle cx=\"%.1f\" cy=\"9\" r=\"%.1f\" class=\"bubble\">"
         "<title>%s</title></circle>\n",
-        centre, kMarkRadius, Escape(act_.marks[i].text));
-    marks += Text(centre, 14, "number", "middle", absl::StrCat(i + 1));
+        centre, kMarkRadius, Escape(act.marks[i].text)));
+    chart.Add(Text(centre, 13, "number", "middle", absl::StrCat(i + 1)));
   }
-  return marks;
 }
 
 }  // namespace
 
-std::string StyleOf(const Belief& belief, char kind) {
-  if (belief.whom != 0) {
-    return absl::StrFormat("%c%d", kind, belief.whom);
-  }
-  return belief.state == "silent" ? "silent" : "waiting";
+std::string ActChart(const ActFacts& act, double width) {
+  TimeChart chart(act.begin_ms, act.end_ms, width);
+  chart.Advance(kMarksHeight);
+  chart.Heading("Members of the ensemble");
+  // Without a split, a promoted newcomer may lead the original ensemble.
+  const bool split = SplitRounds(act.record) > 0;
+  DrawLanes(
+      act.members,
+      [split](int64_t id) {
+        return split && IsNewcomer(static_cast<uint64_t>(id));
+      },
+      chart);
+  DrawRefusals(act, chart);
+  chart.Heading("Brokers");
+  const int64_t controller = OriginalController(act);
+  DrawLanes(
+      act.brokers, [=](int64_t id) { return split && id != controller; },
+      chart);
+  DrawWrites(act, width, chart);
+  DrawMarks(act, chart);
+  return chart.Finish(act.title);
 }
 
-std::string StyleOf(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kAtOnce:
-      return "at-once";
-    case Outcome::kByRetry:
-      return "by-retry";
-    case Outcome::kDeadLettered:
-      return "dead-lettered";
-    case Outcome::kFailed:
-      return "failed";
+std::string ChartLegend() {
+  std::string html = "<div class=\"legend\">";
+  for (const Paint& paint : kPaints) {
+    absl::StrAppend(&html, "<span><i class=\"", paint.style, "\"></i>",
+                    paint.meaning, "</span>");
   }
-  return "";
+  return html + "</div>\n";
 }
 
-std::string ActChart(const ActFacts& act) { return Chart(act).Draw(); }
-
-// Leaders among the old members are blue, among the newcomers orange; colours
-// that also differ for those who see no red or no green.
 std::string ChartStyle() {
-  return R"(
-svg { display: block; max-width: 100%; height: auto; }
-svg text { font: 12px system-ui, sans-serif; fill: #333; }
-svg .head { font-weight: 600; paint-order: stroke; stroke: #fff;
-  stroke-width: 4px; }
-svg .name { fill: #555; font-size: 11.5px; }
-svg .inside { fill: #fff; font-size: 11px; pointer-events: none; }
-svg .dark { fill: #444; }
-svg .number { fill: #fff; font-size: 11px; font-weight: 600;
-  pointer-events: none; }
-svg .bubble { fill: #333; }
-svg .mark { stroke: #333; stroke-width: 1; stroke-dasharray: 2 3; }
-svg .rail { stroke: #ddd; }
-svg .grid { stroke: #e6e6e6; }
-svg .axis { stroke: #777; }
-.m1 { fill: #1f6fb4; background: #1f6fb4; }
-.m2 { fill: #4a8fcb; background: #4a8fcb; }
-.m3 { fill: #0b4a80; background: #0b4a80; }
-.m4 { fill: #d9641c; background: #d9641c; }
-.m5 { fill: #b84a0a; background: #b84a0a; }
-.m6 { fill: #e08033; background: #e08033; }
-.m7 { fill: #94390a; background: #94390a; }
-.c1 { fill: #0f766e; background: #0f766e; }
-.c2 { fill: #6d28d9; background: #6d28d9; }
-.c3 { fill: #be185d; background: #be185d; }
-.waiting { fill: #e4e4e4; background: #e4e4e4; }
-.silent { fill: #c4c4c4; background: #c4c4c4; }
-.rules { stroke: #111; stroke-width: 2; }
-.at-once { fill: #7fb58f; background: #7fb58f; }
-.by-retry { fill: #e6b422; background: #e6b422; }
-.dead-lettered { fill: #7c3aed; background: #7c3aed; }
-.failed { fill: #c81e1e; background: #c81e1e; }
+  std::string css = R"(
+svg .number { font-size: 11px; pointer-events: none; }
+svg .bubble { fill: #fff; stroke: #777; }
+svg .mark { stroke: #777; stroke-dasharray: 2 3; }
+svg .refusal { stroke: #fff; }
+svg .in-charge + .inside { font-weight: 700; letter-spacing: 0.5px; }
+svg .learner + .inside, svg .unattached + .inside { fill: #222; }
+.legend { display: flex; flex-wrap: wrap; justify-content: space-between;
+  gap: 2px 10px; margin: 6px 0; font-size: 11.5px; color: #444; }
+.legend i { display: inline-block; width: 11px; height: 11px;
+  margin-right: 4px; vertical-align: -1px; }
+.legend .refusal { transform: rotate(45deg) scale(0.8); }
 )";
+  for (const Paint& paint : kPaints) {
+    absl::StrAppend(&css, ".", paint.style, " { fill: ", paint.colour,
+                    "; background: ", paint.colour, "; }\n");
+  }
+  return css;
 }
 
 }  // namespace quorate::tools

@@ -1,4 +1,4 @@
-// Chart: one act over time, as inline SVG. Its classes are styled by the page.
+// Chart: one act over time, as inline SVG.
 
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_CHART_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_CHART_H_
@@ -9,17 +9,13 @@
 
 namespace quorate::tools {
 
-// Below one another, with one axis of time: numbered marks; a lane for each
-// member, coloured by the leader it believes in; one for each broker, coloured
-// by the controller; writes by outcome.
-std::string ActChart(const ActFacts& act);
+// From top to bottom: the numbered moments of the act, a lane for each member
+// and broker, the refused membership changes, and the writes by outcome.
+std::string ActChart(const ActFacts& act, double width);
 
-// The style sheet's part for charts.
+// The legend and the style sheet, which are the same for all acts.
+std::string ChartLegend();
 std::string ChartStyle();
-
-// The class of a span or bar: "m3", "c1", "silent", ...
-std::string StyleOf(const Belief& belief, char kind);
-std::string StyleOf(Outcome outcome);
 
 }  // namespace quorate::tools
 

@@ -6,9 +6,7 @@
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_CLAIMS_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_CLAIMS_H_
 
-#include <string>
-
-#include "tools/drill/claims.h"
+#include "tools/drill/finding.h"
 #include "tools/drill/outage/facts.h"
 
 namespace quorate::tools {
@@ -39,13 +37,8 @@ enum class OutageClaim {
   kNeverDeadLettered,  // acknowledged, every one
   kWritesGoOn,         // never kLongestPauseMs without one
 };
-const char* NameOf(OutageClaim claim);  // "two-controllers"
-std::string SentenceOf(OutageClaim claim);
 
 Finding Judge(OutageClaim claim, const ActFacts& act);
-
-// A claim about the ensemble, judged by what the drill recorded in the act.
-Finding Judge(Claim claim, const ActFacts& act);
 
 }  // namespace quorate::tools
 

@@ -43,8 +43,9 @@ ActFacts WithWrites(const std::vector<Outcome>& outcomes) {
 
 TEST(Claims, NothingSeenMeetsNone) {
   for (const OutageClaim claim : kAll) {
-    EXPECT_FALSE(Met(claim, ActFacts())) << NameOf(claim);
-    EXPECT_FALSE(SentenceOf(claim).empty());
+    const Finding finding = Judge(claim, ActFacts());
+    EXPECT_FALSE(finding.met) << finding.name;
+    EXPECT_FALSE(finding.sentence.empty());
   }
 }
 

@@ -99,9 +99,7 @@ std::map<std::string, int64_t> CausesOf(const std::vector<WriteFact>& writes) {
 bool AllSeen(const OutageFacts& facts) {
   if (!facts.stopped.empty() || facts.acts.empty()) return false;
   for (const ActFacts& act : facts.acts) {
-    if (act.findings.empty() ||
-        !std::all_of(act.findings.begin(), act.findings.end(),
-                     [](const Finding& finding) { return finding.met; })) {
+    if (act.findings.empty() || CountMet(act.findings) < act.findings.size()) {
       return false;
     }
   }

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "tools/drill/finding.h"
 #include "tools/drill/record.h"
 #include "tools/drill/timeline.h"
 
@@ -123,20 +124,6 @@ struct MetadataSample {
 
 // --- Acts --------------------------------------------------------------------
 
-// A moment that the charts show.
-struct Mark {
-  int64_t at_ms = 0;
-  std::string text = {};
-};
-
-// A claim, and whether it was seen.
-struct Finding {
-  std::string name = {};
-  std::string sentence = {};
-  bool met = false;
-  std::string seen = {};  // the figures that decided
-};
-
 struct ActFacts {
   int number = 0;
   std::string title = {};
@@ -145,7 +132,7 @@ struct ActFacts {
   int64_t end_ms = 0;
   std::vector<Lane> members = {};
   std::vector<Lane> brokers = {};
-  std::vector<Mark> marks = {};
+  std::vector<TimelineEntry> marks = {};  // the moments that charts show
   std::vector<TimelineEntry> events = {};
   std::vector<WriteFact> writes = {};
   std::vector<MetadataSample> metadata = {};

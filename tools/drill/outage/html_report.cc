@@ -14,123 +14,134 @@
 #include "absl/strings/string_view.h"
 #include "tools/common/markup.h"
 #include "tools/common/page.h"
+#include "tools/drill/finding.h"
 #include "tools/drill/outage/chart.h"
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/record.h"
 
 namespace quorate::tools {
 namespace {
 
-struct Score {
-  size_t met = 0;
-  size_t all = 0;
-};
-Score ScoreOf(const OutageFacts& facts) {
-  Score score;
-  for (const ActFacts& act : facts.acts) {
-    score.all += act.findings.size();
-    score.met += static_cast<size_t>(
-        std::count_if(act.findings.begin(), act.findings.end(),
-                      [](const Finding& finding) { return finding.met; }));
-  }
-  return score;
+constexpr double kFullWidth = 1200;
+constexpr double kHalfWidth = 584;
+
+constexpr char kStyle[] = R"(
+h1 { font-size: 26px; }
+.pair { display: grid; grid-template-columns: 1fr 1fr; gap: 0 32px; }
+.pair > div { min-width: 0; }
+.pair p { font-size: 14px; line-height: 1.4; margin-bottom: 4px; }
+.acts h2 { font-size: 18px; margin: 0; padding: 0; border: 0; }
+.acts .tiles { grid-template-columns: 4fr 4fr 6fr 5fr; gap: 8px;
+  margin: 6px 0 10px; }
+.acts .tile { padding: 4px 10px; line-height: 1.2; }
+.verdict { padding: 6px 16px; margin: 8px 0 12px; }
+.claims { list-style: none; padding: 0; }
+.claims li { padding: 2px 0 2px 26px; text-indent: -26px; }
+.claims li::before { font-weight: 700; display: inline-block; width: 26px;
+  text-indent: 0; }
+.yes::before { content: "\2713"; color: #2e8b57; }
+.no::before { content: "\2717"; color: #c81e1e; }
+.bar { display: inline-block; height: 12px; vertical-align: -1px;
+  margin-right: 8px; }
+@media (max-width: 800px) { .pair { grid-template-columns: 1fr; } }
+)";
+
+constexpr char kIntroduction[] = R"(
+<h1>A split brain, and the rules that prevent it</h1>
+<div class="pair"><div><p><b>What happened at GitHub.</b> On 9 October 2020, new
+ZooKeeper hosts were added too quickly. They formed a majority of their own and
+elected a second leader. A Kafka broker connected to this empty ensemble and
+became a second controller. Clients got conflicting metadata, and about 10% of
+writes failed.</p></div>
+<div><p><b>What Quorate is.</b> Quorate is a coordination service like
+ZooKeeper, with a message broker on top, that refuses unsafe membership changes.
+This report comes from real processes on one machine. It replays the outage with
+the membership rules off, recovers, and repeats the mistake with the rules
+on.</p></div></div>
+)";
+
+std::string Pair(const std::string& left, const std::string& right) {
+  return absl::StrCat("<div class=\"pair\"><div>", left, "</div><div>", right,
+                      "</div></div>\n");
 }
 
 std::string VerdictOf(const OutageFacts& facts) {
-  const Score score = ScoreOf(facts);
-  if (AllSeen(facts)) {
-    return absl::StrCat(
-        "<div class=\"verdict good\"><b>Everything that is "
-        "claimed was seen:</b> ",
-        score.met, " of ", score.all, " claims.</div>\n");
-  }
-  std::string html = absl::StrCat(
-      "<div class=\"verdict bad\"><b>Not everything was seen:</b> ", score.met,
-      " of ", score.all, " claims.");
-  if (!facts.stopped.empty()) {
-    absl::StrAppend(
-        &html, " It could not be played to its end: ", Escape(facts.stopped));
-  }
-  html += "<ul>";
+  size_t met = 0;
+  size_t all = 0;
+  std::string unmet;
   for (const ActFacts& act : facts.acts) {
+    met += CountMet(act.findings);
+    all += act.findings.size();
     for (const Finding& finding : act.findings) {
       if (finding.met) continue;
-      html += Element(
+      unmet += Element(
           "li", absl::StrCat("act ", act.number, ": ", Escape(finding.sentence),
                              ": ", Escape(finding.seen)));
     }
   }
-  return html + "</ul></div>\n";
-}
-
-std::string Header(const OutageFacts& facts) {
-  return absl::StrCat(
-      "<h1>The outage, played on local processes</h1>\n<p class=\"quiet\">",
-      Escape(facts.when), ", ", AsSeconds(facts.duration_ms), " in all; seed ",
-      facts.seed, ". Input: ", Grouped(facts.input_lines), " lines, ",
-      Grouped(facts.input_bytes), " bytes of <code>", Escape(facts.input_path),
-      "</code>, SHA-256 <code>", Escape(facts.input_digest), "</code></p>\n");
-}
-
-std::string Tiles(const OutageFacts& facts) {
-  std::string html = "<div class=\"tiles\">\n";
-  for (const ActFacts& act : facts.acts) {
-    const WriteSums sums = SumUp(act.writes);
-    html +=
-        Tile(Percent(sums.failed_at_first_share()),
-             absl::StrCat("of ", Grouped(sums.sent()),
-                          " writes failed at first in act ", act.number, ": ",
-                          Grouped(sums.by_retry), " saved by a retry, ",
-                          Grouped(sums.dead_lettered), " dead-lettered"));
+  const std::string score = absl::StrCat(met, " of ", all, " claims.");
+  if (AllSeen(facts)) {
+    return absl::StrCat(
+        "<div class=\"verdict good\"><b>Every claim was observed:</b> ", score,
+        "</div>\n");
   }
+  return absl::StrCat(
+      "<div class=\"verdict bad\"><b>The drill failed:</b> it observed ", score,
+      facts.stopped.empty() ? "" : " It stopped early: ", Escape(facts.stopped),
+      Element("ul", unmet), "</div>\n");
+}
+
+std::string RunDetails(const OutageFacts& facts) {
+  return absl::StrCat(
+      "<h2>This run</h2>\n<p class=\"quiet\">Started at ", Escape(facts.when),
+      " with seed ", facts.seed, " and took ", AsSeconds(facts.duration_ms),
+      ". Input: <code>", Escape(facts.input_path), "</code>, ",
+      Grouped(facts.input_lines), " lines, ", Grouped(facts.input_bytes),
+      " bytes, SHA-256 <code>", Escape(facts.input_digest), "</code></p>\n");
+}
+
+std::string Title(const ActFacts& act) {
+  return Element("h2",
+                 absl::StrCat("Act ", act.number, ": ", Escape(act.title)));
+}
+
+// The title, the headline figures and the chart of an act, at half width.
+std::string Overview(const ActFacts& act) {
+  int leaders = 0;
+  for (const Round& round : act.record.rounds) {
+    leaders = std::max(leaders, SplitOf(round) ? 2 : TookWrites(round) ? 1 : 0);
+  }
+  int controllers = 0;
+  for (const MetadataSample& sample : act.metadata) {
+    controllers = std::max(controllers, sample.different);
+  }
+  const WriteSums sums = SumUp(act.writes);
+  return absl::StrCat(
+      Title(act), "<div class=\"tiles\">",
+      Tile(Grouped(leaders), leaders == 1 ? "leader" : "leaders"),
+      Tile(Grouped(controllers),
+           controllers == 1 ? "controller" : "controllers"),
+      Tile(Percent(sums.failed_at_first_share()), "of writes failed at first"),
+      Tile(Grouped(sums.dead_lettered), "dead-lettered"), "</div>\n",
+      ActChart(act, kHalfWidth));
+}
+
+std::string Totals(const OutageFacts& facts) {
   int64_t missing = 0;
   int64_t doubled = 0;
   for (const ActFacts& act : facts.acts) {
     missing += act.in_the_end.missing();
     doubled += act.in_the_end.doubled();
   }
-  html += Tile(Grouped(missing), "messages lost in the end");
-  html += Tile(Grouped(doubled), "messages processed twice");
-  return html + "</div>\n";
-}
-
-std::string LegendEntry(absl::string_view style, absl::string_view words) {
-  return absl::StrCat("<span><i class=\"", style, "\"></i>", Escape(words),
-                      "</span>");
-}
-
-// Only what this act's chart shows.
-std::string Legend(const ActFacts& act) {
-  std::map<std::string, std::string> entries;
-  const auto collect = [&](const std::vector<Lane>& lanes, char kind,
-                           absl::string_view noun) {
-    for (const Lane& lane : lanes) {
-      for (const Span& span : lane.spans) {
-        if (span.belief.state == "down") continue;
-        const std::string style = StyleOf(span.belief, kind);
-        entries[style] = span.belief.whom != 0
-                             ? absl::StrCat(noun, " ", span.belief.whom)
-                         : style == "silent" ? "does not answer"
-                                             : "believes in nobody";
-      }
-    }
-  };
-  collect(act.members, 'm', "leader: member");
-  collect(act.brokers, 'c', "controller: broker");
-  const WriteSums sums = SumUp(act.writes);
-  std::string html = "<div class=\"legend\">";
-  for (const auto& [style, words] : entries) html += LegendEntry(style, words);
-  for (const Outcome outcome : {Outcome::kAtOnce, Outcome::kByRetry,
-                                Outcome::kDeadLettered, Outcome::kFailed}) {
-    html += LegendEntry(
-        StyleOf(outcome),
-        absl::StrCat(NameOf(outcome), ": ", Grouped(sums.Of(outcome))));
-  }
-  return html + "</div>\n";
+  return absl::StrCat("<div class=\"tiles\">\n",
+                      Tile(Grouped(missing), "messages lost in all acts"),
+                      Tile(Grouped(doubled), "messages processed twice"),
+                      "</div>\n");
 }
 
 std::string ClaimsOf(const ActFacts& act) {
   std::string html =
-      "<h3>What is claimed, and what was seen</h3>\n"
+      "<h3>Claims and measurements</h3>\n"
       "<ul class=\"claims\">\n";
   for (const Finding& finding : act.findings) {
     absl::StrAppend(&html, "<li class=\"", finding.met ? "yes" : "no", "\">",
@@ -143,7 +154,7 @@ std::string ClaimsOf(const ActFacts& act) {
 
 std::string MarksOf(const ActFacts& act) {
   std::string html = "<h3>What happened</h3>\n<ol>\n";
-  for (const Mark& mark : act.marks) {
+  for (const TimelineEntry& mark : act.marks) {
     html += Element(
         "li", absl::StrCat(Escape(mark.text), " <span class=\"quiet\">at ",
                            AsSeconds(mark.at_ms), "</span>"));
@@ -159,14 +170,13 @@ std::string CausesTable(const ActFacts& act) {
     words.push_back(
         absl::StrCat("<code>", Escape(cause), "</code> ", Grouped(count)));
   }
-  return Element("p", absl::StrCat("Last errors of the writes that failed at "
-                                   "first: ",
+  return Element("p", absl::StrCat("Last error of each failed write: ",
                                    absl::StrJoin(words, ", "), "."));
 }
 
 std::string TimelineOf(const ActFacts& act) {
   std::string html =
-      absl::StrCat("<details><summary>The whole timeline: ", act.events.size(),
+      absl::StrCat("<details><summary>Full timeline: ", act.events.size(),
                    " entries</summary>\n<table>\n");
   for (const TimelineEntry& entry : act.events) {
     absl::StrAppend(&html, "<tr><td class=\"count\">", AsSeconds(entry.at_ms),
@@ -175,12 +185,24 @@ std::string TimelineOf(const ActFacts& act) {
   return html + "</table></details>\n";
 }
 
+std::string Narrative(const ActFacts& act) {
+  return Element("p", Escape(act.story)) + MarksOf(act);
+}
+
+std::string Results(const ActFacts& act) {
+  return absl::StrCat(ClaimsOf(act), CausesTable(act), TimelineOf(act));
+}
+
+std::string Comparison(const ActFacts& left, const ActFacts& right) {
+  return absl::StrCat("<div class=\"acts\">",
+                      Pair(Overview(left), Overview(right)), ChartLegend(),
+                      "</div>\n<hr>", Pair(Narrative(left), Narrative(right)),
+                      Pair(Results(left), Results(right)));
+}
+
 std::string ActSection(const ActFacts& act) {
-  return absl::StrCat("<h2>Act ", act.number, ": ", Escape(act.title),
-                      "</h2>\n", Element("p", Escape(act.story)), ActChart(act),
-                      Legend(act), "<div class=\"columns\"><div>", MarksOf(act),
-                      "</div><div>", ClaimsOf(act), "</div></div>\n",
-                      CausesTable(act), TimelineOf(act));
+  return absl::StrCat(Title(act), ActChart(act, kFullWidth), ChartLegend(),
+                      Pair(Narrative(act), Results(act)));
 }
 
 // A row of the table, a cell for each act.
@@ -195,10 +217,10 @@ std::string Row(const OutageFacts& facts, absl::string_view head,
 
 std::string CountsTable(const OutageFacts& facts) {
   std::string html =
-      "<h2>Counts and digests</h2>\n"
-      "<p>What was processed is counted in the consumer's own database. Its "
-      "digest is that of the lines it holds, in the order of the input, so "
-      "that it can be compared with <code>sha256sum</code> of the input.</p>\n"
+      "<h2>Counts and digests</h2>\n" + Totals(facts) +
+      "<p>Processed messages are counted in the consumer's own database. The "
+      "digest covers its lines in input order, so you can compare it with "
+      "<code>sha256sum</code> of the input.</p>\n"
       "<table>\n<tr><th></th>";
   for (const ActFacts& act : facts.acts) {
     absl::StrAppend(&html, "<th class=\"count\">act ", act.number, "</th>");
@@ -222,9 +244,9 @@ std::string CountsTable(const OutageFacts& facts) {
       [](const ActFacts& a) { return a.processed.distinct; });
   row("replayed from the queue",
       [](const ActFacts& a) { return a.queue.replayed; });
-  row("expected: lines, times passes over the input",
+  row("expected (lines times passes over the input)",
       [](const ActFacts& a) { return a.in_the_end.expected; });
-  row("effects in the end",
+  row("rows in the database at the end",
       [](const ActFacts& a) { return a.in_the_end.effects; });
   row("lost", [](const ActFacts& a) { return a.in_the_end.missing(); });
   row("processed twice",
@@ -233,7 +255,7 @@ std::string CountsTable(const OutageFacts& facts) {
     return absl::StrCat("<code>", Escape(a.in_the_end.digest.substr(0, 16)),
                         "</code>");
   });
-  html += Row(facts, "the input's", [](const ActFacts& a) {
+  html += Row(facts, "SHA-256 of the input", [](const ActFacts& a) {
     return absl::StrCat("<code>",
                         Escape(a.in_the_end.expected_digest.substr(0, 16)),
                         "</code>");
@@ -242,14 +264,17 @@ std::string CountsTable(const OutageFacts& facts) {
 }
 
 std::string RefusalsTable(const OutageFacts& facts) {
-  const std::vector<RuleRefusals> refusals = RefusalsOf(facts);
+  std::vector<RuleRefusals> refusals = RefusalsOf(facts);
+  // Requests that were invalid, and so never reached a rule, come last.
+  std::ranges::stable_partition(
+      refusals, [](const RuleRefusals& rule) { return rule.rule != 0; });
   std::string html = "<h2>Refusals by rule</h2>\n";
   if (refusals.empty()) return html + "<p>Nothing was refused.</p>\n";
   int64_t most = 1;
   for (const RuleRefusals& rule : refusals) most = std::max(most, rule.count);
   html +=
-      "<table>\n<tr><th>rule</th><th>refusals</th><th>of what</th><th>why, "
-      "the last time</th><th>named a time to retry</th></tr>\n";
+      "<table>\n<tr><th>rule</th><th>refusals</th><th>requests</th><th>last "
+      "reason</th><th>retry advised</th></tr>\n";
   for (const RuleRefusals& rule : refusals) {
     std::vector<std::string> numbers;
     for (const auto& [name, value] : rule.numbers) {
@@ -258,21 +283,21 @@ std::string RefusalsTable(const OutageFacts& facts) {
     const double width =
         100.0 * static_cast<double>(rule.count) / static_cast<double>(most);
     const std::string name =
-        rule.rule == 0 ? "no rule: not a learner yet"
+        rule.rule == 0 ? "none (not a learner yet)"
                        : absl::StrCat(rule.rule, " (", rule.name, ")");
     const std::string retry =
         rule.with_retry == 0
             ? "no"
-            : absl::StrCat(rule.with_retry, " times, in ",
-                           AsSeconds(rule.longest_retry_ms), " at the latest");
-    absl::StrAppend(&html, "<tr><td>", Escape(name),
-                    "</td><td style=\"white-space:nowrap\"><span class=\"bar\" "
-                    "style=\"width:",
-                    absl::StrFormat("%.0fpx", width), "\"></span>", rule.count,
-                    "</td><td>", Escape(absl::StrJoin(rule.asked, "; ")),
-                    "</td><td>", Escape(rule.message), "<br><code>",
-                    absl::StrJoin(numbers, " "), "</code></td><td>", retry,
-                    "</td></tr>\n");
+            : absl::StrCat(rule.with_retry, " times, after at most ",
+                           AsSeconds(rule.longest_retry_ms));
+    absl::StrAppend(
+        &html, "<tr><td>", Escape(name),
+        "</td><td style=\"white-space:nowrap\"><span class=\"bar refusal\" "
+        "style=\"width:",
+        absl::StrFormat("%.0fpx", width), "\"></span>", rule.count, "</td><td>",
+        Escape(absl::StrJoin(rule.asked, "; ")), "</td><td>",
+        Escape(rule.message), "<br><code>", absl::StrJoin(numbers, " "),
+        "</code></td><td>", retry, "</td></tr>\n");
   }
   return html + "</table>\n";
 }
@@ -280,11 +305,16 @@ std::string RefusalsTable(const OutageFacts& facts) {
 }  // namespace
 
 std::string HtmlReport(const OutageFacts& facts) {
-  std::string body =
-      absl::StrCat(Header(facts), VerdictOf(facts), Tiles(facts));
-  for (const ActFacts& act : facts.acts) body += ActSection(act);
-  absl::StrAppend(&body, CountsTable(facts), RefusalsTable(facts));
-  return Page("Quorate: the outage", ChartStyle(), body);
+  std::string body = kIntroduction + VerdictOf(facts);
+  const std::vector<ActFacts>& acts = facts.acts;
+  if (acts.size() == 3) {
+    body += Comparison(acts[0], acts[2]) + ActSection(acts[1]);
+  } else {  // The drill stopped early.
+    for (const ActFacts& act : acts) body += ActSection(act);
+  }
+  absl::StrAppend(&body, RefusalsTable(facts), CountsTable(facts),
+                  RunDetails(facts));
+  return Page("Quorate: the outage", kStyle + ChartStyle(), body);
 }
 
 }  // namespace quorate::tools

@@ -37,7 +37,7 @@ absl::StatusOr<Input> ParseInput(const std::string& path,
   if (input.lines.size() > kMaxInputLines) {
     return LocalError(absl::StrCat(
         path, " has ", input.lines.size(), " lines; at most ", kMaxInputLines,
-        " can be played in time: head --lines=", kMaxInputLines));
+        " are allowed; shorten it with head --lines=", kMaxInputLines));
   }
   for (size_t i = 0; i < input.lines.size(); ++i) {
     if (input.lines[i].size() <= kMaxLineBytes) continue;

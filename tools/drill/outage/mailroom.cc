@@ -32,18 +32,26 @@ constexpr size_t kWellTold = 3;
 // Fewer than brokers, so that one of these leads none.
 constexpr int32_t kPartitions = 2;
 constexpr int64_t kAdminMs = 60'000;
-// Of one message, when the queue is drained.
-constexpr int64_t kReplayMs = 30'000;
 
-// A stage's minutes are a real cluster's hours: who waits here waits for
-// seconds, so that what a retry cannot save reaches the queue while one looks.
+// The timeouts of a write are long, so that a busy machine fails no write. A
+// write is dead-lettered because its producer has lost sight of the topic.
 broker::ProducerLimits Limits() {
   broker::ProducerLimits limits;
-  limits.delivery_timeout_ms = 5'000;
-  limits.request_timeout_ms = 4'000;
+  limits.delivery_timeout_ms = 60'000;
+  limits.request_timeout_ms = 20'000;
   limits.unknown_topic_ms = 500;
   limits.max_backoff_ms = 500;
   limits.metadata_max_age_ms = 1'000;
+  return limits;
+}
+
+// The first producer keeps its metadata until a write fails, and then retries
+// for as long as it may. So after a partition's leader has been restarted, its
+// next write to that partition must fail at first and be saved by a retry.
+broker::ProducerLimits CachingLimits() {
+  broker::ProducerLimits limits = Limits();
+  limits.metadata_max_age_ms = 3'600'000;
+  limits.unknown_topic_ms = limits.delivery_timeout_ms;
   return limits;
 }
 
@@ -108,7 +116,7 @@ absl::Status TheMailroom::MakeProducers() {
   for (size_t i = 0; i < kWellTold + options_.brokers.size(); ++i) {
     broker::ProducerOptions options{
         .client = ClientOf(absl::StrCat("demo-producer-", i + 1), i),
-        .limits = Limits(),
+        .limits = i == 0 ? CachingLimits() : Limits(),
         .dead_letters = spool_};
     if (i >= kWellTold) options.client.bootstrap.resize(1);
     absl::StatusOr<std::unique_ptr<broker::Producer>> producer =
@@ -161,11 +169,9 @@ absl::StatusOr<QueueFacts> TheMailroom::Replay() {
   absl::StatusOr<int64_t> waiting = Waiting();
   if (!waiting.ok()) return waiting.status();
   facts.taken = *waiting;
-  broker::ProducerLimits limits = Limits();
-  limits.delivery_timeout_ms = kReplayMs;
   const absl::StatusOr<std::unique_ptr<broker::Producer>> producer =
       broker::Producer::Create({.client = ClientOf("demo-replay", 0),
-                                .limits = limits,
+                                .limits = Limits(),
                                 .dead_letters = nullptr});
   if (!producer.ok()) return producer.status();
   const absl::StatusOr<broker::ReplayResult> replayed = broker::Replay(

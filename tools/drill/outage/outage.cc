@@ -1,5 +1,8 @@
 #include "tools/drill/outage/outage.h"
 
+#include <sys/stat.h>
+
+#include <cerrno>
 #include <cstdint>
 #include <filesystem>
 #include <ostream>
@@ -14,7 +17,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
-#include "nlohmann/json.hpp"
+#include "coord/base/status_macros.h"
 #include "tools/cluster/find_program.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
@@ -23,21 +26,27 @@
 #include "tools/common/text.h"
 #include "tools/drill/outage/acts.h"
 #include "tools/drill/outage/facts.h"
-#include "tools/drill/outage/facts_json.h"
 #include "tools/drill/outage/html_report.h"
 #include "tools/drill/outage/input.h"
+#include "tools/drill/outage/report.h"
 #include "tools/drill/outage/scene.h"
-#include "tools/drill/outage/summary.h"
 #include "tools/drill/patience.h"
 #include "tools/drill/timeline.h"
 #include "tools/drill/workplace.h"
-#include "tools/quorate/context.h"
 
 namespace quorate::tools {
 namespace {
 
 // Debian's base-files has it, and that is essential.
 constexpr char kDefaultInput[] = "/usr/share/common-licenses/GPL-3";
+
+// Reports are meant to be shared, for example through a web server.
+absl::Status WriteWorldReadable(const std::string& path,
+                                const std::string& content) {
+  RETURN_IF_ERROR(WriteFileAtomically(path, content));
+  if (chmod(path.c_str(), 0644) == 0) return absl::OkStatus();
+  return SystemError(absl::StrCat("cannot change the mode of ", path), errno);
+}
 
 // Made before anything runs, so that a report that cannot be written costs
 // nobody three minutes.
@@ -46,7 +55,7 @@ absl::Status MakeOut(const std::string& out) {
   std::error_code error;
   std::filesystem::create_directories(out, error);
   if (error) return LocalError(absl::StrCat(out, ": ", error.message()));
-  return WriteFileAtomically(absl::StrCat(out, "/outage.json"), "{}\n");
+  return WriteWorldReadable(absl::StrCat(out, "/outage.json"), "{}\n");
 }
 
 absl::Status WriteReport(const Console& console, const std::string& out,
@@ -54,11 +63,11 @@ absl::Status WriteReport(const Console& console, const std::string& out,
   if (out.empty()) return absl::OkStatus();
   const std::string html = absl::StrCat(out, "/outage.html");
   const std::string json = absl::StrCat(out, "/outage.json");
-  absl::Status status = WriteFileAtomically(html, HtmlReport(facts));
+  absl::Status status = WriteWorldReadable(html, HtmlReport(facts));
   status.Update(
-      WriteFileAtomically(json, absl::StrCat(Dump(FactsJson(facts)), "\n")));
+      WriteWorldReadable(json, absl::StrCat(Dump(FactsJson(facts)), "\n")));
   if (status.ok() && !console.json) {
-    console.out << "\nreport: " << html << "\nfacts:  " << json << std::endl;
+    console.out << "\nreport: " << html << "\ndata:   " << json << std::endl;
   }
   return status;
 }
@@ -94,24 +103,22 @@ absl::Status Explain(const absl::Status& played, const OutageFacts& facts,
 
 }  // namespace
 
-absl::Status RunOutageDrill(Context& context, const OutageOptions& options) {
-  const Console& console = context.console();
+absl::Status RunOutageDrill(const Console& console, const std::string& program,
+                            const DrillOptions& options) {
   const absl::StatusOr<Input> input =
       ReadInput(options.input.empty() ? kDefaultInput : options.input);
   if (!input.ok()) return input.status();
-  const absl::StatusOr<std::string> coordd =
-      FindProgram(context.options().program, "coordd", options.coordd, "");
-  if (!coordd.ok()) return coordd.status();
-  const absl::StatusOr<std::string> brokerd = FindProgram(
-      context.options().program, "brokerd", options.brokerd, "");
-  if (!brokerd.ok()) return brokerd.status();
+  ASSIGN_OR_RETURN(const std::string coordd,
+                   FindProgram(program, "coordd", options.coordd));
+  ASSIGN_OR_RETURN(const std::string brokerd,
+                   FindProgram(program, "brokerd", options.brokerd));
   absl::Status status = MakeOut(options.out);
   if (!status.ok()) return status;
 
   const Interrupt interrupt;
   const Patience patience(interrupt);
   Workplace workplace;
-  status = workplace.Make(context.options().directory, options.keep);
+  status = workplace.Make(options.directory, options.keep);
   if (!status.ok()) return status;
   Timeline timeline(console);
   OutageFacts facts{.seed = options.seed ? static_cast<uint64_t>(*options.seed)
@@ -129,8 +136,8 @@ absl::Status RunOutageDrill(Context& context, const OutageOptions& options) {
   const Production production{.patience = patience,
                               .timeline = timeline,
                               .input = *input,
-                              .coordd = *coordd,
-                              .brokerd = *brokerd,
+                              .coordd = coordd,
+                              .brokerd = brokerd,
                               .seed = facts.seed};
   const absl::Status played = PlayAll(production, workplace, facts.acts);
   facts.duration_ms = timeline.NowMs();

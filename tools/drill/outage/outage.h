@@ -3,30 +3,20 @@
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_OUTAGE_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_OUTAGE_H_
 
-#include <cstdint>
-#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
+#include "tools/common/console.h"
+#include "tools/drill/flags.h"
 
 namespace quorate::tools {
-
-class Context;
-
-struct OutageOptions {
-  std::string input;            // empty: a file that every Debian has
-  std::string out;              // where the report goes; empty: nowhere
-  std::optional<int64_t> seed;  // nothing: drawn
-  std::string coordd;           // empty: found by itself
-  std::string brokerd;          // likewise
-  bool keep = false;            // the processes' directories
-};
 
 // `quorate drill outage`. NotObserved: a claim was not met; the message says
 // which. Local, Timeout: it could not be played to its end; what was seen is in
 // the report all the same, and the directories are kept. No process is left
-// running in any case.
-absl::Status RunOutageDrill(Context& context, const OutageOptions& options);
+// running in any case. `program` is argv[0].
+absl::Status RunOutageDrill(const Console& console, const std::string& program,
+                            const DrillOptions& options);
 
 }  // namespace quorate::tools
 

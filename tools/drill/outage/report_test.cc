@@ -1,15 +1,16 @@
 // The page and the JSON show the facts, and nothing that is not in them.
 
+#include "tools/drill/outage/report.h"
+
 #include <cstdio>
 #include <cstdlib>
 #include <string>
 
 #include "absl/strings/match.h"
 #include "gtest/gtest.h"
-#include "nlohmann/json.hpp"
 #include "tools/common/text.h"
+#include "tools/drill/outage/chart.h"
 #include "tools/drill/outage/facts.h"
-#include "tools/drill/outage/facts_json.h"
 #include "tools/drill/outage/html_report.h"
 #include "tools/drill/outage/testing/sample_facts.h"
 
@@ -40,6 +41,46 @@ TEST(HtmlReport, ShowsWhatWasSeen) {
   EXPECT_FALSE(absl::StrContains(page, "some<file>"));
 }
 
+TEST(HtmlReport, IntroducesTheOutageAndComparesActsOneAndThree) {
+  const std::string page = HtmlReport(SampleFacts());
+  EXPECT_TRUE(absl::StrContains(page, "Every claim was observed"));
+  size_t at = 0;
+  for (const char* part :
+       {"What happened at GitHub", "What Quorate is",
+        "<div class=\"pair\"><div><h2>Act 1", "<b>2</b><span>leaders",
+        "<b>2</b><span>controllers", "</div><div><h2>Act 3",
+        "<b>1</b><span>controller<", "<h2>Act 2", "<td>14 (seasoned majority)",
+        "<td>none (not a learner yet)"}) {
+    at = page.find(part, at);
+    ASSERT_NE(at, std::string::npos) << part;
+  }
+}
+
+TEST(Chart, MarksRefusals) {
+  const OutageFacts facts = SampleFacts();
+  const std::string chart = ActChart(facts.acts[2], 600);
+  EXPECT_TRUE(absl::StrContains(
+      chart, "class=\"refusal\"><title>promote 4 5 6 7: refused by rule 14"));
+  EXPECT_TRUE(absl::StrContains(chart, ">2 by rule 14<"));
+  EXPECT_FALSE(
+      absl::StrContains(ActChart(facts.acts[0], 600), "class=\"refusal\""));
+}
+
+TEST(Chart, ColoursLanesByEnsemble) {
+  OutageFacts facts = SampleFacts();
+  const std::string split = ActChart(facts.acts[0], 600);
+  for (const char* span :
+       {"\"original in-charge\"><title>member 2",
+        "\"second in-charge\"><title>member 6", "\"second\"><title>member 4",
+        "\"original in-charge\"><title>broker 1",
+        "\"second in-charge\"><title>broker 3"}) {
+    EXPECT_TRUE(absl::StrContains(split, span)) << span;
+  }
+  // A newcomer that leads the only ensemble is not a second leader.
+  facts.acts[2].members[5].spans.back().belief = {"leads", 6, 4};
+  EXPECT_FALSE(absl::StrContains(ActChart(facts.acts[2], 600), "\"second"));
+}
+
 TEST(HtmlReport, NeedsNothingElse) {
   const std::string page = HtmlReport(SampleFacts());
   for (const char* const outside :
@@ -53,10 +94,10 @@ TEST(HtmlReport, SaysWhatWasNotSeen) {
   facts.acts[1].findings[0].met = false;
   facts.stopped = "member 2 does not <end>";
   const std::string page = HtmlReport(facts);
-  EXPECT_TRUE(absl::StrContains(page, "Not everything was seen"));
+  EXPECT_TRUE(absl::StrContains(page, "The drill failed"));
   EXPECT_TRUE(absl::StrContains(page, "5 of 6 claims"));
   EXPECT_TRUE(absl::StrContains(page, "member 2 does not &lt;end&gt;"));
-  EXPECT_FALSE(absl::StrContains(page, "Everything that is claimed was seen"));
+  EXPECT_FALSE(absl::StrContains(page, "Every claim was observed"));
 }
 
 // Other facts, other numbers: none is fixed.

@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 #include "tools/drill/coordd_stage.h"
 #include "tools/drill/outage/broker_stage.h"
@@ -54,16 +55,13 @@ double PaceOf(const Input& input) {
                   static_cast<double>(input.lines.size()) / kPassSeconds);
 }
 
-// The drill's schedule that made the outage.
-Schedule TheSchedule() { return SchedulesNamed({"quick"})->front(); }
-
 }  // namespace
 
 Scene::Scene(const Production& production, Mode mode, std::string directory)
     : production_(production),
       mode_(mode),
       directory_(std::move(directory)),
-      schedule_(TheSchedule()),
+      schedule_(Quick()),
       plan_(PlanOf(schedule_, production.seed)) {}
 
 // The clients end before the brokers, and these before the members.
@@ -122,23 +120,18 @@ absl::Status Scene::RaiseBrokers() {
   absl::Status status = brokers_->Format(Endpoints(1, kOldMembers));
   if (!status.ok()) return status;
 
-  WatchOptions watch{.brokers = brokers_->addresses(), .topic = kTopic};
-  for (uint64_t id = 1; id <= kAllMembers; ++id) {
-    watch.members[static_cast<int>(id)] = members_->AddressOf(id);
-  }
-  const Timeline& timeline = production_.timeline;
-  watch.now_ms = [&timeline] { return timeline.NowMs(); };
-  watcher_ = std::make_unique<Watcher>(std::move(watch));
+  watcher_ = std::make_unique<Watcher>(*members_, brokers_->addresses(), kTopic,
+                                       production_.timeline);
   // The first one is to be the controller.
   for (const int id : brokers_->Ids()) {
-    status = brokers_->Start(id, Endpoints(1, kAllMembers));
+    status = brokers_->Start(id, Endpoints(1, kOldMembers));
     if (status.ok()) status = AwaitBelief(id).status();
     if (!status.ok()) return status;
   }
   status = AwaitWhole(/*with_topic=*/false);
   if (status.ok()) {
-    production_.timeline.Say(absl::StrCat("brokers 1 2 3 serve, broker ",
-                                          Controller(), " is controller"));
+    production_.timeline.Say(absl::StrCat("brokers 1 2 3 are serving; broker ",
+                                          Controller(), " is the controller"));
   }
   return status;
 }
@@ -151,27 +144,16 @@ std::vector<std::string> Scene::Endpoints(uint64_t first, uint64_t last) const {
   return endpoints;
 }
 
-int Scene::Controller() const {
-  std::map<int64_t, int> named;
-  for (const auto& [id, look] : Looks()) {
-    if (look.belief.whom != 0) ++named[look.belief.whom];
-  }
-  const auto most = std::max_element(
-      named.begin(), named.end(),
-      [](const auto& a, const auto& b) { return a.second < b.second; });
-  return most == named.end() ? 0 : static_cast<int>(most->first);
-}
-
 absl::StatusOr<Belief> Scene::AwaitBelief(int id) {
   Belief belief;
   absl::Status ended;
   const absl::Status status = production_.patience.Until(
       [&] {
-        belief = Looks()[id].belief;
+        belief = watcher_->Brokers()[id].belief;
         ended = brokers_->CheckAll();
         return belief.whom != 0 || !ended.ok();
       },
-      kRestartPatience, absl::StrCat("broker ", id, " has a controller"));
+      kRestartPatience, absl::StrCat("broker ", id, " to find a controller"));
   if (!ended.ok()) return ended;
   if (!status.ok()) return status;
   return belief;
@@ -183,8 +165,8 @@ absl::StatusOr<Belief> Scene::RestartBroker(
   // Nothing of its former life is taken for the new one's.
   if (status.ok()) {
     status = production_.patience.Until(
-        [&] { return Looks()[id].belief.state == "down"; }, kRestartPatience,
-        absl::StrCat("broker ", id, " is down"));
+        [&] { return watcher_->Brokers()[id].belief.state == "down"; },
+        kRestartPatience, absl::StrCat("broker ", id, " to stop"));
   }
   if (status.ok()) status = brokers_->Start(id, endpoints);
   if (!status.ok()) return status;
@@ -193,24 +175,30 @@ absl::StatusOr<Belief> Scene::RestartBroker(
 
 absl::Status Scene::AwaitWhole(bool with_topic) {
   absl::Status ended;
+  std::map<int, BrokerLook> looks;
   const auto is_whole = [&] {
     ended = brokers_->CheckAll();
     if (!ended.ok()) return true;
-    const std::map<int, BrokerLook> looks = Looks();
-    const int64_t controller = Controller();
-    return looks.size() == static_cast<size_t>(kBrokers) && controller != 0 &&
+    looks = watcher_->Brokers();
+    if (looks.empty()) return false;
+    controller_ = static_cast<int>(looks.begin()->second.belief.whom);
+    return controller_ != 0 &&
            std::all_of(looks.begin(), looks.end(), [&](const auto& one) {
              const BrokerLook& look = one.second;
-             return look.belief.whom == controller &&
+             return look.belief.whom == controller_ &&
                     look.brokers.size() == static_cast<size_t>(kBrokers) &&
                     (!with_topic || look.topic_whole);
            });
   };
-  const absl::Status status = production_.patience.Until(
+  RETURN_IF_ERROR(production_.patience.Until(
       is_whole, kLongest,
-      with_topic ? "every partition has all its replicas in sync"
-                 : "all brokers obey one controller");
-  return ended.ok() ? status : ended;
+      with_topic ? "all replicas of every partition to be in sync"
+                 : "all brokers to agree on one controller"));
+  other_brokers_ = brokers_->Ids();
+  std::erase(other_brokers_, controller_);
+  std::ranges::stable_sort(other_brokers_, {},
+                           [&](int id) { return looks[id].leads; });
+  return ended;
 }
 
 void Scene::BeginAct(ActFacts& act) {
@@ -218,8 +206,7 @@ void Scene::BeginAct(ActFacts& act) {
   act.begin_ms = production_.timeline.NowMs();
   first_event_ = production_.timeline.entries().size();
   // What was seen while it was raised belongs to no act.
-  ActFacts before;
-  watcher_->HandOver(before);
+  watcher_->Reset();
   const Timeline& timeline = production_.timeline;
   feeders_.push_back(std::make_unique<Feeder>(
       FeedOptions{.input = production_.input,
@@ -240,12 +227,12 @@ absl::Status Scene::FinishWrites(bool in_a_hurry) {
   if (in_a_hurry) feeder_->SetPace(kHurry * PaceOf(production_.input));
   feeder_->Finish();
   absl::Status status = production_.patience.Until(
-      [&] { return feeder_->HasSentAll(); }, kLongest, "every line was sent");
+      [&] { return feeder_->HasSentAll(); }, kLongest, "every line to be sent");
   if (!status.ok()) return status;
   feeder_->Stop();
   return production_.patience.Until(
       [&] { return feeder_->ended() == feeder_->sent(); }, kLongest,
-      "every write has ended");
+      "every write to complete");
 }
 
 absl::Status Scene::AwaitProcessed(const ActFacts& act) {
@@ -256,29 +243,55 @@ absl::Status Scene::AwaitProcessed(const ActFacts& act) {
       },
       kLongest,
       absl::StrCat("all ", expected, " messages of act ", act.number,
-                   " are processed"));
+                   " to be processed"));
   const absl::Status trouble = mailroom_->ConsumerTrouble();
   if (status.ok() || trouble.ok()) return status;
   return absl::Status(
       status.code(),
-      absl::StrCat(status.message(), "; the consumer: ", trouble.message()));
+      absl::StrCat(status.message(),
+                   "; last error of the consumer: ", trouble.message()));
 }
 
-absl::Status Scene::EndAct() {
+absl::Status Scene::AwaitFlow() {
+  const int64_t sent = feeder_->sent();
+  const int64_t now_ms = production_.timeline.NowMs();
+  const auto flows = [&] {
+    const auto is_old = [&](const WriteFact& write) {
+      return write.sent_ms <= now_ms;
+    };
+    return std::ranges::count_if(feeder_->writes(), is_old) >= sent &&
+           CountEffects(mailroom_->database(), act_->number) > 0;
+  };
+  return production_.patience.Until(flows, kLongest,
+                                    "the first messages to be processed");
+}
+
+absl::Status Scene::AwaitEvidence(const std::vector<OutageClaim>& claims) {
+  const auto is_shown = [&] {
+    act_->writes = feeder_->writes();
+    watcher_->CopyTo(*act_);
+    act_->end_ms = production_.timeline.NowMs();
+    return std::ranges::all_of(
+        claims, [&](OutageClaim claim) { return Judge(claim, *act_).met; });
+  };
+  const absl::Status status =
+      production_.patience.Until(is_shown, kLongest, "evidence");
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
+}
+
+absl::Status Scene::EndAct(const std::vector<OutageClaim>& final_state) {
   ActFacts& act = *act_;
   feeder_->Stop();
-  act.writes = feeder_->writes();
+  const absl::Status awaited = AwaitEvidence(final_state);
   act.record = record_;
   const absl::StatusOr<ProcessedFacts> processed = Processed(act);
   if (processed.ok()) act.processed = *processed;
-  watcher_->HandOver(act);
-  act.end_ms = production_.timeline.NowMs();
   const std::vector<TimelineEntry>& entries = production_.timeline.entries();
   act.events.assign(entries.begin() + static_cast<std::ptrdiff_t>(first_event_),
                     entries.end());
   act_ = nullptr;
   feeder_ = nullptr;
-  return processed.status();
+  return awaited.ok() ? processed.status() : awaited;
 }
 
 int64_t Scene::SentIn(const ActFacts& act) const {

@@ -8,7 +8,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "tools/drill/outage/broker_stage.h"
+#include "tools/drill/outage/claims.h"
 #include "tools/drill/outage/facts.h"
 #include "tools/drill/outage/feeder.h"
 #include "tools/drill/outage/input.h"
@@ -59,6 +59,9 @@ class Scene {
   // From now on lines are written, and what is seen goes into `act`, whose
   // number is set; it must live until EndAct().
   void BeginAct(ActFacts& act);
+  // Waits until all writes sent so far have ended and the consumer has started
+  // to process them.
+  absl::Status AwaitFlow();
   // A moment for the charts and the timeline.
   void Mark(const std::string& text);
   // Goes on until every line was sent, as fast as is good for it, and all that
@@ -66,22 +69,27 @@ class Scene {
   absl::Status FinishWrites(bool in_a_hurry);
   // Waits until the consumer has processed all that it can be expected to.
   absl::Status AwaitProcessed(const ActFacts& act);
-  // Puts what was seen into the act, also if it was cut short.
-  absl::Status EndAct();
+  // Keeps the act running until its writes and lanes show all of `claims`.
+  // Giving up after a long time is not an error: the findings will report it.
+  absl::Status AwaitEvidence(const std::vector<OutageClaim>& claims);
+  // Puts what was seen into the act, also if it was cut short. The act ends at
+  // the first poll that shows all of `final_state`.
+  absl::Status EndAct(const std::vector<OutageClaim>& final_state = {});
   // What the consumer's database says of an act, now.
   absl::StatusOr<ProcessedFacts> Processed(const ActFacts& act) const;
 
   // --- What is done to it ----------------------------------------------------
   Runner& runner() { return *runner_; }
   Stage& members() { return *members_; }
-  BrokerStage& brokers() { return *brokers_; }
   Mailroom& mailroom() { return *mailroom_; }
   const Record& record() const { return record_; }
 
   // "host:port" of members `first` to `last`.
   std::vector<std::string> Endpoints(uint64_t first, uint64_t last) const;
-  // The broker that most others take for the controller; 0: none.
-  int Controller() const;
+  // The controller, and the other brokers ordered by the number of partitions
+  // they lead, fewest first. Both are as of the last AwaitWhole().
+  int Controller() const { return controller_; }
+  const std::vector<int>& OtherBrokers() const { return other_brokers_; }
   // Waits until all brokers obey one controller, know each other, and every
   // partition has all its replicas in sync.
   absl::Status AwaitWhole(bool with_topic);
@@ -89,8 +97,6 @@ class Scene {
   // it has a controller: what it believes then.
   absl::StatusOr<Belief> RestartBroker(
       int id, const std::vector<std::string>& endpoints);
-  // What each broker has said last.
-  std::map<int, BrokerLook> Looks() const { return watcher_->Brokers(); }
 
  private:
   absl::Status RaiseBrokers();
@@ -109,6 +115,8 @@ class Scene {
   std::unique_ptr<BrokerStage> brokers_;
   std::unique_ptr<Watcher> watcher_;
   std::unique_ptr<Mailroom> mailroom_;
+  int controller_ = 0;
+  std::vector<int> other_brokers_;
   // Of the act that is played.
   ActFacts* act_ = nullptr;
   Feeder* feeder_ = nullptr;

@@ -1,5 +1,3 @@
-#include "tools/drill/outage/summary.h"
-
 #include <sstream>
 #include <string>
 #include <vector>
@@ -8,6 +6,7 @@
 #include "gtest/gtest.h"
 #include "tools/common/console.h"
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/outage/report.h"
 #include "tools/drill/outage/testing/sample_facts.h"
 
 namespace quorate::tools {

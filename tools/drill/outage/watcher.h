@@ -6,23 +6,19 @@
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_WATCHER_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_WATCHER_H_
 
+#include <condition_variable>
 #include <cstdint>
-#include <functional>
 #include <map>
-#include <memory>
+#include <mutex>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/stage.h"
+#include "tools/drill/timeline.h"
 
 namespace quorate::tools {
-
-struct WatchOptions {
-  std::map<int, std::string> members = {};  // "host:port", by id
-  std::map<int, std::string> brokers = {};
-  std::string topic = {};                // whether the brokers know it
-  std::function<int64_t()> now_ms = {};  // since the run began; thread-safe
-};
 
 // What one broker says when it is asked.
 struct BrokerLook {
@@ -36,22 +32,38 @@ struct BrokerLook {
 
 class Watcher {
  public:
-  // Begins at once.
-  explicit Watcher(WatchOptions options);
+  // Begins at once. `brokers` holds "host:port" by id. `members` and `timeline`
+  // must outlive it.
+  Watcher(Stage& members, std::map<int, std::string> brokers, std::string topic,
+          const Timeline& timeline);
   Watcher(const Watcher&) = delete;
   Watcher& operator=(const Watcher&) = delete;
-  // Stops.
   ~Watcher();
 
   // What every broker said last; empty before it was asked.
   std::map<int, BrokerLook> Brokers() const;
 
-  // Lanes and samples so far, into `act`; they begin anew.
-  void HandOver(ActFacts& act);
+  // Discards the lanes and samples.
+  void Reset();
+  // Copies the lanes and samples since the last Reset() into `act`.
+  void CopyTo(ActFacts& act) const;
 
  private:
-  class Looker;
-  const std::unique_ptr<Looker> looker_;
+  void Run();
+  void Poll();
+
+  Stage& members_;
+  const std::map<int, std::string> brokers_;
+  const std::string topic_;
+  const Timeline& timeline_;
+  mutable std::mutex mutex_;
+  std::condition_variable stop_;
+  bool stopping_ = false;
+  std::vector<Lane> member_lanes_;
+  std::vector<Lane> broker_lanes_;
+  std::vector<MetadataSample> samples_;
+  std::map<int, BrokerLook> last_;
+  std::thread thread_;
 };
 
 }  // namespace quorate::tools

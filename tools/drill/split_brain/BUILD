@@ -7,8 +7,6 @@ folder_library(
         "//tools/cluster",
         "//tools/common",
         "//tools/drill",
-        "//tools/quorate:context",
-        "@com_github_nlohmann_json//:json",
         "@org_apache_zookeeper//:zookeeper_mt",
     ],
 )
@@ -18,6 +16,5 @@ folder_tests(
         ":split_brain",
         "//tools/common",
         "//tools/drill",
-        "@com_github_nlohmann_json//:json",
     ],
 )

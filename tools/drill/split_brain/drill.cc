@@ -12,23 +12,23 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "nlohmann/json.hpp"
+#include "tools/cluster/find_program.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/common/text.h"
 #include "tools/drill/claims.h"
 #include "tools/drill/coordd_stage.h"
+#include "tools/drill/finding.h"
 #include "tools/drill/patience.h"
 #include "tools/drill/runner.h"
 #include "tools/drill/schedule.h"
 #include "tools/drill/split_brain/report.h"
+#include "tools/drill/split_brain/schedules.h"
 #include "tools/drill/split_brain/zookeeper_stage.h"
 #include "tools/drill/stage.h"
 #include "tools/drill/timeline.h"
 #include "tools/drill/workplace.h"
-#include "tools/quorate/context.h"
-#include "tools/cluster/find_program.h"
 
 namespace quorate::tools {
 namespace {
@@ -79,11 +79,11 @@ absl::StatusOr<RunOutcome> RunOne(const Shared& shared,
     return absl::Status(
         status.code(),
         absl::StrCat(schedule.name, ", ", NameOf(mode), ": ", status.message(),
-                     "; --keep keeps the members' logs"));
+                     "; pass --keep to keep the members' logs"));
   }
   outcome.timeline = timeline.entries();
   for (const Claim claim : schedule.ClaimsOf(mode)) {
-    outcome.verdicts.push_back(Judge(claim, outcome.record));
+    outcome.findings.push_back(Judge(claim, outcome.record));
   }
   return outcome;
 }
@@ -105,15 +105,17 @@ absl::StatusOr<ScheduleOutcome> RunSchedule(const Shared& shared,
     if (!console.json) console.out << TitleOf(mode, version) << std::endl;
     absl::StatusOr<RunOutcome> run = RunOne(shared, schedule, plan, mode);
     if (!run.ok()) return run.status();
-    if (!console.json) PrintVerdicts(console, run->verdicts);
+    if (!console.json) PrintFindings(console, run->findings);
     outcome.runs.push_back(*std::move(run));
   }
   return outcome;
 }
 
-absl::StatusOr<Shared> Prepare(Context& context, const DrillOptions& options,
+absl::StatusOr<Shared> Prepare(const Console& console,
+                               const std::string& program,
+                               const DrillOptions& options,
                                Workplace& workplace, const Patience& patience) {
-  Shared shared{.console = context.console(),
+  Shared shared{.console = console,
                 .modes = {Mode::kLists, Mode::kRules},
                 .workplace = workplace,
                 .patience = patience};
@@ -123,18 +125,20 @@ absl::StatusOr<Shared> Prepare(Context& context, const DrillOptions& options,
     shared.zookeeper = *std::move(zookeeper);
     shared.modes.insert(shared.modes.begin(), Mode::kZooKeeper);
   }
-  absl::StatusOr<std::string> coordd = FindProgram(context.options().program, "coordd", options.coordd, "");
+  absl::StatusOr<std::string> coordd =
+      FindProgram(program, "coordd", options.coordd);
   if (!coordd.ok()) return coordd.status();
   shared.coordd = *std::move(coordd);
-  const absl::Status made =
-      workplace.Make(context.options().directory, options.keep);
+  const absl::Status made = workplace.Make(options.directory, options.keep);
   if (!made.ok()) return made;
   return shared;
 }
 
 }  // namespace
 
-absl::Status RunSplitBrainDrill(Context& context, const DrillOptions& options) {
+absl::Status RunSplitBrainDrill(const Console& console,
+                                const std::string& program,
+                                const DrillOptions& options) {
   const absl::StatusOr<std::vector<Schedule>> schedules =
       SchedulesNamed(options.schedules);
   if (!schedules.ok()) return schedules.status();
@@ -142,14 +146,13 @@ absl::Status RunSplitBrainDrill(Context& context, const DrillOptions& options) {
   const Patience patience(interrupt);
   Workplace workplace;
   const absl::StatusOr<Shared> shared =
-      Prepare(context, options, workplace, patience);
+      Prepare(console, program, options, workplace, patience);
   if (!shared.ok()) return shared.status();
 
   DrillOutcome outcome;
   outcome.seed = options.seed ? static_cast<uint64_t>(*options.seed)
                               : std::random_device()();
   outcome.zookeeper_version = shared->zookeeper.version;
-  const Console& console = context.console();
   if (!console.json) {
     console.out << "seed " << outcome.seed << "; directories in "
                 << workplace.path() << std::endl;

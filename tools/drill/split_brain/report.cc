@@ -1,6 +1,5 @@
 #include "tools/drill/split_brain/report.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <ostream>
@@ -9,22 +8,17 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "nlohmann/json.hpp"
 #include "tools/common/console.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/drill/claims.h"
+#include "tools/drill/finding.h"
 #include "tools/drill/record.h"
 #include "tools/drill/schedule.h"
 #include "tools/drill/timeline.h"
 
 namespace quorate::tools {
 namespace {
-
-bool AllMet(const std::vector<Verdict>& verdicts) {
-  return std::all_of(verdicts.begin(), verdicts.end(),
-                     [](const Verdict& verdict) { return verdict.met; });
-}
 
 // Who took writes at the same moment: "two leaders (3, 7)".
 std::string LeadersText(const Record& record) {
@@ -112,26 +106,16 @@ Json RecordJson(const Record& record) {
 
 Json RunJson(const RunOutcome& run) {
   const Losses losses = LossesOf(run.record);
-  Json json = {{"mode", NameOf(run.mode)},
-               {"observed", AllMet(run.verdicts)},
-               {"summary", Summarise(run.record)},
-               {"split_rounds", SplitRounds(run.record)},
-               {"acknowledged", losses.acked},
-               {"lost", losses.lost},
-               {"on_one_side_only", losses.parted},
-               {"claims", Json::array()},
-               {"timeline", Json::array()},
-               {"record", RecordJson(run.record)}};
-  for (const Verdict& verdict : run.verdicts) {
-    json["claims"].push_back({{"claim", NameOf(verdict.claim)},
-                              {"sentence", SentenceOf(verdict.claim)},
-                              {"met", verdict.met},
-                              {"seen", verdict.seen}});
-  }
-  for (const TimelineEntry& entry : run.timeline) {
-    json["timeline"].push_back({{"at_ms", entry.at_ms}, {"text", entry.text}});
-  }
-  return json;
+  return {{"mode", NameOf(run.mode)},
+          {"observed", CountMet(run.findings) == run.findings.size()},
+          {"summary", Summarise(run.record)},
+          {"split_rounds", SplitRounds(run.record)},
+          {"acknowledged", losses.acked},
+          {"lost", losses.lost},
+          {"on_one_side_only", losses.parted},
+          {"claims", FindingsJson(run.findings)},
+          {"timeline", TimelineJson(run.timeline)},
+          {"record", RecordJson(run.record)}};
 }
 
 }  // namespace
@@ -163,18 +147,6 @@ std::string TitleOf(Mode mode, const std::string& zookeeper_version) {
   return "";
 }
 
-void PrintVerdicts(const Console& console,
-                   const std::vector<Verdict>& verdicts) {
-  for (const Verdict& verdict : verdicts) {
-    console.out << "  "
-                << console.Paint(verdict.met ? Colour::kGreen : Colour::kRed,
-                                 verdict.met ? "seen    " : "NOT SEEN")
-                << "  " << SentenceOf(verdict.claim) << ": " << verdict.seen
-                << "\n";
-  }
-  console.out << std::flush;
-}
-
 void PrintTable(const Console& console, const DrillOutcome& outcome) {
   if (outcome.schedules.empty()) return;
   std::vector<std::string> heads = {"SCHEDULE"};
@@ -189,10 +161,8 @@ void PrintTable(const Console& console, const DrillOutcome& outcome) {
     size_t all = 0;
     for (const RunOutcome& run : schedule.runs) {
       row.push_back(Summarise(run.record));
-      all += run.verdicts.size();
-      met += static_cast<size_t>(
-          std::count_if(run.verdicts.begin(), run.verdicts.end(),
-                        [](const Verdict& verdict) { return verdict.met; }));
+      all += run.findings.size();
+      met += CountMet(run.findings);
     }
     row.push_back(absl::StrCat(met, " of ", all, " seen"));
     table.Add(std::move(row));
@@ -226,12 +196,8 @@ std::vector<std::string> Unmet(const DrillOutcome& outcome) {
   std::vector<std::string> unmet;
   for (const ScheduleOutcome& schedule : outcome.schedules) {
     for (const RunOutcome& run : schedule.runs) {
-      for (const Verdict& verdict : run.verdicts) {
-        if (verdict.met) continue;
-        unmet.push_back(absl::StrCat(schedule.name, ", ", NameOf(run.mode),
-                                     ": ", NameOf(verdict.claim), " (",
-                                     verdict.seen, ")"));
-      }
+      AppendUnmet(absl::StrCat(schedule.name, ", ", NameOf(run.mode)),
+                  run.findings, unmet);
     }
   }
   return unmet;

@@ -20,7 +20,7 @@ namespace quorate::tools {
 struct RunOutcome {
   Mode mode = Mode::kLists;
   Record record = {};
-  std::vector<Verdict> verdicts = {};
+  std::vector<Finding> findings = {};
   std::vector<TimelineEntry> timeline = {};
 };
 
@@ -42,9 +42,6 @@ std::string Summarise(const Record& record);
 
 // "lists", "zookeeper 3.8.0", "rules": as people see it.
 std::string TitleOf(Mode mode, const std::string& zookeeper_version);
-
-void PrintVerdicts(const Console& console,
-                   const std::vector<Verdict>& verdicts);
 
 // A row for each schedule, a column for each mode that was run.
 void PrintTable(const Console& console, const DrillOutcome& outcome);

@@ -6,7 +6,6 @@
 
 #include "absl/strings/match.h"
 #include "gtest/gtest.h"
-#include "nlohmann/json.hpp"
 #include "tools/common/console.h"
 #include "tools/common/text.h"
 #include "tools/drill/claims.h"
@@ -34,7 +33,7 @@ Record SplitRecord() {
 DrillOutcome Outcome() {
   const Record record = SplitRecord();
   RunOutcome lists{.mode = Mode::kLists, .record = record};
-  lists.verdicts = {Judge(Claim::kLost, record),
+  lists.findings = {Judge(Claim::kLost, record),
                     Judge(Claim::kTwoLeaders, record)};
   lists.timeline = {{1500, "member 7 started"}};
   return {.seed = 11,
@@ -56,7 +55,7 @@ TEST(ReportTest, UnmetClaimsAreNamed) {
             std::vector<std::string>({"quick, lists: two-leaders (members 3 "
                                       "and 7, 1 rounds)"}));
   DrillOutcome outcome = Outcome();
-  outcome.schedules[0].runs[0].verdicts.pop_back();
+  outcome.schedules[0].runs[0].findings.pop_back();
   EXPECT_TRUE(Unmet(outcome).empty());
 }
 

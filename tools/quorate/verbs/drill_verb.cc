@@ -1,97 +1,130 @@
-// drill split-brain, drill outage
+// `quorate drill`: parses the command line and executes quorate-drill, which is
+// a separate program because it needs ZooKeeper's client library.
 
-#include <cstdint>
-#include <limits>
-#include <memory>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <iostream>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "tools/common/command_line.h"
-#include "tools/drill/outage/outage.h"
-#include "tools/drill/schedule.h"
-#include "tools/drill/split_brain/drill.h"
+#include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/command_line.h"
+#include "tools/cluster/find_program.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/exit_code.h"
+#include "tools/common/failure.h"
+#include "tools/common/interrupt.h"
+#include "tools/drill/flags.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
 
-std::string ScheduleHelp() {
-  std::string text = "which ones, in this order (default all): ";
-  const char* gap = "";
-  for (const Schedule& schedule : AllSchedules()) {
-    absl::StrAppend(&text, gap, schedule.name);
-    gap = ", ";
-  }
-  return text;
+// The drill may be installed elsewhere than quorate, so it is given the paths
+// of the servers that quorate finds. It reports a missing server itself.
+void ResolveServers(const std::string& caller, DrillOptions& options) {
+  options.coordd =
+      FindProgram(caller, "coordd", options.coordd).value_or(options.coordd);
+  if (options.drill != "outage") return;
+  options.brokerd =
+      FindProgram(caller, "brokerd", options.brokerd).value_or(options.brokerd);
 }
 
-void AddOutage(Verb& group, Context& context) {
-  auto options = std::make_shared<OutageOptions>();
-  group
-      .AddVerb(
-          "outage",
-          "the whole outage in three acts, with brokers, producers and a "
-          "consumer: without rules, where a second leader makes a second "
-          "controller and writes fail; the recovery, with the dead letter "
-          "queue drained; and with the rules, where nothing fails. Exit code "
-          "6 if something that is claimed was not seen. Works in a temporary "
-          "directory, or in --dir, which must be empty")
-      .Option("--input", &options->input, "FILE",
-              "its lines are written, and must come out again, each once "
-              "(default: the text of a licence)")
-      .Option("--out", &options->out, "DIR",
-              "write a report there: outage.html, and outage.json with the "
-              "same facts")
-      .Option("--seed",
-              Number{&options->seed, 0, std::numeric_limits<int64_t>::max()},
-              "N", "of the order and times of the newcomers (default: drawn)")
-      .Option("--coordd", &options->coordd, "PATH",
-              "the program; else QUORATE_COORDD, or coordd beside quorate")
-      .Option("--brokerd", &options->brokerd, "PATH",
-              "the program; else QUORATE_BROKERD, or brokerd beside quorate")
-      .Flag("--keep", &options->keep,
-            "leave the processes' directories and logs behind")
-      .Example("quorate drill outage --out report")
-      .Example("quorate drill outage --input /etc/services --seed 7")
-      .Does([options, &context] { return RunOutageDrill(context, *options); });
+absl::StatusOr<std::string> FindDrill(const std::string& caller,
+                                      const std::string& coordd) {
+  const std::string beside_coordd =
+      coordd.empty() ? "" : DirectoryOf(coordd) + "/quorate-drill";
+  absl::StatusOr<std::string> path =
+      FindProgram(caller, "quorate-drill", "", beside_coordd);
+  if (path.ok()) return path;
+  return LocalError(
+      "there is no executable quorate-drill beside quorate or coordd; build it "
+      "with tools/build and install it in the same directory");
+}
+
+// Returns an error that only carries the drill's exit code, because the drill
+// has already printed the message.
+absl::Status StatusOf(int wait_status) {
+  if (WIFSIGNALED(wait_status)) {
+    return LocalError(absl::StrCat("quorate-drill was killed by signal ",
+                                   WTERMSIG(wait_status)));
+  }
+  switch (static_cast<ExitCode>(WEXITSTATUS(wait_status))) {
+    case ExitCode::kOk:
+      return absl::OkStatus();
+    case ExitCode::kAnswered:
+      return AlreadyTold(absl::UnknownError(""));
+    case ExitCode::kUsage:
+      return AlreadyTold(UsageError(""));
+    case ExitCode::kUnreachable:
+      return AlreadyTold(TimeoutError(""));
+    case ExitCode::kRefused:
+      return AlreadyTold(PinnedError(""));
+    case ExitCode::kLocal:
+      return AlreadyTold(LocalError(""));
+    case ExitCode::kNotObserved:
+      return AlreadyTold(NotObservedError(""));
+  }
+  return LocalError("cannot run quorate-drill");
+}
+
+// quorate's shell has to outlive the drill, so it runs the drill as a child.
+absl::Status RunAsChild(const std::vector<char*>& argv) {
+  const Interrupt interrupt;
+  const pid_t child = fork();
+  if (child < 0) return SystemError("cannot start quorate-drill", errno);
+  if (child == 0) {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    execv(argv[0], argv.data());
+    _exit(127);
+  }
+  int wait_status = 0;
+  int flags = WNOHANG;
+  while (true) {
+    const pid_t ended = waitpid(child, &wait_status, flags);
+    if (ended == child) return StatusOf(wait_status);
+    if (ended < 0 && errno != EINTR) return SystemError("waitpid", errno);
+    if (flags == WNOHANG && interrupt.Wait(absl::Milliseconds(50))) {
+      kill(child, SIGTERM);
+      flags = 0;
+    }
+  }
+}
+
+absl::Status RunDrill(Context& context, DrillOptions options) {
+  const std::string& caller = context.options().program;
+  options.directory = context.options().directory;
+  options.json = context.console().json;
+  ResolveServers(caller, options);
+  ASSIGN_OR_RETURN(std::string program, FindDrill(caller, options.coordd));
+  std::vector<std::string> arguments = ArgumentsOf(options);
+  std::vector<char*> argv = {program.data()};
+  for (std::string& argument : arguments) argv.push_back(argument.data());
+  argv.push_back(nullptr);
+  context.console().out.flush();
+  if (context.in_shell()) return RunAsChild(argv);
+  execv(argv[0], argv.data());
+  return SystemError(absl::StrCat("cannot run ", program), errno);
 }
 
 }  // namespace
 
 void AddDrillVerb(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb("drill", "an outage, played on real processes");
-  AddOutage(group, context);
-  auto options = std::make_shared<DrillOptions>();
-  group
-      .AddVerb(
-          "split-brain",
-          "start four newcomers beside an ensemble of three in ten ways: with "
-          "lists that are believed, where it splits and loses what it "
-          "acknowledged, and with the membership rules, where it does not; "
-          "exit code 6 if a claim was not observed. Works in a temporary "
-          "directory, or in --dir, which must be empty")
-      .Option("--schedule", &options->schedules, "NAME,...", ScheduleHelp())
-      .Option("--against", Choice{&options->against, {"zookeeper"}}, "WHAT",
-              "zookeeper: run the same on the ZooKeeper that is installed "
-              "(Debian: libzookeeper-java), and show it beside ours")
-      .Option("--seed",
-              Number{&options->seed, 0, std::numeric_limits<int64_t>::max()},
-              "N",
-              "of everything that chance decides, such as times (default: "
-              "drawn, and printed)")
-      .Option("--coordd", &options->coordd, "PATH",
-              "the program; else QUORATE_COORDD, or coordd beside quorate")
-      .Flag("--keep", &options->keep,
-            "leave the members' directories and logs behind")
-      .Example("quorate drill split-brain --schedule quick,rolling --seed 7")
-      .Example("quorate drill split-brain --against zookeeper")
-      .Example(
-          "quorate drill split-brain --schedule old-down --dir demo-drill "
-          "--keep")
-      .Does([options, &context] {
-        return RunSplitBrainDrill(context, *options);
-      });
+  Verb group =
+      line.AddVerb("drill", "Reproduce a split brain on real processes.");
+  AddDrillCommands(group, [&context](DrillOptions options) {
+    return RunDrill(context, std::move(options));
+  });
 }
 
 }  // namespace quorate::tools

@@ -75,6 +75,13 @@ ActFacts Act(int number, bool unsafe) {
     }
     act.writes.push_back(write);
   }
+  if (unsafe) {
+    act.record.rounds = {
+        {.views = {{.id = 2, .answers = true, .role = "leader"},
+                   {.id = 6, .answers = true, .role = "leader"}},
+         .writes = {{.member = 2, .acked = true, .missed_by = {6}},
+                    {.member = 6, .acked = true, .missed_by = {2}}}}};
+  }
   act.metadata = {{begin + 1'000, 3, 1, 3}};
   if (unsafe) act.metadata.push_back({begin + 20'000, 3, 2, 2});
   act.queue = {
@@ -103,9 +110,11 @@ OutageFacts SampleFacts() {
                           .rule_name = "seasoned majority",
                           .message = "newcomers would be a majority",
                           .numbers = {{"voters", 7}, {"seasoned", 3}},
-                          .retry_after_ms = 800}},
+                          .retry_after_ms = 800},
+       .at_ms = 2 * kActMs + 9'000},
       {.what = "promote 5 (dry run)",
-       .refusal = Refusal{.message = "5 is not a learner"}}};
+       .refusal = Refusal{.message = "5 is not a learner"},
+       .at_ms = 2 * kActMs + 9'100}};
   for (ActFacts& act : facts.acts) {
     act.findings.push_back(Judge(OutageClaim::kExactlyOnce, act));
     act.findings.push_back(Judge(act.number == 1 ? OutageClaim::kTwoControllers

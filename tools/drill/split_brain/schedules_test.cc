@@ -1,4 +1,4 @@
-#include "tools/drill/schedule.h"
+#include "tools/drill/split_brain/schedules.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,10 +8,12 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/str_join.h"
 #include "gtest/gtest.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/drill/claims.h"
+#include "tools/drill/flags.h"
 #include "tools/drill/record.h"
 
 namespace quorate::tools {
@@ -29,6 +31,13 @@ TEST(ScheduleTest, ThereAreTen) {
   EXPECT_EQ(names.size(), 10u);
 }
 
+TEST(ScheduleTest, HelpListsAllOfThem) {
+  std::vector<std::string> names;
+  for (const Schedule& schedule : AllSchedules())
+    names.push_back(schedule.name);
+  EXPECT_EQ(absl::StrJoin(names, ", "), kScheduleNames);
+}
+
 // With the rules nothing is ever lost, and the growth succeeds.
 TEST(ScheduleTest, RulesPromiseTheSameEverywhere) {
   for (const Schedule& schedule : AllSchedules()) {
@@ -36,7 +45,7 @@ TEST(ScheduleTest, RulesPromiseTheSameEverywhere) {
                               Claim::kNothingLost, Claim::kGrown}) {
       EXPECT_EQ(std::count(schedule.rules.begin(), schedule.rules.end(), claim),
                 1)
-          << schedule.name << " " << NameOf(claim);
+          << schedule.name << " " << Judge(claim, Record()).name;
     }
   }
 }

@@ -1,11 +1,12 @@
-// Summary: what an outage has shown, for people at a terminal.
+// The facts of an outage, for the terminal and as JSON.
 
-#ifndef QUORATE_TOOLS_DRILL_OUTAGE_SUMMARY_H_
-#define QUORATE_TOOLS_DRILL_OUTAGE_SUMMARY_H_
+#ifndef QUORATE_TOOLS_DRILL_OUTAGE_REPORT_H_
+#define QUORATE_TOOLS_DRILL_OUTAGE_REPORT_H_
 
 #include <string>
 #include <vector>
 
+#include "coord/runtime/json.h"
 #include "tools/common/console.h"
 #include "tools/drill/outage/facts.h"
 
@@ -17,6 +18,8 @@ void PrintSummary(const Console& console, const OutageFacts& facts);
 // "act 1: two-controllers (...)" for each claim that was not met.
 std::vector<std::string> Unmet(const OutageFacts& facts);
 
+Json FactsJson(const OutageFacts& facts);
+
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_DRILL_OUTAGE_SUMMARY_H_
+#endif  // QUORATE_TOOLS_DRILL_OUTAGE_REPORT_H_

@@ -1,11 +1,15 @@
-#include "tools/drill/outage/facts_json.h"
+#include "tools/drill/outage/report.h"
 
 #include <cstdint>
+#include <ostream>
+#include <string>
 #include <utility>
 #include <vector>
 
-#include "nlohmann/json.hpp"
-#include "tools/common/text.h"
+#include "absl/strings/str_cat.h"
+#include "tools/common/markup.h"
+#include "tools/common/table.h"
+#include "tools/drill/finding.h"
 #include "tools/drill/outage/facts.h"
 
 namespace quorate::tools {
@@ -70,7 +74,7 @@ Json ActJson(const ActFacts& act) {
                {"begin_ms", act.begin_ms},
                {"end_ms", act.end_ms},
                {"writes", SumsJson(SumUp(act.writes))},
-               {"causes", CausesOf(act.writes)},
+               {"causes", Json::object()},
                {"queue",
                 {{"taken", act.queue.taken},
                  {"replayed", act.queue.replayed},
@@ -78,29 +82,20 @@ Json ActJson(const ActFacts& act) {
                {"processed", ProcessedJson(act.processed)},
                {"processed_in_the_end", ProcessedJson(act.in_the_end)},
                {"metadata", MetadataJson(act.metadata)},
-               {"claims", Json::array()},
+               {"claims", FindingsJson(act.findings)},
                {"writes_by_second", Json::array()},
                {"members", LanesJson(act.members)},
                {"brokers", LanesJson(act.brokers)},
-               {"marks", Json::array()},
-               {"timeline", Json::array()}};
-  for (const Finding& finding : act.findings) {
-    json["claims"].push_back({{"claim", finding.name},
-                              {"sentence", finding.sentence},
-                              {"met", finding.met},
-                              {"seen", finding.seen}});
+               {"marks", TimelineJson(act.marks)},
+               {"timeline", TimelineJson(act.events)}};
+  for (const auto& [cause, count] : CausesOf(act.writes)) {
+    json["causes"][cause] = count;
   }
   for (const WriteBucket& bucket :
        BucketsOf(act.writes, act.begin_ms, act.end_ms, kBucketMs)) {
     Json row = SumsJson(bucket.sums);
     row["begin_ms"] = bucket.begin_ms;
     json["writes_by_second"].push_back(std::move(row));
-  }
-  for (const Mark& mark : act.marks) {
-    json["marks"].push_back({{"at_ms", mark.at_ms}, {"text", mark.text}});
-  }
-  for (const TimelineEntry& entry : act.events) {
-    json["timeline"].push_back({{"at_ms", entry.at_ms}, {"text", entry.text}});
   }
   return json;
 }
@@ -135,6 +130,39 @@ Json FactsJson(const OutageFacts& facts) {
     json["refusals"].push_back(std::move(row));
   }
   return json;
+}
+
+void PrintSummary(const Console& console, const OutageFacts& facts) {
+  for (const ActFacts& act : facts.acts) {
+    console.out << "\n"
+                << console.Paint(Colour::kBold,
+                                 absl::StrCat("Act ", act.number))
+                << ": " << act.title << "\n";
+    PrintFindings(console, act.findings);
+  }
+  console.out << "\n";
+  Table table({"ACT", "SENT", "AT ONCE", "BY RETRY", "DEAD-LETTERED", "FAILED",
+               "FAILED AT FIRST", "PROCESSED", "LOST", "TWICE", "SHA-256"});
+  for (const ActFacts& act : facts.acts) {
+    const WriteSums sums = SumUp(act.writes);
+    const ProcessedFacts& end = act.in_the_end;
+    table.Add({absl::StrCat(act.number), Grouped(sums.sent()),
+               Grouped(sums.at_once), Grouped(sums.by_retry),
+               Grouped(sums.dead_lettered), Grouped(sums.failed),
+               Percent(sums.failed_at_first_share()), Grouped(end.distinct),
+               Grouped(end.missing()), Grouped(end.doubled()),
+               end.digest.substr(0, 16)});
+  }
+  table.Print(console);
+  console.out << std::flush;
+}
+
+std::vector<std::string> Unmet(const OutageFacts& facts) {
+  std::vector<std::string> unmet;
+  for (const ActFacts& act : facts.acts) {
+    AppendUnmet(absl::StrCat("act ", act.number), act.findings, unmet);
+  }
+  return unmet;
 }
 
 }  // namespace quorate::tools
