@@ -45,7 +45,7 @@ Verb& ServerFlags::AddNumber(const std::string& name, Number number,
       [](auto* value) { return std::optional<int64_t>(*value).value_or(0); },
       number.value);
   return flags().Option(
-      name, number, preset == 0 ? "N" : absl::StrCat("N [", preset, "]"), help);
+      name, number, preset <= 0 ? "N" : absl::StrCat("N [", preset, "]"), help);
 }
 
 void ServerFlags::AddAddresses(std::string* listen) {

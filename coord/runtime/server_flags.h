@@ -38,7 +38,7 @@ class ServerFlags {
               const std::string& footer);
 
   Verb& flags() { return line_.global(); }
-  // Adds a flag that takes decimal digits. The help shows a non-zero default.
+  // Adds a flag that takes decimal digits. The help shows a positive default.
   Verb& AddNumber(const std::string& name, Number number,
                   const std::string& help);
   // Adds --config.

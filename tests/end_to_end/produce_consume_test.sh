@@ -30,7 +30,7 @@ cluster_up "${SCRATCH}/cluster" --members 1 --brokers 3 > /dev/null
 export QUORATE_DIR="${SCRATCH}/cluster"
 expect 0 "" topic create t --partitions 3
 expect 1 "NoTopic" consume nowhere --until-end
-expect 2 "there is no 9" consume t --partition 9 --until-end
+expect 2 "no partition 9" consume t --partition 9 --until-end
 expect 2 "--partition cannot be combined with --group" \
   consume t --group g --partition 1
 
@@ -102,9 +102,9 @@ expect 0 '"partition":1,"committed":2}' group reset behind t --partition 1 \
 equal 998 "$(quorate consume t --group behind --until-end | wc -l)" "again"
 expect 0 "" group reset behind t --to latest
 equal 0 "$(lag behind)" "lag at the end"
-expect 2 "where to?" group reset behind t
+expect 2 "--to: expected earliest" group reset behind t
 expect 2 "not between" group reset behind t --to 1001
-expect 2 "there is no 3" group reset behind t --partition 3 --to 0
+expect 2 "no partition 3" group reset behind t --partition 3 --to 0
 expect 1 "NoTopic" group reset behind nowhere --to latest
 "${QUORATE}" consume t --group behind > /dev/null &
 started_pids+=($!)

@@ -49,7 +49,7 @@ script 2 "unknown option --endpoints" "get /a --endpoints 127.0.0.1:1"
 script 0 '"data":"1"' "get /a --json"
 script 0 "Usage:" "help" "help get"
 script 0 "watching /" "watch / --for 1ms"
-script 2 "the shell's" "set /a -"
+script 2 "the shell is reading standard input" "set /a -"
 
 # typed LINE...: each line is typed into a shell at a terminal of its own. All of
 # them are open before the first is typed, and then closed as a window is.

@@ -25,7 +25,6 @@ folder_library(
         "//tools/bench",
         "//tools/cluster",
         "//tools/common",
-        "//tools/drill:flags",
         "//tools/provision",
         "//tools/quorate:context",
         "@com_google_protobuf//:protobuf",
