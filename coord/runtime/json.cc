@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <ostream>
-#include <set>
 
 #include "absl/status/status.h"
 #include "absl/strings/escaping.h"
@@ -11,59 +11,20 @@
 #include "nlohmann/json.hpp"
 
 namespace quorate {
-namespace {
 
 using Library = nlohmann::ordered_json;
 
-// The parser's callback. Throws Json::Error to end the parse.
-class ParseGuard {
- public:
-  explicit ParseGuard(Json::DuplicateKeys duplicates)
-      : reject_duplicates_(duplicates == Json::DuplicateKeys::kReject) {}
-
-  bool operator()(int depth, Library::parse_event_t event, Library& parsed) {
-    using enum Library::parse_event_t;
-    if ((event == object_start || event == array_start) &&
-        static_cast<size_t>(depth) >= Json::kMaxDepth) {
-      throw Json::Error("lists and objects are nested too deeply");
+// Builds a value from the parser's events, and prints one. The library's own
+// builders take quadratic time for long objects, and with a callback also for
+// long lists.
+struct Json::Converter final : public Library::json_sax_t {
+  static absl::StatusOr<Json> Parse(absl::string_view text,
+                                    DuplicateKeys duplicates) {
+    Converter converter(duplicates);
+    if (!Library::sax_parse(text.begin(), text.end(), &converter)) {
+      return absl::InvalidArgumentError(converter.error_);
     }
-    if (!reject_duplicates_) return true;
-    if (event == object_start) keys_.emplace_back();
-    if (event == object_end) keys_.pop_back();
-    if (event == key &&
-        !keys_.back().insert(parsed.get<std::string>()).second) {
-      throw Json::Error(absl::StrCat(
-          "the key \"",
-          absl::Utf8SafeCHexEscape(parsed.get<std::string>().substr(0, 80)),
-          "\" appears twice in one object"));
-    }
-    return true;
-  }
-
- private:
-  bool reject_duplicates_;
-  std::vector<std::set<std::string>> keys_;  // one set for each open object
-};
-
-}  // namespace
-
-struct Json::Converter {
-  static Json FromLibrary(const Library& value) {
-    if (value.is_boolean()) return value.get<bool>();
-    if (value.is_number_unsigned()) return value.get<uint64_t>();
-    if (value.is_number_integer()) return value.get<int64_t>();
-    if (value.is_number_float()) return value.get<double>();
-    if (value.is_string()) return value.get<std::string>();
-    if (value.is_null()) return nullptr;
-    Json json = value.is_array() ? array() : object();
-    for (auto it = value.begin(); it != value.end(); ++it) {
-      if (value.is_array()) {
-        json.elements_.push_back(FromLibrary(*it));
-      } else {
-        json.items_.emplace_back(it.key(), FromLibrary(*it));
-      }
-    }
-    return json;
+    return std::move(converter.root_);
   }
 
   static Library ToLibrary(const Json& json) {
@@ -80,22 +41,85 @@ struct Json::Converter {
     for (const auto& [key, item] : json.items_) value[key] = ToLibrary(item);
     return value;
   }
-};
 
-absl::StatusOr<Json> Json::Parse(absl::string_view text,
-                                 DuplicateKeys duplicates) {
-  try {
-    return Converter::FromLibrary(
-        Library::parse(text.begin(), text.end(), ParseGuard(duplicates)));
-  } catch (const Error& error) {
-    return absl::InvalidArgumentError(error.what());
-  } catch (const Library::exception& error) {
+  bool null() override { return Add(nullptr); }
+  bool boolean(bool value) override { return Add(value); }
+  bool number_integer(int64_t value) override { return Add(value); }
+  bool number_unsigned(uint64_t value) override { return Add(value); }
+  bool number_float(double value, const std::string& /*text*/) override {
+    return Add(value);
+  }
+  bool string(std::string& value) override { return Add(std::move(value)); }
+  bool binary(binary_t& /*value*/) override { return false; }  // not in JSON
+  bool start_object(size_t /*size*/) override { return Open(object()); }
+  bool start_array(size_t /*size*/) override { return Open(array()); }
+  bool end_object() override { return end_array(); }
+  bool end_array() override {
+    open_.pop_back();
+    return true;
+  }
+
+  bool key(std::string& name) override {
+    Items& items = open_.back().value->items_;
+    const auto [known, is_new] = open_.back().keys.emplace(name, items.size());
+    if (is_new) {
+      items.emplace_back(name, nullptr);
+    } else if (duplicates_ == DuplicateKeys::kReject) {
+      return Fail(absl::StrCat("the key \"",
+                               absl::Utf8SafeCHexEscape(name.substr(0, 80)),
+                               "\" appears twice in one object"));
+    }
+    next_ = &items[known->second].second;
+    return true;
+  }
+
+  bool parse_error(size_t /*position*/, const std::string& /*token*/,
+                   const Library::exception& error) override {
     // Drop the library's prefix, such as "[json.exception.parse_error.101] ".
     absl::string_view what = error.what();
     const size_t bracket = what.find("] ");
     if (bracket != absl::string_view::npos) what.remove_prefix(bracket + 2);
-    return absl::InvalidArgumentError(absl::StrCat("invalid JSON: ", what));
+    return Fail(absl::StrCat("invalid JSON: ", what));
   }
+
+ private:
+  struct Container {
+    Json* value;
+    std::map<std::string, size_t> keys;  // to their index in value->items_
+  };
+
+  explicit Converter(DuplicateKeys duplicates) : duplicates_(duplicates) {}
+
+  bool Add(Json value) {
+    if (!open_.empty() && open_.back().value->is_array()) {
+      next_ = &open_.back().value->elements_.emplace_back();
+    }
+    *next_ = std::move(value);
+    return true;
+  }
+  bool Open(Json container) {
+    if (open_.size() == kMaxDepth) {
+      return Fail("lists and objects are nested too deeply");
+    }
+    Add(std::move(container));
+    open_.push_back({next_, {}});
+    return true;
+  }
+  bool Fail(std::string error) {
+    error_ = std::move(error);
+    return false;
+  }
+
+  const DuplicateKeys duplicates_;
+  Json root_;
+  Json* next_ = &root_;  // where the next value goes
+  std::vector<Container> open_;
+  std::string error_;
+};
+
+absl::StatusOr<Json> Json::Parse(absl::string_view text,
+                                 DuplicateKeys duplicates) {
+  return Converter::Parse(text, duplicates);
 }
 
 Json Json::array(std::initializer_list<Json> elements) {

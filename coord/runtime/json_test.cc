@@ -58,6 +58,19 @@ TEST(JsonTest, RejectsDuplicateKeysOnRequest) {
   EXPECT_TRUE(Json::Parse(R"({"a":{"a":1,"b":2},"b":3})", kReject).ok());
 }
 
+// With quadratic time this would take many minutes.
+TEST(JsonTest, ParsesLongListsAndObjects) {
+  constexpr size_t kSize = 500'000;
+  std::string list = "[{}";
+  std::string object = R"({"0":0)";
+  for (size_t i = 1; i < kSize; ++i) {
+    list += ",{}";
+    object += ",\"" + std::to_string(i) + "\":0";
+  }
+  EXPECT_EQ(Json::Parse(list + "]").value().size(), kSize);
+  EXPECT_EQ(Json::Parse(object + "}").value().size(), kSize);
+}
+
 TEST(JsonTest, ReportsMalformedText) {
   for (const char* text : {"", "{", "[1,]", "1 2", "1e999", "\"\xFF\""}) {
     EXPECT_FALSE(Json::Parse(text).ok()) << text;
