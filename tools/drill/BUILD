@@ -1,12 +1,10 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
 
 folder_library(
     name = "drill",
-    exclude = ["flags.*"],
     grpc = True,
     level = 1,
     deps = [
-        ":flags",
         "//coord/base",
         "//coord/client",
         "//coord/consensus",
@@ -19,21 +17,11 @@ folder_library(
     ],
 )
 
-# The only part of this folder that `quorate` links.
-library(
-    name = "flags",
-    srcs = ["flags.cc"],
-    hdrs = ["flags.h"],
-    level = 0,
-    deps = ["//coord/runtime"],
-)
-
 program(
     name = "quorate-drill",
     srcs = ["main.cc"],
     level = 0,
     deps = [
-        ":flags",
         "//coord/base",
         "//coord/rpc:steady_waits",
         "//coord/runtime",

@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
@@ -38,12 +39,20 @@ absl::StatusOr<std::unique_ptr<client::AdminClient>> ClientOf(
        .timeout_ms = absl::ToInt64Milliseconds(timeout)});
 }
 
-class CoorddStage : public Stage {
+class CoorddStage final : public Stage {
  public:
-  CoorddStage(const std::string& directory, std::string coordd, Ports ports)
+  CoorddStage(Mode mode, const std::string& directory, std::string coordd,
+              Ports ports, const Patience& patience, Timeline& timeline)
       : coordd_(std::move(coordd)),
         ports_(std::move(ports)),
-        processes_(directory) {}
+        processes_(directory) {
+    if (mode != Mode::kRules) return;
+    std::vector<std::string> addresses;
+    for (uint64_t id = 1; id <= kAllMembers; ++id) {
+      addresses.push_back(AddressOf(id));
+    }
+    operator_ = MakeRulesOperator(addresses, patience, timeline);
+  }
 
   absl::Status Start(uint64_t id, ListOf list) override;
   absl::Status Stop(uint64_t id) override { return processes_.Stop(id); }
@@ -61,10 +70,10 @@ class CoorddStage : public Stage {
   absl::StatusOr<std::set<std::string>> Find(
       uint64_t id, const std::vector<std::string>& paths,
       absl::Duration timeout) override;
+  Operator* admin() override { return operator_.get(); }
 
- protected:
-  virtual std::vector<std::string> MembershipFlags(uint64_t id,
-                                                   ListOf list) const = 0;
+ private:
+  std::vector<std::string> MembershipFlags(uint64_t id, ListOf list) const;
 
   // Where a member is said to be.
   std::string AddressIn(ListOf list, uint64_t id) const {
@@ -81,10 +90,10 @@ class CoorddStage : public Stage {
     return absl::StrJoin(entries, ",");
   }
 
- private:
   const std::string coordd_;
   Ports ports_;
   Processes processes_;
+  std::unique_ptr<Operator> operator_;  // nullptr without rules
 };
 
 absl::Status CoorddStage::Start(uint64_t id, ListOf list) {
@@ -155,47 +164,10 @@ absl::StatusOr<std::set<std::string>> CoorddStage::Find(
   return found;
 }
 
-class ListStage final : public CoorddStage {
- public:
-  using CoorddStage::CoorddStage;
-
- private:
-  std::vector<std::string> MembershipFlags(uint64_t,
-                                           ListOf list) const override {
+std::vector<std::string> CoorddStage::MembershipFlags(uint64_t id,
+                                                      ListOf list) const {
+  if (operator_ == nullptr)
     return {"--unsafe-static-membership", ListText(list)};
-  }
-};
-
-class RulesStage final : public CoorddStage {
- public:
-  RulesStage(const std::string& directory, const std::string& coordd,
-             Ports ports, const Patience& patience, Timeline& timeline)
-      : CoorddStage(directory, coordd, std::move(ports)),
-        patience_(patience),
-        timeline_(timeline) {}
-
-  Operator* admin() override {
-    if (operator_ == nullptr) {
-      std::vector<std::string> addresses;
-      for (uint64_t id = 1; id <= kAllMembers; ++id) {
-        addresses.push_back(AddressOf(id));
-      }
-      operator_ = MakeRulesOperator(addresses, patience_, timeline_);
-    }
-    return operator_.get();
-  }
-
- private:
-  std::vector<std::string> MembershipFlags(uint64_t id,
-                                           ListOf list) const override;
-
-  const Patience& patience_;
-  Timeline& timeline_;
-  std::unique_ptr<Operator> operator_;
-};
-
-std::vector<std::string> RulesStage::MembershipFlags(uint64_t id,
-                                                     ListOf list) const {
   if (!IsNewcomer(id)) {
     std::vector<std::string> flags = {"--founders", ListText(list)};
     for (const std::string& limit : DrillLimits()) {
@@ -212,20 +184,12 @@ std::vector<std::string> RulesStage::MembershipFlags(uint64_t id,
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Stage>> MakeListStage(
-    const std::string& directory, const std::string& coordd) {
-  absl::StatusOr<Ports> ports = Ports::Take(1);
-  if (!ports.ok()) return ports.status();
-  return std::make_unique<ListStage>(directory, coordd, *std::move(ports));
-}
-
-absl::StatusOr<std::unique_ptr<Stage>> MakeRulesStage(
-    const std::string& directory, const std::string& coordd,
+absl::StatusOr<std::unique_ptr<Stage>> MakeCoorddStage(
+    Mode mode, const std::string& directory, const std::string& coordd,
     const Patience& patience, Timeline& timeline) {
-  absl::StatusOr<Ports> ports = Ports::Take(1);
-  if (!ports.ok()) return ports.status();
-  return std::make_unique<RulesStage>(directory, coordd, *std::move(ports),
-                                      patience, timeline);
+  ASSIGN_OR_RETURN(Ports ports, Ports::Take(1));
+  return std::make_unique<CoorddStage>(mode, directory, coordd,
+                                       std::move(ports), patience, timeline);
 }
 
 }  // namespace quorate::tools

@@ -14,9 +14,9 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "tools/common/console.h"
+#include "tools/common/drill_flags.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"
-#include "tools/drill/flags.h"
 #include "tools/drill/outage/outage.h"
 #include "tools/drill/split_brain/drill.h"
 

@@ -1,10 +1,8 @@
 #include "tools/drill/processes.h"
 
 #include <cstdint>
-#include <filesystem>
 #include <optional>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -14,6 +12,7 @@
 #include "coord/base/status_macros.h"
 #include "tools/cluster/process.h"
 #include "tools/common/failure.h"
+#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {
@@ -25,12 +24,7 @@ constexpr absl::Duration kRunTimeout = absl::Seconds(60);
 
 absl::StatusOr<std::string> Processes::Home(uint64_t id) const {
   const std::string home = absl::StrCat(directory_, "/", kind_, "-", id);
-  std::error_code error;
-  std::filesystem::create_directories(home, error);
-  if (error) {
-    return LocalError(
-        absl::StrCat("cannot create ", home, ": ", error.message()));
-  }
+  RETURN_IF_ERROR(MakeDirectories(home));
   return home;
 }
 

@@ -22,7 +22,7 @@ namespace quorate::tools {
 
 class Processes {
  public:
-  // `directory` is there. `kind`: what they are called, as in "member 1".
+  // `kind`: what they are called, as in "member 1".
   explicit Processes(std::string directory, std::string kind = "member")
       : directory_(std::move(directory)), kind_(std::move(kind)) {}
 

@@ -9,11 +9,20 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
 
 namespace fs = std::filesystem;
+
+absl::Status MakeDirectories(const std::string& path) {
+  std::error_code error;
+  fs::create_directories(path, error);
+  if (!error) return absl::OkStatus();
+  return LocalError(
+      absl::StrCat("cannot create ", path, ": ", error.message()));
+}
 
 Workplace::~Workplace() {
   std::error_code error;
@@ -41,11 +50,7 @@ absl::Status Workplace::Make(const std::string& wanted, bool keep) {
 
 absl::StatusOr<std::string> Workplace::Room(const std::string& name) {
   const std::string room = absl::StrCat(path_, "/", name);
-  std::error_code error;
-  fs::create_directories(room, error);
-  if (error) {
-    return LocalError(absl::StrCat(room, ": ", error.message()));
-  }
+  RETURN_IF_ERROR(MakeDirectories(room));
   made_.push_back(room);
   return room;
 }

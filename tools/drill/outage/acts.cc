@@ -109,9 +109,9 @@ absl::Status Recovery(Scene& scene, int misled, const ActFacts& outage,
                    " restarts with the three addresses and follows controller ",
                    belief.whom));
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
-  scene.Mark(
-      absl::StrCat("broker ", scene.Controller(),
-                   " is the only controller, and all replicas are in sync"));
+  scene.Mark(absl::StrCat("broker ", scene.Controller(),
+                          " is the only controller and all replicas are in "
+                          "sync; the producers speed up to finish"));
   RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
   ASSIGN_OR_RETURN(act.queue, scene.mailroom().Replay());
   scene.Mark(absl::StrCat(act.queue.replayed, " of ", act.queue.taken,
@@ -160,9 +160,9 @@ absl::Status WithRules(const Production& production, Scene& scene,
                           belief.whom));
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   RETURN_IF_ERROR(scene.runner().Grow());
-  scene.Mark(absl::StrCat("the ensemble has grown to ",
-                          scene.record().voters.size(),
-                          " voters, one promotion at a time"));
+  scene.Mark(
+      absl::StrCat("the ensemble has grown to ", scene.record().voters.size(),
+                   " voters, one at a time; the producers speed up to finish"));
   RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
   scene.Mark("the consumer has processed every message");

@@ -21,9 +21,9 @@ namespace quorate::tools {
 
 class BrokerStage {
  public:
-  // Brokers 1 to `count`, of which none runs yet. `directory` is there and
-  // empty; `brokerd` has no symbolic links in it. `pinned`: each belongs to the
-  // ensemble that it was formatted for; else it believes any (unsafe).
+  // Brokers 1 to `count`, of which none runs yet. `brokerd` has no symbolic
+  // links in it. `pinned`: each belongs to the ensemble that it was formatted
+  // for; else it believes any (unsafe).
   static absl::StatusOr<std::unique_ptr<BrokerStage>> Make(
       const std::string& directory, const std::string& brokerd, int count,
       bool pinned);

@@ -33,8 +33,8 @@ struct FeedOptions {
   double per_second = 1;
   // As broker::Producer::Send(); lines go to them in turns. At least one.
   using Told = std::function<void(const broker::Delivery&)>;
-  std::vector<std::function<absl::Status(broker::Message, Told)>> producers =
-      {};
+  using Sender = std::function<absl::Status(broker::Message, Told)>;
+  std::vector<Sender> producers = {};
   std::function<int64_t()> now_ms = {};  // since the run began; thread-safe
 };
 

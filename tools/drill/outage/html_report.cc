@@ -35,6 +35,7 @@ h1 { font-size: 26px; }
   margin: 6px 0 10px; }
 .acts .tile { padding: 4px 10px; line-height: 1.2; }
 .verdict { padding: 6px 16px; margin: 8px 0 12px; }
+ol .quiet { white-space: nowrap; }
 .claims { list-style: none; padding: 0; }
 .claims li { padding: 2px 0 2px 26px; text-indent: -26px; }
 .claims li::before { font-weight: 700; display: inline-block; width: 26px;

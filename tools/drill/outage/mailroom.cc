@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,16 +10,21 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
+#include "broker/client/consumed_record.h"
 #include "broker/client/producer.h"
 #include "broker/client/producer_core.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
+#include "broker/dlq/sqlite.h"
 #include "broker/image/cluster_image.h"
+#include "broker/processor/run.h"
+#include "coord/base/status_macros.h"
+#include "tools/drill/outage/effects.h"
 #include "tools/drill/outage/facts.h"
 #include "tools/drill/outage/feeder.h"
-#include "tools/drill/outage/reader.h"
 
 namespace quorate::tools {
 namespace {
@@ -32,6 +36,8 @@ constexpr size_t kWellTold = 3;
 // Fewer than brokers, so that one of these leads none.
 constexpr int32_t kPartitions = 2;
 constexpr int64_t kAdminMs = 60'000;
+constexpr int64_t kConsumerTimeoutMs = 6'000;
+constexpr absl::Duration kConsumerRestartDelay = absl::Milliseconds(200);
 
 // The timeouts of a write are long, so that a busy machine fails no write. A
 // write is dead-lettered because its producer has lost sight of the topic.
@@ -55,44 +61,18 @@ broker::ProducerLimits CachingLimits() {
   return limits;
 }
 
-class TheMailroom final : public Mailroom {
- public:
-  explicit TheMailroom(const MailroomOptions& options) : options_(options) {}
-  ~TheMailroom() override;
+}  // namespace
 
-  absl::Status SetUp();
-
-  std::vector<std::function<absl::Status(broker::Message, FeedOptions::Told)>>
-  Senders() override;
-  absl::StatusOr<int64_t> Waiting() override;
-  absl::StatusOr<QueueFacts> Replay() override;
-  std::string database() const override {
-    return absl::StrCat(options_.directory, "/processed.db");
-  }
-  absl::Status ConsumerTrouble() const override {
-    return reader_->last_error();
-  }
-
- private:
-  // A client that asks another broker first than the one before it.
-  broker::ClientOptions ClientOf(const std::string& name, size_t first) const;
-  absl::Status MakeTopic();
-  absl::Status MakeProducers();
-
-  const MailroomOptions options_;
-  std::shared_ptr<broker::SpoolDlq> spool_;
-  std::vector<std::unique_ptr<broker::Producer>> producers_;
-  std::unique_ptr<Reader> reader_;
-};
-
-TheMailroom::~TheMailroom() {
+Mailroom::~Mailroom() {
+  stop_.Notify();
+  if (consumer_.joinable()) consumer_.join();
   for (const auto& producer : producers_) {
     producer->Close(0).IgnoreError();
   }
 }
 
-broker::ClientOptions TheMailroom::ClientOf(const std::string& name,
-                                            size_t first) const {
+broker::ClientOptions Mailroom::ClientOf(const std::string& name,
+                                         size_t first) const {
   broker::ClientOptions client{.client_id = name,
                                .unsafe_no_ensemble_pin = options_.unsafe};
   for (size_t i = 0; i < options_.brokers.size(); ++i) {
@@ -102,7 +82,7 @@ broker::ClientOptions TheMailroom::ClientOf(const std::string& name,
   return client;
 }
 
-absl::Status TheMailroom::MakeTopic() {
+absl::Status Mailroom::MakeTopic() {
   const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
       broker::Admin::Create(ClientOf("demo-admin", 0), kAdminMs);
   if (!admin.ok()) return admin.status();
@@ -112,7 +92,7 @@ absl::Status TheMailroom::MakeTopic() {
       .status();
 }
 
-absl::Status TheMailroom::MakeProducers() {
+absl::Status Mailroom::MakeProducers() {
   for (size_t i = 0; i < kWellTold + options_.brokers.size(); ++i) {
     broker::ProducerOptions options{
         .client = ClientOf(absl::StrCat("demo-producer-", i + 1), i),
@@ -127,28 +107,47 @@ absl::Status TheMailroom::MakeProducers() {
   return absl::OkStatus();
 }
 
-absl::Status TheMailroom::SetUp() {
-  absl::StatusOr<std::unique_ptr<broker::SpoolDlq>> spool =
-      broker::SpoolDlq::Open(
-          absl::StrCat(options_.directory, "/dead-letters.db"));
-  if (!spool.ok()) return spool.status();
-  spool_ = *std::move(spool);
-  absl::Status status = MakeTopic();
-  if (status.ok()) status = MakeProducers();
-  if (!status.ok()) return status;
-  absl::StatusOr<std::unique_ptr<Reader>> reader =
-      Reader::Start({.client = ClientOf("demo-consumer", 1),
-                     .topic = options_.topic,
-                     .database = database()});
-  if (!reader.ok()) return reader.status();
-  reader_ = *std::move(reader);
+absl::Status Mailroom::Open() {
+  ASSIGN_OR_RETURN(
+      spool_, broker::SpoolDlq::Open(options_.directory + "/dead-letters.db"));
+  RETURN_IF_ERROR(MakeTopic());
+  RETURN_IF_ERROR(MakeProducers());
+  const auto add_effect = [](const broker::ConsumedRecord& record,
+                             broker::Sqlite& db) {
+    return AddEffect(db.handle(), record.record.key.value_or(""),
+                     record.record.value);
+  };
+  ASSIGN_OR_RETURN(
+      processor_,
+      broker::IdempotentProcessor::Open(
+          {.path = database(), .create = kMakeEffects, .group = "demo"},
+          add_effect));
+  consumer_ = std::thread([this] { Consume(); });
   return absl::OkStatus();
 }
 
-std::vector<std::function<absl::Status(broker::Message, FeedOptions::Told)>>
-TheMailroom::Senders() {
-  std::vector<std::function<absl::Status(broker::Message, FeedOptions::Told)>>
-      senders;
+void Mailroom::Consume() {
+  do {
+    broker::RunOptions run;
+    run.consumer.client = ClientOf("demo-consumer", 1);
+    run.consumer.topics = {options_.topic};
+    run.consumer.session_timeout_ms = kConsumerTimeoutMs;
+    run.consumer.rebalance_timeout_ms = kConsumerTimeoutMs;
+    run.should_stop = [this] { return stop_.HasBeenNotified(); };
+    const absl::Status status =
+        broker::RunProcessor(*processor_, std::move(run));
+    const std::lock_guard<std::mutex> lock(mutex_);
+    if (!status.ok()) consumer_error_ = status;
+  } while (!stop_.WaitForNotificationWithTimeout(kConsumerRestartDelay));
+}
+
+absl::Status Mailroom::ConsumerTrouble() const {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return consumer_error_;
+}
+
+std::vector<FeedOptions::Sender> Mailroom::Senders() {
+  std::vector<FeedOptions::Sender> senders;
   for (const auto& producer : producers_) {
     senders.push_back([raw = producer.get()](broker::Message message,
                                              FeedOptions::Told told) {
@@ -158,40 +157,26 @@ TheMailroom::Senders() {
   return senders;
 }
 
-absl::StatusOr<int64_t> TheMailroom::Waiting() {
+absl::StatusOr<int64_t> Mailroom::Waiting() {
   const absl::StatusOr<broker::SpoolStats> stats = spool_->Stats();
   if (!stats.ok()) return stats.status();
   return stats->waiting;
 }
 
-absl::StatusOr<QueueFacts> TheMailroom::Replay() {
+absl::StatusOr<QueueFacts> Mailroom::Replay() {
   QueueFacts facts;
-  absl::StatusOr<int64_t> waiting = Waiting();
-  if (!waiting.ok()) return waiting.status();
-  facts.taken = *waiting;
-  const absl::StatusOr<std::unique_ptr<broker::Producer>> producer =
+  ASSIGN_OR_RETURN(facts.taken, Waiting());
+  ASSIGN_OR_RETURN(
+      const std::unique_ptr<broker::Producer> producer,
       broker::Producer::Create({.client = ClientOf("demo-replay", 0),
                                 .limits = Limits(),
-                                .dead_letters = nullptr});
-  if (!producer.ok()) return producer.status();
-  const absl::StatusOr<broker::ReplayResult> replayed = broker::Replay(
-      *spool_, **producer, {.should_stop = options_.should_stop});
-  if (!replayed.ok()) return replayed.status();
-  facts.replayed = replayed->done;
-  waiting = Waiting();
-  if (!waiting.ok()) return waiting.status();
-  facts.left = *waiting;
+                                .dead_letters = nullptr}));
+  ASSIGN_OR_RETURN(const broker::ReplayResult replayed,
+                   broker::Replay(*spool_, *producer,
+                                  {.should_stop = options_.should_stop}));
+  facts.replayed = replayed.done;
+  ASSIGN_OR_RETURN(facts.left, Waiting());
   return facts;
-}
-
-}  // namespace
-
-absl::StatusOr<std::unique_ptr<Mailroom>> Mailroom::Make(
-    const MailroomOptions& options) {
-  auto mailroom = std::make_unique<TheMailroom>(options);
-  const absl::Status status = mailroom->SetUp();
-  if (!status.ok()) return status;
-  return mailroom;
 }
 
 }  // namespace quorate::tools

@@ -2,20 +2,29 @@
 // letter queue, and a consumer that processes what they write, idempotently,
 // into a database of its own.
 //
-// Errors are Local, or the brokers'. Thread-safe, except for Make() and the
+// Errors are Local, or the brokers'. Thread-safe, except for Open() and the
 // destructor.
 
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_MAILROOM_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_MAILROOM_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
+#include <thread>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/synchronization/notification.h"
+#include "broker/client/client_options.h"
+#include "broker/client/producer.h"
+#include "broker/dlq/spool.h"
+#include "broker/processor/processor.h"
 #include "tools/drill/outage/facts.h"
 #include "tools/drill/outage/feeder.h"
 
@@ -33,25 +42,43 @@ struct MailroomOptions {
 
 class Mailroom {
  public:
+  explicit Mailroom(MailroomOptions options) : options_(std::move(options)) {}
+  Mailroom(const Mailroom&) = delete;
+  Mailroom& operator=(const Mailroom&) = delete;
+  ~Mailroom();
+
   // Makes the topic, and starts producers and the consumer.
-  static absl::StatusOr<std::unique_ptr<Mailroom>> Make(
-      const MailroomOptions& options);
-  virtual ~Mailroom() = default;
+  absl::Status Open();
 
   // For a Feeder.
-  virtual std::vector<
-      std::function<absl::Status(broker::Message, FeedOptions::Told)>>
-  Senders() = 0;
+  std::vector<FeedOptions::Sender> Senders();
 
   // How many letters wait in the queue.
-  virtual absl::StatusOr<int64_t> Waiting() = 0;
+  absl::StatusOr<int64_t> Waiting();
   // Sends them all once more, as `quorate dlq replay` does.
-  virtual absl::StatusOr<QueueFacts> Replay() = 0;
+  absl::StatusOr<QueueFacts> Replay();
 
   // The consumer's own database.
-  virtual std::string database() const = 0;
+  std::string database() const { return options_.directory + "/processed.db"; }
   // What has thrown the consumer back last; OK: nothing has.
-  virtual absl::Status ConsumerTrouble() const = 0;
+  absl::Status ConsumerTrouble() const;
+
+ private:
+  // A client that asks another broker first than the one before it.
+  broker::ClientOptions ClientOf(const std::string& name, size_t first) const;
+  absl::Status MakeTopic();
+  absl::Status MakeProducers();
+  // Runs the consumer, and restarts it after every error.
+  void Consume();
+
+  const MailroomOptions options_;
+  std::shared_ptr<broker::SpoolDlq> spool_;
+  std::vector<std::unique_ptr<broker::Producer>> producers_;
+  std::unique_ptr<broker::IdempotentProcessor> processor_;
+  absl::Notification stop_;
+  mutable std::mutex mutex_;
+  absl::Status consumer_error_;
+  std::thread consumer_;
 };
 
 }  // namespace quorate::tools

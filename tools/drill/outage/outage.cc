@@ -4,11 +4,9 @@
 
 #include <cerrno>
 #include <cstdint>
-#include <filesystem>
 #include <ostream>
 #include <random>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -52,9 +50,7 @@ absl::Status WriteWorldReadable(const std::string& path,
 // nobody three minutes.
 absl::Status MakeOut(const std::string& out) {
   if (out.empty()) return absl::OkStatus();
-  std::error_code error;
-  std::filesystem::create_directories(out, error);
-  if (error) return LocalError(absl::StrCat(out, ": ", error.message()));
+  RETURN_IF_ERROR(MakeDirectories(out));
   return WriteWorldReadable(absl::StrCat(out, "/outage.json"), "{}\n");
 }
 

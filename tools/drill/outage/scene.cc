@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -16,7 +14,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
-#include "tools/common/failure.h"
 #include "tools/drill/coordd_stage.h"
 #include "tools/drill/outage/broker_stage.h"
 #include "tools/drill/outage/effects.h"
@@ -29,6 +26,7 @@
 #include "tools/drill/runner.h"
 #include "tools/drill/schedule.h"
 #include "tools/drill/stage.h"
+#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {
@@ -42,13 +40,6 @@ constexpr double kPassSeconds = 25;
 constexpr double kLeastPerSecond = 20;
 // How much faster the rest is written once everything has been seen.
 constexpr double kHurry = 4;
-
-absl::StatusOr<std::string> MakeRoom(const std::string& path) {
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (error) return LocalError(absl::StrCat(path, ": ", error.message()));
-  return path;
-}
 
 double PaceOf(const Input& input) {
   return std::max(kLeastPerSecond,
@@ -74,66 +65,46 @@ Scene::~Scene() {
 }
 
 absl::Status Scene::Raise() {
-  const absl::StatusOr<std::string> room =
-      MakeRoom(absl::StrCat(directory_, "/members"));
-  if (!room.ok()) return room.status();
-  absl::StatusOr<std::unique_ptr<Stage>> members =
-      mode_ == Mode::kLists
-          ? MakeListStage(*room, production_.coordd)
-          : MakeRulesStage(*room, production_.coordd, production_.patience,
-                           production_.timeline);
-  if (!members.ok()) return members.status();
-  members_ = *std::move(members);
-  runner_ = std::make_unique<Runner>(schedule_, plan_, mode_, *members_,
-                                     production_.patience, production_.timeline,
-                                     record_);
-  absl::Status status = runner_->Found();
-  if (status.ok()) status = RaiseBrokers();
-  if (!status.ok()) return status;
-
-  const absl::StatusOr<std::string> clients =
-      MakeRoom(absl::StrCat(directory_, "/clients"));
-  if (!clients.ok()) return clients.status();
-  MailroomOptions options{
-      .directory = *clients, .topic = kTopic, .unsafe = mode_ == Mode::kLists};
   const Patience& patience = production_.patience;
+  ASSIGN_OR_RETURN(members_, MakeCoorddStage(mode_, directory_ + "/members",
+                                             production_.coordd, patience,
+                                             production_.timeline));
+  runner_ = std::make_unique<Runner>(schedule_, plan_, mode_, *members_,
+                                     patience, production_.timeline, record_);
+  RETURN_IF_ERROR(runner_->Found());
+  RETURN_IF_ERROR(RaiseBrokers());
+
+  MailroomOptions options{.directory = directory_ + "/clients",
+                          .topic = kTopic,
+                          .unsafe = mode_ == Mode::kLists};
+  RETURN_IF_ERROR(MakeDirectories(options.directory));
   options.should_stop = [&patience] {
     return !patience.Wait(absl::ZeroDuration()).ok();
   };
   for (const auto& [id, address] : brokers_->addresses()) {
     options.brokers.push_back(address);
   }
-  absl::StatusOr<std::unique_ptr<Mailroom>> mailroom = Mailroom::Make(options);
-  if (!mailroom.ok()) return mailroom.status();
-  mailroom_ = *std::move(mailroom);
+  mailroom_ = std::make_unique<Mailroom>(std::move(options));
+  RETURN_IF_ERROR(mailroom_->Open());
   return AwaitWhole(/*with_topic=*/true);
 }
 
 absl::Status Scene::RaiseBrokers() {
-  const absl::StatusOr<std::string> room =
-      MakeRoom(absl::StrCat(directory_, "/brokers"));
-  if (!room.ok()) return room.status();
-  absl::StatusOr<std::unique_ptr<BrokerStage>> brokers = BrokerStage::Make(
-      *room, production_.brokerd, kBrokers, mode_ == Mode::kRules);
-  if (!brokers.ok()) return brokers.status();
-  brokers_ = *std::move(brokers);
-  absl::Status status = brokers_->Format(Endpoints(1, kOldMembers));
-  if (!status.ok()) return status;
-
+  ASSIGN_OR_RETURN(
+      brokers_, BrokerStage::Make(directory_ + "/brokers", production_.brokerd,
+                                  kBrokers, mode_ == Mode::kRules));
+  RETURN_IF_ERROR(brokers_->Format(Endpoints(1, kOldMembers)));
   watcher_ = std::make_unique<Watcher>(*members_, brokers_->addresses(), kTopic,
                                        production_.timeline);
   // The first one is to be the controller.
   for (const int id : brokers_->Ids()) {
-    status = brokers_->Start(id, Endpoints(1, kOldMembers));
-    if (status.ok()) status = AwaitBelief(id).status();
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(brokers_->Start(id, Endpoints(1, kOldMembers)));
+    RETURN_IF_ERROR(AwaitBelief(id).status());
   }
-  status = AwaitWhole(/*with_topic=*/false);
-  if (status.ok()) {
-    production_.timeline.Say(absl::StrCat("brokers 1 2 3 are serving; broker ",
-                                          Controller(), " is the controller"));
-  }
-  return status;
+  RETURN_IF_ERROR(AwaitWhole(/*with_topic=*/false));
+  production_.timeline.Say(absl::StrCat("brokers 1 2 3 are serving; broker ",
+                                        Controller(), " is the controller"));
+  return absl::OkStatus();
 }
 
 std::vector<std::string> Scene::Endpoints(uint64_t first, uint64_t last) const {

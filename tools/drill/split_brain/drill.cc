@@ -50,15 +50,10 @@ absl::StatusOr<std::unique_ptr<Stage>> MakeStage(const Shared& shared,
   const absl::StatusOr<std::string> room =
       shared.workplace.Room(absl::StrCat(schedule.name, "-", NameOf(mode)));
   if (!room.ok()) return room.status();
-  switch (mode) {
-    case Mode::kLists:
-      return MakeListStage(*room, shared.coordd);
-    case Mode::kZooKeeper:
-      return MakeZooKeeperStage(*room, shared.zookeeper, schedule.dynamic);
-    case Mode::kRules:
-      return MakeRulesStage(*room, shared.coordd, shared.patience, timeline);
-  }
-  return absl::InternalError("no such mode");
+  return mode == Mode::kZooKeeper
+             ? MakeZooKeeperStage(*room, shared.zookeeper, schedule.dynamic)
+             : MakeCoorddStage(mode, *room, shared.coordd, shared.patience,
+                               timeline);
 }
 
 absl::StatusOr<RunOutcome> RunOne(const Shared& shared,

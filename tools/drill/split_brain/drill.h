@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "tools/common/console.h"
-#include "tools/drill/flags.h"
+#include "tools/common/drill_flags.h"
 
 namespace quorate::tools {
 

@@ -9,9 +9,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "tools/common/drill_flags.h"
 #include "tools/common/failure.h"
 #include "tools/drill/claims.h"
-#include "tools/drill/flags.h"
 
 namespace quorate::tools {
 namespace {

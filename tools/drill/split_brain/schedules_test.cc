@@ -10,10 +10,10 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_join.h"
 #include "gtest/gtest.h"
+#include "tools/common/drill_flags.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/drill/claims.h"
-#include "tools/drill/flags.h"
 #include "tools/drill/record.h"
 
 namespace quorate::tools {

@@ -126,8 +126,9 @@ absl::StatusOr<std::unique_ptr<ZooKeeperClient>> ZooKeeperClient::Connect(
     const std::string& address, absl::Duration timeout) {
   auto client = std::make_unique<CClient>(address);
   if (!client->AwaitConnected(timeout)) {
-    return absl::UnavailableError(absl::StrCat(
-        address, " opens no session within ", absl::FormatDuration(timeout)));
+    return absl::UnavailableError(
+        absl::StrCat(address, " did not open a session within ",
+                     absl::FormatDuration(timeout)));
   }
   return client;
 }

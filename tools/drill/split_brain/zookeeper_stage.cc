@@ -20,6 +20,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/drill/ports.h"
@@ -28,6 +29,7 @@
 #include "tools/drill/split_brain/zookeeper_client.h"
 #include "tools/drill/split_brain/zookeeper_status.h"
 #include "tools/drill/stage.h"
+#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {
@@ -143,12 +145,7 @@ absl::Status ZooKeeperStage::Start(uint64_t id, ListOf list) {
   const absl::StatusOr<std::string> home = processes_.Home(id);
   if (!home.ok()) return home.status();
   const std::string data = absl::StrCat(*home, "/data");
-  std::error_code error;
-  std::filesystem::create_directories(data, error);
-  if (error) {
-    return LocalError(
-        absl::StrCat("cannot make ", data, ": ", error.message()));
-  }
+  RETURN_IF_ERROR(MakeDirectories(data));
   std::string settings = absl::StrCat(kSettings, "dataDir=", data, "\n");
   if (dynamic_) {
     absl::StrAppend(&settings, kDynamicSettings);

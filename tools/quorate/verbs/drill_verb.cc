@@ -20,10 +20,10 @@
 #include "coord/runtime/command_line.h"
 #include "tools/cluster/find_program.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/drill_flags.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
-#include "tools/drill/flags.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/verbs.h"
 
