@@ -21,7 +21,7 @@ check_processes() {
 
 expect 2 "shrink 1" cluster grow 1
 expect 2 "grow 5" cluster shrink 5
-expect 2 "no member 9 belongs" cluster replace 9
+expect 2 "the ensemble has no member 9" cluster replace 9
 # Whoever somebody else adds while it grows stays.
 free_address
 "${QUORATE}" cluster grow 5 > "${SCRATCH}/grown" 2>&1 &
