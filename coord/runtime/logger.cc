@@ -11,7 +11,7 @@
 #include "absl/memory/memory.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "nlohmann/json.hpp"
+#include "coord/runtime/json.h"
 #include "spdlog/async_logger.h"
 #include "spdlog/details/thread_pool.h"
 #include "spdlog/logger.h"
@@ -49,8 +49,7 @@ spdlog::level::level_enum ToSpdlog(LogLevel level) {
 
 // In quotes, with escapes; bytes that are no UTF-8 are replaced.
 std::string Quote(absl::string_view text) {
-  return nlohmann::json(std::string(text.substr(0, kMaxValueBytes)))
-      .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return Json(text.substr(0, kMaxValueBytes)).dump();
 }
 
 }  // namespace

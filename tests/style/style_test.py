@@ -138,7 +138,7 @@ class StyleTest(unittest.TestCase):
                      "fstream", "iostream", "random", "future", "atomic",
                      "sys/socket.h", "unistd.h", "fcntl.h", "ctime",
                      "grpcpp/grpcpp.h", "google/protobuf/message.h",
-                     "proto/coord/v1/session.pb.h", "absl/time/clock.h",
+                     "any/session.pb.h", "absl/time/clock.h",
                      "absl/synchronization/mutex.h", "absl/random/random.h"):
             for layer in ("base", "consensus", "tree"):
                 self.assert_rule("pure-include",
