@@ -47,6 +47,10 @@ absl::StatusOr<std::string> FindDrill(const std::string& caller,
   absl::StatusOr<std::string> path =
       FindProgram(caller, "quorate-drill", "", beside_coordd);
   if (path.ok()) return path;
+  // A wrong --coordd is the likelier cause.
+  if (!coordd.empty()) {
+    RETURN_IF_ERROR(FindProgram(caller, "coordd", coordd).status());
+  }
   return LocalError(
       "there is no executable quorate-drill beside quorate or coordd; build it "
       "with tools/build and install it in the same directory");
