@@ -112,8 +112,8 @@ GroupView GroupFromWire(const v1::DescribeGroupResponse& wire) {
 absl::StatusOr<std::unique_ptr<Admin>> Admin::Create(ClientOptions options,
                                                      int64_t timeout_ms) {
   if (timeout_ms <= 0) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("a call needs some time, found ", timeout_ms, " ms"));
+    return absl::InvalidArgumentError(absl::StrCat(
+        "the call timeout must be above 0 ms, found ", timeout_ms, " ms"));
   }
   absl::StatusOr<std::shared_ptr<Cluster>> cluster =
       Cluster::Create(std::move(options));
@@ -254,10 +254,11 @@ absl::Status Admin::CommitOffsets(
     const auto now = (*image)->topics.find(topic);
     // Ids grow; a lower one is told by a broker that lags behind.
     if (now == (*image)->topics.end() || now->second.topic_id <= id) continue;
-    return BrokerError(ErrorKind::kNoTopic,
-                       absl::StrCat("topic ", topic,
-                                    " was deleted and made again meanwhile; "
-                                    "nothing was committed of the new one"));
+    return BrokerError(
+        ErrorKind::kNoTopic,
+        absl::StrCat("topic ", topic,
+                     " was deleted and recreated in the meantime; no offsets "
+                     "were committed for the new topic"));
   }
   return absl::OkStatus();
 }

@@ -44,12 +44,12 @@ absl::Status CircuitBreaker::Admit(int64_t now_ms) {
   return client::MakeError(
       absl::StatusCode::kUnavailable,
       state_ == State::kOpen
-          ? absl::StrCat("no messages are taken: too many of them have become "
-                         "dead letters (at least ",
+          ? absl::StrCat("the circuit breaker is open: too many messages have "
+                         "become dead letters (at least ",
                          options_.max_letters, " within ", options_.window_ms,
-                         " ms); look for the cause, the next try is in ",
+                         " ms); fix the cause; the next attempt is in ",
                          *info.retry_after_ms, " ms")
-          : absl::StrCat("no more messages are taken until the first ",
+          : absl::StrCat("no more messages are accepted until the first ",
                          options_.probes, " have been delivered"),
       info);
 }

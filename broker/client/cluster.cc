@@ -64,7 +64,7 @@ absl::Status Cancelled() {
 
 // The error of the last attempt, when there is no time for another.
 absl::Status TooLate(const absl::Status& last) {
-  if (last.ok()) return absl::DeadlineExceededError("no broker was asked");
+  if (last.ok()) return absl::DeadlineExceededError("no broker was contacted");
   return last;
 }
 
@@ -101,13 +101,15 @@ absl::StatusOr<std::shared_ptr<Cluster>> Cluster::Create(
                      options.ensemble_id.size()));
   }
   if (options.call_timeout_ms < 1 || options.call_timeout_ms > 600'000) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "a call may take 1 to 600000 ms, not ", options.call_timeout_ms));
+    return absl::InvalidArgumentError(
+        absl::StrCat("the call timeout must be 1 to 600000 ms, not ",
+                     options.call_timeout_ms));
   }
   if (options.min_backoff_ms < 1 ||
       options.max_backoff_ms < options.min_backoff_ms) {
     return absl::InvalidArgumentError(
-        "the bounds of back-off are above 0 ms, the lower one first");
+        "the minimum back-off must be above 0 ms and must not exceed the "
+        "maximum");
   }
   return std::make_shared<Cluster>(std::move(options));
 }
@@ -143,7 +145,7 @@ absl::Status Cluster::CallOne(const std::string& address, int64_t deadline_ms,
   const int64_t left = deadline_ms - MonotonicMs();
   if (left <= 0) {
     return absl::DeadlineExceededError(
-        absl::StrCat(address, " was not asked: the time was over"));
+        absl::StrCat(address, " was not contacted: the deadline had passed"));
   }
   uint64_t interrupts = 0;
   grpc::ClientContext context;
@@ -369,7 +371,8 @@ absl::Status Cluster::Pause(int failures, int64_t deadline_ms) {
                                      options_.max_backoff_ms, random_);
   if (cancelled_) return Cancelled();
   if (MonotonicMs() + pause_ms >= deadline_ms) {
-    return absl::DeadlineExceededError("there is no time for another attempt");
+    return absl::DeadlineExceededError(
+        "the deadline leaves no time for another attempt");
   }
   cancelled_cv_.wait_for(lock, std::chrono::milliseconds(pause_ms),
                          [this] { return cancelled_; });

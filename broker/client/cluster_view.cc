@@ -52,12 +52,13 @@ absl::StatusOr<bool> ClusterView::Offer(
                        kEnsembleIdBytes, " bytes, found ", ensemble_id.size()));
     }
     if (!ensemble_id_.empty() && ensemble_id_ != ensemble_id) {
-      return BrokerError(ErrorKind::kWrongEnsemble,
-                         absl::StrCat(address, " belongs to ensemble ",
-                                      absl::BytesToHexString(ensemble_id),
-                                      ", expected the pinned one, ",
-                                      absl::BytesToHexString(ensemble_id_),
-                                      "; name brokers of that one (rule 22)"));
+      return BrokerError(
+          ErrorKind::kWrongEnsemble,
+          absl::StrCat(address, " belongs to ensemble ",
+                       absl::BytesToHexString(ensemble_id),
+                       ", expected the pinned one, ",
+                       absl::BytesToHexString(ensemble_id_),
+                       "; use brokers of the pinned ensemble (rule 22)"));
     }
     if (image_ != nullptr && !IsNewer(*image, *image_)) return false;
     ensemble_id_ = std::string(ensemble_id);

@@ -29,8 +29,8 @@ constexpr int64_t kAskMs = 10'000;
 absl::Status Check(const ConsumerOptions& options) {
   const auto timeout = [](const char* what, int64_t ms) {
     if (ms >= 1'000 && ms <= 300'000) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        absl::StrCat("the ", what, " time-out is 1000 to 300000 ms, not ", ms));
+    return absl::InvalidArgumentError(absl::StrCat(
+        "the ", what, " timeout must be 1000 to 300000 ms, not ", ms));
   };
   absl::Status status = timeout("session", options.session_timeout_ms);
   if (status.ok()) {
@@ -39,14 +39,16 @@ absl::Status Check(const ConsumerOptions& options) {
   if (!status.ok()) return status;
   if (!options.topics.empty() && options.group.empty()) {
     return absl::InvalidArgumentError(
-        "a consumer of topics needs a group; without one, Assign() partitions");
+        "a consumer that subscribes to topics needs a group; without a group, "
+        "choose partitions with Assign()");
   }
   if (options.max_records == 0 || options.fetch.max_bytes == 0) {
-    return absl::InvalidArgumentError("a poll may give at least one record");
+    return absl::InvalidArgumentError(
+        "the maximum number of records per poll must be at least 1");
   }
   if (options.fetch.wait_ms < 0 || options.fetch.wait_ms > 60'000) {
     return absl::InvalidArgumentError(absl::StrCat(
-        "a fetch waits for 0 to 60000 ms, not ", options.fetch.wait_ms));
+        "the fetch wait must be 0 to 60000 ms, not ", options.fetch.wait_ms));
   }
   return absl::OkStatus();
 }

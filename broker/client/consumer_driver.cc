@@ -258,7 +258,8 @@ absl::Status ConsumerDriver::Assign(
     const std::map<TopicPartition, std::optional<int64_t>>& partitions) {
   if (member_ != nullptr) {
     return absl::FailedPreconditionError(
-        "the group assigns the partitions of a consumer that has topics");
+        "this consumer subscribes to topics, so its group assigns its "
+        "partitions");
   }
   std::map<TopicPartition, std::optional<int64_t>> all = partitions;
   if (!options_.group.empty()) {
@@ -358,7 +359,7 @@ absl::Status ConsumerDriver::CommitWithin(const Offsets& offsets,
                                           int64_t timeout_ms) {
   if (options_.group.empty()) {
     return absl::FailedPreconditionError(
-        "there is no group whose offsets could be committed");
+        "cannot commit offsets: the consumer has no group");
   }
   Offsets forward;
   Offsets back;
@@ -430,7 +431,7 @@ void ConsumerDriver::AutoCommit() {
 
 absl::StatusOr<Offsets> ConsumerDriver::Committed() {
   if (options_.group.empty()) {
-    return absl::FailedPreconditionError("there is no group");
+    return absl::FailedPreconditionError("the consumer has no group");
   }
   return FetchOffsets(*cluster_, options_.group,
                       MonotonicMs() + options_.session_timeout_ms);

@@ -232,8 +232,8 @@ absl::StatusOr<std::string> FetchCore::LeaderOf(
       topic->second.topic_id != id) {
     return BrokerError(ErrorKind::kNoTopic,
                        absl::StrCat("topic ", where.topic,
-                                    " was deleted and made again; assign its "
-                                    "partitions anew to read the new one"));
+                                    " was deleted and recreated; assign its "
+                                    "partitions again to read the new topic"));
   }
   return LeaderAddress(*image_, where.topic, where.partition);
 }
@@ -306,9 +306,9 @@ void FetchCore::OnFetched(uint64_t id, const absl::Status& status,
   calls_.erase(it);
   absl::Status of_all = status;
   if (of_all.ok() && answers.size() != call.partitions.size()) {
-    of_all = absl::UnavailableError(
-        absl::StrCat("the broker answered for ", answers.size(),
-                     " partitions, it was asked for ", call.partitions.size()));
+    of_all = absl::UnavailableError(absl::StrCat(
+        "the broker answered for ", answers.size(),
+        " partitions, but the request had ", call.partitions.size()));
   }
   for (size_t i = 0; i < call.partitions.size(); ++i) {
     const auto partition = partitions_.find(call.partitions[i]);
@@ -343,12 +343,13 @@ void FetchCore::OnAnswer(const TopicPartition& where, Partition& partition,
       ++partition.too_short;
     }
     if (is_behind_end && partition.too_short < kToldFailures) {
-      return Fail(partition,
-                  BrokerError(ErrorKind::kNotReady,
-                              absl::StrCat("the log of the leader of ",
-                                           ToString(where), " ends before ",
-                                           missing, "; perhaps another leads")),
-                  now_ms);
+      return Fail(
+          partition,
+          BrokerError(ErrorKind::kNotReady,
+                      absl::StrCat("the log of the leader of ", ToString(where),
+                                   " ends before ", missing,
+                                   "; the leader may have changed")),
+          now_ms);
     }
     // Behind the end means that records were lost: nobody wants to read all of
     // the others again without having said so.
@@ -387,7 +388,7 @@ absl::Status FetchCore::TakeBatches(const TopicPartition& where,
           ErrorKind::kDamagedBatch,
           absl::StrCat(
               "a batch of ", ToString(where), " at ", partition.next_fetch,
-              " has come damaged: ", std::string(records.status().message())));
+              " arrived damaged: ", std::string(records.status().message())));
     }
     bytes.remove_prefix(header->size_bytes);
     for (size_t i = 0; i < records->size(); ++i) {

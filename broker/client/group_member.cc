@@ -128,7 +128,7 @@ absl::Status GroupMember::obstacle() const {
   if (state_ == State::kJoined && !assignment_) return absl::OkStatus();
   if (!last_join_.ok()) return last_join_;
   return absl::UnavailableError(absl::StrCat(
-      "group ", options_.group, " has not taken this member in yet"));
+      "group ", options_.group, " has not admitted this member yet"));
 }
 
 Membership GroupMember::membership() const {

@@ -55,9 +55,9 @@ absl::StatusOr<int64_t> ListOffset(Cluster& cluster,
             &context, request, &response);
         if (!called.ok()) return called;
         if (response.results_size() != 1) {
-          return ToGrpc(BrokerError(ErrorKind::kBadRequest,
-                                    "asked for one offset, the broker has "
-                                    "answered another number of them"));
+          return ToGrpc(
+              BrokerError(ErrorKind::kBadRequest,
+                          "expected exactly one offset in the broker's reply"));
         }
         const v1::ListOffsetsResult& result = response.results(0);
         if (result.has_error()) return ToGrpc(FromWire(result.error()));

@@ -24,17 +24,18 @@ absl::Status Check(const ProducerLimits& limits, int64_t max_block_ms) {
     return absl::InvalidArgumentError(absl::StrCat(what, ", found ", found));
   };
   if (limits.delivery_timeout_ms < 1) {
-    return refuse("a delivery needs some time", limits.delivery_timeout_ms);
+    return refuse("the delivery timeout must be at least 1 ms",
+                  limits.delivery_timeout_ms);
   }
   if (limits.request_timeout_ms < 1 || limits.request_timeout_ms > 300'000) {
-    return refuse("a request may take 1 to 300000 ms",
+    return refuse("the request timeout must be 1 to 300000 ms",
                   limits.request_timeout_ms);
   }
   if (limits.linger_ms < 0) {
-    return refuse("a batch waits for 0 ms or more", limits.linger_ms);
+    return refuse("the linger time must be at least 0 ms", limits.linger_ms);
   }
   if (limits.batch_bytes < 1 || limits.batch_bytes > kMaxBatchBytes) {
-    return refuse("a batch has 1 to 8388608 bytes",
+    return refuse("the batch size must be 1 to 8388608 bytes",
                   static_cast<int64_t>(limits.batch_bytes));
   }
   if (limits.max_in_flight < 1 || limits.max_in_flight > 5) {
@@ -43,11 +44,14 @@ absl::Status Check(const ProducerLimits& limits, int64_t max_block_ms) {
   }
   if (limits.min_backoff_ms < 1 ||
       limits.max_backoff_ms < limits.min_backoff_ms) {
-    return refuse("the bounds of back-off are above 0 ms, the lower one first",
-                  limits.min_backoff_ms);
+    return refuse(
+        "the minimum back-off must be above 0 ms and must not exceed the "
+        "maximum",
+        limits.min_backoff_ms);
   }
   if (max_block_ms < 0) {
-    return refuse("Send() may wait for 0 ms or more", max_block_ms);
+    return refuse("the blocking time of Send() must be at least 0 ms",
+                  max_block_ms);
   }
   return absl::OkStatus();
 }

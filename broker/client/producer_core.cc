@@ -103,10 +103,11 @@ absl::StatusOr<uint64_t> ProducerCore::Send(Message&& message, int64_t now_ms,
   }
   const size_t bytes = EncodedSize(record) + kOverheadBytes;
   if (bytes > limits_.max_buffered_bytes) {
-    return BrokerError(ErrorKind::kTooLarge,
-                       absl::StrCat("the message takes ", bytes,
-                                    " bytes, and all that wait may take ",
-                                    limits_.max_buffered_bytes, " together"));
+    return BrokerError(
+        ErrorKind::kTooLarge,
+        absl::StrCat("the message takes ", bytes,
+                     " bytes, but the send buffer holds at most ",
+                     limits_.max_buffered_bytes, " bytes"));
   }
   if (buffered_bytes_ + bytes > limits_.max_buffered_bytes) {
     return BrokerError(
@@ -185,9 +186,10 @@ void ProducerCore::Place(const std::string& name, Topic& topic, Pending pending,
     const int32_t wanted = pending.partition.value_or(0);
     GiveUpPending(
         {name, wanted}, std::move(pending), nullptr, -1,
-        BrokerError(ErrorKind::kBadRequest,
-                    absl::StrCat("topic ", name, " has ", count,
-                                 " partitions, there is no ", wanted)),
+        BrokerError(
+            ErrorKind::kBadRequest,
+            absl::StrCat("topic ", name, " has ", count,
+                         " partitions; there is no partition ", wanted)),
         now_ms, wall_ms);
     return;
   }
@@ -387,7 +389,7 @@ void ProducerCore::ExpireWaiting(const std::string& name, Topic& topic,
         image_ == nullptr
             ? BrokerError(
                   ErrorKind::kNotReady,
-                  absl::StrCat("no broker has shown the cluster within ",
+                  absl::StrCat("no broker returned cluster metadata within ",
                                limits_.delivery_timeout_ms, " ms"))
             : BrokerError(ErrorKind::kNoTopic,
                           absl::StrCat("there is no topic ", name));
@@ -554,8 +556,8 @@ void ProducerCore::OnProduced(uint64_t call, const absl::Status& status,
   absl::Status of_all = status;
   if (of_all.ok() && answers.size() != places.size()) {
     of_all = absl::UnavailableError(
-        absl::StrCat("the broker answered to ", answers.size(),
-                     " batches, it was asked for ", places.size()));
+        absl::StrCat("the broker answered for ", answers.size(),
+                     " batches, but the request had ", places.size()));
   }
   for (size_t i = 0; i < places.size(); ++i) {
     const auto topic = topics_.find(places[i].topic);

@@ -133,7 +133,7 @@ absl::Status ProducerDriver::Flush(int64_t timeout_ms) {
   Lock lock(mutex_);
   if (WaitUntilEnded(lock, last_ticket_, timeout_ms)) return absl::OkStatus();
   return absl::DeadlineExceededError(
-      absl::StrCat(callbacks_.size(), " messages have not ended within ",
+      absl::StrCat(callbacks_.size(), " messages were still pending after ",
                    timeout_ms, " ms"));
 }
 
@@ -147,8 +147,8 @@ absl::Status ProducerDriver::Close(int64_t timeout_ms) {
     ended_.notify_all();  // who waits for memory waits no more
     if (!WaitUntilEnded(lock, last_ticket_, std::max<int64_t>(0, timeout_ms))) {
       status = absl::DeadlineExceededError(absl::StrCat(
-          callbacks_.size(), " messages had not ended within ", timeout_ms,
-          " ms when the producer was closed, and were given up"));
+          callbacks_.size(), " messages were still pending after ", timeout_ms,
+          " ms when the producer was closed, and were abandoned"));
       too_late_ = true;
       core_.GiveUpAll(
           BrokerError(ErrorKind::kRequestTimedOut, "the producer was closed"),

@@ -69,11 +69,12 @@ absl::Status CheckOwned(client::Session& session) {
     return absl::FailedPreconditionError(absl::StrCat(
         kRootPath,
         ": expected that only brokers may change it, as this one has "
-        "--auth-file; found that everybody may. Start it without, or give them "
-        "the znode first: quorate --auth digest:USER:PASSWORD acl set ",
+        "--auth-file; found that everybody may. Start the broker without "
+        "--auth-file, or first restrict the znode to the brokers: quorate "
+        "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
-        " auth::cdrwa,world:anyone:r; docs/operations.md tells what comes "
-        "next"));
+        " auth::cdrwa,world:anyone:r; see docs/operations.md for the next "
+        "steps"));
   }
   return absl::OkStatus();
 }
@@ -111,10 +112,11 @@ absl::Status MissingZnodeError(absl::string_view path,
       "expected the znodes of a cluster of brokers; found no ", path,
       " in ensemble ", absl::BytesToHexString(session.pin().ensemble_id),
       ", asked at ", session.endpoint(),
-      ". If this cluster is new, make them: brokerd --format --bootstrap. If "
-      "it is not, they were deleted, and nothing brings them back: an epoch "
-      "that begins again would fence nobody. Begin a new cluster, with empty "
-      "directories; docs/operations.md tells how to keep strangers out"));
+      ". If this cluster is new, create them: brokerd --format --bootstrap. If "
+      "it is not, they were deleted, and cannot be recreated safely: epochs "
+      "would restart and no longer fence old leaders. Start a new cluster with "
+      "empty directories; see docs/operations.md for how to protect the "
+      "znodes"));
 }
 
 }  // namespace quorate::broker

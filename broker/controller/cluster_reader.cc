@@ -38,7 +38,7 @@ absl::StatusOr<std::vector<client::MultiReadAnswer>> ReadAll(
     if (!result.ok()) return result.status();
     auto* part = std::get_if<std::vector<client::MultiReadAnswer>>(&*result);
     if (part == nullptr || part->size() != end - begin) {
-      return absl::InternalError("a MultiRead was answered by something else");
+      return absl::InternalError("the reply to a MultiRead has the wrong type");
     }
     std::move(part->begin(), part->end(), std::back_inserter(answers));
   }

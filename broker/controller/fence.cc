@@ -98,7 +98,7 @@ absl::Status Fence::Judge(const ControllerToken& token) {
   ++stale_count_;
   return BrokerError(
       ErrorKind::kStaleController,
-      absl::StrCat("this broker obeys ", Describe(newest_),
+      absl::StrCat("this broker's controller is ", Describe(newest_),
                    "; the command comes from ", Describe(token)));
 }
 

@@ -47,7 +47,8 @@ absl::Status ImageReceiver::CheckLife(const ClusterImage& image) const {
   return BrokerError(
       ErrorKind::kStaleVersion,
       absl::StrCat("the image names broker ", id_, " of epoch ", named,
-                   ", this one is registered with ", broker_epoch_));
+                   ", but this broker is registered with epoch ",
+                   broker_epoch_));
 }
 
 void ImageReceiver::Receive(std::shared_ptr<const ClusterImage> image,

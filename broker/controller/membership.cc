@@ -210,7 +210,8 @@ bool Membership::AwaitsFormer(const absl::Status& status) {
   // took would be lost.
   if (broker_epoch_ != 0) return false;
   if (!is_id_taken_.exchange(true)) {
-    outside_.logger->Log(LogLevel::kWarn, "waits for a former broker's session",
+    outside_.logger->Log(LogLevel::kWarn,
+                         "waiting for the session of a previous broker to end",
                          {{"why", std::string(status.message())}});
   }
   return former_session_.MayEnd(NowMs());
@@ -401,7 +402,7 @@ void Membership::NextProducerId(Done<uint64_t> done) {
       mailbox_.PostRequest([this, done] { done(TakeProducerId()); });
   if (!taken) {
     done(BrokerError(ErrorKind::kNotReady,
-                     "this broker cannot ask the ensemble now"));
+                     "this broker cannot reach the ensemble at the moment"));
   }
 }
 

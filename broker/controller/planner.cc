@@ -167,11 +167,12 @@ absl::Status CheckAsker(const Cluster& cluster, const IsrRequest& request) {
   }
   return BrokerError(
       ErrorKind::kStaleBroker,
-      absl::StrCat("broker ", request.broker, " is not registered by its life ",
-                   request.broker_epoch, "; found ",
-                   asker == cluster.image.brokers.end()
-                       ? std::string("no registration")
-                       : absl::StrCat("life ", asker->second.broker_epoch)));
+      absl::StrCat(
+          "broker ", request.broker, " is not registered with broker epoch ",
+          request.broker_epoch, "; found ",
+          asker == cluster.image.brokers.end()
+              ? std::string("no registration")
+              : absl::StrCat("broker epoch ", asker->second.broker_epoch)));
 }
 
 // In the order of the replicas. BadRequest: not a set of replicas with the
@@ -211,7 +212,7 @@ absl::Status CheckNewcomers(const Cluster& cluster, const PartitionState& state,
     }
     return BrokerError(
         ErrorKind::kStaleBroker,
-        absl::StrCat("broker ", id, " cannot enter the ISR: its life ",
+        absl::StrCat("broker ", id, " cannot enter the ISR: its broker epoch ",
                      request.isr_broker_epochs[i], " is not registered"));
   }
   return absl::OkStatus();
@@ -223,7 +224,7 @@ absl::Status Stale(const PartitionState& state, const IsrRequest& request) {
       absl::StrCat("partition ", request.topic, "/", request.partition,
                    " is at version ", state.version, ", leader ", state.leader,
                    " in epoch ", state.leader_epoch,
-                   "; the request was decided on version ", request.version,
+                   "; the request was based on version ", request.version,
                    ", by broker ", request.broker, " in epoch ",
                    request.leader_epoch));
 }
@@ -278,7 +279,7 @@ absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
     return BrokerError(
         ErrorKind::kNotEnoughBrokers,
         absl::StrCat("a replication factor of ", factor,
-                     " needs as many brokers; registered are ", brokers));
+                     " needs as many brokers; registered brokers: ", brokers));
   }
   Load load(cluster);
   std::vector<PartitionState> placed;

@@ -23,26 +23,26 @@ absl::Status IdTaken(const std::string& path, BrokerId id,
                      const Registration& found, const Registration& own) {
   return absl::AlreadyExistsError(absl::StrCat(
       path, ": expected no broker ", id,
-      " but that of this data directory; found one at ", found.address,
-      " (directory ", found.directory, ", this one is ", own.directory,
-      "). Give each broker an id of its own; if that one is dead for good, its "
-      "session ends by itself"));
+      " other than the one with this data directory; found one at ",
+      found.address, " (directory ", found.directory, ", this one is ",
+      own.directory,
+      "). Give each broker an id of its own; if the other broker is dead, wait "
+      "for its session to expire"));
 }
 
 absl::Status Forbidden(const std::string& path) {
   return absl::FailedPreconditionError(absl::StrCat(
       path,
-      ": expected leave to register; found that only who has the "
-      "credential of this cluster's brokers may. Start this broker with their "
-      "--auth-file"));
+      ": permission to register was denied: it requires the credential of this "
+      "cluster's brokers. Start this broker with their --auth-file"));
 }
 
 absl::Status Copied(const std::string& path, const Registration& found) {
   return absl::AlreadyExistsError(absl::StrCat(
       path, ": expected the broker that was started last on the directory ",
       found.directory, "; found a later one at ", found.address,
-      ", so it runs on a copy of it. Stop one of them, and format an empty "
-      "directory for it"));
+      ", so one of the two runs on a copy of the directory. Stop one of them, "
+      "and format an empty directory for it"));
 }
 
 }  // namespace

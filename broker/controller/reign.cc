@@ -55,12 +55,13 @@ int64_t NowMs() { return MonotonicUs() / 1'000; }
 
 absl::Status NotControllerError() {
   return BrokerError(ErrorKind::kNotController,
-                     "this broker is not controller any more");
+                     "this broker is no longer the controller");
 }
 
 absl::Status NotToldError() {
-  return BrokerError(ErrorKind::kRequestTimedOut,
-                     "it is done, but not all brokers have been told yet");
+  return BrokerError(
+      ErrorKind::kRequestTimedOut,
+      "the change was made, but not all brokers have been notified yet");
 }
 
 std::set<BrokerId> LeadersOf(const TopicState& topic) {
@@ -99,7 +100,7 @@ Reign::~Reign() {
   // What these wait for is done; the next controller tells the brokers.
   for (Waiter& waiter : waiters_) waiter.done(NotToldError());
   outside_.logger->Log(
-      LogLevel::kInfo, "is controller no more",
+      LogLevel::kInfo, "no longer the controller",
       {{"controller_epoch", leadership_.token.controller_epoch}});
 }
 
@@ -185,7 +186,8 @@ bool Reign::RefreshBrokers() {
 
 void Reign::TakeBrokers(RegisteredBrokers found) {
   for (const std::string& why : found.ignored) {
-    outside_.logger->Log(LogLevel::kWarn, "ignored what is no registration",
+    outside_.logger->Log(LogLevel::kWarn,
+                         "ignored an invalid broker registration",
                          {{"why", why}});
   }
   cluster_.image.brokers = std::move(found.brokers);
@@ -198,7 +200,7 @@ void Reign::Doubt() {
     return;
   }
   if (office.ok() || client::IsError(office.status(), "NoNode")) {
-    End("/broker/controller is not ours");
+    End("/broker/controller no longer belongs to this broker");
   } else {
     Failed(office.status(), "cannot read /broker/controller");
   }
@@ -274,7 +276,7 @@ void Reign::Failed(const absl::Status& status, const char* what) {
 
 void Reign::End(const char* why) {
   is_over_ = true;
-  outside_.logger->Log(LogLevel::kWarn, "gives up being controller",
+  outside_.logger->Log(LogLevel::kWarn, "resigning as controller",
                        {{"why", why}});
 }
 
@@ -282,15 +284,16 @@ absl::Status Reign::AnswerFor(const absl::Status& status) const {
   const std::optional<client::ErrorInfo> info = client::ErrorInfoOf(status);
   // The multi was refused as a whole only if somebody says so.
   if (!info || info->op_codes.empty()) {
-    return BrokerError(ErrorKind::kRequestTimedOut,
-                       absl::StrCat("the ensemble has not answered; it may "
-                                    "have been done: ",
-                                    status.message()));
+    return BrokerError(
+        ErrorKind::kRequestTimedOut,
+        absl::StrCat(
+            "the ensemble has not answered; the change may have been made: ",
+            status.message()));
   }
   if (is_over_) return NotControllerError();
   return BrokerError(ErrorKind::kNotReady,
-                     absl::StrCat("the ensemble has refused it; the controller "
-                                  "looks again: ",
+                     absl::StrCat("the ensemble refused the change; the "
+                                  "controller is rereading the cluster: ",
                                   status.message()));
 }
 
@@ -446,9 +449,10 @@ void Reign::CreateTopic(const NewTopic& topic, const Done<TopicState>& done) {
         if (!told.ok() || !Behind(freed_.Since(topic.name)).empty()) {
           return done(BrokerError(
               ErrorKind::kNotReady,
-              absl::StrCat("brokers ", who, " may still lead a former topic ",
-                           topic.name,
-                           "; stop those that cannot hear of the controller")));
+              absl::StrCat(
+                  "brokers ", who, " may still lead a former topic ",
+                  topic.name,
+                  "; stop the brokers that the controller cannot reach")));
         }
         // It has as many replicas as if nobody had gone meanwhile: who has may
         // come back, and catches up then.
@@ -474,7 +478,7 @@ void Reign::MakeTopic(const std::string& name, TopicState made,
   if (client::IsError(written.status(), "BadArguments")) {
     return done(BrokerError(
         ErrorKind::kBadRequest,
-        absl::StrCat("so many replicas do not fit into one request to the "
+        absl::StrCat("the topic's replicas do not fit into one request to the "
                      "ensemble; create the topic with fewer partitions: ",
                      written.status().message())));
   }
@@ -509,9 +513,10 @@ void Reign::DeleteTopic(const std::string& name, uint64_t topic_id,
   if (freed_.size() >= FreedNames::kMax) {
     return done(BrokerError(
         ErrorKind::kNotReady,
-        absl::StrCat("not all brokers have heard of ", freed_.size(),
-                     " deletions; stop those that cannot: ",
-                     absl::StrJoin(Behind(cluster_.image.version), ", "))));
+        absl::StrCat(
+            "not all brokers have been notified of ", freed_.size(),
+            " topic deletions; stop these brokers if they are unreachable: ",
+            absl::StrJoin(Behind(cluster_.image.version), ", "))));
   }
   std::vector<client::MultiOp> ops;
   for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
@@ -544,7 +549,8 @@ void Reign::AnswerNoTopic(const std::string& what, const Done<bool>& done) {
         if (told.ok()) return done(BrokerError(ErrorKind::kNoTopic, none));
         done(BrokerError(
             ErrorKind::kNotReady,
-            absl::StrCat(none, ", but not all brokers have been told yet")));
+            absl::StrCat(none,
+                         ", but not all brokers have been notified yet")));
       });
 }
 
@@ -563,7 +569,7 @@ void Reign::Resign(BrokerId broker, uint64_t broker_epoch,
       found->second.broker_epoch != broker_epoch) {
     return done(BrokerError(
         ErrorKind::kStaleBroker,
-        absl::StrCat("broker ", broker, " is not registered by its life ",
+        absl::StrCat("broker ", broker, " is not registered with broker epoch ",
                      broker_epoch)));
   }
   resignations_.Add(broker, broker_epoch, NowMs());

@@ -47,7 +47,7 @@ constexpr int kOpeningThreads = 8;
 constexpr int64_t kLookAtDiskMs = 1'000;
 
 absl::Status Stopping() {
-  return BrokerError(ErrorKind::kStopping, "the broker stops");
+  return BrokerError(ErrorKind::kStopping, "the broker is stopping");
 }
 
 // Of the name of a log. False: it is none of ours.
@@ -201,7 +201,7 @@ absl::Status DataPlaneImpl::ApplyImage(
   const std::string& ensemble = image->controller.token.ensemble_id;
   if (!options_.ensemble_id.empty() && ensemble != options_.ensemble_id) {
     return BrokerError(ErrorKind::kWrongEnsemble,
-                       "the image is of a controller of another ensemble");
+                       "the image comes from a controller of another ensemble");
   }
   const std::scoped_lock apply_lock(apply_mutex_);
   {
@@ -236,7 +236,7 @@ absl::Status DataPlaneImpl::MakeAll(const std::vector<PartitionId>& missing,
     if (i > 0 && MonotonicMs() >= end_ms) {
       status.Update(BrokerError(
           ErrorKind::kNotReady,
-          absl::StrCat(missing.size() - i, " logs are still to be made")));
+          absl::StrCat(missing.size() - i, " logs have not been created yet")));
       break;
     }
     status.Update(Make(missing[i], image.topics.at(missing[i].topic).topic_id));
@@ -376,8 +376,9 @@ DataPlaneImpl::ReplicaPointer DataPlaneImpl::Find(const PartitionId& of,
   if (stopping_) {
     *why = Stopping();
   } else if (image_ == nullptr) {
-    *why = BrokerError(ErrorKind::kNotReady,
-                       "no controller has told this broker of topics yet");
+    *why = BrokerError(
+        ErrorKind::kNotReady,
+        "this broker has not received topic metadata from a controller yet");
   } else if (found != replicas_.end()) {
     return found->second;
   } else if (const PartitionState* state =
@@ -386,7 +387,8 @@ DataPlaneImpl::ReplicaPointer DataPlaneImpl::Find(const PartitionId& of,
     const std::string address =
         leader == image_->brokers.end() ? "" : leader->second.address;
     *why = state->leader == options_.id
-               ? BrokerError(ErrorKind::kNotReady, "the log is not made yet")
+               ? BrokerError(ErrorKind::kNotReady,
+                             "the log has not been created yet")
                : BrokerError(ErrorKind::kNotLeader,
                              "the partition is not on this broker", address);
   } else {
@@ -412,8 +414,8 @@ void DataPlaneImpl::Produce(ProduceQuery query,
     for (ProduceBatch& batch : query.batches) {
       BatchReply one;
       one.of = std::move(batch.of);
-      one.status =
-          BrokerError(ErrorKind::kOverloaded, "too many produce requests wait");
+      one.status = BrokerError(ErrorKind::kOverloaded,
+                               "too many produce requests are waiting");
       reply.results.push_back(std::move(one));
     }
     done(std::move(reply));
@@ -445,8 +447,8 @@ absl::Status DataPlaneImpl::CheckFollower(const FetchQuery& query) const {
   }
   return BrokerError(
       ErrorKind::kNotReady,
-      absl::StrCat("life ", query.broker_epoch, " of broker ", query.replica_id,
-                   " is not known here (yet)"));
+      absl::StrCat("broker epoch ", query.broker_epoch, " of broker ",
+                   query.replica_id, " is not known here (yet)"));
 }
 
 void DataPlaneImpl::Fetch(FetchQuery query,
@@ -474,7 +476,8 @@ void DataPlaneImpl::Fetch(FetchQuery query,
     if (stopping_) {
       refused = Stopping();
     } else if (fetches.size() >= options_.max_waiting_fetches) {
-      refused = BrokerError(ErrorKind::kOverloaded, "too many fetches wait");
+      refused =
+          BrokerError(ErrorKind::kOverloaded, "too many fetches are waiting");
     } else {
       fetches.insert(call);
     }

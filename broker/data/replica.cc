@@ -295,8 +295,8 @@ void Replica::GiveUp(uint64_t id) {
   }
   given_up.answer.status =
       BrokerError(ErrorKind::kRequestTimedOut,
-                  "the in-sync replicas did not all have it in time; it may "
-                  "have been taken");
+                  "not all in-sync replicas acknowledged the batch in time; it "
+                  "may have been written");
   given_up.reply(std::move(given_up.answer));
 }
 
@@ -317,8 +317,8 @@ absl::StatusOr<int64_t> Replica::ListOffset(uint64_t topic_id, OffsetKind at,
   // Others may have been told of a later end. What lies before it stays there.
   if (found.ok() && *found >= end && !state_->KnowsCommitted()) {
     return BrokerError(ErrorKind::kNotReady,
-                       "a new leader, which has not heard yet how far the "
-                       "in-sync replicas are");
+                       "the leader is new and does not know the offsets of the "
+                       "in-sync replicas yet");
   }
   return found;
 }
@@ -329,7 +329,7 @@ absl::Status Replica::CheckTopic(uint64_t topic_id) const {
   return BrokerError(
       ErrorKind::kNotReady,
       absl::StrCat("topic ", of_.topic, " has id ", topic_id_, " here, ",
-                   topic_id, " in the request: it was made again"));
+                   topic_id, " in the request: it was deleted and recreated"));
 }
 
 PartitionReply Replica::PlanFetch(const FetchQuery& query,

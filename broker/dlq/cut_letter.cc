@@ -42,11 +42,11 @@ absl::Status Check(const Record& record, absl::string_view place) {
     return BrokerError(
         ErrorKind::kTooLarge,
         absl::StrCat("the record of ", header.value,
-                     " bytes was too large for the queue of dead letters, "
-                     "which has only its beginning; all of it stands ",
+                     " bytes was too large for the dead-letter queue, which "
+                     "holds only its beginning; the whole record is stored ",
                      place,
-                     " until retention removes it: take it from there, and "
-                     "drop the letter"));
+                     " until retention removes it: read it from there, and "
+                     "drop the dead letter"));
   }
   return absl::OkStatus();
 }
@@ -74,7 +74,7 @@ absl::Status CheckWhole(const DeadLetter& letter) {
 }
 
 absl::Status CheckWhole(const Record& record) {
-  return Check(record, "where the letter's headers say");
+  return Check(record, "at the position in the dead letter's headers");
 }
 
 }  // namespace quorate::broker

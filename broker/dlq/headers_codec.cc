@@ -51,7 +51,7 @@ absl::StatusOr<std::vector<RecordHeader>> DecodeHeaders(
   while (!bytes.empty()) {
     RecordHeader header;
     if (!Take(bytes, header.name) || !Take(bytes, header.value)) {
-      return absl::DataLossError("these bytes are no headers of a record");
+      return absl::DataLossError("the bytes are not valid record headers");
     }
     headers.push_back(std::move(header));
   }

@@ -56,7 +56,7 @@ absl::StatusOr<DeadLetter> LetterOf(const ConsumedRecord& record) {
   return Error(absl::StatusCode::kDataLoss, "NoDeadLetter",
                absl::StrCat(NameOf(record.partition, record.offset), ": ",
                             std::string(letter.status().message()),
-                            "; drop it to pass over it"));
+                            "; drop it to skip it"));
 }
 
 // OK: the topic is still that of this id, as far as is known. Where another one
@@ -68,8 +68,8 @@ absl::Status CheckSame(Consumer& consumer, const std::string& topic,
   if (!now.ok() || *now == id) return absl::OkStatus();
   return BrokerError(ErrorKind::kNoTopic,
                      absl::StrCat("topic ", topic,
-                                  " was deleted and made again meanwhile; its "
-                                  "former letters are gone"));
+                                  " was deleted and recreated in the meantime; "
+                                  "its earlier dead letters are gone"));
 }
 
 // What has become of the letters of one page.
@@ -224,7 +224,7 @@ absl::StatusOr<LetterTopic::Span> LetterTopic::SpanOf(const Spans& spans,
   if (span == spans.end() || offset < span->second.start ||
       offset >= span->second.end) {
     return Error(absl::StatusCode::kNotFound, "NoLetter",
-                 absl::StrCat("there is no letter ",
+                 absl::StrCat("there is no dead letter ",
                               NameOf({topic_, partition}, offset)));
   }
   return span->second;
@@ -386,11 +386,11 @@ absl::Status LetterTopic::Drop(int32_t partition, int64_t offset) {
   if (!span.ok()) return span.status();
   if (offset < span->first) return absl::OkStatus();  // it is done
   if (offset > span->first) {
-    return Error(absl::StatusCode::kFailedPrecondition, "NotFirst",
-                 absl::StrCat("a log can only be passed over from its "
-                              "beginning: before ",
-                              partition, "/", offset, " waits ", partition, "/",
-                              span->first));
+    return Error(
+        absl::StatusCode::kFailedPrecondition, "NotFirst",
+        absl::StrCat(
+            "dead letters in a topic must be handled in order: ", partition,
+            "/", offset, " comes after ", partition, "/", span->first));
   }
   return Pass(found->topic_id, {{{topic_, partition}, offset + 1}});
 }

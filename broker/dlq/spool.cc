@@ -78,18 +78,20 @@ absl::Status NoLetter(const std::string& path, int64_t id) {
   client::ErrorInfo info;
   info.kind = "NoLetter";
   return client::MakeError(absl::StatusCode::kNotFound,
-                           absl::StrCat(path, " has no letter ", id), info);
+                           absl::StrCat(path, " has no dead letter ", id),
+                           info);
 }
 
 absl::Status DamagedLetter(const std::string& path, int64_t id,
                            const absl::Status& why) {
   client::ErrorInfo info;
   info.kind = "Damaged";
-  return client::MakeError(absl::StatusCode::kDataLoss,
-                           absl::StrCat(path, ": letter ", id, " is damaged: ",
-                                        std::string(why.message()),
-                                        "; drop it to go on with the others"),
-                           info);
+  return client::MakeError(
+      absl::StatusCode::kDataLoss,
+      absl::StrCat(path, ": dead letter ", id,
+                   " is damaged: ", std::string(why.message()),
+                   "; drop it to continue with the others"),
+      info);
 }
 
 absl::StatusOr<SpooledLetter> LetterOf(const Sqlite::Statement& row) {
@@ -229,10 +231,9 @@ absl::Status SpoolDlq::MakeRoom() {
     return client::MakeError(
         absl::StatusCode::kResourceExhausted,
         absl::StrCat("the spool ", path_,
-                     " is full: with these letters it "
-                     "would hold ",
-                     *bytes, " bytes, and the limit is ", options_.max_bytes,
-                     "; replay or drop what waits in it"),
+                     " is full: with these dead letters it would hold ", *bytes,
+                     " bytes, and the limit is ", options_.max_bytes,
+                     "; replay or drop the dead letters in it"),
         info);
   }
 }

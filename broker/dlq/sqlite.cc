@@ -114,7 +114,8 @@ absl::Status Sqlite::ErrorOf(int code) const {
     case SQLITE_LOCKED:
       return Error(
           absl::StatusCode::kUnavailable, "Busy",
-          absl::StrCat(message, "; another process has had it for more than ",
+          absl::StrCat(message,
+                       "; another process has locked it for more than ",
                        kBusyMs, " ms"));
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:

@@ -106,7 +106,7 @@ absl::StatusOr<DeadLetter> LetterOfRecord(const Record& record) {
   }
   if (letter.topic.empty() || letter.message_id.empty()) {
     return absl::DataLossError(
-        "the record is no dead letter: it names no topic or no message id");
+        "the record is not a dead letter: it names no topic or no message id");
   }
   return letter;
 }

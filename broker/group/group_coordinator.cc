@@ -88,7 +88,7 @@ Verdict Judge(const absl::Status& status) {
 
 absl::Status NotController() {
   return BrokerError(ErrorKind::kNotController,
-                     "this broker is not controller");
+                     "this broker is not the controller");
 }
 
 // What sessions call back; it may outlive the coordinator.

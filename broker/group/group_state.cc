@@ -25,20 +25,20 @@ namespace {
 absl::Status UnknownMember(const std::string& id) {
   return BrokerError(ErrorKind::kUnknownMember,
                      absl::StrCat("\"", id,
-                                  "\" is no member of the group (any more); "
-                                  "join without a member id"));
+                                  "\" is not, or no longer, a member of the "
+                                  "group; join without a member id"));
 }
 
 absl::Status Rebalancing() {
-  return BrokerError(ErrorKind::kRebalanceInProgress,
-                     "the group shares its partitions out anew; commit what "
-                     "is done, and join again");
+  return BrokerError(
+      ErrorKind::kRebalanceInProgress,
+      "the group is rebalancing; commit the processed offsets and join again");
 }
 
 absl::Status Overloaded(absl::string_view what, size_t limit) {
   return BrokerError(
       ErrorKind::kOverloaded,
-      absl::StrCat("the group has ", limit, " ", what, ", and takes no more"));
+      absl::StrCat("the group has ", limit, " ", what, ", which is the limit"));
 }
 
 absl::Status BeingDeleted() {
@@ -91,8 +91,9 @@ void GroupState::Join(int64_t now_ms, uint64_t request,
   member.heard_ms = now_ms;
   if (member.join) {
     Reply(*member.join,
-          BrokerError(ErrorKind::kRebalanceInProgress,
-                      "a later join of the same member takes its place"));
+          BrokerError(
+              ErrorKind::kRebalanceInProgress,
+              "this join was superseded by a later join of the same member"));
   }
   member.join = request;
   switch (phase_) {
@@ -152,14 +153,15 @@ absl::Status GroupState::CheckCommit(int64_t now_ms,
     return BeingDeleted();
   }
   if (next_.commits.size() + next_.fetches.size() >= kMaxWaitingPerGroup) {
-    return Overloaded("requests that wait", kMaxWaitingPerGroup);
+    return Overloaded("waiting requests", kMaxWaitingPerGroup);
   }
   if (arguments.member_id.empty() && arguments.generation == -1) {
     if (!members_.empty() || phase_ != Phase::kEmpty) {
       return BrokerError(
           ErrorKind::kGroupNotEmpty,
-          absl::StrCat("the group has ", members_.size(),
-                       " members; offsets are set by hand while it has none"));
+          absl::StrCat(
+              "the group has ", members_.size(),
+              " members; offsets can be set manually only while it has none"));
     }
     for (const OffsetCommit& commit : arguments.offsets) {
       if (!IsOfFormerTopic(commit) &&
@@ -216,8 +218,7 @@ void GroupState::Commit(int64_t now_ms, uint64_t request,
 
 void GroupState::FetchOffsets(uint64_t request) {
   if (next_.commits.size() + next_.fetches.size() >= kMaxWaitingPerGroup) {
-    return Reply(request,
-                 Overloaded("requests that wait", kMaxWaitingPerGroup));
+    return Reply(request, Overloaded("waiting requests", kMaxWaitingPerGroup));
   }
   next_.fetches.push_back(request);
 }
@@ -258,7 +259,7 @@ absl::Status GroupState::Leave(int64_t now_ms, const std::string& member_id) {
 void GroupState::Cancel(int64_t now_ms, uint64_t request) {
   for (auto& [id, member] : members_) {
     if (member.join != request) continue;
-    Reply(request, absl::CancelledError("nobody waits for the answer"));
+    Reply(request, absl::CancelledError("the caller cancelled the request"));
     member.join.reset();
     member.heard_ms = now_ms;
     if (member.generation == 0) {

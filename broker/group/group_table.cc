@@ -54,12 +54,13 @@ absl::Status CheckJoin(const JoinArguments& arguments) {
   status.Update(
       CheckTimeout("rebalance_timeout_ms", arguments.rebalance_timeout_ms));
   if (arguments.topics.empty()) {
-    status.Update(Bad("a member names the topics that it reads; found none"));
+    status.Update(
+        Bad("a member must subscribe to at least one topic; found none"));
   }
   for (const std::string& topic : arguments.topics) {
     // A topic's name is made as a group's; it need not exist yet.
     if (!CheckGroupName(topic).ok()) {
-      status.Update(Bad("one of the topics has a name that no topic can have"));
+      status.Update(Bad("one of the topic names is invalid"));
     }
   }
   return status;
@@ -72,18 +73,18 @@ absl::Status CheckCommit(const CommitArguments& arguments) {
       CheckSize("offsets", arguments.offsets.size(), kMaxOffsetsPerCommit));
   if (arguments.member_id.empty() != (arguments.generation == -1)) {
     status.Update(
-        Bad("a commit has a member id and its generation, or neither "
+        Bad("a commit must have both a member id and a generation, or neither "
             "(generation -1)"));
   }
   std::set<std::pair<absl::string_view, int32_t>> seen;
   for (const OffsetCommit& commit : arguments.offsets) {
     if (commit.offset < 0) {
-      status.Update(
-          Bad(absl::StrCat("an offset is 0 or above; found ", commit.offset)));
+      status.Update(Bad(
+          absl::StrCat("an offset must be at least 0; found ", commit.offset)));
     }
     if (!seen.emplace(commit.topic, commit.partition).second) {
       status.Update(Bad(absl::StrCat("partition ", commit.partition,
-                                     " stands twice in one commit")));
+                                     " appears twice in one commit")));
     }
   }
   return status;
@@ -91,7 +92,7 @@ absl::Status CheckCommit(const CommitArguments& arguments) {
 
 absl::Status NotController() {
   return BrokerError(ErrorKind::kNotController,
-                     "this broker is not controller any more");
+                     "this broker is no longer the controller");
 }
 
 }  // namespace
@@ -316,21 +317,23 @@ void GroupTable::Written(int64_t now_ms, uint64_t write_id,
       state.Written(now_ms, absl::OkStatus());
       return Collect(group, state);
     case GroupWriteOutcome::kRefused:
-      state.Written(now_ms,
-                    BrokerError(ErrorKind::kOverloaded,
-                                absl::StrCat("the ensemble did not take it: ",
-                                             status.message())));
+      state.Written(
+          now_ms,
+          BrokerError(ErrorKind::kOverloaded,
+                      absl::StrCat("the ensemble did not accept the write: ",
+                                   status.message())));
       return Collect(group, state);
     case GroupWriteOutcome::kConflict:
     case GroupWriteOutcome::kUnknown:
       break;
   }
   const absl::Status again = BrokerError(
-      ErrorKind::kNotReady, "the group has been changed; it is read again");
-  state.Abandon(again, outcome == GroupWriteOutcome::kConflict
-                           ? again
-                           : BrokerError(ErrorKind::kRequestTimedOut,
-                                         "it may have been written or not"));
+      ErrorKind::kNotReady, "the group was changed and is being reloaded");
+  state.Abandon(
+      again, outcome == GroupWriteOutcome::kConflict
+                 ? again
+                 : BrokerError(ErrorKind::kRequestTimedOut,
+                               "the change may or may not have been written"));
   for (GroupReply& reply : state.TakeReplies()) {
     waiting_.erase(reply.request);
     replies_.push_back(std::move(reply));
@@ -341,9 +344,10 @@ void GroupTable::Written(int64_t now_ms, uint64_t write_id,
 }
 
 void GroupTable::End() {
-  const absl::Status unknown = BrokerError(
-      ErrorKind::kRequestTimedOut,
-      "this broker is not controller any more; it may have been written");
+  const absl::Status unknown =
+      BrokerError(ErrorKind::kRequestTimedOut,
+                  "this broker is no longer the controller; the change may "
+                  "have been written");
   for (auto& [name, state] : groups_) {
     state.Abandon(NotController(), unknown);
     for (GroupReply& reply : state.TakeReplies()) {

@@ -172,7 +172,7 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
     absl::StatusOr<BrokerInfo> parsed = FromProto(broker);
     if (!parsed.ok()) return parsed.status();
     if (!image.brokers.emplace(parsed->id, *parsed).second) {
-      return Bad(absl::StrCat("broker ", parsed->id, " is there twice"));
+      return Bad(absl::StrCat("broker ", parsed->id, " appears twice"));
     }
   }
   size_t partitions = 0;
@@ -181,7 +181,7 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
     if (!parsed.ok()) return parsed.status();
     partitions += parsed->partitions.size();
     if (!image.topics.emplace(topic.name(), *std::move(parsed)).second) {
-      return Bad(absl::StrCat("topic '", topic.name(), "' is there twice"));
+      return Bad(absl::StrCat("topic '", topic.name(), "' appears twice"));
     }
   }
   if (partitions > kMaxPartitions) {

@@ -130,7 +130,7 @@ absl::Status CheckRootData(absl::string_view data) {
   Reader reader(kRootPath, data, 1);
   const int64_t format = reader.Number("format", 1);
   if (reader.status().ok() && format != 1) {
-    reader.Fail("format 1, which is all that this program knows");
+    reader.Fail("format 1, the only one that this program supports");
   }
   return reader.status();
 }
@@ -229,7 +229,7 @@ absl::StatusOr<PartitionState> ParsePartition(absl::string_view path,
   }
   if (!state.isr_directories.empty() &&
       state.isr_directories.size() != state.isr.size()) {
-    reader.Fail("as many directories as replicas in sync");
+    reader.Fail("one directory for each in-sync replica");
   }
   if (!reader.status().ok()) return reader.status();
   return state;

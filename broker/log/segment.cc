@@ -91,11 +91,12 @@ absl::StatusOr<BatchHeader> Next(Window& window, int64_t offset,
                                             offset, " is expected"));
   }
   if (header->leader_epoch < epoch) {
-    return absl::DataLossError(absl::StrCat(
-        "a batch of epoch ", header->leader_epoch, " behind one of ", epoch));
+    return absl::DataLossError(absl::StrCat("a batch of epoch ",
+                                            header->leader_epoch,
+                                            " after one of epoch ", epoch));
   }
   if (header->record_count > std::numeric_limits<int64_t>::max() - offset) {
-    return absl::DataLossError("an offset beyond all bounds");
+    return absl::DataLossError("an offset that is out of range");
   }
   return header;
 }

@@ -22,9 +22,9 @@ constexpr int64_t kProposePauseMs = 200;
 
 absl::Status WouldLose(int64_t offset, int64_t high_watermark) {
   return absl::DataLossError(
-      absl::StrCat("the leader's log parts from this one at offset ", offset,
+      absl::StrCat("the leader's log diverges from this one at offset ", offset,
                    ", below the high watermark ", high_watermark,
-                   ": one of both has lost what was acknowledged"));
+                   ": one of the two has lost acknowledged records"));
 }
 
 }  // namespace
@@ -48,7 +48,8 @@ bool PartitionReplica::Apply(Assignment assignment, int64_t log_end,
     if (role_ == Role::kLeader) {
       role_ = Role::kFollower;
       FailAll(CheckLeader(-1).ok()
-                  ? BrokerError(ErrorKind::kNotLeader, "it has led in between")
+                  ? BrokerError(ErrorKind::kNotLeader,
+                                "this broker's leadership was interrupted")
                   : CheckLeader(-1));
     }
     role_ = leads                      ? Role::kLeader
@@ -175,9 +176,9 @@ PartitionReplica::OnFollowerFetch(const FollowerFetch& fetch,
   if (!leads.ok()) return leads;
   const auto found = followers_.find(fetch.replica_id);
   if (found == followers_.end()) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("broker ", fetch.replica_id, " is no follower here"));
+    return BrokerError(ErrorKind::kBadRequest,
+                       absl::StrCat("broker ", fetch.replica_id,
+                                    " is not a follower of this partition"));
   }
   Follower& follower = found->second;
   if (fetch.broker_epoch < follower.broker_epoch) {
@@ -192,9 +193,10 @@ PartitionReplica::OnFollowerFetch(const FollowerFetch& fetch,
     follower.is_close = false;
   }
   const auto out_of_range = [&] {
-    return BrokerError(ErrorKind::kOffsetOutOfRange,
-                       absl::StrCat("the log has ", log_start, " to ", log_end,
-                                    ", asked for ", fetch.offset));
+    return BrokerError(
+        ErrorKind::kOffsetOutOfRange,
+        absl::StrCat("the log has offsets ", log_start, " to ", log_end,
+                     ", but the request is for ", fetch.offset));
   };
   if (fetch.offset < log_start) return out_of_range();
   if (fetch.last_fetched_epoch >= 0) {

@@ -44,7 +44,7 @@ absl::StatusOr<std::optional<ProducerTable::Held>> ProducerTable::Check(
     return BrokerError(
         ErrorKind::kFencedProducer,
         absl::StrCat("producer ", header.producer_id, " has epoch ",
-                     producer.epoch, " now; this batch is of ",
+                     producer.epoch, " now; this batch has epoch ",
                      header.producer_epoch));
   }
   for (const Batch& batch : producer.batches) {
@@ -57,7 +57,7 @@ absl::StatusOr<std::optional<ProducerTable::Held>> ProducerTable::Check(
           ErrorKind::kOutOfOrderSequence,
           absl::StrCat("producer ", header.producer_id,
                        " has sent another batch with sequence ",
-                       header.base_sequence, "; it stands at offset ",
+                       header.base_sequence, "; it is stored at offset ",
                        batch.base_offset));
     }
     return Held{batch.base_offset, batch.base_offset + batch.record_count};

@@ -282,8 +282,8 @@ absl::Status IdempotentProcessor::HandleAndMark(uint64_t topic_id,
   if (status.ok()) status = handler_(record, *db_);
   if (status.ok() && !db_->IsInTransaction()) {
     status = absl::AbortedError(
-        "the handler passed over an error that has undone all it did, or ended "
-        "the transaction itself");
+        "the handler ignored an error that rolled back its transaction, or "
+        "ended the transaction itself");
   }
   if (!status.ok()) {
     status.SetPayload(kHandlerPayload, absl::Cord("1"));

@@ -125,7 +125,7 @@ absl::Status CheckRecords(const BatchHeader& header, absl::string_view batch) {
   }
   if (decoder.left() != 0) {
     return Malformed(
-        absl::StrCat(decoder.left(), " bytes behind the last record"));
+        absl::StrCat(decoder.left(), " bytes after the last record"));
   }
   if (largest != header.max_timestamp_ms) {
     return Malformed("the largest timestamp is not that of its records");
@@ -145,7 +145,7 @@ absl::Status CheckHeader(const BatchHeader& header, uint8_t version,
   if (header.record_count <= 0) return Malformed("no records");
   if (header.base_offset >
       std::numeric_limits<int64_t>::max() - header.record_count) {
-    return Malformed("offsets beyond the largest there is");
+    return Malformed("offsets above the maximum");
   }
   if (header.base_sequence < 0) return Malformed("a sequence below 0");
   if (header.producer_epoch > 0x7fff) return Malformed("a bad producer epoch");
@@ -210,7 +210,7 @@ absl::StatusOr<std::string> EncodeBatch(const BatchHeader& header,
 
 absl::StatusOr<BatchHeader> PeekBatchHeader(absl::string_view bytes) {
   if (bytes.size() < kBatchHeaderBytes) {
-    return absl::OutOfRangeError("the header of a record batch is not whole");
+    return absl::OutOfRangeError("the header of a record batch is incomplete");
   }
   Decoder decoder(bytes.substr(0, kBatchHeaderBytes));
   BatchHeader header;
@@ -250,8 +250,8 @@ absl::StatusOr<BatchHeader> VerifyBatch(absl::string_view batch) {
   absl::StatusOr<BatchHeader> header = ReadBatchHeader(batch);
   if (!header.ok()) return Malformed(header.status().message());
   if (header->size_bytes != batch.size()) {
-    return Malformed(
-        absl::StrCat(batch.size() - header->size_bytes, " bytes behind it"));
+    return Malformed(absl::StrCat(batch.size() - header->size_bytes,
+                                  " bytes after its end"));
   }
   if (LoadNumber<uint64_t>(batch.data() + kChecksumAt) != ChecksumOf(batch)) {
     return Malformed("its checksum does not match");

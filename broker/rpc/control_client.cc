@@ -139,7 +139,7 @@ class ControllerClientImpl final : public ControllerClient {
  private:
   static absl::Status NotReady() {
     return BrokerError(ErrorKind::kNotReady,
-                       "this broker has not heard of a controller yet");
+                       "this broker does not know the controller yet");
   }
   // 0: it does not stand in the image.
   static uint64_t EpochOf(const ClusterImage& image, BrokerId id) {

@@ -60,7 +60,8 @@ absl::Status CheckPartition(const std::string& topic, int32_t partition) {
   absl::Status named = CheckTopicName(topic);
   if (!named.ok()) return named;
   if (partition >= 0) return absl::OkStatus();
-  return BadRequest(absl::StrCat("a partition from 0 on, found ", partition));
+  return BadRequest(
+      absl::StrCat("a partition must be at least 0, found ", partition));
 }
 
 absl::StatusOr<ProduceParts> FromProto(v1::ProduceRequest* request) {
@@ -185,7 +186,8 @@ absl::StatusOr<FetchReply> FromProto(const FetchQuery& query,
     one.of = {result.topic(), result.partition()};
     const size_t at = reply.results.size();
     if (at >= query.partitions.size() || query.partitions[at].of != one.of) {
-      return absl::DataLossError("results of other partitions than asked for");
+      return absl::DataLossError(
+          "results for partitions that were not requested");
     }
     if (result.has_error()) one.status = FromWire(result.error());
     one.leader_epoch = result.leader_epoch();

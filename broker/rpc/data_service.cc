@@ -92,9 +92,10 @@ class DataService final : public v1::Broker::CallbackService {
     response->set_lost_ensemble(!is_up_to_date_());
     const std::shared_ptr<const ClusterImage> image = data_.image();
     if (image == nullptr) {
-      return Finish(context, BrokerError(ErrorKind::kNotReady,
-                                         absl::StrCat("it does not serve yet: ",
-                                                      waits_for_())));
+      return Finish(context,
+                    BrokerError(ErrorKind::kNotReady,
+                                absl::StrCat("the broker is not serving yet: ",
+                                             waits_for_())));
     }
     response->set_ensemble_id(pin_.is_unsafe
                                   ? image->controller.token.ensemble_id
@@ -149,8 +150,9 @@ class DataService final : public v1::Broker::CallbackService {
                                        ? unsent_to_consumers_
                                        : unsent_to_followers_;
     if (unsent.load() > kMaxUnsentBytes) {
-      return Finish(context, BrokerError(ErrorKind::kOverloaded,
-                                         "too many answers wait to be sent"));
+      return Finish(context,
+                    BrokerError(ErrorKind::kOverloaded,
+                                "too many replies are waiting to be sent"));
     }
     auto* reactor = new FetchReactor(unsent);
     data_.Fetch(*std::move(query), [reactor, response](FetchReply reply) {

@@ -319,11 +319,12 @@ void BrokerImpl::DiskFull(bool is_full) {
   if (is_full) controller_->Resign([](const absl::StatusOr<int32_t>&) {});
   if (is_disk_full_.exchange(is_full) == is_full) return;
   if (is_full) {
-    logger_.Log(LogLevel::kError, "disk full",
-                {{"effect",
-                  "writes are refused, reads go on; other in-sync replicas "
-                  "lead its partitions"},
-                 {"advice", "make room; the broker goes on by itself"}});
+    logger_.Log(
+        LogLevel::kError, "disk full",
+        {{"effect",
+          "writes are refused, reads continue; other in-sync replicas lead its "
+          "partitions"},
+         {"advice", "free disk space; the broker resumes automatically"}});
   } else {
     logger_.Log(LogLevel::kInfo, "disk has room again");
   }

@@ -83,11 +83,12 @@ absl::StatusOr<std::optional<OwnerFile>> ReadOwner(
   if (!*text) return std::optional<OwnerFile>();
   std::optional<OwnerFile> file = ParseOwner(**text);
   if (file) return file;
-  return absl::DataLossError(absl::StrCat(
-      storage::JoinPath(directory, kOwnerFile),
-      ": expected what brokerd --format writes; found '",
-      absl::CHexEscape(absl::string_view(**text).substr(0, 200)),
-      "'; format an empty directory, and let the others fill it again"));
+  return absl::DataLossError(
+      absl::StrCat(storage::JoinPath(directory, kOwnerFile),
+                   ": expected what brokerd --format writes; found '",
+                   absl::CHexEscape(absl::string_view(**text).substr(0, 200)),
+                   "'; format an empty directory, and the broker will copy its "
+                   "data from the other replicas"));
 }
 
 std::string Describe(const Owner& owner) {
@@ -213,11 +214,12 @@ absl::StatusOr<std::unique_ptr<Directory>> Directory::Open(
       files.DirectoryIdentity(path);
   if (!place.ok()) return place.status();
   if (*place != (*found)->place) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        path, ": the directory is a copy of that of ",
-        Describe(directory->owner_),
-        ", and two that take themselves for one broker lose data; format an "
-        "empty directory, and let the others fill it"));
+    return absl::FailedPreconditionError(
+        absl::StrCat(path, ": the directory is a copy of that of ",
+                     Describe(directory->owner_),
+                     ", and two brokers with one identity lose data; format an "
+                     "empty directory, and the broker will copy its data from "
+                     "the other replicas"));
   }
   absl::StatusOr<client::Pin> pin = ReadPin(files, path, directory->owner_);
   if (!pin.ok()) return pin.status();

@@ -55,7 +55,8 @@ std::string WhatItWaitsFor(const StatusFacts& facts) {
     return "the session of a former broker of this id has to end first";
   }
   if (!facts.is_registered) return "not registered with the ensemble";
-  if (facts.image == nullptr) return "no controller has told it of the cluster";
+  if (facts.image == nullptr)
+    return "no cluster image has been received from a controller";
   if (!facts.image->brokers.contains(facts.id)) {
     return "the controller has not seen its registration";
   }
@@ -63,7 +64,7 @@ std::string WhatItWaitsFor(const StatusFacts& facts) {
 }
 
 std::string RenderReady(const StatusFacts& facts) {
-  return facts.is_disk_full ? "ok; its disk is full: it takes no writes\n"
+  return facts.is_disk_full ? "ok; the disk is full, so writes are refused\n"
                             : "ok\n";
 }
 
@@ -71,52 +72,69 @@ std::string RenderMetrics(const StatusFacts& facts) {
   const server::ProcessStats process = server::ReadProcessStats();
   Page page;
   page.Gauge("quorate_broker_unsafe",
-             "1: runs with --unsafe-no-ensemble-pin; data may be lost.",
+             "The value is 1 if the broker runs with --unsafe-no-ensemble-pin, "
+             "which can lose data, and 0 otherwise.",
              facts.is_unsafe ? 1 : 0);
-  page.Gauge("quorate_broker_ready", "1: serves.",
+  page.Gauge("quorate_broker_ready",
+             "The value is 1 if the broker is ready, and 0 otherwise.",
              WhatItWaitsFor(facts).empty() ? 1 : 0);
-  page.Gauge("quorate_broker_registered", "1: registered with the ensemble.",
+  page.Gauge("quorate_broker_registered",
+             "The value is 1 if the broker is registered, and 0 otherwise.",
              facts.is_registered ? 1 : 0);
-  page.Gauge("quorate_broker_is_controller", "1: is the controller.",
+  page.Gauge("quorate_broker_is_controller",
+             "The value is 1 if the broker is the controller, and 0 otherwise.",
              facts.is_controller ? 1 : 0);
   page.Gauge("quorate_broker_disk_full",
-             "1: writes are refused for it; others lead where they can.",
+             "The value is 1 if the broker refuses writes because its disk is "
+             "full, and 0 otherwise.",
              facts.is_disk_full ? 1 : 0);
   page.Begin("quorate_broker_elections_won_total",
-             "Times that it became controller.", "counter");
+             "This is the number of controller elections won by the broker.",
+             "counter");
   page.Line("quorate_broker_elections_won_total", facts.elections_won);
   constexpr absl::string_view kRefused =
       "quorate_broker_refused_commands_total";
-  page.Begin(kRefused, "Commands of controllers that were refused, by kind.",
+  page.Begin(kRefused,
+             "This is the number of controller commands that the broker has "
+             "refused, by error kind.",
              "counter");
   page.Line(absl::StrCat(kRefused, "{kind=\"StaleController\"}"),
             facts.stale_controller);
   page.Line(absl::StrCat(kRefused, "{kind=\"WrongEnsemble\"}"),
             facts.wrong_ensemble);
   page.Gauge("quorate_controller_partitions_under_replicated",
-             "As controller: partitions with less than all replicas in sync.",
+             "On the controller, this is the number of partitions in the "
+             "cluster that have a replica out of sync.",
              facts.under_replicated);
   const ClusterImage none;
   const ClusterImage& image = facts.image == nullptr ? none : *facts.image;
   const Led led = CountLed(image, facts.id);
-  page.Gauge("quorate_broker_partitions_led", "Partitions that it leads.",
+  page.Gauge("quorate_broker_partitions_led",
+             "This is the number of partitions that the broker leads.",
              led.partitions);
   page.Gauge("quorate_broker_partitions_under_replicated",
-             "Partitions that it leads with less than all replicas in sync.",
+             "This is the number of partitions that the broker leads and that "
+             "have a replica out of sync.",
              led.under_replicated);
   page.Gauge("quorate_broker_controller_epoch",
-             "Of the newest image; 0: none yet.",
+             "This is the controller epoch of the broker's newest cluster "
+             "image, or 0 if it has none.",
              static_cast<uint64_t>(image.controller.controller_epoch));
-  page.Gauge("quorate_broker_controller_id", "Who made the newest image.",
+  page.Gauge("quorate_broker_controller_id",
+             "This is the id of the controller that sent the broker's newest "
+             "cluster image, or 0 if it has none.",
              image.version == 0
                  ? 0
                  : static_cast<uint64_t>(image.controller.broker_id));
   page.Gauge("quorate_broker_image_version",
-             "Of the newest image, within its controller epoch.",
+             "This is the version of the broker's newest cluster image, "
+             "counted within its controller epoch.",
              image.version);
-  page.Gauge("quorate_broker_brokers", "Brokers in the newest image.",
+  page.Gauge("quorate_broker_brokers",
+             "This is the number of brokers in the newest cluster image.",
              image.brokers.size());
-  page.Gauge("quorate_broker_resident_memory_bytes", "Of this process.",
+  page.Gauge("quorate_broker_resident_memory_bytes",
+             "This is the resident memory of the broker process, in bytes.",
              process.resident_bytes);
   return page.text();
 }

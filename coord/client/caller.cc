@@ -58,7 +58,7 @@ absl::Status UnknownOutcomeError(absl::string_view why) {
       absl::StatusCode::kUnavailable,
       absl::StrCat("the write may or may not have been applied, as its answer "
                    "was lost (",
-                   why, "); look at the state before you repeat it"),
+                   why, "); check the current state before you retry"),
       info);
 }
 
@@ -82,9 +82,8 @@ absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
       if (kept != channels_.end() && kept->second == channel) {
         channels_.erase(kept);
       }
-      return absl::UnavailableError(
-          absl::StrCat(endpoint, failed ? ": cannot be connected to"
-                                        : ": no connection in time"));
+      return absl::UnavailableError(absl::StrCat(
+          endpoint, failed ? ": cannot connect" : ": no connection in time"));
     }
     state = channel->GetState(/*try_to_connect=*/true);
   }

@@ -16,7 +16,8 @@ namespace quorate::client {
 
 absl::StatusOr<bool> IsNewer(const FencingToken& a, const FencingToken& b) {
   if (a.IsNone() || b.IsNone()) {
-    return absl::InvalidArgumentError("an empty fencing token has no age");
+    return absl::InvalidArgumentError(
+        "an empty fencing token cannot be compared");
   }
   if (a.ensemble_id != b.ensemble_id) {
     return absl::FailedPreconditionError(absl::StrCat(

@@ -110,7 +110,8 @@ class GrpcSession final : public Session {
         Await<Answer>(call_timeout_ms(), [&](AnswerCallback done) {
           driver_->AddCredential(credential, std::move(done));
         });
-    return result ? result->status() : Late("the credential may be added");
+    return result ? result->status()
+                  : Late("the credential may still be added");
   }
 
   int64_t id() const override { return driver_->id(); }
@@ -134,7 +135,7 @@ class GrpcSession final : public Session {
         call_timeout_ms(),
         [this](AnswerCallback done) { driver_->Close(std::move(done)); });
     if (!result) {
-      const absl::Status late = Late("it expires by itself");
+      const absl::Status late = Late("the session will expire instead");
       driver_->Abandon();
       return late;
     }
@@ -172,13 +173,13 @@ absl::Status CheckOptions(const SessionOptions& options) {
       options.max_backoff_ms < options.min_backoff_ms ||
       options.max_outstanding == 0 || options.max_queued == 0) {
     return absl::InvalidArgumentError(
-        "timeouts, back-offs and bounds must be above 0, and the longest "
-        "back-off not below the shortest");
+        "timeouts, back-offs and limits must be above 0, and the maximum "
+        "back-off must not be below the minimum");
   }
   if (!options.pin.ensemble_id.empty() &&
       options.pin.ensemble_id.size() != 16) {
     return absl::InvalidArgumentError(
-        absl::StrCat("a pin names an ensemble by 16 bytes; found ",
+        absl::StrCat("the ensemble id of a pin must have 16 bytes; found ",
                      options.pin.ensemble_id.size()));
   }
   return absl::OkStatus();

@@ -20,7 +20,7 @@ absl::StatusOr<T> Only(absl::StatusOr<ReadResult> result) {
   if (!result.ok()) return result.status();
   T* value = std::get_if<T>(&*result);
   if (value == nullptr) {
-    return absl::InternalError("the answer is of another kind than the read");
+    return absl::InternalError("the type of the reply does not match the read");
   }
   return std::move(*value);
 }

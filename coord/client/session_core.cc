@@ -52,8 +52,8 @@ absl::Status QueueFull(size_t requests, size_t bytes) {
                   {"queued_bytes", static_cast<int64_t>(bytes)}};
   return MakeError(absl::StatusCode::kResourceExhausted,
                    absl::StrCat(requests, " requests of ", bytes,
-                                " bytes wait in this client already; wait "
-                                "for answers before asking for more"),
+                                " bytes are already pending in this client; "
+                                "wait for replies before sending more"),
                    info);
 }
 
@@ -391,7 +391,8 @@ void SessionCore::Tick(int64_t now_ms) {
     case Phase::kConnecting:
     case Phase::kGreeting:
       if (now_ms >= give_up_at_ms_) {
-        Drop(absl::DeadlineExceededError("no answer to the greeting in time"),
+        Drop(absl::DeadlineExceededError(
+                 "the member did not answer the Hello in time"),
              now_ms);
       }
       return;
@@ -597,7 +598,8 @@ absl::Status SessionCore::CheckWelcome(const v1::Welcome& welcome) const {
   }
   if (welcome.last_request_id() < answered_through_ ||
       welcome.last_request_id() > last_request_id_) {
-    return Broken(absl::StrCat("it says that write ", welcome.last_request_id(),
+    return Broken(absl::StrCat("it reports that write ",
+                               welcome.last_request_id(),
                                " of the session was the last; expected ",
                                answered_through_, " to ", last_request_id_));
   }
@@ -734,8 +736,9 @@ absl::Status SessionCore::OnNotTaken(const v1::Reply& reply, const Sent& sent,
                                      int64_t now_ms) {
   if (sent.stale) return absl::OkStatus();
   const absl::Status status =
-      reply.has_error() ? DecodeError(reply)
-                        : absl::UnavailableError("the request was not taken");
+      reply.has_error()
+          ? DecodeError(reply)
+          : absl::UnavailableError("the request was not accepted");
   ++refusals_;
   refusal_ = status;
   if (IsUseless(status)) return status;

@@ -179,9 +179,9 @@ bool Core::Admissible(const Envelope& envelope) {
   if (!envelope.to.IsNone() && envelope.to != hard_state_.member) {
     Count(Rule::kNoResurrection, envelope.from.id,  // an address used again
           absl::StrCat("member ", ToString(envelope.from.id),
-                       " takes this address, ", options_.address,
-                       ", for that of member ", ToString(envelope.to),
-                       "; it is that of member ", ToString(hard_state_.member),
+                       " expects this address, ", options_.address,
+                       ", to belong to member ", ToString(envelope.to),
+                       "; it belongs to member ", ToString(hard_state_.member),
                        ": correct the list of one of them"));
     return false;
   }

@@ -89,7 +89,7 @@ Epoch Core::NextEpoch(Epoch above) const {
 void Core::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
   if (aim == 0) {  // wrapped around
     return Stop({Rule::kBadStorage,
-                 "the last epoch is used up; rescue into a new ensemble",
+                 "the epoch numbers are exhausted; rescue into a new ensemble",
                  {},
                  {}});
   }

@@ -152,15 +152,18 @@ absl::Status Core::CanPropose(uint64_t bytes) const {
         this->leader().IsNone() ? "unknown" : ToString(this->leader())));
   }
   if (!leader->transfer_to.IsNone() || Leaving()) {
-    return absl::UnavailableError("leadership is changing hands; try again");
+    return absl::UnavailableError(
+        "a leadership transfer is in progress; try again");
   }
   if (log_.last().counter() >= options_.last_counter) {
-    return absl::UnavailableError("a fresh epoch is due; try again");
+    return absl::UnavailableError(
+        "the leader is about to start a new epoch; try again");
   }
   if (UncommittedBytes() + bytes > options_.max_uncommitted_bytes) {
     return absl::ResourceExhaustedError(
-        absl::StrCat(UncommittedBytes(), " bytes wait for a quorum, at most ",
-                     options_.max_uncommitted_bytes, " may; try again later"));
+        absl::StrCat(UncommittedBytes(),
+                     " bytes are waiting for a quorum, and the limit is ",
+                     options_.max_uncommitted_bytes, "; try again later"));
   }
   return absl::OkStatus();
 }

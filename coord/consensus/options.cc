@@ -97,7 +97,7 @@ absl::Status ValidateManifest(const Manifest& manifest) {
     if (founder.id <= previous) {
       return Bad(
           absl::StrCat("founders must ascend by id, each id at least 1; found ",
-                       ToString(founder.id), " behind ", ToString(previous)));
+                       ToString(founder.id), " after ", ToString(previous)));
     }
     previous = founder.id;
     if (founder.address.empty() || founder.address.size() > kMaxAddressBytes) {

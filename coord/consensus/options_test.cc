@@ -76,7 +76,7 @@ TEST(ManifestTest, BadOnesAreRefusedWithAReason) {
        [](Manifest& m) { m.founders.resize(32); }},
       {"ascend by id, each id at least 1; found 0",
        [](Manifest& m) { m.founders[0].id = {0}; }},
-      {"ascend by id, each id at least 1; found 2 behind 2",
+      {"ascend by id, each id at least 1; found 2 after 2",
        [](Manifest& m) { m.founders[2].id = {2}; }},
       {"address of founder 2 must have 1 to 512 bytes; found 0",
        [](Manifest& m) { m.founders[1].address.clear(); }},

@@ -47,8 +47,8 @@ std::optional<Refusal> Core::CheckSafety() const {
             "membership; start it with --unsafe-static-membership, or use "
             "another directory"
           : "the data directory was not made with --unsafe-static-membership, "
-            "and a safe one is never used so; leave that flag out, or use an "
-            "empty directory";
+            "and a safe directory cannot be used with it; leave that flag out, "
+            "or use an empty directory";
   return refusal;
 }
 

@@ -41,16 +41,16 @@ absl::StatusOr<SnapshotMeta> MetaOf(const RestorePlan& plan) {
   }
   if (plan.ensemble.IsNone() || plan.parent.IsNone() ||
       plan.ensemble == plan.parent) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "a restored ensemble needs a freshly drawn id and the id of the one "
-        "that the snapshot is of; found ",
-        ToString(plan.ensemble), " and ", ToString(plan.parent)));
+    return absl::InvalidArgumentError(
+        absl::StrCat("a restored ensemble needs a new random id and the id of "
+                     "the ensemble that the snapshot came from; found ",
+                     ToString(plan.ensemble), " and ", ToString(plan.parent)));
   }
   // A leader needs an epoch above it, and room in it.
   if (plan.zxid.IsNone() ||
       plan.zxid.epoch() == std::numeric_limits<consensus::Epoch>::max()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("no ensemble can go on from ", ToString(plan.zxid)));
+    return absl::InvalidArgumentError(absl::StrCat(
+        "no ensemble can continue from zxid ", ToString(plan.zxid)));
   }
   Configuration::Parts parts;
   parts.ensemble = plan.ensemble;

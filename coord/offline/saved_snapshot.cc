@@ -151,7 +151,7 @@ absl::Status SavedSnapshotReader::ReadHeader() {
   const uint64_t checksum = decoder.U64();
   if (decoder.Text(kMagic.size()) != kMagic) {
     return DamagedError(path_, kChecksumBytes,
-                        "it does not begin as a saved snapshot does");
+                        "the file does not begin like a saved snapshot");
   }
   const uint32_t version = decoder.U32();
   const uint32_t meta_bytes = decoder.U32();
@@ -186,7 +186,7 @@ absl::Status SavedSnapshotReader::ReadHeader() {
         path_, *size,
         absl::StrCat("the file has ", *size, " bytes; expected ",
                      offset_ + info_.size_bytes + kFooterBytes,
-                     ": it was cut off or is another one's copy"));
+                     ": it is truncated or is not the original file"));
   }
   end_ = offset_ + info_.size_bytes;
   return absl::OkStatus();
@@ -213,11 +213,11 @@ absl::Status SavedSnapshotReader::CheckFooter() {
   if (!bytes.ok()) return bytes.status();
   Decoder decoder(*bytes);
   if (decoder.Text(kEndMagic.size()) != kEndMagic) {
-    return DamagedError(path_, end_, "the file does not end as it should");
+    return DamagedError(path_, end_, "the footer of the file is invalid");
   }
   if (decoder.U64() != sum_.Value()) {
     return DamagedError(path_, end_,
-                        "the sum over the file is wrong: some of its bytes "
+                        "the checksum of the file is wrong: some of its bytes "
                         "were altered; use another copy");
   }
   return absl::OkStatus();

@@ -38,8 +38,8 @@ absl::Status AsDataLoss(const absl::Status& status, absl::string_view what) {
   }
   return absl::DataLossError(
       absl::StrCat(message,
-                   "; its checksum is right, so no such program wrote it; "
-                   "repair this member from its peers"));
+                   "; its checksum is right, so this version of the program "
+                   "did not write it; repair this member from its peers"));
 }
 
 absl::StatusOr<HardState> RecoverHardState(

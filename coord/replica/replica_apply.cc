@@ -340,8 +340,8 @@ void Replica::Impl::RefuseReads(Connection& connection, size_t end,
     // A kind with which clients ask again here. That ends: only another write
     // of theirs, or another snapshot, can overtake the read once more.
     reply.status = Error(ErrorKind::kNoLeader,
-                         "what is read has been overtaken by a later write of "
-                         "the same connection; ask again");
+                         "the read was overtaken by a later write on the same "
+                         "connection; retry it");
   }
 }
 

@@ -194,7 +194,7 @@ void Replica::Impl::OpenSession(Connection& connection) {
   if (const PendingWrites::Write* write = forwarder_.writes().Find(key)) {
     Close(*connections_.Find(write->connection),
           tree::Error(tree::ErrorCode::kSessionMoved, "",
-                      "its client has come again"));
+                      "the client has reconnected"));
   }
   const tree::SessionId opened = opened_.Find(connection.password);
   if (state_->sessions().Has(opened)) {

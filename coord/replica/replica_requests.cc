@@ -70,10 +70,12 @@ void Replica::Impl::Submit(ConnectionId id, ClientRequest request) {
   Enqueue(*connection, std::move(request));
   // One that sends on and on although it is refused gets no more answers.
   if (connection->refused > options_.max_outstanding) {
-    return Close(*connection,
-                 Error(ErrorKind::kOverloaded,
-                       absl::StrCat("more than ", options_.max_outstanding,
-                                    " requests were refused and sent on")));
+    return Close(
+        *connection,
+        Error(ErrorKind::kOverloaded,
+              absl::StrCat(
+                  "more than ", options_.max_outstanding,
+                  " requests were refused, and the client kept sending")));
   }
   TakeInAll(*connection);
   Pump(id);
@@ -93,12 +95,13 @@ void Replica::Impl::Enqueue(Connection& connection, ClientRequest request) {
   if (connection.queue.size() >= options_.max_outstanding ||
       (is_scarce && own_bytes > options_.max_outstanding_bytes &&
        !connection.queue.empty())) {
-    why = absl::StrCat(connection.queue.size(), " requests of ",
-                       connection.queued_bytes,
-                       " bytes of this connection are unanswered; wait");
+    why = absl::StrCat(
+        connection.queue.size(), " requests of ", connection.queued_bytes,
+        " bytes are unanswered on this connection; wait for replies");
   } else if (all_bytes > options_.max_waiting_bytes) {
-    why = absl::StrCat(connections_.queued_bytes(),
-                       " bytes of requests wait at this member; try later");
+    why = absl::StrCat(
+        connections_.queued_bytes(),
+        " bytes of requests are waiting at this member; retry later");
   }
   queued.request.tag = request.tag;
   if (why.empty()) {
@@ -157,7 +160,8 @@ void Replica::Impl::TakeInIdentity(Connection& connection,
 void Replica::Impl::TakeInWrite(Connection& connection, QueuedRequest& queued,
                                 WriteRequest& write) {
   if (!IsForClients(write.body)) {
-    queued.Answer(Failed(Error(ErrorKind::kBadRequest, "not for clients")));
+    queued.Answer(Failed(Error(ErrorKind::kBadRequest,
+                               "clients may not send this type of request")));
     return;
   }
   if (!connection.is_call) {
@@ -192,8 +196,8 @@ void Replica::Impl::TakeInSessionWrite(Connection& connection,
   if (id <= 0 || !tree::IsValidAck(id, write.acked_through)) {
     queued.Answer(Failed(
         Error(ErrorKind::kBadRequest,
-              absl::StrCat("writes of a session have numbers from 1 on, and "
-                           "acknowledge lower ones; found ",
+              absl::StrCat("a write in a session needs a request_id of at "
+                           "least 1 and a lower acked_through; found ",
                            id, " and ", write.acked_through))));
     return;
   }
@@ -347,9 +351,10 @@ std::optional<Reply> Replica::Impl::AnswerWrite(
   if (!remembered.has_value()) {
     Reply reply = Failed(Error(
         ErrorKind::kBadRequest,
-        absl::StrCat("write ", write.request_id,
-                     " was applied, and its answer is not remembered: it was "
-                     "acknowledged, or too much was not")));
+        absl::StrCat(
+            "write ", write.request_id,
+            " was applied, but its result is no longer stored: the client "
+            "acknowledged it, or left too many results unacknowledged")));
     // Without a zxid its number would count as free.
     reply.zxid = state_->applied();
     return reply;
@@ -360,7 +365,8 @@ std::optional<Reply> Replica::Impl::AnswerWrite(
 Reply Replica::Impl::AnswerRead(Connection& connection,
                                 const ReadRequest& read) {
   if (NeedsSession(read.query) && connection.is_call) {
-    return Failed(Error(ErrorKind::kBadRequest, "needs a session"));
+    return Failed(
+        Error(ErrorKind::kBadRequest, "this request needs a session"));
   }
   if (WantsWatch(read.query)) {
     const absl::Status capacity = watch_dispatcher_.CheckCapacity();
@@ -368,7 +374,7 @@ Reply Replica::Impl::AnswerRead(Connection& connection,
   }
   if (outbox_.client_bytes_in_turn() > options_.max_told_bytes) {
     return NotTaken(Error(ErrorKind::kOverloaded,
-                          "too much is read at this member; try later"));
+                          "this member is overloaded with reads; retry later"));
   }
   Answer answer = AnswerQuery(*state_, connection.identities,
                               connection.session, read.query);
@@ -387,7 +393,8 @@ Reply Replica::Impl::AnswerRead(Connection& connection,
 Reply Replica::Impl::AnswerAddWatch(Connection& connection,
                                     const AddWatch& add) {
   if (connection.is_call) {
-    return Failed(Error(ErrorKind::kBadRequest, "needs a session"));
+    return Failed(
+        Error(ErrorKind::kBadRequest, "this request needs a session"));
   }
   const absl::Status path = tree::ValidatePath(add.path);
   if (!path.ok()) return Failed(path);
@@ -402,7 +409,8 @@ Reply Replica::Impl::AnswerAddWatch(Connection& connection,
 Reply Replica::Impl::AnswerRemoveWatch(Connection& connection,
                                        const RemoveWatch& remove) {
   if (connection.is_call) {
-    return Failed(Error(ErrorKind::kBadRequest, "needs a session"));
+    return Failed(
+        Error(ErrorKind::kBadRequest, "this request needs a session"));
   }
   Reply reply;
   reply.zxid = state_->applied();
@@ -422,7 +430,8 @@ Reply Replica::Impl::AnswerPing() const {
       LeaderlessMs() <= kSilentHeartbeats * options_.core.heartbeat_ms;
   if (!in_touch) {
     return NotTaken(Error(ErrorKind::kNoLeader,
-                          "no leader hears that the session is alive"));
+                          "the session cannot be kept alive: this member has "
+                          "no contact with a leader"));
   }
   Reply reply;
   reply.zxid = state_->applied();
@@ -517,10 +526,10 @@ void Replica::Impl::RefuseSessionWrite(Connection& connection,
     }
     forwarder_.writes().Take({connection.session, write->request_id, ""});
     reply.not_taken = true;
-    reply.status =
-        Error(ErrorKind::kOutOfOrder,
-              absl::StrCat("write ", request_id,
-                           " was not taken; send all unanswered ones again"));
+    reply.status = Error(
+        ErrorKind::kOutOfOrder,
+        absl::StrCat("write ", request_id,
+                     " was not accepted; send all unanswered ones again"));
   }
   connection.refused_through =
       std::max(connection.refused_through, connection.last_forwarded);

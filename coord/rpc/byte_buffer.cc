@@ -27,7 +27,7 @@ absl::Status ParseBuffer(grpc::ByteBuffer& buffer,
   if (parsed) return absl::OkStatus();
   return MalformedError(absl::StrCat("expected a ", proto.GetTypeName(),
                                      " with valid UTF-8 in its strings; found ",
-                                     bytes, " bytes that are none"));
+                                     bytes, " bytes that do not parse as one"));
 }
 
 absl::Status SerializeToBuffer(const google::protobuf::MessageLite& proto,

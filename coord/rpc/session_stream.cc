@@ -108,10 +108,9 @@ absl::Status SessionStream::Translate(v1::ClientFrame& frame, Work& work) {
     greeted = connected_;
   }
   if (frame.has_hello() == greeted) {
-    return MalformedError(greeted
-                              ? "only the first frame of a stream has a hello"
-                              : "the first frame of a stream has a hello; "
-                                "found none");
+    return MalformedError(
+        greeted ? "only the first frame of a stream may have a hello"
+                : "the first frame of a stream must have a hello; found none");
   }
   if (frame.requests_size() > kMaxFrameRequests) {
     return MalformedError(absl::StrCat("a frame has at most ",
@@ -223,11 +222,11 @@ void SessionStream::KeepOverloaded() {
   const size_t unsent = kept_bytes_ + writing_bytes_;
   kept_.clear();
   kept_bytes_ = 0;
-  KeepGoodbye(replica::Error(
-      replica::ErrorKind::kOverloaded,
-      absl::StrCat(unsent,
-                   " bytes wait for this client to read them: too many; read "
-                   "faster")));
+  KeepGoodbye(
+      replica::Error(replica::ErrorKind::kOverloaded,
+                     absl::StrCat(unsent,
+                                  " bytes are waiting for this client, which "
+                                  "exceeds the limit; read replies faster")));
 }
 
 void SessionStream::CountUnsent() {
@@ -363,9 +362,8 @@ void SessionStream::CheckGreeted() {
     absl::MutexLock lock(&mutex_);
     if (connected_) return;
   }
-  End(MalformedError(
-      absl::StrCat("a client says hello at once; this one has not within ",
-                   context_->options.hello_timeout_ms, " ms")));
+  End(MalformedError(absl::StrCat("the client did not send its hello within ",
+                                  context_->options.hello_timeout_ms, " ms")));
 }
 
 void SessionStream::Break() {

@@ -48,18 +48,18 @@ absl::StatusOr<HostPort> ParseHostPort(absl::string_view text) {
   if (host.empty()) return Bad(text, "no host");
   if (host.size() > kMaxHostBytes) return Bad(text, "the host is too long");
   if (bracketed && host.find(':') == absl::string_view::npos) {
-    return Bad(text, "only an IPv6 address stands in brackets");
+    return Bad(text, "only an IPv6 address may be in brackets");
   }
   for (const char byte : host) {
     if (!IsHostByte(byte, bracketed)) {
-      return Bad(text, "the host has a character that no host has");
+      return Bad(text, "the host contains an invalid character");
     }
   }
   uint32_t number = 0;
   // Digits only: SimpleAtoi would allow signs and blanks.
   if (port.find_first_not_of("0123456789") != absl::string_view::npos ||
       !absl::SimpleAtoi(port, &number) || number > UINT16_MAX) {
-    return Bad(text, "the port is no number from 0 to 65535");
+    return Bad(text, "the port is not a number from 0 to 65535");
   }
   return HostPort{std::string(host), static_cast<uint16_t>(number)};
 }

@@ -153,13 +153,14 @@ absl::string_view Name(StorageErrorKind kind) {
 absl::string_view Advice(StorageErrorKind kind) {
   switch (kind) {
     case StorageErrorKind::kIo:
-      return "look at the system's log for the disk, then restart the member";
+      return "check the system log for disk errors, then restart the member";
     case StorageErrorKind::kDiskFull:
-      return "make room";
+      return "free disk space";
     case StorageErrorKind::kDamaged:
       return "keep a copy, then replace this member: its peers hold the data";
     case StorageErrorKind::kCopied:
-      return "a copied disk is another member: empty it and let it join anew";
+      return "a copied disk counts as another member: empty it and join under "
+             "a new id";
     case StorageErrorKind::kForeign:
       return "point the member at its own directory";
     case StorageErrorKind::kLocked:

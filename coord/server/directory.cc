@@ -45,15 +45,15 @@ bool HasOrder(const consensus::Options& core) {
 absl::Status CheckMayFormat(storage::FileSystem& files,
                             const Settings& settings) {
   if (settings.id.IsNone()) {
-    return Refuse(absl::StrCat(settings.directory,
-                               ": the directory was never used; say which "
-                               "member it is for: --id N"));
-  }
-  if (!HasOrder(settings.replica.core)) {
     return Refuse(absl::StrCat(
         settings.directory,
-        ": the directory was never used; found an ensemble with --founders, or "
-        "ask one for admission with --join"));
+        ": the directory was never used; give the member's id with --id N"));
+  }
+  if (!HasOrder(settings.replica.core)) {
+    return Refuse(
+        absl::StrCat(settings.directory,
+                     ": the directory was never used; create an ensemble with "
+                     "--founders, or join one with --join"));
   }
   absl::StatusOr<std::vector<std::string>> names =
       files.List(settings.directory);
@@ -83,10 +83,9 @@ absl::Status CheckOrder(const Settings& settings, const OpenedStorage& opened) {
       HasOrder(settings.replica.core)) {
     return absl::OkStatus();
   }
-  return Refuse(absl::StrCat(
-      settings.directory,
-      ": the member belongs to no ensemble yet; found one with --founders, or "
-      "ask one for admission with --join"));
+  return Refuse(absl::StrCat(settings.directory,
+                             ": the member belongs to no ensemble yet; create "
+                             "one with --founders, or join one with --join"));
 }
 
 void LogRecovered(const storage::RecoveredState& state, Logger& logger) {
@@ -104,11 +103,11 @@ void LogRecovered(const storage::RecoveredState& state, Logger& logger) {
               {"last_zxid", ToString(last)},
               {"snapshot", snapshot}});
   if (state.cut_bytes != 0) {
-    logger.Log(LogLevel::kWarn, "cut a torn tail, as a crash leaves it",
+    logger.Log(LogLevel::kWarn, "cut a torn tail that a crash left in the log",
                {{"bytes", state.cut_bytes}});
   }
   for (const std::string& name : state.removed_files) {
-    logger.Log(LogLevel::kInfo, "removed what a crash had left under way",
+    logger.Log(LogLevel::kInfo, "removed an incomplete file left by a crash",
                {{"file", name}});
   }
 }
@@ -167,7 +166,7 @@ std::string Explain(const absl::Status& status, const Settings& settings) {
              absl::IsPermissionDenied(status)) {
     advice = "let the user that runs coordd write there, or correct --dir";
   } else if (kind == StorageErrorKind::kDiskFull) {
-    advice = "make room, then start the member again";
+    advice = "free disk space, then start the member again";
   } else if (kind != StorageErrorKind::kNone) {
     advice = Advice(kind);
   }

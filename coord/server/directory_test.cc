@@ -31,7 +31,7 @@ TEST(DirectoryTest, WhoCannotStartForWantOfRoomIsStartedAgain) {
   const absl::Status status = OpenDirectory(files, settings, logger).status();
   ASSERT_TRUE(storage::IsDiskFull(status)) << status;
   EXPECT_THAT(Explain(status, settings),
-              EndsWith("; make room, then start the member again"));
+              EndsWith("; free disk space, then start the member again"));
 }
 
 }  // namespace

@@ -75,7 +75,7 @@ void EventLog::WriteOne(const Event& event) {
                   {{"version", event.number}});
       return;
     case EventKind::kConfigurationTakenBack:
-      logger_.Log(LogLevel::kWarn, "configuration taken back",
+      logger_.Log(LogLevel::kWarn, "configuration rolled back",
                   {{"version", event.number}});
       return;
     case EventKind::kSyncDiff:
@@ -95,9 +95,9 @@ void EventLog::WriteOne(const Event& event) {
                   {{"version", event.number}});
       return;
     case EventKind::kAutoPromote:
-      return WriteAutomatic(event, "promoting a learner by itself");
+      return WriteAutomatic(event, "promoting a learner automatically");
     case EventKind::kAutoRemove:
-      return WriteAutomatic(event, "removing a dead voter by itself");
+      return WriteAutomatic(event, "removing a dead voter automatically");
     case EventKind::kFounded:
       logger_.Log(LogLevel::kInfo, "ensemble founded");
       return;

@@ -159,8 +159,8 @@ void Member::WarnOfAddress(const consensus::Core& core) {
               {{"configured", self->address},
                {"advertised", core.options().address},
                {"advice",
-                "peers dial the configured one; an address changes "
-                "only with the member"}});
+                "peers connect to the configured address; to change an "
+                "address, replace the member"}});
 }
 
 absl::Status Member::StartServer() {
@@ -205,7 +205,8 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
     logger_.Log(LogLevel::kInfo, serving ? "serving" : "not serving");
   };
   outlets.paused = [this](int64_t ms) {
-    logger_.Log(LogLevel::kWarn, "was paused, or the machine is overloaded",
+    logger_.Log(LogLevel::kWarn,
+                "the process was paused, or the machine is overloaded",
                 {{"ms", ms}});
   };
   outlets.joining = [this] {
@@ -250,7 +251,7 @@ void Member::Stop() {
   if (replica_ != nullptr) replica_->Stop();
   if (disk_ != nullptr) {
     if (absl::Status s = disk_->Stop(); !s.ok()) {
-      logger_.Log(LogLevel::kWarn, "log not settled",
+      logger_.Log(LogLevel::kWarn, "the log was not closed cleanly",
                   {{"why", std::string(s.message())}});
     }
   }

@@ -96,37 +96,56 @@ class Page {
 };
 
 void AddMember(const ReplicaFacts& facts, Page& page) {
-  page.Gauge("quorate_member_info", "Who this is; always 1.", 1,
+  page.Gauge("quorate_member_info",
+             "The labels identify this member; the value is always 1.", 1,
              {{"ensemble", ToString(facts.ensemble)},
               {"member", ToString(facts.key.id)},
               {"incarnation", ToString(facts.key.incarnation)},
               {"version", kVersion}});
   for (const char* role : {"joining", "founding", "learner", "follower",
                            "candidate", "leader", "stopped"}) {
-    page.Gauge("quorate_role", "1 for the role of this member.",
+    page.Gauge("quorate_role",
+               "The value is 1 for the current role of this member, and 0 for "
+               "the other roles.",
                facts.role == role ? 1 : 0, {{"role", role}});
   }
-  page.Gauge("quorate_serving", "Whether clients are served.",
+  page.Gauge("quorate_serving",
+             "The value is 1 if this member serves clients, and 0 otherwise.",
              facts.serving ? 1 : 0);
   page.Gauge("quorate_unsafe_static_membership",
-             "1: UNSAFE, runs with --unsafe-static-membership.",
+             "The value is 1 if this member runs with "
+             "--unsafe-static-membership, which is UNSAFE, and 0 otherwise.",
              facts.unsafe ? 1 : 0);
-  page.Gauge("quorate_leader_id", "The leader's id; 0: not known.",
+  page.Gauge("quorate_leader_id",
+             "This is the member id of the leader, or 0 if no leader is known.",
              facts.leader.value);
-  page.Gauge("quorate_epoch", "Newest epoch that was accepted.", facts.epoch);
-  page.Gauge("quorate_configuration_version", "Newest configuration.",
+  page.Gauge("quorate_epoch",
+             "This is the newest epoch that this member has accepted.",
+             facts.epoch);
+  page.Gauge("quorate_configuration_version",
+             "This is the version of this member's newest configuration.",
              facts.configuration_version);
-  page.Gauge("quorate_configuration_joint", "Whether it is joint.",
-             facts.joint ? 1 : 0);
-  page.Gauge("quorate_members", "Members of the configuration.", facts.voters,
-             {{"kind", "voter"}});
-  page.Gauge("quorate_members", "Members of the configuration.", facts.learners,
-             {{"kind", "learner"}});
-  page.Gauge("quorate_disk_full", "Whether writes are refused for it.",
+  page.Gauge(
+      "quorate_configuration_joint",
+      "The value is 1 if the newest configuration is joint, and 0 otherwise.",
+      facts.joint ? 1 : 0);
+  page.Gauge(
+      "quorate_members",
+      "This is the number of members in the newest configuration, by kind.",
+      facts.voters, {{"kind", "voter"}});
+  page.Gauge(
+      "quorate_members",
+      "This is the number of members in the newest configuration, by kind.",
+      facts.learners, {{"kind", "learner"}});
+  page.Gauge("quorate_disk_full",
+             "The value is 1 if this member refuses writes because its disk is "
+             "full, and 0 otherwise.",
              facts.disk_full ? 1 : 0);
   for (size_t rule = 1; rule < facts.refusals.size(); ++rule) {
     page.Counter(
-        "quorate_refusals_total", "Messages and changes refused, by rule.",
+        "quorate_refusals_total",
+        "This is the number of messages and membership changes that this "
+        "member has refused, by rule.",
         facts.refusals[rule],
         {{"rule", std::to_string(rule)},
          {"name", std::string(RuleName(static_cast<consensus::Rule>(rule)))}});
@@ -144,48 +163,78 @@ void AddPositions(const ReplicaFacts& facts, Page& page) {
                     {"applied", facts.applied},
                     {"snapshot", facts.snapshot}};
   for (const auto& position : kPositions) {
-    page.Gauge("quorate_zxid_epoch", "Where the log stands: epoch.",
-               position.zxid.epoch(), {{"position", position.name}});
+    page.Gauge(
+        "quorate_zxid_epoch",
+        "This is the epoch of the zxid at each position in this member's log.",
+        position.zxid.epoch(), {{"position", position.name}});
   }
   for (const auto& position : kPositions) {
-    page.Gauge("quorate_zxid_counter", "Where the log stands: counter.",
+    page.Gauge("quorate_zxid_counter",
+               "This is the counter of the zxid at each position in this "
+               "member's log.",
                position.zxid.counter(), {{"position", position.name}});
   }
 }
 
 void AddCounters(const replica::Counters& counters, Page& page) {
-  page.Counter("quorate_txns_applied_total", "Txns applied.", counters.txns);
+  page.Counter(
+      "quorate_txns_applied_total",
+      "This is the number of transactions that this member has applied.",
+      counters.txns);
   page.Counter("quorate_writes_total",
-               "Txns applied for clients of this member.", counters.writes);
-  page.Counter("quorate_reads_total", "Reads answered.",
-               counters.reads_linearizable, {{"kind", "linearizable"}});
-  page.Counter("quorate_reads_total", "Reads answered.", counters.reads_local,
-               {{"kind", "local"}});
-  page.Counter("quorate_watch_events_total", "Watch events sent.",
+               "This is the number of transactions that this member has "
+               "applied for its own clients.",
+               counters.writes);
+  page.Counter(
+      "quorate_reads_total",
+      "This is the number of reads that this member has answered, by kind.",
+      counters.reads_linearizable, {{"kind", "linearizable"}});
+  page.Counter(
+      "quorate_reads_total",
+      "This is the number of reads that this member has answered, by kind.",
+      counters.reads_local, {{"kind", "local"}});
+  page.Counter("quorate_watch_events_total",
+               "This is the number of watch events that this member has sent.",
                counters.watch_events);
   page.Counter("quorate_not_taken_total",
-               "Requests that clients were asked to send again.",
+               "This is the number of requests that this member has asked "
+               "clients to send again.",
                counters.not_taken);
-  page.Counter("quorate_duplicates_total", "Writes recognised as sent before.",
-               counters.duplicates);
+  page.Counter(
+      "quorate_duplicates_total",
+      "This is the number of writes that were recognised as duplicates.",
+      counters.duplicates);
   page.Counter("quorate_sessions_expired_total",
-               "Sessions that this member has expired as the leader.",
+               "This is the number of sessions that this member has expired as "
+               "the leader.",
                counters.sessions_expired);
-  page.Counter("quorate_snapshots_total", "Snapshots.",
+  page.Counter("quorate_snapshots_total",
+               "This is the number of snapshots at this member, by outcome.",
                counters.snapshots_taken, {{"what", "taken"}});
-  page.Counter("quorate_snapshots_total", "Snapshots.",
+  page.Counter("quorate_snapshots_total",
+               "This is the number of snapshots at this member, by outcome.",
                counters.snapshots_installed, {{"what", "installed"}});
-  page.Counter("quorate_snapshots_total", "Snapshots.",
+  page.Counter("quorate_snapshots_total",
+               "This is the number of snapshots at this member, by outcome.",
                counters.snapshots_failed, {{"what", "failed"}});
-  page.Gauge("quorate_connections", "Clients connected here.",
+  page.Gauge("quorate_connections",
+             "This is the number of client connections to this member.",
              counters.connections);
-  page.Gauge("quorate_sessions", "Sessions of the ensemble.",
+  page.Gauge("quorate_sessions",
+             "This is the number of open sessions in the ensemble.",
              counters.sessions);
-  page.Gauge("quorate_watches", "Watches at this member.", counters.watches);
-  page.Gauge("quorate_znodes", "Znodes.", counters.znodes);
-  page.Gauge("quorate_waiting_requests", "Requests that are unanswered.",
+  page.Gauge("quorate_watches",
+             "This is the number of watches set at this member.",
+             counters.watches);
+  page.Gauge("quorate_znodes", "This is the number of znodes in the tree.",
+             counters.znodes);
+  page.Gauge("quorate_waiting_requests",
+             "This is the number of client requests that this member has not "
+             "answered yet.",
              counters.waiting_requests);
-  page.Gauge("quorate_waiting_bytes", "Bytes of them.", counters.waiting_bytes);
+  page.Gauge("quorate_waiting_bytes",
+             "This is the size of the unanswered client requests, in bytes.",
+             counters.waiting_bytes);
 }
 
 void AddEvents(const EventLog& events, Page& page) {
@@ -204,8 +253,10 @@ void AddEvents(const EventLog& events, Page& page) {
                 {"sync_trunc", EventKind::kSyncTrunc},
                 {"sync_snapshot", EventKind::kSyncSnapshot}};
   for (const auto& kind : kKinds) {
-    page.Counter("quorate_consensus_events_total", "News of consensus.",
-                 events.count(kind.kind), {{"event", kind.name}});
+    page.Counter(
+        "quorate_consensus_events_total",
+        "This is the number of consensus events at this member, by event.",
+        events.count(kind.kind), {{"event", kind.name}});
   }
 }
 
@@ -220,39 +271,58 @@ void AddTimings(const Timings& timings, Page& page) {
                  {"quorum", &timings.quorum_us}};
   for (const auto& stage : kStages) {
     page.Add("quorate_stage_seconds",
-             "Time by stage. queue: a work waits for the replica's thread; "
-             "turn: one turn of it; apply: that part of a turn in which "
-             "committed txns are applied and answered; log: a batch until "
-             "it is durable; quorum: a leader's proposals until committed.",
+             "This is the time spent in each stage, in seconds. The stages are "
+             "queue (a task waits for the replica thread), turn (one iteration "
+             "of that thread), apply (the part of a turn that applies and "
+             "answers committed transactions), log (a batch becomes durable) "
+             "and quorum (the leader's proposals are committed).",
              *stage.histogram, kSecondsPerUs, {{"stage", stage.stage}});
   }
-  page.Add("quorate_fsync_seconds", "Writing a group of batches to the log.",
+  page.Add("quorate_fsync_seconds",
+           "This is the time to write and sync a group of batches to the log, "
+           "in seconds.",
            timings.fsync_us, kSecondsPerUs);
-  page.Add("quorate_group_batches", "Batches that one sync made durable.",
+  page.Add("quorate_group_batches",
+           "This is the number of batches that one sync made durable.",
            timings.group_batches, 1);
-  page.Add("quorate_turn_works", "Works of one turn of the replica's thread.",
-           timings.turn_works, 1);
-  page.Add("quorate_snapshot_seconds", "Taking a snapshot of its own.",
-           timings.snapshot_us, kSecondsPerUs);
+  page.Add(
+      "quorate_turn_works",
+      "This is the number of tasks in one iteration of the replica thread.",
+      timings.turn_works, 1);
+  page.Add(
+      "quorate_snapshot_seconds",
+      "This is the time that this member needs to take a snapshot, in seconds.",
+      timings.snapshot_us, kSecondsPerUs);
 }
 
 void AddServer(const rpc::ServerStats& stats, Page& page) {
-  page.Counter("quorate_frames_total", "Frames of client streams.",
+  page.Counter("quorate_frames_total",
+               "This is the number of frames on client streams, by direction.",
                stats.frames_in, {{"direction", "in"}});
-  page.Counter("quorate_frames_total", "Frames of client streams.",
+  page.Counter("quorate_frames_total",
+               "This is the number of frames on client streams, by direction.",
                stats.frames_out, {{"direction", "out"}});
-  page.Gauge("quorate_streams", "Client streams that are open.",
+  page.Gauge("quorate_streams", "This is the number of open client streams.",
              stats.sessions_open);
-  page.Counter("quorate_calls_total", "Calls without a session.", stats.calls);
-  page.Counter("quorate_malformed_total",
-               "Messages that could not be understood.", stats.malformed);
-  page.Counter("quorate_peer_batches_total", "Batches between members.",
+  page.Counter("quorate_calls_total",
+               "This is the number of client calls made without a session.",
+               stats.calls);
+  page.Counter(
+      "quorate_malformed_total",
+      "This is the number of malformed messages that this member has received.",
+      stats.malformed);
+  page.Counter("quorate_peer_batches_total",
+               "This is the number of message batches exchanged with other "
+               "members, by direction.",
                stats.peer_batches_in, {{"direction", "in"}});
-  page.Counter("quorate_peer_batches_total", "Batches between members.",
+  page.Counter("quorate_peer_batches_total",
+               "This is the number of message batches exchanged with other "
+               "members, by direction.",
                stats.peer_batches_out, {{"direction", "out"}});
-  page.Counter("quorate_peer_dropped_total",
-               "Messages to members that could not be sent.",
-               stats.peer_dropped);
+  page.Counter(
+      "quorate_peer_dropped_total",
+      "This is the number of messages to other members that could not be sent.",
+      stats.peer_dropped);
 }
 
 }  // namespace
@@ -260,8 +330,8 @@ void AddServer(const rpc::ServerStats& stats, Page& page) {
 std::string RenderMetrics(const MetricsInput& input) {
   Page page;
   page.Gauge("quorate_up",
-             "Whether the replica's thread answers; without it, much of the "
-             "rest is missing.",
+             "The value is 1 if the replica thread responds, and 0 otherwise. "
+             "While it is 0, many other metrics are missing.",
              input.replica ? 1 : 0);
   if (input.replica) {
     AddMember(*input.replica, page);
@@ -272,15 +342,21 @@ std::string RenderMetrics(const MetricsInput& input) {
   AddTimings(*input.timings, page);
   if (input.server) AddServer(*input.server, page);
   if (input.disk_free_bytes) {
-    page.Gauge("quorate_disk_free_bytes", "Room where the data directory is.",
+    page.Gauge("quorate_disk_free_bytes",
+               "This is the free space on the file system of the data "
+               "directory, in bytes.",
                *input.disk_free_bytes);
   }
-  page.Gauge("process_resident_memory_bytes", "Memory in use.",
+  page.Gauge("process_resident_memory_bytes",
+             "This is the resident memory of the process, in bytes.",
              input.process.resident_bytes);
-  page.Counter("process_cpu_seconds_total", "Time of all processors.",
+  page.Counter("process_cpu_seconds_total",
+               "This is the CPU time that the process has used, in seconds.",
                input.process.cpu_seconds);
-  page.Gauge("process_open_fds", "Files and sockets that are open.",
-             input.process.open_files);
+  page.Gauge(
+      "process_open_fds",
+      "This is the number of file descriptors that the process has open.",
+      input.process.open_files);
   return page.Render();
 }
 

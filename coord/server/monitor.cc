@@ -96,12 +96,12 @@ HttpAnswer Monitor::Ready() {
         absl::StrCat("stopped: ", facts->stop_reason.message(), Mark(*facts)));
   }
   if (!facts->serving) {
-    return NotReady(absl::StrCat("not serving: ", facts->role,
-                                 facts->leader.IsNone()
-                                     ? ", no leader known"
-                                     : ", loading, or its leader does "
-                                       "not hear it",
-                                 Mark(*facts)));
+    return NotReady(absl::StrCat(
+        "not serving: ", facts->role,
+        facts->leader.IsNone()
+            ? ", no leader known"
+            : ", loading a snapshot or out of contact with its leader",
+        Mark(*facts)));
   }
   return {200, absl::StrCat("serving", Mark(*facts), "\n")};
 }

@@ -66,13 +66,12 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
     case Rule::kOneTruth:
       return absl::StrCat("coordd --dir ", facts.directory, " --listen ",
                           facts.listen_address,
-                          " (without --founders; who belongs: quorate member "
-                          "list --endpoints ",
+                          " (without --founders; to see the members: quorate "
+                          "member list --endpoints ",
                           peers, ")");
     case Rule::kUnanimousBootstrap:
       return absl::StrCat(
-          "if this list of founders is the right one, on which all agree: rm "
-          "-r ",
+          "if this list of founders is correct and all founders use it: rm -r ",
           facts.directory, " and start again");
     default:
       return "";

@@ -132,7 +132,7 @@ absl::Status LogReader::JudgeEnd(std::optional<uint64_t> frame_sectors) {
               "expected a valid sector or an unused one after the last "
               "whole frame, which ends at byte ",
               end_.sector * kSectorBytes,
-              "; found neither, so this is no torn write"));
+              "; found neither, so this is not a torn write"));
     }
     end_.torn_sectors = length;
   }

@@ -115,10 +115,10 @@ absl::Status Replay::Segment(uint64_t number, bool is_last) {
   log_.segments.back().end = reader->end();
   log_.segments.back().last = log_.last();
   if (reader->end().sealed && is_last) {
-    return DamagedError(JoinPath(directory_, SegmentName(number + 1)), 0,
-                        absl::StrCat("the segment is missing: the log goes on "
-                                     "in it after ",
-                                     path));
+    return DamagedError(
+        JoinPath(directory_, SegmentName(number + 1)), 0,
+        absl::StrCat("the segment is missing: the log continues in it after ",
+                     path));
   }
   return absl::OkStatus();
 }

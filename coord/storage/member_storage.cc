@@ -50,9 +50,9 @@ absl::Status CheckNothingIsThere(FileSystem& files,
     in_use = in_use || !is_new;
   }
   if (!in_use) return absl::OkStatus();
-  return DamagedError(JoinPath(directory, kStateName), 0,
-                      "the hard state is missing, but the log or a snapshot "
-                      "is there");
+  return DamagedError(
+      JoinPath(directory, kStateName), 0,
+      "the hard state is missing, but the log or a snapshot exists");
 }
 
 absl::Status RemoveSegments(FileSystem& files, absl::string_view directory) {
@@ -78,7 +78,7 @@ absl::Status MemberStorage::Format(FileSystem& files,
   const absl::Status found = ReadHardState(files, directory).status();
   if (found.ok()) {
     return MakeStorageError(StorageErrorKind::kUsed, directory, 0,
-                            "a member's directory already");
+                            "the directory already belongs to a member");
   }
   if (StorageErrorOf(found).kind != StorageErrorKind::kUnused) return found;
   absl::Status s = CheckNothingIsThere(files, directory);
@@ -306,9 +306,10 @@ absl::Status MemberStorage::DoCheckSnapshot(const SnapshotWriter& writer) {
   if (absl::Status s = DoSync(); !s.ok()) return s;
   const Zxid zxid = writer.info().zxid;
   if (zxid > log_->last() || zxid < log_->base()) {
-    return MisuseError(absl::StrCat(
-        "the snapshot at ", ToString(zxid), " is not of this log, which has ",
-        ToString(log_->base()), " to ", ToString(log_->last())));
+    return MisuseError(absl::StrCat("the snapshot at ", ToString(zxid),
+                                    " is outside this log, which covers ",
+                                    ToString(log_->base()), " to ",
+                                    ToString(log_->last())));
   }
   return snapshots_->CheckFinished(writer);
 }

@@ -132,7 +132,7 @@ absl::Status SnapshotReader::Verify(absl::FunctionRef<void()> between) {
   chain = ChainChecksum(chain, MetaChecksum(info_.meta, key_));
   if (chain == footer_.chain) return absl::OkStatus();
   return DamagedError(path_, footer_.FileBytes() - kSnapshotFooterBytes,
-                      "the footer is not that of these blocks");
+                      "the footer does not match the blocks");
 }
 
 }  // namespace quorate::storage

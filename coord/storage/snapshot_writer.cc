@@ -127,8 +127,8 @@ absl::Status SnapshotWriter::Finish(absl::string_view meta) {
   if (absl::Status s = Note((*reader)->Verify(between_)); !s.ok()) return s;
   if ((*reader)->info().size_bytes != info_.size_bytes ||
       (*reader)->info().meta != meta) {
-    return Note(
-        DamagedError(path_, 0, "what was read is not what was written"));
+    return Note(DamagedError(
+        path_, 0, "the data read back differs from the data written"));
   }
   info_.meta = std::string(meta);
   finished_ = true;

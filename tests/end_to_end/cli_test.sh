@@ -119,7 +119,7 @@ expect 2 "FILE is required" snapshot save
 expect 5 "already exists" snapshot save "${SCRATCH}/multi" \
   --endpoints "${NOBODY}"
 expect 5 "none" snapshot inspect "${SCRATCH}/none"
-expect 5 "does not begin as a saved snapshot" snapshot inspect "${QUORATE}"
+expect 5 "does not begin like a saved snapshot" snapshot inspect "${QUORATE}"
 expect 2 "--address" snapshot restore "${SCRATCH}/multi" "${SCRATCH}/new"
 expect 5 "" snapshot restore "${SCRATCH}/multi" "${SCRATCH}/new" \
   --address "${NOBODY}"

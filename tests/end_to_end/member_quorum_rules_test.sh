@@ -77,7 +77,7 @@ done
 await 0 "UNKNOWN" member change-state 99
 expect 0 "{1 2 3} learners {4}" member list
 quorate cluster restart "${leader}" > /dev/null
-await_line "${dir}/member-${leader}/log" "configuration taken back"
+await_line "${dir}/member-${leader}/log" "configuration rolled back"
 # With both majorities there it is made.
 expect 0 "{1 2 3 4}" member promote 4 --retry-for 120s --change-id 99
 expect 0 "DONE" member change-state 99

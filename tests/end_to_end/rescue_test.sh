@@ -109,7 +109,7 @@ wait "${old_pids[@]}" || true
 
 # --- Newcomers take their places -------------------------------------------------
 # Whoever is quicker with the second command than the newcomer waits for it.
-expect 1 "which is no member" member promote 4
+expect 1 "which is not a member" member promote 4
 quorate member promote 4 --retry-for 120s > "${SCRATCH}/promoted" 2>&1 &
 promoter=$!
 await_text "${SCRATCH}/promoted" "waiting for the new member to join"

@@ -108,7 +108,7 @@ for length in 0 8 56 $((size / 2)) $((size - 1)); do
   if [[ -e "${SCRATCH}/c/cluster.json" ]]; then fail "a cluster of a damaged file"; fi
 done
 cat "${file}" "${file}" > "${damaged}"
-expect 5 "another one's copy" snapshot inspect "${damaged}"
+expect 5 "not the original file" snapshot inspect "${damaged}"
 for used in "${dir}/member-1/data" "${dir}"; do
   expect 5 "not empty" snapshot restore "${file}" "${used}" --address 127.0.0.1:1
 done

@@ -70,7 +70,8 @@ absl::Status Lock::Release() {
       });
   if (!left) {
     return absl::DeadlineExceededError(
-        "nobody has confirmed that the lock is free; it will be");
+        "the release of the lock was not confirmed in time; the lock will "
+        "still be released");
   }
   return left->status();
 }

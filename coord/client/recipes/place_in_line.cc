@@ -42,9 +42,9 @@ std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
       ErrorInfo info;
       info.kind = "SessionExpired";
       info.zookeeper_code = -112;
-      alive->Fail(MakeError(absl::StatusCode::kFailedPrecondition,
-                            "the session is over, and the place with it",
-                            info));
+      alive->Fail(MakeError(
+          absl::StatusCode::kFailedPrecondition,
+          "the session has ended, so its place in the queue is lost", info));
     }
   });
   bool over = false;
@@ -163,7 +163,7 @@ void PlaceInLine::OnLook(uint64_t look, absl::StatusOr<ReadResult> result) {
     Grant();
   } else if (options_.fail_if_blocked) {
     Fail(absl::UnavailableError(absl::StrCat(
-        ChildPath(options_.directory, *blocker), " stands before it")));
+        ChildPath(options_.directory, *blocker), " is ahead of it")));
   } else {
     WaitFor(look, *blocker);
   }

@@ -72,7 +72,7 @@ absl::Status WaitUntil(Session& session, const std::string& path,
       const int64_t left_ms = until_ms - MonotonicMs();
       if (left_ms <= 0) {
         return absl::DeadlineExceededError(
-            absl::StrCat("waited in vain for a change of ", path));
+            absl::StrCat("timed out waiting for a change of ", path));
       }
       news->told.WaitFor(&news->mutex, left_ms);
     }

@@ -83,7 +83,7 @@ std::string WhyUnfit(const MemberFacts& member, const Limits& limits,
     return absl::StrCat(name, " was last heard ",
                         now_ms - *member.last_heard_ms, " ms ago, at most ",
                         limits.contact_ms,
-                        " are allowed; check that it runs and its network");
+                        " are allowed; check that it is running and reachable");
   }
   if (member.lag_records > limits.max_lag_records) {
     return absl::StrCat(name, " lacks ", member.lag_records,

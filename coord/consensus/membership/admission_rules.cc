@@ -65,7 +65,7 @@ std::optional<Refusal> CheckPromotionDistance(const AdmissionCase& c) {
   Refusal refusal;
   refusal.rule = Rule::kSeasonedMajority;
   refusal.reason = absl::StrCat(
-      "the last promotion, or the start of this leader's reign, was ",
+      "the last promotion, or the start of this leader's epoch, was ",
       passed_ms, " ms ago, at least ", c.limits.promotion_distance_ms,
       " must pass; ask again later");
   refusal.numbers = {{"since_promotion_ms", passed_ms},
@@ -153,11 +153,13 @@ std::optional<Refusal> CheckSeasonedQuorums(const AdmissionCase& c) {
       {"stabilisation_ms", c.limits.stabilisation_ms},
   };
   refusal.reason = absl::StrCat(
-      "of the ", c.resulting_voters.size(), " resulting voters ",
-      refusal.numbers[0].second, " are seasoned and ",
-      Needed(c.resulting_voters), " must be, and of the ", present.size(),
-      " present ones ", refusal.numbers[3].second, " of ", Needed(present),
-      "; let voters prove themselves before others join or leave");
+      "seasoned voters must be a majority: of the ", c.resulting_voters.size(),
+      " resulting voters, ", refusal.numbers[0].second, " are seasoned and ",
+      Needed(c.resulting_voters), " are needed; of the ", present.size(),
+      " current voters, ", refusal.numbers[3].second, " are seasoned and ",
+      Needed(present),
+      " are needed; a voter becomes seasoned by staying in contact with the "
+      "leader for stabilisation_ms");
   if (agrees_ms.has_value()) refusal.retry_after_ms = *agrees_ms - now_ms;
   return refusal;
 }
@@ -243,9 +245,9 @@ std::optional<Refusal> CheckExpectedVersion(const AdmissionCase& c) {
   Refusal refusal;
   refusal.rule = Rule::kExpectedVersion;
   refusal.reason = absl::StrCat(
-      "the change was decided on configuration version ",
+      "the change was based on configuration version ",
       c.change.expected_version, ", but version ", c.present.version(),
-      " is in force; look at that one and decide again");
+      " is in force; review the current configuration before you retry");
   refusal.numbers = {
       {"expected_version", static_cast<int64_t>(c.change.expected_version)},
       {"found_version", static_cast<int64_t>(c.present.version())}};
@@ -268,7 +270,7 @@ std::optional<Refusal> CheckBoundedJoining(const AdmissionCase& c) {
   refusal.rule = Rule::kBoundedJoining;
   refusal.reason = absl::StrCat(
       "there would be ", learners, " learners, at most ", c.limits.max_learners,
-      " may be at once; promote or remove some before others join");
+      " are allowed at once; promote or remove some before others join");
   refusal.numbers = {
       {"learners", learners},
       {"joining", static_cast<int64_t>(c.change.add_learners.size())},
@@ -354,9 +356,9 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
   refusal.reason = absl::StrCat(
       "not counting newcomers, ", refusal.numbers[0].second, " of the ",
       c.resulting_voters.size(), " resulting voters are in contact and ",
-      Needed(c.resulting_voters), " must be, and of the ", present.size(),
-      " present ones ", refusal.numbers[3].second, " of ", Needed(present),
-      "; bring voters that are down back first");
+      Needed(c.resulting_voters), " are needed; of the ", present.size(),
+      " current voters, ", refusal.numbers[3].second, " are in contact and ",
+      Needed(present), " are needed; first restart the voters that are down");
   return refusal;
 }
 
@@ -372,9 +374,10 @@ std::optional<Refusal> CheckCarefulRemoval(const AdmissionCase& c) {
   if (resulting >= floor) return std::nullopt;
   Refusal refusal;
   refusal.rule = Rule::kCarefulRemoval;
-  refusal.reason = absl::StrCat(
-      "the change would leave ", resulting, " voters, and ", floor,
-      " is the floor; promote others first, or replace a voter in one change");
+  refusal.reason =
+      absl::StrCat("the change would leave ", resulting, " voters, and ", floor,
+                   " is the minimum; promote others first, or replace a voter "
+                   "in one change");
   refusal.numbers = {{"resulting_voters", SizeOf(c.resulting_voters)},
                      {"min_voters", floor}};
   return refusal;
@@ -421,12 +424,12 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
   const int64_t remaining_ms = std::max(c.limits.dead_ms - silent_ms,
                                         c.limits.stabilisation_ms - passed_ms);
   if (remaining_ms <= 0) return std::nullopt;
-  refusal.reason = absl::StrCat(
-      "voter ", ToString(id), " has been silent for ", silent_ms, " ms of ",
-      c.limits.dead_ms,
-      ", and the last automatic removal, or the start of "
-      "this leader's reign, was ",
-      passed_ms, " ms ago, at least ", c.limits.stabilisation_ms, " must pass");
+  refusal.reason = absl::StrCat("voter ", ToString(id), " has been silent for ",
+                                silent_ms, " ms of ", c.limits.dead_ms,
+                                ", and the last automatic removal, or the "
+                                "start of this leader's epoch, was ",
+                                passed_ms, " ms ago, at least ",
+                                c.limits.stabilisation_ms, " must pass");
   refusal.retry_after_ms = remaining_ms;
   return refusal;
 }

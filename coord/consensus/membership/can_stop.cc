@@ -44,7 +44,7 @@ Refusal ChangeUnderWay(const AdmissionFacts& facts) {
   return {
       Rule::kOneAtATime,
       absl::StrCat("the change to configuration version ", present.version(),
-                   " is under way; ask again when it is finished"),
+                   " is in progress; ask again when it is finished"),
       {{"version", static_cast<int64_t>(present.version())},
        {"committed", facts.configuration_committed ? 1 : 0},
        {"joint", present.IsJoint() ? 1 : 0}},
@@ -90,7 +90,7 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
     refusal.retry_after_ms = limits.contact_ms;
   } else {
     refusal.reason =
-        absl::StrCat(counted, "; bring voters that are down back first");
+        absl::StrCat(counted, "; first restart the voters that are down");
   }
   return refusal;
 }

@@ -25,9 +25,9 @@ std::optional<Refusal> CheckPin(const ClientPin& pin, EnsembleId ensemble,
   if (!pin.ensemble.IsNone() && pin.ensemble == parent) {
     refusal.reason = absl::StrCat(
         "the client belongs to ensemble ", ToString(pin.ensemble),
-        ", from which the member's, ", ToString(ensemble),
-        ", was rescued or restored; if that one is gone for good, make the "
-        "client forget it, and it follows");
+        ", from which the member's ensemble, ", ToString(ensemble),
+        ", was rescued or restored; if the old ensemble is gone for good, make "
+        "the client forget it, and the client will use the new one");
     return refusal;
   }
   if (!pin.ensemble.IsNone() && pin.ensemble != ensemble) {

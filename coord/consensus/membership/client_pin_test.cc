@@ -40,7 +40,7 @@ TEST(ClientPinTest, ClientsOfTheParentAreToldHowToFollow) {
       CheckPin(pin, kOther, Zxid(9, 9), kOurs);
   ASSERT_TRUE(refusal.has_value()) << "they must not follow by themselves";
   EXPECT_FALSE(refusal->retry_after_ms.has_value());
-  EXPECT_NE(refusal->reason.find("it follows"), std::string::npos);
+  EXPECT_NE(refusal->reason.find("will use the new one"), std::string::npos);
   EXPECT_FALSE(CheckPin({kOther, Zxid()}, kOther, Zxid(9, 9), kOurs));
   EXPECT_FALSE(CheckPin({}, kOther, Zxid(9, 9), EnsembleId()));
 }

@@ -80,7 +80,7 @@ absl::Status ValidateRemoved(const Configuration& configuration) {
 absl::Status ValidateChanges(const Configuration& configuration) {
   const auto& changes = configuration.changes();
   if (changes.size() > Configuration::kRememberedChanges) {
-    return Broken("more changes than are ever remembered");
+    return Broken("it records more past changes than the limit allows");
   }
   const uint64_t newest =
       configuration.version() + (configuration.IsJoint() ? 1 : 0);

@@ -64,7 +64,7 @@ absl::Status CheckPromotions(const MembershipChange& change,
     if (member == nullptr) {
       return Nonsense(
           absl::StrCat("cannot promote ", ToString(id),
-                       ", which is no member; add it as a learner before"));
+                       ", which is not a member; add it as a learner first"));
     }
     if (!member->IsLearner()) {
       return Nonsense(absl::StrCat("cannot promote ", ToString(id),
@@ -79,8 +79,8 @@ absl::Status CheckRemovals(const MembershipChange& change,
   for (MemberId id : change.remove) {
     const Member* member = configuration.Find(id);
     if (member == nullptr) {
-      return Nonsense(
-          absl::StrCat("cannot remove ", ToString(id), ", which is no member"));
+      return Nonsense(absl::StrCat("cannot remove ", ToString(id),
+                                   ", which is not a member"));
     }
     if (!member->voter && member->outgoing_voter) {
       return Nonsense(absl::StrCat("cannot remove ", ToString(id),

@@ -227,16 +227,16 @@ TEST(ConfigurationTest, IncompleteRequestIsRefused) {
 
 TEST(ConfigurationTest, RequestThatDoesNotFitTheMembersIsRefused) {
   ExpectNonsense({
-      {"cannot promote 9, which is no member",
+      {"cannot promote 9, which is not a member",
        [](auto& m) { m.promote = Ids({9}); }},
-      {"add it as a learner before",
+      {"add it as a learner first",
        [](auto& m) {
          m.promote = Ids({9});
          m.add_learners = MakeMembers({8});
        }},
       {"cannot promote 1, which is a voter already",
        [](auto& m) { m.promote = Ids({1}); }},
-      {"cannot remove 9, which is no member",
+      {"cannot remove 9, which is not a member",
        [](auto& m) { m.remove = Ids({9}); }},
       {"dead_ms must be from",
        [](auto& m) {

@@ -151,7 +151,7 @@ void Founder::FoundIfUnanimous(const Founding& founding) {
       core_.options().fresh_ensemble_id == kUnsafeEnsemble) {
     return actions_.Stop(
         {Rule::kEnsembleId,
-         "no fresh ensemble id was drawn; start again with one",
+         "no new ensemble id was generated; start again with one",
          {},
          {}});
   }

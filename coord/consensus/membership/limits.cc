@@ -50,7 +50,8 @@ absl::Status ValidateLimits(const Limits& limits) {
     return absl::InvalidArgumentError(absl::StrCat(
         "with auto_remove_dead, dead_ms must be at least stabilisation_ms (",
         limits.stabilisation_ms,
-        "), as who is removed cannot come back; found ", limits.dead_ms));
+        "), because a removed member cannot come back; found ",
+        limits.dead_ms));
   }
   return absl::OkStatus();
 }

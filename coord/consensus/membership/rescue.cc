@@ -27,8 +27,8 @@ absl::Status CheckMember(const HardState& hard_state) {
   }
   if (hard_state.ensemble == kUnsafeEnsemble) {
     return absl::FailedPreconditionError(
-        "this member is of an UNSAFE ensemble, with static membership; nothing "
-        "of it is made safe");
+        "this member belongs to an UNSAFE ensemble, with static membership, "
+        "and cannot be rescued");
   }
   if (hard_state.removed) {
     return absl::FailedPreconditionError(absl::StrCat(
@@ -92,7 +92,7 @@ absl::StatusOr<DurableState> RescueMember(DurableState stopped,
   }
   if (last.counter() == std::numeric_limits<uint32_t>::max()) {
     return absl::ResourceExhaustedError(absl::StrCat(
-        "no record fits behind ", ToString(last), "; rescue another member"));
+        "no zxid is left after ", ToString(last), "; rescue another member"));
   }
 
   DurableState state = std::move(stopped);

@@ -137,9 +137,10 @@ void Disk::StorageFailed(const absl::Status& status) {
 
 void Disk::DiskFull(bool full) {
   if (full) {
-    logger_.Log(LogLevel::kError, "disk full",
-                {{"effect", "writes are refused, reads go on"},
-                 {"advice", "make room; the member goes on by itself"}});
+    logger_.Log(
+        LogLevel::kError, "disk full",
+        {{"effect", "writes are refused, reads continue"},
+         {"advice", "free disk space; the member resumes automatically"}});
   } else {
     logger_.Log(LogLevel::kInfo, "disk has room again");
   }

@@ -50,20 +50,22 @@ absl::Status CheckSense(const ForwardedRequest& request) {
   const bool closes =
       std::holds_alternative<tree::CloseSessionRequest>(request.body);
   if (std::holds_alternative<tree::DeleteContainerRequest>(request.body)) {
-    return Error(ErrorKind::kBadRequest, "not for clients");
+    return Error(ErrorKind::kBadRequest,
+                 "clients may not send this type of request");
   }
   if (request.session.IsNone()) {
     if (closes) return Error(ErrorKind::kBadRequest, "no session to close");
     if (opens || request.request_id != 0) return absl::OkStatus();
-    return Error(ErrorKind::kBadRequest, "a write without a number");
+    return Error(ErrorKind::kBadRequest, "the write has no request id");
   }
-  if (opens) return Error(ErrorKind::kBadRequest, "the session is open");
+  if (opens)
+    return Error(ErrorKind::kBadRequest, "the session is already open");
   if (request.request_id <= 0 ||
       !tree::IsValidAck(request.request_id, request.acked_through)) {
     return Error(
         ErrorKind::kBadRequest,
-        absl::StrCat("writes of a session have numbers from 1 on, "
-                     "acknowledged ones below; found ",
+        absl::StrCat("a write in a session needs a request_id of at least 1 "
+                     "and a lower acked_through; found ",
                      request.request_id, " and ", request.acked_through));
   }
   return absl::OkStatus();
@@ -150,8 +152,8 @@ absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
   if (!outstanding_.HasRoomFor(request.session, request.request_id,
                                request.acked_through)) {
     status = Error(ErrorKind::kOverloaded,
-                   "too many answers are remembered for the session; say which "
-                   "have arrived");
+                   "too many results are stored for the session; acknowledge "
+                   "the received ones with acked_through");
   }
   if (!status.ok() && !absl::IsUnavailable(status)) {
     refused_rounds_[session] = {request.attachment, request.round};
@@ -170,13 +172,16 @@ Verdict Proposer::TakeWithoutSession(const ForwardedRequest& request) {
                                 : TakeOpenedAgain(request, key.password);
   }
   if (!has_room) {
-    return Refused(Error(ErrorKind::kNoLeader, "too many writes of late"));
+    return Refused(Error(
+        ErrorKind::kNoLeader,
+        "the deduplication table for sessionless writes is full; retry later"));
   }
   const bool too_many =
       key.password.empty() && recent_writes_.num_taken() >= kMaxRecentWrites;
   const Verdict verdict =
-      too_many ? Refused(Error(ErrorKind::kOverloaded,
-                               "too many writes without a session of late"))
+      too_many ? Refused(Error(
+                     ErrorKind::kOverloaded,
+                     "too many recent writes without a session; retry later"))
                : OpenSession(request);
   // What may be sent again must not be refused for ever; and who opens a
   // session comes again with the same password.
@@ -199,8 +204,8 @@ Verdict Proposer::TakeOpenedAgain(const ForwardedRequest& request,
   }
   if (!outstanding_.CheckSession(session).ok()) {
     return Refused(Error(ErrorKind::kBadRequest,
-                         "a session with this password has ended; draw it at "
-                         "random"));
+                         "a session with this password has ended; generate a "
+                         "new random password"));
   }
   if (request.attachment != 0) attachments_.Attach(session, request.attachment);
   return {Verdict::Kind::kComing, {}};

@@ -17,7 +17,7 @@ constexpr size_t kForwardBytes = 512 << 10;
 constexpr size_t kForwardRequests = 1'000;
 
 absl::Status NotLeading() {
-  return Error(ErrorKind::kNoLeader, "this member does not lead");
+  return Error(ErrorKind::kNoLeader, "this member is not the leader");
 }
 
 SessionAttached Moved(tree::SessionId session, uint64_t attachment) {

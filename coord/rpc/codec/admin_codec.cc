@@ -279,7 +279,7 @@ absl::StatusOr<consensus::MembershipChange> ReadChange(
     const v1::ChangeMembershipRequest& request, uint64_t current) {
   if (request.change_id() == 0 && !request.dry_run()) {
     return MalformedError(
-        "a change of membership has a change_id, drawn at random; found 0");
+        "a membership change needs a random change_id; found 0");
   }
   consensus::MembershipChange change;
   change.change_id =

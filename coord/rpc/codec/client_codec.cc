@@ -69,7 +69,8 @@ absl::StatusOr<std::vector<tree::Identity>> TakeIdentities(
 
 absl::Status CheckNotNegative(absl::string_view what, int64_t number) {
   if (number >= 0) return absl::OkStatus();
-  return MalformedError(absl::StrCat(what, " is not negative; found ", number));
+  return MalformedError(
+      absl::StrCat(what, " must not be negative; found ", number));
 }
 
 absl::StatusOr<Body> Take(v1::Write& write) {
@@ -243,7 +244,7 @@ absl::Status CheckWithoutSession(const Body& body) {
                        write->request_id, " and ", write->acked_through));
     }
     if (std::holds_alternative<tree::CloseSessionRequest>(write->body)) {
-      return MalformedError("a Call has no session that it could close");
+      return MalformedError("a Call has no session to close");
     }
     return absl::OkStatus();
   }
@@ -267,7 +268,7 @@ absl::Status CheckInSession(const Body& body) {
   }
   if (write->acked_through >= write->request_id) {
     return MalformedError(absl::StrCat(
-        "acked_through is below request_id ", write->request_id,
+        "acked_through must be below request_id ", write->request_id,
         ", which is not answered yet; found ", write->acked_through));
   }
   return absl::OkStatus();
@@ -285,9 +286,9 @@ absl::StatusOr<replica::Hello> TakeHello(
   const tree::SessionId session = {hello.session_id()};
   if (!session.IsNone() &&
       (session.value < 0 || !tree::IsValidSessionId(session))) {
-    return MalformedError(
-        absl::StrCat("a session id is above 0, or 0 for a new session; found ",
-                     session.value));
+    return MalformedError(absl::StrCat(
+        "a session id must be above 0, or 0 for a new session; found ",
+        session.value));
   }
   if (hello.password().size() != replica::kPasswordBytes) {
     return MalformedError(

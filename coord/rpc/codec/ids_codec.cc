@@ -48,7 +48,7 @@ absl::StatusOr<EnsembleId> DecodeEnsembleId(absl::string_view bytes) {
   const EnsembleId ensemble = {.high = BigEndianAt(bytes, 0),
                                .low = BigEndianAt(bytes, 8)};
   if (ensemble.IsNone()) {
-    return MalformedError("an ensemble id is not all zeros");
+    return MalformedError("an ensemble id must not be all zeros");
   }
   return ensemble;
 }

@@ -68,7 +68,8 @@ struct Putter {
       to.set_password(item.password);
       to.set_round(item.round);
       if (item.status.ok()) {
-        return absl::InternalError("a ForwardRefused refuses with OK");
+        return absl::InternalError(
+            "a ForwardRefused must not have the status OK");
       }
       *to.mutable_error() = ToErrorDetail(item.status);
     }

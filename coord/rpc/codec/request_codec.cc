@@ -263,7 +263,8 @@ struct BodyPutter {
   }
   absl::Status operator()(const tree::DeleteContainerRequest&) {
     return absl::InternalError(
-        "a DeleteContainerRequest is the leader's own and is not forwarded");
+        "only the leader issues a DeleteContainerRequest; it cannot be "
+        "forwarded");
   }
 };
 
@@ -280,8 +281,9 @@ absl::StatusOr<tree::RequestBody> TakeRequestBody(
   }
   v1::OpenSession& open = *request.mutable_open_session();
   if (open.timeout_ms() < 1) {
-    return MalformedError(absl::StrCat(
-        "a session's timeout is at least 1 ms; found ", open.timeout_ms()));
+    return MalformedError(
+        absl::StrCat("a session's timeout must be at least 1 ms; found ",
+                     open.timeout_ms()));
   }
   if (open.password().size() != replica::kPasswordBytes) {
     return MalformedError(
