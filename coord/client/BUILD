@@ -44,6 +44,10 @@ program(
 folder_tests(
     grpc = True,
     optimised = ["session_core_random_test.cc"],
+    separate = [
+        "channel_test.cc",
+        "monotonic_wait_test.cc",
+    ],
     deps = [
         ":client",
         "//coord/base",

@@ -266,8 +266,8 @@ Refusal Core::OtherIncarnation(const Member& known) const {
           absl::StrCat("member ", ToString(known.id),
                        " was admitted with data directory ",
                        ToString(known.incarnation),
-                       "; whoever has another one, wiped or copied, is "
-                       "another member and needs an id of its own"),
+                       "; a wiped or copied directory is a different member "
+                       "and needs its own id"),
           {},
           {}};
 }

@@ -34,6 +34,7 @@ folder_tests(
     separate = [
         "listener_test.cc",
         "open_files_test.cc",
+        "posix_file_system_test.cc",
         "signal_thread_test.cc",
     ],
     deps = [

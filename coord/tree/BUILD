@@ -10,6 +10,7 @@ folder_library(
 
 folder_tests(
     optimised = ["model_test.cc"],
+    separate = ["reads_test.cc"],
     deps = [
         ":tree",
         "//coord/base",

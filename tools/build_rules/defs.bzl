@@ -71,8 +71,8 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
 
     Args:
       optimised: CPU-bound tests. Each is a target of its own, at level 1.
-      separate: tests that start processes or take long. Each is a target of
-        its own.
+      separate: tests that start processes, change the whole process or take
+        long. Each is a target of its own.
       exclude: tests that the BUILD file declares itself.
       **kwargs: as for test(); they apply to all of these targets.
     """

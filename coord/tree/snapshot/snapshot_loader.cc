@@ -49,10 +49,11 @@ absl::Status SnapshotLoader::Read(absl::string_view record) {
   const auto kind = static_cast<SnapshotRecord>(record[0]);
   const absl::string_view body = record.substr(1);
   if (has_header_ == (kind == SnapshotRecord::kHeader) || has_end_) {
-    return Malformed("a header is not first, or the end is not last");
+    return Malformed(
+        "the header must be the first record, and the end the last");
   }
   if ((results_to_come_ > 0) != (kind == SnapshotRecord::kResult)) {
-    return Malformed("results that no session has, or too few");
+    return Malformed("the stored results do not match the sessions");
   }
   switch (kind) {
     case SnapshotRecord::kHeader:
@@ -79,7 +80,7 @@ absl::Status SnapshotLoader::ReadHeader(absl::string_view body) {
   zxid_ = Zxid::FromValue(reader.U64());
   digest_ = reader.U64();
   if (!reader.AtEnd() || magic != kSnapshotMagic) {
-    return Malformed("it does not begin like one");
+    return Malformed("it does not begin with a snapshot header");
   }
   if (version != kSnapshotVersion) {
     return absl::UnimplementedError(
