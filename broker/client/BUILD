@@ -52,15 +52,7 @@ folder_tests(
     deps = [
         ":client",
         "//broker/client/testing",
-        "//broker/error",
-        "//broker/image",
-        "//broker/record",
-        "//coord/base",
-        "//coord/client",
-        "//proto/broker/v1:broker_grpc",
-        "//proto/broker/v1:broker_proto",
         "//tests/support",
-        "@com_github_grpc_grpc//:grpc++",
     ],
 )
 

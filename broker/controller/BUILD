@@ -18,11 +18,6 @@ folder_tests(
     deps = [
         ":controller",
         "//broker/controller/testing",
-        "//broker/error",
-        "//broker/image",
-        "//coord/base",
-        "//coord/client",
-        "//coord/runtime",
         "//coord/storage/testing",
         "//tests/end_to_end/client",
         "//tests/support",

@@ -21,13 +21,6 @@ folder_tests(
     deps = [
         ":data",
         "//broker/data/testing",
-        "//broker/error",
-        "//broker/image",
-        "//broker/partition",
-        "//broker/record",
-        "//coord/base",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
         "//coord/storage/testing",
     ],
 )

@@ -26,12 +26,6 @@ folder_library(
 folder_tests(
     deps = [
         ":dlq",
-        "//broker/client",
         "//broker/client/testing",
-        "//broker/error",
-        "//broker/image",
-        "//broker/record",
-        "//coord/client",
-        "@sqlite//:sqlite3",
     ],
 )

@@ -18,8 +18,5 @@ folder_library(
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":error",
-        "//proto/coord/v1:error_proto",
-    ],
+    deps = [":error"],
 )

@@ -15,11 +15,6 @@ folder_library(
 folder_tests(
     deps = [
         ":group",
-        "//broker/controller",
-        "//broker/error",
-        "//broker/image",
-        "//coord/base",
-        "//coord/client",
         "//tests/end_to_end/client",
     ],
 )

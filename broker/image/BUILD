@@ -20,9 +20,5 @@ folder_library(
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":image",
-        "//broker/error",
-        "//proto/broker/v1:types_proto",
-    ],
+    deps = [":image"],
 )

@@ -14,9 +14,6 @@ folder_tests(
     optimised = ["partition_log_crash_test.cc"],
     deps = [
         ":log",
-        "//broker/record",
-        "//coord/base",
-        "//coord/runtime:file_system",
         "//coord/storage/testing",
         "//tests/support",
     ],

@@ -12,11 +12,5 @@ folder_library(
 )
 
 folder_tests(
-    deps = [
-        ":partition",
-        "//broker/error",
-        "//broker/image",
-        "//broker/log",
-        "//broker/record",
-    ],
+    deps = [":partition"],
 )

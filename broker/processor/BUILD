@@ -14,14 +14,7 @@ folder_library(
 folder_tests(
     deps = [
         ":processor",
-        "//broker/client",
         "//broker/client/testing",
-        "//broker/dlq",
-        "//broker/image",
-        "//broker/record",
-        "//coord/base",
-        "//coord/client",
         "//tests/support",
-        "@sqlite//:sqlite3",
     ],
 )

@@ -22,9 +22,9 @@ library(
     srcs = ["main.cc"],
     deps = [
         ":server",
+        "//coord/runtime",
         "//third_party/grpc_compat:operation_tags",
         "//third_party/grpc_compat:steady_waits",
-        "//coord/runtime",
     ],
 )
 
@@ -43,22 +43,9 @@ folder_tests(
     ],
     deps = [
         ":server",
-        "//broker/error",
-        "//broker/image",
         "//broker/server/testing",
-        "//coord/client",
-        "//coord/server/testing",
         "//coord/storage/testing",
-        "//proto/broker/v1:broker_proto",
-        "//proto/broker/v1:control_grpc",
-        "//proto/broker/v1:control_proto",
-        "//proto/broker/v1:group_proto",
-        "//proto/broker/v1:topics_grpc",
-        "//proto/broker/v1:topics_proto",
-        "//proto/broker/v1:types_proto",
         "//tests/end_to_end/client",
         "//tests/support",
-        "@com_github_grpc_grpc//:grpc++",
-        "@com_google_protobuf//:protobuf",
     ],
 )

@@ -50,14 +50,7 @@ folder_tests(
     ],
     deps = [
         ":client",
-        "//coord/base",
         "//coord/client/testing",
-        "//proto/coord/v1:coord_grpc",
-        "//proto/coord/v1:coord_proto",
-        "//proto/coord/v1:error_proto",
-        "//proto/coord/v1:rpc_status_proto",
         "//tests/support",
-        "@com_github_grpc_grpc//:grpc++",
-        "@com_google_protobuf//:protobuf",
     ],
 )

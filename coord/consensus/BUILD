@@ -47,9 +47,6 @@ test(
     ],
     level = 1,
     deps = [
-        ":consensus_mutable",
-        ":guard_mutable",
-        "//coord/base",
         "//coord/consensus/testing:testing_mutable",
         "//tests/support",
     ],
@@ -67,7 +64,6 @@ folder_tests(
     ],
     deps = [
         ":consensus",
-        "//coord/base",
         "//coord/consensus/testing",
         "//tests/support",
     ],

@@ -16,13 +16,7 @@ folder_library(
 folder_tests(
     deps = [
         ":host",
-        "//coord/base",
-        "//coord/consensus",
         "//coord/host/testing",
-        "//coord/replica",
         "//coord/replica/testing",
-        "//coord/runtime:file_system",
-        "//coord/storage",
-        "//coord/tree",
     ],
 )

@@ -15,12 +15,6 @@ folder_library(
 folder_tests(
     deps = [
         ":offline",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/replica",
-        "//coord/runtime:file_system",
-        "//coord/storage",
         "//coord/storage/testing",
-        "//coord/tree",
     ],
 )

@@ -14,13 +14,8 @@ folder_library(
 folder_tests(
     deps = [
         ":replica",
-        "//coord/base",
-        "//coord/consensus",
         "//coord/replica/testing",
-        "//coord/runtime:file_system",
-        "//coord/storage",
         "//coord/storage/testing",
-        "//coord/tree",
         "//tests/support",
     ],
 )

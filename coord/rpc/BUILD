@@ -39,21 +39,15 @@ folder_library(
     ]
 ]
 
+# This one is empty.
 cc_library(
     name = "window_updates",
-    deprecation = "This library is empty; remove the dependency.",
     visibility = ["//visibility:public"],
 )
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":rpc",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/host",
-        "@com_github_grpc_grpc//:grpc++",
-    ],
+    deps = [":rpc"],
 )
 
 benchmarks(

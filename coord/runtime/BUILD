@@ -38,11 +38,8 @@ folder_tests(
         "signal_thread_test.cc",
     ],
     deps = [
-        ":file_system",
         ":runtime",
-        "//coord/base",
         "//coord/storage",
-        "@com_github_nlohmann_json//:json",
         "@com_github_yhirose_cpp_httplib//:httplib",
     ],
 )

@@ -20,9 +20,9 @@ library(
     srcs = ["main.cc"],
     deps = [
         ":server",
+        "//coord/runtime",
         "//third_party/grpc_compat:operation_tags",
         "//third_party/grpc_compat:steady_waits",
-        "//coord/runtime",
     ],
 )
 
@@ -44,19 +44,8 @@ folder_tests(
     ],
     deps = [
         ":server",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/host",
-        "//coord/replica",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
         "//coord/server/testing",
         "//coord/storage/testing",
-        "//proto/coord/v1:admin_grpc",
-        "//proto/coord/v1:admin_proto",
-        "//proto/coord/v1:coord_grpc",
-        "//proto/coord/v1:coord_proto",
-        "@com_github_grpc_grpc//:grpc++",
         "@com_github_yhirose_cpp_httplib//:httplib",
     ],
 )

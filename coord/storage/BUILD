@@ -11,8 +11,6 @@ folder_library(
 folder_tests(
     deps = [
         ":storage",
-        "//coord/base",
-        "//coord/runtime:file_system",
         "//coord/storage/testing",
         "//tests/support",
     ],

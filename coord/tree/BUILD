@@ -13,7 +13,6 @@ folder_tests(
     separate = ["reads_test.cc"],
     deps = [
         ":tree",
-        "//coord/base",
         "//coord/tree/testing",
         "//tests/support",
     ],

@@ -1,6 +1,6 @@
 # What was released keeps working: programs, protos and stored data.
 
-load("//tools/build_rules:defs.bzl", "program", "test")
+load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
@@ -42,6 +42,13 @@ cc_binary(
         "//broker/record:record_batch",
         "//coord/base:check",
         "//coord/base:seeded_random",
+        "//coord/client:admin",
+        "//coord/client:error",
+        "//coord/client:error_detail",
+        "//coord/client:fencing_token",
+        "//coord/client:grpc_session",
+        "//coord/client:session",
+        "//coord/client:types",
         "//coord/client/recipes:barrier",
         "//coord/client/recipes:counter",
         "//coord/client/recipes:double_barrier",
@@ -50,13 +57,6 @@ cc_binary(
         "//coord/client/recipes:lock",
         "//coord/client/recipes:queue",
         "//coord/client/recipes:read_write_lock",
-        "//coord/client:admin",
-        "//coord/client:error",
-        "//coord/client:error_detail",
-        "//coord/client:fencing_token",
-        "//coord/client:grpc_session",
-        "//coord/client:session",
-        "//coord/client:types",
         "//coord/rpc:operation_tags",
         "//coord/rpc:steady_waits",
         "//coord/rpc:window_updates",
@@ -76,20 +76,16 @@ program(
     ],
 )
 
-PROGRAMS = [
-    "//tools/quorate",
-    "//coord/server:coordd",
-    "//broker/server:brokerd",
-    ":adopt_copy",
-    ":user_program",
-]
-
-sh_test(
+script_test(
     name = "stored_data_test",
-    size = "medium",
-    srcs = ["stored_data_test.sh"],
-    args = ["$(rootpath %s)" % label for label in PROGRAMS],
-    data = PROGRAMS + [
+    arguments = [
+        "//tools/quorate",
+        "//coord/server:coordd",
+        "//broker/server:brokerd",
+        ":adopt_copy",
+        ":user_program",
+    ],
+    data = [
         "describe.sh",
         "holds.py",
         "released/data.tar.xz",

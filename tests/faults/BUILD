@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "program")
+load("//tools/build_rules:defs.bzl", "program", "script_test")
 
 program(
     name = "faults",
@@ -18,17 +18,10 @@ program(
     ],
 )
 
-sh_test(
+script_test(
     name = "short_test",
     size = "large",
-    srcs = ["short_test.sh"],
-    args = [
-        "$(rootpath :faults)",
-        "$(rootpath //coord/server:coordd)",
-        "$(rootpath //broker/server:brokerd)",
-        "$(rootpath //tests/faults/preload:libfaulty.so)",
-    ],
-    data = [
+    arguments = [
         ":faults",
         "//coord/server:coordd",
         "//broker/server:brokerd",

@@ -23,11 +23,7 @@ program(
 
 folder_tests(
     data = ["README.md"],
-    deps = [
-        ":scenarios",
-        "//coord/base",
-        "//tests/simulation/common",
-    ],
+    deps = [":scenarios"],
 )
 
 SCENARIOS = glob(["*.txt"])

@@ -17,14 +17,5 @@ folder_library(
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":bench",
-        "//coord/client",
-        "//proto/coord/v1:coord_grpc",
-        "//proto/coord/v1:coord_proto",
-        "//proto/coord/v1:error_proto",
-        "//proto/coord/v1:rpc_status_proto",
-        "//proto/coord/v1:tree_proto",
-        "@com_github_grpc_grpc//:grpc++",
-    ],
+    deps = [":bench"],
 )

@@ -1,6 +1,9 @@
 """The rules that BUILD files use: one library and one test for each folder.
 
-All of them take these arguments, and those of the native rule:
+A library or program lists every library that it includes. A test lists only
+those that it does not get through another one.
+
+The C++ rules take these arguments, and those of the native rule:
   level: the optimisation level, 0, 1 or 2. Lower levels compile faster.
   grpc: whether to precompile the headers of gRPC and Protobuf too. This pays
     when many of the files include them.
@@ -99,3 +102,14 @@ def benchmarks(deps, **kwargs):
             deps = deps + ["@com_github_google_benchmark//:benchmark_main"],
             **kwargs
         )
+
+def script_test(name, arguments, data = [], size = "large", **kwargs):
+    """Runs NAME.sh with the paths of the labels in `arguments`."""
+    native.sh_test(
+        name = name,
+        size = size,
+        srcs = [name + ".sh"],
+        args = ["$(rootpath %s)" % label for label in arguments],
+        data = arguments + data,
+        **kwargs
+    )

@@ -51,12 +51,5 @@ folder_tests(
         "local_cluster_test.cc",
         "process_test.cc",
     ],
-    deps = [
-        ":cluster",
-        "//coord/base",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
-        "//coord/storage",
-        "//tools/common",
-    ],
+    deps = [":cluster"],
 )

@@ -13,9 +13,5 @@ folder_library(
 
 folder_tests(
     separate = ["pipe_reader_test.cc"],
-    deps = [
-        ":common",
-        "//coord/client",
-        "//coord/runtime",
-    ],
+    deps = [":common"],
 )

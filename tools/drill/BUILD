@@ -32,8 +32,5 @@ program(
 )
 
 folder_tests(
-    deps = [
-        ":drill",
-        "//tools/common",
-    ],
+    deps = [":drill"],
 )

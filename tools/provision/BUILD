@@ -20,11 +20,7 @@ folder_tests(
     optimised = ["planner_property_test.cc"],
     deps = [
         ":provision",
-        "//coord/base",
-        "//coord/consensus",
-        "//proto/coord/v1:admin_proto",
         "//tests/support",
-        "//tools/common",
         "//tools/provision/testing",
     ],
 )

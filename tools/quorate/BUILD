@@ -40,12 +40,5 @@ program(
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":context",
-        "//coord/client",
-        "//coord/runtime",
-        "//proto/coord/v1:coord_grpc",
-        "//tools/common",
-        "@com_github_grpc_grpc//:grpc++",
-    ],
+    deps = [":context"],
 )

@@ -18,7 +18,6 @@ folder_tests(
     optimised = ["partition_random_test.cc"],
     deps = [
         ":testing",
-        "//coord/base",
         "//tests/support",
     ],
 )

@@ -23,7 +23,6 @@ folder_library(
 folder_tests(
     deps = [
         ":recipes",
-        "//coord/client",
         "//coord/client/testing",
     ],
 )

@@ -23,16 +23,7 @@ folder_tests(
     grpc = True,
     deps = [
         ":codec",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/replica",
         "//coord/rpc/codec/testing",
-        "//coord/tree",
-        "//proto/coord/v1:coord_proto",
-        "//proto/coord/v1:error_proto",
-        "//proto/coord/v1:peer_proto",
-        "//proto/coord/v1:tree_proto",
-        "@com_google_protobuf//:protobuf",
     ],
 )
 

@@ -24,18 +24,7 @@ folder_tests(
     grpc = True,
     deps = [
         ":testing",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/replica",
-        "//coord/rpc",
-        "//coord/tree",
         "//proto/coord/v1:admin_grpc",
-        "//proto/coord/v1:admin_proto",
-        "//proto/coord/v1:coord_grpc",
-        "//proto/coord/v1:coord_proto",
         "//proto/coord/v1:peer_grpc",
-        "//proto/coord/v1:peer_proto",
-        "//proto/coord/v1:tree_proto",
-        "@com_github_grpc_grpc//:grpc++",
     ],
 )

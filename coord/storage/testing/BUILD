@@ -21,10 +21,7 @@ folder_tests(
     ],
     deps = [
         ":testing",
-        "//coord/base",
         "//coord/offline",
-        "//coord/runtime:file_system",
-        "//coord/storage",
         "//tests/support",
     ],
 )

@@ -25,15 +25,9 @@ folder_tests(
     ],
     deps = [
         ":client",
-        "//broker/client",
-        "//broker/dlq",
-        "//broker/image",
         "//broker/processor",
         "//broker/server/testing",
-        "//coord/base",
-        "//coord/client",
         "//coord/client/recipes",
-        "//proto/coord/v1:admin_proto",
         "//tests/support",
     ],
 )

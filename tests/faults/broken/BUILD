@@ -65,9 +65,6 @@ folder_tests(
     grpc = True,
     deps = [
         "//broker/server/testing",
-        "//coord/base",
-        "//coord/client",
-        "//proto/coord/v1:admin_proto",
         "//tests/end_to_end/client",
         "//tests/faults/preload",
     ],

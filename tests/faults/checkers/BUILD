@@ -15,8 +15,6 @@ folder_tests(
     optimised = ["registers_random_test.cc"],
     deps = [
         ":checkers",
-        "//coord/base",
-        "//coord/client",
         "//tests/support",
     ],
 )

@@ -17,8 +17,6 @@ folder_tests(
     separate = ["namespace_links_test.cc"],
     deps = [
         ":links",
-        "//coord/base",
-        "//coord/runtime",
         "//tests/support",
     ],
 )

@@ -78,11 +78,7 @@ folder_tests(
     ],
     deps = [
         ":preload",
-        "//broker/image",
         "//broker/server/testing",
-        "//coord/base",
-        "//coord/client",
-        "//coord/storage",
         "//tests/end_to_end/client",
     ],
 )

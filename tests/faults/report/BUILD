@@ -13,9 +13,5 @@ folder_library(
 )
 
 folder_tests(
-    deps = [
-        ":report",
-        "//tests/faults/checkers",
-        "//tools/common",
-    ],
+    deps = [":report"],
 )

@@ -19,9 +19,5 @@ folder_library(
 
 folder_tests(
     grpc = True,
-    deps = [
-        ":run",
-        "//tests/faults/nemesis",
-        "//tests/faults/workloads",
-    ],
+    deps = [":run"],
 )

@@ -25,12 +25,7 @@ folder_tests(
         "//tests/faults/preload:libfaulty.so",
     ],
     grpc = True,
-    deps = [
-        ":site",
-        "//coord/base",
-        "//proto/coord/v1:admin_proto",
-        "//tests/faults/links",
-    ],
+    deps = [":site"],
 )
 
 test(
@@ -44,10 +39,5 @@ test(
         "//tests/faults/preload:libfaulty.so",
     ],
     env = {"QUORATE_NAMESPACES": "1"},
-    deps = [
-        ":site",
-        "//coord/base",
-        "//proto/coord/v1:admin_proto",
-        "//tests/faults/links",
-    ],
+    deps = [":site"],
 )

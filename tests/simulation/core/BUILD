@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program", "script_test")
 
 folder_library(
     name = "core",
@@ -64,27 +64,18 @@ folder_tests(
     deps = [
         ":check_test_support",
         ":core",
-        "//coord/base",
-        "//coord/consensus:consensus_mutable",
-        "//tests/simulation/common",
     ],
 )
 
-sh_test(
+script_test(
     name = "swarm_test",
     size = "medium",
-    srcs = ["swarm_test.sh"],
-    args = ["$(rootpath :swarm)"],
-    data = [":swarm"],
+    arguments = [":swarm"],
 )
 
-sh_test(
+script_test(
     name = "mutations_test",
     size = "small",
-    srcs = ["mutations_test.sh"],
-    args = ["$(rootpath :mutations)"],
-    data = [
-        ":mutations",
-        "//tests/scenarios:files",
-    ],
+    arguments = [":mutations"],
+    data = ["//tests/scenarios:files"],
 )

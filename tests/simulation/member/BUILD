@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program", "script_test")
 
 folder_library(
     name = "member",
@@ -30,20 +30,11 @@ program(
 )
 
 folder_tests(
-    deps = [
-        ":member",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/replica",
-        "//coord/tree",
-        "//coord/tree/testing",
-    ],
+    deps = [":member"],
 )
 
-sh_test(
+script_test(
     name = "member_swarm_test",
     size = "medium",
-    srcs = ["member_swarm_test.sh"],
-    args = ["$(rootpath :member_swarm)"],
-    data = [":member_swarm"],
+    arguments = [":member_swarm"],
 )

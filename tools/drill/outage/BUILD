@@ -22,10 +22,6 @@ folder_library(
 folder_tests(
     deps = [
         ":outage",
-        "//broker/client",
-        "//tools/common",
-        "//tools/drill",
         "//tools/drill/outage/testing",
-        "@sqlite//:sqlite3",
     ],
 )

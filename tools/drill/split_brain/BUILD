@@ -12,9 +12,5 @@ folder_library(
 )
 
 folder_tests(
-    deps = [
-        ":split_brain",
-        "//tools/common",
-        "//tools/drill",
-    ],
+    deps = [":split_brain"],
 )

@@ -32,8 +32,5 @@ folder_library(
 )
 
 folder_tests(
-    deps = [
-        ":verbs",
-        "//coord/client",
-    ],
+    deps = [":verbs"],
 )
