@@ -53,7 +53,9 @@ void Table::PaintLast(Colour colour) {
 
 void Table::Print(const Console& console) const {
   if (console.json) {
-    for (const Row& row : rows_) console.Print(row.record);
+    // One write, so that `| grep --quiet` or `| head` cannot break the pipe.
+    for (const Row& row : rows_) console.out << row.record << "\n";
+    console.out << std::flush;
     return;
   }
   std::vector<size_t> widths;

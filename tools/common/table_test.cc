@@ -44,5 +44,20 @@ TEST(TableTest, PrintsRecordsAsJsonLines) {
   EXPECT_EQ(out.str(), "{\"id\":1}\n{\"id\":2}\n");
 }
 
+TEST(TableTest, FlushesOnlyOnce) {
+  struct Buffer : std::stringbuf {
+    int sync() override { return ++flushes, 0; }
+    int flushes = 0;
+  };
+  for (const bool json : {false, true}) {
+    Buffer buffer;
+    std::ostream out(&buffer);
+    Table table({"ID"});
+    for (const int id : {1, 2, 3}) table.Add({"row"}, {{"id", id}});
+    table.Print({.out = out, .err = out, .json = json});
+    EXPECT_EQ(buffer.flushes, 1) << json;
+  }
+}
+
 }  // namespace
 }  // namespace quorate::tools

@@ -71,8 +71,9 @@ absl::Status RunList(Context& context) {
                                 [&] { return admin->ListGroups(); }));
   const Console& console = context.console();
   for (const std::string& group : groups) {
-    console.Print({{"group", group}}, group);
+    console.out << (console.json ? Dump({{"group", group}}) : group) << "\n";
   }
+  console.out << std::flush;
   return absl::OkStatus();
 }
 

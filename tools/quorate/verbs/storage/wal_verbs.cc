@@ -88,11 +88,13 @@ absl::Status RunDump(Context& context, const DumpOptions& options) {
             return;
           }
           const std::string text = DescribeEntry(entry);
-          console.Print({{"segment", name},
-                         {"offset", offset},
-                         {"zxid", ToString(entry.record.zxid)},
-                         {"text", text}},
-                        absl::StrCat(name, ":", offset, "  ", text));
+          console.out << (console.json
+                              ? Dump({{"segment", name},
+                                      {"offset", offset},
+                                      {"zxid", ToString(entry.record.zxid)},
+                                      {"text", text}})
+                              : absl::StrCat(name, ":", offset, "  ", text))
+                      << "\n";
         });
     damage.Update(report.status);
   }

@@ -96,7 +96,8 @@ class Lister {
     const Console& console = context_.console();
     const std::string& shown = options_.recursive ? path : name;
     if (!options_.stat) {
-      console.Print({{"path", path}}, Printable(shown));
+      console.out << (console.json ? Dump({{"path", path}}) : Printable(shown))
+                  << "\n";
       return absl::OkStatus();
     }
     const absl::StatusOr<client::Stat> stat =
