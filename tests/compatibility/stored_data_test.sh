@@ -12,6 +12,11 @@ here=${root}/tests/compatibility
 cd -- "${SCRATCH}"
 tar --extract --no-same-owner --file "${here}/released/data.tar.xz"
 "${root}/$4" cluster/member-1/data
+# A broker refuses a copy too. Its owner file gets this directory's identity.
+data=cluster/broker-1/data
+read -r inode birth < <(stat --format='%i %.9W' "${data}")
+sed --in-place "s/\"inode\":[0-9]*/\"inode\":${inode}/
+  s/\"birth_ns\":[0-9]*/\"birth_ns\":$((10#${birth/./}))/" "${data}/broker.json"
 export QUORATE_DIR=cluster
 
 # cluster.json, the member's and the broker's directories, and the spool.
@@ -20,9 +25,9 @@ describe > described.json
 holds() { /usr/bin/python3 "${here}/holds.py" "$@"; }
 holds "${here}/released/described.json" described.json ||
   fail "stored data has changed"
-sed 's/"version":1/"version":2/' described.json > changed.json
+sed 's/"job 2"/"job two"/' described.json > changed.json
 if holds "${here}/released/described.json" changed.json > /dev/null; then
-  fail "a changed version was not noticed"
+  fail "changed data was not noticed"
 fi
 expect 1 NoAuth get /app/secret
 

@@ -17,7 +17,7 @@ pages=()
 for file in "$@"; do
   case "${file}" in
     *.md) pages+=("$(realpath -- "${file}")") ;;
-    *) ln -s "$(realpath -- "${file}")" "${scratch}/out/bin/${file##*/}" ;;
+    *) cp -- "${file}" "${scratch}/out/bin/${file##*/}" ;;
   esac
 done
 cd "${scratch}"
