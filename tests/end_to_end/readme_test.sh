@@ -20,6 +20,8 @@ for file in "$@"; do
     *) cp -- "${file}" "${scratch}/out/bin/${file##*/}" ;;
   esac
 done
+# mutations reads tests/scenarios.
+ln -s "${PWD}/tests" "${scratch}/tests"
 cd "${scratch}"
 export QUORATE_HISTORY="${scratch}/history"
 
