@@ -26,12 +26,6 @@ namespace v1 = coord::v1;
 using Ids = std::vector<int64_t>;
 constexpr auto kFailedPrecondition = absl::StatusCode::kFailedPrecondition;
 
-uint64_t Submit(CoreHarness& harness, const std::string& data = "x") {
-  const uint64_t ticket = harness.core.SubmitWrite(SetData{"/a", data});
-  harness.Pump();
-  return ticket;
-}
-
 // --- Opening -----------------------------------------------------------------
 
 TEST(SessionCoreOpen, GreetsWithWhatItHas) {
@@ -204,9 +198,13 @@ TEST(SessionCorePin, TheMarkNeverGoesBack) {
 
 // --- Requests ----------------------------------------------------------------
 
-TEST(SessionCoreRequests, NumbersWritesAndTellsWhatWasAnswered) {
+struct OpenSessionRequests : testing::Test {
+  OpenSessionRequests() { harness.Welcome(); }
+
   CoreHarness harness;
-  harness.Welcome();
+};
+
+TEST_F(OpenSessionRequests, NumbersWritesAndTellsWhatWasAnswered) {
   const uint64_t first = Submit(harness);
   Submit(harness);
   EXPECT_EQ(harness.SentWrites(), Ids({1, 2}));
@@ -222,9 +220,7 @@ TEST(SessionCoreRequests, NumbersWritesAndTellsWhatWasAnswered) {
   EXPECT_EQ(harness.requests.back().write().acked_through(), 1);
 }
 
-TEST(SessionCoreRequests, ResendsUnansweredOnesInOrderAfterAReconnect) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, ResendsUnansweredOnesInOrderAfterAReconnect) {
   for (int i = 0; i < 3; ++i) Submit(harness);
   harness.core.SubmitRead(GetData{"/a"}, Consistency::kLinearizable);
   harness.Pump();
@@ -242,9 +238,7 @@ TEST(SessionCoreRequests, ResendsUnansweredOnesInOrderAfterAReconnect) {
   EXPECT_EQ(harness.requests[0].write().acked_through(), 1);
 }
 
-TEST(SessionCoreRequests, ErrorsComeWithTheirDetail) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, ErrorsComeWithTheirDetail) {
   harness.core.SubmitWrite(Multi{{Check{"/a"}, Check{"/b"}}});
   harness.Pump();
   v1::Reply reply = harness.NextReply();
@@ -261,9 +255,7 @@ TEST(SessionCoreRequests, ErrorsComeWithTheirDetail) {
             (std::vector<int32_t>{0, -101}));
 }
 
-TEST(SessionCoreRequests, WhatWasNotTakenIsSentAgainAfterAPause) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, WhatWasNotTakenIsSentAgainAfterAPause) {
   for (int i = 0; i < 3; ++i) Submit(harness);
   harness.Refuse("Overloaded", /*not_taken=*/true);
   harness.Refuse("OutOfOrder", /*not_taken=*/true);
@@ -281,9 +273,7 @@ TEST(SessionCoreRequests, WhatWasNotTakenIsSentAgainAfterAPause) {
   }
 }
 
-TEST(SessionCoreRequests, AnAnswerBehindOneNotTakenIsPassedOver) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, AnAnswerBehindOneNotTakenIsPassedOver) {
   harness.core.SubmitRead(GetData{"/a"}, Consistency::kLinearizable);
   harness.Pump();
   Submit(harness);
@@ -297,9 +287,7 @@ TEST(SessionCoreRequests, AnAnswerBehindOneNotTakenIsPassedOver) {
   EXPECT_EQ(harness.SentWrites(), Ids({1}));
 }
 
-TEST(SessionCoreRequests, ARefusalWithoutAPlaceInTheLogFreesTheNumber) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, ARefusalWithoutAPlaceInTheLogFreesTheNumber) {
   for (int i = 0; i < 3; ++i) Submit(harness);
   harness.Refuse("BadRequest", /*not_taken=*/false,
                  absl::StatusCode::kInvalidArgument);
@@ -316,9 +304,7 @@ TEST(SessionCoreRequests, ARefusalWithoutAPlaceInTheLogFreesTheNumber) {
   EXPECT_EQ(harness.SentWrites(), Ids({3}));
 }
 
-TEST(SessionCoreRequests, AFailedWriteWithAPlaceInTheLogUsesItsNumber) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, AFailedWriteWithAPlaceInTheLogUsesItsNumber) {
   Submit(harness);
   harness.Refuse("NoNode", /*not_taken=*/false, absl::StatusCode::kNotFound,
                  /*zxid=*/5);
@@ -343,9 +329,7 @@ TEST(SessionCoreRequests, LeavesAMemberThatTakesNoWrites) {
   }
 }
 
-TEST(SessionCoreRequests, AnswersBehindARefusalLeaveTheBackoffAsItIs) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, AnswersBehindARefusalLeaveTheBackoffAsItIs) {
   Submit(harness);
   harness.core.SubmitRead(Exists{"/a"}, Consistency::kLinearizable);
   harness.Pump();
@@ -366,9 +350,7 @@ TEST(SessionCoreRequests, AnswersBehindARefusalLeaveTheBackoffAsItIs) {
   }
 }
 
-TEST(SessionCoreRequests, StaysWithAMemberThatIsOverloaded) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, StaysWithAMemberThatIsOverloaded) {
   Submit(harness);
   for (int i = 0; i < 2'000; ++i) {
     if (!harness.requests.empty()) {
@@ -390,9 +372,7 @@ TEST(SessionCoreRequests, KeepsToTheMembersBounds) {
   EXPECT_EQ(harness.SentWrites(), Ids({2, 3, 4}));
 }
 
-TEST(SessionCoreRequests, KeepsToTheMembersBoundOfBytes) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, KeepsToTheMembersBoundOfBytes) {
   const std::string data(400'000, 'x');
   for (int i = 0; i < 4; ++i) Submit(harness, data);
   EXPECT_EQ(harness.SentWrites(), Ids({1, 2}));
@@ -448,9 +428,7 @@ TEST(SessionCoreRequests, HasRoomToGiveBackWhatItHolds) {
   EXPECT_EQ(harness.SentWrites(), Ids({1, 2, 3, 4}));
 }
 
-TEST(SessionCoreRequests, HidesThePathOfACheckThatAnOldMemberWouldMisread) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, HidesThePathOfACheckThatAnOldMemberWouldMisread) {
   harness.core.SubmitWrite(Check{.path = "/a", .czxid = 5});
   harness.Pump();
   ASSERT_EQ(harness.requests.size(), 1U);
@@ -460,9 +438,7 @@ TEST(SessionCoreRequests, HidesThePathOfACheckThatAnOldMemberWouldMisread) {
   EXPECT_EQ(check.czxid(), 5U);
 }
 
-TEST(SessionCoreRequests, RefusesWhatNoMemberWouldRead) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, RefusesWhatNoMemberWouldRead) {
   Submit(harness, std::string(kMaxRequestBytes + 1, 'x'));
   harness.core.SubmitWrite(SetData{"/\xff", "x"});
   harness.core.SubmitWatch("/a", static_cast<WatchKind>(3));
@@ -476,9 +452,7 @@ TEST(SessionCoreRequests, RefusesWhatNoMemberWouldRead) {
   EXPECT_TRUE(harness.requests.empty());
 }
 
-TEST(SessionCoreRequests, FindsTheOneThatAMemberCannotRead) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, FindsTheOneThatAMemberCannotRead) {
   for (int i = 0; i < 3; ++i) Submit(harness);
   const std::vector<bool> malformed = {false, true, false};
   harness.Goodbye("BadRequest", absl::StatusCode::kInvalidArgument);
@@ -505,9 +479,7 @@ TEST(SessionCoreRequests, FindsTheOneThatAMemberCannotRead) {
   for (size_t i = 0; i < 3; ++i) EXPECT_NE(done[i].answer.ok(), malformed[i]);
 }
 
-TEST(SessionCoreRequests, AsksForLessAtOnceIfTheAnswersWereTooMuch) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, AsksForLessAtOnceIfTheAnswersWereTooMuch) {
   const auto ask = [&](int reads) {
     for (int i = 0; i < reads; ++i) {
       harness.core.SubmitRead(GetData{"/a"}, Consistency::kLinearizable);
@@ -527,9 +499,7 @@ TEST(SessionCoreRequests, AsksForLessAtOnceIfTheAnswersWereTooMuch) {
   EXPECT_EQ(harness.requests.size(), 5U);
 }
 
-TEST(SessionCoreRequests, AnAnswerOutOfOrderDropsTheConnection) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, AnAnswerOutOfOrderDropsTheConnection) {
   Submit(harness);
   v1::Reply reply = harness.NextReply();
   reply.set_tag(reply.tag() + 1);
@@ -538,9 +508,7 @@ TEST(SessionCoreRequests, AnAnswerOutOfOrderDropsTheConnection) {
   EXPECT_TRUE(harness.TakeCompletions().empty());
 }
 
-TEST(SessionCoreRequests, CredentialsAreShownAfterTheyWereTaken) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, CredentialsAreShownAfterTheyWereTaken) {
   harness.core.SubmitCredential({"digest", "a:b"});
   harness.core.SubmitCredential({"nonsense", "c"});
   harness.Pump();
@@ -552,9 +520,7 @@ TEST(SessionCoreRequests, CredentialsAreShownAfterTheyWereTaken) {
   EXPECT_EQ(harness.hello->credentials(0).secret(), "a:b");
 }
 
-TEST(SessionCoreRequests, ACredentialIsShownOnceHoweverOftenItWasTaken) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionRequests, ACredentialIsShownOnceHoweverOftenItWasTaken) {
   for (int i = 0; i < 17; ++i) harness.core.SubmitCredential({"digest", "a:b"});
   harness.Pump();
   for (int i = 0; i < 17; ++i) harness.AnswerOk();

@@ -21,17 +21,15 @@ using Ids = std::vector<int64_t>;
 constexpr auto kFailedPrecondition = absl::StatusCode::kFailedPrecondition;
 constexpr auto kInvalidArgument = absl::StatusCode::kInvalidArgument;
 
-uint64_t Submit(CoreHarness& harness, const std::string& data = "x") {
-  const uint64_t ticket = harness.core.SubmitWrite(SetData{"/a", data});
-  harness.Pump();
-  return ticket;
-}
-
 // --- Time --------------------------------------------------------------------
 
-TEST(SessionCoreTime, PingsAfterAThirdOfTheTimeout) {
+struct OpenSessionTime : testing::Test {
+  OpenSessionTime() { harness.Welcome(); }
+
   CoreHarness harness;
-  harness.Welcome();
+};
+
+TEST_F(OpenSessionTime, PingsAfterAThirdOfTheTimeout) {
   harness.Advance(2'999);
   EXPECT_TRUE(harness.requests.empty());
   harness.Advance(1);
@@ -42,9 +40,7 @@ TEST(SessionCoreTime, PingsAfterAThirdOfTheTimeout) {
   EXPECT_TRUE(harness.requests.empty());
 }
 
-TEST(SessionCoreTime, LocalReadsAreNoProofOfLife) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, LocalReadsAreNoProofOfLife) {
   int pings = 0;
   for (int i = 0; i < 30; ++i) {
     harness.Advance(1'000);
@@ -66,9 +62,7 @@ TEST(SessionCoreTime, LocalReadsAreNoProofOfLife) {
   EXPECT_EQ(harness.core.state(), SessionState::kConnected);
 }
 
-TEST(SessionCoreTime, LeavesAMemberThatDoesNotAnswer) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, LeavesAMemberThatDoesNotAnswer) {
   harness.Advance(5'999);
   EXPECT_EQ(harness.disconnects, 0);
   harness.Advance(1);
@@ -94,18 +88,14 @@ TEST(SessionCoreTime, ExpiresByItsOwnClock) {
                       "SessionExpired"));
 }
 
-TEST(SessionCoreTime, IsOverBeforeItHasNoticed) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, IsOverBeforeItHasNoticed) {
   const int64_t end_ms = harness.now_ms + 9'000;
   EXPECT_EQ(harness.core.StateAt(end_ms - 1), SessionState::kConnected);
   EXPECT_EQ(harness.core.StateAt(end_ms), SessionState::kExpired);
   EXPECT_EQ(harness.core.state(), SessionState::kConnected);
 }
 
-TEST(SessionCoreTime, LifeCountsFromWhenTheAnsweredMessageWasSent) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, LifeCountsFromWhenTheAnsweredMessageWasSent) {
   harness.Advance(1'000);
   Submit(harness);
   harness.Advance(3'000);
@@ -146,9 +136,7 @@ TEST(SessionCoreTime, WhatAMemberRefusesByItselfIsNoProofOfLife) {
   EXPECT_EQ(harness.core.state(), SessionState::kExpired);
 }
 
-TEST(SessionCoreTime, PingsGoOnWhileWritesAreRefused) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, PingsGoOnWhileWritesAreRefused) {
   for (int i = 0; i < 30; ++i) {
     Submit(harness);
     while (!harness.requests.empty()) {
@@ -182,9 +170,7 @@ TEST(SessionCoreTime, PingsGoOnWhileWritesAreNotTaken) {
   EXPECT_EQ(harness.disconnects, 0);
 }
 
-TEST(SessionCoreTime, AFrameThatComesAfterTheEndIsTooLate) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, AFrameThatComesAfterTheEndIsTooLate) {
   Submit(harness);
   v1::Reply reply = harness.NextReply();
   reply.set_zxid(5);
@@ -197,18 +183,14 @@ TEST(SessionCoreTime, AFrameThatComesAfterTheEndIsTooLate) {
                       "SessionExpired"));
 }
 
-TEST(SessionCoreTime, ExpiresWhenTheEnsembleSaysSo) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, ExpiresWhenTheEnsembleSaysSo) {
   harness.BreakConnection();
   harness.AdvanceToConnect();
   harness.Goodbye("SessionExpired", kFailedPrecondition);
   EXPECT_EQ(harness.core.state(), SessionState::kExpired);
 }
 
-TEST(SessionCoreTime, AGoodbyeForAnotherReasonEndsTheConnectionOnly) {
-  CoreHarness harness;
-  harness.Welcome();
+TEST_F(OpenSessionTime, AGoodbyeForAnotherReasonEndsTheConnectionOnly) {
   harness.Goodbye("SessionMoved", absl::StatusCode::kAborted);
   EXPECT_EQ(harness.core.state(), SessionState::kConnecting);
   harness.AdvanceToConnect();

@@ -29,14 +29,6 @@
 namespace quorate::consensus {
 namespace {
 
-Manifest ManifestOf(uint64_t count) {
-  Manifest manifest;
-  for (uint64_t id = 1; id <= count; ++id) {
-    manifest.founders.push_back({{id}, AddressOf(id)});
-  }
-  return manifest;
-}
-
 bool Refuses(const std::vector<Envelope>& messages, MemberId to) {
   return std::any_of(messages.begin(), messages.end(),
                      [to](const Envelope& envelope) {
@@ -52,8 +44,7 @@ TEST(CoreRegressionTest, FollowerBehindTheLogBaseIsNotShunned) {
   Lead(core);
   core.Tick(100);  // asks for histories again, under a new number
   uint64_t ask = LastAsk(Settle(core), {2});
-  core.Step(From(2, 1, kEnsemble,
-                 HistoryReply{1, ask, Zxid(), kFoundingZxid, {{0, 1, 1}}}));
+  AnswerAsEmpty(core, 2, ask);
   Settle(core);
   core.Step(From(2, 1, kEnsemble, Ack{1, Zxid(1, 0)}));
   for (int i = 0; i < 10; ++i) {
@@ -63,9 +54,7 @@ TEST(CoreRegressionTest, FollowerBehindTheLogBaseIsNotShunned) {
   core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
   Settle(core);
   ASSERT_EQ(core.applied(), Zxid(1, 10));
-  core.SnapshotTaken({core.applied(),
-                      core.ConfigurationAt(core.applied()).configuration,
-                      kFoundingZxid, 3});
+  TakeSnapshot(core, 3);
   ASSERT_EQ(core.log().base(), Zxid(1, 10));
   // Member 2 has what it acknowledged, but that is compacted away here.
   core.Step(
@@ -102,9 +91,7 @@ TEST(CoreRegressionTest, ALostDiskIsNoticedThoughTheLogIsCompacted) {
   Settle(core);
   core.Step(From(3, 1, kEnsemble, Ack{1, Zxid(1, 2)}));
   Settle(core);
-  core.SnapshotTaken({core.applied(),
-                      core.ConfigurationAt(core.applied()).configuration,
-                      kFoundingZxid, 3});
+  TakeSnapshot(core, 3);
   ASSERT_EQ(core.log().base(), Zxid(1, 2));
   reply.ask = 0;
   core.Step(From(2, 1, kEnsemble, reply));
@@ -121,8 +108,7 @@ TEST(CoreRegressionTest, AnAnswerCountsThoughTheQuestionWasRepeated) {
   const uint64_t ask = LastAsk(Settle(core), {2});
   core.Tick(100);
   Settle(core);
-  core.Step(From(2, 1, kEnsemble,
-                 HistoryReply{1, ask, Zxid(), kFoundingZxid, {{0, 1, 1}}}));
+  AnswerAsEmpty(core, 2, ask);
   bool is_fed = false;
   for (const Envelope& envelope : Settle(core)) {
     is_fed |= std::holds_alternative<Proposals>(envelope.message);
@@ -252,10 +238,7 @@ TEST(CoreRegressionTest, AHeartbeatTellsUntilWhenItsReceiverWasHeard) {
 Core MintingFounder() {
   Options options = OptionsOf(1);
   options.manifest = ManifestOf(3);
-  DurableState disk;
-  disk.hard_state.member = {1};
-  disk.hard_state.incarnation = {1001};
-  return Core(options, disk, 1);
+  return Core(options, EmptyDisk(1), 1);
 }
 
 void Confirm(Core& core, uint64_t id, Incarnation heard = {1001}) {
@@ -523,8 +506,7 @@ TEST(CoreRegressionTest, AMemberWhoseDiskStandsStillIsNotFedForEver) {
   Lead(core);
   core.Tick(100);
   const uint64_t ask = LastAsk(Settle(core), {2});
-  core.Step(From(2, 1, kEnsemble,
-                 HistoryReply{1, ask, Zxid(), kFoundingZxid, {{0, 1, 1}}}));
+  AnswerAsEmpty(core, 2, ask);
   Zxid received;
   uint64_t received_bytes = 0;
   const auto exchange = [&](bool is_durable) {

@@ -41,19 +41,6 @@ SnapshotChunk PieceOf(Zxid zxid, uint64_t size_bytes, uint64_t offset) {
   return chunk;
 }
 
-// Of all that the core has applied.
-void TakeSnapshot(Core& core, uint64_t size_bytes = 5) {
-  const Zxid zxid = core.applied();
-  core.SnapshotTaken({zxid, core.ConfigurationAt(zxid).configuration,
-                      kFoundingZxid, size_bytes});
-}
-
-// Member `id` answers that it has the founding record and nothing else.
-void AnswerAsEmpty(Core& core, uint64_t id, uint64_t ask) {
-  core.Step(From(id, 1, kEnsemble,
-                 HistoryReply{1, ask, Zxid(), kFoundingZxid, {{0, 1, 1}}}));
-}
-
 // A leader that writes all the time. Member 3 follows at once, and member 2,
 // which needs a snapshot, answers heartbeats alone.
 struct BusyLeader {

@@ -28,36 +28,13 @@
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
+#include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {
 namespace {
 
 constexpr int64_t kTickMs = 20;
-
-std::string AddressOf(uint64_t id) { return absl::StrCat("host", id, ":1"); }
-
-Manifest ManifestOf(int founders) {
-  Manifest manifest;
-  for (uint64_t id = 1; id <= static_cast<uint64_t>(founders); ++id) {
-    manifest.founders.push_back({MemberId{id}, AddressOf(id)});
-  }
-  return manifest;
-}
-
-Options OptionsOf(uint64_t id) {
-  Options options;
-  options.address = AddressOf(id);
-  options.fresh_ensemble_id = {0xabc, id};
-  return options;
-}
-
-DurableState EmptyDisk(uint64_t id) {
-  DurableState state;
-  state.hard_state.member = MemberId{id};
-  state.hard_state.incarnation = Incarnation{1000 + id};
-  return state;
-}
 
 // Cores with instant messages and, unless told otherwise, instant disks.
 class Ensemble {
@@ -175,9 +152,13 @@ int CountSent(const Ensemble& ensemble) {
   return count;
 }
 
-TEST(CoreTest, FoundsOnlyWhenEveryFounderHasConfirmed) {
+struct CoreOfThreeTest : testing::Test {
+  CoreOfThreeTest() { ensemble.Found(3); }
+
   Ensemble ensemble;
-  ensemble.Found(3);
+};
+
+TEST_F(CoreOfThreeTest, FoundsOnlyWhenEveryFounderHasConfirmed) {
   ensemble.Isolate(3);
   ensemble.Run(5000);
   EXPECT_EQ(ensemble.At(1).RoleName(), "founding");
@@ -210,9 +191,7 @@ TEST(CoreTest, CommitsAndAppliesEverywhereInOrder) {
   }
 }
 
-TEST(CoreTest, AcknowledgesOnlyWhatIsDurable) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, AcknowledgesOnlyWhatIsDurable) {
   Core& leader = ensemble.Elect();
   ensemble.Run(500);
   const Zxid before = leader.commit();
@@ -263,9 +242,7 @@ TEST(CoreTest, VotesOnlyWhenTheVoteIsDurable) {
   EXPECT_TRUE(std::get<VoteReply>(output.messages[0].message).granted);
 }
 
-TEST(CoreTest, ElectsAnotherLeaderAndTruncatesWhatWasNotCommitted) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, ElectsAnotherLeaderAndTruncatesWhatWasNotCommitted) {
   Core& old = ensemble.Elect();
   const uint64_t old_id = old.key().id.value;
   ensemble.Isolate(old_id);
@@ -304,9 +281,7 @@ TEST(CoreTest, ElectsAtOnceWhenTheLeadersConnectionIsRefused) {
   }
 }
 
-TEST(CoreTest, OneMembersBrokenConnectionDisturbsNobody) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, OneMembersBrokenConnectionDisturbsNobody) {
   Core& leader = ensemble.Elect();
   const Epoch epoch = leader.epoch();
   const uint64_t follower = leader.key().id.value % 3 + 1;
@@ -340,9 +315,7 @@ TEST(CoreTest, RefusesProposalsWithAReason) {
   EXPECT_TRUE(leader.Propose(MakeBytes("y")).ok());
 }
 
-TEST(CoreTest, AnswersReadsAtLeaderAndFollower) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, AnswersReadsAtLeaderAndFollower) {
   Core& leader = ensemble.Elect();
   const uint64_t leader_id = leader.key().id.value;
   const uint64_t other = leader_id % 3 + 1;
@@ -360,9 +333,7 @@ TEST(CoreTest, AnswersReadsAtLeaderAndFollower) {
   EXPECT_GE(ensemble.reads[other][0].zxid, written);
 }
 
-TEST(CoreTest, AnswersEveryReadEvenIfItCannotBeConfirmed) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, AnswersEveryReadEvenIfItCannotBeConfirmed) {
   Core& leader = ensemble.Elect();
   const uint64_t leader_id = leader.key().id.value;
   const uint64_t other = leader_id % 3 + 1;
@@ -377,9 +348,7 @@ TEST(CoreTest, AnswersEveryReadEvenIfItCannotBeConfirmed) {
   EXPECT_FALSE(ensemble.reads[other][0].ok);
 }
 
-TEST(CoreTest, ShareOneConfirmationAmongManyReads) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, ShareOneConfirmationAmongManyReads) {
   Core& leader = ensemble.Elect();
   ensemble.Run(200);
   ensemble.sent.clear();
@@ -389,9 +358,7 @@ TEST(CoreTest, ShareOneConfirmationAmongManyReads) {
   EXPECT_EQ(CountSent<Heartbeat>(ensemble), 2);
 }
 
-TEST(CoreTest, HandsLeadershipOver) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, HandsLeadershipOver) {
   Core& old = ensemble.Elect();
   ensemble.Run(200);
   const MemberId heir{old.key().id.value % 3 + 1};
@@ -513,9 +480,7 @@ TEST(CoreTest, ForgetsWhatIsAppliedAndAsksForASnapshotWhenItIsWanted) {
   EXPECT_EQ(ensemble.At(away).applied(), leader.applied());
 }
 
-TEST(CoreTest, RemovedLeaderHandsOverAndStops) {
-  Ensemble ensemble;
-  ensemble.Found(3);
+TEST_F(CoreOfThreeTest, RemovedLeaderHandsOverAndStops) {
   Core& leader = ensemble.Elect();
   ensemble.Run(15'000);
   MembershipChange removal;

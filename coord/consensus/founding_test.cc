@@ -13,31 +13,17 @@
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
+#include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {
 namespace {
 
-std::string AddressOf(uint64_t id) {
-  return "host" + std::to_string(id) + ":1";
-}
-
-Manifest ManifestOf(uint64_t count) {
-  Manifest manifest;
-  for (uint64_t id = 1; id <= count; ++id) {
-    manifest.founders.push_back({{id}, AddressOf(id)});
-  }
-  return manifest;
-}
-
 // A founder of `manifest` with an empty disk.
 Core Founder(uint64_t id, const Manifest& manifest, uint64_t incarnation = 7) {
-  Options options;
-  options.address = AddressOf(id);
+  Options options = OptionsOf(id);
   options.manifest = manifest;
-  options.fresh_ensemble_id = {8, id};
-  DurableState disk;
-  disk.hard_state.member = {id};
+  DurableState disk = EmptyDisk(id);
   disk.hard_state.incarnation = {incarnation};
   return Core(options, disk, 1);
 }
@@ -57,7 +43,7 @@ struct Settled {
 };
 
 // Takes outputs until there is nothing more to do; all is durable at once.
-Settled Settle(Core& core) {
+Settled SettleWithEvents(Core& core) {
   Settled settled;
   for (;;) {
     Output output = core.TakeOutput();
@@ -79,7 +65,7 @@ Settled Play(std::vector<Core*> cores, int64_t ms, Core& of) {
     std::vector<Envelope> messages;
     for (Core* core : cores) {
       core->Tick(50);
-      Settled settled = Settle(*core);
+      Settled settled = SettleWithEvents(*core);
       for (Envelope& envelope : settled.messages) {
         messages.push_back(std::move(envelope));
       }

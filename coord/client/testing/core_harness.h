@@ -72,6 +72,13 @@ class CoreHarness {
   std::vector<Notice> notices_;
 };
 
+// Submits a write to "/a" and returns its ticket.
+inline uint64_t Submit(CoreHarness& harness, const std::string& data = "x") {
+  const uint64_t ticket = harness.core.SubmitWrite(SetData{"/a", data});
+  harness.Pump();
+  return ticket;
+}
+
 }  // namespace quorate::client
 
 #endif  // QUORATE_COORD_CLIENT_TESTING_CORE_HARNESS_H_

@@ -55,7 +55,6 @@ class ModelEnsemble {
 
   const std::vector<Txn>& log() const { return log_; }
   size_t members() const { return applied_.size(); }
-  bool HasWork() const { return !in_.empty(); }
   bool HasAnswers() const { return !out_.empty(); }
 
  private:

@@ -73,8 +73,13 @@ void ExpectRefusedFor(int64_t retry_ms, const MembershipChange& change,
   ExpectAccepted(change, Later(facts, retry_ms));
 }
 
-TEST(AdmissionTest, HealthyEnsembleAcceptsEveryKindOfChange) {
+// Three healthy voters and three learners.
+struct AdmissionOfThreeTest : testing::Test {
   const Configuration c = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(c);
+};
+
+TEST_F(AdmissionOfThreeTest, HealthyEnsembleAcceptsEveryKindOfChange) {
   Limits limits = c.limits();
   limits.max_learners = 9;
   for (const MembershipChange& change :
@@ -84,8 +89,7 @@ TEST(AdmissionTest, HealthyEnsembleAcceptsEveryKindOfChange) {
   }
 }
 
-TEST(AdmissionTest, TellsTheConfigurationToAppendAndTheFinalVersion) {
-  const Configuration c = Ensemble({1, 2, 3});
+TEST_F(AdmissionOfThreeTest, TellsTheConfigurationToAppendAndTheFinalVersion) {
   AdmissionDecision decision = DecideAdmission(Promote(c, {7}), Healthy(c));
   EXPECT_EQ(decision.next, Entered(c, Promote(c, {7})));
   EXPECT_EQ(decision.version, c.version() + 2);
@@ -108,8 +112,7 @@ TEST(AdmissionTest, ResentChangeIsAnsweredAndChangesNothing) {
   }
 }
 
-TEST(AdmissionTest, NonsenseIsAnErrorAndNoRefusal) {
-  const Configuration c = Ensemble({1, 2, 3});
+TEST_F(AdmissionOfThreeTest, NonsenseIsAnErrorAndNoRefusal) {
   for (const MembershipChange& change :
        {ChangeOf(c), Promote(c, {1}), Promote(c, {99}), Remove(c, {99}),
         Remove(c, {1, 2, 3}), Replace(c, {7}, {7})}) {
@@ -133,9 +136,7 @@ TEST(AdmissionTest, Rule5RefusesIdsAndAddressesThatAreTaken) {
   ExpectRefusedForGood(change, facts, Rule::kNoResurrection);
 }
 
-TEST(AdmissionTest, Rule7AllowsOneChangeAtATime) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule7AllowsOneChangeAtATime) {
   facts.configuration_committed = false;
   Refusal refusal = RefusalOf(Add(c, {10}), facts);
   EXPECT_EQ(refusal.rule, Rule::kOneAtATime);
@@ -148,17 +149,14 @@ TEST(AdmissionTest, Rule7AllowsOneChangeAtATime) {
   EXPECT_EQ(NumberOf(refusal, "joint"), 1);
 }
 
-TEST(AdmissionTest, Rule8WaitsForTheLeaderToSettle) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule8WaitsForTheLeaderToSettle) {
   facts.own_epoch_committed = false;
   const Refusal refusal = RefusalOf(Add(c, {10}), facts);
   EXPECT_EQ(refusal.rule, Rule::kSettledLeader);
   EXPECT_EQ(refusal.retry_after_ms, c.limits().contact_ms);
 }
 
-TEST(AdmissionTest, Rule11RefusesAnotherVersion) {
-  const Configuration c = Ensemble({1, 2, 3});
+TEST_F(AdmissionOfThreeTest, Rule11RefusesAnotherVersion) {
   MembershipChange change = Add(c, {10});
   for (uint64_t version : {uint64_t{0}, c.version() - 1, c.version() + 1}) {
     change.expected_version = version;
@@ -212,16 +210,12 @@ TEST(AdmissionTest, Rule12BoundsLagContactAndFsync) {
   }
 }
 
-TEST(AdmissionTest, Rule12RefusesWhoWasNeverHeard) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule12RefusesWhoWasNeverHeard) {
   FactsOf(facts, 7).last_heard_ms.reset();
   EXPECT_EQ(RefusalOf(Promote(c, {7}), facts).rule, Rule::kProvenLearner);
 }
 
-TEST(AdmissionTest, Rule13WantsFitnessWithoutAGap) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule13WantsFitnessWithoutAGap) {
   FactsOf(facts, 7).proven_since_ms = kTestNowMs - 9'000;
   ExpectRefusedFor(1'000, Promote(c, {7}), facts, Rule::kObservedStability);
   EXPECT_EQ(NumberOf(RefusalOf(Promote(c, {7}), facts), "proven_for_ms"),
@@ -233,9 +227,7 @@ TEST(AdmissionTest, Rule13WantsFitnessWithoutAGap) {
   EXPECT_EQ(refusal.retry_after_ms, 10'000);
 }
 
-TEST(AdmissionTest, Rule13CountsOnlyThisReign) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule13CountsOnlyThisReign) {
   facts.leader_since_ms = kTestNowMs - 9'999;
   FactsOf(facts, 7).proven_since_ms = 0;
   ExpectRefusedFor(1, Promote(c, {7}), facts, Rule::kObservedStability);
@@ -249,9 +241,7 @@ TEST(AdmissionTest, Rule14PromotesOneByOne) {
   ExpectAccepted(Replace(c, {7}, {1}), Healthy(c));
 }
 
-TEST(AdmissionTest, Rule14KeepsADistanceBetweenPromotions) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14KeepsADistanceBetweenPromotions) {
   facts.last_promotion_ms = kTestNowMs - 1'500;
   ExpectRefusedFor(2'500, Promote(c, {7}), facts, Rule::kSeasonedMajority);
   EXPECT_EQ(NumberOf(RefusalOf(Promote(c, {7}), facts), "since_promotion_ms"),
@@ -272,9 +262,7 @@ TEST(AdmissionTest, Rule14CountsTheDistanceFromTheStartOfTheReign) {
   ExpectRefusedFor(10'000, Promote(c, {7}), facts, Rule::kSeasonedMajority);
 }
 
-TEST(AdmissionTest, Rule14WantsASeasonedMajorityOfTheResult) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14WantsASeasonedMajorityOfTheResult) {
   VoterFor(facts, 3, 4'500);
   // Three of four, and two are seasoned.
   ExpectRefusedFor(5'500, Promote(c, {7}), facts, Rule::kSeasonedMajority);
@@ -311,25 +299,19 @@ TEST(AdmissionTest, Rule14RetryIsTheTimeOfTheVoterThatMakesTheMajority) {
   ExpectRefusedFor(7'000, Remove(c, {2}), facts, Rule::kSeasonedMajority);
 }
 
-TEST(AdmissionTest, Rule14DoesNotWaitForWhoIsDown) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14DoesNotWaitForWhoIsDown) {
   Silence(facts, 3, c.limits().contact_ms + 1);
   ExpectRefusedForGood(Promote(c, {7}), facts, Rule::kSeasonedMajority);
   Silence(facts, 3, c.limits().contact_ms);
   ExpectAccepted(Promote(c, {7}), facts);
 }
 
-TEST(AdmissionTest, Rule14CountsFromTheLastGap) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14CountsFromTheLastGap) {
   FactsOf(facts, 2).heard_since_ms = kTestNowMs - 7'000;
   ExpectRefusedFor(3'000, Promote(c, {7}), facts, Rule::kSeasonedMajority);
 }
 
-TEST(AdmissionTest, Rule14NeverCountsWhoHasNoVote) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14NeverCountsWhoHasNoVote) {
   FactsOf(facts, 7).voter_since_ms = 0;  // whatever the leader believes
   VoterFor(facts, 3, 4'500);
   ExpectRefusedFor(5'500, Promote(c, {7}), facts, Rule::kSeasonedMajority);
@@ -354,9 +336,7 @@ TEST(AdmissionTest, Rule14LetsTwoVotersBecomeThreeOnceBothAreSeasoned) {
   ExpectRefusedFor(4'000, Promote(two, {7}), facts, Rule::kSeasonedMajority);
 }
 
-TEST(AdmissionTest, DeadVoterCanBeRemovedWhoeverIsSeasoned) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, DeadVoterCanBeRemovedWhoeverIsSeasoned) {
   VoterFor(facts, 2, 0);
   Silence(facts, 3, c.limits().dead_ms);
   ExpectAccepted(Remove(c, {3}), facts);
@@ -372,9 +352,7 @@ TEST(AdmissionTest, DeadVoterCanBeRemovedWhoeverIsSeasoned) {
                    Rule::kSeasonedMajority);
 }
 
-TEST(AdmissionTest, NeverHeardVoterIsDeadByTheReignOfItsLeader) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, NeverHeardVoterIsDeadByTheReignOfItsLeader) {
   facts.leader_since_ms = kTestNowMs - 1'000;
   VoterFor(facts, 1, 1'000);
   VoterFor(facts, 2, 1'000);
@@ -458,8 +436,7 @@ TEST(AdmissionTest, Rule17TakesALowerFloorOnlyOnceItIsInForce) {
   ExpectAccepted(Remove(c, {3}), Healthy(c));
 }
 
-TEST(AdmissionTest, Rule17RefusesAFloorAboveTheVoters) {
-  const Configuration c = Ensemble({1, 2, 3});
+TEST_F(AdmissionOfThreeTest, Rule17RefusesAFloorAboveTheVoters) {
   Limits limits = c.limits();
   limits.min_voters = 4;
   ExpectRefusedForGood(SetLimits(c, limits), Healthy(c), Rule::kCarefulRemoval);
@@ -477,9 +454,7 @@ TEST(AdmissionTest, Rule17LetsAnEnsembleBelowItsFloorGrow) {
   ExpectRefusedForGood(Remove(c, {3}), Healthy(c), Rule::kCarefulRemoval);
 }
 
-TEST(AdmissionTest, ChangesOfLearnersAndLimitsNeedNoSeasonedVoters) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, ChangesOfLearnersAndLimitsNeedNoSeasonedVoters) {
   facts.leader_since_ms = kTestNowMs - 1;
   for (MemberFacts& member : facts.members) {
     member.last_heard_ms.reset();
@@ -494,9 +469,7 @@ TEST(AdmissionTest, ChangesOfLearnersAndLimitsNeedNoSeasonedVoters) {
   EXPECT_EQ(RefusalOf(Remove(c, {3}), facts).rule, Rule::kLiveQuorum);
 }
 
-TEST(AdmissionTest, LimitsThatAChangeBringsDoNotJudgeIt) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, LimitsThatAChangeBringsDoNotJudgeIt) {
   FactsOf(facts, 7).proven_since_ms = kTestNowMs - 9'000;
   MembershipChange change = Promote(c, {7});
   change.limits = c.limits();
@@ -504,9 +477,7 @@ TEST(AdmissionTest, LimitsThatAChangeBringsDoNotJudgeIt) {
   EXPECT_EQ(RefusalOf(change, facts).rule, Rule::kObservedStability);
 }
 
-TEST(AdmissionTest, RetryIsWhenTheLastOfTheRulesAgrees) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, RetryIsWhenTheLastOfTheRulesAgrees) {
   FactsOf(facts, 7).proven_since_ms = kTestNowMs - 9'000;  // 1 s, rule 13
   facts.last_promotion_ms = kTestNowMs - 500;              // 3.5 s, rule 14
   VoterFor(facts, 3, 4'000);                               // 6 s, rule 14
@@ -518,9 +489,7 @@ TEST(AdmissionTest, RetryIsWhenTheLastOfTheRulesAgrees) {
 
 // "Ask again later" would be the wrong word as long as another rule refuses
 // whatever time passes.
-TEST(AdmissionTest, ARuleThatNoWaitingHelpsAgainstComesFirst) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, ARuleThatNoWaitingHelpsAgainstComesFirst) {
   // Rule 12 for a time, and rule 14, as two of three voters are down.
   Silence(facts, 7, 3'000);
   Silence(facts, 2, 3'000);
@@ -533,9 +502,7 @@ TEST(AdmissionTest, ARuleThatNoWaitingHelpsAgainstComesFirst) {
 }
 
 // So its silence says nothing yet, of rule 15 above all.
-TEST(AdmissionTest, ALeaderThatIsNotSettledOnlyAsksForTime) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, ALeaderThatIsNotSettledOnlyAsksForTime) {
   facts.own_epoch_committed = false;
   facts.leader_since_ms = kTestNowMs;
   FactsOf(facts, 2).last_heard_ms.reset();
@@ -546,9 +513,7 @@ TEST(AdmissionTest, ALeaderThatIsNotSettledOnlyAsksForTime) {
 }
 
 // The same within rule 14: its distance passes, its quorum does not come.
-TEST(AdmissionTest, Rule14SaysSoIfOnlyItsDistancePasses) {
-  const Configuration c = Ensemble({1, 2, 3});
-  AdmissionFacts facts = Healthy(c);
+TEST_F(AdmissionOfThreeTest, Rule14SaysSoIfOnlyItsDistancePasses) {
   facts.last_promotion_ms = kTestNowMs - 1'000;
   ExpectRefusedFor(3'000, Promote(c, {7}), facts, Rule::kSeasonedMajority);
   Silence(facts, 2, 3'000);

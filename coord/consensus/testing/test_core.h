@@ -103,6 +103,34 @@ inline uint64_t LastAsk(const std::vector<Envelope>& messages, MemberId to) {
   return ask;
 }
 
+inline Manifest ManifestOf(uint64_t count) {
+  Manifest manifest;
+  for (uint64_t id = 1; id <= count; ++id) {
+    manifest.founders.push_back({{id}, AddressOf(id)});
+  }
+  return manifest;
+}
+
+inline DurableState EmptyDisk(uint64_t id) {
+  DurableState state;
+  state.hard_state.member = MemberId{id};
+  state.hard_state.incarnation = Incarnation{1000 + id};
+  return state;
+}
+
+// Of all that the core has applied.
+inline void TakeSnapshot(Core& core, uint64_t size_bytes = 5) {
+  const Zxid zxid = core.applied();
+  core.SnapshotTaken({zxid, core.ConfigurationAt(zxid).configuration,
+                      kFoundingZxid, size_bytes});
+}
+
+// Member `id` answers that it has the founding record and nothing else.
+inline void AnswerAsEmpty(Core& core, uint64_t id, uint64_t ask) {
+  core.Step(From(id, 1, kEnsemble,
+                 HistoryReply{1, ask, Zxid(), kFoundingZxid, {{0, 1, 1}}}));
+}
+
 }  // namespace quorate::consensus
 
 #endif  // QUORATE_COORD_CONSENSUS_TESTING_TEST_CORE_H_

@@ -1,10 +1,8 @@
 #include "tests/simulation/core/swarm_options.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/membership/limits.h"
@@ -45,16 +43,6 @@ consensus::Limits DrawLimits(SeededRandom& random) {
   limits.max_snapshot_transfers = static_cast<uint32_t>(random.Between(1, 3));
   limits.min_voters = static_cast<uint32_t>(random.Between(1, 3));
   return limits;
-}
-
-// From a stream of its own, so that everything else is drawn as without it.
-void DrawAutopilot(uint64_t seed, consensus::Limits& limits) {
-  SeededRandom random(seed ^ 0x6175'746f'7069'6c6fu);
-  limits.auto_promote = random.Below(4) == 0;
-  limits.auto_remove_dead = random.Below(4) == 0;
-  if (limits.auto_remove_dead) {
-    limits.dead_ms = std::max(limits.dead_ms, limits.stabilisation_ms);
-  }
 }
 
 consensus::Options DrawCore(SeededRandom& random) {
@@ -140,10 +128,7 @@ std::string Describe(const SwarmOptions& options) {
       options.seed, options.founders, options.proposals_per_second,
       core.heartbeat_ms, core.election_ms, core.last_counter,
       options.limits.stabilisation_ms, options.cluster.driver.snapshot_records);
-  const struct {
-    const char* name;
-    Micros mean;
-  } kinds[] = {
+  const FaultRate kinds[] = {
       {"network", rates.network},
       {"bad network", rates.bad_network},
       {"crash", rates.crash},
@@ -160,13 +145,7 @@ std::string Describe(const SwarmOptions& options) {
       {"change", rates.change},
       {"transfer", rates.transfer},
   };
-  absl::StrAppend(&text, "mean seconds between faults:");
-  for (const auto& kind : kinds) {
-    if (kind.mean == 0) continue;
-    absl::StrAppendFormat(&text, " %s %.1f;", kind.name,
-                          static_cast<double>(kind.mean) / kSecond);
-  }
-  return text + "\n";
+  return text + DescribeRates(kinds);
 }
 
 }  // namespace quorate::simulation

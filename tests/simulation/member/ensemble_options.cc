@@ -1,12 +1,10 @@
 #include "tests/simulation/member/ensemble_options.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <string>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/membership/limits.h"
@@ -48,16 +46,6 @@ consensus::Limits DrawLimits(SeededRandom& random) {
   limits.max_learners = static_cast<uint32_t>(random.Between(1, 4));
   limits.max_snapshot_transfers = static_cast<uint32_t>(random.Between(1, 3));
   return limits;
-}
-
-// From a stream of its own, so that everything else is drawn as without it.
-void DrawAutopilot(uint64_t seed, consensus::Limits& limits) {
-  SeededRandom random(seed ^ 0x6175'746f'7069'6c6fu);
-  limits.auto_promote = random.Below(4) == 0;
-  limits.auto_remove_dead = random.Below(4) == 0;
-  if (limits.auto_remove_dead) {
-    limits.dead_ms = std::max(limits.dead_ms, limits.stabilisation_ms);
-  }
 }
 
 consensus::Options DrawCore(SeededRandom& random) {
@@ -191,10 +179,7 @@ std::string Describe(const EnsembleOptions& options) {
       options.member.replica.snapshot_log_bytes,
       options.member.replica.watch_history_bytes,
       options.member.replica.max_outstanding);
-  const struct {
-    const char* name;
-    Micros mean;
-  } kinds[] = {
+  const FaultRate kinds[] = {
       {"network", rates.network},       {"bad network", rates.bad_network},
       {"client cut", rates.client_cut}, {"crash", rates.crash},
       {"crash all", rates.crash_all},   {"pause", rates.pause},
@@ -204,13 +189,7 @@ std::string Describe(const EnsembleOptions& options) {
       {"change", rates.change},         {"transfer", rates.transfer},
       {"snapshot", rates.snapshot},
   };
-  absl::StrAppend(&text, "mean seconds between faults:");
-  for (const auto& kind : kinds) {
-    if (kind.mean == 0) continue;
-    absl::StrAppendFormat(&text, " %s %.1f;", kind.name,
-                          static_cast<double>(kind.mean) / kSecond);
-  }
-  return text + "\n";
+  return text + DescribeRates(kinds);
 }
 
 }  // namespace quorate::simulation
