@@ -151,13 +151,9 @@ TEST(AdminTest, AnothersTopicIsNotOurs) {
   FakeCluster cluster(1);
   cluster.AddTopic("t", 7);
   std::atomic<int> calls = 0;
-  cluster.SetFaultHook([&calls](Method method, BrokerId) {
-    FakeCluster::Fault fault;
-    if (method == Method::kCreateTopic && calls++ == 0) {
-      fault.after = absl::UnavailableError("lost");
-    }
-    return fault;
-  });
+  cluster.Inject(Method::kCreateTopic,
+                 {.after = absl::UnavailableError("lost")},
+                 [&calls] { return calls++ == 0; });
   const auto admin = NewAdmin(cluster.Addresses());
   EXPECT_TRUE(
       Is(admin->CreateTopic("t", 2, {}).status(), ErrorKind::kTopicExists));
@@ -166,13 +162,9 @@ TEST(AdminTest, AnothersTopicIsNotOurs) {
 TEST(AdminTest, RetriesUntilTheDeadline) {
   FakeCluster cluster(1);
   std::atomic<int> calls = 0;
-  cluster.SetFaultHook([&calls](Method method, BrokerId) {
-    FakeCluster::Fault fault;
-    if (method == Method::kListGroups && ++calls < 4) {
-      fault.before = BrokerError(ErrorKind::kNotReady, "starting");
-    }
-    return fault;
-  });
+  cluster.Inject(Method::kListGroups,
+                 {.before = BrokerError(ErrorKind::kNotReady, "starting")},
+                 [&calls] { return ++calls < 4; });
   EXPECT_TRUE(NewAdmin(cluster.Addresses())->ListGroups().ok());
   EXPECT_EQ(calls, 4);
   calls = -1'000'000;

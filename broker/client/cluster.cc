@@ -6,7 +6,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +26,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
 #include "coord/client/error.h"
+#include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
@@ -40,11 +40,6 @@ namespace {
 // How many brokers in a row may name another one as the controller before it
 // counts as a failed attempt.
 constexpr int kMaxHops = 3;
-
-uint64_t RandomBits() {
-  std::random_device random;
-  return uint64_t{random()} << 32 | random();
-}
 
 absl::Status CheckAddress(absl::string_view address) {
   const size_t colon = address.rfind(':');
@@ -117,8 +112,8 @@ absl::StatusOr<std::shared_ptr<Cluster>> Cluster::Create(
 Cluster::Cluster(ClientOptions options)
     : options_(std::move(options)),
       view_(options_.bootstrap, options_.ensemble_id,
-            options_.unsafe_no_ensemble_pin, RandomBits()),
-      random_(RandomBits()) {}
+            options_.unsafe_no_ensemble_pin, server::RandomBits()),
+      random_(server::RandomBits()) {}
 
 std::shared_ptr<const ClusterImage> Cluster::image() const {
   const std::lock_guard<std::mutex> lock(mutex_);

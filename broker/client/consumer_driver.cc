@@ -8,7 +8,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +27,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
+#include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
@@ -49,11 +49,6 @@ constexpr int64_t kPausePerFailure = 10;
 int64_t ListOffsetMs(const OffsetQuestion& question) {
   constexpr int kMostDoublings = 10;
   return int64_t{500} << std::min(question.failures, kMostDoublings);
-}
-
-uint64_t RandomBits() {
-  std::random_device random;
-  return uint64_t{random()} << 32 | random();
 }
 
 std::vector<FetchAnswer> AnswersOf(v1::FetchResponse& response) {
@@ -82,7 +77,7 @@ ConsumerDriver::ConsumerDriver(ConsumerOptions options,
                                std::shared_ptr<Cluster> cluster)
     : options_(std::move(options)),
       cluster_(std::move(cluster)),
-      core_(options_.fetch, RandomBits()) {
+      core_(options_.fetch, server::RandomBits()) {
   asker_ = std::thread([this] { Ask(); });
   if (!options_.topics.empty()) {
     member_ = std::make_unique<GroupMember>(

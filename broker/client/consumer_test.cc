@@ -79,6 +79,16 @@ std::vector<ConsumedRecord> Read(Consumer& consumer, size_t count) {
   return all;
 }
 
+// Polls until an error is returned, and expects no records before it.
+absl::Status PollUntilError(Consumer& consumer) {
+  for (int i = 0; i < 50; ++i) {
+    const auto records = consumer.Poll(100);
+    if (!records.ok()) return records.status();
+    EXPECT_TRUE(records->empty());
+  }
+  return absl::OkStatus();
+}
+
 // Each value once, and in order within each partition.
 void ExpectAll(const std::vector<ConsumedRecord>& records, int count) {
   std::set<int> seen;
@@ -91,6 +101,14 @@ void ExpectAll(const std::vector<ConsumedRecord>& records, int count) {
   }
   EXPECT_EQ(seen.size(), static_cast<size_t>(count));
 }
+
+// One broker, and a topic "t" with one partition.
+class OnePartitionTest : public testing::Test {
+ protected:
+  OnePartitionTest() { cluster_.AddTopic("t", 1); }
+
+  FakeCluster cluster_{1};
+};
 
 TEST(ConsumerTest, RefusesBadOptions) {
   EXPECT_FALSE(Consumer::Create({}).ok());
@@ -127,34 +145,27 @@ TEST(ConsumerTest, ReadsByHandFromWhereItIsTold) {
   EXPECT_TRUE(absl::IsFailedPrecondition((*consumer)->Commit()));
 }
 
-TEST(ConsumerTest, StartsAtTheEndIfTold) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
-  ConsumerOptions options = Options(cluster);
+TEST_F(OnePartitionTest, StartsAtTheEndIfTold) {
+  Produce(cluster_, 0, 10);
+  ConsumerOptions options = Options(cluster_);
   options.fetch.reset = OffsetReset::kLatest;
   auto consumer = Consumer::Create(options);
   ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, std::nullopt}}).ok());
   while ((*consumer)->Positions().empty())
     ASSERT_TRUE((*consumer)->Poll(50).ok());
-  Produce(cluster, 10, 12);
+  Produce(cluster_, 10, 12);
   const auto records = Read(**consumer, 2);
   ASSERT_EQ(records.size(), 2u);
   EXPECT_EQ(records[0].record.value, "10");
 }
 
-TEST(ConsumerTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
-  cluster.SetLogStart({"t", 0}, 4);
-  ConsumerOptions options = Options(cluster);
+TEST_F(OnePartitionTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
+  Produce(cluster_, 0, 10);
+  cluster_.SetLogStart({"t", 0}, 4);
+  ConsumerOptions options = Options(cluster_);
   auto consumer = Consumer::Create(options);
   ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, 1}}).ok());
-  absl::Status status;
-  for (int i = 0; i < 50 && status.ok(); ++i) {
-    status = (*consumer)->Poll(100).status();
-  }
+  const absl::Status status = PollUntilError(**consumer);
   EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
   ASSERT_TRUE((*consumer)->SeekTo({"t", 0}, OffsetAt::kEarliest).ok());
   ASSERT_FALSE(Read(**consumer, 1).empty());
@@ -166,17 +177,15 @@ TEST(ConsumerTest, AMissingOffsetIsAnErrorUnlessToldOtherwise) {
 }
 
 // Whoever was away for long is not stuck for good.
-TEST(ConsumerTest, AGroupGoesOnThoughRetentionHasPassedItsOffset) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
+TEST_F(OnePartitionTest, AGroupGoesOnThoughRetentionHasPassedItsOffset) {
+  Produce(cluster_, 0, 10);
   const TopicPartition where = {"t", 0};
-  ConsumerOptions options = Options(cluster, "g");
+  ConsumerOptions options = Options(cluster_, "g");
   {
     auto by_hand = Consumer::Create(options);
     ASSERT_TRUE((*by_hand)->Commit({{where, 3}}).ok());
   }
-  cluster.SetLogStart(where, 6);
+  cluster_.SetLogStart(where, 6);
   options.topics = {"t"};
   std::vector<PositionReset> resets;
   options.on_reset = [&](const PositionReset& reset) {
@@ -191,52 +200,38 @@ TEST(ConsumerTest, AGroupGoesOnThoughRetentionHasPassedItsOffset) {
   EXPECT_EQ(resets[0].missing, 3);
   EXPECT_EQ(resets[0].next, 6);
   EXPECT_TRUE((*member)->Close().ok());
-  EXPECT_EQ(cluster.CommittedOffset("g", where), 10);
+  EXPECT_EQ(cluster_.CommittedOffset("g", where), 10);
 }
 
-TEST(ConsumerTest, AGroupDoesNotReadAllAgainThoughRecordsWereLost) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
+TEST_F(OnePartitionTest, AGroupDoesNotReadAllAgainThoughRecordsWereLost) {
+  Produce(cluster_, 0, 10);
   const TopicPartition where = {"t", 0};
-  ConsumerOptions options = Options(cluster, "g");
+  ConsumerOptions options = Options(cluster_, "g");
   {
     auto by_hand = Consumer::Create(options);
     ASSERT_TRUE((*by_hand)->Commit({{where, 15}}).ok());
   }
   options.topics = {"t"};
   auto member = Consumer::Create(options);
-  absl::Status status;
-  for (int i = 0; i < 50 && status.ok(); ++i) {
-    const auto records = (*member)->Poll(100);
-    EXPECT_TRUE(!records.ok() || records->empty());
-    status = records.status();
-  }
+  const absl::Status status = PollUntilError(**member);
   EXPECT_TRUE(Is(status, ErrorKind::kOffsetOutOfRange)) << status;
 }
 
-TEST(ConsumerTest, ATopicThatIsMadeAgainIsAnother) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 5);
-  auto consumer = Consumer::Create(Options(cluster, "g"));
+TEST_F(OnePartitionTest, ATopicThatIsMadeAgainIsAnother) {
+  Produce(cluster_, 0, 5);
+  auto consumer = Consumer::Create(Options(cluster_, "g"));
   ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, 0}}).ok());
   ASSERT_EQ(Read(**consumer, 5).size(), 5u);
   const uint64_t former = *(*consumer)->TopicId("t");
-  cluster.RemoveTopic("t");
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 5, 15);
-  absl::Status status;
-  for (int i = 0; i < 50 && status.ok(); ++i) {
-    const auto records = (*consumer)->Poll(100);
-    EXPECT_TRUE(!records.ok() || records->empty());
-    status = records.status();
-  }
+  cluster_.RemoveTopic("t");
+  cluster_.AddTopic("t", 1);
+  Produce(cluster_, 5, 15);
+  const absl::Status status = PollUntilError(**consumer);
   EXPECT_TRUE(Is(status, ErrorKind::kNoTopic)) << status;
   EXPECT_EQ(*(*consumer)->TopicId("t"), former);
   // Nor are its offsets.
   EXPECT_TRUE((*consumer)->Commit({{{"t", 0}, 4}}).ok());
-  EXPECT_EQ(cluster.CommittedOffset("g", {"t", 0}), -1);
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), -1);
   ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, 0}}).ok());
   EXPECT_EQ(Read(**consumer, 10).size(), 10u);
   EXPECT_NE(*(*consumer)->TopicId("t"), former);
@@ -285,11 +280,9 @@ TEST(ConsumerTest, AMemberReadsAllAndCommits) {
   }
 }
 
-TEST(ConsumerTest, WhatWasNotProcessedComesAgain) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
-  ConsumerOptions options = Options(cluster, "g");
+TEST_F(OnePartitionTest, WhatWasNotProcessedComesAgain) {
+  Produce(cluster_, 0, 10);
+  ConsumerOptions options = Options(cluster_, "g");
   options.topics = {"t"};
   options.max_records = 4;
   options.auto_commit = false;
@@ -304,15 +297,13 @@ TEST(ConsumerTest, WhatWasNotProcessedComesAgain) {
   // Back only after a Seek().
   ASSERT_TRUE((*consumer)->Seek({"t", 0}, 1).ok());
   ASSERT_TRUE((*consumer)->Commit().ok());
-  EXPECT_EQ(cluster.CommittedOffset("g", {"t", 0}), 1);
+  EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), 1);
 }
 
-TEST(ConsumerTest, CommitsByItselfOnlyWhatItIsToldWasProcessed) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
+TEST_F(OnePartitionTest, CommitsByItselfOnlyWhatItIsToldWasProcessed) {
+  Produce(cluster_, 0, 10);
   for (const bool is_processed : {false, true}) {
-    ConsumerOptions options = Options(cluster, "g");
+    ConsumerOptions options = Options(cluster_, "g");
     options.topics = {"t"};
     options.is_processed = [is_processed] { return is_processed; };
     auto consumer = Consumer::Create(options);
@@ -320,62 +311,48 @@ TEST(ConsumerTest, CommitsByItselfOnlyWhatItIsToldWasProcessed) {
     EXPECT_EQ(Read(**consumer, 10).size(), 10u);
     ASSERT_TRUE((*consumer)->Poll(0).ok());
     EXPECT_TRUE((*consumer)->Close().ok());
-    EXPECT_EQ(cluster.CommittedOffset("g", {"t", 0}), is_processed ? 10 : -1);
+    EXPECT_EQ(cluster_.CommittedOffset("g", {"t", 0}), is_processed ? 10 : -1);
   }
 }
 
-TEST(ConsumerTest, GoesBackThoughALostCommitWasTaken) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 10);
+TEST_F(OnePartitionTest, GoesBackThoughALostCommitWasTaken) {
+  Produce(cluster_, 0, 10);
   const TopicPartition where = {"t", 0};
-  ConsumerOptions options = Options(cluster, "g");
+  ConsumerOptions options = Options(cluster_, "g");
   options.auto_commit = false;
   auto consumer = Consumer::Create(options);
   ASSERT_TRUE((*consumer)->Assign({{where, 0}}).ok());
   ASSERT_TRUE((*consumer)->Commit({{where, 5}}).ok());
   for (const int64_t back : {5, 7}) {
-    cluster.SetFaultHook([](Method method, BrokerId) {
-      Fault fault;
-      if (method == Method::kCommitOffsets) {
-        // Of a kind that is not tried again: there is one call.
-        fault.after = BrokerError(ErrorKind::kBadRequest, "lost");
-      }
-      return fault;
-    });
+    // Of a kind that is not tried again: there is one call.
+    cluster_.Inject(Method::kCommitOffsets,
+                    {.after = BrokerError(ErrorKind::kBadRequest, "lost")});
     EXPECT_FALSE((*consumer)->Commit({{where, 10}}).ok());
-    EXPECT_EQ(cluster.CommittedOffset("g", where), 10);
-    cluster.SetFaultHook(nullptr);
+    EXPECT_EQ(cluster_.CommittedOffset("g", where), 10);
+    cluster_.SetFaultHook(nullptr);
     ASSERT_TRUE((*consumer)->Seek(where, back).ok());
     ASSERT_TRUE((*consumer)->Commit().ok());
-    EXPECT_EQ(cluster.CommittedOffset("g", where), back);
+    EXPECT_EQ(cluster_.CommittedOffset("g", where), back);
   }
 }
 
 // A commit that may go back takes newer ones back if it comes late.
-TEST(ConsumerTest, AfterASeekAndALostCommitTheNextDoesNotGoBack) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, AfterASeekAndALostCommitTheNextDoesNotGoBack) {
   const TopicPartition where = {"t", 0};
-  ConsumerOptions options = Options(cluster, "g");
+  ConsumerOptions options = Options(cluster_, "g");
   options.auto_commit = false;
   auto consumer = Consumer::Create(options);
   ASSERT_TRUE((*consumer)->Assign({{where, 0}}).ok());
   ASSERT_TRUE((*consumer)->Seek(where, 3).ok());
   ASSERT_TRUE((*consumer)->Commit().ok());
-  cluster.SetFaultHook([](Method method, BrokerId) {
-    Fault fault;
-    if (method == Method::kCommitOffsets) {
-      fault.before = BrokerError(ErrorKind::kBadRequest, "lost");
-    }
-    return fault;
-  });
+  cluster_.Inject(Method::kCommitOffsets,
+                  {.before = BrokerError(ErrorKind::kBadRequest, "lost")});
   EXPECT_FALSE((*consumer)->Commit({{where, 5}}).ok());
-  cluster.SetFaultHook(nullptr);
+  cluster_.SetFaultHook(nullptr);
   auto other = Consumer::Create(options);
   ASSERT_TRUE((*other)->Commit({{where, 9}}).ok());
   ASSERT_TRUE((*consumer)->Commit({{where, 7}}).ok());
-  EXPECT_EQ(cluster.CommittedOffset("g", where), 9);
+  EXPECT_EQ(cluster_.CommittedOffset("g", where), 9);
 }
 
 TEST(ConsumerTest, MembersShareThePartitions) {
@@ -427,13 +404,11 @@ TEST(ConsumerTest, MembersShareThePartitions) {
 
 // Else a member with nothing to read could not be told from one that has not
 // looked yet.
-TEST(ConsumerTest, WhatWasNotTakenYetIsNotNothing) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  const auto first = NewMember(cluster);
+TEST_F(OnePartitionTest, WhatWasNotTakenYetIsNotNothing) {
+  const auto first = NewMember(cluster_);
   // Heartbeats come from those who have joined.
-  ASSERT_TRUE(
-      cluster.WaitUntil([&] { return cluster.Calls(Method::kHeartbeat) > 0; }));
+  ASSERT_TRUE(cluster_.WaitUntil(
+      [&] { return cluster_.Calls(Method::kHeartbeat) > 0; }));
   EXPECT_TRUE(first->Assignment().empty());
   EXPECT_FALSE(first->Obstacle().ok());
   ASSERT_TRUE(first->Poll(0).ok());
@@ -472,13 +447,8 @@ TEST(ConsumerTest, ALeaderThatIsNotReadyHoldsUpNoOther) {
   cluster.AddTopic("u", 1);
   cluster.SetLeader({"t", 0}, 2);
   Produce(cluster, 0, 10);
-  cluster.SetFaultHook([](Method method, BrokerId) {
-    Fault fault;
-    if (method == Method::kListOffsets) {
-      fault.before = BrokerError(ErrorKind::kNotReady, "a new leader");
-    }
-    return fault;
-  });
+  cluster.Inject(Method::kListOffsets,
+                 {.before = BrokerError(ErrorKind::kNotReady, "a new leader")});
   ConsumerOptions options = Options(cluster);
   options.client.call_timeout_ms = 60'000;
   auto consumer = Consumer::Create(options);
@@ -491,21 +461,19 @@ TEST(ConsumerTest, ALeaderThatIsNotReadyHoldsUpNoOther) {
   EXPECT_EQ(Read(**consumer, 10).size(), 10u);
 }
 
-TEST(ConsumerTest, SaysWhatIsInTheWay) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 1);
-  const auto member = NewMember(cluster);
+TEST_F(OnePartitionTest, SaysWhatIsInTheWay) {
+  Produce(cluster_, 0, 1);
+  const auto member = NewMember(cluster_);
   EXPECT_FALSE(member->Obstacle().ok());  // it has not joined yet
   ASSERT_EQ(Read(*member, 1).size(), 1u);
   EXPECT_TRUE(member->Obstacle().ok()) << member->Obstacle();
-  cluster.SetLeader({"t", 0}, kNoBroker);
-  EXPECT_TRUE(cluster.WaitUntil([&] {
+  cluster_.SetLeader({"t", 0}, kNoBroker);
+  EXPECT_TRUE(cluster_.WaitUntil([&] {
     EXPECT_TRUE(member->Poll(10).ok());
     return Is(member->Obstacle(), ErrorKind::kNoLeader);
   }));
-  cluster.SetLeader({"t", 0}, 1);
-  EXPECT_TRUE(cluster.WaitUntil([&] {
+  cluster_.SetLeader({"t", 0}, 1);
+  EXPECT_TRUE(cluster_.WaitUntil([&] {
     EXPECT_TRUE(member->Poll(10).ok());
     return member->Obstacle().ok();
   }));
@@ -554,24 +522,20 @@ TEST(ConsumerTest, CommitsByHandFindTheNewController) {
   EXPECT_TRUE(cluster.WaitUntil([&] { return (*consumer)->Commit().ok(); }));
 }
 
-TEST(ConsumerTest, WhoIsForgottenJoinsAgain) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  Produce(cluster, 0, 5);
-  const auto member = NewMember(cluster);
+TEST_F(OnePartitionTest, WhoIsForgottenJoinsAgain) {
+  Produce(cluster_, 0, 5);
+  const auto member = NewMember(cluster_);
   ASSERT_EQ(Read(*member, 5).size(), 5u);
-  cluster.ForgetMembers("g");
-  Produce(cluster, 5, 10);
+  cluster_.ForgetMembers("g");
+  Produce(cluster_, 5, 10);
   // What it had not committed may come again.
   const auto records = Read(*member, 5);
   ASSERT_FALSE(records.empty());
-  EXPECT_EQ(cluster.Members("g"), 1);
+  EXPECT_EQ(cluster_.Members("g"), 1);
 }
 
-TEST(ConsumerTest, APollCanBeWoken) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  auto consumer = Consumer::Create(Options(cluster));
+TEST_F(OnePartitionTest, APollCanBeWoken) {
+  auto consumer = Consumer::Create(Options(cluster_));
   ASSERT_TRUE((*consumer)->Assign({{{"t", 0}, 0}}).ok());
   std::thread thread([&] { (*consumer)->Wake(); });
   EXPECT_TRUE((*consumer)->Poll(600'000)->empty());

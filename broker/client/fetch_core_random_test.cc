@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <queue>
 #include <string>
 #include <utility>
 #include <vector>
@@ -117,15 +116,6 @@ class Trial {
   int64_t taken = 0;
 
  private:
-  struct Event {
-    int64_t at_ms = 0;
-    uint64_t number = 0;
-    std::function<void()> happens;
-    bool operator<(const Event& other) const {
-      return std::pair(at_ms, number) > std::pair(other.at_ms, other.number);
-    }
-  };
-
   static std::string Address(BrokerId id) {
     return "b" + std::to_string(id) + ":1";
   }
@@ -170,16 +160,12 @@ class Trial {
   }
 
   void At(int64_t delay_ms, std::function<void()> happens) {
-    events_.push({.at_ms = now_ + delay_ms,
-                  .number = ++last_event_,
-                  .happens = std::move(happens)});
+    events_.emplace(now_ + delay_ms, std::move(happens));
   }
 
   void Pump() {
-    while (!events_.empty() && events_.top().at_ms <= now_) {
-      const std::function<void()> happens = events_.top().happens;
-      events_.pop();
-      happens();
+    while (!events_.empty() && events_.begin()->first <= now_) {
+      events_.extract(events_.begin()).mapped()();
     }
     FetchOutput output = core_.TakeOutput(now_);
     if (output.refresh_metadata) {
@@ -239,8 +225,8 @@ class Trial {
   std::vector<std::vector<std::string>> logs_;
   std::vector<int64_t> ends_;
   std::vector<Reader> readers_ = std::vector<Reader>(kPartitions);
-  std::priority_queue<Event> events_;
-  uint64_t last_event_ = 0;
+  // By time; events with the same time stay in order of insertion.
+  std::multimap<int64_t, std::function<void()>> events_;
   int64_t now_ = 0;
   std::string fault_;
 };

@@ -7,7 +7,6 @@
 #include <limits>
 #include <map>
 #include <memory>
-#include <queue>
 #include <set>
 #include <string>
 #include <utility>
@@ -89,15 +88,6 @@ class Trial {
   int64_t dead = 0;
 
  private:
-  struct Event {
-    int64_t at_ms = 0;
-    uint64_t number = 0;
-    std::function<void()> happens;
-    bool operator<(const Event& other) const {
-      return std::pair(at_ms, number) > std::pair(other.at_ms, other.number);
-    }
-  };
-
   Weather Draw() {
     const auto upto = [this](uint64_t most) {
       return random_.Chance(500'000) ? random_.Below(most) : 0;
@@ -127,13 +117,11 @@ class Trial {
   }
 
   void At(int64_t delay_ms, std::function<void()> happens) {
-    events_.push({.at_ms = now_ + delay_ms,
-                  .number = ++last_event_,
-                  .happens = std::move(happens)});
+    events_.emplace(now_ + delay_ms, std::move(happens));
   }
   int64_t NextEvent() const {
     const int64_t event = events_.empty() ? std::numeric_limits<int64_t>::max()
-                                          : events_.top().at_ms;
+                                          : events_.begin()->first;
     return std::min(event, core_.NextTick());
   }
 
@@ -181,10 +169,8 @@ class Trial {
 
   void Pump() {
     for (;;) {
-      while (!events_.empty() && events_.top().at_ms <= now_) {
-        const std::function<void()> happens = events_.top().happens;
-        events_.pop();
-        happens();
+      while (!events_.empty() && events_.begin()->first <= now_) {
+        events_.extract(events_.begin()).mapped()();
       }
       ProducerOutput output = core_.TakeOutput(now_, 1'000'000 + now_);
       const bool idle = output.calls.empty() && output.burials.empty() &&
@@ -195,7 +181,7 @@ class Trial {
       for (ProduceCall& call : output.calls) Make(std::move(call));
       if (output.refresh_metadata) Refresh();
       if (output.init_producer) InitProducer();
-      if (idle && (events_.empty() || events_.top().at_ms > now_) &&
+      if (idle && (events_.empty() || events_.begin()->first > now_) &&
           core_.NextTick() > now_) {
         return;
       }
@@ -298,8 +284,8 @@ class Trial {
   ModelCluster cluster_;
   ProducerCore core_;
   ProducerHistory history_;
-  std::priority_queue<Event> events_;
-  uint64_t last_event_ = 0;
+  // By time; events with the same time stay in order of insertion.
+  std::multimap<int64_t, std::function<void()>> events_;
   uint64_t last_producer_ = 0;
   int last_value_ = 0;
   int64_t now_ = 0;

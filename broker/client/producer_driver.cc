@@ -6,7 +6,6 @@
 #include <limits>
 #include <memory>
 #include <mutex>
-#include <random>
 #include <string>
 #include <thread>
 #include <utility>
@@ -28,6 +27,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
+#include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
@@ -44,13 +44,9 @@ constexpr size_t kMaxBurials = 1'000;
 // A queue that takes so long to refuse them is not tried again by Close().
 constexpr int64_t kSlowRefusalMs = 1'000;
 
-uint64_t RandomBits() {
-  std::random_device random;
-  return uint64_t{random()} << 32 | random();
-}
-
 std::string NewName() {
-  return absl::StrFormat("%016x%016x", RandomBits(), RandomBits());
+  return absl::StrFormat("%016x%016x", server::RandomBits(),
+                         server::RandomBits());
 }
 
 // Whose worker this thread is.
@@ -82,7 +78,7 @@ ProducerDriver::ProducerDriver(ProducerOptions options,
     : options_(std::move(options)),
       cluster_(std::move(cluster)),
       core_(options_.limits, NewName(), options_.dead_letters != nullptr,
-            RandomBits(), MonotonicMs()) {
+            server::RandomBits(), MonotonicMs()) {
   worker_ = std::thread([this] { Work(); });
   asker_ = std::thread([this] { Ask(); });
   burier_ = std::thread([this] { Bury(); });

@@ -116,6 +116,14 @@ void ExpectExactlyOnceInOrder(const FakeCluster& cluster, int partitions,
   EXPECT_EQ(seen.size(), static_cast<size_t>(messages));
 }
 
+// One broker, and a topic "t" with one partition.
+class OnePartitionTest : public testing::Test {
+ protected:
+  OnePartitionTest() { cluster_.AddTopic("t", 1); }
+
+  FakeCluster cluster_{1};
+};
+
 TEST(ProducerTest, RefusesBadOptions) {
   EXPECT_FALSE(Producer::Create({}).ok());
   ProducerOptions options = {.client = {.bootstrap = {"h:1"}}};
@@ -197,35 +205,27 @@ TEST(ProducerTest, SurvivesLostAnswersRefusalsAndNewLeaders) {
 }
 
 // The producer still goes by the former topic, its id and its sequences.
-TEST(ProducerTest, ATopicThatIsMadeAgainTakesWhatComesThen) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
-  const auto producer = NewProducer(cluster.Addresses());
+TEST_F(OnePartitionTest, ATopicThatIsMadeAgainTakesWhatComesThen) {
+  const auto producer = NewProducer(cluster_.Addresses());
   ASSERT_TRUE(producer->SendAndWait(Keyed(1, 0)).ok());
-  ASSERT_EQ(cluster.Log({"t", 0}).size(), 1u);
-  cluster.RemoveTopic("t");
-  cluster.AddTopic("t", 1);
+  ASSERT_EQ(cluster_.Log({"t", 0}).size(), 1u);
+  cluster_.RemoveTopic("t");
+  cluster_.AddTopic("t", 1);
   Told told;
   for (int i = 0; i < 100; ++i) {
     ASSERT_TRUE(producer->Send(Keyed(1, i), told.Next()).ok());
   }
   EXPECT_TRUE(producer->Close(20'000).ok());
   EXPECT_EQ(told.Count(DeliveryOutcome::kAcknowledged), 100);
-  ExpectExactlyOnceInOrder(cluster, 1, 100);
+  ExpectExactlyOnceInOrder(cluster_, 1, 100);
 }
 
-TEST(ProducerTest, ABrokerWithoutMemoryIsAskedAgain) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, ABrokerWithoutMemoryIsAskedAgain) {
   std::atomic<bool> is_first = true;
-  cluster.SetFaultHook([&is_first](Method method, BrokerId) {
-    Fault fault;
-    if (method == Method::kProduce && is_first.exchange(false)) {
-      fault.before = absl::ResourceExhaustedError("gRPC's own");
-    }
-    return fault;
-  });
-  const auto producer = NewProducer(cluster.Addresses());
+  cluster_.Inject(Method::kProduce,
+                  {.before = absl::ResourceExhaustedError("gRPC's own")},
+                  [&is_first] { return is_first.exchange(false); });
+  const auto producer = NewProducer(cluster_.Addresses());
   const auto delivery =
       producer->SendAndWait({.topic = "t", .record = {.value = "v"}});
   ASSERT_TRUE(delivery.ok()) << delivery.status();
@@ -281,12 +281,10 @@ TEST(ProducerTest, WhatCannotBeDeliveredBecomesADeadLetter) {
   EXPECT_EQ(producer->stats().dead_lettered, 3);
 }
 
-TEST(ProducerTest, WhatEvenTheQueueRefusesHasFailed) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, WhatEvenTheQueueRefusesHasFailed) {
   const auto queue = std::make_shared<FakeQueue>();
   queue->Refuse(absl::ResourceExhaustedError("the spool is full"));
-  const auto producer = NewProducer(cluster.Addresses(), queue);
+  const auto producer = NewProducer(cluster_.Addresses(), queue);
   const auto delivery = producer->SendAndWait(
       {.topic = "t", .partition = 7, .record = {.value = "v"}});
   EXPECT_EQ(delivery->outcome, DeliveryOutcome::kFailed);
@@ -296,12 +294,10 @@ TEST(ProducerTest, WhatEvenTheQueueRefusesHasFailed) {
   EXPECT_NE(delivery->cause.message().find("BadRequest"), std::string::npos);
 }
 
-TEST(ProducerTest, AForeignEnsembleMakesDeadLetters) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, AForeignEnsembleMakesDeadLetters) {
   const auto queue = std::make_shared<FakeQueue>();
   auto producer =
-      Producer::Create({.client = {.bootstrap = cluster.Addresses(),
+      Producer::Create({.client = {.bootstrap = cluster_.Addresses(),
                                    .ensemble_id = std::string(16, 'z')},
                         .dead_letters = queue});
   ASSERT_TRUE(producer.ok());
@@ -309,7 +305,7 @@ TEST(ProducerTest, AForeignEnsembleMakesDeadLetters) {
   EXPECT_EQ(delivery->outcome, DeliveryOutcome::kDeadLettered);
   EXPECT_TRUE(Is(delivery->cause, ErrorKind::kWrongEnsemble))
       << delivery->cause;
-  EXPECT_TRUE(cluster.Log({"t", 0}).empty());
+  EXPECT_TRUE(cluster_.Log({"t", 0}).empty());
 }
 
 TEST(ProducerTest, AForeignBrokerAmongTheAddressesIsPassedOver) {
@@ -326,20 +322,15 @@ TEST(ProducerTest, AForeignBrokerAmongTheAddressesIsPassedOver) {
       << delivery->cause;
 }
 
-TEST(ProducerTest, ADeadlineLeavesNoGap) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, ADeadlineLeavesNoGap) {
   std::atomic<bool> silent = true;
-  cluster.SetFaultHook([&silent](Method method, BrokerId) {
-    Fault fault;
-    if (method == Method::kProduce && silent) {
-      fault.before = BrokerError(ErrorKind::kNotEnoughReplicas, "alone");
-    }
-    return fault;
-  });
+  cluster_.Inject(
+      Method::kProduce,
+      {.before = BrokerError(ErrorKind::kNotEnoughReplicas, "alone")},
+      [&silent] { return silent.load(); });
   const auto queue = std::make_shared<FakeQueue>();
   const auto producer =
-      NewProducer(cluster.Addresses(), queue, {.delivery_timeout_ms = 300});
+      NewProducer(cluster_.Addresses(), queue, {.delivery_timeout_ms = 300});
   const auto late = producer->SendAndWait(Keyed(1, 1));
   EXPECT_EQ(late->outcome, DeliveryOutcome::kDeadLettered);
   EXPECT_GT(late->attempts, 1);
@@ -353,8 +344,8 @@ TEST(ProducerTest, ADeadlineLeavesNoGap) {
   EXPECT_EQ(letter.cause, "NotEnoughReplicas");
   EXPECT_EQ(letter.sequence, 0);
   EXPECT_GT(letter.producer_id, 0u);
-  EXPECT_EQ(cluster.Log({"t", 0}).size(), 3u);
-  EXPECT_EQ(cluster.Calls(Method::kInitProducer), 2);
+  EXPECT_EQ(cluster_.Log({"t", 0}).size(), 3u);
+  EXPECT_EQ(cluster_.Calls(Method::kInitProducer), 2);
 }
 
 TEST(ProducerTest, MemoryIsBounded) {
@@ -448,12 +439,10 @@ TEST(ProducerTest, ALetterThatCannotBeKeptTakesNoOthersWithIt) {
   EXPECT_EQ(told.Count(DeliveryOutcome::kDeadLettered), 4'999);
 }
 
-TEST(ProducerTest, AFloodTripsTheBreaker) {
-  FakeCluster cluster(1);
-  cluster.AddTopic("t", 1);
+TEST_F(OnePartitionTest, AFloodTripsTheBreaker) {
   const auto queue = std::make_shared<FakeQueue>();
   const auto producer =
-      NewProducer(cluster.Addresses(), queue,
+      NewProducer(cluster_.Addresses(), queue,
                   {.breaker = {.max_letters = 20, .open_ms = 600'000}});
   Told told;
   int taken = 0;

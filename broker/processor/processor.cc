@@ -70,6 +70,16 @@ CREATE TABLE quorate_attempts (
 ) WITHOUT ROWID)sql",
                                     .what = "a database of processed records"};
 
+// Binds parameters 1 to 4, which identify a group's partition in the tables.
+Sqlite::Statement& BindPartition(Sqlite::Statement& statement,
+                                 const std::string& group, uint64_t topic_id,
+                                 const TopicPartition& partition) {
+  return statement.Bind(1, group)
+      .Bind(2, partition.topic)
+      .Bind(3, static_cast<int64_t>(topic_id))
+      .Bind(4, int64_t{partition.partition});
+}
+
 std::string KindOf(const absl::Status& status) {
   const auto info = client::ErrorInfoOf(status);
   return info && !info->kind.empty() ? info->kind
@@ -325,10 +335,7 @@ absl::StatusOr<std::optional<int64_t>> IdempotentProcessor::Position(
       "SELECT next_offset FROM quorate_positions WHERE consumer_group = ?1"
       " AND topic = ?2 AND topic_id = ?3 AND partition = ?4");
   if (!statement.ok()) return statement.status();
-  statement->Bind(1, options_.group)
-      .Bind(2, partition.topic)
-      .Bind(3, static_cast<int64_t>(topic_id))
-      .Bind(4, int64_t{partition.partition});
+  BindPartition(*statement, options_.group, topic_id, partition);
   const absl::StatusOr<bool> row = statement->Step();
   if (!row.ok()) return row.status();
   return *row ? std::optional<int64_t>(statement->Int(0)) : std::nullopt;
@@ -340,10 +347,7 @@ absl::Status IdempotentProcessor::SetPosition(uint64_t topic_id,
       "INSERT INTO quorate_positions VALUES (?1, ?2, ?3, ?4, ?5)"
       " ON CONFLICT DO UPDATE SET next_offset = MAX(next_offset, ?5)");
   if (!statement.ok()) return statement.status();
-  statement->Bind(1, options_.group)
-      .Bind(2, record.partition.topic)
-      .Bind(3, static_cast<int64_t>(topic_id))
-      .Bind(4, int64_t{record.partition.partition})
+  BindPartition(*statement, options_.group, topic_id, record.partition)
       .Bind(5, record.offset + 1);
   absl::Status status = statement->Run();
   if (!status.ok()) return status;
@@ -351,10 +355,7 @@ absl::Status IdempotentProcessor::SetPosition(uint64_t topic_id,
       "DELETE FROM quorate_attempts WHERE consumer_group = ?1 AND topic = ?2"
       " AND topic_id = ?3 AND partition = ?4 AND log_offset <= ?5");
   if (!gone.ok()) return gone.status();
-  gone->Bind(1, options_.group)
-      .Bind(2, record.partition.topic)
-      .Bind(3, static_cast<int64_t>(topic_id))
-      .Bind(4, int64_t{record.partition.partition})
+  BindPartition(*gone, options_.group, topic_id, record.partition)
       .Bind(5, record.offset);
   return gone->Run();
 }
@@ -406,10 +407,7 @@ absl::StatusOr<IdempotentProcessor::Attempt> IdempotentProcessor::LastAttempt(
       " AND topic = ?2 AND topic_id = ?3 AND partition = ?4"
       " AND log_offset = ?5");
   if (!statement.ok()) return statement.status();
-  statement->Bind(1, options_.group)
-      .Bind(2, record.partition.topic)
-      .Bind(3, static_cast<int64_t>(topic_id))
-      .Bind(4, int64_t{record.partition.partition})
+  BindPartition(*statement, options_.group, topic_id, record.partition)
       .Bind(5, record.offset);
   const absl::StatusOr<bool> row = statement->Step();
   if (!row.ok()) return row.status();
@@ -427,10 +425,7 @@ absl::Status IdempotentProcessor::Count(uint64_t topic_id,
       "INSERT INTO quorate_attempts VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
       " ON CONFLICT DO UPDATE SET attempts = ?6, error = ?7");
   if (!statement.ok()) return statement.status();
-  statement->Bind(1, options_.group)
-      .Bind(2, record.partition.topic)
-      .Bind(3, static_cast<int64_t>(topic_id))
-      .Bind(4, int64_t{record.partition.partition})
+  BindPartition(*statement, options_.group, topic_id, record.partition)
       .Bind(5, record.offset)
       .Bind(6, int64_t{attempts})
       .Bind(7, error);

@@ -135,13 +135,8 @@ TEST_F(RunTest, EachMessageHasItsEffectOnceWhateverHappens) {
   // A tenth of all produce calls are silent for long: those messages may have
   // been taken, and become dead letters.
   std::atomic<int> calls = 0;
-  cluster_.SetFaultHook([&calls](Method method, BrokerId) {
-    Fault fault;
-    if (method == Method::kProduce && calls++ % 3 == 0) {
-      fault.after = absl::UnavailableError("lost");
-    }
-    return fault;
-  });
+  cluster_.Inject(Method::kProduce, {.after = absl::UnavailableError("lost")},
+                  [&calls] { return calls++ % 3 == 0; });
   constexpr int kMessages = 300;
   {
     const auto producer = NewProducer(true);

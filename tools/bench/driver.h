@@ -76,9 +76,6 @@ class Driver {
 using DriverFactory = std::function<std::unique_ptr<Driver>(
     size_t first, size_t count, DriverEvents& events)>;
 
-// What Now() of a real driver returns.
-int64_t MonotonicNs();
-
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_BENCH_DRIVER_H_

@@ -21,6 +21,7 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "tools/bench/driver.h"
 #include "tools/bench/fan_out.h"
 #include "tools/bench/key_choice.h"

@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/error_detail.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "proto/coord/v1/coord.pb.h"
 #include "proto/coord/v1/error.pb.h"
 #include "proto/coord/v1/tree.pb.h"

@@ -70,6 +70,17 @@ void ChangeLeader(AdmissionFacts& facts, MemberId& leader) {
   }
 }
 
+// Applies the effects of a configuration that has just been committed.
+void FinishChange(AdmissionFacts& facts, MemberId& leader) {
+  std::erase_if(facts.members, [&](const MemberFacts& member) {
+    return facts.configuration->Find(member.key.id) == nullptr;
+  });
+  if (facts.configuration->Find(leader) == nullptr) {
+    ChangeLeader(facts, leader);
+  }
+  Advance(facts, kChangeMs);
+}
+
 void Make(MembershipChange change, uint64_t change_id, AdmissionFacts& facts,
           MemberId& leader) {
   change.change_id = change_id;
@@ -91,13 +102,7 @@ void Make(MembershipChange change, uint64_t change_id, AdmissionFacts& facts,
     promoted.heard_since_ms = facts.now_ms;
     facts.last_promotion_ms = facts.now_ms;
   }
-  std::erase_if(facts.members, [&](const MemberFacts& member) {
-    return facts.configuration->Find(member.key.id) == nullptr;
-  });
-  if (facts.configuration->Find(leader) == nullptr) {
-    ChangeLeader(facts, leader);
-  }
-  Advance(facts, kChangeMs);
+  FinishChange(facts, leader);
 }
 
 }  // namespace
@@ -118,13 +123,7 @@ Forecast PlayAhead(const TargetMembers& target, AdmissionFacts facts,
       // Under way already.
       facts.configuration = std::make_shared<const Configuration>(
           facts.configuration->LeaveJoint());
-      std::erase_if(facts.members, [&](const MemberFacts& member) {
-        return facts.configuration->Find(member.key.id) == nullptr;
-      });
-      if (facts.configuration->Find(leader) == nullptr) {
-        ChangeLeader(facts, leader);
-      }
-      Advance(facts, kChangeMs);
+      FinishChange(facts, leader);
       continue;
     }
     step = NextStep(target, facts, leader);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <random>
 #include <string>
 #include <utility>
 
@@ -17,6 +16,7 @@
 #include "coord/client/error_detail.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/runtime/random_bits.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/common/failure.h"
@@ -38,11 +38,6 @@ constexpr absl::Duration kPause = absl::Milliseconds(50);
 // What a rule waits for may come true earlier than it said.
 constexpr absl::Duration kLongestPause = absl::Seconds(1);
 
-uint64_t DrawRandom() {
-  std::random_device random;
-  return uint64_t{random()} << 32 | random();
-}
-
 // Short, and the same as long as it is for the same reason.
 std::string WhyWaiting(const Step& step) {
   const std::string what = DescribeChange(step.change);
@@ -58,7 +53,7 @@ std::string WhyWaiting(const Step& step) {
 v1::ChangeMembershipRequest RequestOf(
     const consensus::MembershipChange& change) {
   v1::ChangeMembershipRequest request;
-  request.set_change_id(std::max<uint64_t>(1, DrawRandom()));
+  request.set_change_id(server::RandomBits());
   request.set_expected_version(change.expected_version);
   for (const consensus::Member& member : change.add_learners) {
     v1::NewMember& added = *request.add_add_learners();
@@ -232,7 +227,8 @@ class Provisioner {
                            refusal.rule_name(), ")");
     if (refusal.rule() == static_cast<uint32_t>(Rule::kExpectedVersion)) {
       // Somebody was quicker. Not all of them again at the same moment.
-      return Wait({.why = why}, absl::Milliseconds(10 + DrawRandom() % 40));
+      return Wait({.why = why},
+                  absl::Milliseconds(10 + server::RandomBits() % 40));
     }
     if (refusal.has_retry_after_ms()) {
       return Wait({.why = why, .what = what, .refusal = ToRefusal(refusal)},

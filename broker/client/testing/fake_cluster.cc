@@ -64,6 +64,14 @@ void FakeCluster::SetFaultHook(FaultHook hook) {
   hook_ = std::move(hook);
 }
 
+void FakeCluster::Inject(Method method, Fault fault,
+                         std::function<bool()> when) {
+  SetFaultHook([method, fault = std::move(fault), when = std::move(when)](
+                   Method called, BrokerId) {
+    return called == method && (!when || when()) ? fault : Fault();
+  });
+}
+
 void FakeCluster::AddTopic(const std::string& name, int partitions,
                            TopicConfig config) {
   const std::lock_guard<std::mutex> lock(mutex_);

@@ -46,8 +46,8 @@ class FakeCluster {
     kDeleteGroup,
   };
   struct Fault {
-    absl::Status before;  // not OK: refuse with it, and do nothing
-    absl::Status after;   // not OK: do it, and answer with this
+    absl::Status before = {};  // not OK: refuse with it, and do nothing
+    absl::Status after = {};   // not OK: do it, and answer with this
   };
   using FaultHook = std::function<Fault(Method method, BrokerId broker)>;
 
@@ -61,6 +61,9 @@ class FakeCluster {
 
   // Asked at the beginning of every call; null: no faults.
   void SetFaultHook(FaultHook hook);
+  // Sets a hook that injects `fault` into the calls of `method`: into all of
+  // them, or into those for which `when` returns true.
+  void Inject(Method method, Fault fault, std::function<bool()> when = nullptr);
   void AddTopic(const std::string& name, int partitions,
                 TopicConfig config = {});
   void RemoveTopic(const std::string& name);

@@ -23,6 +23,7 @@
 #include "broker/image/image_codec.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/server/testing/coordd_process.h"
 #include "httplib.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
@@ -46,8 +47,20 @@ std::shared_ptr<grpc::Channel> Connect(const std::string& address) {
                                    own);
 }
 
-void Limit(grpc::ClientContext& context) {
+// Makes one call on a new connection.
+template <typename Stub, typename Request, typename Response>
+absl::StatusOr<Response> Call(const std::string& address,
+                              grpc::Status (Stub::*method)(grpc::ClientContext*,
+                                                           const Request&,
+                                                           Response*),
+                              const Request& request = {}) {
+  Stub stub(Connect(address));
+  grpc::ClientContext context;
   context.set_deadline(absl::ToChronoTime(absl::Now() + kPatience));
+  Response response;
+  const grpc::Status status = (stub.*method)(&context, request, &response);
+  if (!status.ok()) return FromGrpc(status);
+  return response;
 }
 
 absl::Status AppendValues(absl::string_view batches,
@@ -139,52 +152,32 @@ absl::StatusOr<TopicState> TestBroker::CreateTopic(const std::string& name,
   v1::CreateTopicRequest request;
   request.set_name(name);
   request.set_partitions(partitions);
-  v1::CreateTopicResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  const grpc::Status status = v1::Topics::NewStub(Connect(address()))
-                                  ->CreateTopic(&context, request, &response);
-  if (!status.ok()) return FromGrpc(status);
+  ASSIGN_OR_RETURN(const auto response,
+                   Call(address(), &v1::Topics::Stub::CreateTopic, request));
   return FromProto(response.topic());
 }
 
 absl::Status TestBroker::DeleteTopic(const std::string& name) const {
   v1::DeleteTopicRequest request;
   request.set_name(name);
-  v1::DeleteTopicResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  return FromGrpc(v1::Topics::NewStub(Connect(address()))
-                      ->DeleteTopic(&context, request, &response));
+  return Call(address(), &v1::Topics::Stub::DeleteTopic, request).status();
 }
 
 absl::Status TestBroker::ApplyImage(const ClusterImage& image) const {
   v1::ApplyImageRequest request;
   *request.mutable_image() = ToProto(image);
-  v1::ApplyImageResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  return FromGrpc(v1::Control::NewStub(Connect(address()))
-                      ->ApplyImage(&context, request, &response));
+  return Call(address(), &v1::Control::Stub::ApplyImage, request).status();
 }
 
 absl::StatusOr<uint64_t> TestBroker::InitProducer() const {
-  v1::InitProducerResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  const grpc::Status status = v1::Broker::NewStub(Connect(address()))
-                                  ->InitProducer(&context, {}, &response);
-  if (!status.ok()) return FromGrpc(status);
+  ASSIGN_OR_RETURN(const auto response,
+                   Call(address(), &v1::Broker::Stub::InitProducer));
   return response.producer_id();
 }
 
 absl::StatusOr<bool> TestBroker::MayBeOld() const {
-  v1::MetadataResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  const grpc::Status status = v1::Broker::NewStub(Connect(address()))
-                                  ->Metadata(&context, {}, &response);
-  if (!status.ok()) return FromGrpc(status);
+  ASSIGN_OR_RETURN(const auto response,
+                   Call(address(), &v1::Broker::Stub::Metadata));
   return response.lost_ensemble();
 }
 
@@ -206,12 +199,8 @@ absl::StatusOr<int64_t> TestBroker::Produce(const std::string& topic,
   part.set_topic(topic);
   part.set_partition(partition);
   part.set_batch(*batch);
-  v1::ProduceResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  const grpc::Status status = v1::Broker::NewStub(Connect(address()))
-                                  ->Produce(&context, request, &response);
-  if (!status.ok()) return FromGrpc(status);
+  ASSIGN_OR_RETURN(const auto response,
+                   Call(address(), &v1::Broker::Stub::Produce, request));
   QUORATE_CHECK(response.results_size() == 1);
   const v1::ProduceResult& result = response.results(0);
   if (result.has_error()) return FromWire(result.error());
@@ -228,12 +217,8 @@ absl::StatusOr<std::vector<std::string>> TestBroker::Fetch(
   part.set_partition(partition);
   part.set_leader_epoch(-1);
   part.set_last_fetched_epoch(-1);
-  v1::FetchResponse response;
-  grpc::ClientContext context;
-  Limit(context);
-  const grpc::Status status = v1::Broker::NewStub(Connect(address()))
-                                  ->Fetch(&context, request, &response);
-  if (!status.ok()) return FromGrpc(status);
+  ASSIGN_OR_RETURN(const auto response,
+                   Call(address(), &v1::Broker::Stub::Fetch, request));
   QUORATE_CHECK(response.results_size() == 1);
   if (response.results(0).has_error()) {
     return FromWire(response.results(0).error());

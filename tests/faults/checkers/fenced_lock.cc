@@ -52,24 +52,10 @@ Verdict CheckAlone(const std::string& lock, const std::vector<LockHold>& holds,
   const auto of = [&](int i) -> const LockHold& {
     return holds[static_cast<size_t>(i)];
   };
-  std::vector<int> by_return = indices;
-  std::sort(by_return.begin(), by_return.end(), [&](int a, int b) {
-    return of(a).call.returned < of(b).call.returned;
-  });
-  std::sort(indices.begin(), indices.end(), [&](int a, int b) {
-    return of(a).call.called < of(b).call.called;
-  });
-  int longest = -1;  // of those that had it before the next one asked
-  size_t next = 0;
-  for (const int i : indices) {
+  for (const auto& [i, longest] :
+       PairWithHighestBefore(holds, std::move(indices), &LockHold::held)) {
     const Call& call = of(i).call;
-    for (; next < by_return.size() && of(by_return[next]).call.Before(call);
-         ++next) {
-      if (longest < 0 || of(by_return[next]).held > of(longest).held) {
-        longest = by_return[next];
-      }
-    }
-    if (longest < 0 || of(longest).held <= call.returned) continue;
+    if (of(longest).held <= call.returned) continue;
     return Illegal(absl::StrCat(lock, " was granted (", ToText(call),
                                 ") while it was held (",
                                 ToText(of(longest).call), ", and later)"),

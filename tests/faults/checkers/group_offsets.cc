@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/describe.h"
+#include "tests/faults/checkers/real_time.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -97,24 +98,9 @@ class PartitionChecker {
         by_call.push_back(i);
       }
     }
-    std::vector<int> by_return = by_call;
-    std::sort(by_call.begin(), by_call.end(), [&](int a, int b) {
-      return Of(a).call.called < Of(b).call.called;
-    });
-    std::sort(by_return.begin(), by_return.end(), [&](int a, int b) {
-      return Of(a).call.returned < Of(b).call.returned;
-    });
-    int highest = -1;  // that was known when the next one began
-    size_t next = 0;
-    for (const int i : by_call) {
-      for (; next < by_return.size() &&
-             Of(by_return[next]).call.Before(Of(i).call);
-           ++next) {
-        if (highest < 0 || Of(by_return[next]).offset > Of(highest).offset) {
-          highest = by_return[next];
-        }
-      }
-      if (highest < 0 || Of(i).action != GroupAction::kLook) continue;
+    for (const auto& [i, highest] :
+         PairWithHighestBefore(operations_, by_call, &GroupOperation::offset)) {
+      if (Of(i).action != GroupAction::kLook) continue;
       if (Of(i).offset >= Of(highest).offset) continue;
       return Illegal(
           absl::StrCat(name_, ": the committed offset was ", Of(i).offset, " (",

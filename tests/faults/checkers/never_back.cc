@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/describe.h"
+#include "tests/faults/checkers/real_time.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -53,25 +54,10 @@ class SeenChecker {
     return operations_[static_cast<size_t>(index)];
   }
 
-  Verdict CheckClient(std::vector<int> by_call) const {
-    std::vector<int> by_return = by_call;
-    std::sort(by_call.begin(), by_call.end(), [&](int a, int b) {
-      return Of(a).call.called < Of(b).call.called;
-    });
-    std::sort(by_return.begin(), by_return.end(), [&](int a, int b) {
-      return Of(a).call.returned < Of(b).call.returned;
-    });
-    int newest = -1;  // that the client had seen when the next one began
-    size_t next = 0;
-    for (const int i : by_call) {
-      for (; next < by_return.size() &&
-             Of(by_return[next]).call.Before(Of(i).call);
-           ++next) {
-        if (newest < 0 || Of(by_return[next]).zxid > Of(newest).zxid) {
-          newest = by_return[next];
-        }
-      }
-      if (newest < 0 || Of(i).action != SeenAction::kRead) continue;
+  Verdict CheckClient(const std::vector<int>& indices) const {
+    for (const auto& [i, newest] :
+         PairWithHighestBefore(operations_, indices, &SeenOperation::zxid)) {
+      if (Of(i).action != SeenAction::kRead) continue;
       Verdict verdict = CheckRead(i, newest);
       if (!verdict.ok()) return verdict;
     }

@@ -21,10 +21,7 @@ namespace {
 
 // Some of the members and brokers; at least one if any runs.
 std::vector<Node> Some(Stage& stage, SeededRandom& random) {
-  std::vector<Node> all = stage.Members();
-  const std::vector<Node> brokers = stage.Brokers();
-  all.insert(all.end(), brokers.begin(), brokers.end());
-  all = Stage::Shuffled(std::move(all), random);
+  std::vector<Node> all = Stage::Shuffled(MembersAndBrokers(stage), random);
   if (!all.empty()) all.resize(1 + random.Below(all.size()));
   return all;
 }

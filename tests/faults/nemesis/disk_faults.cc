@@ -18,8 +18,6 @@
 namespace quorate::faults {
 namespace {
 
-constexpr absl::Duration kToStop = absl::Seconds(15);
-
 // A member, or a broker in one of three cases.
 Node AnyNode(Stage& stage, SeededRandom& random) {
   const Node broker = stage.AnyBroker(random);
@@ -81,7 +79,8 @@ absl::StatusOr<Begun> BrokenDisk(Stage& stage, SeededRandom& random) {
                  stage.site.ControlOf(node).FailSyncs(0, 0);
                  stage.site.ControlOf(node).FailWrites(0, 0);
                  // It may be about to end.
-                 const absl::Status stopped = stage.site.Stop(node, kToStop);
+                 const absl::Status stopped =
+                     stage.site.Stop(node, kStopTimeout);
                  return stopped.ok() ? stage.Start({node}) : stopped;
                }};
 }

@@ -9,11 +9,23 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "coord/base/seeded_random.h"
+#include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/schedule.h"
 #include "tests/faults/nemesis/stage.h"
 
 namespace quorate::faults {
+
+inline constexpr absl::Duration kStopTimeout = absl::Seconds(15);
+
+// All nodes of a Site, or the running nodes of a Stage. Members come first.
+template <typename SiteOrStage>
+std::vector<Node> MembersAndBrokers(const SiteOrStage& source) {
+  std::vector<Node> nodes = source.Members();
+  for (const Node broker : source.Brokers()) nodes.push_back(broker);
+  return nodes;
+}
 
 // A fault that has begun.
 struct Begun {

@@ -83,9 +83,7 @@ absl::StatusOr<Begun> OneWay(Stage& stage, SeededRandom& random) {
 
 absl::StatusOr<Begun> CutOff(Stage& stage, SeededRandom& random) {
   const Node one = stage.AnyMember(random);
-  Nodes others = stage.site.Members();
-  const Nodes brokers = stage.site.Brokers();
-  others.insert(others.end(), brokers.begin(), brokers.end());
+  Nodes others = MembersAndBrokers(stage.site);
   others.push_back(kClients);
   return Begin(stage, Between({one}, others), kCut,
                absl::StrCat(stage.Title(one), " is cut from everybody"));
@@ -103,9 +101,7 @@ absl::StatusOr<Begun> Bridge(Stage& stage, SeededRandom& random) {
 }
 
 absl::StatusOr<Begun> Halves(Stage& stage, SeededRandom& random) {
-  Nodes all = stage.Members();
-  const Nodes brokers = stage.Brokers();
-  all.insert(all.end(), brokers.begin(), brokers.end());
+  Nodes all = MembersAndBrokers(stage);
   Nodes sides[2];
   std::string names;
   for (const Node node : all) {
@@ -138,9 +134,7 @@ absl::StatusOr<Begun> BrokerCut(Stage& stage, SeededRandom& random) {
 // Among all that run, so that also a broker may be heard by a member that it
 // does not hear, or a client's request may arrive whose answer does not.
 absl::StatusOr<Begun> OneLink(Stage& stage, SeededRandom& random) {
-  Nodes all = stage.Members();
-  const Nodes brokers = stage.Brokers();
-  all.insert(all.end(), brokers.begin(), brokers.end());
+  Nodes all = MembersAndBrokers(stage);
   all.push_back(kClients);
   const Pairs pairs = From(all, all);
   if (pairs.empty()) return absl::FailedPreconditionError("nobody to strike");
@@ -153,9 +147,7 @@ absl::StatusOr<Begun> OneLink(Stage& stage, SeededRandom& random) {
 // --- Bad links ---------------------------------------------------------------
 
 Pairs Everywhere(const Stage& stage) {
-  Nodes all = stage.site.Members();
-  const Nodes brokers = stage.site.Brokers();
-  all.insert(all.end(), brokers.begin(), brokers.end());
+  Nodes all = MembersAndBrokers(stage.site);
   Pairs pairs = From(all, all);
   const Pairs clients = Between(all, {kClients});
   pairs.insert(pairs.end(), clients.begin(), clients.end());

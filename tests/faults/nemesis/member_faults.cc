@@ -8,7 +8,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/time.h"
 #include "coord/base/seeded_random.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
@@ -19,8 +18,6 @@
 
 namespace quorate::faults {
 namespace {
-
-constexpr absl::Duration kToStop = absl::Seconds(15);
 
 // A member that may lose its data, killed; or why there is none.
 absl::StatusOr<Node> KillOne(Stage& stage, SeededRandom& random) {
@@ -47,7 +44,7 @@ absl::StatusOr<Begun> WipeDisk(Stage& stage, SeededRandom& random) {
   return Begun{
       .what = absl::StrCat(NameOf(*victim), " is started on an empty disk"),
       .end = [&stage, node = *victim] {
-        return stage.site.Stop(node, kToStop);
+        return stage.site.Stop(node, kStopTimeout);
       }};
 }
 

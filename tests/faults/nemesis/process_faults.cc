@@ -21,7 +21,6 @@
 namespace quorate::faults {
 namespace {
 
-constexpr absl::Duration kToStop = absl::Seconds(15);
 constexpr absl::Duration kSlowSync = absl::Milliseconds(60);
 
 absl::StatusOr<Begun> Kill(Stage& stage, Node victim) {
@@ -75,7 +74,7 @@ absl::StatusOr<Begun> Pause(Stage& stage, Node victim) {
 absl::StatusOr<Begun> Restart(Stage& stage, Node victim) {
   if (victim == kClients) return absl::FailedPreconditionError("nobody runs");
   const std::string what = absl::StrCat(stage.Title(victim), " is restarted");
-  const absl::Status stopped = stage.site.Stop(victim, kToStop);
+  const absl::Status stopped = stage.site.Stop(victim, kStopTimeout);
   if (!stopped.ok()) return stopped;
   const absl::Status started = stage.site.Start(victim);
   if (!started.ok()) return started;

@@ -27,8 +27,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "gtest/gtest.h"
-#include "tools/bench/driver.h"
 #include "tools/bench/net/endpoint.h"
 #include "tools/bench/net/poller.h"
 

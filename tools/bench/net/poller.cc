@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "coord/base/check.h"
-#include "tools/bench/driver.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::tools {
 namespace {

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "tools/bench/driver.h"
 #include "tools/bench/net/endpoint.h"
 #include "tools/bench/net/grpc_connection.h"

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "tools/bench/driver.h"
 #include "tools/bench/net/endpoint.h"
 #include "tools/bench/net/poller.h"
