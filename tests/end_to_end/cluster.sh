@@ -80,16 +80,6 @@ await() {
   fail "quorate $*: never exit code ${code} and \"${text}\": ${output}"
 }
 
-# await_line FILE TEXT: a line of the file has TEXT, sooner or later.
-await_line() {
-  local end=$((SECONDS + 120))
-  while ((SECONDS < end)); do
-    if grep --quiet --fixed-strings -- "$2" "$1"; then return; fi
-    sleep 0.1
-  done
-  fail "$1 never had a line with \"$2\": $(tail --lines=5 "$1")"
-}
-
 # await_end PID FILE: the process is over, sooner or later.
 await_end() {
   local end=$((SECONDS + 120))
@@ -170,8 +160,8 @@ address_in() {
 
 # await_text FILE TEXT: waits until TEXT stands in FILE.
 await_text() {
-  local tries
-  for ((tries = 0; tries < 600; ++tries)); do
+  local end=$((SECONDS + 120))
+  while ((SECONDS < end)); do
     if grep --quiet --fixed-strings -- "$2" "$1" 2> /dev/null; then return; fi
     sleep 0.1
   done
@@ -189,6 +179,19 @@ await_exit() {
   kill -KILL "$1" 2> /dev/null || true
   exit_code=0
   wait "$1" || exit_code=$?
+}
+
+# start_drill ARGUMENT...: runs `quorate drill` in the background, sets `drill`
+# to its pid, and waits until it has started a new member. It runs the program
+# directly, because a function in the background would be a subshell.
+start_drill() {
+  : > "${SCRATCH}/out" # The loop must not find an earlier drill's lines.
+  "${QUORATE}" drill "$@" > "${SCRATCH}/out" 2>&1 &
+  drill=$!
+  until grep --quiet 'new member . started' "${SCRATCH}/out"; do
+    kill -0 "${drill}" 2> /dev/null || break
+    sleep 0.1
+  done
 }
 
 # At the end of a test.

@@ -176,7 +176,7 @@ done
 kill -TERM "${interrupted}"
 await_exit "${interrupted}"
 equal 5 "${exit_code}" "exit code of an interrupted cluster up"
-await_line "${SCRATCH}/interrupted.log" "interrupted; the members were stopped"
+await_text "${SCRATCH}/interrupted.log" "interrupted; the members were stopped"
 expect 0 "no member was running" cluster down
 
 # Its data stay, also if somebody else has its port later on.
@@ -198,7 +198,7 @@ export QUORATE_DIR="${SCRATCH}/flags"
 good=(--coordd-flag --segment-bytes=4194304)
 expect 5 "none of these flags was saved*: --bogus" \
   cluster up --members 1 --coordd-flag --bogus
-await_line "${QUORATE_DIR}/cluster.json" '"flags": []'
+await_text "${QUORATE_DIR}/cluster.json" '"flags": []'
 expect 0 "serving at" cluster up "${good[@]}"
 expect 2 "only to a new cluster" cluster up "${good[@]}"
 quorate cluster down > /dev/null
@@ -236,7 +236,7 @@ await_text "${QUORATE_DIR}/member-1/log" "the trap is set"
 ) &
 await_exit "$!"
 equal 5 "${exit_code}" "exit code of an interrupted cluster restart"
-await_line "${SCRATCH}/restarter.log" "interrupted; member 1 was started"
+await_text "${SCRATCH}/restarter.log" "interrupted; member 1 was started"
 expect 0 "stopped 1 member" cluster down
 
 # Who has to wait for another program that changes the cluster is told so.
@@ -244,7 +244,7 @@ exec {lock}< "${QUORATE_DIR}/cluster.lock"
 flock "${lock}"
 "${QUORATE}" cluster down 2> "${SCRATCH}/waiting.log" {lock}<&- &
 waiting=$!
-await_line "${SCRATCH}/waiting.log" "waiting for another quorate"
+await_text "${SCRATCH}/waiting.log" "waiting for another quorate"
 exec {lock}<&-
 await_exit "${waiting}"
 equal 0 "${exit_code}" "exit code of a cluster down that has waited"

@@ -62,16 +62,10 @@ equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the demo"
 
 echo "interrupted"
-"${QUORATE}" drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" \
-  --keep > "${SCRATCH}/out" 2>&1 &
-demo=$!
-until grep --quiet 'new member . started' "${SCRATCH}/out"; do
-  kill -0 "${demo}" 2> /dev/null || break
-  sleep 0.1
-done
-kill -TERM "${demo}"
+start_drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" --keep
+kill -TERM "${drill}"
 code=0
-wait "${demo}" || code=$?
+wait "${drill}" || code=$?
 equal 5 "${code}" "exit code of an interrupted demo"
 equal '' "$(processes_below "${SCRATCH}")" "processes after an interrupted demo"
 [[ -s "${SCRATCH}/kept/unsafe/brokers/broker-1/log" ]] || fail "--keep keeps logs"

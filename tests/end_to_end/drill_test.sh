@@ -80,15 +80,8 @@ equal '' "$(members_below "${SCRATCH}")" "members after the drill"
 equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the drill"
 
-# The program itself, as a function in the background would be a shell of ours.
 echo "interrupted"
-"${QUORATE}" drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/kept" \
-  --keep > "${SCRATCH}/out" 2>&1 &
-drill=$!
-until grep --quiet 'new member . started' "${SCRATCH}/out"; do
-  kill -0 "${drill}" 2> /dev/null || break
-  sleep 0.1
-done
+start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/kept" --keep
 kill -TERM "${drill}"
 code=0
 wait "${drill}" || code=$?
@@ -97,13 +90,7 @@ equal '' "$(members_below "${SCRATCH}")" "members after an interrupted drill"
 [[ -s "${SCRATCH}/kept/quick-lists/member-1/log" ]] || fail "--keep keeps logs"
 
 echo "killed"
-"${QUORATE}" drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/killed" \
-  > "${SCRATCH}/out" 2>&1 &
-drill=$!
-until grep --quiet 'new member . started' "${SCRATCH}/out"; do
-  kill -0 "${drill}" 2> /dev/null || break
-  sleep 0.1
-done
+start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/killed"
 kill -KILL "${drill}"
 wait "${drill}" || true
 for ((i = 0; i < 600; ++i)); do

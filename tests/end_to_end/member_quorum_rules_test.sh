@@ -77,7 +77,7 @@ done
 await 0 "UNKNOWN" member change-state 99
 expect 0 "{1 2 3} learners {4}" member list
 quorate cluster restart "${leader}" > /dev/null
-await_line "${dir}/member-${leader}/log" "configuration rolled back"
+await_text "${dir}/member-${leader}/log" "configuration rolled back"
 # With both majorities there it is made.
 expect 0 "{1 2 3 4}" member promote 4 --retry-for 120s --change-id 99
 expect 0 "DONE" member change-state 99
@@ -94,7 +94,7 @@ expect 0 "done: v" member remove "${gone}" --retry-for 120s
 before=$(epoch)
 kill -CONT "${pids[0]}"
 await_end "${pids[0]}" "${dir}/member-${gone}/log"
-await_line "${dir}/member-${gone}/log" "orderly exit"
+await_text "${dir}/member-${gone}/log" "orderly exit"
 equal "${before}" "$(epoch)" "epoch"
 expect 0 "/a" create /a
 

@@ -55,7 +55,7 @@ joiner_pid="${started_pids[-1]}"
 await 4 "rule 16 (bounded joining)*number:  max_learners = 1" \
   member plan --add "${joiner}"
 limit max_learners=4
-await_line "${joiner_log}" "admitted to the ensemble"
+await_text "${joiner_log}" "admitted to the ensemble"
 await 0 "ACCEPTED" member plan --promote 105
 
 # --- 14: one by one, and not too quickly ---------------------------------------
@@ -85,7 +85,7 @@ expect 0 "UNKNOWN" member change-state 5f
 
 # --- 18: the removed are told, and stop ----------------------------------------
 await_end "${joiner_pid}" "${joiner_log}"
-await_line "${joiner_log}" "orderly exit"
+await_text "${joiner_log}" "orderly exit"
 
 # --- 5: an id that was removed, an address in use ------------------------------
 free_address
@@ -133,7 +133,7 @@ pid=$(pid_of "${leader}")
 expect 0 "done: v" member remove "${leader}" --retry-for 120s
 leader_log="${dir}/member-${leader}/log"
 await_end "${pid}" "${leader_log}"
-await_line "${leader_log}" "orderly exit"
+await_text "${leader_log}" "orderly exit"
 expect 0 "/z" create /z --timeout 60s
 # Started again, it stops again.
 expect 5 "" cluster restart "${leader}"

@@ -20,12 +20,6 @@ fast_cluster_up() {
   cluster_up "${directory}" "${flags[@]}" "$@"
 }
 
-# "HOST:PORT" of a member of the cluster of QUORATE_DIR.
-address_of() {
-  quorate cluster status --json |
-    sed -n "s/.*\"id\":$1,.*\"address\":\"\\([^\"]*\\)\".*/\\1/p"
-}
-
 # Writes a declaration of these voters to standard output.
 declare_voters() {
   local id separator=""
