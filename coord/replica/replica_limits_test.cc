@@ -17,6 +17,7 @@
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
@@ -303,10 +304,9 @@ TEST(Limits, OfWhatWaitsForAQuorumAreKept) {
   }
 }
 
-TEST(DiskFull, RefusesWritesAndReadsOn) {
-  Harness harness(3);
-  harness.Elect();
-  const int follower = harness.Follower();
+using DiskFullOfThree = ThreeMembers;
+
+TEST_F(DiskFullOfThree, RefusesWritesAndReadsOn) {
   const ConnectionId client = harness.Open(follower);
   harness.member(follower).SetDiskFull(true);
   EXPECT_TRUE(harness.member(follower).disk_full());
@@ -324,9 +324,7 @@ TEST(DiskFull, RefusesWritesAndReadsOn) {
 }
 
 // Clients leave a member that says DiskFull, and here no other is better.
-TEST(DiskFull, OfTheLeaderIsNoWantOfTheMemberThatSaysSo) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(DiskFullOfThree, OfTheLeaderIsNoWantOfTheMemberThatSaysSo) {
   for (const int member : {leader, harness.Follower()}) {
     const ConnectionId client = harness.Open(member);
     harness.member(leader).SetDiskFull(true);
@@ -339,9 +337,7 @@ TEST(DiskFull, OfTheLeaderIsNoWantOfTheMemberThatSaysSo) {
 }
 
 // A client comes again with the password that it has drawn.
-TEST(DiskFull, OfTheLeaderRefusesNoSessionForEver) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(DiskFullOfThree, OfTheLeaderRefusesNoSessionForEver) {
   Hello hello;
   hello.password = "0123456789abcdef";
   harness.member(leader).SetDiskFull(true);

@@ -10,6 +10,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "gtest/gtest.h"
 
 namespace quorate::replica {
@@ -27,12 +28,11 @@ void Remove(Harness& harness, int leader, int member) {
   harness.Advance(2'000);
 }
 
+using ReplicaRemovalOfThreeTest = ThreeMembers;
+
 // The mark was once taken from the core and dropped, because the member had
 // stopped by then.
-TEST(ReplicaRemovalTest, AMemberThatWasRemovedKnowsItAtItsNextStart) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(ReplicaRemovalOfThreeTest, AMemberThatWasRemovedKnowsItAtItsNextStart) {
   harness.Advance(15'000);
   harness.Isolate(follower);
   harness.Advance(10'000);
@@ -49,10 +49,8 @@ TEST(ReplicaRemovalTest, AMemberThatWasRemovedKnowsItAtItsNextStart) {
 }
 
 // The leader that found it out would have been the only one to know.
-TEST(ReplicaRemovalTest, AMemberWhoseDiskLostWritesKnowsItAtItsNextStart) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(ReplicaRemovalOfThreeTest,
+       AMemberWhoseDiskLostWritesKnowsItAtItsNextStart) {
   const auto saved = harness.disk(follower);
   harness.Open(leader);  // which all acknowledge
   harness.Crash(follower);
@@ -69,10 +67,7 @@ TEST(ReplicaRemovalTest, AMemberWhoseDiskLostWritesKnowsItAtItsNextStart) {
 }
 
 // So that they find the ensemble when all that they were given are gone.
-TEST(ReplicaRemovalTest, ClientsHearWhereTheVotersAreNow) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(ReplicaRemovalOfThreeTest, ClientsHearWhereTheVotersAreNow) {
   const ConnectionId client = harness.Open(leader, 60'000);
   EXPECT_EQ(harness.WelcomeOf(client)->voters.addresses.size(), 3U);
   harness.Advance(15'000);

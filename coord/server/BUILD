@@ -35,7 +35,6 @@ program(
 )
 
 folder_tests(
-    args = ["$(rootpath :coordd)"],
     data = [":coordd"],
     separate = [
         "coordd_start_test.cc",

@@ -1,5 +1,5 @@
 // Whatever keeps coordd from starting is said in one line, with the exit code
-// that `coordd --help` promises. The first argument is where coordd is.
+// that `coordd --help` promises.
 
 #include <signal.h>
 #include <sys/stat.h>
@@ -13,14 +13,11 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "coord/base/check.h"
 #include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {
 namespace {
-
-std::string program;  // where coordd is
 
 using Flags = std::vector<std::string>;
 
@@ -48,7 +45,7 @@ Flags With(Flags flags, const Flags& more) {
 
 // Runs coordd to its end and expects this.
 void ExpectEnd(const Flags& flags, int code, const std::string& said) {
-  CoorddProcess coordd(program, flags);
+  CoorddProcess coordd(kCoorddProgram, flags);
   EXPECT_EQ(coordd.Wait(), code) << coordd.Stderr();
   EXPECT_TRUE(absl::StartsWith(coordd.LastLine(), "coordd: "))
       << coordd.Stderr();
@@ -57,7 +54,7 @@ void ExpectEnd(const Flags& flags, int code, const std::string& said) {
 
 TEST(CoorddStartTest, HelpAndVersionGoToStdout) {
   for (const char* flag : {"--help", "--version"}) {
-    CoorddProcess coordd(program, {flag});
+    CoorddProcess coordd(kCoorddProgram, {flag});
     EXPECT_EQ(coordd.Wait(), 0);
     EXPECT_TRUE(absl::StartsWith(coordd.Stdout(), "coordd"));
     EXPECT_EQ(coordd.Stderr(), "");
@@ -99,9 +96,9 @@ TEST(CoorddStartTest, AnUnusedDirectoryNeedsItsOrders) {
 TEST(CoorddStartTest, WhomNobodyAdmitsSaysWhomItAsks) {
   const std::string nobody = absl::StrCat("127.0.0.1:", FreePort());
   CoorddProcess coordd(
-      program, {"--dir", FreshDirectory(), "--id=4", "--listen",
-                absl::StrCat("127.0.0.1:", FreePort()), "--join", nobody,
-                "--segment-bytes=4194304"});
+      kCoorddProgram, {"--dir", FreshDirectory(), "--id=4", "--listen",
+                       absl::StrCat("127.0.0.1:", FreePort()), "--join", nobody,
+                       "--segment-bytes=4194304"});
   EXPECT_TRUE(coordd.WaitFor(
       absl::StrCat("msg=\"waiting to be admitted\" asked=\"", nobody)))
       << coordd.Stderr();
@@ -112,8 +109,8 @@ class CoorddUsedTest : public testing::Test {
   void SetUp() override {
     directory_ = FreshDirectory();
     port_ = FreePort();
-    first_ =
-        std::make_unique<CoorddProcess>(program, Single(directory_, port_));
+    first_ = std::make_unique<CoorddProcess>(kCoorddProgram,
+                                             Single(directory_, port_));
     ASSERT_TRUE(first_->WaitFor("msg=\"serving\"")) << first_->Stderr();
   }
   void End() {
@@ -181,10 +178,3 @@ TEST_F(CoorddUsedTest, ADamagedDirectory) {
 
 }  // namespace
 }  // namespace quorate::server
-
-int main(int argc, char** argv) {
-  testing::InitGoogleTest(&argc, argv);
-  QUORATE_CHECK(argc == 2);
-  quorate::server::program = argv[1];
-  return RUN_ALL_TESTS();
-}

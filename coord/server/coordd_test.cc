@@ -1,5 +1,4 @@
-// A running coordd, asked over gRPC and HTTP. The first argument is where
-// coordd is.
+// A running coordd, asked over gRPC and HTTP.
 
 #include <arpa/inet.h>
 #include <grpcpp/grpcpp.h>
@@ -32,8 +31,6 @@
 namespace quorate::server {
 namespace {
 
-std::string program;  // where coordd is
-
 constexpr absl::Duration kPatience = absl::Seconds(30);
 
 // One member and how to reach it. Its process may come and go.
@@ -63,7 +60,7 @@ class TestMember {
                                       "--segment-bytes",
                                       "4194304"};
     flags.insert(flags.end(), more.begin(), more.end());
-    process = std::make_unique<CoorddProcess>(program, flags);
+    process = std::make_unique<CoorddProcess>(kCoorddProgram, flags);
     // A connection of its own: an old one may not know yet that it is broken.
     grpc::ChannelArguments own;
     own.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
@@ -399,10 +396,3 @@ TEST_F(ThreeMembersTest, WithoutAQuorumNobodyIsReady) {
 
 }  // namespace
 }  // namespace quorate::server
-
-int main(int argc, char** argv) {
-  testing::InitGoogleTest(&argc, argv);
-  QUORATE_CHECK(argc == 2);
-  quorate::server::program = argv[1];
-  return RUN_ALL_TESTS();
-}

@@ -1,6 +1,5 @@
 // coordd with --unsafe-static-membership: its flag, its marks, its directory,
-// and that it and a safe coordd refuse each other. The first argument is where
-// coordd is.
+// and that it and a safe coordd refuse each other.
 
 #include <grpcpp/grpcpp.h>
 #include <signal.h>
@@ -11,7 +10,6 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "coord/base/check.h"
 #include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
 #include "httplib.h"
@@ -22,8 +20,6 @@
 
 namespace quorate::server {
 namespace {
-
-std::string program;  // where coordd is
 
 constexpr char kFlag[] = "--unsafe-static-membership";
 
@@ -41,7 +37,7 @@ class CoorddUnsafeTest : public testing::Test {
                                       AddressOf(http_port_),
                                       "--segment-bytes=4194304"};
     flags.insert(flags.end(), more.begin(), more.end());
-    return std::make_unique<CoorddProcess>(program, flags);
+    return std::make_unique<CoorddProcess>(kCoorddProgram, flags);
   }
   std::unique_ptr<CoorddProcess> StartUnsafe() {
     return Start({kFlag, absl::StrCat("1=", AddressOf(port_))});
@@ -178,9 +174,10 @@ TEST_F(CoorddUnsafeTest, ASafeDirectoryRefusesTheFlag) {
 TEST_F(CoorddUnsafeTest, ASafeJoinerIsNotAdmitted) {
   const auto coordd = StartUnsafe();
   ASSERT_TRUE(coordd->WaitFor("msg=\"serving\"")) << coordd->Stderr();
-  CoorddProcess joiner(program, {"--dir", FreshDirectory(), "--id=1000",
-                                 "--listen", AddressOf(FreePort()), "--join",
-                                 AddressOf(port_), "--segment-bytes=4194304"});
+  CoorddProcess joiner(kCoorddProgram,
+                       {"--dir", FreshDirectory(), "--id=1000", "--listen",
+                        AddressOf(FreePort()), "--join", AddressOf(port_),
+                        "--segment-bytes=4194304"});
   // The unsafe one has refused it, and says so.
   EXPECT_TRUE(coordd->WaitFor("peer=1000")) << coordd->Stderr();
   EXPECT_FALSE(absl::StrContains(joiner.Stderr(), "msg=\"serving\""));
@@ -193,7 +190,7 @@ TEST_F(CoorddUnsafeTest, ASafeMemberDoesNotHearIt) {
   ASSERT_TRUE(safe->WaitFor("msg=\"serving\"")) << safe->Stderr();
   const int port = FreePort();
   CoorddProcess unsafe(
-      program,
+      kCoorddProgram,
       {"--dir", FreshDirectory(), "--id=2", "--listen", AddressOf(port), kFlag,
        absl::StrCat("1=", AddressOf(port_), ",2=", AddressOf(port)),
        "--segment-bytes=4194304"});
@@ -221,10 +218,3 @@ TEST_F(CoorddUnsafeTest, PinnedClientsAreNotServed) {
 
 }  // namespace
 }  // namespace quorate::server
-
-int main(int argc, char** argv) {
-  testing::InitGoogleTest(&argc, argv);
-  QUORATE_CHECK(argc == 2);
-  quorate::server::program = argv[1];
-  return RUN_ALL_TESTS();
-}

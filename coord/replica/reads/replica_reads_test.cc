@@ -15,6 +15,7 @@
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "coord/tree/error.h"
 #include "coord/tree/reads.h"
 #include "coord/tree/txn/request.h"
@@ -32,10 +33,9 @@ std::string DataOf(const Reply& reply) {
                            : absl::StrCat(reply.status.ToString());
 }
 
-TEST(Reads, AreLinearizableAtAFollower) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+using ReadsOfThree = ThreeMembers;
+
+TEST_F(ReadsOfThree, AreLinearizableAtAFollower) {
   const ConnectionId writer = harness.Open(leader);
   const ConnectionId reader = harness.Open(follower);
   harness.HoldDisk(follower);  // it falls behind
@@ -50,10 +50,7 @@ TEST(Reads, AreLinearizableAtAFollower) {
   EXPECT_GE(harness.ReplyTo(reader, read).zxid, harness.LastReply(writer).zxid);
 }
 
-TEST(Reads, ThatAreLocalDoNotWait) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(ReadsOfThree, ThatAreLocalDoNotWait) {
   const ConnectionId writer = harness.Open(leader);
   const ConnectionId reader = harness.Open(follower);
   harness.HoldDisk(follower);
@@ -97,9 +94,7 @@ TEST(Reads, KeepTheirPlaceBetweenTheWritesOfTheirConnection) {
 
 // The read's confirmation is slow: it is answered when the write behind it is
 // about to be applied, and does not see it.
-TEST(Reads, AreNotOvertakenByAWrite) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(ReadsOfThree, AreNotOvertakenByAWrite) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.Write(client, 1, CreateOf("/a", "old"));
   harness.Settle();
@@ -119,10 +114,7 @@ TEST(Reads, AreNotOvertakenByAWrite) {
 // A write that was refused is in the log all the same, by a copy that was under
 // way. A read between the refusal and the next attempt must not be answered
 // from the state before it, which may be older than the read.
-TEST(Reads, AreNotAnsweredFromBeforeAStrayWrite) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(ReadsOfThree, AreNotAnsweredFromBeforeAStrayWrite) {
   const ConnectionId client = harness.Open(follower);
   const ConnectionId other = harness.Open(leader);
   std::optional<PeerEnvelope> stray;
@@ -204,9 +196,7 @@ TEST(Reads, AreNotAnsweredFromBeforeAWriteOfAnEarlierConnection) {
   }
 }
 
-TEST(Reads, AreAskedForAgainByThemselves) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(ReadsOfThree, AreAskedForAgainByThemselves) {
   const ConnectionId client = harness.Open(harness.Follower());
   int lost = 0;
   harness.drop = [&](const consensus::Envelope& envelope) {
@@ -255,9 +245,7 @@ TEST(Reads, OfADeposedLeaderAreNotAnswered) {
   EXPECT_GE(harness.ReplyTo(client, read).zxid, harness.LastReply(other).zxid);
 }
 
-TEST(Reads, SyncAndTheOthersAnswer) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(ReadsOfThree, SyncAndTheOthersAnswer) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.Write(client, 1, CreateOf("/a", "x"));
   harness.Write(client, 2, CreateOf("/a/e", "", tree::CreateMode::kEphemeral));

@@ -17,6 +17,7 @@
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "coord/tree/error.h"
 #include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
@@ -53,12 +54,11 @@ void Ping(Harness& harness, ConnectionId client, int64_t ms) {
   }
 }
 
+using SessionsOfThree = ThreeMembers;
+
 // The leader hears no more of a session whose member is cut off. Its client,
 // though idle, is sent elsewhere in time.
-TEST(Sessions, LeaveAMemberThatIsCutOffBeforeTheyExpire) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, LeaveAMemberThatIsCutOffBeforeTheyExpire) {
   const ConnectionId client = harness.Open(follower, 1'500);
   harness.Advance(450);
   harness.Isolate(follower);
@@ -68,10 +68,7 @@ TEST(Sessions, LeaveAMemberThatIsCutOffBeforeTheyExpire) {
 
 // The member dies between its answer and the tick with which it tells the
 // leader. The client may count on its session for a timeout from the ping on.
-TEST(Sessions, LiveForAsLongAsAClientCountsOnAnAnswer) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, LiveForAsLongAsAClientCountsOnAnAnswer) {
   const ConnectionId client = harness.Open(follower, 3'000);
   harness.Advance(1'000);
   harness.Submit(client, replica::Ping());
@@ -145,9 +142,7 @@ TEST(Sessions, LeaveAMemberThatIsNotHeardBeforeTheyExpire) {
   }
 }
 
-TEST(Sessions, AreOpenedUnderTheZxidOfTheirTxn) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(SessionsOfThree, AreOpenedUnderTheZxidOfTheirTxn) {
   const ConnectionId client = harness.Open(harness.Follower(), 5'000);
   const Welcome welcome = *harness.WelcomeOf(client);
   EXPECT_EQ(welcome.timeout_ms, 5'000);
@@ -165,10 +160,7 @@ TEST(Sessions, HaveTimeoutsWithinBounds) {
             600'000);
 }
 
-TEST(Sessions, ExpireWithTheirEphemeralsWhenNobodyIsHeard) {
-  Harness harness(3);
-  harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, ExpireWithTheirEphemeralsWhenNobodyIsHeard) {
   const ConnectionId client = harness.Open(follower, 2'000);
   harness.Write(client, 1, CreateOf("/e", "", CreateMode::kEphemeral));
   harness.Settle();
@@ -180,9 +172,7 @@ TEST(Sessions, ExpireWithTheirEphemeralsWhenNobodyIsHeard) {
   EXPECT_EQ(harness.member(harness.Leader()).counters().sessions_expired, 1u);
 }
 
-TEST(Sessions, LiveWhileTheirClientIsHeardThroughAFollower) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(SessionsOfThree, LiveWhileTheirClientIsHeardThroughAFollower) {
   const ConnectionId client = harness.Open(harness.Follower(), 1'000);
   Ping(harness, client, 10'000);
   EXPECT_FALSE(harness.GoodbyeOf(client).has_value());
@@ -190,12 +180,9 @@ TEST(Sessions, LiveWhileTheirClientIsHeardThroughAFollower) {
 
 // A leader that has closed the session gets the request again before the member
 // has heard of that.
-TEST(Sessions, AreClosedWellThoughTheRequestComesTwice) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, AreClosedWellThoughTheRequestComesTwice) {
   const ConnectionId client = harness.Open(follower);
-  harness.drop = [follower](const consensus::Envelope& envelope) {
+  harness.drop = [this](const consensus::Envelope& envelope) {
     return envelope.to.value == static_cast<uint64_t>(follower) &&
            std::holds_alternative<consensus::Proposals>(envelope.message);
   };
@@ -209,10 +196,7 @@ TEST(Sessions, AreClosedWellThoughTheRequestComesTwice) {
   EXPECT_TRUE(harness.ReplyTo(client, tag).status.ok());
 }
 
-TEST(Sessions, HaveAFullTimeoutUnderANewLeader) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, HaveAFullTimeoutUnderANewLeader) {
   const ConnectionId client = harness.Open(follower, 5'000);
   harness.Advance(4'500);
   harness.Crash(leader);
@@ -233,9 +217,7 @@ TEST(Sessions, DoNotExpireWhileTheLeaderStoodStill) {
   EXPECT_TRUE(HasSession(harness, leader, harness.SessionOf(client)));
 }
 
-TEST(Sessions, AreResumedElsewhere) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(SessionsOfThree, AreResumedElsewhere) {
   const int first = harness.Follower();
   const ConnectionId client = harness.Open(first, 5'000);
   harness.Write(client, 1, CreateOf("/e", "", CreateMode::kEphemeral));
@@ -253,10 +235,7 @@ TEST(Sessions, AreResumedElsewhere) {
   EXPECT_FALSE(harness.GoodbyeOf(again).has_value());
 }
 
-TEST(Sessions, LeaveTheirOldConnectionAtTheSameMemberAtOnce) {
-  Harness harness(3);
-  harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, LeaveTheirOldConnectionAtTheSameMemberAtOnce) {
   const ConnectionId client = harness.Open(follower);
   const ConnectionId again = harness.Resume(follower, client);
   EXPECT_TRUE(harness.WelcomeOf(again).has_value());
@@ -265,9 +244,7 @@ TEST(Sessions, LeaveTheirOldConnectionAtTheSameMemberAtOnce) {
       harness.member(follower).IsAttachedHere(harness.SessionOf(client)));
 }
 
-TEST(Sessions, AWriteOfTheOldConnectionIsNotTaken) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(SessionsOfThree, AWriteOfTheOldConnectionIsNotTaken) {
   const ConnectionId client = harness.Open(harness.Follower());
   const ConnectionId again = harness.Resume(leader, client);
   harness.Write(client, 1, CreateOf("/old"));
@@ -279,10 +256,7 @@ TEST(Sessions, AWriteOfTheOldConnectionIsNotTaken) {
   EXPECT_TRUE(HasNode(harness, leader, "/new"));
 }
 
-TEST(Sessions, ADelayedAttachDoesNotTakeThemBack) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, ADelayedAttachDoesNotTakeThemBack) {
   const ConnectionId first = harness.Open(leader);
   harness.Disconnect(first);
   std::optional<PeerEnvelope> late;
@@ -304,9 +278,7 @@ TEST(Sessions, ADelayedAttachDoesNotTakeThemBack) {
   EXPECT_TRUE(harness.LastReply(third).status.ok());
 }
 
-TEST(Sessions, AreNotGivenToWhoDoesNotKnowThePassword) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(SessionsOfThree, AreNotGivenToWhoDoesNotKnowThePassword) {
   const ConnectionId client = harness.Open(leader);
   for (const int id : {leader, harness.Follower()}) {
     Hello thief;
@@ -318,9 +290,7 @@ TEST(Sessions, AreNotGivenToWhoDoesNotKnowThePassword) {
   EXPECT_FALSE(harness.GoodbyeOf(client).has_value());
 }
 
-TEST(Sessions, ThatAreGoneCannotBeResumed) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(SessionsOfThree, ThatAreGoneCannotBeResumed) {
   Hello hello;
   hello.session = tree::SessionId{12345};
   hello.password = "0123456789abcdef";
@@ -328,9 +298,7 @@ TEST(Sessions, ThatAreGoneCannotBeResumed) {
             ErrorCode::kSessionExpired);
 }
 
-TEST(Sessions, AreClosedByTheirClient) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(SessionsOfThree, AreClosedByTheirClient) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.Write(client, 1, CreateOf("/e", "", CreateMode::kEphemeral));
   const int64_t close = harness.Write(client, 2, tree::CloseSessionRequest());
@@ -345,10 +313,7 @@ TEST(Sessions, AreClosedByTheirClient) {
   EXPECT_EQ(harness.member(harness.Follower()).counters().connections, 0u);
 }
 
-TEST(Sessions, AreOpenedOnceWhenTheLeaderChanges) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  const int follower = harness.Follower();
+TEST_F(SessionsOfThree, AreOpenedOnceWhenTheLeaderChanges) {
   harness.drop = [](const consensus::Envelope& envelope) {
     return std::holds_alternative<consensus::Proposals>(envelope.message);
   };

@@ -5,7 +5,6 @@
 #include <string>
 #include <variant>
 
-#include "absl/strings/str_cat.h"
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
@@ -24,16 +23,6 @@ Options SmallOptions() {
   options.snapshot_log_bytes = 8 << 10;
   options.core.retained_log_bytes = 1 << 10;
   return options;
-}
-
-// Writes `count` znodes, from number `first` of the session on.
-void Fill(Harness& harness, ConnectionId client, int64_t first, int count) {
-  for (int64_t i = first; i < first + count; ++i) {
-    harness.Write(client, i,
-                  CreateOf(absl::StrCat("/n", i), std::string(100, 'x')),
-                  i - 1);
-    harness.Settle();
-  }
 }
 
 TEST(Saves, KeepTheirSnapshotUntilTheyEnd) {

@@ -38,17 +38,6 @@ Options SmallOptions() {
   return options;
 }
 
-// Writes `count` znodes, from number `first` of the session on.
-void Fill(Harness& harness, ConnectionId client, int64_t first, int count,
-          const std::string& prefix = "/n") {
-  for (int64_t i = first; i < first + count; ++i) {
-    harness.Write(client, i,
-                  CreateOf(absl::StrCat(prefix, i), std::string(100, 'x')),
-                  i - 1);
-    harness.Settle();
-  }
-}
-
 // A member away for so long that the log does not reach back. Returns a client
 // of the leader, whose next write has the number 151.
 ConnectionId LeaveBehind(Harness& harness, int away,
@@ -189,10 +178,13 @@ TEST(Snapshots, OfAStateBehindTheLogInMemoryCanBeLoaded) {
   EXPECT_EQ(harness.member(member).state().digest(), digest);
 }
 
-TEST(Install, BringsAMemberUpToDate) {
-  Harness harness(3, SmallOptions());
+struct InstallAtAFollower : testing::Test {
+  Harness harness{3, SmallOptions()};
   const int leader = harness.Elect();
   const int away = harness.Follower();
+};
+
+TEST_F(InstallAtAFollower, BringsAMemberUpToDate) {
   LeaveBehind(harness, away);
   harness.Heal();
   harness.Advance(3'000);
@@ -207,10 +199,7 @@ TEST(Install, BringsAMemberUpToDate) {
             harness.member(leader).state().digest());
 }
 
-TEST(Install, LeavesNoOlderSnapshotOnTheDisk) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, LeavesNoOlderSnapshotOnTheDisk) {
   for (uint64_t installed = 1; installed <= 2; ++installed) {
     LeaveBehind(harness, away, absl::StrCat("/", installed, "-"));
     harness.Heal();
@@ -220,10 +209,7 @@ TEST(Install, LeavesNoOlderSnapshotOnTheDisk) {
   }
 }
 
-TEST(Install, AnswersNothingUntilTheStateIsLoaded) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, AnswersNothingUntilTheStateIsLoaded) {
   const ConnectionId client = harness.Open(away, 600'000);
   const ConnectionId writer = LeaveBehind(harness, away);
   harness.HoldSnapshots(away);
@@ -248,10 +234,7 @@ TEST(Install, AnswersNothingUntilTheStateIsLoaded) {
 
 // It may take minutes; a call would go on waiting until its client gave up, and
 // could not tell what became of its write.
-TEST(Install, SendsWhoComesMeanwhileToAnother) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, SendsWhoComesMeanwhileToAnother) {
   LeaveBehind(harness, away);
   harness.HoldSnapshots(away);
   harness.Heal();
@@ -346,10 +329,7 @@ TEST(Install, NorDoTwoWhoStillLoadTheState) {
 
 // Its write was applied by the others while the member was away: the answer is
 // in the snapshot.
-TEST(Install, AnswersTheWritesThatItContains) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, AnswersTheWritesThatItContains) {
   const ConnectionId client = harness.Open(away, 600'000);
   // What it sends arrives; what it is told is lost.
   harness.drop = [&](const consensus::Envelope& envelope) {
@@ -382,10 +362,7 @@ TEST(Install, AnswersTheWritesThatItContains) {
 
 // What stands between writes that the snapshot contains can be answered neither
 // from the old state nor from the new one.
-TEST(Install, DoesNotShowAReadTheWritesBehindIt) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, DoesNotShowAReadTheWritesBehindIt) {
   const ConnectionId client = harness.Open(away, 600'000);
   harness.drop = [&](const consensus::Envelope& envelope) {
     return (envelope.to.value == static_cast<uint64_t>(away) &&
@@ -417,10 +394,7 @@ TEST(Install, DoesNotShowAReadTheWritesBehindIt) {
   EXPECT_EQ(harness.Replies(client).size(), 8u);
 }
 
-TEST(Install, TellsWatchesOfAGap) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, TellsWatchesOfAGap) {
   const ConnectionId client = harness.Open(away, 600'000);
   harness.Submit(client, AddWatch{"/n3", tree::WatchKind::kData, {}});
   harness.Submit(client, AddWatch{"/", tree::WatchKind::kRecursive, {}});
@@ -434,10 +408,7 @@ TEST(Install, TellsWatchesOfAGap) {
   EXPECT_EQ(harness.member(away).counters().watches, 1u);
 }
 
-TEST(Install, EndsSessionsThatAreGone) {
-  Harness harness(3, SmallOptions());
-  const int leader = harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, EndsSessionsThatAreGone) {
   const ConnectionId client = harness.Open(away, 600'000);
   harness.Isolate(away);
   const ConnectionId again = harness.Resume(leader, client);
@@ -453,10 +424,7 @@ TEST(Install, EndsSessionsThatAreGone) {
 
 // A client whose Welcome was lost comes again, with its password alone, to a
 // member that never saw the session being opened.
-TEST(Install, BringsThePasswordsOfSessions) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, BringsThePasswordsOfSessions) {
   const ConnectionId client = LeaveBehind(harness, away);
   harness.Heal();
   harness.Advance(2'000);
@@ -486,10 +454,7 @@ TEST(Snapshots, BringThePasswordsOfSessionsBack) {
   EXPECT_EQ(harness.SessionOf(again), harness.SessionOf(client));
 }
 
-TEST(Install, AbandonsTheMembersOwnSnapshot) {
-  Harness harness(3, SmallOptions());
-  harness.Elect();
-  const int away = harness.Follower();
+TEST_F(InstallAtAFollower, AbandonsTheMembersOwnSnapshot) {
   harness.HoldSnapshots(away);
   ASSERT_TRUE(harness.member(away).TakeSnapshot().ok());
   harness.Settle();

@@ -420,4 +420,14 @@ tree::CreateRequest CreateOf(std::string path, std::string data,
   return create;
 }
 
+void Fill(Harness& harness, ConnectionId client, int64_t first, int count,
+          const std::string& prefix) {
+  for (int64_t i = first; i < first + count; ++i) {
+    harness.Write(client, i,
+                  CreateOf(absl::StrCat(prefix, i), std::string(100, 'x')),
+                  i - 1);
+    harness.Settle();
+  }
+}
+
 }  // namespace quorate::replica

@@ -180,6 +180,10 @@ tree::CreateRequest CreateOf(
     std::string path, std::string data = "",
     tree::CreateMode mode = tree::CreateMode::kPersistent);
 
+// Writes `count` znodes, from number `first` of the session on.
+void Fill(Harness& harness, ConnectionId client, int64_t first, int count,
+          const std::string& prefix = "/n");
+
 }  // namespace quorate::replica
 
 #endif  // QUORATE_COORD_REPLICA_TESTING_HARNESS_H_

@@ -18,6 +18,7 @@
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "coord/replica/watches/fan_out.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
@@ -45,9 +46,9 @@ std::vector<std::string> EventsOf(const Harness& harness,
 
 using Strings = std::vector<std::string>;
 
-TEST(Watches, LeftByReadsFireOnce) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+using WatchesOfThree = ThreeMembers;
+
+TEST_F(WatchesOfThree, LeftByReadsFireOnce) {
   const ConnectionId watcher = harness.Open(harness.Follower());
   const ConnectionId writer = harness.Open(leader);
   harness.Read(watcher, Exists{"/a", true});
@@ -62,9 +63,7 @@ TEST(Watches, LeftByReadsFireOnce) {
   EXPECT_EQ(EventsOf(harness, watcher), (Strings{"1 /a", "4 /"}));
 }
 
-TEST(Watches, AreToldBeforeAnyAnswerThatShowsTheState) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WatchesOfThree, AreToldBeforeAnyAnswerThatShowsTheState) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.Submit(client, AddWatch{"/a", WatchKind::kPersistent, {}});
   harness.Write(client, 1, CreateOf("/a"));
@@ -277,9 +276,7 @@ TEST(Watches, EndWithTheConnection) {
   EXPECT_EQ(harness.member(1).counters().watches, 0u);
 }
 
-TEST(Watches, AreResumedWithoutAGap) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(WatchesOfThree, AreResumedWithoutAGap) {
   const ConnectionId client = harness.Open(harness.Follower());
   const ConnectionId writer = harness.Open(leader);
   harness.Submit(client, AddWatch{"/a", WatchKind::kPersistent, {}});

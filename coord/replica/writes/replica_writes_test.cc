@@ -11,6 +11,7 @@
 #include "coord/replica/error.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/testing/harness.h"
+#include "coord/replica/testing/three_members.h"
 #include "coord/tree/error.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/request.h"
@@ -45,9 +46,9 @@ TEST(Writes, OfASingleMemberAreAnswered) {
   EXPECT_LT(replies[0].zxid, replies[1].zxid);
 }
 
-TEST(Writes, TravelFromAFollowerToTheLeaderAndBack) {
-  Harness harness(3);
-  harness.Elect();
+using WritesOfThree = ThreeMembers;
+
+TEST_F(WritesOfThree, TravelFromAFollowerToTheLeaderAndBack) {
   const ConnectionId client = harness.Open(harness.Follower());
   for (int64_t i = 1; i <= 20; ++i) {
     harness.Write(client, i, CreateOf(absl::StrCat("/n", i)));
@@ -61,9 +62,7 @@ TEST(Writes, TravelFromAFollowerToTheLeaderAndBack) {
   }
 }
 
-TEST(Writes, ThatFailHaveTheirPlaceInTheLog) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WritesOfThree, ThatFailHaveTheirPlaceInTheLog) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.Write(client, 1, CreateOf("/a"));
   harness.Write(client, 2, CreateOf("/a"));
@@ -98,9 +97,7 @@ TEST(Writes, AMultiThatFailsTellsOfEachOp) {
   EXPECT_EQ(result.multi[2].error, tree::ErrorCode::kRuntimeInconsistency);
 }
 
-TEST(Writes, AreAppliedOnceHoweverOftenTheyAreSent) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WritesOfThree, AreAppliedOnceHoweverOftenTheyAreSent) {
   harness.duplicate_peers = true;
   const ConnectionId client = harness.Open(harness.Follower());
   const size_t before = NodesOf(harness, 1);
@@ -113,9 +110,7 @@ TEST(Writes, AreAppliedOnceHoweverOftenTheyAreSent) {
   EXPECT_EQ(harness.Replies(client).size(), 5u);
 }
 
-TEST(Writes, OfALostForwardAreSentAgain) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WritesOfThree, OfALostForwardAreSentAgain) {
   const ConnectionId client = harness.Open(harness.Follower());
   bool dropped = false;
   harness.drop_peer = [&](const PeerEnvelope& envelope) {
@@ -137,9 +132,7 @@ TEST(Writes, OfALostForwardAreSentAgain) {
   EXPECT_EQ(PathOf(replies[1]), "/b");
 }
 
-TEST(Writes, ThatArriveInTheWrongOrderAreAppliedInTheRightOne) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WritesOfThree, ThatArriveInTheWrongOrderAreAppliedInTheRightOne) {
   const ConnectionId client = harness.Open(harness.Follower());
   harness.hold_peer = [](const PeerEnvelope& envelope) {
     return std::holds_alternative<Forward>(envelope.message);
@@ -160,9 +153,7 @@ TEST(Writes, ThatArriveInTheWrongOrderAreAppliedInTheRightOne) {
   }
 }
 
-TEST(Writes, SurviveTheLeader) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(WritesOfThree, SurviveTheLeader) {
   const ConnectionId client = harness.Open(harness.Follower());
   // The leader gets them, and dies before anyone else does.
   harness.drop = [&](const consensus::Envelope& envelope) {
@@ -186,9 +177,7 @@ TEST(Writes, SurviveTheLeader) {
             harness.member(harness.Leader()).state().digest());
 }
 
-TEST(Writes, AreNotAppliedAgainAfterAReconnect) {
-  Harness harness(3);
-  const int leader = harness.Elect();
+TEST_F(WritesOfThree, AreNotAppliedAgainAfterAReconnect) {
   const int first = harness.Follower();
   const ConnectionId client = harness.Open(first);
   for (int64_t i = 1; i <= 3; ++i) {
@@ -258,9 +247,7 @@ TEST(Writes, WhoseAnswerIsForgottenCountAsApplied) {
   EXPECT_TRUE(harness.ReplyTo(again, last).status.ok());
 }
 
-TEST(Writes, WithAGapAreNotTaken) {
-  Harness harness(3);
-  harness.Elect();
+TEST_F(WritesOfThree, WithAGapAreNotTaken) {
   const ConnectionId client = harness.Open(harness.Follower());
   const int64_t second = harness.Write(client, 2, CreateOf("/b"));
   const int64_t first = harness.Write(client, 1, CreateOf("/a"));

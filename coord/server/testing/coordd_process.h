@@ -14,6 +14,9 @@
 
 namespace quorate::server {
 
+// The path of coordd in the runfiles of a test that lists it in `data`.
+inline constexpr char kCoorddProgram[] = "coord/server/coordd";
+
 // A TCP port of 127.0.0.1 that nobody has at this moment; another one at each
 // call. Not thread-safe.
 int FreePort();
