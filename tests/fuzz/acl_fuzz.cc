@@ -1,6 +1,5 @@
 // ACLs as they stand in txns and snapshots, and what a request's becomes.
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -75,21 +74,18 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const absl::string_view bytes = fuzz::Text(data, size);
+void TestInput(absl::string_view bytes) {
   tree::WireReader reader(bytes);
   const tree::Acl acl = tree::ReadAcl(reader);
   if (!reader.ok()) {
     QUORATE_CHECK(acl.empty());
-    return 0;
+    return;
   }
   QUORATE_CHECK(acl.size() <= tree::kMaxAclEntries);
-  const std::string again = fuzz::Encode(acl);
+  const std::string again = Encode(acl);
   QUORATE_CHECK(bytes.substr(0, again.size()) == again);
   QUORATE_CHECK(reader.AtEnd() == (again.size() == bytes.size()));
-  fuzz::CheckAcl(acl);
-  return 0;
+  CheckAcl(acl);
 }
+
+}  // namespace quorate::fuzz

@@ -77,22 +77,20 @@ std::vector<std::string> Seeds() {
   return {Encode(Example(0)), Encode(Example(1)), Encode(Example(4))};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   broker::v1::ClusterImage proto;
-  if (!proto.ParseFromArray(data, static_cast<int>(size))) return 0;
+  if (!proto.ParseFromString(std::string(input))) return;
   const absl::StatusOr<broker::ClusterImage> image = broker::FromProto(proto);
   if (!image.ok()) {
     QUORATE_CHECK(broker::Is(image.status(), broker::ErrorKind::kBadRequest));
-    return 0;
+    return;
   }
-  fuzz::CheckImage(*image);
-  const std::string bytes = fuzz::Encode(*image);
+  CheckImage(*image);
+  const std::string bytes = Encode(*image);
   broker::v1::ClusterImage again;
   QUORATE_CHECK(again.ParseFromString(bytes));
   const absl::StatusOr<broker::ClusterImage> same = broker::FromProto(again);
   QUORATE_CHECK(same.ok() && *same == *image);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -179,19 +179,17 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   storage::FaultFileSystem disk(1);
-  fuzz::Fill(disk, choices);
-  absl::StatusOr<fuzz::Opened> opened = fuzz::Open(disk);
+  Fill(disk, choices);
+  absl::StatusOr<Opened> opened = Open(disk);
   if (!opened.ok()) {
-    fuzz::CheckError(opened.status());
-    return 0;
+    CheckError(opened.status());
+    return;
   }
-  fuzz::CheckBatches(*opened);
-  fuzz::GoOn(disk, *opened);
-  return 0;
+  CheckBatches(*opened);
+  GoOn(disk, *opened);
 }
+
+}  // namespace quorate::fuzz

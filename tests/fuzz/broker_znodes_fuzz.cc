@@ -103,15 +103,12 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   constexpr void (*kChecks[])(absl::string_view) = {
-      fuzz::Root,    fuzz::Registration, fuzz::Office,
-      fuzz::Counter, fuzz::Config,       fuzz::Partition};
+      Root, Registration, Office, Counter, Config, Partition};
   const auto check = kChecks[choices.Byte() % std::size(kChecks)];
   check(choices.rest());
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -2,7 +2,6 @@
 //
 //   input = which:u8 bytes      0: ClientFrame  1: CallRequest
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -140,20 +139,18 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const bool is_call = choices.Byte() % 2 == 1;
   const absl::string_view bytes = choices.rest();
   const auto length = static_cast<int>(bytes.size());
   if (is_call) {
     coord::v1::CallRequest call;
-    if (call.ParseFromArray(bytes.data(), length)) fuzz::CheckCall(call);
+    if (call.ParseFromArray(bytes.data(), length)) CheckCall(call);
   } else {
     coord::v1::ClientFrame frame;
-    if (frame.ParseFromArray(bytes.data(), length)) fuzz::CheckFrame(frame);
+    if (frame.ParseFromArray(bytes.data(), length)) CheckFrame(frame);
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

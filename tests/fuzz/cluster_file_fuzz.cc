@@ -1,6 +1,5 @@
 // cluster.json, which says what a directory's local cluster is.
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -48,16 +47,14 @@ std::vector<std::string> Seeds() {
           "{\"format\": 1, \"members\": {}}"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   const absl::StatusOr<tools::ClusterFile> cluster =
-      tools::ParseCluster(fuzz::Text(data, size), "path");
+      tools::ParseCluster(input, "path");
   if (cluster.ok()) {
-    fuzz::CheckCluster(*cluster);
-    return 0;
+    CheckCluster(*cluster);
+    return;
   }
   QUORATE_CHECK(tools::ExitCodeOf(cluster.status()) == tools::ExitCode::kLocal);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -93,13 +93,10 @@ std::vector<std::string> Seeds() {
       ""};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const std::vector<std::string> words =
-      absl::StrSplit(fuzz::Text(data, size), '\n');
-  fuzz::CheckCommand(words);
-  fuzz::CheckData(words);
-  return 0;
+void TestInput(absl::string_view input) {
+  const std::vector<std::string> words = absl::StrSplit(input, '\n');
+  CheckCommand(words);
+  CheckData(words);
 }
+
+}  // namespace quorate::fuzz

@@ -285,25 +285,22 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  static fuzz::Member* const member = new fuzz::Member();
-  fuzz::Files files = member->files();
-  fuzz::Damage damage(member->files(), files);
-  fuzz::Choices choices(fuzz::Text(data, size));
-  for (size_t i = 0; i < fuzz::kMaxChanges && !choices.rest().empty(); ++i) {
+void TestInput(absl::string_view input) {
+  static Member* const member = new Member();
+  Files files = member->files();
+  Damage damage(member->files(), files);
+  Choices choices(input);
+  for (size_t i = 0; i < kMaxChanges && !choices.rest().empty(); ++i) {
     damage.Apply(choices);
   }
   member->Put(files);
   const absl::StatusOr<storage::OpenedStorage> opened =
-      storage::MemberStorage::Open(member->disk(), fuzz::kDirectory,
-                                   fuzz::Options());
+      storage::MemberStorage::Open(member->disk(), kDirectory, Options());
   if (opened.ok()) {
-    fuzz::CheckAllIsThere(*opened, member->acknowledged());
+    CheckAllIsThere(*opened, member->acknowledged());
   } else {
-    fuzz::CheckRefusal(opened.status());
+    CheckRefusal(opened.status());
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

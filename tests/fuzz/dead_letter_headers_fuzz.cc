@@ -1,7 +1,5 @@
 // A dead letter's headers, as the queue's file keeps them.
 
-#include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -21,11 +19,7 @@ std::vector<std::string> Seeds() {
           broker::EncodeHeaders({{"long", std::string(300, 'x')}})};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const absl::string_view bytes = fuzz::Text(data, size);
+void TestInput(absl::string_view bytes) {
   const absl::StatusOr<std::vector<broker::RecordHeader>> headers =
       broker::DecodeHeaders(bytes);
   if (headers.ok()) {
@@ -33,5 +27,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   } else {
     QUORATE_CHECK(absl::IsDataLoss(headers.status()));
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -1,6 +1,5 @@
 // The JSON file that declares an ensemble.
 
-#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -59,21 +58,19 @@ std::vector<std::string> Seeds() {
           "\", \"role\": null}]}"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   const absl::StatusOr<tools::Declaration> declaration =
-      tools::ParseDeclaration(fuzz::Text(data, size), fuzz::kSource);
+      tools::ParseDeclaration(input, kSource);
   if (declaration.ok()) {
-    fuzz::CheckDeclaration(*declaration);
-    return 0;
+    CheckDeclaration(*declaration);
+    return;
   }
   const absl::Status& status = declaration.status();
   QUORATE_CHECK(tools::ExitCodeOf(status) == tools::ExitCode::kUsage);
-  QUORATE_CHECK(absl::StartsWith(status.message(), fuzz::kSource));
+  QUORATE_CHECK(absl::StartsWith(status.message(), kSource));
   // It is shown on a terminal.
   QUORATE_CHECK(status.message().size() < 2000);
   QUORATE_CHECK(tools::IsUtf8(status.message()));
-  return 0;
 }
+
+}  // namespace quorate::fuzz

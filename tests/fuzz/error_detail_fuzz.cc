@@ -3,7 +3,6 @@
 //
 //   input = code:u8 bytes of an RpcStatus
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -84,21 +83,19 @@ std::vector<std::string> Seeds() {
           Wire(absl::UnavailableError("plain"))};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t code = choices.Byte();
-  fuzz::CheckClient(code, choices.rest());
+  CheckClient(code, choices.rest());
   coord::v1::RpcStatus proto;
   if (!proto.ParseFromArray(choices.rest().data(),
                             static_cast<int>(choices.rest().size()))) {
-    return 0;
+    return;
   }
   for (const google::protobuf::Any& any : proto.details()) {
     coord::v1::ErrorDetail detail;
-    if (detail.ParseFromString(any.value())) fuzz::CheckMember(detail);
+    if (detail.ParseFromString(any.value())) CheckMember(detail);
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

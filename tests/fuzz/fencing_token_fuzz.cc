@@ -2,8 +2,6 @@
 //
 //   input = text text    between them a line feed
 
-#include <cstddef>
-#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,14 +52,12 @@ std::vector<std::string> Seeds() {
           "0000000000000001000000000000000G:03:+4"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   const std::pair<absl::string_view, absl::string_view> texts =
-      absl::StrSplit(fuzz::Text(data, size), absl::MaxSplits('\n', 1));
-  const absl::StatusOr<client::FencingToken> a = fuzz::Parse(texts.first);
-  const absl::StatusOr<client::FencingToken> b = fuzz::Parse(texts.second);
-  if (a.ok() && b.ok()) fuzz::CheckOrder(*a, *b);
-  return 0;
+      absl::StrSplit(input, absl::MaxSplits('\n', 1));
+  const absl::StatusOr<client::FencingToken> a = Parse(texts.first);
+  const absl::StatusOr<client::FencingToken> b = Parse(texts.second);
+  if (a.ok() && b.ok()) CheckOrder(*a, *b);
 }
+
+}  // namespace quorate::fuzz

@@ -1,6 +1,5 @@
 // Names of files in a member's directory: one name for each number.
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -23,11 +22,7 @@ std::vector<std::string> Seeds() {
           "spare.tmp"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const absl::string_view name = fuzz::Text(data, size);
+void TestInput(absl::string_view name) {
   int kinds = storage::IsTemporaryName(name) ? 1 : 0;
   if (const auto number = storage::ParseSegmentName(name)) {
     QUORATE_CHECK(storage::SegmentName(*number) == name);
@@ -42,5 +37,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     ++kinds;
   }
   QUORATE_CHECK(kinds <= 1);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

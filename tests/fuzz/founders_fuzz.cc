@@ -2,7 +2,6 @@
 //
 //   input = which:u8 text
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -100,24 +99,22 @@ std::vector<std::string> Seeds() {
           "\3auto_promote=1"s};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   switch (choices.Byte() % 4) {
     case 0:
-      fuzz::CheckHostPort(choices.rest());
+      CheckHostPort(choices.rest());
       break;
     case 1:
-      fuzz::CheckFounders(choices.rest());
+      CheckFounders(choices.rest());
       break;
     case 2:
-      fuzz::CheckSeeds(choices.rest());
+      CheckSeeds(choices.rest());
       break;
     default:
-      fuzz::CheckLimit(choices.rest());
+      CheckLimit(choices.rest());
       break;
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -16,18 +16,14 @@
 
 #include "absl/strings/string_view.h"
 
-// The target. Returns 0.
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
-
 namespace quorate::fuzz {
+
+// The target.
+void TestInput(absl::string_view input);
 
 // Inputs to begin with, made by the real encoders, so that they are never of
 // an old format. Each target has its own; the same in every run.
 std::vector<std::string> Seeds();
-
-inline absl::string_view Text(const uint8_t* data, size_t size) {
-  return absl::string_view(reinterpret_cast<const char*>(data), size);
-}
 
 // Takes small numbers off the front of an input, for targets that want more
 // than the bytes to be decoded; 0 when nothing is left.

@@ -2,7 +2,6 @@
 //
 //   input = which:u8 text
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -58,15 +57,13 @@ std::vector<std::string> Seeds() {
           std::string("\1{\"topic_id\":1e3,\"offsets\":{\"+1\":2}}")};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   if (choices.Byte() % 2 == 0) {
-    fuzz::Generation(choices.rest());
+    Generation(choices.rest());
   } else {
-    fuzz::Offsets(choices.rest());
+    Offsets(choices.rest());
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

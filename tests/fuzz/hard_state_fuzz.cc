@@ -148,26 +148,24 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t flags = choices.Byte();
   storage::FaultFileSystem disk(1);
-  fuzz::Format(disk);
-  const std::string identities = fuzz::Identities(disk);
-  disk.SetContent(fuzz::kPath, fuzz::FileOf(choices.rest(), flags, identities));
+  Format(disk);
+  const std::string identities = Identities(disk);
+  disk.SetContent(kPath, FileOf(choices.rest(), flags, identities));
   const absl::StatusOr<storage::HardStateSlot> slot =
-      storage::ReadHardState(disk, fuzz::kDirectory);
+      storage::ReadHardState(disk, kDirectory);
   if (!slot.ok()) {
     const storage::StorageError error = storage::StorageErrorOf(slot.status());
     QUORATE_CHECK(error.kind == storage::StorageErrorKind::kDamaged ||
                   error.kind == storage::StorageErrorKind::kVersion);
-    QUORATE_CHECK(error.file == fuzz::kPath && error.offset < 8192);
-    return 0;
+    QUORATE_CHECK(error.file == kPath && error.offset < 8192);
+    return;
   }
   QUORATE_CHECK(slot->state.bytes.size() <= storage::kMaxHardStateBytes);
-  fuzz::GoOn(disk, *slot);
-  return 0;
+  GoOn(disk, *slot);
 }
+
+}  // namespace quorate::fuzz

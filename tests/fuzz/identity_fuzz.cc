@@ -4,7 +4,6 @@
 //   input = which:u8 bytes
 
 #include <cstddef>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -93,24 +92,22 @@ std::vector<std::string> Seeds() {
           "\3\0\10\xc3\xa4 caf\xe9 \xf0\x9f\x98\x80 \xed\xa0\x80"s};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   switch (choices.Byte() % 4) {
     case 0:
-      fuzz::CheckAddress(choices.rest());
+      CheckAddress(choices.rest());
       break;
     case 1:
-      fuzz::CheckCredential(choices);
+      CheckCredential(choices);
       break;
     case 2:
-      fuzz::CheckEnsembleId(choices.rest());
+      CheckEnsembleId(choices.rest());
       break;
     default:
-      fuzz::CheckClean(choices);
+      CheckClean(choices);
       break;
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

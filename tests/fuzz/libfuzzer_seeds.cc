@@ -1,6 +1,8 @@
 // With libFuzzer, which brings its own main(): TARGET --seeds=FOLDER writes the
 // target's seeds there, a file each, and ends.
 
+#include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
@@ -14,6 +16,7 @@
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv);
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 
 namespace quorate::fuzz {
 namespace {
@@ -45,5 +48,10 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
       std::exit(quorate::fuzz::WriteSeeds(word));
     }
   }
+  return 0;
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  quorate::fuzz::TestInput({reinterpret_cast<const char*>(data), size});
   return 0;
 }

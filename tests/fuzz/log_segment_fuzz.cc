@@ -248,27 +248,25 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t flags = choices.Byte();
   storage::FaultFileSystem disk(1);
-  QUORATE_CHECK(disk.CreateDirectory(fuzz::kDirectory).ok());
-  const size_t segments = fuzz::Fill(disk, choices.rest(), flags);
-  if (segments == 0) return 0;
+  QUORATE_CHECK(disk.CreateDirectory(kDirectory).ok());
+  const size_t segments = Fill(disk, choices.rest(), flags);
+  if (segments == 0) return;
   const absl::StatusOr<storage::LogReport> report =
-      storage::VerifyLog(disk, fuzz::kDirectory);
+      storage::VerifyLog(disk, kDirectory);
   QUORATE_CHECK(report.ok() && report->segments.size() == segments);
   const absl::StatusOr<storage::ReplayedLog> log =
-      storage::ReplayLog(disk, fuzz::kDirectory);
+      storage::ReplayLog(disk, kDirectory);
   QUORATE_CHECK(log.status() == report->status);
   if (!log.ok()) {
-    fuzz::CheckError(disk, segments, log.status());
-    return 0;
+    CheckError(disk, segments, log.status());
+    return;
   }
-  fuzz::CheckRecords(*log);
-  fuzz::GoOn(disk, *log);
-  return 0;
+  CheckRecords(*log);
+  GoOn(disk, *log);
 }
+
+}  // namespace quorate::fuzz

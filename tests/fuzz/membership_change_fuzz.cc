@@ -1,6 +1,5 @@
 // Changes of membership that operators ask for, and what a leader decides.
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -89,22 +88,20 @@ std::vector<std::string> Seeds() {
                "max_learners: 4 max_snapshot_transfers: 1 min_voters: 1 }")};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   static const auto* const facts =
-      new consensus::AdmissionFacts(consensus::Healthy(fuzz::Present()));
+      new consensus::AdmissionFacts(consensus::Healthy(Present()));
   coord::v1::ChangeMembershipRequest request;
-  if (!request.ParseFromArray(data, static_cast<int>(size))) return 0;
+  if (!request.ParseFromString(std::string(input))) return;
   const absl::StatusOr<consensus::MembershipChange> change =
       rpc::ReadChange(request, facts->configuration->version());
   if (!change.ok()) {
     QUORATE_CHECK(absl::IsInvalidArgument(change.status()));
-    return 0;
+    return;
   }
   QUORATE_CHECK(change->change_id != 0 && change->expected_version != 0);
   QUORATE_CHECK(!change->automatic);
-  fuzz::CheckDecision(*change, *facts);
-  return 0;
+  CheckDecision(*change, *facts);
 }
+
+}  // namespace quorate::fuzz

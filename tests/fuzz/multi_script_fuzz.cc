@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <variant>
 #include <vector>
@@ -49,21 +48,18 @@ std::vector<std::string> Seeds() {
           "multi\n"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const absl::string_view text = fuzz::Text(data, size);
+void TestInput(absl::string_view text) {
   const absl::StatusOr<std::vector<client::MultiOp>> ops =
       tools::ParseMulti(text);
   if (!ops.ok()) {
     QUORATE_CHECK(tools::ExitCodeOf(ops.status()) == tools::ExitCode::kUsage);
     QUORATE_CHECK(!ops.status().message().empty());
-    return 0;
+    return;
   }
   const auto lines = std::count(text.begin(), text.end(), '\n') + 1;
-  QUORATE_CHECK(!ops->empty() && ops->size() <= fuzz::kMaxOps);
+  QUORATE_CHECK(!ops->empty() && ops->size() <= kMaxOps);
   QUORATE_CHECK(ops->size() <= static_cast<size_t>(lines));
-  for (const client::MultiOp& op : *ops) fuzz::CheckOp(op);
-  return 0;
+  for (const client::MultiOp& op : *ops) CheckOp(op);
 }
+
+}  // namespace quorate::fuzz

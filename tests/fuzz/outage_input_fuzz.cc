@@ -1,7 +1,5 @@
 // The file that `quorate outage` plays, as lines.
 
-#include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -19,15 +17,12 @@ std::vector<std::string> Seeds() {
   return {"one\n\ntwo\n", "one\ntwo", "\n", "", "a\0b\r\n\xff"s};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const std::string content(fuzz::Text(data, size));
+void TestInput(absl::string_view bytes) {
+  const std::string content(bytes);
   const absl::StatusOr<tools::Input> input = tools::ParseInput("file", content);
   if (!input.ok()) {
     QUORATE_CHECK(tools::ExitCodeOf(input.status()) == tools::ExitCode::kLocal);
-    return 0;
+    return;
   }
   QUORATE_CHECK(!input->lines.empty());
   QUORATE_CHECK(input->lines.size() <= tools::kMaxInputLines);
@@ -36,9 +31,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     QUORATE_CHECK(line.find('\n') == std::string::npos);
   }
   // The outage is judged by this: the lines are the whole file.
-  QUORATE_CHECK(input->bytes == size &&
+  QUORATE_CHECK(input->bytes == bytes.size() &&
                 input->digest == tools::Sha256(content));
   QUORATE_CHECK(tools::DigestOf(input->lines, input->ends_with_newline) ==
                 input->digest);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -125,26 +125,24 @@ std::vector<std::string> Seeds() {
           absl::StrCat("/", std::string(tree::kMaxPathBytes - 1, 'x'))};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   const std::pair<absl::string_view, absl::string_view> paths =
-      absl::StrSplit(fuzz::Text(data, size), absl::MaxSplits('\n', 1));
+      absl::StrSplit(input, absl::MaxSplits('\n', 1));
   for (const absl::string_view path : {paths.first, paths.second}) {
     const absl::Status status = tree::ValidatePath(path);
-    QUORATE_CHECK(status.ok() == fuzz::IsPath(path));
+    QUORATE_CHECK(status.ok() == IsPath(path));
     QUORATE_CHECK(status.ok() ||
                   tree::ErrorCodeOf(status) == tree::ErrorCode::kBadArguments);
     if (status.ok()) {
-      fuzz::CheckParts(path);
+      CheckParts(path);
     } else {
       tree::ParentPath(path);
       tree::BaseName(path);
     }
   }
-  if (fuzz::IsPath(paths.first) && fuzz::IsPath(paths.second)) {
-    fuzz::CheckPair(paths.first, paths.second);
+  if (IsPath(paths.first) && IsPath(paths.second)) {
+    CheckPair(paths.first, paths.second);
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -1,7 +1,6 @@
 // What members send each other: bytes from the wire, to messages, to bytes.
 
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -45,38 +44,36 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
+void TestInput(absl::string_view input) {
   coord::v1::PeerBatch batch;
-  if (!batch.ParseFromArray(data, static_cast<int>(size))) return 0;
+  if (!batch.ParseFromString(std::string(input))) return;
   const absl::StatusOr<std::vector<rpc::AnyEnvelope>> envelopes =
-      rpc::TakeBatch(batch, fuzz::kAddress);
+      rpc::TakeBatch(batch, kAddress);
   if (!envelopes.ok()) {
     const absl::StatusCode code = envelopes.status().code();
     QUORATE_CHECK(code == absl::StatusCode::kInvalidArgument ||
                   code == absl::StatusCode::kUnimplemented ||
                   code == absl::StatusCode::kFailedPrecondition);
-    QUORATE_CHECK(envelopes.status().message().size() < size + 1000);
-    return 0;
+    QUORATE_CHECK(envelopes.status().message().size() < input.size() + 1000);
+    return;
   }
-  if (envelopes->empty()) return 0;
+  if (envelopes->empty()) return;
   size_t sizes = 0;
   for (const rpc::AnyEnvelope& envelope : *envelopes) {
-    QUORATE_CHECK(rpc::DestinationOf(envelope) == fuzz::kAddress);
+    QUORATE_CHECK(rpc::DestinationOf(envelope) == kAddress);
     sizes += rpc::SizeOf(envelope);
   }
   // What bounds of memory count is of the order of what came.
-  QUORATE_CHECK(sizes <= 200 * (size + 10) + 600 * envelopes->size());
+  QUORATE_CHECK(sizes <= 200 * (input.size() + 10) + 600 * envelopes->size());
 
   // Once encoded by us, it stays as it is.
-  const std::string bytes = fuzz::Encode(*envelopes);
+  const std::string bytes = Encode(*envelopes);
   coord::v1::PeerBatch again;
   QUORATE_CHECK(again.ParseFromString(bytes));
   const absl::StatusOr<std::vector<rpc::AnyEnvelope>> same =
-      rpc::TakeBatch(again, fuzz::kAddress);
+      rpc::TakeBatch(again, kAddress);
   QUORATE_CHECK(same.ok() && same->size() == envelopes->size());
-  QUORATE_CHECK(fuzz::Encode(*same) == bytes);
-  return 0;
+  QUORATE_CHECK(Encode(*same) == bytes);
 }
+
+}  // namespace quorate::fuzz

@@ -5,7 +5,6 @@
 //     0: ProduceRequest  1: FetchRequest  2: FetchResponse to Asked()
 
 #include <cstddef>
-#include <cstdint>
 #include <iterator>
 #include <string>
 #include <vector>
@@ -148,14 +147,12 @@ std::vector<std::string> Seeds() {
           Wire(1, v1::FetchRequest()), Wire(2, fetched)};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
-  constexpr void (*kChecks[])(absl::string_view) = {
-      fuzz::CheckProduce, fuzz::CheckFetch, fuzz::CheckFetched};
+void TestInput(absl::string_view input) {
+  Choices choices(input);
+  constexpr void (*kChecks[])(absl::string_view) = {CheckProduce, CheckFetch,
+                                                    CheckFetched};
   const auto check = kChecks[choices.Byte() % std::size(kChecks)];
   check(choices.rest());
-  return 0;
 }
+
+}  // namespace quorate::fuzz

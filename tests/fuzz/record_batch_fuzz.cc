@@ -94,23 +94,21 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t flags = choices.Byte();
   std::string batch(choices.rest());
-  if ((flags & 1) != 0) fuzz::Repair(batch);
-  fuzz::CheckHeader(batch);
+  if ((flags & 1) != 0) Repair(batch);
+  CheckHeader(batch);
   const absl::StatusOr<broker::BatchHeader> header = broker::VerifyBatch(batch);
   const absl::StatusOr<std::vector<broker::Record>> records =
       broker::DecodeBatch(batch);
   QUORATE_CHECK(header.ok() == records.ok());
   if (records.ok()) {
-    fuzz::CheckRecords(batch, *header, *records);
+    CheckRecords(batch, *header, *records);
   } else {
     QUORATE_CHECK(absl::IsDataLoss(records.status()));
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -3,7 +3,6 @@
 //
 //   input = which:u8 bytes
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -109,26 +108,23 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
-  const auto which =
-      static_cast<uint8_t>(choices.Byte() % (3 + fuzz::kRecordKinds));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
+  const auto which = static_cast<uint8_t>(choices.Byte() % (3 + kRecordKinds));
   switch (which) {
     case 0:
-      fuzz::Configuration(choices.rest());
+      Configuration(choices.rest());
       break;
     case 1:
-      fuzz::HardState(choices.rest());
+      HardState(choices.rest());
       break;
     case 2:
-      fuzz::SnapshotMeta(choices.rest());
+      SnapshotMeta(choices.rest());
       break;
     default:
-      fuzz::LogRecord(static_cast<uint8_t>(which - 3), choices.rest());
+      LogRecord(static_cast<uint8_t>(which - 3), choices.rest());
       break;
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

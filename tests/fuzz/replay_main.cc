@@ -89,8 +89,7 @@ void CatchDeath() {
 void Run(const std::string& name, const std::string& input) {
   current_name = name;
   current_input = &input;
-  LLVMFuzzerTestOneInput(reinterpret_cast<const uint8_t*>(input.data()),
-                         input.size());
+  TestInput(input);
   current_input = nullptr;
 }
 

@@ -93,24 +93,21 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  static const auto* const writes =
-      new std::vector<client::Write>(fuzz::Writes());
-  static const auto* const reads = new std::vector<client::Read>(fuzz::Reads());
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  static const auto* const writes = new std::vector<client::Write>(Writes());
+  static const auto* const reads = new std::vector<client::Read>(Reads());
+  Choices choices(input);
   const size_t kind = choices.Byte() % (writes->size() + reads->size());
   coord::v1::Reply reply;
   if (!reply.ParseFromArray(choices.rest().data(),
                             static_cast<int>(choices.rest().size()))) {
-    return 0;
+    return;
   }
   if (kind < writes->size()) {
-    fuzz::CheckWrite((*writes)[kind], reply);
+    CheckWrite((*writes)[kind], reply);
   } else {
-    fuzz::CheckRead((*reads)[kind - writes->size()], reply);
+    CheckRead((*reads)[kind - writes->size()], reply);
   }
-  return 0;
 }
+
+}  // namespace quorate::fuzz

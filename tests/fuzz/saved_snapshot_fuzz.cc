@@ -103,30 +103,27 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t flags = choices.Byte();
   std::string file(choices.rest());
-  if ((flags & 1) != 0) fuzz::Repair(file);
+  if ((flags & 1) != 0) Repair(file);
   storage::FaultFileSystem disk(1);
   QUORATE_CHECK(disk.CreateDirectory("d").ok());
-  disk.SetContent(fuzz::kPath, file);
+  disk.SetContent(kPath, file);
   const absl::StatusOr<std::unique_ptr<replica::SavedSnapshotReader>> reader =
-      replica::SavedSnapshotReader::Open(disk, fuzz::kPath);
+      replica::SavedSnapshotReader::Open(disk, kPath);
   if (!reader.ok()) {
-    fuzz::CheckError(reader.status(), file.size());
-    return 0;
+    CheckError(reader.status(), file.size());
+    return;
   }
-  const absl::StatusOr<std::string> content = fuzz::ReadAll(**reader);
+  const absl::StatusOr<std::string> content = ReadAll(**reader);
   if (!content.ok()) {
-    fuzz::CheckError(content.status(), file.size());
-    return 0;
+    CheckError(content.status(), file.size());
+    return;
   }
   // There is one file for each content.
-  QUORATE_CHECK(
-      fuzz::Saved(disk, fuzz::kCopyPath, (*reader)->info(), *content) == file);
-  return 0;
+  QUORATE_CHECK(Saved(disk, kCopyPath, (*reader)->info(), *content) == file);
 }
+
+}  // namespace quorate::fuzz

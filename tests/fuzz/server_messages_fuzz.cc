@@ -179,11 +179,8 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const bool closes = choices.Byte() % 2 == 1;
   std::vector<coord::v1::ServerMessage> messages;
   while (!choices.rest().empty()) {
@@ -194,6 +191,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       messages.push_back(std::move(message));
     }
   }
-  fuzz::CheckSession(std::move(messages), closes);
-  return 0;
+  CheckSession(std::move(messages), closes);
 }
+
+}  // namespace quorate::fuzz

@@ -138,32 +138,30 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   const uint8_t flags = choices.Byte();
   std::string file(choices.rest());
-  if ((flags & 1) != 0) fuzz::Repair(file);
+  if ((flags & 1) != 0) Repair(file);
   storage::FaultFileSystem disk(1);
   QUORATE_CHECK(disk.CreateDirectory("d").ok());
-  disk.SetContent(fuzz::kPath, file);
+  disk.SetContent(kPath, file);
   const absl::StatusOr<std::unique_ptr<storage::SnapshotReader>> reader =
-      storage::SnapshotReader::Open(disk, fuzz::kPath);
+      storage::SnapshotReader::Open(disk, kPath);
   if (!reader.ok()) {
-    fuzz::CheckError(reader.status(), file.size());
-    return 0;
+    CheckError(reader.status(), file.size());
+    return;
   }
   const storage::SnapshotInfo& info = (*reader)->info();
   QUORATE_CHECK(info.size_bytes + info.meta.size() <= file.size());
-  const absl::Status read = fuzz::ReadAll(**reader);
+  const absl::Status read = ReadAll(**reader);
   const absl::Status verified = (*reader)->Verify();
-  if (!read.ok()) fuzz::CheckError(read, file.size());
-  if (!verified.ok()) fuzz::CheckError(verified, file.size());
+  if (!read.ok()) CheckError(read, file.size());
+  if (!verified.ok()) CheckError(verified, file.size());
   QUORATE_CHECK(read.ok() || !verified.ok());
   const absl::Status beyond = (*reader)->Read(info.size_bytes + 1, 1).status();
   QUORATE_CHECK(storage::StorageErrorOf(beyond).kind ==
                 storage::StorageErrorKind::kMisuse);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

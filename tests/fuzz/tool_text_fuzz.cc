@@ -3,8 +3,6 @@
 //
 //   input = which:u8 text
 
-#include <cstddef>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -112,15 +110,13 @@ std::vector<std::string> Seeds() {
       "\5[::1]:1"s};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   constexpr void (*kChecks[])(absl::string_view) = {
-      fuzz::CheckZxid, fuzz::CheckAcl,       fuzz::CheckAuth,
-      fuzz::CheckPin,  fuzz::CheckPrintable, fuzz::CheckPathAndEndpoint};
+      CheckZxid, CheckAcl,       CheckAuth,
+      CheckPin,  CheckPrintable, CheckPathAndEndpoint};
   const auto check = kChecks[choices.Byte() % std::size(kChecks)];
   check(choices.rest());
-  return 0;
 }
+
+}  // namespace quorate::fuzz

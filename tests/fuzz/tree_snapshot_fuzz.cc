@@ -83,32 +83,30 @@ std::vector<std::string> Seeds() {
   return {tree::SnapshotOf(empty.state()), tree::SnapshotOf(full.state())};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  std::string stream(fuzz::Text(data, size));
-  fuzz::Loaded loaded = fuzz::Load(stream, stream.size() + 1);
+void TestInput(absl::string_view input) {
+  std::string stream(input);
+  Loaded loaded = Load(stream, stream.size() + 1);
   const size_t piece_bytes = 1 + stream.size() % 7;
-  QUORATE_CHECK(fuzz::Load(stream, piece_bytes).status() == loaded.status());
+  QUORATE_CHECK(Load(stream, piece_bytes).status() == loaded.status());
   if (absl::IsDataLoss(loaded.status())) {
     std::string digest;
-    tree::WireWriter(digest).U64(fuzz::DigestIn(loaded.status()));
-    stream.replace(fuzz::kDigestAt, digest.size(), digest);
-    loaded = fuzz::Load(stream, stream.size());
+    tree::WireWriter(digest).U64(DigestIn(loaded.status()));
+    stream.replace(kDigestAt, digest.size(), digest);
+    loaded = Load(stream, stream.size());
     QUORATE_CHECK(loaded.ok());
   }
   if (!loaded.ok()) {
     QUORATE_CHECK(absl::IsInvalidArgument(loaded.status()) ||
                   absl::IsUnimplemented(loaded.status()));
-    return 0;
+    return;
   }
   // What the member would write of it is the canonical stream.
   const std::string canonical = tree::SnapshotOf(**loaded);
-  const fuzz::Loaded again = fuzz::Load(canonical, canonical.size());
+  const Loaded again = Load(canonical, canonical.size());
   QUORATE_CHECK(again.ok());
   QUORATE_CHECK((*again)->digest() == (*loaded)->digest());
   QUORATE_CHECK((*again)->applied() == (*loaded)->applied());
   QUORATE_CHECK(tree::SnapshotOf(**again) == canonical);
-  return 0;
 }
+
+}  // namespace quorate::fuzz

@@ -3,7 +3,6 @@
 //
 //   input = txn*    txn = size:u16 (big-endian) bytes
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -101,25 +100,22 @@ std::vector<std::string> Seeds() {
   return seeds;
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  fuzz::Choices choices(fuzz::Text(data, size));
+void TestInput(absl::string_view input) {
+  Choices choices(input);
   tree::StateMachine state;
   uint32_t counter = 0;
   while (!choices.rest().empty() && counter < 64) {
     const uint32_t txn_bytes = choices.Word();
-    const absl::StatusOr<tree::Txn> txn =
-        fuzz::Decode(choices.Bytes(txn_bytes));
+    const absl::StatusOr<tree::Txn> txn = Decode(choices.Bytes(txn_bytes));
     if (!txn.ok()) continue;
     const absl::StatusOr<tree::Applied> applied =
         state.Apply(consensus::Zxid(1, ++counter), *txn);
     if (applied.ok()) continue;
     // The state may be half changed now.
     QUORATE_CHECK(absl::IsDataLoss(applied.status()));
-    return 0;
+    return;
   }
-  if (counter > 0) fuzz::CheckState(state);
-  return 0;
+  if (counter > 0) CheckState(state);
 }
+
+}  // namespace quorate::fuzz

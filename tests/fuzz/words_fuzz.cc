@@ -1,7 +1,6 @@
 // Lines of the shell, as words.
 
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -23,19 +22,16 @@ std::vector<std::string> Seeds() {
           "\\"};
 }
 
-}  // namespace quorate::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using namespace quorate;  // NOLINT
-  const absl::string_view line = fuzz::Text(data, size);
+void TestInput(absl::string_view line) {
   const absl::StatusOr<std::vector<std::string>> words =
       tools::SplitWords(line);
   if (!words.ok()) {
     QUORATE_CHECK(tools::ExitCodeOf(words.status()) == tools::ExitCode::kUsage);
-    return 0;
+    return;
   }
   size_t bytes = 0;
   for (const std::string& word : *words) bytes += word.size();
   QUORATE_CHECK(bytes <= line.size());
-  return 0;
 }
+
+}  // namespace quorate::fuzz
