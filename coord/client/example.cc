@@ -1,5 +1,5 @@
 // A worker that joins others, leads them when it is its turn, and tells of
-// every change of a setting. The README explains it.
+// every change of a setting. docs/api.md explains it.
 //
 //   bazel run //coord/client:example -- 127.0.0.1:7400,127.0.0.1:7401
 

@@ -2,8 +2,8 @@
 // switch off, one at a time, to prove that the checks would notice.
 //
 // In every normal build On() is the constant true and costs nothing. Only test
-// targets compiled with QUORATE_MUTATIONS (see consensus_library in
-// coord/consensus/core.bzl) can switch a guard off, through SwitchOff().
+// targets compiled with QUORATE_MUTATIONS (see consensus_mutable in
+// coord/consensus/BUILD) can switch a guard off, through SwitchOff().
 
 #ifndef QUORATE_COORD_CONSENSUS_GUARD_H_
 #define QUORATE_COORD_CONSENSUS_GUARD_H_

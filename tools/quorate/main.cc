@@ -1,4 +1,4 @@
-// quorate: the command line tool of an ensemble. See README.md.
+// quorate: the command line tool of an ensemble. See docs/cli.md.
 
 #include <unistd.h>
 

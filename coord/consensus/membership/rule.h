@@ -1,7 +1,7 @@
 // The membership rules by number and name, and the shape of a refusal.
 //
-// The statements of the rules are in PROTOCOL.md. Refusals, counters, traces
-// and mutation tables all use these numbers.
+// The statements of the rules are in docs/concepts.md. Refusals, counters,
+// traces and mutation tables all use these numbers.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_RULE_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_RULE_H_

@@ -18,7 +18,7 @@ absl::Status StatusOfRefusal(const coord::v1::ErrorDetail& refusal);
 std::string NameOfRefusal(const coord::v1::ErrorDetail& refusal);
 
 // Kind, message, rule, rule_name, numbers, retry_after_ms, as an error has them
-// (README.md).
+// (docs/cli.md).
 Json RefusalJson(const coord::v1::ErrorDetail& refusal);
 
 }  // namespace quorate::tools
