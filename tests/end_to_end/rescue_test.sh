@@ -41,6 +41,7 @@ await 0 "no member is serving*quorate rescue --help" status --timeout 2s
 await 0 "no leader answered*quorate rescue --help" member list --timeout 2s
 expect 3 "a majority of the voters must be running" member remove 1 --timeout 2s
 quorate cluster down > /dev/null
+expect 3 "none of these addresses answered" status --timeout 2s
 expect 2 "choose a member with --member ID" rescue
 expect 2 "not both" rescue "${data}" --member 3
 expect 2 "there is no member" rescue --member 9

@@ -44,8 +44,8 @@ constexpr KindFacts kKinds[] = {
     {kTimeoutKind, ExitCode::kUnreachable,
      "check quorate status, or increase --timeout"},
     {kUnreachableKind, ExitCode::kUnreachable,
-     "check --endpoints or --brokers, and that the servers are running: "
-     "quorate status, quorate cluster status"},
+     "check --endpoints or --brokers, and that the servers are running and "
+     "have a leader: quorate status, quorate cluster status"},
     {kPinnedKind, ExitCode::kRefused,
      "these members belong to another ensemble, or have older data than this "
      "client has seen; if this is intended, delete the pin file, if there is "

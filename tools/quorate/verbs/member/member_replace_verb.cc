@@ -55,7 +55,8 @@ absl::StatusOr<NewMember> FindNewcomer(client::AdminClient& admin,
   if (is_id) {
     return UsageError(absl::StrCat(
         "there is no member ", id, " in ", all.configuration(),
-        "; to add a new member, pass its address: --by HOST:PORT"));
+        "; if you have just started it, retry once quorate member list shows "
+        "it as a learner, or pass its address: --by HOST:PORT"));
   }
   return AskNewcomer(admin, by);
 }

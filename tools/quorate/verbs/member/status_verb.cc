@@ -153,7 +153,10 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
                                       [](const StatusAnswer& answer) {
                                         return answer.ok() && answer->serving();
                                       });
-  if (AnyAnswers(answers) && ensembles.empty()) {
+  if (!AnyAnswers(answers)) {
+    console.out << "none of these addresses answered: the members are stopped "
+                   "or unreachable, or have other addresses now\n";
+  } else if (ensembles.empty()) {
     console.out << "none of these members belongs to an ensemble yet\n";
   } else if (!any_serves) {
     console.out
