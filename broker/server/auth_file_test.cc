@@ -19,8 +19,9 @@ absl::StatusOr<client::Credential> Read(const std::string& text) {
 
 TEST(AuthFileTest, HoldsOneCredential) {
   const client::Credential expected = {"digest", "ann:a:secret"};
-  for (const char* text : {"digest:ann:a:secret\n", "digest:ann:a:secret",
-                           "digest:ann:a:secret\r\n"}) {
+  for (const char* text :
+       {"digest:ann:a:secret\n", "digest:ann:a:secret",
+        "digest:ann:a:secret\r\n", "\357\273\277digest:ann:a:secret\r\n\r\n"}) {
     const absl::StatusOr<client::Credential> read = Read(text);
     ASSERT_TRUE(read.ok()) << read.status();
     EXPECT_EQ(*read, expected);

@@ -6,7 +6,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/str_split.h"
 #include "broker/server/auth_file.h"
 #include "broker/server/settings.h"
 #include "coord/base/status_macros.h"
@@ -108,12 +107,11 @@ void AddFlags(ServerFlags& line, Raw& raw) {
 
 absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   Settings& settings = raw.settings;
-  if (settings.directory.empty()) return FlagError("--dir", "expected a name");
-  settings.endpoints = absl::StrSplit(raw.endpoints, ',');
-  for (const std::string& endpoint : settings.endpoints) {
-    const absl::Status status = server::ParseHostPort(endpoint).status();
-    if (!status.ok()) return FlagError("--endpoints", status.message());
+  auto endpoints = server::ParseEndpoints(raw.endpoints);
+  if (!endpoints.ok()) {
+    return FlagError("--endpoints", endpoints.status().message());
   }
+  settings.endpoints = *std::move(endpoints);
   if (!raw.auth_file.empty()) {
     absl::StatusOr<client::Credential> read = ReadAuthFile(raw.auth_file);
     if (!read.ok()) return FlagError("--auth-file", read.status().message());

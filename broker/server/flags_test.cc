@@ -17,7 +17,7 @@ ParsedFlags Parse(const std::vector<std::string>& flags) {
 
 TEST(FlagsTest, ARunningBroker) {
   const ParsedFlags read = Parse(
-      {"--dir", "d", "--endpoints", "a:1,b:2", "--listen", "0.0.0.0:7500",
+      {"--dir", "d", "--endpoints", "a:1, b:2,", "--listen", "0.0.0.0:7500",
        "--advertise", "c:3", "--metrics", "127.0.0.1:0", "--replica-lag-ms",
        "500", "--session-timeout-ms=2000", "--log-format=json"});
   ASSERT_TRUE(read.settings.has_value()) << read.text;
@@ -56,7 +56,7 @@ TEST(FlagsTest, WhatIsWrongIsSaidInOneLine) {
       {"--endpoints", "a:1"},
       {"--dir", "", "--endpoints", "a:1"},
       {"--dir", "d", "--endpoints", "a"},
-      {"--dir", "d", "--endpoints", "a:1,"},
+      {"--dir", "d", "--endpoints", ","},
       {"--dir", "d", "--endpoints", "a:1", "--id", "1"},
       {"--dir", "d", "--endpoints", "a:1", "--bootstrap"},
       {"--dir", "d", "--endpoints", "a:1", "--format"},

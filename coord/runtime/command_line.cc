@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <numeric>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -21,11 +23,16 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
+#include "coord/runtime/config_file.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/text_file.h"
+#include "coord/runtime/units.h"
 
 namespace quorate {
 
 struct Verb::Parsed {
   Action action;  // of the verb that was given
+  std::vector<std::string> notes;
 };
 
 namespace {
@@ -37,40 +44,60 @@ namespace {
       name, absl::StrCat("expected ", expected, ", found \"", found, "\""));
 }
 
-int64_t ParseNumber(const std::string& name, const Number& number,
+// CLI11 drops the word "++" and takes "[a,b]" apart. A zero byte at the end
+// hides such words from it.
+std::string Shield(const std::string& word) {
+  const bool is_special =
+      word == "++" || word.ends_with(']') || word.ends_with('\0');
+  return is_special ? word + '\0' : word;
+}
+std::string Unshield(const std::string& word) {
+  return word.ends_with('\0') ? word.substr(0, word.size() - 1) : word;
+}
+
+std::string EmptyValueError(const std::string& option) {
+  return absl::StrCat(option,
+                      ": the value is empty; give one, or omit the option");
+}
+
+int64_t ParseNumber(const std::string& name, Unit unit, const Number& number,
                     const std::string& text) {
-  int64_t value = 0;
-  if (!absl::SimpleAtoi(text, &value) || value < number.min ||
-      value > number.max ||
-      (number.digits_only &&
-       !std::all_of(text.begin(), text.end(), absl::ascii_isdigit))) {
-    const bool unbounded = number.max == std::numeric_limits<int64_t>::max();
-    Refuse(name,
-           unbounded ? absl::StrCat("a whole number, at least ", number.min)
-                     : absl::StrCat("a whole number from ", number.min, " to ",
-                                    number.max),
-           text);
+  std::optional<int64_t> value = ParseQuantity(text, unit);
+  if (int64_t other = 0;
+      !value && !number.digits_only && absl::SimpleAtoi(text, &other)) {
+    value = other;
   }
-  return value;
-}
-
-absl::Duration ParseDuration(const std::string& name, const std::string& text) {
-  const std::optional<absl::Duration> time = ParseTime(text);
-  if (!time) Refuse(name, "a time such as 10s, 300ms or 1.5", text);
-  return *time;
-}
-
-absl::Duration ParseAboveZero(const std::string& name,
-                              const std::string& text) {
-  const absl::Duration time = ParseDuration(name, text);
-  if (time == absl::ZeroDuration()) Refuse(name, "a time above zero", text);
-  return time;
+  if (value && *value >= number.min && *value <= number.max) return *value;
+  const bool unbounded = number.max == std::numeric_limits<int64_t>::max();
+  Refuse(name,
+         absl::StrCat(DescribeQuantity(unit),
+                      unbounded ? ", at least " : " from ", number.min,
+                      unbounded ? "" : absl::StrCat(" to ", number.max)),
+         text);
 }
 
 // Stores one value.
 struct Store {
   const std::string& name;
+  const Unit unit;
   const std::string& text;
+  std::vector<std::string>& notes;
+
+  absl::Duration Time() const {
+    const std::optional<absl::Duration> time = ParseTime(text);
+    if (!time) Refuse(name, "a time such as 300ms, 10s, 5m or 7d", text);
+    if (!absl::ascii_isalpha(text.back()) && *time != absl::ZeroDuration()) {
+      notes.push_back(absl::StrCat(name, " ", text,
+                                   " has no unit and is taken as seconds: ",
+                                   absl::FormatDuration(*time)));
+    }
+    return *time;
+  }
+  absl::Duration TimeAboveZero() const {
+    const absl::Duration time = Time();
+    if (time == absl::ZeroDuration()) Refuse(name, "a time above zero", text);
+    return time;
+  }
 
   void operator()(std::string* value) const { *value = text; }
   void operator()(std::optional<std::string>* value) const { *value = text; }
@@ -78,7 +105,7 @@ struct Store {
     value->push_back(text);
   }
   void operator()(const Number& number) const {
-    const int64_t parsed = ParseNumber(name, number, text);
+    const int64_t parsed = ParseNumber(name, unit, number, text);
     std::visit(
         [parsed]<typename T>(T* value) { *value = static_cast<T>(parsed); },
         number.value);
@@ -91,14 +118,12 @@ struct Store {
     }
     *choice.value = text;
   }
-  void operator()(absl::Duration* value) const {
-    *value = ParseAboveZero(name, text);
-  }
+  void operator()(absl::Duration* value) const { *value = TimeAboveZero(); }
   void operator()(std::optional<absl::Duration>* value) const {
-    *value = ParseAboveZero(name, text);
+    *value = TimeAboveZero();
   }
   void operator()(const TimeOrZero& time) const {
-    const absl::Duration parsed = ParseDuration(name, text);
+    const absl::Duration parsed = Time();
     std::visit([parsed](auto* value) { *value = parsed; }, time.value);
   }
 };
@@ -107,27 +132,30 @@ bool TakesMany(const Target& target) {
   return std::holds_alternative<std::vector<std::string>*>(target);
 }
 
-CLI::Option* AddOption(CLI::App* app, const std::string& cli_name,
-                       const std::string& shown, const Target& target,
-                       const std::string& help) {
+CLI::Option* AddOption(CLI::App* app, const std::string& cli_name, Unit unit,
+                       const Target& target, const std::string& help,
+                       std::vector<std::string>* notes) {
+  const bool positional = !absl::StartsWith(cli_name, "-");
+  const std::string shown = cli_name.substr(cli_name.rfind(',') + 1);
   CLI::Option* option = app->add_option(
       cli_name,
-      [target, shown](const CLI::results_t& results) {
+      [=](const CLI::results_t& results) {
         for (const std::string& text : results) {
-          std::visit(Store{shown, text}, target);
+          if (text.empty() && !positional) {
+            throw CLI::ValidationError(EmptyValueError(shown));
+          }
+          std::visit(Store{shown, unit, Unshield(text), *notes}, target);
         }
         return true;
       },
       help);
   option->type_size(1);
-  const bool positional = !absl::StartsWith(cli_name, "-");
   if (TakesMany(target)) {
     option->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
     option->expected(1, positional ? CLI::detail::expected_max_vector_size : 1);
   } else {
     option->expected(1);
   }
-  // Else CLI11 takes [a,b] apart, but no list of words.
   option->allow_extra_args(positional && TakesMany(target));
   return option;
 }
@@ -163,19 +191,88 @@ std::vector<std::string> NamesOf(const CLI::App& app) {
   return names;
 }
 
-// "; did you mean get?", or nothing.
+// Returns "; did you mean get or set?", or nothing.
 std::string Suggestion(const std::vector<std::string>& names,
                        const std::string& word) {
-  std::string best;
+  std::vector<std::string> best;
   size_t best_distance = std::min<size_t>(3, word.size());
   for (const std::string& name : names) {
     const size_t distance = EditDistance(name, word);
     if (distance < best_distance) {
-      best = name;
+      best = {name};
       best_distance = distance;
+    } else if (distance == best_distance && !best.empty()) {
+      best.push_back(name);
     }
   }
-  return best.empty() ? "" : absl::StrCat("; did you mean ", best, "?");
+  if (best.empty()) return "";
+  return absl::StrCat("; did you mean ", absl::StrJoin(best, " or "), "?");
+}
+
+bool IsRepeatable(const CLI::Option& option) {
+  return option.get_expected_min() > 0 &&
+         option.get_multi_option_policy() == CLI::MultiOptionPolicy::TakeAll;
+}
+
+// Throws CLI::Error if the option does not take the entry's values.
+void SetFromFile(CLI::Option& option, const ConfigEntry& entry) {
+  const std::string joined = absl::StrJoin(entry.values, ",");
+  std::vector<std::string> values = {joined};
+  if (option.get_expected_min() == 0 && entry.values.empty()) {
+    values = {"true"};
+  } else if (IsRepeatable(option)) {
+    values = server::SplitList(joined);
+  } else if (entry.values.size() > 1 &&
+             !absl::StrContains(option.get_option_text(), ",...")) {
+    Refuse(entry.name, "one value", joined);
+  }
+  // Otherwise the values of earlier lines would be stored again.
+  option.clear();
+  for (const std::string& value : values) option.add_result(Shield(value));
+  if (!values.empty()) option.run_callback();
+}
+
+// Sets the options that the command line has not set. Throws CLI::Error.
+void ReadConfigFile(CLI::App& app, const std::string& path) {
+  constexpr size_t kMaxBytes = 1 << 20;
+  if (path.empty()) throw CLI::ValidationError(EmptyValueError("--config"));
+  const absl::StatusOr<std::string> text = ReadTextFile(path, kMaxBytes);
+  if (!text.ok()) {
+    throw CLI::ValidationError(std::string(text.status().message()));
+  }
+  const absl::StatusOr<std::vector<ConfigEntry>> entries =
+      ParseConfigFile(*text);
+  if (!entries.ok()) {
+    throw CLI::ValidationError(path, std::string(entries.status().message()));
+  }
+  std::vector<std::string> names;
+  std::set<const CLI::Option*> on_command_line;
+  for (const CLI::Option* option : app.get_options()) {
+    names.push_back(option->get_single_name());
+    if (!option->empty()) on_command_line.insert(option);
+  }
+  std::map<std::string, int> first_lines;
+  for (const ConfigEntry& entry : *entries) {
+    const std::string where = absl::StrCat(path, ": line ", entry.line);
+    CLI::Option* option = app.get_option_no_throw("--" + entry.name);
+    if (option == nullptr || !option->get_configurable()) {
+      throw CLI::ValidationError(
+          where, absl::StrCat("unknown option \"", entry.name, "\"",
+                              option ? "" : Suggestion(names, entry.name)));
+    }
+    const auto [first, is_first] = first_lines.emplace(entry.name, entry.line);
+    if (!is_first && !IsRepeatable(*option)) {
+      throw CLI::ValidationError(
+          where, absl::StrCat(entry.name, " is already set in line ",
+                              first->second, "; remove one of the two"));
+    }
+    if (on_command_line.contains(option)) continue;
+    try {
+      SetFromFile(*option, entry);
+    } catch (const CLI::Error& error) {
+      throw CLI::ValidationError(where, error.what());
+    }
+  }
 }
 
 // The verb that the words led to so far.
@@ -192,37 +289,23 @@ std::string FullName(const CLI::App& app) {
 
 }  // namespace
 
-std::optional<absl::Duration> ParseTime(const std::string& text) {
-  double seconds = 0;
-  absl::Duration time;
-  if (absl::SimpleAtod(text, &seconds)) {
-    time = absl::Seconds(seconds);
-  } else if (!absl::ParseDuration(text, &time)) {
-    return std::nullopt;
-  }
-  // Beyond any use, and near what would overflow as nanoseconds.
-  if (!(time >= absl::ZeroDuration()) || time > absl::Hours(24 * 366 * 100)) {
-    return std::nullopt;
-  }
-  return time;
-}
-
 Verb& Verb::Positional(const std::string& name, Target target,
                        const std::string& help) {
-  AddOption(app_, name, name, target, help)->required();
+  AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes)->required();
   return *this;
 }
 
 Verb& Verb::OptionalPositional(const std::string& name, Target target,
                                const std::string& help) {
-  AddOption(app_, name, name, target, help);
+  AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes);
   return *this;
 }
 
 Verb& Verb::Option(const std::string& names, Target target,
                    const std::string& value_name, const std::string& help) {
-  const std::vector<std::string> all = absl::StrSplit(names, ',');
-  AddOption(app_, names, all.back(), target, help)->option_text(value_name);
+  const Unit unit = value_name == "BYTES" ? Unit::kBytes : UnitOfName(names);
+  AddOption(app_, names, unit, target, help, &parsed_->notes)
+      ->option_text(value_name);
   return *this;
 }
 
@@ -245,6 +328,11 @@ Verb& Verb::Needs(const std::string& name, const std::string& other) {
 
 Verb& Verb::Excludes(const std::string& name, const std::string& other) {
   app_->get_option(name)->excludes(app_->get_option(other));
+  return *this;
+}
+
+Verb& Verb::Alias(const std::string& name) {
+  app_->alias(name);
   return *this;
 }
 
@@ -286,8 +374,13 @@ void CommandLine::AddVersionFlag(const std::string& text) {
 }
 
 void CommandLine::AddConfigOption(const std::string& help) {
-  app_->set_config("--config", "", help)->option_text("FILE");
-  app_->allow_config_extras(CLI::config_extras_mode::error);
+  const auto read = [app = app_.get()](const CLI::results_t& paths) {
+    ReadConfigFile(*app, Unshield(paths.front()));
+    return true;
+  };
+  app_->add_option("--config", read, help)
+      ->option_text("FILE")
+      ->configurable(false);
 }
 
 Verb CommandLine::AddVerb(const std::string& name, const std::string& help) {
@@ -297,9 +390,18 @@ Verb CommandLine::AddVerb(const std::string& name, const std::string& help) {
 absl::StatusOr<Action> CommandLine::Parse(
     const std::vector<std::string>& arguments) {
   help_.clear();
-  root_->parsed_->action = nullptr;
+  *root_->parsed_ = {};
+  // After "--name=", CLI11 would take the next word for the value.
+  for (const std::string& word : arguments) {
+    if (word == "--") break;
+    if (word.starts_with("--") && word.find('=') == word.size() - 1) {
+      return absl::InvalidArgumentError(
+          EmptyValueError(word.substr(0, word.size() - 1)));
+    }
+  }
   // CLI11 takes the last word first.
-  std::vector<std::string> words(arguments.rbegin(), arguments.rend());
+  std::vector<std::string> words(arguments.size());
+  std::transform(arguments.rbegin(), arguments.rend(), words.begin(), Shield);
   try {
     app_->parse(std::move(words));
   } catch (const CLI::CallForHelp&) {
@@ -315,12 +417,16 @@ absl::StatusOr<Action> CommandLine::Parse(
   return root_->parsed_->action;
 }
 
+const std::vector<std::string>& CommandLine::notes() const {
+  return root_->parsed_->notes;
+}
+
 absl::Status CommandLine::Explain(int code, const std::string& what) const {
   const CLI::App& verb = Reached(*app_);
   const std::vector<std::string> names = NamesOf(verb);
   const std::string help = absl::StrCat("; see ", FullName(verb), " --help");
   const std::vector<std::string> extras = app_->remaining(true);
-  const std::string word = extras.empty() ? "" : extras.front();
+  const std::string word = extras.empty() ? "" : Unshield(extras.front());
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));
     const std::vector<std::string> path = absl::StrSplit(FullName(verb), ' ');
@@ -329,8 +435,12 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
                      Suggestion(OptionNames(path), option), help));
   }
   if (!word.empty() && !names.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "unknown command \"", word, "\"", Suggestion(names, word), help));
+    std::string advice = Suggestion(names, word);
+    if (advice.empty() && verb.get_parent() != nullptr) {
+      advice = "; expected one of " + absl::StrJoin(names, ", ");
+    }
+    return absl::InvalidArgumentError(
+        absl::StrCat("unknown command \"", word, "\"", advice, help));
   }
   if (code == static_cast<int>(CLI::ExitCodes::ExtrasError)) {
     return absl::InvalidArgumentError(absl::StrCat(

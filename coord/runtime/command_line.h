@@ -38,7 +38,8 @@ namespace quorate {
 
 using Action = std::function<absl::Status()>;
 
-// A whole number within bounds.
+// A whole number within bounds. If the option's name ends in "-ms" or "bytes",
+// or its value is called BYTES, it may be written as a time or a size.
 struct Number {
   std::variant<int64_t*, std::optional<int64_t>*, int32_t*, uint64_t*> value;
   int64_t min = 0;
@@ -58,7 +59,7 @@ struct TimeOrZero {
 };
 
 // Where the value of an option or argument goes. A vector takes many. A time is
-// "1.5" (seconds) or "300ms", "10s", "5m", "2h"; above zero.
+// one of units.h, and above zero. The value of an option is never empty.
 using Target =
     std::variant<std::string*, std::optional<std::string>*,
                  std::vector<std::string>*, Number, Choice, absl::Duration*,
@@ -83,6 +84,8 @@ class Verb {
   Verb& Require(const std::string& name);
   Verb& Needs(const std::string& name, const std::string& other);
   Verb& Excludes(const std::string& name, const std::string& other);
+  // Another name for this command.
+  Verb& Alias(const std::string& name);
   // A command that works as it stands; at least one for every verb.
   Verb& Example(const std::string& example);
   Verb& Does(Action action);
@@ -113,8 +116,8 @@ class CommandLine {
   void SetFooter(const std::string& footer);
   // Adds --version, which makes help() return `text`.
   void AddVersionFlag(const std::string& text);
-  // Adds `--config FILE`: a TOML file of further options. Unknown keys are
-  // errors, and the command line takes precedence.
+  // Adds `--config FILE`: further options, in the syntax of config_file.h. The
+  // command line takes precedence.
   void AddConfigOption(const std::string& help);
 
   Verb AddVerb(const std::string& name, const std::string& help);
@@ -124,6 +127,9 @@ class CommandLine {
   // is empty and help() is not.
   absl::StatusOr<Action> Parse(const std::vector<std::string>& arguments);
   const std::string& help() const { return help_; }
+  // What the user should hear about the last Parse(): the unit that each time
+  // without one was given.
+  const std::vector<std::string>& notes() const;
 
   // Names of the verbs below `group`, such as {} or {"member"}, in the order in
   // which they were added; empty if there is no such group.
@@ -140,9 +146,6 @@ class CommandLine {
   std::unique_ptr<Verb> root_;
   std::string help_;
 };
-
-// "10", "1.5s", "300ms"; nothing if it is no time, or below zero.
-std::optional<absl::Duration> ParseTime(const std::string& text);
 
 }  // namespace quorate
 

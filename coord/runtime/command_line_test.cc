@@ -1,6 +1,7 @@
 #include "coord/runtime/command_line.h"
 
 #include <cstdint>
+#include <fstream>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,8 @@ class CommandLineTest : public ::testing::Test {
         .Option("--pause", TimeOrZero{&pause_}, "TIME", "")
         .Option("--tag", &tags_, "TAG", "")
         .Option("--colour", Choice{&colour_, {"red", "blue"}}, "C", "")
+        .Option("--max-bytes", Number{&bytes_, -1}, "N", "")
+        .Alias("store")
         .Example("tool put /a")
         .Does([this] {
           ++runs_;
@@ -53,6 +56,7 @@ class CommandLineTest : public ::testing::Test {
   std::string path_;
   std::optional<std::string> data_;
   int64_t version_ = 0;
+  int64_t bytes_ = 0;
   absl::Duration time_;
   absl::Duration pause_ = absl::Seconds(1);
   std::vector<std::string> tags_;
@@ -146,14 +150,86 @@ TEST_F(CommandLineTest, NamesForCompletion) {
   EXPECT_THAT(line_.OptionNames({"put"}), testing::Contains("--version"));
 }
 
-TEST(ParseTimeTest, Forms) {
-  EXPECT_EQ(ParseTime("2"), absl::Seconds(2));
-  EXPECT_EQ(ParseTime("300ms"), absl::Milliseconds(300));
-  EXPECT_EQ(ParseTime("1h30m"), absl::Minutes(90));
-  EXPECT_EQ(ParseTime("0s"), absl::ZeroDuration());
-  for (const char* bad : {"", "-1", "1x", "inf", "nan", "1e300"}) {
-    EXPECT_FALSE(ParseTime(bad)) << bad;
+TEST_F(CommandLineTest, WordsThatCli11InterpretsAreData) {
+  ASSERT_TRUE(line_.Parse({"put", "/a", "++"}).ok());
+  EXPECT_EQ(data_, "++");
+  ASSERT_TRUE(line_.Parse({"group", "list", "--", "[a,b]", "[]", "--x="}).ok());
+  EXPECT_THAT(names_, ElementsAre("[a,b]", "[]", "--x="));
+}
+
+TEST_F(CommandLineTest, AnEmptyValueIsAnError) {
+  EXPECT_THAT(ErrorOf({"put", "/a", "--tag", ""}),
+              HasSubstr("--tag: the value is empty"));
+  EXPECT_THAT(ErrorOf({"put", "--tag=", "/a", "data"}),
+              HasSubstr("--tag: the value is empty"));
+}
+
+TEST_F(CommandLineTest, UnitsAreConvertedOrEchoed) {
+  ASSERT_TRUE(line_.Parse({"put", "/a", "--time=168", "--max-bytes=2k"}).ok());
+  EXPECT_EQ(bytes_, 2048);
+  EXPECT_THAT(line_.notes(), ElementsAre(HasSubstr("seconds: 2m48s")));
+  ASSERT_TRUE(line_.Parse({"put", "/a", "--time=7d", "--max-bytes=-1"}).ok());
+  EXPECT_EQ(bytes_, -1);
+  EXPECT_TRUE(line_.notes().empty());
+}
+
+TEST_F(CommandLineTest, OtherNamesLeadToTheCommand) {
+  ASSERT_TRUE(line_.Parse({"store", "/a"}).ok());
+  EXPECT_EQ(path_, "/a");
+  EXPECT_THAT(ErrorOf({"group", "show"}), HasSubstr("expected one of list"));
+}
+
+class ConfigOptionTest : public ::testing::Test {
+ protected:
+  // Returns the error, or "".
+  std::string Parse(const std::string& text, const std::string& flag = "") {
+    const std::string path = testing::TempDir() + "/conf";
+    std::ofstream(path) << text;
+    CommandLine line("server", "");
+    line.global().Option("--dir", &directory_, "DIR", "").Require("--dir");
+    line.AddConfigOption("");
+    line.global()
+        .Option("--join", &join_, "HOST:PORT,...", "")
+        .Option("--election-ms", Number{&election_ms_}, "N", "")
+        .Option("--limit", &limits_, "NAME=VALUE", "")
+        .Flag("--fast", &fast_, "");
+    std::vector<std::string> words = {"--config", path};
+    if (!flag.empty()) words.push_back(flag);
+    return std::string(line.Parse(words).status().message());
   }
+
+  std::string directory_;
+  std::string join_;
+  int64_t election_ms_ = 0;
+  std::vector<std::string> limits_;
+  bool fast_ = false;
+};
+
+TEST_F(ConfigOptionTest, SetsWhatTheCommandLineDoesNot) {
+  EXPECT_EQ(Parse("\xef\xbb\xbflimit = a=1, b=2\r\ndir = 'disk#2'\r\nfast\r\n"
+                  "join = ['a:1', 'b:1']\r\nelection-ms = 1\r\nlimit = c=3",
+                  "--election-ms=2s"),
+            "");
+  EXPECT_EQ(directory_, "disk#2");
+  EXPECT_EQ(join_, "a:1,b:1");
+  EXPECT_EQ(election_ms_, 2000);
+  EXPECT_THAT(limits_, ElementsAre("a=1", "b=2", "c=3"));
+  EXPECT_TRUE(fast_);
+}
+
+TEST_F(ConfigOptionTest, ErrorsNameTheLineAndTheOption) {
+  EXPECT_THAT(Parse("dir = a\nfast\ndir = b"),
+              HasSubstr("conf: line 3: dir is already set in line 1"));
+  EXPECT_THAT(Parse("dir = a\nelection_ms = 1"),
+              HasSubstr("line 2: unknown option \"election_ms\"; did you mean "
+                        "election-ms?"));
+  EXPECT_THAT(Parse("dir = a\nelection-ms = soon"),
+              HasSubstr("line 2: --election-ms: expected"));
+  EXPECT_THAT(Parse("dir = ''"),
+              HasSubstr("line 1: --dir: the value is empty"));
+  EXPECT_THAT(Parse("dir = [a, b]"), HasSubstr("line 1: dir: expected one"));
+  EXPECT_THAT(Parse("dir"), HasSubstr("line 1: --dir: the value is empty"));
+  EXPECT_THAT(Parse("fast"), HasSubstr("--dir is required"));
 }
 
 }  // namespace

@@ -2,12 +2,17 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
+#include "coord/base/status_macros.h"
 
 namespace quorate::server {
 namespace {
@@ -26,6 +31,19 @@ bool IsHostByte(char byte, bool bracketed) {
   return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
          (byte >= '0' && byte <= '9') || byte == '.' || byte == '-' ||
          byte == '_';
+}
+
+absl::string_view StripScheme(absl::string_view text) {
+  for (const absl::string_view scheme :
+       {"http://", "grpc://", "tcp://", "plaintext://", "dns:///",
+        "dns:", "ipv4:", "ipv6:"}) {
+    // In "dns:7400", "dns" is the host.
+    if (absl::StartsWithIgnoreCase(text, scheme) &&
+        absl::StrContains(text.substr(scheme.size()), ':')) {
+      return absl::StripSuffix(text.substr(scheme.size()), "/");
+    }
+  }
+  return text;
 }
 
 }  // namespace
@@ -62,6 +80,33 @@ absl::StatusOr<HostPort> ParseHostPort(absl::string_view text) {
     return Bad(text, "the port is not a number from 0 to 65535");
   }
   return HostPort{std::string(host), static_cast<uint16_t>(number)};
+}
+
+std::vector<std::string> SplitList(absl::string_view text) {
+  return absl::StrSplit(text, absl::ByAnyChar(", \t\r\n"), absl::SkipEmpty());
+}
+
+absl::StatusOr<std::string> ParseEndpoint(absl::string_view text) {
+  const absl::string_view address = StripScheme(text);
+  if (absl::StrContains(address, "://")) {
+    return Bad(text, "Quorate speaks only gRPC without TLS; omit the scheme");
+  }
+  if (absl::StrContains(address, ';')) {
+    return Bad(text, "separate addresses with commas");
+  }
+  ASSIGN_OR_RETURN(const HostPort parsed, ParseHostPort(address));
+  if (parsed.port == 0) return Bad(text, "the port must not be 0");
+  return std::string(address);
+}
+
+absl::StatusOr<std::vector<std::string>> ParseEndpoints(
+    absl::string_view text) {
+  std::vector<std::string> endpoints = SplitList(text);
+  if (endpoints.empty()) return Bad(text, "the list is empty");
+  for (std::string& endpoint : endpoints) {
+    ASSIGN_OR_RETURN(endpoint, ParseEndpoint(endpoint));
+  }
+  return endpoints;
 }
 
 }  // namespace quorate::server

@@ -1,6 +1,7 @@
 #include "coord/runtime/host_port.h"
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -61,6 +62,19 @@ TEST(HostPortTest, RefusesEverythingElse) {
   for (const std::string& text : kBad) {
     const absl::StatusOr<HostPort> read = ParseHostPort(text);
     EXPECT_EQ(read.status().code(), absl::StatusCode::kInvalidArgument) << text;
+  }
+}
+
+TEST(HostPortTest, ReadsListsAsPeoplePasteThem) {
+  for (const char* text :
+       {"dns:1,[::1]:2", " dns:1, [::1]:2,\r\n", "dns:1 [::1]:2",
+        "http://dns:1/,PLAINTEXT://[::1]:2", "dns:///dns:1,ipv6:[::1]:2"}) {
+    EXPECT_EQ(ParseEndpoints(text).value(),
+              (std::vector<std::string>{"dns:1", "[::1]:2"}));
+  }
+  for (const char* text : {"", " ,", "a:1;b:1", "1=a:1", "https://a:1", "a:0",
+                           "a:1/chroot", "http://a:1/path", "a:1,b"}) {
+    EXPECT_TRUE(absl::IsInvalidArgument(ParseEndpoints(text).status())) << text;
   }
 }
 

@@ -188,7 +188,6 @@ absl::Status ReadStaticMembers(const Raw& raw, consensus::Options& core) {
 absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   Settings& settings = raw.settings;
   replica::Options& replica = settings.replica;
-  if (settings.directory.empty()) return FlagError("--dir", "expected a name");
   if (replica.core.election_ms < 3 * replica.core.heartbeat_ms) {
     return FlagError(
         "--election-ms",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -10,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -18,6 +20,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/units.h"
 
 namespace quorate::server {
 namespace {
@@ -28,29 +31,22 @@ absl::Status Bad(absl::string_view what) {
   return absl::InvalidArgumentError(what);
 }
 
-// Digits only: SimpleAtoi would allow signs and blanks.
-bool ParseNumber(absl::string_view text, uint64_t* number) {
-  return !text.empty() &&
-         text.find_first_not_of("0123456789") == absl::string_view::npos &&
-         absl::SimpleAtoi(text, number);
-}
-
 // An address that a peer can dial.
 absl::StatusOr<std::string> ParsePeerAddress(absl::string_view text) {
-  absl::StatusOr<HostPort> address = ParseHostPort(text);
-  if (!address.ok()) return address.status();
-  if (address->port == 0 || address->IsWildcard()) {
+  absl::StatusOr<std::string> address = ParseEndpoint(text);
+  if (address.ok() && ParseHostPort(*address)->IsWildcard()) {
     return Bad(absl::StrCat("expected an address that others can reach; found ",
                             text));
   }
-  return std::string(text);
+  return address;
 }
 
 absl::StatusOr<Founder> ParseFounder(absl::string_view text) {
   const std::pair<absl::string_view, absl::string_view> parts =
       absl::StrSplit(text, absl::MaxSplits('=', 1));
-  uint64_t id = 0;
-  if (!ParseNumber(parts.first, &id) || id == 0) {
+  const auto id = static_cast<uint64_t>(
+      ParseQuantity(parts.first, Unit::kNone).value_or(0));
+  if (id == 0) {
     return Bad(
         absl::StrCat("expected ID=HOST:PORT with an id of at least 1; "
                      "found \"",
@@ -65,11 +61,12 @@ absl::StatusOr<Founder> ParseFounder(absl::string_view text) {
 
 absl::StatusOr<std::vector<Founder>> ParseFounders(absl::string_view text) {
   std::vector<Founder> founders;
-  for (absl::string_view part : absl::StrSplit(text, ',')) {
+  for (const std::string& part : SplitList(text)) {
     absl::StatusOr<Founder> founder = ParseFounder(part);
     if (!founder.ok()) return founder.status();
     founders.push_back(*std::move(founder));
   }
+  if (founders.empty()) return ParseFounder(text).status();
   std::sort(founders.begin(), founders.end(),
             [](const Founder& a, const Founder& b) { return a.id < b.id; });
   for (size_t i = 1; i < founders.size(); ++i) {
@@ -83,7 +80,7 @@ absl::StatusOr<std::vector<Founder>> ParseFounders(absl::string_view text) {
 
 absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text) {
   std::vector<std::string> seeds;
-  for (absl::string_view part : absl::StrSplit(text, ',')) {
+  for (const std::string& part : SplitList(text)) {
     absl::StatusOr<std::string> address = ParsePeerAddress(part);
     if (!address.ok()) return address.status();
     if (std::find(seeds.begin(), seeds.end(), *address) != seeds.end()) {
@@ -92,15 +89,22 @@ absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text) {
     }
     seeds.push_back(*std::move(address));
   }
+  if (seeds.empty()) return ParsePeerAddress(text).status();
   return seeds;
 }
 
 absl::Status SetLimit(absl::string_view text, consensus::Limits& limits) {
   const std::pair<absl::string_view, absl::string_view> parts =
       absl::StrSplit(text, absl::MaxSplits('=', 1));
-  uint64_t number = 0;
-  if (!ParseNumber(parts.second, &number)) {
-    return Bad(absl::StrCat("expected NAME=NUMBER; found \"", text, "\""));
+  const Unit unit = UnitOfName(parts.first);
+  std::optional<int64_t> number = ParseQuantity(parts.second, unit);
+  if (bool on = false; absl::StartsWith(parts.first, "auto_") &&
+                       absl::SimpleAtob(parts.second, &on)) {
+    number = on;
+  }
+  if (!number) {
+    return Bad(absl::StrCat("expected NAME=VALUE with ", DescribeQuantity(unit),
+                            "; found \"", text, "\""));
   }
   bool found = false;
   bool fits = true;
@@ -108,8 +112,9 @@ absl::Status SetLimit(absl::string_view text, consensus::Limits& limits) {
     if (name != parts.first) return;
     using Number = std::remove_reference_t<decltype(limit)>;
     found = true;
-    fits = number <= uint64_t{std::numeric_limits<Number>::max()};
-    if (fits) limit = static_cast<Number>(number);
+    fits = static_cast<uint64_t>(*number) <=
+           uint64_t{std::numeric_limits<Number>::max()};
+    if (fits) limit = static_cast<Number>(*number);
   });
   if (!found) {
     return Bad(absl::StrCat("there is no limit \"", parts.first,

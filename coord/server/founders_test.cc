@@ -14,7 +14,7 @@ namespace quorate::server {
 namespace {
 
 TEST(FoundersTest, SortsById) {
-  const auto founders = ParseFounders("3=c:1,1=a:1,2=[::1]:1");
+  const auto founders = ParseFounders("3=c:1, 1=http://a:1 2=[::1]:1,");
   ASSERT_TRUE(founders.ok()) << founders.status();
   ASSERT_EQ(founders->size(), 3u);
   EXPECT_EQ((*founders)[0].id.value, 1u);
@@ -24,10 +24,9 @@ TEST(FoundersTest, SortsById) {
 }
 
 TEST(FoundersTest, RefusesWhatIsNoList) {
-  for (const char* text :
-       {"", "1", "1=", "=a:1", "0=a:1", "-1=a:1", "x=a:1", "1=a", "1=a:0",
-        "1=0.0.0.0:1", "1=a:1,", "1=a:1,1=b:1", "1=a:1 2=b:1",
-        "99999999999999999999=a:1"}) {
+  for (const char* text : {"", "1", "1=", "=a:1", "0=a:1", "-1=a:1", "x=a:1",
+                           "1=a", "1=a:0", "1=0.0.0.0:1", ",", "1=a:1,1=b:1",
+                           "1=a:1;2=b:1", "99999999999999999999=a:1"}) {
     EXPECT_EQ(ParseFounders(text).status().code(),
               absl::StatusCode::kInvalidArgument)
         << text;
@@ -35,10 +34,10 @@ TEST(FoundersTest, RefusesWhatIsNoList) {
 }
 
 TEST(SeedsTest, ReadsAndRefuses) {
-  const auto seeds = ParseSeeds("a:1,b:2");
+  const auto seeds = ParseSeeds("a:1, http://b:2,");
   ASSERT_TRUE(seeds.ok()) << seeds.status();
   EXPECT_EQ(*seeds, (std::vector<std::string>{"a:1", "b:2"}));
-  for (const char* text : {"", "a", "a:1,", "a:1,a:1", "a:0", "[::]:1"}) {
+  for (const char* text : {"", "a", ",", "a:1,a:1", "a:0", "[::]:1"}) {
     EXPECT_FALSE(ParseSeeds(text).ok()) << text;
   }
 }
@@ -60,6 +59,17 @@ TEST(LimitTest, SetsEveryLimitByItsName) {
         << name;
     EXPECT_FALSE(limits == before) << name;
   }
+}
+
+TEST(LimitTest, TakesUnitsAndTruthValues) {
+  consensus::Limits limits;
+  for (const char* text :
+       {"dead_ms=10m", "max_lag_bytes=2MiB", "auto_promote=true"}) {
+    EXPECT_TRUE(SetLimit(text, limits).ok()) << text;
+  }
+  EXPECT_EQ(limits.dead_ms, 600'000);
+  EXPECT_EQ(limits.max_lag_bytes, 2u << 20);
+  EXPECT_TRUE(limits.auto_promote);
 }
 
 TEST(LimitTest, RefusesUnknownNamesAndBadNumbers) {

@@ -111,6 +111,11 @@ fuzz_target(
 )
 
 fuzz_target(
+    name = "config_file",
+    deps = ["//coord/runtime"],
+)
+
+fuzz_target(
     name = "damaged_directory",
     runs = 1500,
     deps = ["//coord/storage/testing"],

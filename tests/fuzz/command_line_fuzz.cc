@@ -9,7 +9,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
@@ -69,8 +68,6 @@ void CheckData(const std::vector<std::string>& words) {
   Tool one;
   QUORATE_CHECK(one.line.Parse({"put", "--", words[0], words.back()}).ok());
   QUORATE_CHECK(one.path == words[0] && one.data == words.back());
-  // In a list, [a,b] are two words.
-  if (absl::StartsWith(words[0], "[")) return;
   Tool many;
   QUORATE_CHECK(many.line.Parse({"group", "list", "--", words[0]}).ok());
   QUORATE_CHECK(many.names == std::vector<std::string>{words[0]});

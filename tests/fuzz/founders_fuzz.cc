@@ -67,7 +67,7 @@ void CheckSeeds(absl::string_view text) {
       server::ParseSeeds(text);
   if (!seeds.ok()) return CheckError(seeds.status());
   for (const std::string& seed : *seeds) CheckReachable(seed);
-  QUORATE_CHECK(absl::StrJoin(*seeds, ",") == text);
+  QUORATE_CHECK(server::ParseEndpoints(text) == seeds);
 }
 
 void CheckLimit(absl::string_view text) {

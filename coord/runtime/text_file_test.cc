@@ -1,0 +1,48 @@
+#include "coord/runtime/text_file.h"
+
+#include <fstream>
+#include <string>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace quorate {
+namespace {
+
+using ::testing::HasSubstr;
+using std::string_literals::operator""s;
+
+TEST(TextFileTest, EveryEditorGivesTheSameText) {
+  for (const char* saved :
+       {"x\ny\n", "x\r\ny\r\n", "x\ry\r", "\xef\xbb\xbfx\r\ny\n"}) {
+    EXPECT_EQ(DecodeText(saved).value(), "x\ny\n");
+  }
+  EXPECT_EQ(DecodeText("x\ry\n").value(), "x\ry\n");
+}
+
+TEST(TextFileTest, NamesAWideEncoding) {
+  const auto error = [](const std::string& bytes) {
+    return DecodeText(bytes).status().ToString();
+  };
+  EXPECT_THAT(error("\xff\xfex\0"s), HasSubstr("iconv -f UTF-16 "));
+  EXPECT_THAT(error("\xfe\xff\0x"s), HasSubstr("iconv -f UTF-16 "));
+  EXPECT_THAT(error("x\0y\0z\0"s), HasSubstr("UTF-16LE"));
+  EXPECT_THAT(error("\0x\0y\0z"s), HasSubstr("UTF-16BE"));
+  EXPECT_THAT(error("\xff\xfe\0\0"s), HasSubstr("UTF-32"));
+  EXPECT_EQ(error("x\0y\0\0\0"s), "OK");
+}
+
+TEST(TextFileTest, ReadsAFileOrSaysWhyNot) {
+  const std::string path = testing::TempDir() + "/text";
+  std::ofstream(path) << "x\r\n";
+  EXPECT_EQ(ReadTextFile(path, 3).value(), "x\n");
+  EXPECT_THAT(ReadTextFile(path, 2).status().ToString(),
+              HasSubstr("at most 2 bytes"));
+  EXPECT_THAT(ReadTextFile(path + "2", 9).status().ToString(),
+              HasSubstr("text2: No such file"));
+  EXPECT_THAT(ReadTextFile(testing::TempDir(), 9).status().ToString(),
+              HasSubstr("Is a directory"));
+}
+
+}  // namespace
+}  // namespace quorate
