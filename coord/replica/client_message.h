@@ -14,6 +14,12 @@
 // under the same numbers. What was applied already is not applied again: it is
 // answered with the result that it had. Without a session there is no such
 // protection: a lost answer means that the outcome is unknown.
+//
+// AT MOST ONCE. ZooKeeper's clients neither number nor resend their writes;
+// they say Hello::fenced. The member numbers the writes of such a connection
+// and retries those that the leader has no capacity for. A write that was not
+// answered when its connection ended takes effect before the session's next
+// Welcome, or never.
 
 #ifndef QUORATE_COORD_REPLICA_CLIENT_MESSAGE_H_
 #define QUORATE_COORD_REPLICA_CLIENT_MESSAGE_H_
@@ -71,6 +77,9 @@ struct Hello {
   // By the transport: the client's address, and what it has proved. Digests
   // are hashed already.
   std::vector<tree::Identity> identities;
+  // The client never resends; see AT MOST ONCE above. It sends nothing before
+  // Welcome, and its connection must be closed after a reply that is not taken.
+  bool fenced = false;
 };
 
 // Something to be changed. Of the bodies, CreateSession and DeleteContainer are
@@ -91,6 +100,7 @@ struct GetData {
 struct Exists {
   std::string path;
   bool watch = false;
+  bool check_acl = true;  // ZooKeeper 3.8 does not
 };
 struct GetChildren {
   std::string path;
@@ -136,6 +146,18 @@ struct AddWatch {
 struct RemoveWatch {
   std::string path;
   std::optional<tree::WatchKind> kind;  // nothing: all on the path
+  bool check_only = false;  // only report whether there is such a watch
+};
+
+// ZooKeeper's way to restore watches after a reconnect. A one-shot watch whose
+// znode has changed since `zxid` fires at once; all others are set.
+struct SetWatches {
+  consensus::Zxid zxid;
+  std::vector<std::string> data;    // of znodes that existed
+  std::vector<std::string> exists;  // of znodes that did not
+  std::vector<std::string> children;
+  std::vector<std::string> persistent;
+  std::vector<std::string> recursive;
 };
 // The client has proved to be somebody more, from now on (addauth).
 struct AddIdentity {
@@ -147,7 +169,7 @@ struct Ping {};
 struct ClientRequest {
   int64_t tag = 0;  // the client's own; comes back with the reply
   std::variant<WriteRequest, ReadRequest, AddWatch, RemoveWatch, AddIdentity,
-               Ping>
+               Ping, SetWatches>
       body;
 };
 

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "coord/consensus/options.h"
 
@@ -48,6 +49,9 @@ struct Options {
   int64_t request_deadline_ms = 10'000;
   // Empty containers and TTL nodes that are due are looked for this often.
   int64_t sweep_ms = 1'000;
+
+  // Where ZooKeeper's clients reach this member; empty if they cannot.
+  std::string zookeeper_address;
 };
 
 }  // namespace quorate::replica

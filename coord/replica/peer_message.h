@@ -9,6 +9,7 @@
 #define QUORATE_COORD_REPLICA_PEER_MESSAGE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -66,6 +67,9 @@ struct AttachSession {
   tree::SessionId session;
   std::string password;
   uint64_t attachment = 0;  // unique in the ensemble: drawn at random
+  // Set for a fenced connection: the leader is to log a MoveSessionTxn. It is
+  // what the member has applied, by which the leader recognises a late copy.
+  consensus::Zxid fence_after = {};
 };
 // Leader to member. OK: serve the session once all up to `zxid` is applied.
 // Else SessionExpired, NoAuth (wrong password) or Unavailable (not leading).
@@ -76,6 +80,12 @@ struct SessionAttached {
   consensus::Zxid zxid;
 };
 
+// What a member tells its leader about itself; see member_directory.h.
+struct MemberReport {
+  uint32_t newest_format = 0;     // of those that it can read
+  std::string zookeeper_address;  // empty: it has no such port
+};
+
 // Member to leader, every tick: these sessions were heard from since the last.
 struct SessionTouches {
   struct Touch {
@@ -83,6 +93,8 @@ struct SessionTouches {
     uint64_t attachment = 0;
   };
   std::vector<Touch> touches;
+  // Travels here because release 0.1.0 rejects a new kind of message.
+  std::optional<MemberReport> report = std::nullopt;
 };
 
 // Leader to all, now and then: the digest of the state at `zxid`. Who had

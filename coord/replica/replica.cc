@@ -75,6 +75,7 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   snapshots_.MakePiece();
   snapshots_.TakeIfDue(*state_, now_ms_);
   TellDigest();
+  SendReport();
 }
 
 // A member whose snapshot is still being loaded has the whole log, so it may be
@@ -113,6 +114,7 @@ void Replica::Impl::ObserveCore() {
   led_ms_ = std::max(led_ms_, now_ms_ - missed_ms);
   if (leader == leader_) return;
   leader_ = leader;
+  leader_since_ms_ = report_at_ms_ = now_ms_;
   refused_changes_.Clear();
   forwarder_.writes().SendAllAgain();
   for (const ConnectionId id : connections_.Connecting()) {
@@ -288,11 +290,29 @@ void Replica::Impl::TellDigest() {
   }
 }
 
+// Reports are needed only if some member has a ZooKeeper port, which shows in
+// /zookeeper/config.
+void Replica::Impl::SendReport() {
+  if (now_ms_ < report_at_ms_ || core_.IsLeader() || !CanAsk()) return;
+  if (options_.zookeeper_address.empty() &&
+      state_->tree().Find(tree::kConfigPath)->data().empty()) {
+    return;
+  }
+  report_at_ms_ = now_ms_ + options_.resend_ms;
+  const auto& follower = std::get<consensus::Follower>(core_.role());
+  outbox_.SendToPeer(
+      follower.leader, follower.leader_address,
+      SessionTouches{
+          {}, MemberReport{tree::kNewestFormat, options_.zookeeper_address}});
+}
+
 Counters Replica::Impl::CountersNow() const {
   Counters counters = counters_;
   counters.connections = connections_.size();
   counters.sessions = state_->sessions().sessions().size();
   counters.watches = watch_dispatcher_.watches().size();
+  counters.watched_paths = watches().num_paths();
+  counters.watching_sessions = watches().num_sessions();
   counters.znodes = state_->tree().size();
   counters.waiting_requests = connections_.queued();
   counters.waiting_bytes = connections_.queued_bytes();

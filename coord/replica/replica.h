@@ -63,12 +63,14 @@ struct Counters {
   uint64_t snapshots_taken = 0;
   uint64_t snapshots_installed = 0;
   uint64_t snapshots_failed = 0;
-  size_t connections = 0;       // now
-  size_t sessions = 0;          // now, in the ensemble
-  size_t watches = 0;           // now, at this member
-  size_t znodes = 0;            // now
-  size_t waiting_requests = 0;  // now
-  uint64_t waiting_bytes = 0;   // now
+  size_t connections = 0;        // now
+  size_t sessions = 0;           // now, in the ensemble
+  size_t watches = 0;            // now, at this member
+  size_t watched_paths = 0;      // now
+  size_t watching_sessions = 0;  // now
+  size_t znodes = 0;             // now
+  size_t waiting_requests = 0;   // now
+  uint64_t waiting_bytes = 0;    // now
 };
 
 class Replica {

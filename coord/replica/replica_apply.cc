@@ -144,6 +144,9 @@ void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
   if (std::holds_alternative<tree::CloseSessionTxn>(txn.body)) {
     return OnSessionClosed(zxid, txn, std::move(result));
   }
+  if (const auto* move = std::get_if<tree::MoveSessionTxn>(&txn.body)) {
+    return OnSessionMoved(txn.session, move->attachment);
+  }
   if (txn.request_id == 0) return;
   const ConnectionId asker =
       forwarder_.writes().Take({txn.session, txn.request_id, ""});
@@ -217,6 +220,7 @@ void Replica::Impl::BeginInstall(uint64_t batch,
   snapshots_.BeginInstall(batch, meta.zxid, now_ms_);
   ForgetCommitted();
   proposer_.reset();
+  CloseFencedConnections();
 }
 
 // Once that is more than the snapshot that is being loaded, and than what a

@@ -54,6 +54,7 @@ void Replica::Impl::Connect(ConnectionId id, const Hello& hello) {
                                      "member")));
   }
   Connection& connection = connections_.Add(id);
+  connection.fenced = hello.fenced;
   connection.pin = hello.pin;
   connection.session = hello.session;
   connection.password = hello.password;
@@ -165,6 +166,11 @@ void Replica::Impl::LeavePin(Connection& connection) {
     TakeInAll(connection);
     return Pump(connection.id);
   }
+  // A new ensemble raises its data format just after the first election.
+  if (connection.fenced && state_->format() < tree::kZooKeeperFormat &&
+      (!CanSend() || now_ms_ - leader_since_ms_ < kPinWaitMs)) {
+    return;
+  }
   uint64_t attachment = 0;
   while (attachment == 0 ||
          connections_.FindAttachment(attachment) != nullptr) {
@@ -211,14 +217,15 @@ void Replica::Impl::OpenSession(Connection& connection) {
 }
 
 void Replica::Impl::AskForSession(Connection& connection) {
-  if (!CanAsk()) return;
+  if (!(connection.fenced ? CanSend() : CanAsk())) return;
   if (connection.asked_ms.has_value() &&
       now_ms_ - *connection.asked_ms < options_.resend_ms) {
     return;
   }
   connection.asked_ms = now_ms_;
-  const AttachSession attach{connection.session, connection.password,
-                             connection.attachment};
+  const AttachSession attach{
+      connection.session, connection.password, connection.attachment,
+      connection.fenced ? state_->applied() : consensus::Zxid()};
   if (proposer_.has_value()) return OnAttached(proposer_->Attach(attach));
   const auto& follower = std::get<consensus::Follower>(core_.role());
   outbox_.SendToPeer(follower.leader, follower.leader_address, attach);
@@ -231,13 +238,45 @@ void Replica::Impl::OnAttached(const SessionAttached& attached) {
     return Close(*connection, attached.status);
   }
   if (connection->state != Connection::State::kAttaching) return;
-  if (attached.status.ok()) {
+  if (attached.status.ok() && connection->fenced) {
+    // OnSessionMoved() goes on from here, if the log can hold the fence.
+    if (state_->format() >= tree::kZooKeeperFormat) return;
+    Close(
+        *connection,
+        tree::Error(tree::ErrorCode::kUnimplemented, "",
+                    "a session can be resumed once every member is upgraded"));
+  } else if (attached.status.ok()) {
     connection->state = Connection::State::kAttached;
     connection->serve_at = attached.zxid;
   } else if (absl::IsUnavailable(attached.status)) {
     connection->asked_ms = now_ms_ + kAskAgainMs - options_.resend_ms;
   } else {
     Close(*connection, attached.status);
+  }
+}
+
+// The fence. A member forwards nothing to a new leader before it has applied
+// all earlier records, so the old connection's writes are dropped here in time.
+void Replica::Impl::OnSessionMoved(tree::SessionId session,
+                                   uint64_t attachment) {
+  if (Connection* old = connections_.FindServing(session)) {
+    Close(*old, tree::Error(tree::ErrorCode::kSessionMoved, "",
+                            "the session has a new connection"));
+  }
+  Connection* connection = connections_.FindAttachment(attachment);
+  if (connection != nullptr && connection->session == session) {
+    WelcomeOrClose(*connection);
+  }
+}
+
+// A snapshot may hide fences and watch events, and these clients cannot be told
+// of a gap.
+void Replica::Impl::CloseFencedConnections() {
+  for (const ConnectionId id : connections_.All()) {
+    Connection& connection = *connections_.Find(id);
+    if (!connection.fenced) continue;
+    Close(connection, Error(ErrorKind::kNotServing,
+                            "the member is loading a snapshot; use another"));
   }
 }
 
@@ -382,6 +421,9 @@ void Replica::Impl::OnAttachSession(const PeerEnvelope& envelope,
 void Replica::Impl::OnTouches(const PeerEnvelope& envelope,
                               const SessionTouches& touches) {
   if (!proposer_.has_value()) return;
+  if (touches.report.has_value()) {
+    proposer_->OnReport(envelope.from.id, *touches.report);
+  }
   for (const SessionTouches::Touch& touch : touches.touches) {
     if (proposer_->Touch(touch.session, touch.attachment, envelope.from.id)) {
       continue;

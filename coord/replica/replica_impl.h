@@ -126,6 +126,7 @@ class Replica::Impl {
   static constexpr size_t kRecentSessions = 50'000;
   static constexpr size_t kRefusedChanges = 64;
   void TellDigest();
+  void SendReport();
   bool IsAdmissible(EnsembleId ensemble, MemberKey peer) const;
 
   // --- replica_connections.cc
@@ -139,6 +140,8 @@ class Replica::Impl {
   void OpenSession(Connection& connection);
   void AskForSession(Connection& connection);
   void OnAttached(const SessionAttached& attached);
+  void OnSessionMoved(tree::SessionId session, uint64_t attachment);
+  void CloseFencedConnections();
   void WelcomeOrClose(Connection& connection);
   // The connection ends with a Goodbye; the reference is void afterwards.
   void Close(Connection& connection, const absl::Status& status);
@@ -179,6 +182,7 @@ class Replica::Impl {
   Reply AnswerRead(Connection& connection, const ReadRequest& read);
   Reply AnswerAddWatch(Connection& connection, const AddWatch& add);
   Reply AnswerRemoveWatch(Connection& connection, const RemoveWatch& remove);
+  Reply AnswerSetWatches(Connection& connection, const SetWatches& set);
   Reply AnswerPing() const;
   // The head of the queue is the session's write of this number, and waits.
   bool IsNext(const Connection& connection, int64_t request_id) const;
@@ -198,6 +202,7 @@ class Replica::Impl {
   void OnRefused(const WriteKey& key, const absl::Status& why);
   void RefuseSessionWrite(Connection& connection, int64_t request_id,
                           const absl::Status& why);
+  void RetryWrites(Connection& connection, int64_t first_request_id);
   void AnswerCall(Connection& connection, Reply reply);
   void OnForwardRefused(const PeerEnvelope& envelope,
                         const ForwardRefused& refused);
@@ -256,6 +261,8 @@ class Replica::Impl {
 
   // Who leads, as it was seen last.
   std::pair<MemberId, consensus::Epoch> leader_;
+  int64_t leader_since_ms_ = 0;
+  int64_t report_at_ms_ = 0;
   int64_t led_ms_ = 0;                // until when a leader heard this member
   std::optional<Proposer> proposer_;  // while this member leads
 

@@ -56,6 +56,25 @@ Reply Failed(absl::Status status) {
   return reply;
 }
 
+Reply Applied(const tree::StateMachine& state) {
+  Reply reply;
+  reply.zxid = state.applied();
+  return reply;
+}
+
+bool HasWatch(const tree::Watches& watches, tree::SessionId session,
+              const RemoveWatch& watch) {
+  using tree::WatchKind;
+  for (const WatchKind kind : {WatchKind::kData, WatchKind::kChild,
+                               WatchKind::kPersistent, WatchKind::kRecursive}) {
+    if (watch.kind.value_or(kind) == kind &&
+        watches.Has(session, watch.path, kind)) {
+      return true;
+    }
+  }
+  return false;
+}
+
 bool IsForClients(const tree::RequestBody& body) {
   return !std::holds_alternative<tree::CreateSessionRequest>(body) &&
          !std::holds_alternative<tree::DeleteContainerRequest>(body);
@@ -67,7 +86,15 @@ void Replica::Impl::Submit(ConnectionId id, ClientRequest request) {
   Connection* connection = connections_.Find(id);
   if (connection == nullptr || connection->is_call) return;
   Touch(*connection);
+  const bool is_write = std::holds_alternative<WriteRequest>(request.body);
   Enqueue(*connection, std::move(request));
+  // No later write may take the place of one that cannot be taken.
+  if (connection->fenced && (connection->refused > 0 ||
+                             (is_write && disk_full_ && !core_.IsLeader()))) {
+    return Close(*connection,
+                 Error(ErrorKind::kOverloaded,
+                       "this member is out of memory or disk space"));
+  }
   // One that sends on and on although it is refused gets no more answers.
   if (connection->refused > options_.max_outstanding) {
     return Close(
@@ -192,6 +219,13 @@ void Replica::Impl::TakeInWrite(Connection& connection, QueuedRequest& queued,
 void Replica::Impl::TakeInSessionWrite(Connection& connection,
                                        QueuedRequest& queued,
                                        WriteRequest& write) {
+  const tree::Session* session = state_->sessions().Find(connection.session);
+  const int64_t applied = session != nullptr ? session->last_request_id : 0;
+  const int64_t on_its_way = std::max(applied, connection.last_forwarded);
+  if (connection.fenced) {
+    write.request_id = on_its_way + 1;
+    write.acked_through = applied;
+  }
   const int64_t id = write.request_id;
   if (id <= 0 || !tree::IsValidAck(id, write.acked_through)) {
     queued.Answer(Failed(
@@ -201,9 +235,6 @@ void Replica::Impl::TakeInSessionWrite(Connection& connection,
                            id, " and ", write.acked_through))));
     return;
   }
-  const tree::Session* session = state_->sessions().Find(connection.session);
-  const int64_t applied = session != nullptr ? session->last_request_id : 0;
-  const int64_t on_its_way = std::max(applied, connection.last_forwarded);
   if (id <= on_its_way) {
     ++counters_.duplicates;
     return;
@@ -233,10 +264,10 @@ void Replica::Impl::TakeInSessionWrite(Connection& connection,
 
 std::optional<Reply> Replica::Impl::RefuseNew(const Connection& connection,
                                               const WriteRequest& write) const {
-  const absl::Status fits =
-      CheckTxnSize(connection.newest_identities, write.body);
+  absl::Status fits = CheckTxnSize(connection.newest_identities, write.body);
+  fits.Update(CheckFormat(state_->format(), write.body));
   if (!fits.ok()) return Failed(fits);
-  if (!disk_full_) return std::nullopt;
+  if (!disk_full_ || connection.fenced) return std::nullopt;
   if (core_.IsLeader()) {
     return NotTaken(Error(ErrorKind::kOverloaded, "the leader's disk is full"));
   }
@@ -331,11 +362,17 @@ std::optional<Reply> Replica::Impl::TryAnswer(Connection& connection,
     if (!Contains(connection.identities, add->identity)) {
       connection.identities.Add(add->identity);
     }
-    Reply reply;
-    reply.zxid = state_->applied();
-    return reply;
+    return Applied(*state_);
   }
-  return AnswerPing();
+  if (const auto* set = std::get_if<SetWatches>(&body)) {
+    return AnswerSetWatches(connection, *set);
+  }
+  Reply reply = AnswerPing();
+  if (!connection.fenced) return reply;
+  // This client cannot be told to ping again, so it waits for the leader.
+  if (reply.not_taken && !now) return std::nullopt;
+  Touch(connection);
+  return Applied(*state_);
 }
 
 // The result of a session's write is remembered with the session.
@@ -401,9 +438,7 @@ Reply Replica::Impl::AnswerAddWatch(Connection& connection,
   const absl::Status capacity = watch_dispatcher_.CheckCapacity();
   if (!capacity.ok()) return NotTaken(capacity);
   watch_dispatcher_.Add(connection, add, state_->applied());
-  Reply reply;
-  reply.zxid = state_->applied();
-  return reply;
+  return Applied(*state_);
 }
 
 Reply Replica::Impl::AnswerRemoveWatch(Connection& connection,
@@ -412,14 +447,27 @@ Reply Replica::Impl::AnswerRemoveWatch(Connection& connection,
     return Failed(
         Error(ErrorKind::kBadRequest, "this request needs a session"));
   }
-  Reply reply;
-  reply.zxid = state_->applied();
+  Reply reply = Applied(*state_);
+  if (remove.check_only) {
+    if (!HasWatch(watches(), connection.session, remove)) {
+      reply.status = tree::Error(tree::ErrorCode::kNoWatcher, remove.path);
+    }
+    return reply;
+  }
   reply.status = remove.kind.has_value()
                      ? watch_dispatcher_.watches().Remove(
                            connection.session, remove.path, *remove.kind)
                      : watch_dispatcher_.watches().RemoveAny(connection.session,
                                                              remove.path);
   return reply;
+}
+
+Reply Replica::Impl::AnswerSetWatches(Connection& connection,
+                                      const SetWatches& set) {
+  const absl::Status capacity = watch_dispatcher_.CheckCapacity();
+  if (!capacity.ok()) return NotTaken(capacity);
+  watch_dispatcher_.Restore(connection, set, *state_);
+  return Applied(*state_);
 }
 
 Reply Replica::Impl::AnswerPing() const {
@@ -433,9 +481,7 @@ Reply Replica::Impl::AnswerPing() const {
                           "the session cannot be kept alive: this member has "
                           "no contact with a leader"));
   }
-  Reply reply;
-  reply.zxid = state_->applied();
-  return reply;
+  return Applied(*state_);
 }
 
 Reply Replica::Impl::GiveUp(const QueuedRequest& asked,
@@ -454,6 +500,11 @@ void Replica::Impl::TickDeadlines() {
     Connection* connection = connections_.Find(id);
     if (connection == nullptr || connection->queue.empty() ||
         connection->state != Connection::State::kServing) {
+      continue;
+    }
+    // Its requests have no deadline, but a ping may have waited for the leader.
+    if (connection->fenced) {
+      Pump(id);
       continue;
     }
     QueuedRequest& head = connection->queue.front();
@@ -493,7 +544,12 @@ void Replica::Impl::OnVerdict(const WriteKey& key, const Verdict& verdict) {
 void Replica::Impl::OnRefused(const WriteKey& key, const absl::Status& why) {
   if (why.ok() || absl::IsUnavailable(why))
     return forwarder_.writes().Defer(key);
-  Connection* connection = connections_.Find(forwarder_.writes().Take(key));
+  Connection* connection = connections_.FindServing(key.session);
+  if (connection != nullptr && connection->fenced) {
+    if (!absl::IsResourceExhausted(why)) return Close(*connection, why);
+    return RetryWrites(*connection, key.request_id);
+  }
+  connection = connections_.Find(forwarder_.writes().Take(key));
   if (connection == nullptr) return;
   if (connection->is_call) {
     Reply reply;
@@ -537,6 +593,14 @@ void Replica::Impl::RefuseSessionWrite(Connection& connection,
       std::min(connection.last_forwarded, request_id - 1);
   ++connection.round;
   Pump(connection.id);
+}
+
+void Replica::Impl::RetryWrites(Connection& connection,
+                                int64_t first_request_id) {
+  ++connection.round;
+  for (int64_t id = first_request_id; id <= connection.last_forwarded; ++id) {
+    forwarder_.writes().Retry({connection.session, id, ""}, connection.round);
+  }
 }
 
 void Replica::Impl::AnswerCall(Connection& connection, Reply reply) {

@@ -2,19 +2,16 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "coord/tree/error.h"
+#include "coord/tree/ip_range.h"
 
 namespace quorate::tree {
 namespace {
@@ -24,54 +21,8 @@ constexpr char kAnyone[] = "anyone";
 constexpr char kAuth[] = "auth";
 constexpr char kDigest[] = "digest";
 constexpr char kIp[] = "ip";
+constexpr char kSasl[] = "sasl";
 constexpr char kSuper[] = "super";
-
-// Digits only: no sign and no space, as SimpleAtoi would allow.
-std::optional<uint32_t> ParseNumber(absl::string_view text, uint32_t max) {
-  uint32_t value = 0;
-  if (text.empty() || text.size() > 3 ||
-      !std::all_of(text.begin(), text.end(), absl::ascii_isdigit) ||
-      !absl::SimpleAtoi(text, &value) || value > max) {
-    return std::nullopt;
-  }
-  return value;
-}
-
-struct AddressRange {
-  uint32_t address = 0;
-  uint32_t bits = 32;
-
-  bool Contains(uint32_t other) const {
-    return bits == 0 || ((address ^ other) >> (32 - bits)) == 0;
-  }
-};
-
-std::optional<uint32_t> ParseAddress(absl::string_view text) {
-  uint32_t address = 0;
-  int parts = 0;
-  for (absl::string_view part : absl::StrSplit(text, '.')) {
-    const std::optional<uint32_t> byte = ParseNumber(part, 255);
-    if (!byte || ++parts > 4) return std::nullopt;
-    address = (address << 8) | *byte;
-  }
-  if (parts != 4) return std::nullopt;
-  return address;
-}
-
-std::optional<AddressRange> ParseRange(absl::string_view text) {
-  const std::vector<absl::string_view> parts =
-      absl::StrSplit(text, absl::MaxSplits('/', 1));
-  AddressRange range;
-  const std::optional<uint32_t> address = ParseAddress(parts[0]);
-  if (!address) return std::nullopt;
-  range.address = *address;
-  if (parts.size() == 2) {
-    const std::optional<uint32_t> bits = ParseNumber(parts[1], 32);
-    if (!bits) return std::nullopt;
-    range.bits = *bits;
-  }
-  return range;
-}
 
 bool IsValidDigest(absl::string_view id) {
   const size_t colon = id.find(':');
@@ -83,17 +34,14 @@ bool IsValid(const Identity& identity) {
   if (identity.id.size() > kMaxAclIdBytes) return false;
   if (identity.scheme == kWorld) return identity.id == kAnyone;
   if (identity.scheme == kDigest) return IsValidDigest(identity.id);
-  if (identity.scheme == kIp) return ParseRange(identity.id).has_value();
-  return false;
+  if (identity.scheme == kIp) return IsIpRange(identity.id);
+  return identity.scheme == kSasl && !identity.id.empty();
 }
 
 bool Matches(const Identity& requester, const Identity& granted) {
   if (requester.scheme != granted.scheme) return false;
-  if (granted.scheme == kDigest) return requester.id == granted.id;
-  if (granted.scheme != kIp) return false;
-  const std::optional<AddressRange> range = ParseRange(granted.id);
-  const std::optional<uint32_t> address = ParseAddress(requester.id);
-  return range && address && range->Contains(*address);
+  if (granted.scheme == kIp) return IpRangeContains(granted.id, requester.id);
+  return requester.id == granted.id;
 }
 
 void AddUnique(AclEntry entry, Acl& acl) {
@@ -137,7 +85,7 @@ absl::StatusOr<Acl> ResolveAcl(absl::string_view path, const Acl& acl,
       bool authenticated = false;
       for (const Identity& identity : requester) {
         // An address proves nothing about who asks.
-        if (identity.scheme != kDigest) continue;
+        if (identity.scheme != kDigest && identity.scheme != kSasl) continue;
         authenticated = true;
         AddUnique({entry.permissions, identity}, resolved);
       }

@@ -4,7 +4,8 @@
 //   world   the one id "anyone"
 //   auth    only in requests: stands for the requester's authenticated ids
 //   digest  "user:BASE64(SHA1(user:password))"
-//   ip      an IPv4 address, or "address/bits"
+//   ip      an IPv4 or IPv6 address, or "address/bits"
+//   sasl    the name of a user who has authenticated with SASL
 // A requester who has an identity of the scheme "super" may do everything.
 //
 // Passwords never come here. A request's ACLs hold digests already (clients

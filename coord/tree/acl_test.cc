@@ -22,6 +22,25 @@ TEST(AclTest, ResolvesToWhatIsStored) {
             (Acl{{3, kAnn}, {1, kHost}}));
 }
 
+TEST(AclTest, MatchesIpv6AddressesHoweverTheyAreWritten) {
+  const auto permits = [](const char* range, const char* address) {
+    return Permits({{kRead, {"ip", range}}}, kRead, {{"ip", address}});
+  };
+  EXPECT_TRUE(permits("0:0:0:0:0:0:0:1", "::1"));
+  EXPECT_TRUE(permits("2001:DB8::/33", "2001:db8:7fff::5"));
+  EXPECT_FALSE(permits("2001:db8::/33", "2001:db8:8000::5"));
+  EXPECT_FALSE(permits("::/0", "10.0.0.1"));
+  EXPECT_FALSE(permits("0.0.0.0/0", "::1"));
+}
+
+TEST(AclTest, ASaslUserIsAnAuthenticatedIdentity) {
+  const Identity kafka = {"sasl", "kafka"};
+  const Acl acl = *ResolveAcl("/", {{kRead, {"auth", ""}}}, {kHost, kafka});
+  EXPECT_EQ(acl, (Acl{{kRead, kafka}}));
+  EXPECT_TRUE(Permits(acl, kRead, {kafka}));
+  EXPECT_FALSE(Permits(acl, kRead, {{"sasl", "other"}, {"digest", "kafka"}}));
+}
+
 TEST(AclTest, RefusesWhatIsMalformed) {
   const Identity ids[] = {
       {"world", "nobody"},
@@ -35,9 +54,14 @@ TEST(AclTest, RefusesWhatIsMalformed) {
       {"ip", "1.2.3.4/33"},
       {"ip", "1.2.3.4/"},
       {"ip", "1.2.3.4/8/8"},
-      {"ip", "::1"},
+      {"ip", "1::2::3"},
+      {"ip", "::1/129"},
+      {"ip", "1:2:3:4:5:6:7"},
+      {"ip", "1:2:3:4::5:6:7:8"},
+      {"ip", "12345::"},
+      {"ip", "::g"},
       {"super", "x"},
-      {"sasl", "x"},
+      {"sasl", ""},
       {"", ""},
       {"auth", ""},
       {"digest", "a:" + std::string(2000, 'b')},

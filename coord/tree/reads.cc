@@ -18,7 +18,7 @@ namespace quorate::tree {
 namespace {
 
 DataAnswer DataOf(const Znode& node) {
-  return {std::string(node.data()), node.ToStat()};
+  return {std::string(node.data()), node.ToStat(), node.null_data()};
 }
 
 ChildrenAnswer ChildrenOf(const Znode& node) {
@@ -58,9 +58,13 @@ absl::StatusOr<DataAnswer> Reads::GetData(absl::string_view path) const {
   return DataOf(**node);
 }
 
-absl::StatusOr<Stat> Reads::Exists(absl::string_view path) const {
+absl::StatusOr<Stat> Reads::Exists(absl::string_view path,
+                                   bool check_acl) const {
   if (path.find('\0') != absl::string_view::npos) {
     return Error(ErrorCode::kBadArguments, "", "a path has no null character");
+  }
+  if (const Znode* node = check_acl ? nullptr : state_.tree().Find(path)) {
+    return node->ToStat();
   }
   const auto node = FindFor(kRead, path);
   if (!node.ok()) return node.status();

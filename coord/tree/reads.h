@@ -32,6 +32,7 @@ namespace quorate::tree {
 struct DataAnswer {
   std::string data;
   Stat stat;
+  bool null_data = false;
 };
 
 struct ChildrenAnswer {
@@ -52,7 +53,8 @@ class Reads {
 
   absl::StatusOr<DataAnswer> GetData(absl::string_view path) const;
   // BadArguments, too, for a path with a null character.
-  absl::StatusOr<Stat> Exists(absl::string_view path) const;
+  absl::StatusOr<Stat> Exists(absl::string_view path,
+                              bool check_acl = true) const;
   absl::StatusOr<ChildrenAnswer> GetChildren(absl::string_view path) const;
   absl::StatusOr<AclAnswer> GetAcl(absl::string_view path) const;
   // Of all below `path`, not only the children.

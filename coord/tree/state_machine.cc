@@ -1,5 +1,6 @@
 #include "coord/tree/state_machine.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -47,8 +48,9 @@ class StateMachine::Applier {
         !state_.sessions_.Has(SessionId{txn.ephemeral_owner})) {
       return Diverged("create for a closed session", txn.path);
     }
-    const Znode* node = tree_.Create(txn.path, txn.data, txn.acl,
-                                     txn.ephemeral_owner, zxid_, txn_.time_ms);
+    const Znode* node =
+        tree_.Create(txn.path, txn.data, txn.acl, txn.ephemeral_owner, zxid_,
+                     txn_.time_ms, txn.null_data);
     if (node == nullptr) return Diverged("create", txn.path);
     AddEvent(EventType::kCreated, txn.path, *node);
     AddEvent(EventType::kChildrenChanged, ParentPath(txn.path),
@@ -84,8 +86,8 @@ class StateMachine::Applier {
   }
 
   absl::Status operator()(const SetDataTxn& txn) {
-    const Znode* node =
-        tree_.SetData(txn.path, txn.data, txn.version, zxid_, txn_.time_ms);
+    const Znode* node = tree_.SetData(txn.path, txn.data, txn.version, zxid_,
+                                      txn_.time_ms, txn.null_data);
     if (node == nullptr) return Diverged("set data", txn.path);
     AddEvent(EventType::kDataChanged, txn.path, *node);
     return AnswerStat(txn.path, *node);
@@ -132,6 +134,21 @@ class StateMachine::Applier {
     for (const std::string& path : Tree::PathSet(*ephemerals)) {
       if (!Delete(path)) return Diverged("close session: delete", path);
     }
+    return absl::OkStatus();
+  }
+
+  absl::Status operator()(const MoveSessionTxn&) {
+    if (state_.sessions_.Has(txn_.session)) return absl::OkStatus();
+    return Diverged("move session", absl::StrCat(txn_.session.value));
+  }
+
+  absl::Status operator()(const RaiseFormatTxn& txn) {
+    if (txn.format > kNewestFormat) {
+      return absl::UnimplementedError(
+          absl::StrCat("the ensemble uses data format ", txn.format,
+                       "; this release knows ", kNewestFormat));
+    }
+    state_.format_ = std::max(state_.format_, txn.format);
     return absl::OkStatus();
   }
 
@@ -182,10 +199,11 @@ class StateMachine::Applier {
 StateMachine::StateMachine() : tree_(std::make_unique<Tree>()) {}
 
 StateMachine::StateMachine(Zxid applied, std::unique_ptr<Tree> tree,
-                           SessionTable sessions)
+                           SessionTable sessions, uint32_t format)
     : applied_(applied),
       tree_(std::move(tree)),
-      sessions_(std::move(sessions)) {}
+      sessions_(std::move(sessions)),
+      format_(format) {}
 
 absl::StatusOr<Applied> StateMachine::Apply(Zxid zxid, const Txn& txn) {
   if (absl::Status status = Skip(zxid); !status.ok()) return status;

@@ -18,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "coord/tree/digest.h"
 #include "coord/tree/event.h"
+#include "coord/tree/format.h"
 #include "coord/tree/sessions.h"
 #include "coord/tree/stat.h"
 #include "coord/tree/tree.h"
@@ -36,7 +37,8 @@ class StateMachine {
   // The state before the first record.
   StateMachine();
   // As loaded from a snapshot.
-  StateMachine(Zxid applied, std::unique_ptr<Tree> tree, SessionTable sessions);
+  StateMachine(Zxid applied, std::unique_ptr<Tree> tree, SessionTable sessions,
+               uint32_t format);
 
   // Applies what was committed at `zxid`. Zxids grow; they may skip records
   // that hold no txn. The result of a session's write (request id above 0) is
@@ -52,7 +54,10 @@ class StateMachine {
 
   // The last record applied or skipped; 0:0: none.
   Zxid applied() const { return applied_; }
-  Digest digest() const { return tree_->digest() + sessions_.digest(); }
+  uint32_t format() const { return format_; }
+  Digest digest() const {
+    return tree_->digest() + sessions_.digest() + (format_ - kFirstFormat);
+  }
   const Tree& tree() const { return *tree_; }
   const SessionTable& sessions() const { return sessions_; }
 
@@ -63,6 +68,7 @@ class StateMachine {
   Zxid applied_;
   std::unique_ptr<Tree> tree_;
   SessionTable sessions_;
+  uint32_t format_ = kFirstFormat;
 };
 
 }  // namespace quorate::tree

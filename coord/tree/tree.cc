@@ -90,6 +90,7 @@ NodeImage Tree::ImageOf(absl::string_view path, const Znode& node) const {
   NodeImage image;
   image.path = std::string(path);
   image.data = std::string(node.data());
+  image.null_data = node.null_data();
   image.acl = AclOf(node);
   image.czxid = node.czxid();
   image.mzxid = node.mzxid();
@@ -132,6 +133,12 @@ const Tree::PathSet* Tree::EphemeralsOf(SessionId session) const {
   return found == ephemerals_.end() ? nullptr : &found->second;
 }
 
+size_t Tree::CountEphemerals() const {
+  size_t count = 0;
+  for (const auto& [session, paths] : ephemerals_) count += paths.size();
+  return count;
+}
+
 QuotaUsage Tree::UsageOf(absl::string_view path) const {
   const Znode* node = Find(path);
   if (node == nullptr) return {};
@@ -141,7 +148,7 @@ QuotaUsage Tree::UsageOf(absl::string_view path) const {
 
 const Znode* Tree::Create(absl::string_view path, absl::string_view data,
                           const Acl& acl, int64_t ephemeral_owner, Zxid zxid,
-                          int64_t time_ms) {
+                          int64_t time_ms, bool null_data) {
   const absl::string_view parent_path = ParentPath(path);
   Znode* parent = FindMutable(parent_path);
   if (parent == nullptr || path == kRootPath ||
@@ -155,6 +162,7 @@ const Znode* Tree::Create(absl::string_view path, absl::string_view data,
   node.czxid_ = node.mzxid_ = zxid;
   node.ctime_ms_ = node.mtime_ms_ = time_ms;
   node.ephemeral_owner_ = ephemeral_owner;
+  node.null_data_ = null_data;
   node.acl_ = acls_.Add(acl);
   Znode::Branch& branch = *parent->branch_;
   branch.creations =
@@ -191,13 +199,15 @@ bool Tree::Delete(absl::string_view path, Zxid zxid) {
 }
 
 const Znode* Tree::SetData(absl::string_view path, absl::string_view data,
-                           int32_t version, Zxid zxid, int64_t time_ms) {
+                           int32_t version, Zxid zxid, int64_t time_ms,
+                           bool null_data) {
   Znode* node = FindMutable(path);
   if (node == nullptr || data.size() > Znode::kMaxDataBytes) return nullptr;
   Observe(path, *node);
   RemoveFromIndexes(path, *node);
   node = &ReplaceData(path, *node, data);
   AddToIndexes(path, *node);
+  node->null_data_ = null_data;
   node->version_ = version;
   node->mzxid_ = zxid;
   node->mtime_ms_ = time_ms;
@@ -230,6 +240,7 @@ bool Tree::Restore(const NodeImage& image) {
     if (node == nullptr) return false;
   }
   node->acl_ = acls_.Add(*image.acl);
+  node->null_data_ = image.null_data;
   node->czxid_ = image.czxid;
   node->mzxid_ = image.mzxid;
   node->ctime_ms_ = image.ctime_ms;
@@ -369,6 +380,7 @@ void Tree::RefreshStats(absl::string_view path) {
   const std::string text = FormatQuotaStats(UsageOf(path));
   if (stats->data() == text) return;
   Observe(stats_path, *stats);
+  stats->null_data_ = false;
   Rehash(stats_path, ReplaceData(stats_path, *stats, text));
 }
 

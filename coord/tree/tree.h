@@ -59,6 +59,7 @@ struct NodeImage {
   int32_t aversion = 0;
   int32_t creations = 0;
   int64_t ephemeral_owner = 0;
+  bool null_data = false;
 };
 
 class Tree {
@@ -88,6 +89,7 @@ class Tree {
 
   // Paths of the ephemerals of `session`, sorted; nullptr: none.
   const PathSet* EphemeralsOf(SessionId session) const;
+  size_t CountEphemerals() const;
   const PathSet& containers() const { return containers_; }
   const PathSet& ttl_nodes() const { return ttl_nodes_; }
 
@@ -100,10 +102,11 @@ class Tree {
   // if the parent does not exist or is an ephemeral, or if `path` exists.
   const Znode* Create(absl::string_view path, absl::string_view data,
                       const Acl& acl, int64_t ephemeral_owner, Zxid zxid,
-                      int64_t time_ms);
+                      int64_t time_ms, bool null_data = false);
   // nullptr if `path` does not exist.
   const Znode* SetData(absl::string_view path, absl::string_view data,
-                       int32_t version, Zxid zxid, int64_t time_ms);
+                       int32_t version, Zxid zxid, int64_t time_ms,
+                       bool null_data = false);
   const Znode* SetAcl(absl::string_view path, const Acl& acl, int32_t version);
   // False if `path` does not exist, has children or is reserved.
   bool Delete(absl::string_view path, Zxid zxid);

@@ -94,6 +94,8 @@ class Watches {
 
   // Number of pairs of session and path.
   size_t size() const { return size_; }
+  size_t num_paths() const { return by_path_.size(); }
+  size_t num_sessions() const { return by_session_.size(); }
 
  private:
   using Kinds = uint8_t;

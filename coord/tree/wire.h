@@ -21,6 +21,8 @@
 
 namespace quorate::tree {
 
+inline constexpr uint32_t kNullLength = 0xffff'ffff;
+
 class WireWriter {
  public:
   // Appends to `out`, which must outlive the writer.
@@ -35,6 +37,10 @@ class WireWriter {
   void String(absl::string_view value) {
     U32(static_cast<uint32_t>(value.size()));
     out_.append(value.data(), value.size());
+  }
+  // A znode's data, which may be null instead of empty.
+  void Data(absl::string_view value, bool is_null) {
+    is_null ? U32(kNullLength) : String(value);
   }
 
  private:
@@ -88,12 +94,11 @@ class WireReader {
   int32_t I32() { return static_cast<int32_t>(U32()); }
   int64_t I64() { return static_cast<int64_t>(U64()); }
 
-  absl::string_view String() {
+  absl::string_view String() { return Take(U32()); }
+  absl::string_view Data(bool& is_null) {
     const uint32_t size = U32();
-    if (!Has(size)) return Fail(), absl::string_view();
-    const absl::string_view value = rest_.substr(0, size);
-    rest_.remove_prefix(size);
-    return value;
+    is_null = size == kNullLength;
+    return Take(is_null ? 0 : size);
   }
 
   // The number of elements that follow, each of at least `min_bytes` bytes; it
@@ -116,6 +121,13 @@ class WireReader {
 
  private:
   bool Has(size_t size) const { return ok_ && size <= rest_.size(); }
+
+  absl::string_view Take(uint32_t size) {
+    if (!Has(size)) return Fail(), absl::string_view();
+    const absl::string_view value = rest_.substr(0, size);
+    rest_.remove_prefix(size);
+    return value;
+  }
 
   template <typename Number>
   Number Fixed() {

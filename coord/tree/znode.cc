@@ -57,6 +57,7 @@ Znode::Ptr Znode::Remake(absl::string_view data) {
   other->digest_ = digest_;
   other->version_ = version_;
   other->acl_ = acl_;
+  other->null_data_ = null_data_;
   return other;
 }
 
@@ -83,7 +84,7 @@ void Znode::Overwrite(absl::string_view data) {
 }
 
 uint64_t Znode::DataHash() const {
-  if (data_size_ == 0) return 0;
+  if (data_size_ == 0) return null_data_ ? 1 : 0;
   return branch_ != nullptr ? branch_->data_hash : HashBytes(data());
 }
 

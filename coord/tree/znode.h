@@ -49,6 +49,8 @@ class Znode {
     return {text(), name_size_};
   }
   absl::string_view data() const { return {text() + name_size_, data_size_}; }
+  // ZooKeeper's clients tell null data from empty data; data() is then empty.
+  bool null_data() const { return null_data_; }
   const Znode* parent() const {  // nullptr for the root
     return parent_ != nullptr ? parent_->node : nullptr;
   }
@@ -134,7 +136,8 @@ class Znode {
   int64_t ephemeral_owner_ = 0;
   Digest digest_ = 0;  // what it adds to the tree's digest
   int32_t version_ = 0;
-  AclTable::Id acl_ = 0;
+  AclTable::Id acl_ : 31 = 0;
+  bool null_data_ : 1 = false;
   uint32_t name_size_ : 12;
   uint32_t data_size_ : 20;
   char text_[4];  // name and data, which go on behind the object

@@ -32,10 +32,11 @@ class Answerer {
     return answer;
   }
   Answer operator()(const Exists& exists) const {
-    Answer answer = From(reads_.Exists(exists.path));
+    Answer answer = From(reads_.Exists(exists.path, exists.check_acl));
     const bool left = answer.status.ok() || tree::ErrorCodeOf(answer.status) ==
                                                 tree::ErrorCode::kNoNode;
-    if (exists.watch && left) {
+    // No znode can have a longer path, so such a watch would never fire.
+    if (exists.watch && left && exists.path.size() <= tree::kMaxPathBytes) {
       answer.watch = {exists.path, tree::WatchKind::kData};
     }
     return answer;

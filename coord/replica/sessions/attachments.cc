@@ -29,6 +29,12 @@ bool Attachments::MayUse(tree::SessionId session, uint64_t attachment) const {
   return found == sessions_.end() || found->second.now == attachment;
 }
 
+consensus::Zxid Attachments::LastFence(tree::SessionId session) const {
+  const auto found = sessions_.find(session.value);
+  return found == sessions_.end() ? consensus::Zxid()
+                                  : found->second.last_fence;
+}
+
 void Attachments::Forget(tree::SessionId session) {
   sessions_.erase(session.value);
 }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "coord/base/zxid.h"
 #include "coord/tree/session_id.h"
 
 namespace quorate::replica {
@@ -26,6 +27,12 @@ class Attachments {
   bool Attach(tree::SessionId session, uint64_t attachment);
   // False: another one has the session.
   bool MayUse(tree::SessionId session, uint64_t attachment) const;
+  // Returns the zxid of the last MoveSessionTxn that this leader has proposed
+  // for the session, if any.
+  consensus::Zxid LastFence(tree::SessionId session) const;
+  void SetLastFence(tree::SessionId session, consensus::Zxid zxid) {
+    sessions_[session.value].last_fence = zxid;
+  }
   // The session has ended.
   void Forget(tree::SessionId session);
 
@@ -35,6 +42,7 @@ class Attachments {
   struct Users {
     uint64_t now = 0;
     std::vector<uint64_t> before;  // oldest first
+    consensus::Zxid last_fence;
   };
 
   absl::flat_hash_map<int64_t, Users> sessions_;  // by SessionId::value

@@ -57,6 +57,7 @@ struct Connection {
 
   ConnectionId id;
   bool is_call = false;  // one request without a session, then it is forgotten
+  bool fenced = false;   // see Hello
   State state = State::kBehindPin;
   consensus::ClientPin pin;
   tree::SessionId session;  // none while it is opening, and for a call

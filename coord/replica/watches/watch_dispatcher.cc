@@ -76,6 +76,54 @@ void WatchDispatcher::Add(const Connection& connection, const AddWatch& add,
   if (leave) watches_.Add(connection.session, add.path, add.kind);
 }
 
+void WatchDispatcher::Restore(const Connection& connection,
+                              const SetWatches& set,
+                              const tree::StateMachine& state) {
+  using tree::EventType;
+  using tree::WatchKind;
+  const tree::Tree& tree = state.tree();
+  const auto add = [&](const std::string& path, WatchKind kind) {
+    if (path.size() > tree::kMaxPathBytes) return;
+    watches_.Add(connection.session, path, kind);
+  };
+  const auto fire = [&](const std::string& path, const tree::Znode* node,
+                        EventType type) {
+    if (node == nullptr ||
+        tree::Permits(*tree.AclOf(*node), tree::kRead, connection.identities)) {
+      Send(connection.id,
+           WatchEvent{node != nullptr ? type : EventType::kDeleted, path,
+                      state.applied()});
+    }
+  };
+  for (const std::string& path : set.data) {
+    const tree::Znode* node = tree.Find(path);
+    if (node == nullptr || node->mzxid() > set.zxid) {
+      fire(path, node, EventType::kDataChanged);
+    } else {
+      add(path, WatchKind::kData);
+    }
+  }
+  for (const std::string& path : set.exists) {
+    if (const tree::Znode* node = tree.Find(path)) {
+      fire(path, node, EventType::kCreated);
+    } else {
+      add(path, WatchKind::kData);
+    }
+  }
+  for (const std::string& path : set.children) {
+    const tree::Znode* node = tree.Find(path);
+    if (node == nullptr || node->pzxid() > set.zxid) {
+      fire(path, node, EventType::kChildrenChanged);
+    } else {
+      add(path, WatchKind::kChild);
+    }
+  }
+  for (const std::string& path : set.persistent)
+    add(path, WatchKind::kPersistent);
+  for (const std::string& path : set.recursive)
+    add(path, WatchKind::kRecursive);
+}
+
 void WatchDispatcher::RemoveSession(tree::SessionId session) {
   watches_.RemoveSession(session);
   fan_out_.TakeOf(session, [](tree::SessionId, const tree::WatchFiring&) {});

@@ -20,6 +20,7 @@
 #include "coord/replica/watches/watch_history.h"
 #include "coord/tree/event.h"
 #include "coord/tree/session_id.h"
+#include "coord/tree/state_machine.h"
 #include "coord/tree/watches.h"
 
 namespace quorate::replica {
@@ -38,6 +39,9 @@ class WatchDispatcher {
   // missed, or a gap if they are not known.
   void Add(const Connection& connection, const AddWatch& add,
            consensus::Zxid applied);
+  // Fires the watches whose znodes have changed, and sets the others.
+  void Restore(const Connection& connection, const SetWatches& set,
+               const tree::StateMachine& state);
   void RemoveSession(tree::SessionId session);
 
   // Notifies the watchers of one txn's events.

@@ -82,6 +82,13 @@ void PendingWrites::Defer(const WriteKey& key) {
   Move(found->second, deferred_);
 }
 
+void PendingWrites::Retry(const WriteKey& key, uint64_t round) {
+  const auto found = by_key_.find(key);
+  if (found == by_key_.end()) return;
+  found->second->write.request.round = round;
+  Defer(key);
+}
+
 void PendingWrites::Tick(int64_t now_ms, int64_t resend_ms) {
   SendAgain(deferred_);
   List late;

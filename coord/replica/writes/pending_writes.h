@@ -71,6 +71,8 @@ class PendingWrites {
   void SendAllAgain();
   // The leader could not take it: to be sent again with the next Tick().
   void Defer(const WriteKey& key);
+  // The same for a write that was refused, which must be sent in a new round.
+  void Retry(const WriteKey& key, uint64_t round);
   // Those deferred, and those sent before `now_ms` - `resend_ms`, are to be
   // sent again.
   void Tick(int64_t now_ms, int64_t resend_ms);

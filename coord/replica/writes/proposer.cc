@@ -263,9 +263,14 @@ void Proposer::Propose(consensus::Zxid zxid, const tree::Request& request,
     if (!log_failure) return;
     prepared.txn = outstanding_.Fail(zxid, request, prepared);
   }
-  const absl::StatusOr<consensus::Zxid> proposed =
-      core_.Propose(payloads_.Pack(tree::EncodeTxn(prepared.txn)));
-  QUORATE_CHECK(proposed.ok() && *proposed == zxid);
+  Log(prepared.txn);
+  QUORATE_CHECK(core_.log().last() == zxid);
+}
+
+void Proposer::Log(const tree::Txn& txn) {
+  const bool proposed =
+      core_.Propose(payloads_.Pack(tree::EncodeTxn(txn))).ok();
+  QUORATE_CHECK(proposed);
 }
 
 SessionAttached Proposer::Attach(const AttachSession& attach) {
@@ -285,15 +290,70 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
   } else if (!SamePassword(session->password, attach.password)) {
     answer.status = Error(ErrorKind::kWrongPassword,
                           "the session was opened with another password");
-  } else if (!attachments_.Attach(attach.session, attach.attachment)) {
-    answer.status = tree::Error(tree::ErrorCode::kSessionMoved, "");
-  } else {
+  } else if (answer.status = Move(attach); answer.status.ok()) {
     clock_.Touch(attach.session);
     // All that the session has in the log, so that what comes after Welcome
     // was sent by the new connection.
     answer.zxid = core_.log().last();
   }
   return answer;
+}
+
+absl::Status Proposer::Move(const AttachSession& attach) {
+  const consensus::Zxid last_fence = attachments_.LastFence(attach.session);
+  const bool is_logged = !last_fence.IsNone() &&
+                         attachments_.MayUse(attach.session, attach.attachment);
+  const bool needs_fence = !attach.fence_after.IsNone() && !is_logged &&
+                           state_.format() >= tree::kZooKeeperFormat;
+  // A member that has not applied the last fence may still hold writes of the
+  // connection that asks, if this request is a late copy.
+  if (needs_fence &&
+      (attach.fence_after.epoch() != epoch_ ||
+       attach.fence_after < last_fence || !CheckRoom(tree::Request()).ok())) {
+    return Error(ErrorKind::kNoLeader, "the session cannot be moved just now");
+  }
+  if (!attachments_.Attach(attach.session, attach.attachment)) {
+    return tree::Error(tree::ErrorCode::kSessionMoved, "");
+  }
+  if (needs_fence) {
+    Log({.session = attach.session,
+         .time_ms = wall_ms_,
+         .body = tree::MoveSessionTxn{attach.attachment}});
+    attachments_.SetLastFence(attach.session, core_.log().last());
+  }
+  return absl::OkStatus();
+}
+
+// An ensemble without a ZooKeeper port writes nothing here, and so remains
+// readable by release 0.1.0.
+void Proposer::PublishMembers() {
+  const auto& newest = core_.configurations().Newest();
+  if (state_.applied() < std::max(published_, newest.zxid) ||
+      newest.configuration->IsJoint()) {
+    return;
+  }
+  OnReport(core_.key().id, {tree::kNewestFormat, options_.zookeeper_address});
+  const absl::string_view present =
+      state_.tree().Find(tree::kConfigPath)->data();
+  const std::string data =
+      directory_.ConfigData(*newest.configuration, present);
+  const uint32_t format = directory_.CommonFormat(
+      *newest.configuration, now_ms_ - 3 * options_.resend_ms);
+  const bool raises = !data.empty() && format > state_.format();
+  if (!raises && data == present) return;
+  tree::Request request;
+  request.time_ms = wall_ms_;
+  request.identities.Add({"super", ""});
+  request.body = tree::SetDataRequest{tree::kConfigPath, data};
+  if (!CheckRoom(request).ok()) return;
+  if (data != present) {
+    Propose(core_.log().last().Next(), request, false);
+  } else {
+    Log({.session = {},
+         .time_ms = wall_ms_,
+         .body = tree::RaiseFormatTxn{format}});
+  }
+  published_ = core_.log().last();
 }
 
 bool Proposer::Touch(tree::SessionId session, uint64_t attachment,
@@ -344,8 +404,10 @@ void Proposer::TouchCutOff(int64_t elapsed_ms) {
 
 size_t Proposer::Advance(int64_t elapsed_ms, int64_t time_ms) {
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
+  wall_ms_ = time_ms;
   if (!ready_) return 0;
   TouchCutOff(elapsed_ms);
+  PublishMembers();
   // While this member stood still it could hear nobody.
   const int64_t awake_ms = std::min(elapsed_ms, options_.core.election_ms);
   size_t expired = 0;

@@ -25,6 +25,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
+#include "coord/replica/member_directory.h"
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/sessions/attachments.h"
@@ -86,6 +87,12 @@ class Proposer {
   // closes.
   size_t Advance(int64_t elapsed_ms, int64_t time_ms);
 
+  // Notes a member's report, from which Advance() keeps /zookeeper/config and
+  // the data format up to date.
+  void OnReport(MemberId member, const MemberReport& report) {
+    directory_.Add(member, report, now_ms_);
+  }
+
   void SetDiskFull(bool full) { disk_full_ = full; }
 
  private:
@@ -104,6 +111,11 @@ class Proposer {
   // REQUIRES: CheckRoom() is OK.
   void Propose(consensus::Zxid zxid, const tree::Request& request,
                bool log_failure);
+  // Proposes a txn that needs no check. REQUIRES: there is room for it.
+  void Log(const tree::Txn& txn);
+  // Moves the session to the connection, and logs that if it is a fenced one.
+  absl::Status Move(const AttachSession& attach);
+  void PublishMembers();
   void BecomeReady();
   void TouchCutOff(int64_t elapsed_ms);
   void Sweep(int64_t time_ms);
@@ -115,12 +127,15 @@ class Proposer {
   bool ready_ = false;
   bool disk_full_ = false;
   int64_t now_ms_ = 0;
+  int64_t wall_ms_ = 0;
   int64_t sweep_at_ms_ = 0;
   std::string sweep_position_;
   tree::Outstanding outstanding_;
   BytesPacker payloads_;  // of txns
   SessionClock clock_;
   Attachments attachments_;
+  MemberDirectory directory_;
+  consensus::Zxid published_;  // the last proposal of PublishMembers()
   // Apart: however many write without a session, others can open one.
   RecentWrites recent_openings_;
   RecentWrites recent_writes_;

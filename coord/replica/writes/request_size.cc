@@ -82,6 +82,15 @@ struct Sizer {
     return add.identity.scheme.size() + add.identity.id.size();
   }
   size_t operator()(const Ping&) const { return 0; }
+  size_t operator()(const SetWatches& set) const {
+    size_t bytes = 0;
+    for (const auto* paths : {&set.data, &set.exists, &set.children,
+                              &set.persistent, &set.recursive}) {
+      for (const std::string& path : *paths)
+        bytes += sizeof(path) + path.size();
+    }
+    return bytes;
+  }
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "absl/types/span.h"
 #include "coord/replica/error.h"
 #include "coord/tree/acl.h"
+#include "coord/tree/format.h"
 #include "coord/tree/path.h"
 #include "coord/tree/txn/request.h"
 #include "coord/tree/txn/txn.h"
@@ -87,6 +88,25 @@ size_t ErrorBytes(const tree::RequestBody& body) {
          kLengthBytes * ops;
 }
 
+struct NeedsZooKeeperFormat {
+  bool operator()(const tree::CreateRequest& create) const {
+    return create.null_data;
+  }
+  bool operator()(const tree::SetDataRequest& set) const {
+    return set.null_data;
+  }
+  bool operator()(const tree::MultiRequest& multi) const {
+    return multi.ops.size() > tree::kFirstFormatMultiOps ||
+           std::any_of(
+               multi.ops.begin(), multi.ops.end(),
+               [this](const auto& op) { return std::visit(*this, op); });
+  }
+  template <typename Other>
+  bool operator()(const Other&) const {
+    return false;
+  }
+};
+
 }  // namespace
 
 size_t TxnSizeBound(absl::Span<const tree::Identity> requester,
@@ -103,6 +123,18 @@ absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
       ErrorKind::kBadRequest,
       absl::StrCat("a write has at most ", kMaxTxnBytes,
                    " bytes, \"auth\" in its ACLs replaced; found ", bytes));
+}
+
+absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body) {
+  if (format >= tree::kZooKeeperFormat ||
+      !std::visit(NeedsZooKeeperFormat(), body)) {
+    return absl::OkStatus();
+  }
+  return tree::Error(
+      tree::ErrorCode::kUnimplemented, "",
+      absl::StrCat("null data and multis of more than ",
+                   tree::kFirstFormatMultiOps,
+                   " operations are available once every member is upgraded"));
 }
 
 }  // namespace quorate::replica

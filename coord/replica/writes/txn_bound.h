@@ -28,6 +28,9 @@ size_t TxnSizeBound(absl::Span<const tree::Identity> requester,
 absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
                           const tree::RequestBody& body);
 
+// Unimplemented if the request needs a newer data format than `format`.
+absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body);
+
 }  // namespace quorate::replica
 
 #endif  // QUORATE_COORD_REPLICA_WRITES_TXN_BOUND_H_

@@ -80,6 +80,7 @@ struct Putter {
     out.set_session_id(m.session.value);
     out.set_password(m.password);
     out.set_attachment(m.attachment);
+    out.set_fence_after(m.fence_after.value());
     return absl::OkStatus();
   }
   absl::Status operator()(const replica::SessionAttached& m) {
@@ -96,6 +97,10 @@ struct Putter {
       v1::SessionTouches::Touch& to = *out.add_touches();
       to.set_session_id(touch.session.value);
       to.set_attachment(touch.attachment);
+    }
+    if (m.report.has_value()) {
+      out.set_newest_format(m.report->newest_format);
+      out.set_zookeeper_address(m.report->zookeeper_address);
     }
     return absl::OkStatus();
   }
@@ -189,7 +194,8 @@ absl::StatusOr<Message> Take(v1::AttachSession& m) {
   return Message(
       replica::AttachSession{.session = SessionId{m.session_id()},
                              .password = std::move(*m.mutable_password()),
-                             .attachment = m.attachment()});
+                             .attachment = m.attachment(),
+                             .fence_after = Zxid::FromValue(m.fence_after())});
 }
 
 absl::StatusOr<Message> Take(const v1::SessionAttached& m) {
@@ -206,6 +212,12 @@ absl::StatusOr<Message> Take(const v1::SessionTouches& m) {
   for (const v1::SessionTouches::Touch& touch : m.touches()) {
     touches.touches.push_back({.session = SessionId{touch.session_id()},
                                .attachment = touch.attachment()});
+  }
+  if (m.zookeeper_address().size() > consensus::kMaxAddressBytes) {
+    return MalformedError("a member's ZooKeeper address is too long");
+  }
+  if (m.newest_format() != 0) {
+    touches.report = {m.newest_format(), m.zookeeper_address()};
   }
   return Message(std::move(touches));
 }

@@ -56,7 +56,8 @@ absl::StatusOr<tree::CreateRequest> Take(v1::Create& proto) {
       .data = std::move(*proto.mutable_data()),
       .acl = proto.has_acl() ? TakeAcl(*proto.mutable_acl()) : tree::OpenAcl(),
       .mode = *mode,
-      .ttl_ms = proto.ttl_ms() == 0 ? -1 : proto.ttl_ms()};
+      .ttl_ms = proto.ttl_ms() == 0 ? -1 : proto.ttl_ms(),
+      .null_data = proto.null_data()};
 }
 
 absl::StatusOr<tree::DeleteRequest> Take(v1::Delete& proto) {
@@ -71,7 +72,8 @@ absl::StatusOr<tree::DeleteRecursiveRequest> Take(v1::DeleteRecursive& proto) {
 absl::StatusOr<tree::SetDataRequest> Take(v1::SetData& proto) {
   return tree::SetDataRequest{.path = std::move(*proto.mutable_path()),
                               .data = std::move(*proto.mutable_data()),
-                              .version = VersionOf(proto)};
+                              .version = VersionOf(proto),
+                              .null_data = proto.null_data()};
 }
 
 absl::StatusOr<tree::SetAclRequest> Take(v1::SetAcl& proto) {
@@ -119,10 +121,6 @@ absl::StatusOr<tree::MultiOpRequest> Take(v1::MultiOp& proto) {
 }
 
 absl::StatusOr<tree::MultiRequest> Take(v1::Multi& proto) {
-  if (proto.ops_size() > kMaxMultiOps) {
-    return MalformedError(absl::StrCat("a multi has at most ", kMaxMultiOps,
-                                       " ops; found ", proto.ops_size()));
-  }
   tree::MultiRequest multi;
   multi.ops.reserve(static_cast<size_t>(proto.ops_size()));
   for (int i = 0; i < proto.ops_size(); ++i) {
@@ -139,7 +137,8 @@ absl::StatusOr<tree::MultiRequest> Take(v1::Multi& proto) {
 // Of the messages Write and ForwardedRequest, which name their ops alike; only
 // the second can open a session. nullopt: none of those that both have.
 template <typename Ops>
-absl::StatusOr<tree::RequestBody> TakeCommonBody(int op, Ops& ops) {
+absl::StatusOr<tree::RequestBody> TakeCommonBody(int op, Ops& ops,
+                                                 int max_multi_ops) {
   using Body = tree::RequestBody;
   switch (op) {
     case Ops::kCreate:
@@ -155,6 +154,11 @@ absl::StatusOr<tree::RequestBody> TakeCommonBody(int op, Ops& ops) {
     case Ops::kCheck:
       return TakeInto<Body>(*ops.mutable_check());
     case Ops::kMulti:
+      if (ops.multi().ops_size() > max_multi_ops) {
+        return MalformedError(absl::StrCat("a multi has at most ",
+                                           max_multi_ops, " ops; found ",
+                                           ops.multi().ops_size()));
+      }
       return TakeInto<Body>(*ops.mutable_multi());
     case Ops::kCloseSession:
       return Body(tree::CloseSessionRequest{});
@@ -170,6 +174,7 @@ absl::StatusOr<tree::RequestBody> TakeCommonBody(int op, Ops& ops) {
 void Put(const tree::CreateRequest& request, v1::Create& proto) {
   proto.set_path(request.path);
   proto.set_data(request.data);
+  proto.set_null_data(request.null_data);
   PutAcl(request.acl, *proto.mutable_acl());
   proto.set_mode(static_cast<v1::CreateMode>(request.mode));
   proto.set_ttl_ms(request.ttl_ms < 0 ? 0 : request.ttl_ms);
@@ -183,6 +188,7 @@ void Put(const tree::DeleteRequest& request, v1::Delete& proto) {
 void Put(const tree::SetDataRequest& request, v1::SetData& proto) {
   proto.set_path(request.path);
   proto.set_data(request.data);
+  proto.set_null_data(request.null_data);
   proto.set_version(request.version);
 }
 
@@ -271,13 +277,13 @@ struct BodyPutter {
 }  // namespace
 
 absl::StatusOr<tree::RequestBody> TakeRequestBody(v1::Write& write) {
-  return TakeCommonBody(write.op_case(), write);
+  return TakeCommonBody(write.op_case(), write, kMaxMultiOps);
 }
 
 absl::StatusOr<tree::RequestBody> TakeRequestBody(
     v1::ForwardedRequest& request) {
   if (!request.has_open_session()) {
-    return TakeCommonBody(request.body_case(), request);
+    return TakeCommonBody(request.body_case(), request, tree::kMaxMultiOps);
   }
   v1::OpenSession& open = *request.mutable_open_session();
   if (open.timeout_ms() < 1) {

@@ -22,6 +22,7 @@ Snapshot::Snapshot(StateMachine& state)
     : state_(state),
       zxid_(state.applied()),
       digest_(state.digest()),
+      format_(state.format()),
       sessions_(state.sessions_) {
   state_.tree_->AddObserver(this);
 }
@@ -44,7 +45,7 @@ bool Snapshot::Next(size_t max_bytes, std::string& out) {
   if (!started_) {
     SnapshotRecordWriter record(SnapshotRecord::kHeader, out);
     record->U32(kSnapshotMagic);
-    record->U32(kSnapshotVersion);
+    record->U32(format_);
     record->U64(zxid_.value());
     record->U64(digest_);
     started_ = true;
@@ -106,7 +107,7 @@ void Snapshot::WriteNode(const NodeImage& node, std::string& out) {
   }
   SnapshotRecordWriter record(SnapshotRecord::kNode, out);
   record->String(node.path);
-  record->String(node.data);
+  record->Data(node.data, node.null_data);
   record->U32(number->second);
   record->U64(node.czxid.value());
   record->U64(node.mzxid.value());

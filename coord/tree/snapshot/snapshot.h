@@ -15,7 +15,7 @@
 //
 //   stream  = record*
 //   record  = size:u32  kind:u8  body        (size counts kind and body)
-//     1 header   magic:u32 version:u32 zxid:u64 digest:u64   first
+//     1 header   magic:u32 format:u32 zxid:u64 digest:u64    first
 //     2 session  id:i64 timeout_ms:i32 password
 //                last_request_id:i64 results:u32             by id
 //     6 result   zxid:u64 answer     of the session before it: as many as it
@@ -79,6 +79,7 @@ class Snapshot : private TreeObserver {
   StateMachine& state_;
   const Zxid zxid_;
   const Digest digest_;
+  const uint32_t format_;
   SessionWalk sessions_;
   bool started_ = false;  // the header is written
   bool ended_ = false;
@@ -118,6 +119,7 @@ class SnapshotLoader {
   bool has_end_ = false;
   Zxid zxid_;
   Digest digest_ = 0;
+  uint32_t format_ = kFirstFormat;
   std::unique_ptr<Tree> tree_;
   SessionTable sessions_;
   SessionId last_session_;

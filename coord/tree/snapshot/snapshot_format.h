@@ -14,9 +14,8 @@
 namespace quorate::tree {
 
 inline constexpr uint32_t kSnapshotMagic = 0x50535451;  // "QTSP"
-inline constexpr uint32_t kSnapshotVersion = 1;
 // No record is larger, so that a wrong size cannot fill the memory.
-inline constexpr uint32_t kMaxSnapshotRecordBytes = 2 << 20;
+inline constexpr uint32_t kMaxSnapshotRecordBytes = 8 << 20;
 
 enum class SnapshotRecord : uint8_t {
   kHeader = 1,

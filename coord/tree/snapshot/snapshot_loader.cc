@@ -76,16 +76,16 @@ absl::Status SnapshotLoader::Read(absl::string_view record) {
 absl::Status SnapshotLoader::ReadHeader(absl::string_view body) {
   WireReader reader(body);
   const uint32_t magic = reader.U32();
-  const uint32_t version = reader.U32();
+  format_ = reader.U32();
   zxid_ = Zxid::FromValue(reader.U64());
   digest_ = reader.U64();
   if (!reader.AtEnd() || magic != kSnapshotMagic) {
     return Malformed("it does not begin with a snapshot header");
   }
-  if (version != kSnapshotVersion) {
+  if (format_ < kFirstFormat || format_ > kNewestFormat) {
     return absl::UnimplementedError(
-        absl::StrCat("snapshot of version ", version, "; this release knows ",
-                     kSnapshotVersion));
+        absl::StrCat("snapshot of version ", format_, "; this release knows ",
+                     kNewestFormat));
   }
   has_header_ = true;
   return absl::OkStatus();
@@ -141,7 +141,7 @@ absl::Status SnapshotLoader::ReadNode(absl::string_view body) {
   NodeImage& node = node_;
   const absl::string_view path = reader.String();
   node.path.assign(path.data(), path.size());
-  const absl::string_view data = reader.String();
+  const absl::string_view data = reader.Data(node.null_data);
   node.data.assign(data.data(), data.size());
   const uint32_t acl = reader.U32();
   node.czxid = Zxid::FromValue(reader.U64());
@@ -190,7 +190,7 @@ absl::StatusOr<std::unique_ptr<StateMachine>> SnapshotLoader::Finish() {
   if (!status_.ok()) return status_;
   if (!has_end_ || !rest_.empty()) return Malformed("it has no end");
   auto state = std::make_unique<StateMachine>(zxid_, std::move(tree_),
-                                              std::move(sessions_));
+                                              std::move(sessions_), format_);
   if (state->digest() != digest_) {
     return absl::DataLossError(absl::StrCat(
         "the snapshot of ", ToString(zxid_), " says digest ", digest_,

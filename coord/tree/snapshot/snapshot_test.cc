@@ -197,10 +197,25 @@ TEST(SnapshotTest, ComparesTheDigest) {
   EXPECT_EQ(Load(stream, 100).status().code(), absl::StatusCode::kDataLoss);
 }
 
+TEST(SnapshotTest, KeepsTheFormatAndNullData) {
+  TestMember member;
+  member.Create("/empty");
+  member.Create("/null", "x");
+  member.Ask(SetDataRequest{.path = "/null", .data = "", .null_data = true});
+  const Txn raise = {.session = {}, .body = RaiseFormatTxn{kZooKeeperFormat}};
+  ASSERT_TRUE(member.state().Apply(member.zxid().Next(), raise).ok());
+
+  const auto loaded = Load(SnapshotOf(member.state()), 100);
+  ASSERT_TRUE(loaded.ok()) << loaded.status();
+  EXPECT_EQ((*loaded)->format(), kZooKeeperFormat);
+  EXPECT_TRUE((*loaded)->tree().Find("/null")->null_data());
+  EXPECT_FALSE((*loaded)->tree().Find("/empty")->null_data());
+}
+
 TEST(SnapshotTest, RefusesAnotherVersion) {
   TestMember member;
   std::string stream = SnapshotOf(member.state());
-  stream[9] = 2;
+  stream[9] = kNewestFormat + 1;
   EXPECT_EQ(Load(stream, 100).status().code(),
             absl::StatusCode::kUnimplemented);
 }

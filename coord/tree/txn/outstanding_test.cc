@@ -271,7 +271,7 @@ TEST_F(OutstandingTest, ChecksWhetherAZnodeWasMadeAgain) {
 
 TEST_F(OutstandingTest, LimitsTheOpsOfAMulti) {
   MultiRequest multi;
-  multi.ops.assign(4097, CheckRequest{"/v"});
+  multi.ops.assign(kMaxMultiOps + 1, CheckRequest{"/v"});
   EXPECT_EQ(member_.Ask(multi).error(), ErrorCode::kBadArguments);
 }
 

@@ -43,7 +43,8 @@ struct CreateRequest {
   std::string data;
   Acl acl;
   CreateMode mode = CreateMode::kPersistent;
-  int64_t ttl_ms = -1;  // more than 0 for the modes with TTL, else negative
+  int64_t ttl_ms = -1;     // more than 0 for the modes with TTL, else negative
+  bool null_data = false;  // makes empty `data` null
 };
 
 struct DeleteRequest {
@@ -55,6 +56,7 @@ struct SetDataRequest {
   std::string path;
   std::string data;
   int32_t version = kAnyVersion;
+  bool null_data = false;  // as in CreateRequest
 };
 
 struct SetAclRequest {

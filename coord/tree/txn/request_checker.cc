@@ -104,7 +104,8 @@ absl::StatusOr<CreateTxn> RequestChecker::operator()(
       !status.ok()) {
     return status;
   }
-  CreateTxn txn{create.path, create.data, *std::move(acl), OwnerFor(create)};
+  CreateTxn txn{create.path, create.data, *std::move(acl), OwnerFor(create),
+                create.null_data && create.data.empty()};
   if (IsSequential(create.mode)) {
     txn.path += SequenceSuffix(parent->creations);
   }
@@ -178,7 +179,8 @@ absl::StatusOr<SetDataTxn> RequestChecker::operator()(
     node->limits = ParseQuotaLimits(set.data);
   }
   pending_.Put(set.path, *std::move(node));
-  return SetDataTxn{set.path, set.data, *version};
+  return SetDataTxn{set.path, set.data, *version,
+                    set.null_data && set.data.empty()};
 }
 
 absl::StatusOr<SetAclTxn> RequestChecker::operator()(const SetAclRequest& set) {

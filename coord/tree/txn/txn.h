@@ -26,8 +26,8 @@ namespace quorate::tree {
 
 // Most bytes of data that a znode can have.
 inline constexpr size_t kMaxDataBytes = 0xfffff;
-// Most ops that a multi may have.
-inline constexpr size_t kMaxMultiOps = 4096;
+// Most ops that a multi may have: more than fit into a ZooKeeper frame.
+inline constexpr size_t kMaxMultiOps = 65'536;
 // A session's password has exactly so many bytes.
 inline constexpr size_t kSessionPasswordBytes = 16;
 // Most bytes of the message of an error; more is cut off.
@@ -38,6 +38,7 @@ struct CreateTxn {
   absl::string_view data;       // not owned
   Acl acl;                      // resolved
   int64_t ephemeral_owner = 0;  // see node_kind.h
+  bool null_data = false;
   bool operator==(const CreateTxn&) const = default;
 };
 
@@ -62,6 +63,7 @@ struct SetDataTxn {
   absl::string_view path;  // not owned
   absl::string_view data;  // not owned
   int32_t version = 0;     // the new one
+  bool null_data = false;
   bool operator==(const SetDataTxn&) const = default;
 };
 
@@ -108,10 +110,23 @@ struct ErrorTxn {
   bool operator==(const ErrorTxn&) const = default;
 };
 
+// Changes nothing, but fences off the earlier connections of Txn::session: none
+// of their writes follows this txn in the log.
+struct MoveSessionTxn {
+  uint64_t attachment = 0;  // identifies the new connection
+  bool operator==(const MoveSessionTxn&) const = default;
+};
+
+// Raises the data format (format.h).
+struct RaiseFormatTxn {
+  uint32_t format = 0;
+  bool operator==(const RaiseFormatTxn&) const = default;
+};
+
 using TxnBody =
     std::variant<CreateTxn, DeleteTxn, DeleteContainerTxn, DeleteRecursiveTxn,
                  SetDataTxn, SetAclTxn, CheckTxn, MultiTxn, CreateSessionTxn,
-                 CloseSessionTxn, ErrorTxn>;
+                 CloseSessionTxn, ErrorTxn, MoveSessionTxn, RaiseFormatTxn>;
 
 struct Txn {
   SessionId session;  // who asked; none: the ensemble, or without a session

@@ -47,6 +47,10 @@ template <>
 struct Kind<CloseSessionTxn> : std::integral_constant<uint8_t, 10> {};
 template <>
 struct Kind<ErrorTxn> : std::integral_constant<uint8_t, 11> {};
+template <>
+struct Kind<MoveSessionTxn> : std::integral_constant<uint8_t, 12> {};
+template <>
+struct Kind<RaiseFormatTxn> : std::integral_constant<uint8_t, 13> {};
 
 template <typename... Bodies>
 uint8_t KindOnWire(const std::variant<Bodies...>& body) {
@@ -63,7 +67,7 @@ class BodyWriter {
 
   void operator()(const CreateTxn& txn) {
     writer_.String(txn.path);
-    writer_.String(txn.data);
+    writer_.Data(txn.data, txn.null_data);
     WriteAcl(txn.acl, writer_);
     writer_.I64(txn.ephemeral_owner);
   }
@@ -72,7 +76,7 @@ class BodyWriter {
   void operator()(const DeleteRecursiveTxn& txn) { writer_.String(txn.path); }
   void operator()(const SetDataTxn& txn) {
     writer_.String(txn.path);
-    writer_.String(txn.data);
+    writer_.Data(txn.data, txn.null_data);
     writer_.I32(txn.version);
   }
   void operator()(const SetAclTxn& txn) {
@@ -93,6 +97,8 @@ class BodyWriter {
     writer_.String(txn.password);
   }
   void operator()(const CloseSessionTxn&) {}
+  void operator()(const MoveSessionTxn& txn) { writer_.U64(txn.attachment); }
+  void operator()(const RaiseFormatTxn& txn) { writer_.U32(txn.format); }
   void operator()(const ErrorTxn& txn) {
     writer_.I32(static_cast<int32_t>(txn.code));
     writer_.String(txn.path);
@@ -113,8 +119,8 @@ std::string ReadPath(WireReader& reader) {
   return std::string(path);
 }
 
-absl::string_view ReadData(WireReader& reader) {
-  const absl::string_view data = reader.String();
+absl::string_view ReadData(WireReader& reader, bool& is_null) {
+  const absl::string_view data = reader.Data(is_null);
   if (data.size() > kMaxDataBytes) return reader.Fail(), absl::string_view();
   return data;
 }
@@ -132,7 +138,7 @@ template <>
 CreateTxn ReadBody(WireReader& reader) {
   CreateTxn txn;
   txn.path = ReadPath(reader);
-  txn.data = ReadData(reader);
+  txn.data = ReadData(reader, txn.null_data);
   txn.acl = ReadAcl(reader);
   txn.ephemeral_owner = reader.I64();
   if (!IsValidOwner(txn.ephemeral_owner)) reader.Fail();
@@ -159,7 +165,7 @@ SetDataTxn ReadBody(WireReader& reader) {
   SetDataTxn txn;
   // Most txns are such. Its znode exists, so the path is valid if it is found.
   txn.path = reader.String();
-  txn.data = ReadData(reader);
+  txn.data = ReadData(reader, txn.null_data);
   txn.version = reader.I32();
   return txn;
 }
@@ -194,6 +200,14 @@ CloseSessionTxn ReadBody(WireReader&) {
   return {};
 }
 
+template <>
+MoveSessionTxn ReadBody(WireReader& reader) {
+  return {reader.U64()};
+}
+template <>
+RaiseFormatTxn ReadBody(WireReader& reader) {
+  return {reader.U32()};
+}
 template <>
 ErrorTxn ReadBody(WireReader& reader) {
   ErrorTxn txn;

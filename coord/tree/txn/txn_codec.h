@@ -15,13 +15,16 @@
 //    10 close session     (nothing)
 //    11 error             code:i32 path message count:u32, then for each op
 //                         code:i32
+//    12 move session      attachment:u64
+//    13 raise format      format:u32
 //   path, data, password, message = length:u32 bytes
+//             (null data has the length 0xffffffff and no bytes)
 //   acl     = count:u32, then for each entry  permissions:u32 scheme id
 //             (scheme, id = length:u32 bytes)
 //
 // Numbers are little-endian. The encoding is canonical: each txn has one, and
 // what decodes encodes to the same bytes again. A kind is never given another
-// meaning; a change of form takes a new version.
+// meaning; additions take a new data format (format.h).
 
 #ifndef QUORATE_COORD_TREE_TXN_TXN_CODEC_H_
 #define QUORATE_COORD_TREE_TXN_TXN_CODEC_H_

@@ -159,6 +159,9 @@ std::string Describe(const replica::ClientRequest& request) {
                      [](const replica::AddIdentity&) {
                        return std::string("add identity");
                      },
+                     [](const replica::SetWatches&) {
+                       return std::string("set watches");
+                     },
                      [](const replica::Ping&) { return std::string("ping"); }},
           request.body));
 }

@@ -82,6 +82,12 @@ struct BodyText {
   std::string operator()(const tree::CloseSessionTxn&) const {
     return "close session";
   }
+  std::string operator()(const tree::MoveSessionTxn&) const {
+    return "move session to a new connection";
+  }
+  std::string operator()(const tree::RaiseFormatTxn& txn) const {
+    return absl::StrCat("raise the data format to ", txn.format);
+  }
   std::string operator()(const tree::ErrorTxn& txn) const {
     return absl::StrCat("failed request: ", std::string(ErrorName(txn.code)),
                         " ", Printable(txn.path));

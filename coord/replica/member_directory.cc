@@ -1,0 +1,68 @@
+#include "coord/replica/member_directory.h"
+
+#include <algorithm>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "coord/tree/format.h"
+
+namespace quorate::replica {
+namespace {
+
+// Returns the client address in the line that starts with `key`, or "".
+absl::string_view PublishedAddress(absl::string_view published,
+                                   absl::string_view key) {
+  for (const absl::string_view line : absl::StrSplit(published, '\n')) {
+    const size_t semicolon = line.find(';');
+    if (absl::StartsWith(line, key) && semicolon != absl::string_view::npos) {
+      return line.substr(semicolon + 1);
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+void MemberDirectory::Add(MemberId member, const MemberReport& report,
+                          int64_t now_ms) {
+  members_[member] = {report, now_ms};
+}
+
+uint32_t MemberDirectory::CommonFormat(
+    const consensus::Configuration& configuration, int64_t since_ms) const {
+  uint32_t format = tree::kNewestFormat;
+  for (const consensus::Member& member : configuration.members()) {
+    const auto found = members_.find(member.id);
+    if (found == members_.end() || found->second.received_ms < since_ms) {
+      return tree::kFirstFormat;
+    }
+    format = std::min(format, found->second.report.newest_format);
+  }
+  return format;
+}
+
+std::string MemberDirectory::ConfigData(
+    const consensus::Configuration& configuration,
+    absl::string_view published) const {
+  std::string data;
+  bool has_port = false;
+  for (const consensus::Member& member : configuration.members()) {
+    const std::string key = absl::StrCat("server.", member.id.value, "=");
+    const auto found = members_.find(member.id);
+    const absl::string_view client_address =
+        found == members_.end() ? PublishedAddress(published, key)
+                                : found->second.report.zookeeper_address;
+    has_port |= !client_address.empty();
+    // There is no election port, but ZooKeeper's parser requires a number that
+    // differs from the peer port.
+    absl::StrAppend(&data, key, member.address,
+                    member.IsLearner() ? ":0:observer" : ":0:participant",
+                    client_address.empty() ? "" : ";", client_address, "\n");
+  }
+  if (!has_port) return "";
+  absl::StrAppend(&data, "version=", absl::Hex(configuration.version()));
+  return data;
+}
+
+}  // namespace quorate::replica

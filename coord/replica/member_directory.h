@@ -1,0 +1,47 @@
+// MemberDirectory: what a leader knows about the members' releases and
+// ZooKeeper ports, and what follows from that.
+//
+// Neither is part of the configuration, because both change with a restart.
+// Members report them to the leader instead (MemberReport). Not thread-safe.
+
+#ifndef QUORATE_COORD_REPLICA_MEMBER_DIRECTORY_H_
+#define QUORATE_COORD_REPLICA_MEMBER_DIRECTORY_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "absl/strings/string_view.h"
+#include "coord/base/ids.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/replica/peer_message.h"
+
+namespace quorate::replica {
+
+class MemberDirectory {
+ public:
+  void Add(MemberId member, const MemberReport& report, int64_t now_ms);
+
+  // Returns the newest data format that every member has reported since
+  // `since_ms`. An older report may predate a rollback of that member.
+  uint32_t CommonFormat(const consensus::Configuration& configuration,
+                        int64_t since_ms) const;
+
+  // Returns the data of /zookeeper/config, or "" if no member has a ZooKeeper
+  // port. A member that has not reported keeps the port that it has in
+  // `published`, the present data.
+  std::string ConfigData(const consensus::Configuration& configuration,
+                         absl::string_view published) const;
+
+ private:
+  struct Entry {
+    MemberReport report;
+    int64_t received_ms = 0;
+  };
+
+  std::map<MemberId, Entry> members_;
+};
+
+}  // namespace quorate::replica
+
+#endif  // QUORATE_COORD_REPLICA_MEMBER_DIRECTORY_H_
