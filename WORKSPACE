@@ -148,6 +148,16 @@ pkg_config_repository(
 )
 
 pkg_config_repository(
+    name = "com_github_chriskohlhoff_asio",
+    libraries = {":asio": ""},
+)
+
+pkg_config_repository(
+    name = "com_github_cyrusimap_cyrus_sasl",
+    libraries = {":sasl2": "libsasl2"},
+)
+
+pkg_config_repository(
     name = "libedit",
     libraries = {":libedit": "libedit"},
 )

@@ -28,13 +28,17 @@ absl::StatusOr<std::string> DigestId(absl::string_view credential) {
     return absl::InvalidArgumentError(
         "a digest credential holds no null character");
   }
+  return UncheckedDigestId(credential);
+}
+
+absl::StatusOr<std::string> UncheckedDigestId(absl::string_view credential) {
   unsigned char sum[EVP_MAX_MD_SIZE];
   unsigned int size = 0;
   if (EVP_Digest(credential.data(), credential.size(), sum, &size, EVP_sha1(),
                  nullptr) != 1) {
     return absl::InternalError("the system's libcrypto refuses SHA-1");
   }
-  return absl::StrCat(credential.substr(0, colon), ":",
+  return absl::StrCat(credential.substr(0, credential.find(':')), ":",
                       absl::Base64Escape(absl::string_view(
                           reinterpret_cast<const char*>(sum), size)));
 }

@@ -18,6 +18,10 @@ inline constexpr size_t kMaxCredentialBytes = 512;
 // character, or too long. The message does not repeat the password.
 absl::StatusOr<std::string> DigestId(absl::string_view credential);
 
+// The same without the checks, as ZooKeeper computes it: a credential without a
+// colon is its own user name.
+absl::StatusOr<std::string> UncheckedDigestId(absl::string_view credential);
+
 }  // namespace quorate
 
 #endif  // QUORATE_COORD_CREDENTIAL_DIGEST_H_

@@ -11,6 +11,8 @@ folder_library(
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/storage",
+        "//coord/zookeeper",
+        "//coord/zookeeper/protocol",
         "@com_github_jupp0r_prometheus_cpp//core",
     ],
 )

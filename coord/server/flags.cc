@@ -19,6 +19,7 @@
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
+#include "coord/server/zookeeper_flags.h"
 
 namespace quorate::server {
 namespace {
@@ -42,6 +43,10 @@ constexpr const char* kFooter =
   A fourth member, which joins the ensemble:
     coordd --dir /var/lib/coordd --id 4 --listen 0.0.0.0:7400 \
       --advertise d.example:7400 --join a.example:7400,b.example:7400
+  The same, also serving ZooKeeper's clients:
+    coordd --dir /var/lib/coordd --id 4 --listen 0.0.0.0:7400 \
+      --advertise d.example:7400 --join a.example:7400,b.example:7400 \
+      --zookeeper-listen 0.0.0.0:2181
   Restart any member:
     coordd --dir /var/lib/coordd --listen 0.0.0.0:7400 \
       --advertise d.example:7400
@@ -226,10 +231,13 @@ ParsedFlags ParseFlags(int argc, const char* const* argv) {
   Raw raw;
   ServerFlags line("coordd", kAbout, kFooter);
   AddMemberFlags(line, raw);
+  ZooKeeperFlags zookeeper(line);
   line.AddLogging();
   AddTuningFlags(line, raw.settings);
-  return line.Parse(argc, argv, raw.settings,
-                    [&] { return ReadRest(line, raw); });
+  return line.Parse(argc, argv, raw.settings, [&] {
+    RETURN_IF_ERROR(ReadRest(line, raw));
+    return zookeeper.Finish(raw.settings);
+  });
 }
 
 }  // namespace quorate::server

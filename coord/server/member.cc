@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/version.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
@@ -78,8 +80,12 @@ Member::Failure Member::Start(
   if (absl::Status s = StartServer(); !s.ok()) {
     return {ExitCode::kCannotListen, absl::StrCat("--listen: ", s.message())};
   }
+  if (absl::Status s = StartZooKeeperPort(); !s.ok()) {
+    return {ExitCode::kCannotListen,
+            absl::StrCat("--zookeeper-listen: ", s.message())};
+  }
   StartThreads(std::move(on_stop));
-  monitor_.Attach(*replica_, *server_);
+  monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
 }
 
@@ -180,12 +186,39 @@ absl::Status Member::StartServer() {
   return absl::OkStatus();
 }
 
+absl::Status Member::StartZooKeeperPort() {
+  if (!settings_.zookeeper) return absl::OkStatus();
+  ASSIGN_OR_RETURN(zookeeper_, zookeeper::Port::Start(*settings_.zookeeper,
+                                                      *replica_, logger_));
+  const HostPort bound = {settings_.zookeeper->address.host,
+                          static_cast<uint16_t>(zookeeper_->port())};
+  logger_.Log(LogLevel::kInfo, "zookeeper listening",
+              {{"address", bound.ToString()},
+               {"advertised", settings_.replica.zookeeper_address}});
+  return absl::OkStatus();
+}
+
+void Member::Deliver(std::vector<replica::Delivery> deliveries) {
+  const auto is_zookeeper = [](const replica::Delivery& delivery) {
+    return zookeeper::Port::Owns(delivery.connection);
+  };
+  if (std::ranges::none_of(deliveries, is_zookeeper))
+    return server_->deliveries().Deliver(std::move(deliveries));
+  if (!std::ranges::all_of(deliveries, is_zookeeper)) {
+    const auto others = std::ranges::stable_partition(deliveries, is_zookeeper);
+    server_->deliveries().Deliver({std::make_move_iterator(others.begin()),
+                                   std::make_move_iterator(others.end())});
+    deliveries.erase(others.begin(), others.end());
+  }
+  zookeeper_->Deliver(std::move(deliveries));
+}
+
 void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
   ReplicaOutlets outlets;
   outlets.jobs = [this](std::vector<replica::Job> jobs) {
     disk_->Do(std::move(jobs));
   };
-  outlets.deliveries = &server_->deliveries();
+  outlets.deliveries = this;
   outlets.peers = &server_->peers();
   outlets.events = [this,
                     on_stop](const std::vector<consensus::Event>& events) {
@@ -247,6 +280,7 @@ void Member::Stop() {
   is_stopped_ = true;
   // First nobody asks any more, then nobody decides, then the disk is settled.
   monitor_.Detach("shutting down");
+  if (zookeeper_ != nullptr) zookeeper_->Shutdown();
   if (server_ != nullptr) server_->Shutdown();
   if (replica_ != nullptr) replica_->Stop();
   if (disk_ != nullptr) {

@@ -2,6 +2,7 @@
 //
 //   HTTP -> Monitor --.
 //   gRPC -> rpc::Server <-> ReplicaThread <-> Disk (log, snapshot threads)
+//   TCP -> zookeeper::Port <-'
 
 #ifndef QUORATE_COORD_SERVER_MEMBER_H_
 #define QUORATE_COORD_SERVER_MEMBER_H_
@@ -9,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -27,15 +29,16 @@
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
 #include "coord/storage/member_storage.h"
+#include "coord/zookeeper/port.h"
 
 namespace quorate::server {
 
-class Member {
+class Member : private rpc::DeliverySink {
  public:
   // `logger` must outlive this.
   Member(const Settings& settings, Logger& logger);
   // Stops what runs, without handing over.
-  ~Member();
+  ~Member() override;
   Member(const Member&) = delete;
   Member& operator=(const Member&) = delete;
 
@@ -62,6 +65,9 @@ class Member {
   // `why` with the command that helps, if one does.
   absl::Status WithAdvice(const absl::Status& why) const;
   absl::Status StartServer();
+  absl::Status StartZooKeeperPort();
+  // Passes each delivery to the front end that has its connection.
+  void Deliver(std::vector<replica::Delivery> deliveries) override;
   void StartThreads(std::function<void(const absl::Status&)> on_stop);
   void HandOver();
   void Stop();
@@ -80,6 +86,7 @@ class Member {
   std::unique_ptr<ReplicaThread> replica_;
   std::unique_ptr<Disk> disk_;
   std::unique_ptr<rpc::Server> server_;
+  std::unique_ptr<zookeeper::Port> zookeeper_;  // may be null
   bool is_stopped_ = false;
 };
 

@@ -325,6 +325,26 @@ void AddServer(const rpc::ServerStats& stats, Page& page) {
       stats.peer_dropped);
 }
 
+void AddZooKeeper(const zookeeper::Stats& stats, Page& page) {
+  for (size_t i = 0; i < stats.requests.size(); ++i) {
+    page.Counter("quorate_zookeeper_requests_total",
+                 "Requests on the ZooKeeper port, by opcode.",
+                 stats.requests[i],
+                 {{"opcode", zookeeper::kRequestOpcodes[i].name}});
+  }
+  page.Gauge("quorate_zookeeper_connections",
+             "Open connections to the ZooKeeper port.", stats.connections);
+  page.Gauge("quorate_zookeeper_outstanding_requests",
+             "Unanswered requests on the ZooKeeper port.", stats.outstanding);
+  page.Counter(
+      "quorate_zookeeper_refused_connections_total",
+      "Connections to the ZooKeeper port that exceeded the limit per address.",
+      stats.refused_connections);
+  page.Counter("quorate_zookeeper_malformed_total",
+               "Malformed frames and unknown opcodes on the ZooKeeper port.",
+               stats.malformed);
+}
+
 }  // namespace
 
 std::string RenderMetrics(const MetricsInput& input) {
@@ -341,6 +361,13 @@ std::string RenderMetrics(const MetricsInput& input) {
   AddEvents(*input.events, page);
   AddTimings(*input.timings, page);
   if (input.server) AddServer(*input.server, page);
+  if (input.replica) {
+    page.Gauge(
+        "quorate_data_format",
+        "The ensemble's data format. Release 0.1.0 can read only format 1.",
+        input.replica->data_format);
+  }
+  if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
   if (input.disk_free_bytes) {
     page.Gauge("quorate_disk_free_bytes",
                "This is the free space on the file system of the data "

@@ -15,6 +15,7 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/server/event_log.h"
 #include "coord/server/replica_facts.h"
+#include "coord/zookeeper/protocol/stats.h"
 
 namespace quorate::server {
 
@@ -24,6 +25,7 @@ struct MetricsInput {
   // Nothing: it does not answer, or there is none yet.
   std::optional<ReplicaFacts> replica;
   std::optional<rpc::ServerStats> server;
+  std::optional<zookeeper::Stats> zookeeper;
   ProcessStats process;
   std::optional<uint64_t> disk_free_bytes;
 };

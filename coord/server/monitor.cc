@@ -40,10 +40,12 @@ void Monitor::SetPhase(absl::string_view phase) {
   phase_ = std::string(phase);
 }
 
-void Monitor::Attach(rpc::ReplicaHost& host, const rpc::Server& server) {
+void Monitor::Attach(rpc::ReplicaHost& host, const rpc::Server& server,
+                     zookeeper::Port* zookeeper) {
   const absl::MutexLock lock(&mutex_);
   host_ = &host;
   server_ = &server;
+  zookeeper_ = zookeeper;
 }
 
 void Monitor::Detach(absl::string_view phase) {
@@ -51,6 +53,7 @@ void Monitor::Detach(absl::string_view phase) {
   phase_ = std::string(phase);
   host_ = nullptr;
   server_ = nullptr;
+  zookeeper_ = nullptr;
 }
 
 HttpServer::Handlers Monitor::Handlers() {
@@ -69,6 +72,7 @@ HttpAnswer Monitor::Metrics() {
     if (host_ != nullptr) {
       input.replica = AskForFacts(*host_, kPatience);
       input.server = server_->stats();
+      if (zookeeper_ != nullptr) input.zookeeper = zookeeper_->stats();
     }
   }
   if (const absl::StatusOr<uint64_t> free = files_.FreeBytes(directory_);

@@ -17,6 +17,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/http_server.h"
 #include "coord/server/event_log.h"
+#include "coord/zookeeper/port.h"
 
 namespace quorate::server {
 
@@ -33,7 +34,8 @@ class Monitor {
   // Before Attach() and after Detach(): why the member is not ready.
   void SetPhase(absl::string_view phase);
   // The member runs: from now on these are asked, until Detach().
-  void Attach(rpc::ReplicaHost& host, const rpc::Server& server);
+  void Attach(rpc::ReplicaHost& host, const rpc::Server& server,
+              zookeeper::Port* zookeeper = nullptr);
   // Returns when none of them is in use any more.
   void Detach(absl::string_view phase);
 
@@ -53,6 +55,7 @@ class Monitor {
   std::string phase_ ABSL_GUARDED_BY(mutex_) = "starting";
   rpc::ReplicaHost* host_ ABSL_GUARDED_BY(mutex_) = nullptr;
   const rpc::Server* server_ ABSL_GUARDED_BY(mutex_) = nullptr;
+  zookeeper::Port* zookeeper_ ABSL_GUARDED_BY(mutex_) = nullptr;
 };
 
 }  // namespace quorate::server

@@ -34,6 +34,7 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
     facts.voters = configuration.voters().size();
     facts.learners = configuration.LearnerCount();
   }
+  facts.data_format = replica.state().format();
   facts.refusals = core.refusals();
   facts.counters = replica.counters();
   facts.serving = replica.IsServing();

@@ -5,12 +5,14 @@
 #ifndef QUORATE_COORD_SERVER_SETTINGS_H_
 #define QUORATE_COORD_SERVER_SETTINGS_H_
 
+#include <optional>
 #include <string>
 
 #include "coord/base/ids.h"
 #include "coord/replica/options.h"
 #include "coord/runtime/logger.h"
 #include "coord/storage/write_ahead_log.h"
+#include "coord/zookeeper/port.h"
 
 namespace quorate::server {
 
@@ -19,6 +21,7 @@ struct Settings {
   MemberId id;  // none: whatever the directory says
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
+  std::optional<zookeeper::PortOptions> zookeeper;
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kText;
   // Without the fresh ensemble id, which is drawn when the member starts.

@@ -4,7 +4,7 @@ exports_files(["python_test.sh"], visibility = ["//docs:__pkg__", "//tests/bench
 
 # The libraries that must be pure, with all that they depend on: every other
 # library of a pure layer is below one of these.
-PURE_LIBRARIES = ["//coord/replica"]
+PURE_LIBRARIES = ["//coord/zookeeper/protocol"]
 
 linked_objects(
     name = "pure_objects",

@@ -1,0 +1,32 @@
+// The flags of coordd that configure the ZooKeeper port.
+
+#ifndef QUORATE_COORD_SERVER_ZOOKEEPER_FLAGS_H_
+#define QUORATE_COORD_SERVER_ZOOKEEPER_FLAGS_H_
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "coord/runtime/server_flags.h"
+#include "coord/server/settings.h"
+
+namespace quorate::server {
+
+class ZooKeeperFlags {
+ public:
+  // Adds the flags. This object must outlive the parsing of `line`.
+  explicit ZooKeeperFlags(ServerFlags& line);
+
+  // Checks the values, reads the file of users, and stores the result.
+  // REQUIRES: `settings` has the member's advertised address.
+  absl::Status Finish(Settings& settings);
+
+ private:
+  std::string listen_;
+  std::string advertise_;
+  std::string sasl_users_file_;
+  zookeeper::PortOptions options_;
+};
+
+}  // namespace quorate::server
+
+#endif  // QUORATE_COORD_SERVER_ZOOKEEPER_FLAGS_H_

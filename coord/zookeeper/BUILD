@@ -1,0 +1,14 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "zookeeper",
+    deps = [
+        "//coord/base",
+        "//coord/credential",
+        "//coord/host",
+        "//coord/runtime",
+        "//coord/zookeeper/protocol",
+        "@com_github_chriskohlhoff_asio//:asio",
+        "@com_github_cyrusimap_cyrus_sasl//:sasl2",
+    ],
+)

@@ -1,0 +1,271 @@
+#include "coord/zookeeper/port.h"
+
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <asio/executor_work_guard.hpp>
+#include <asio/io_context.hpp>
+#include <asio/post.hpp>
+#include <future>
+#include <map>
+#include <set>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
+#include "coord/credential/digest.h"
+#include "coord/runtime/listener.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/process_stats.h"
+#include "coord/runtime/random_bits.h"
+#include "coord/runtime/rate_limiter.h"
+#include "coord/zookeeper/client_socket.h"
+#include "coord/zookeeper/protocol/words.h"
+
+namespace quorate::zookeeper {
+namespace {
+
+using asio::ip::tcp;
+using replica::ConnectionId;
+
+// Above this total, the clients that have the most to read are disconnected.
+constexpr size_t kMaxUnsentBytes = size_t{256} << 20;
+// How many socket events are handled before their requests go to the replica.
+constexpr int kMaxEventsInRound = 256;
+// How many turns of the replica this thread may run itself after a round.
+constexpr int kMaxReplicaTurns = 4;
+constexpr int64_t kLogPeriodUs = 1'000'000;
+
+std::string ToString(const tcp::endpoint& peer) {
+  return server::HostPort{peer.address().to_string(), peer.port()}.ToString();
+}
+
+class AsioPort final : public Port, private ClientSocket::Owner {
+ public:
+  AsioPort(const PortOptions& options, LoginOptions login,
+           std::unique_ptr<Listener> listener, rpc::ReplicaHost& host,
+           server::Logger& logger)
+      : options_(options),
+        port_(listener->port()),
+        host_(host),
+        logger_(logger),
+        listener_(std::move(listener)) {
+    context.login = std::move(login);
+    context.random_bits = &server::RandomBits;
+    idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
+    thread_ = std::thread([this] { Run(); });
+    listener_->Start([this](int socket) {
+      asio::post(io_, [this, socket] { Accept(socket); });
+    });
+  }
+
+  ~AsioPort() override { AsioPort::Shutdown(); }
+
+  int port() const override { return port_; }
+
+  std::optional<Stats> stats() override {
+    const auto answer = std::make_shared<std::promise<Stats>>();
+    std::future<Stats> stats = answer->get_future();
+    asio::post(io_, [this, answer] { answer->set_value(context.stats); });
+    if (stats.wait_for(std::chrono::seconds(2)) != std::future_status::ready)
+      return std::nullopt;
+    return stats.get();
+  }
+
+  void Deliver(std::vector<replica::Delivery> deliveries) override {
+    asio::post(io_, [this, all = std::move(deliveries)] { DeliverNow(all); });
+  }
+
+  void Shutdown() override {
+    if (!thread_.joinable()) return;
+    listener_.reset();
+    asio::post(io_, [this] {
+      while (!clients_.empty())
+        clients_.begin()->second->Abort(absl::OkStatus());
+      io_.stop();
+    });
+    thread_.join();
+  }
+
+ private:
+  void Run() {
+    const auto keep_running = asio::make_work_guard(io_);
+    while (io_.run_one() > 0) {
+      for (int i = 1; i < kMaxEventsInRound && io_.poll_one() > 0; ++i) {
+      }
+      while (!waiting_.empty() && !context.IsFull()) {
+        if (const auto client =
+                Find(waiting_.extract(waiting_.begin()).value()))
+          client->Advance();
+      }
+      PassInputsOn();
+    }
+  }
+
+  void PassInputsOn() {
+    if (context.inputs.empty()) return;
+    std::vector<rpc::ReplicaHost::Work> works;
+    works.emplace_back([inputs = std::exchange(context.inputs, {})](
+                           replica::Replica& replica) mutable {
+      for (ReplicaInput& input : inputs) input.MoveInto(replica);
+    });
+    host_.Queue(std::move(works));
+    host_.RunQueued(kMaxReplicaTurns);
+  }
+
+  void Accept(int descriptor) {
+    tcp::endpoint peer;
+    auto size = static_cast<socklen_t>(peer.capacity());
+    tcp::socket socket(io_);
+    asio::error_code error;
+    const bool is_connected = getpeername(descriptor, peer.data(), &size) == 0;
+    if (is_connected) socket.assign(peer.protocol(), descriptor, error);
+    if (!is_connected || error) {
+      close(descriptor);
+      return;
+    }
+    size_t& count = per_address_[peer.address()];
+    if (count > 0 && count == options_.max_connections_per_address) {
+      ++context.stats.refused_connections;
+      return Log(
+          peer,
+          absl::ResourceExhaustedError(absl::StrCat(
+              "this address already has ", count,
+              " connections; see --zookeeper-max-connections-per-address")));
+    }
+    ++count;
+    ++context.stats.connections;
+    const ConnectionId id = {next_id_++};
+    Owner& owner = *this;
+    clients_[id] =
+        std::make_shared<ClientSocket>(owner, id, std::move(socket), peer);
+    clients_[id]->Start();
+  }
+
+  std::shared_ptr<ClientSocket> Find(ConnectionId id) const {
+    const auto found = clients_.find(id);
+    return found == clients_.end() ? nullptr : found->second;
+  }
+
+  void DeliverNow(const std::vector<replica::Delivery>& deliveries) {
+    context.now_us = MonotonicUs();
+    std::vector<std::shared_ptr<ClientSocket>> changed;
+    for (const replica::Delivery& delivery : deliveries) {
+      if (changed.empty() || changed.back()->id() != delivery.connection) {
+        std::shared_ptr<ClientSocket> client = Find(delivery.connection);
+        if (client == nullptr) continue;
+        changed.push_back(std::move(client));
+      }
+      changed.back()->connection().Deliver(delivery.message);
+    }
+    for (const auto& client : changed) client->Advance();
+    while (unsent_bytes > kMaxUnsentBytes) {
+      const auto unsent = [](const auto& entry) {
+        return entry.second->unsent_bytes();
+      };
+      std::ranges::max_element(clients_, {}, unsent)
+          ->second->Abort(
+              absl::ResourceExhaustedError("the client reads too slowly"));
+    }
+  }
+
+  void OnPortFull(ClientSocket& client) override {
+    waiting_.insert(client.id());
+  }
+
+  void OnWord(ClientSocket& client) override {
+    host_.Post([this, id = client.id()](replica::Replica& replica) {
+      asio::post(io_, [this, id, summary = ReplicaSummary(replica)] {
+        if (const auto asker = Find(id)) {
+          const std::string& word = asker->connection().word();
+          asker->AnswerWord(AnswerWord(word, summary, Summarize(word)));
+        }
+      });
+    });
+  }
+
+  // Leaves out what is costly unless `word` needs it.
+  PortSummary Summarize(absl::string_view word) const {
+    PortSummary summary = {
+        .stats = context.stats,
+        .clients = {},
+        .port = port_,
+        .max_connections_per_address = options_.max_connections_per_address,
+        .min_session_ms = options_.min_session_ms,
+        .max_session_ms = options_.max_session_ms,
+        .uptime_ms = MonotonicMs() - started_ms_};
+    if (rlimit files = {};
+        word == "mntr" && getrlimit(RLIMIT_NOFILE, &files) == 0) {
+      summary.open_files = server::ReadProcessStats().open_files;
+      summary.max_open_files = files.rlim_cur;
+    }
+    if (word != "stat" && word != "cons") return summary;
+    for (const auto& [id, client] : clients_) {
+      const Connection& connection = client->connection();
+      summary.clients.push_back({ToString(client->peer()),
+                                 connection.outstanding(),
+                                 connection.received(), connection.sent()});
+    }
+    std::ranges::sort(summary.clients, {}, &ClientSummary::address);
+    return summary;
+  }
+
+  void OnClosed(ClientSocket& client) override {
+    Log(client.peer(), client.connection().close_reason());
+    const auto count = per_address_.find(client.peer().address());
+    if (--count->second == 0) per_address_.erase(count);
+    --context.stats.connections;
+    waiting_.erase(client.id());
+    clients_.erase(client.id());
+  }
+
+  void Log(const tcp::endpoint& peer, const absl::Status& reason) {
+    if (reason.ok()) return;
+    const std::optional<uint64_t> skipped =
+        log_limiter_.Admit(reason.raw_code(), MonotonicUs());
+    if (!skipped) return;
+    logger_.Log(server::LogLevel::kWarn, "closed a ZooKeeper connection",
+                {{"client", ToString(peer)},
+                 {"why", reason.message()},
+                 {"similar", *skipped}});
+  }
+
+  const PortOptions options_;
+  const int port_;
+  const int64_t started_ms_ = MonotonicMs();
+  rpc::ReplicaHost& host_;
+  server::Logger& logger_;
+  asio::io_context io_{1};
+
+  // Used only on `thread_`.
+  uint64_t next_id_ = kFirstConnectionId;
+  absl::flat_hash_map<ConnectionId, std::shared_ptr<ClientSocket>> clients_;
+  std::map<asio::ip::address, size_t> per_address_;
+  std::set<ConnectionId> waiting_;  // for the port to be no longer full
+  server::RateLimiter log_limiter_{kLogPeriodUs};
+
+  std::unique_ptr<Listener> listener_;
+  std::thread thread_;
+};
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<Port>> Port::Start(const PortOptions& options,
+                                                  rpc::ReplicaHost& host,
+                                                  server::Logger& logger) {
+  LoginOptions login = {&UncheckedDigestId, options.super_digest, nullptr};
+  if (!options.sasl_users.empty()) {
+    ASSIGN_OR_RETURN(login.start_sasl, MakeSaslServer(options.sasl_users));
+  }
+  ASSIGN_OR_RETURN(std::unique_ptr<Listener> listener,
+                   Listener::Open(options.address));
+  return std::make_unique<AsioPort>(options, std::move(login),
+                                    std::move(listener), host, logger);
+}
+
+}  // namespace quorate::zookeeper

@@ -1,0 +1,62 @@
+// Port: the front end that speaks ZooKeeper's client protocol.
+//
+// One thread serves all connections. It passes everything that it has read in
+// one round to the replica together, and writes once to each client that the
+// replica has answered. Thread-safe.
+
+#ifndef QUORATE_COORD_ZOOKEEPER_PORT_H_
+#define QUORATE_COORD_ZOOKEEPER_PORT_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "coord/host/host.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/logger.h"
+#include "coord/zookeeper/protocol/stats.h"
+#include "coord/zookeeper/sasl.h"
+
+namespace quorate::zookeeper {
+
+struct PortOptions {
+  server::HostPort address;
+  std::string super_digest;                   // empty: there is no super user
+  SaslUsers sasl_users;                       // empty: SASL is refused
+  uint64_t max_connections_per_address = 60;  // 0: no limit
+  // The replica's bounds, which the word "conf" reports.
+  int32_t min_session_ms = 0;
+  int32_t max_session_ms = 0;
+  // How long a client may take to send its handshake, and to read the last
+  // bytes of a connection that is closing.
+  int64_t idle_timeout_ms = 10'000;
+};
+
+class Port : public rpc::DeliverySink {
+ public:
+  // `host` and `logger` must outlive the port.
+  static absl::StatusOr<std::unique_ptr<Port>> Start(const PortOptions& options,
+                                                     rpc::ReplicaHost& host,
+                                                     server::Logger& logger);
+
+  // The ids of this port's connections differ from those of the gRPC port.
+  static constexpr uint64_t kFirstConnectionId = uint64_t{1} << 63;
+  static bool Owns(replica::ConnectionId id) {
+    return id.value >= kFirstConnectionId;
+  }
+
+  virtual int port() const = 0;
+  // Returns nullopt if the port's thread does not answer in time.
+  virtual std::optional<Stats> stats() = 0;
+
+  // Closes the port and its connections, and returns when its thread no longer
+  // uses the host. Destroy the port only after the host has stopped.
+  virtual void Shutdown() = 0;
+};
+
+}  // namespace quorate::zookeeper
+
+#endif  // QUORATE_COORD_ZOOKEEPER_PORT_H_

@@ -1,0 +1,12 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "protocol",
+    deps = [
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/replica",
+        "//coord/tree",
+        "@com_github_nemtrif_utfcpp//:utfcpp",
+    ],
+)

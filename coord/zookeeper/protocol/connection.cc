@@ -1,0 +1,254 @@
+#include "coord/zookeeper/protocol/connection.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "coord/replica/error.h"
+#include "coord/replica/writes/request_size.h"
+#include "coord/zookeeper/protocol/replies.h"
+
+namespace quorate::zookeeper {
+namespace {
+
+constexpr size_t kLengthBytes = 4;
+// No client's handshake is longer, and a stranger should not cost more.
+constexpr size_t kMaxHandshakeBytes = 1024;
+// The size of an answer is not known in advance, so only few reads may be in
+// flight. They take no more than one turn of the replica.
+constexpr size_t kMaxPendingReads = 16;
+constexpr size_t kSmallFrameBytes = 1024;
+constexpr size_t kMaxPendingBytes = size_t{4} << 20;
+
+// Each frame can add this many requests: two identities and the request itself.
+constexpr size_t kMaxRequestsPerFrame = 3;
+
+}  // namespace
+
+void ReplicaInput::MoveInto(replica::Replica& replica) {
+  if (auto* request = std::get_if<replica::ClientRequest>(&input)) {
+    replica.Submit(connection, std::move(*request));
+  } else if (const auto* hello = std::get_if<replica::Hello>(&input)) {
+    replica.Connect(connection, *hello);
+  } else {
+    replica.Disconnect(connection);
+  }
+}
+
+size_t Connection::Read(absl::string_view input) {
+  absl::string_view rest = input;
+  is_stalled_ = false;
+  while (rest.size() >= kLengthBytes) {
+    if (state_ == State::kWord || state_ >= State::kDraining)
+      return input.size();
+    const bool is_new = state_ == State::kNew;
+    const absl::string_view head = rest.substr(0, kLengthBytes);
+    if (is_new && std::all_of(head.begin(), head.end(), absl::ascii_islower)) {
+      state_ = State::kWord;
+      word_ = std::string(head);
+      continue;
+    }
+    const int32_t length = JuteReader(head).Int();
+    const size_t size = static_cast<uint32_t>(length);
+    const size_t max_size = is_new ? kMaxHandshakeBytes : kMaxFrameBytes;
+    if (size > max_size) {
+      Reject(absl::StrCat("expected a ", is_new ? "handshake" : "request",
+                          " of at most ", max_size,
+                          " bytes; found a length of ", length));
+      continue;
+    }
+    if (rest.size() < kLengthBytes + size) break;
+    is_stalled_ = !is_new && !HasCapacity(size);
+    if (is_stalled_) break;
+    ++received_;
+    ++context_.stats.received;
+    const absl::string_view frame = rest.substr(kLengthBytes, size);
+    is_new ? ReadHandshake(frame) : ReadRequest(frame);
+    rest.remove_prefix(kLengthBytes + size);
+  }
+  return input.size() - rest.size();
+}
+
+bool Connection::HasCapacity(size_t frame_bytes) const {
+  if (state_ != State::kServing) return false;
+  // A client that asks for little is served, and keeps its session, while
+  // others fill the port.
+  if (pending_.empty())
+    return frame_bytes <= kSmallFrameBytes || !context_.IsFull();
+  return !context_.IsFull() &&
+         pending_.size() + kMaxRequestsPerFrame <= max_pending_ &&
+         pending_reads_ < kMaxPendingReads && pending_bytes_ < kMaxPendingBytes;
+}
+
+void Connection::ReadHandshake(absl::string_view frame) {
+  std::optional<Handshake> handshake = DecodeHandshake(frame);
+  if (!handshake) return Reject("the handshake is incomplete");
+  has_read_only_ = handshake->has_read_only;
+  replica::Hello& hello = handshake->hello;
+  if (hello.session.IsNone()) {
+    hello.password.clear();
+    while (hello.password.size() < replica::kPasswordBytes) {
+      JuteWriter(hello.password)
+          .Long(static_cast<int64_t>(context_.random_bits()));
+    }
+  } else if (hello.password.size() != replica::kPasswordBytes) {
+    return AnswerExpired();
+  }
+  password_ = hello.password;
+  hello.identities = login_.identities();
+  identities_submitted_ = hello.identities.size();
+  context_.inputs.push_back({id_, std::move(hello)});
+  state_ = State::kOpening;
+}
+
+void Connection::ReadRequest(absl::string_view frame) {
+  JuteReader in(frame);
+  ReplyForm form = {.xid = in.Int(), .opcode = static_cast<Opcode>(in.Int())};
+  if (!in.ok()) return Reject("a request has no header");
+  RequestBody body = Decode(in, form);
+  if (!in.ok()) {
+    ++context_.stats.malformed;
+    form.error = static_cast<int32_t>(tree::ErrorCode::kMarshallingError);
+    body = replica::Ping();
+  }
+  const std::vector<tree::Identity>& identities = login_.identities();
+  while (identities_submitted_ < identities.size()) {
+    Submit(std::nullopt,
+           replica::AddIdentity{identities[identities_submitted_++]});
+  }
+  Submit(std::move(form), std::move(body));
+}
+
+RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
+  const auto* known =
+      std::ranges::find(kRequestOpcodes, form.opcode, &NamedOpcode::opcode);
+  if (known == std::end(kRequestOpcodes)) {
+    ++context_.stats.malformed;
+    form.error = static_cast<int32_t>(tree::ErrorCode::kUnimplemented);
+    Drain(absl::InvalidArgumentError(
+        absl::StrCat("unknown opcode ", static_cast<int32_t>(form.opcode))));
+    return replica::Ping();
+  }
+  ++context_.stats.requests[known - std::begin(kRequestOpcodes)];
+  absl::Status login;
+  if (form.opcode == Opcode::kAuth) login = login_.Auth(in);
+  if (form.opcode == Opcode::kSasl) login = login_.Sasl(in, form);
+  if (form.opcode == Opcode::kWhoAmI) login_.WhoAmI(form);
+  if (form.opcode == Opcode::kReconfig) login_.Reconfig(in, form);
+  if (!login.ok()) form.error = kAuthFailed;
+  if (!login.ok() || form.opcode == Opcode::kCloseSession) Drain(login);
+  return DecodeRequest(in, form);
+}
+
+void Connection::Submit(std::optional<ReplyForm> form, RequestBody body) {
+  const bool is_read = std::holds_alternative<replica::ReadRequest>(body);
+  replica::ClientRequest request = {.body = std::move(body)};
+  const size_t bytes =
+      replica::SizeOf(request) + (form ? form->body.size() : 0);
+  context_.inputs.push_back({id_, std::move(request)});
+  pending_.push_back({std::move(form), bytes, is_read, context_.now_us});
+  pending_reads_ += is_read ? 1 : 0;
+  pending_bytes_ += bytes;
+  ++context_.stats.outstanding;
+  context_.stats.outstanding_bytes += bytes;
+}
+
+void Connection::PopPending() {
+  const Pending& pending = pending_.front();
+  pending_reads_ -= pending.is_read ? 1 : 0;
+  pending_bytes_ -= pending.bytes;
+  --context_.stats.outstanding;
+  context_.stats.outstanding_bytes -= pending.bytes;
+  pending_.pop_front();
+}
+
+void Connection::Deliver(const replica::ServerMessage& message) {
+  if (state_ == State::kClosed) return;
+  if (const auto* reply = std::get_if<replica::Reply>(&message)) {
+    OnReply(*reply);
+  } else if (const auto* event = std::get_if<replica::WatchEvent>(&message)) {
+    // After a reconnect, clients compare their watches or read everything
+    // again.
+    if (event->gap) return Close(absl::DataLossError("watch events were lost"));
+    EncodeEvent(*event, output_);
+    CountSent();
+  } else if (const auto* welcome = std::get_if<replica::Welcome>(&message)) {
+    state_ = State::kServing;
+    last_zxid_ = welcome->zxid;
+    max_pending_ = welcome->max_outstanding;
+    EncodeHandshakeReply(welcome->timeout_ms, welcome->session, password_,
+                         has_read_only_, output_);
+    CountSent();
+  } else if (const auto* goodbye = std::get_if<replica::Goodbye>(&message)) {
+    OnGoodbye(goodbye->status);
+  }
+}
+
+void Connection::OnReply(const replica::Reply& reply) {
+  if (reply.not_taken) return Close(reply.status);
+  const Pending& pending = pending_.front();
+  if (!pending.form) return PopPending();
+  last_zxid_ = std::max(last_zxid_, reply.zxid);
+  EncodeReply(*pending.form, last_zxid_, reply, output_);
+  CountSent();
+  Stats& stats = context_.stats;
+  const int64_t latency_us = context_.now_us - pending.received_us;
+  stats.min_latency_us = stats.replies++ == 0
+                             ? latency_us
+                             : std::min(stats.min_latency_us, latency_us);
+  stats.max_latency_us = std::max(stats.max_latency_us, latency_us);
+  stats.total_latency_us += latency_us;
+  PopPending();
+  if (state_ == State::kDraining && pending_.empty()) Close(absl::OkStatus());
+}
+
+// "Expired" is final for a client. After any other failure it must try the next
+// member, which it does when it gets no answer.
+void Connection::OnGoodbye(const absl::Status& status) {
+  const tree::ErrorCode code = tree::ErrorCodeOf(status);
+  const bool is_expired =
+      code == tree::ErrorCode::kSessionExpired ||
+      replica::ErrorKindOf(status) == replica::ErrorKind::kWrongPassword;
+  if (state_ == State::kOpening && is_expired) return AnswerExpired();
+  Close(code == tree::ErrorCode::kSessionMoved ? absl::OkStatus() : status);
+}
+
+void Connection::AnswerExpired() {
+  EncodeHandshakeReply(0, {}, std::string(replica::kPasswordBytes, '\0'),
+                       has_read_only_, output_);
+  CountSent();
+  Close(absl::OkStatus());
+}
+
+void Connection::EndOfInput() {
+  if (state_ == State::kWord) return;
+  pending_.empty() ? Close(absl::OkStatus()) : Drain(absl::OkStatus());
+}
+
+void Connection::Reject(absl::string_view reason) {
+  ++context_.stats.malformed;
+  Close(absl::InvalidArgumentError(reason));
+}
+
+void Connection::Drain(const absl::Status& reason) {
+  state_ = State::kDraining;
+  close_reason_.Update(reason);
+}
+
+void Connection::Close(const absl::Status& reason) {
+  if (state_ == State::kClosed) return;
+  if (state_ >= State::kOpening) context_.inputs.push_back({id_, {}});
+  while (!pending_.empty()) PopPending();
+  state_ = State::kClosed;
+  is_stalled_ = false;
+  close_reason_.Update(reason);
+}
+
+void Connection::CountSent() {
+  ++sent_;
+  ++context_.stats.sent;
+}
+
+}  // namespace quorate::zookeeper

@@ -1,0 +1,148 @@
+// Connection: one client of the ZooKeeper port, without its socket.
+//
+// Bytes from the client become inputs of the replica, and the replica's
+// messages become bytes for the client. Every request is passed to the replica,
+// which answers in order, so one queue pairs requests with replies.
+//
+// The protocol cannot ask a client to retry. A connection therefore stops
+// reading before the replica would refuse anything, and closes if it refuses
+// nevertheless. Not thread-safe.
+
+#ifndef QUORATE_COORD_ZOOKEEPER_PROTOCOL_CONNECTION_H_
+#define QUORATE_COORD_ZOOKEEPER_PROTOCOL_CONNECTION_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/string_view.h"
+#include "coord/replica/client_message.h"
+#include "coord/replica/replica.h"
+#include "coord/zookeeper/protocol/login.h"
+#include "coord/zookeeper/protocol/requests.h"
+#include "coord/zookeeper/protocol/stats.h"
+
+namespace quorate::zookeeper {
+
+struct ReplicaInput {
+  struct Disconnect {};
+
+  replica::ConnectionId connection;
+  std::variant<Disconnect, replica::Hello, replica::ClientRequest> input;
+
+  void MoveInto(replica::Replica& replica);
+};
+
+// What the connections of one port share.
+struct ConnectionContext {
+  // The port is full while all unanswered requests together take more memory.
+  static constexpr size_t kMaxOutstandingBytes = size_t{64} << 20;
+
+  bool IsFull() const {
+    return stats.outstanding_bytes >= kMaxOutstandingBytes;
+  }
+
+  LoginOptions login;
+  std::function<uint64_t()> random_bits;  // for session passwords
+  int64_t now_us = 0;
+  std::vector<ReplicaInput> inputs;  // for the port to pass on, in order
+  Stats stats;
+};
+
+class Connection {
+ public:
+  enum class State : uint8_t {
+    kNew,
+    kWord,     // the client has sent word() instead of a handshake
+    kOpening,  // waits for the session
+    kServing,
+    kDraining,  // reads no further request, and closes after the last reply
+    kClosed,    // only output() remains to be sent
+  };
+
+  // `context` must outlive the connection.
+  Connection(replica::ConnectionId id, const std::string& ip,
+             ConnectionContext& context)
+      : id_(id), context_(context), login_(context.login, ip) {}
+  ~Connection() { Close(absl::OkStatus()); }
+
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // Processes the whole frames at the start of `input` for as long as there is
+  // capacity, and returns how many bytes it has used.
+  size_t Read(absl::string_view input);
+  // Whether the last Read() has left a whole frame for lack of capacity.
+  bool is_stalled() const { return is_stalled_; }
+  // The client has closed its side. Requests that were read are still executed.
+  void EndOfInput();
+
+  void Deliver(const replica::ServerMessage& message);
+  // `reason` is OK if there is nothing to report to an operator.
+  void Close(const absl::Status& reason);
+
+  // The caller takes what it sends out of this string.
+  std::string& output() { return output_; }
+
+  State state() const { return state_; }
+  const absl::Status& close_reason() const { return close_reason_; }
+  const std::string& word() const { return word_; }
+  size_t outstanding() const { return pending_.size(); }
+  uint64_t received() const { return received_; }
+  uint64_t sent() const { return sent_; }
+
+ private:
+  struct Pending {
+    // Absent if the client expects no reply: for an added identity.
+    std::optional<ReplyForm> form;
+    size_t bytes = 0;
+    bool is_read = false;
+    int64_t received_us = 0;
+  };
+
+  bool HasCapacity(size_t frame_bytes) const;
+  void ReadHandshake(absl::string_view frame);
+  void ReadRequest(absl::string_view frame);
+  RequestBody Decode(JuteReader& in, ReplyForm& form);
+  void Submit(std::optional<ReplyForm> form, RequestBody body);
+  void OnReply(const replica::Reply& reply);
+  void OnGoodbye(const absl::Status& status);
+  void AnswerExpired();
+  void Reject(absl::string_view reason);
+  void Drain(const absl::Status& reason);
+  void PopPending();
+  void CountSent();
+
+  const replica::ConnectionId id_;
+  ConnectionContext& context_;
+  Login login_;
+  size_t identities_submitted_ = 0;
+
+  State state_ = State::kNew;
+  bool is_stalled_ = false;
+  bool has_read_only_ = false;
+  std::string password_;
+  std::string word_;
+  absl::Status close_reason_;
+
+  std::deque<Pending> pending_;
+  size_t max_pending_ = 0;
+  size_t pending_reads_ = 0;
+  size_t pending_bytes_ = 0;
+
+  // For replies that have no zxid, because some clients would keep a zero.
+  consensus::Zxid last_zxid_;
+  std::string output_;
+  uint64_t received_ = 0;
+  uint64_t sent_ = 0;
+};
+
+}  // namespace quorate::zookeeper
+
+#endif  // QUORATE_COORD_ZOOKEEPER_PROTOCOL_CONNECTION_H_

@@ -1,0 +1,86 @@
+#include "coord/zookeeper/protocol/login.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
+#include "coord/tree/error.h"
+
+namespace quorate::zookeeper {
+namespace {
+
+// Below the replica's limit, so that it accepts all of them.
+constexpr size_t kMaxIdentities = 60;
+
+}  // namespace
+
+absl::Status Login::Auth(JuteReader& in) {
+  in.Int();  // an unused type
+  const absl::string_view scheme = in.String();
+  const absl::string_view secret = in.String();
+  if (!in.ok() || scheme == "ip") return absl::OkStatus();
+  if (scheme != "digest") {
+    return absl::UnauthenticatedError(
+        "expected the authentication scheme digest or ip");
+  }
+  ASSIGN_OR_RETURN(std::string id, options_.digest(secret));
+  if (id == options_.super_digest) RETURN_IF_ERROR(Add({"super", ""}));
+  return Add({"digest", std::move(id)});
+}
+
+absl::Status Login::Sasl(JuteReader& in, ReplyForm& form) {
+  const absl::string_view token = in.String();
+  if (!options_.start_sasl) {
+    return absl::UnauthenticatedError(
+        "the client uses SASL, but this member has no --zookeeper-sasl-users");
+  }
+  if (sasl_ == nullptr) sasl_ = options_.start_sasl();
+  ASSIGN_OR_RETURN(const SaslExchange::Challenge challenge, sasl_->Step(token));
+  JuteWriter(form.body).String(challenge.token);
+  if (!challenge.user) return absl::OkStatus();
+  sasl_.reset();
+  return Add({"sasl", *challenge.user});
+}
+
+void Login::WhoAmI(ReplyForm& form) const {
+  JuteWriter out(form.body);
+  out.Count(identities_.size());
+  for (const auto& [scheme, id] : identities_) {
+    out.String(scheme);
+    out.String(scheme == "digest" ? id.substr(0, id.find(':')) : id);
+  }
+}
+
+void Login::Reconfig(JuteReader& in, ReplyForm& form) const {
+  const absl::string_view joining = in.String();
+  form.error = kReconfigDisabled;
+  if (!joining.empty() && !absl::StrContains(joining, '=')) {
+    form.error = static_cast<int32_t>(tree::ErrorCode::kBadArguments);
+  } else if (!Has({"super", ""})) {
+    form.error = static_cast<int32_t>(tree::ErrorCode::kNoAuth);
+  }
+}
+
+bool Login::Has(const tree::Identity& identity) const {
+  return std::find(identities_.begin(), identities_.end(), identity) !=
+         identities_.end();
+}
+
+absl::Status Login::Add(tree::Identity identity) {
+  if (Has(identity)) return absl::OkStatus();
+  if (identity.id.size() > tree::kMaxAclIdBytes || !IsText(identity.id)) {
+    return absl::UnauthenticatedError(
+        absl::StrCat("expected an identity of at most ", tree::kMaxAclIdBytes,
+                     " bytes of UTF-8"));
+  }
+  if (identities_.size() == kMaxIdentities) {
+    return absl::UnauthenticatedError(absl::StrCat(
+        "a connection may have at most ", kMaxIdentities, " identities"));
+  }
+  identities_.push_back(std::move(identity));
+  return absl::OkStatus();
+}
+
+}  // namespace quorate::zookeeper

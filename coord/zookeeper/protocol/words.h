@@ -1,0 +1,61 @@
+// ZooKeeper's four-letter words: commands that monitoring tools send instead of
+// a handshake, and that are answered with text.
+
+#ifndef QUORATE_COORD_ZOOKEEPER_PROTOCOL_WORDS_H_
+#define QUORATE_COORD_ZOOKEEPER_PROTOCOL_WORDS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/strings/string_view.h"
+#include "coord/replica/replica.h"
+#include "coord/zookeeper/protocol/stats.h"
+
+namespace quorate::zookeeper {
+
+// What the words report about the replica. Copied on the replica's thread.
+struct ReplicaSummary {
+  explicit ReplicaSummary(const replica::Replica& replica);
+
+  MemberId id;
+  std::string mode;  // "leader", "follower", "observer"; empty if not serving
+  consensus::Zxid zxid;
+  replica::Counters counters;
+  size_t ephemerals = 0;
+  uint64_t data_bytes = 0;
+  std::string config;  // the data of /zookeeper/config
+  // On the leader: the other members that are in contact, and those of them
+  // that receive its log.
+  size_t learners = 0;
+  size_t synced_followers = 0;
+  size_t synced_observers = 0;
+};
+
+struct ClientSummary {
+  std::string address;
+  size_t outstanding = 0;
+  uint64_t received = 0;
+  uint64_t sent = 0;
+};
+
+// What the words report about the port and the process.
+struct PortSummary {
+  Stats stats;
+  std::vector<ClientSummary> clients;
+  int port = 0;
+  size_t max_connections_per_address = 0;
+  int32_t min_session_ms = 0;
+  int32_t max_session_ms = 0;
+  int64_t uptime_ms = 0;
+  uint64_t open_files = 0;
+  uint64_t max_open_files = 0;
+};
+
+std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
+                       const PortSummary& port);
+
+}  // namespace quorate::zookeeper
+
+#endif  // QUORATE_COORD_ZOOKEEPER_PROTOCOL_WORDS_H_
