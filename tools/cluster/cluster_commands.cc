@@ -188,7 +188,8 @@ Json StatusJson(const ClusterMember& member, const Seen& seen) {
                {"address", member.address},
                {"metrics", member.metrics},
                {"answers", seen.status.ok()},
-               {"retired", member.retired}};
+               {"retired", member.retired},
+               {"zookeeper", member.ZooKeeperAddress()}};
   if (seen.status.ok()) {
     json["role"] = seen.status->role();
     json["serving"] = seen.status->serving();
@@ -215,16 +216,17 @@ Json StatusJson(const ClusterBroker& broker, const SeenBroker& seen) {
 void PrintStatus(const Console& console, const ClusterFile& cluster,
                  const std::vector<Seen>& seen,
                  const std::vector<SeenBroker>& brokers) {
-  Table table({"MEMBER", "PROCESS", "PID", "ROLE", "ADDRESS", "METRICS"});
+  Table table(
+      {"MEMBER", "PROCESS", "PID", "ROLE", "ADDRESS", "METRICS", "ZOOKEEPER"});
   std::vector<uint64_t> retired;
-  const auto add = [&table](const std::string& name, ProcessState state,
-                            int pid, const std::string& role,
-                            const std::string& address,
-                            const std::string& metrics) {
-    const bool gone = state == ProcessState::kGone;
-    table.Add({name, NameOf(state), gone ? "" : absl::StrCat(pid), role,
-               address, metrics});
-  };
+  const auto add =
+      [&table](const std::string& name, ProcessState state, int pid,
+               const std::string& role, const std::string& address,
+               const std::string& metrics, const std::string& zookeeper) {
+        const bool gone = state == ProcessState::kGone;
+        table.Add({name, NameOf(state), gone ? "" : absl::StrCat(pid), role,
+                   address, metrics, zookeeper});
+      };
   for (size_t i = 0; i < seen.size(); ++i) {
     const ClusterMember& member = cluster.members[i];
     if (member.retired) {
@@ -232,7 +234,8 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
       continue;
     }
     add(absl::StrCat(member.id), seen[i].state, member.process.pid,
-        RoleText(seen[i]), member.address, member.metrics);
+        RoleText(seen[i]), member.address, member.metrics,
+        member.ZooKeeperAddress());
     if (seen[i].state != ProcessState::kRunning || !seen[i].status.ok()) {
       table.PaintLast(Colour::kYellow);
     } else if (seen[i].status->role() == "leader") {
@@ -243,7 +246,7 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
     const ClusterBroker& broker = cluster.brokers[i];
     const std::string role = RoleText(brokers[i], broker.id);
     add(BrokerName(broker.id), brokers[i].state, broker.process.pid, role,
-        broker.address, broker.metrics);
+        broker.address, broker.metrics, "");
     if (brokers[i].state != ProcessState::kRunning || !brokers[i].image.ok()) {
       table.PaintLast(Colour::kYellow);
     } else if (brokers[i].image->controller.broker_id == broker.id) {
@@ -305,6 +308,20 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
   }
   const std::string split = DescribeSplit(context.directory, cluster);
   return split.empty() ? absl::OkStatus() : LocalError(split);
+}
+
+absl::Status RunConnectString(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  const std::string hosts = cluster.ConnectString();
+  if (hosts.empty()) {
+    return LocalError(absl::StrCat(
+        "no member has a ZooKeeper port, because an earlier release started "
+        "them; restart them with the current coordd: quorate cluster "
+        "rolling-restart --dir ",
+        context.directory));
+  }
+  context.console.Print({{"connect_string", hosts}}, hosts);
+  return absl::OkStatus();
 }
 
 absl::Status RunDown(const ClusterContext& context) {
@@ -414,11 +431,14 @@ absl::Status RunAdd(const ClusterContext& context) {
   RETURN_IF_ERROR(
       StartMember(context.console, cluster, id, WaitFor::kAdmitted));
   const std::string& address = cluster.file().members.back().address;
-  context.console.Print({{"member", id}, {"address", address}},
-                        absl::StrCat("member ", id, " runs at ", address,
-                                     " and was admitted as a learner; to "
-                                     "promote it: quorate member promote ",
-                                     id, " --retry-for 1m"));
+  const std::string zookeeper =
+      cluster.file().members.back().ZooKeeperAddress();
+  context.console.Print(
+      {{"member", id}, {"address", address}, {"zookeeper", zookeeper}},
+      absl::StrCat("member ", id, " runs at ", address,
+                   " and was admitted as a learner; to "
+                   "promote it: quorate member promote ",
+                   id, " --retry-for 1m"));
   return absl::OkStatus();
 }
 

@@ -16,6 +16,8 @@
 namespace quorate::tools {
 
 absl::Status RunClusterStatus(const ClusterContext& context);
+// Prints the members' ZooKeeper ports. Local: no member has one.
+absl::Status RunConnectString(const ClusterContext& context);
 absl::Status RunDown(const ClusterContext& context);
 
 // `word`: as FindNode().

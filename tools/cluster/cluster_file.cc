@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
@@ -48,6 +49,8 @@ Json MemberJson(const ClusterMember& member) {
                {"joins", member.joins}};
   SetProcess(member.process, json);
   json["retired"] = member.retired;
+  json["zookeeper"] = member.zookeeper;
+  json["zookeeper_open"] = member.zookeeper_open;
   return json;
 }
 
@@ -71,13 +74,19 @@ ClusterBroker BrokerOf(const Json& json) {
 
 // Throws Json::Error if something is missing or of another type.
 ClusterMember MemberOf(const Json& json) {
-  return {.id = json.at("id").get<uint64_t>(),
-          .address = json.at("address").get<std::string>(),
-          .metrics = json.at("metrics").get<std::string>(),
-          .joins = json.at("joins").get<bool>(),
-          .process = ProcessOf(json),
-          // Files of earlier releases know nothing of it.
-          .retired = json.contains("retired") && json["retired"].get<bool>()};
+  ClusterMember member = {
+      .id = json.at("id").get<uint64_t>(),
+      .address = json.at("address").get<std::string>(),
+      .metrics = json.at("metrics").get<std::string>(),
+      .joins = json.at("joins").get<bool>(),
+      .process = ProcessOf(json),
+      // Files of earlier releases know nothing of it.
+      .retired = json.contains("retired") && json["retired"].get<bool>()};
+  if (json.contains("zookeeper")) {
+    member.zookeeper = json.at("zookeeper").get<std::string>();
+    member.zookeeper_open = json.at("zookeeper_open").get<bool>();
+  }
+  return member;
 }
 
 // Adds the brokers of `json` to `cluster`. Throws as MemberOf().
@@ -181,6 +190,14 @@ std::vector<std::string> ClusterFile::BrokerAddresses() const {
   std::vector<std::string> result;
   for (const ClusterBroker& one : brokers) result.push_back(one.address);
   return result;
+}
+
+std::string ClusterFile::ConnectString() const {
+  std::vector<std::string> addresses;
+  for (const ClusterMember* one : Present()) {
+    if (one->zookeeper_open) addresses.push_back(one->zookeeper);
+  }
+  return absl::StrJoin(addresses, ",");
 }
 
 std::string ClusterFilePath(absl::string_view directory) {

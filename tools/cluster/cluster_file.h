@@ -4,7 +4,8 @@
 //    "founded": true,
 //    "members": [{"id": 1, "address": "127.0.0.1:20001", "metrics":
 //    "127.0.0.1:20002", "joins": false, "pid": 4711, "start_ticks": 123,
-//    "boot_id": "...", "executable": "...", "retired": false}],
+//    "boot_id": "...", "executable": "...", "retired": false,
+//    "zookeeper": "127.0.0.1:20005", "zookeeper_open": true}],
 //    "brokerd": "/usr/bin/brokerd", "broker_flags": [],
 //    "brokers": [{"broker": 1, "address": "127.0.0.1:20003", "metrics":
 //    "127.0.0.1:20004", "formatted": true, "pid": 4712, ...}]}
@@ -38,6 +39,16 @@ struct ClusterMember {
   Process process = {};      // the last one that was started
   // Belongs no more, and does not run: it is never started again.
   bool retired = false;
+  // The address for ZooKeeper clients; empty if an earlier release wrote the
+  // file and the member has not been started since.
+  std::string zookeeper = {};
+  // False if the member was last started with a coordd that lacks this port.
+  bool zookeeper_open = false;
+
+  // Returns `zookeeper` if the member opens that port, otherwise "".
+  std::string ZooKeeperAddress() const {
+    return zookeeper_open ? zookeeper : "";
+  }
 
   bool operator==(const ClusterMember&) const = default;
 };
@@ -70,6 +81,8 @@ struct ClusterFile {
   // The addresses of the members that are not retired, and of the brokers.
   std::vector<std::string> MemberAddresses() const;
   std::vector<std::string> BrokerAddresses() const;
+  // The members' open ZooKeeper ports as "HOST:PORT,..."; empty if none is.
+  std::string ConnectString() const;
 
   bool operator==(const ClusterFile&) const = default;
 };

@@ -21,6 +21,8 @@ ClusterFile Example() {
   member.id = 3;
   member.address = "127.0.0.1:7001";
   member.metrics = "127.0.0.1:7002";
+  member.zookeeper = "127.0.0.1:7004";
+  member.zookeeper_open = true;
   member.joins = true;
   member.process = {
       .pid = 4711, .start_ticks = 1234567890123, .boot_id = "boot"};
@@ -57,6 +59,13 @@ TEST(ClusterFileTest, AFileFromBeforeAnyoneWasRetiredIsRead) {
   const absl::StatusOr<ClusterFile> parsed = ParseCluster(text, "f");
   ASSERT_TRUE(parsed.ok()) << parsed.status();
   EXPECT_EQ(parsed->Present().size(), 2u);
+}
+
+TEST(ClusterFileTest, ConnectStringHasOnlyOpenPortsOfPresentMembers) {
+  ClusterFile cluster = Example();
+  EXPECT_EQ(cluster.ConnectString(), "127.0.0.1:7004");
+  cluster.members[1].zookeeper_open = false;
+  EXPECT_EQ(cluster.ConnectString(), "");
 }
 
 ClusterFile ExampleWithBrokers() {

@@ -198,9 +198,10 @@ void Print(const Console& console, const LocalCluster& cluster) {
             {"log", log}};
   };
   for (const ClusterMember* member : file.Present()) {
-    json["members"].push_back(
-        add("id", absl::StrCat(member->id), *member,
-            MemberLogPath(cluster.directory(), member->id)));
+    Json row = add("id", absl::StrCat(member->id), *member,
+                   MemberLogPath(cluster.directory(), member->id));
+    row["zookeeper"] = member->ZooKeeperAddress();
+    json["members"].push_back(std::move(row));
   }
   for (const ClusterBroker& broker : file.brokers) {
     json["brokers"].push_back(
@@ -209,7 +210,11 @@ void Print(const Console& console, const LocalCluster& cluster) {
   }
   if (console.json) return console.Print(json);
   table.Print(console);
-  console.out << "\nserving at " << absl::StrJoin(file.MemberAddresses(), ",")
+  console.out << "\n";
+  if (const std::string hosts = file.ConnectString(); !hosts.empty()) {
+    console.out << "ZooKeeper clients connect to " << hosts << "\n";
+  }
+  console.out << "serving at " << absl::StrJoin(file.MemberAddresses(), ",")
               << std::endl;
   if (file.brokers.empty()) return;
   console.out << "brokers at " << absl::StrJoin(file.BrokerAddresses(), ",")

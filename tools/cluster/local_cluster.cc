@@ -47,6 +47,11 @@ constexpr char kLockName[] = "cluster.lock";
 constexpr absl::Duration kStopPatience = absl::Seconds(10);
 // A removed member is told by the others, and ends.
 constexpr absl::Duration kRetirePatience = absl::Seconds(3);
+constexpr absl::Duration kHelpTimeout = absl::Seconds(5);
+constexpr size_t kMaxHelpBytes = 1 << 20;
+constexpr char kZooKeeperListenFlag[] = "--zookeeper-listen";
+constexpr char kConnectionLimitFlag[] =
+    "--zookeeper-max-connections-per-address";
 
 std::string LockPath(const std::string& directory) {
   return absl::StrCat(directory, "/", kLockName);
@@ -95,6 +100,21 @@ absl::Status CheckStopped(const ClusterNode& node, const Process& process) {
   if (StateOf(process) == ProcessState::kGone) return absl::OkStatus();
   return LocalError(absl::StrCat(
       NameOf(node), " is already running, as process ", process.pid));
+}
+
+// False if the help of `coordd` shows a release without a ZooKeeper port. A
+// program that prints no help is taken for a current one; its start will show
+// what is wrong with it.
+bool SpeaksZooKeeper(const std::string& coordd, const std::string& help_path) {
+  ChildProcess::Run(
+      {.executable = coordd, .arguments = {"--help"}, .log_path = help_path},
+      kHelpTimeout)
+      .IgnoreError();
+  const std::string help = ReadFile(help_path, kMaxHelpBytes).value_or("");
+  std::error_code ignored;
+  fs::remove(help_path, ignored);
+  return !absl::StrContains(help, "--founders") ||
+         absl::StrContains(help, kZooKeeperListenFlag);
 }
 
 ClusterNode BrokerNode(int32_t id) {
@@ -156,7 +176,8 @@ bool LocalCluster::IsGiven(const std::string& address) const {
   return std::any_of(file_.members.begin(), file_.members.end(),
                      [&](const ClusterMember& member) {
                        return member.address == address ||
-                              member.metrics == address;
+                              member.metrics == address ||
+                              member.zookeeper == address;
                      }) ||
          std::any_of(file_.brokers.begin(), file_.brokers.end(),
                      [&](const ClusterBroker& broker) {
@@ -174,6 +195,11 @@ absl::Status LocalCluster::ChoosePorts(uint16_t base_port,
       ASSIGN_OR_RETURN((metrics ? member->metrics : member->address),
                        ChooseAddress(base_port == 0 ? 0 : next++));
     }
+  }
+  // The ZooKeeper ports follow. Earlier releases did not need these, so one
+  // that is taken is no error: that member gets any free port when it starts.
+  for (ClusterMember* member : members) {
+    member->zookeeper = ChooseAddress(base_port == 0 ? 0 : next++).value_or("");
   }
   return absl::OkStatus();
 }
@@ -200,6 +226,16 @@ std::vector<std::string> LocalCluster::ArgumentsOf(
   } else if (!member.joins) {
     arguments.insert(arguments.end(),
                      {"--founders", absl::StrJoin(founders, ",")});
+  }
+  if (member.zookeeper_open) {
+    arguments.insert(arguments.end(), {kZooKeeperListenFlag, member.zookeeper});
+    const auto sets_limit = [](const std::string& flag) {
+      return absl::StartsWith(flag, kConnectionLimitFlag);
+    };
+    // All local clients share one address.
+    if (std::none_of(file_.flags.begin(), file_.flags.end(), sets_limit)) {
+      arguments.insert(arguments.end(), {kConnectionLimitFlag, "0"});
+    }
   }
   for (const std::string& flag : file_.flags) {
     // Founders alone give limits; who joins gets those of the ensemble.
@@ -258,9 +294,25 @@ absl::Status LocalCluster::Launch(const ClusterNode& node,
       .status();
 }
 
+absl::Status LocalCluster::PrepareZooKeeperPort(ClusterMember& member) {
+  if (!speaks_zookeeper_.contains(file_.coordd)) {
+    const std::string home = MemberDirectory(directory_, member.id);
+    RETURN_IF_ERROR(MakeDirectory(home));
+    speaks_zookeeper_[file_.coordd] =
+        SpeaksZooKeeper(file_.coordd, absl::StrCat(home, "/help"));
+  }
+  if (member.zookeeper.empty()) {
+    ASSIGN_OR_RETURN(member.zookeeper, ChooseAddress());
+  }
+  member.zookeeper_open = speaks_zookeeper_[file_.coordd];
+  return absl::OkStatus();
+}
+
 absl::Status LocalCluster::Start(uint64_t id) {
-  ASSIGN_OR_RETURN(const ClusterMember* member, FindMember(id));
+  ASSIGN_OR_RETURN(ClusterMember * member, FindMember(id));
   RETURN_IF_ERROR(CheckStopped({.id = id}, member->process));
+  RETURN_IF_ERROR(PrepareZooKeeperPort(*member));
+  ports_.erase(member->zookeeper);
   ports_.erase(member->address);
   ports_.erase(member->metrics);
   return Launch({.id = id}, ArgumentsOf(*member));

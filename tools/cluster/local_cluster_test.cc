@@ -47,9 +47,10 @@ class LocalClusterTest : public testing::Test {
   }
 
   // The members' program: it stands still at once.
-  void SetSleeper() {
-    const std::string program = absl::StrCat(directory_, "/program");
-    std::ofstream(program) << "#!/bin/sh\nkill -STOP $$\n";
+  void SetSleeper(const std::string& help = "--founders") {
+    const std::string program = absl::StrCat(directory_, "/program", help);
+    std::ofstream(program) << "#!/bin/sh\n[ $1 = --help ] && exec echo " << help
+                           << "\nkill -STOP $$\n";
     std::filesystem::permissions(program, std::filesystem::perms::owner_all);
     const absl::Status set = cluster_->SetCoordd(program);
     ASSERT_TRUE(set.ok()) << set;
@@ -149,6 +150,29 @@ TEST_F(LocalClusterTest, StopsThoughTheDiskIsFull) {
   EXPECT_TRUE(killed.ok()) << killed;
   const absl::Status stopped = cluster_->Stop({2});
   EXPECT_TRUE(stopped.ok()) << stopped;
+}
+
+TEST_F(LocalClusterTest, AnUpgradeOpensAZooKeeperPortThatThenStays) {
+  // The file as release 5f01520 wrote it.
+  cluster_.reset();
+  std::ofstream(ClusterFilePath(directory_)) << R"({"format": 1, "coordd": "",
+      "flags": [], "founded": true, "members": [{"id": 3, "joins": false,
+      "address": "127.0.0.1:7001", "metrics": "127.0.0.1:7002", "pid": 0,
+      "start_ticks": 0, "boot_id": "", "retired": false}]})";
+  const auto restart = [this](const std::string& help) {
+    cluster_.reset();
+    cluster_ =
+        std::make_unique<LocalCluster>(LocalCluster::Open(directory_).value());
+    SetSleeper(help);
+    EXPECT_TRUE(cluster_->Start(3).ok());
+    EXPECT_TRUE(KillProcess(cluster_->ProcessOf({.id = 3}).value()).ok());
+    return LoadCluster(directory_).value().ConnectString();
+  };
+  EXPECT_EQ(restart("--founders"), "");
+  const std::string address = restart("--founders,--zookeeper-listen");
+  EXPECT_THAT(address, HasSubstr("127.0.0.1:"));
+  EXPECT_EQ(restart("--founders"), "");
+  EXPECT_EQ(restart("--founders,--zookeeper-listen"), address);
 }
 
 TEST_F(LocalClusterTest, AnAttemptThatWasKilledIsNotInTheWay) {

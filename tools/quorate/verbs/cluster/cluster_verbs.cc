@@ -41,9 +41,9 @@ void AddUp(Verb& group, Context& context) {
                "with its data")
       .Option("--members", Number{&options->members, 1, 7}, "N",
               "number of founding members: 1, 3, 5 or 7 (default 3)")
-      .Option(
-          "--base-port", Number{&options->base_port, 1, 65500}, "P",
-          "first port to use; each member needs two (default: any free ports)")
+      .Option("--base-port", Number{&options->base_port, 1, 65500}, "P",
+              "first port to use; each member takes three (default: any free "
+              "ports)")
       .Option("--coordd", &options->coordd, "PATH",
               "the coordd program (default: QUORATE_COORDD, or coordd beside "
               "quorate)")
@@ -225,6 +225,11 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
   group.AddVerb("status", "print the members, the brokers and their processes")
       .Example("quorate cluster status --dir demo")
       .Does(OnCluster(context, RunClusterStatus));
+  group
+      .AddVerb("connect-string",
+               "print the members' addresses for ZooKeeper clients")
+      .Example("zkCli.sh -server $(quorate cluster connect-string --dir demo)")
+      .Does(OnCluster(context, RunConnectString));
   group.AddVerb("down", "stop all brokers and members and keep their data")
       .Example("quorate cluster down --dir demo")
       .Does(OnCluster(context, RunDown));
