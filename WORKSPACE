@@ -138,6 +138,16 @@ pkg_config_repository(
 )
 
 pkg_config_repository(
+    name = "com_github_google_snappy",
+    libraries = {":snappy": "snappy"},
+)
+
+pkg_config_repository(
+    name = "zlib",
+    libraries = {":zlib": "zlib"},
+)
+
+pkg_config_repository(
     name = "com_github_nghttp2_nghttp2",
     libraries = {":nghttp2": "libnghttp2"},
 )

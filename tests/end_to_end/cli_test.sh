@@ -21,7 +21,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "cluster pause" "cluster resume" "cluster restart" "cluster add" \
   "cluster logs" "cluster apply" "cluster export" "cluster grow" \
   "cluster shrink" "cluster replace" "cluster rolling-restart" \
-  "cluster connect-string" bench; do
+  "cluster connect-string" "snapshot from-zookeeper" bench; do
   # The words of a verb are arguments of their own.
   # shellcheck disable=SC2086
   expect 0 "Usage: quorate" ${verb} --help

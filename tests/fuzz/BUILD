@@ -281,3 +281,9 @@ fuzz_target(
     name = "words",
     deps = ["//tools/common"],
 )
+
+fuzz_target(
+    name = "zookeeper_import",
+    runs = 10000,
+    deps = ["//coord/zookeeper/import/testing"],
+)

@@ -20,6 +20,7 @@ folder_library(
         "//coord/runtime:file_system",
         "//coord/storage",
         "//coord/tree",
+        "//coord/zookeeper/import",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/bench",

@@ -34,6 +34,7 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/storage/import_verb.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -284,6 +285,7 @@ void AddSnapshotVerbs(CommandLine& line, Context& context) {
       .Example("quorate snapshot inspect backup.snap")
       .Does([file, &context] { return RunInspect(context, *file); });
   AddRestore(group, context);
+  AddImportVerb(group, context);
 }
 
 }  // namespace quorate::tools

@@ -1,0 +1,32 @@
+// Recovers a stopped ZooKeeper server's database from its directories.
+
+#ifndef QUORATE_COORD_ZOOKEEPER_IMPORT_DATA_DIRECTORY_H_
+#define QUORATE_COORD_ZOOKEEPER_IMPORT_DATA_DIRECTORY_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "coord/runtime/file_system.h"
+#include "coord/zookeeper/import/database.h"
+#include "coord/zookeeper/import/report.h"
+
+namespace quorate::zookeeper::importer {
+
+// Each may name the directory of zoo.cfg or its subdirectory version-2.
+struct Directories {
+  std::string data;      // dataDir
+  std::string log = {};  // dataLogDir; empty: the same
+};
+
+// Reads the newest snapshot that ZooKeeper finished writing, and replays the
+// logs after it. Fills in what `report` says about files, zxids and the digest.
+// DataLoss, with file and offset: a file is damaged. FailedPrecondition: files
+// are missing. Also returns errors of `files` and `progress`.
+absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
+                                         const Directories& directories,
+                                         const ProgressCallback& progress,
+                                         Report& report);
+
+}  // namespace quorate::zookeeper::importer
+
+#endif  // QUORATE_COORD_ZOOKEEPER_IMPORT_DATA_DIRECTORY_H_
