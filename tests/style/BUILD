@@ -1,6 +1,13 @@
 load("//tests/style:linked_objects.bzl", "linked_objects")
 
-exports_files(["python_test.sh"], visibility = ["//docs:__pkg__", "//tests/bench:__pkg__"])
+exports_files(
+    ["python_test.sh"],
+    visibility = [
+        "//docs:__pkg__",
+        "//tests/bench:__pkg__",
+        "//tests/zookeeper:__pkg__",
+    ],
+)
 
 # The libraries that must be pure, with all that they depend on: every other
 # library of a pure layer is below one of these.

@@ -1,0 +1,36 @@
+# ZooKeeper's own clients and servers, as Debian ships them; see README.md.
+
+load("//tools/build_rules:defs.bzl", "test")
+
+# Needs a server, so clients_test runs it.
+test(
+    name = "c_client",
+    srcs = ["c_client.cc"],
+    tags = ["manual"],
+    deps = ["@org_apache_zookeeper//:zookeeper_mt"],
+)
+
+PROGRAMS = [
+    "//tools/quorate",
+    "//coord/server:coordd",
+]
+
+[
+    sh_test(
+        name = name,
+        size = "medium",
+        srcs = ["//tests/style:python_test.sh"],
+        args = ["$(rootpath %s)" % file for file in [name + ".py"] + PROGRAMS + more],
+        data = [
+            name + ".py",
+            "servers.py",
+        ] + PROGRAMS + more,
+    )
+    for name, more in {
+        "clients_test": [
+            ":c_client",
+            "JavaClients.java",
+        ],
+        "import_test": [],
+    }.items()
+]
