@@ -2,7 +2,9 @@
 
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <thread>
@@ -56,6 +58,55 @@ class SpoolTest : public testing::Test {
   }
   std::string path_;
 };
+
+TEST_F(SpoolTest, IsNeverInMemory) {
+  for (const char* name :
+       {"", ":memory:", "file::memory:", "file:a?mode=memory"}) {
+    EXPECT_TRUE(client::IsError(SpoolDlq::Open(name).status(), "LocalFile"))
+        << name;
+  }
+}
+
+TEST_F(SpoolTest, IsClosedToOtherUsers) {
+  const std::unique_ptr<SpoolDlq> spool = Open();
+  ASSERT_TRUE(spool->Put({Letter("a")}).ok());
+  using std::filesystem::perms;
+  for (const std::string& file : {path_, path_ + "-wal"}) {
+    EXPECT_EQ(std::filesystem::status(file).permissions() &
+                  (perms::others_all | perms::group_write),
+              perms::none);
+  }
+}
+
+TEST_F(SpoolTest, LeavesAForeignDatabaseAsItIs) {
+  sqlite3* other = nullptr;
+  ASSERT_EQ(sqlite3_open(path_.c_str(), &other), SQLITE_OK);
+  ASSERT_EQ(
+      sqlite3_exec(other, "CREATE TABLE t (id)", nullptr, nullptr, nullptr),
+      SQLITE_OK);
+  sqlite3_close(other);
+  const auto content = [this] {
+    std::ifstream file(path_);
+    return std::string(std::istreambuf_iterator<char>(file), {});
+  };
+  const std::string before = content();
+  EXPECT_TRUE(client::IsError(SpoolDlq::Open(path_).status(), "WrongSchema"));
+  EXPECT_TRUE(content() == before);
+}
+
+TEST_F(SpoolTest, ManyCanMakeItAtOnce) {
+  for (int round = 0; round < 10; ++round) {
+    const std::string path = path_ + std::to_string(round);
+    std::vector<std::jthread> makers;
+    makers.reserve(4);
+    for (int i = 0; i < 4; ++i) {
+      makers.emplace_back([&path] {
+        const absl::Status opened = SpoolDlq::Open(path).status();
+        EXPECT_TRUE(opened.ok()) << opened;
+      });
+    }
+  }
+}
 
 TEST_F(SpoolTest, KeepsEverythingAcrossAReopen) {
   DeadLetter other = Letter("b");

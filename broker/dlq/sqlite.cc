@@ -1,17 +1,25 @@
 #include "broker/dlq/sqlite.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "sqlite3.h"
 
@@ -20,12 +28,25 @@ namespace {
 
 // How long a writer waits for another process.
 constexpr int kBusyMs = 10'000;
+constexpr int kBusyPauseMs = 10;
 
 absl::Status Error(absl::StatusCode code, const char* kind,
                    absl::string_view message) {
   client::ErrorInfo info;
   info.kind = kind;
   return client::MakeError(code, message, info);
+}
+
+// SQLite would let everybody read it. Its side files take over this mode. If
+// this fails, opening the database reports why.
+void CreateFile(const std::string& path) {
+  // Closing a file drops all locks of this process on it, so no other thread
+  // may have opened the database yet.
+  static std::mutex mutex;
+  const std::scoped_lock lock(mutex);
+  const int fd =
+      open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
+  if (fd >= 0) close(fd);
 }
 
 }  // namespace
@@ -128,6 +149,13 @@ absl::Status Sqlite::ErrorOf(int code) const {
 absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
                                                      const Schema& schema,
                                                      bool create) {
+  if (path.empty() || path == ":memory:" || absl::StartsWith(path, "file:")) {
+    return Error(absl::StatusCode::kInternal, "LocalFile",
+                 absl::StrCat("expected the path of a file for ", schema.what,
+                              "; SQLite may keep '", path,
+                              "' in memory only. Choose another name"));
+  }
+  if (create) CreateFile(path);
   sqlite3* handle = nullptr;
   const int code = sqlite3_open_v2(path.c_str(), &handle,
                                    SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX |
@@ -147,41 +175,52 @@ absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
   return db;
 }
 
+absl::StatusOr<bool> Sqlite::CheckSchema(const Schema& schema, bool create) {
+  ASSIGN_OR_RETURN(Statement row,
+                   Prepare("SELECT application_id, user_version,"
+                           " (SELECT COUNT(*) FROM sqlite_schema)"
+                           " FROM pragma_application_id, pragma_user_version"));
+  RETURN_IF_ERROR(row.Step().status());
+  const int64_t id = row.Int(0);
+  const int64_t version = row.Int(1);
+  if (id == schema.application_id && version == schema.version) return false;
+  if (id == 0 && version == 0 && row.Int(2) == 0 && create) return true;
+  return Error(absl::StatusCode::kFailedPrecondition, "WrongSchema",
+               absl::StrCat(path_, ": expected ", schema.what, " of version ",
+                            schema.version, ", found ",
+                            id == schema.application_id
+                                ? absl::StrCat("one of version ", version)
+                                : "another kind of database"));
+}
+
+// SQLite does not call the busy handler for this statement.
+absl::Status Sqlite::UseWal() {
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::milliseconds(kBusyMs);
+  for (;;) {
+    absl::Status status = Execute("PRAGMA journal_mode = WAL");
+    if (!client::IsError(status, "Busy") ||
+        std::chrono::steady_clock::now() >= deadline) {
+      return status;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(kBusyPauseMs));
+  }
+}
+
 absl::Status Sqlite::SetUp(const Schema& schema, bool create) {
-  absl::Status status = Execute(
-      "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
-      "PRAGMA foreign_keys = ON;");
-  if (!status.ok()) return status;
-  const auto number = [this](const char* pragma) -> absl::StatusOr<int64_t> {
-    absl::StatusOr<Statement> statement = Prepare(pragma);
-    if (!statement.ok()) return statement.status();
-    const absl::StatusOr<bool> row = statement->Step();
-    if (!row.ok()) return row.status();
-    return *row ? statement->Int(0) : 0;
-  };
+  // First, because the journal mode is stored in the file.
+  ASSIGN_OR_RETURN(const bool was_empty, CheckSchema(schema, create));
+  RETURN_IF_ERROR(UseWal());
+  RETURN_IF_ERROR(
+      Execute("PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON"));
+  if (!was_empty) return absl::OkStatus();
   // Two processes may make it at once; one of them does.
   return Transaction([&]() -> absl::Status {
-    const absl::StatusOr<int64_t> id = number("PRAGMA application_id");
-    if (!id.ok()) return id.status();
-    const absl::StatusOr<int64_t> version = number("PRAGMA user_version");
-    if (!version.ok()) return version.status();
-    const absl::StatusOr<int64_t> tables =
-        number("SELECT COUNT(*) FROM sqlite_schema");
-    if (!tables.ok()) return tables.status();
-    if (*id == schema.application_id && *version == schema.version) {
-      return absl::OkStatus();
-    }
-    if (*id == 0 && *version == 0 && *tables == 0 && create) {
-      return Execute(absl::StrCat(
-          schema.create, ";PRAGMA application_id = ", schema.application_id,
-          ";PRAGMA user_version = ", schema.version));
-    }
-    return Error(absl::StatusCode::kFailedPrecondition, "WrongSchema",
-                 absl::StrCat(path_, ": expected ", schema.what, " of version ",
-                              schema.version, ", found ",
-                              *id == schema.application_id
-                                  ? absl::StrCat("one of version ", *version)
-                                  : "another kind of database"));
+    ASSIGN_OR_RETURN(const bool is_empty, CheckSchema(schema, create));
+    if (!is_empty) return absl::OkStatus();
+    return Execute(absl::StrCat(
+        schema.create, ";PRAGMA application_id = ", schema.application_id,
+        ";PRAGMA user_version = ", schema.version));
   });
 }
 

@@ -61,9 +61,10 @@ class Sqlite {
     sqlite3_stmt* statement_;
   };
 
-  // Opens or makes it, in WAL mode and synced at every commit. `create` false:
-  // one that is not there is an error. FailedPrecondition, kind "WrongSchema":
-  // another kind of file, or one of a later version.
+  // Opens or makes it (mode 0640), in WAL mode and synced at every commit.
+  // `create` false: one that is not there is an error. LocalFile: SQLite would
+  // not take `path` for a plain file. FailedPrecondition, kind "WrongSchema":
+  // another kind of file, or one of a later version; it is left as it was.
   static absl::StatusOr<std::unique_ptr<Sqlite>> Open(const std::string& path,
                                                       const Schema& schema,
                                                       bool create);
@@ -87,6 +88,9 @@ class Sqlite {
   Sqlite(std::string path, sqlite3* handle);
 
   absl::Status SetUp(const Schema& schema, bool create);
+  // Whether the schema has yet to be created. Only reads.
+  absl::StatusOr<bool> CheckSchema(const Schema& schema, bool create);
+  absl::Status UseWal();
   absl::Status ErrorOf(int code) const;
 
   const std::string path_;
