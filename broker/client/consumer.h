@@ -50,7 +50,9 @@ struct ConsumerOptions {
   // (Assign()); a group then keeps only the offsets.
   std::vector<std::string> topics = {};
   FetchLimits fetch = {};
-  size_t max_records = 500;  // of one Poll()
+  // Of one Poll(). A group member gets fewer at first, and whenever so many
+  // would take it more than a fraction of the rebalance timeout.
+  size_t max_records = 500;
   // Off: only Commit() commits. If a commit fails, reading goes on, and another
   // one comes later.
   bool auto_commit = true;

@@ -102,6 +102,7 @@ absl::StatusOr<std::vector<ConsumedRecord>> ConsumerDriver::Poll(
     int64_t timeout_ms) {
   const int64_t deadline_ms = MonotonicMs() + timeout_ms;
   if (closed_) return absl::FailedPreconditionError("the consumer is closed");
+  pacer_.Polled(MonotonicMs());
   AutoCommit();
   for (;;) {
     FollowGroup();
@@ -121,9 +122,10 @@ absl::StatusOr<std::vector<ConsumedRecord>> ConsumerDriver::Poll(
     const bool may_read =
         member_ == nullptr || member_->state() == GroupMember::State::kJoined;
     if (may_read) {
-      std::vector<ConsumedRecord> records =
-          core_.TakeRecords(options_.max_records);
+      std::vector<ConsumedRecord> records = core_.TakeRecords(
+          member_ == nullptr ? options_.max_records : pacer_.limit());
       if (!records.empty()) {
+        pacer_.Gave(records.size(), MonotonicMs());
         Pump(lock);
         return records;
       }

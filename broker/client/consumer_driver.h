@@ -25,6 +25,7 @@
 #include "broker/client/consumer.h"
 #include "broker/client/fetch_core.h"
 #include "broker/client/group_member.h"
+#include "broker/client/poll_pacer.h"
 
 namespace quorate::broker {
 
@@ -85,6 +86,7 @@ class ConsumerDriver {
 
   // Of the user's thread.
   std::unique_ptr<GroupMember> member_;
+  PollPacer pacer_{options_.max_records, options_.rebalance_timeout_ms};
   bool assigned_ = false;  // what the group has assigned was taken
   // As this consumer has committed or found them, where it knows.
   Offsets committed_;

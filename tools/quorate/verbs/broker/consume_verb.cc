@@ -38,6 +38,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/pipe_drain.h"
 #include "tools/quorate/verbs/broker/record_json.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -218,6 +219,8 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
       (void)GiveBack(consumer, records);
       break;  // the program tells of it
     }
+    // A full pipe may hold more than its reader handles during a rebalance.
+    if (!options.group.empty()) AwaitEmptyPipe(STDOUT_FILENO, interrupt);
     if (!options.until_end || !IsAtEnd(consumer, ends)) continue;
     if (consumer.Assignment().empty()) {
       console.Remark(absl::StrCat("other members of group ", options.group,
