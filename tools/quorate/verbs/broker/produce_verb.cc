@@ -30,6 +30,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/failed_lines.h"
 #include "tools/quorate/verbs/broker/line_source.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -56,17 +57,17 @@ struct ProduceOptions {
 // What has become of the messages.
 class Tally {
  public:
-  void OnDelivery(const broker::Delivery& delivery) {
+  void OnDelivery(int64_t line, const broker::Delivery& delivery) {
     const std::lock_guard<std::mutex> lock(mutex_);
     if (delivery.outcome == broker::DeliveryOutcome::kFailed) {
-      Fail(delivery.cause);
+      Fail(line, delivery.cause);
     } else if (delivery.outcome == broker::DeliveryOutcome::kDeadLettered) {
       ++causes_[KindOf(delivery.cause)];
     }
   }
-  void OnRefused(const absl::Status& why) {
+  void OnRefused(int64_t line, const absl::Status& why) {
     const std::lock_guard<std::mutex> lock(mutex_);
-    Fail(why);
+    Fail(line, why);
     ++refused_;
   }
 
@@ -78,13 +79,18 @@ class Tally {
     const std::lock_guard<std::mutex> lock(mutex_);
     return causes_;
   }
+  FailedLines failed_lines() const {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return failed_lines_;
+  }
   absl::Status first_failure() const {
     const std::lock_guard<std::mutex> lock(mutex_);
     return first_failure_;
   }
 
  private:
-  void Fail(const absl::Status& why) {
+  void Fail(int64_t line, const absl::Status& why) {
+    failed_lines_.Add(line, why);
     ++causes_[KindOf(why)];
     if (first_failure_.ok()) first_failure_ = why;
   }
@@ -93,6 +99,7 @@ class Tally {
   int64_t refused_ = 0;
   std::map<std::string, int64_t> causes_;
   absl::Status first_failure_;
+  FailedLines failed_lines_;
 };
 
 broker::Message MessageOf(const ProduceOptions& options, std::string line) {
@@ -171,9 +178,11 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
     for (const auto& [kind, count] : tally.causes()) {
       json["causes"][kind] = count;
     }
+    if (failed > 0) json["failed_lines"] = tally.failed_lines().ToJson();
     console.Print(json);
     return;
   }
+  tally.failed_lines().Remark(console);
   std::vector<std::pair<std::string, std::string>> pairs = {
       {"acknowledged",
        absl::StrCat(stats.acknowledged, " of ", read, ", ",
@@ -241,10 +250,10 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
       ++read;
       const absl::Status sent =
           producer->Send(MessageOf(options, **std::move(line)),
-                         [&tally](const broker::Delivery& delivery) {
-                           tally.OnDelivery(delivery);
+                         [&tally, read](const broker::Delivery& delivery) {
+                           tally.OnDelivery(read, delivery);
                          });
-      if (!sent.ok()) tally.OnRefused(sent);
+      if (!sent.ok()) tally.OnRefused(read, sent);
       if (read % 1'000 == 0) {
         progress.Update(ProgressText(producer->stats()));
       }
