@@ -157,6 +157,18 @@ absl::StatusOr<TopicState> Admin::CreateTopic(const std::string& name,
       !IsAsAsked(it->second, partitions, config)) {
     return status;
   }
+  // The answer that was lost may have said that a leader is not ready.
+  for (int32_t i = 0; i < partitions; ++i) {
+    const absl::Status served =
+        broker::ListOffset(*cluster_, {name, i}, it->second.topic_id,
+                           OffsetAt::kEarliest, 0, deadline)
+            .status();
+    if (served.ok()) continue;
+    return BrokerError(
+        ErrorKind::kRequestTimedOut,
+        absl::StrCat("topic ", name, " was created, but partition ", i,
+                     " does not work: ", served.message()));
+  }
   return it->second;
 }
 
@@ -194,6 +206,26 @@ absl::StatusOr<int32_t> Admin::ElectPreferred() {
       });
   if (!status.ok()) return status;
   return response.moved();
+}
+
+absl::Status Admin::Reassign(
+    const std::string& name, uint64_t topic_id,
+    const std::map<int32_t, std::vector<BrokerId>>& replicas) {
+  return cluster_->CallController(
+      Deadline(), [&](const ChannelPtr& channel, grpc::ClientContext& context) {
+        v1::ReassignRequest request;
+        v1::ReassignResponse response;
+        cluster_->FillHeader(*request.mutable_header());
+        request.set_name(name);
+        request.set_topic_id(topic_id);
+        for (const auto& [partition, ids] : replicas) {
+          v1::PartitionReplicas& wire = *request.add_partitions();
+          wire.set_partition(partition);
+          wire.mutable_replicas()->Add(ids.begin(), ids.end());
+        }
+        return v1::Topics::NewStub(channel)->Reassign(&context, request,
+                                                      &response);
+      });
 }
 
 // --- Metadata ----------------------------------------------------------------

@@ -58,8 +58,9 @@ class Admin {
   ~Admin();
 
   // A zero in `config` takes the default. If an answer was lost and the topic
-  // is there with all that was asked for, this call has made it. TopicExists,
-  // BadRequest, NotEnoughBrokers.
+  // is there with all that was asked for, this call has made it. Succeeds only
+  // once every partition has a leader that serves it. TopicExists, BadRequest,
+  // NotEnoughBrokers.
   absl::StatusOr<TopicState> CreateTopic(const std::string& name,
                                          int32_t partitions,
                                          const TopicConfig& config);
@@ -68,6 +69,11 @@ class Admin {
   absl::Status DeleteTopic(const std::string& name);
   // How many partitions have another leader now.
   absl::StatusOr<int32_t> ElectPreferred();
+  // Starts to move partitions to these replicas; the controller adds the new
+  // ones before it removes the old. NoTopic, BadRequest, NotEnoughBrokers.
+  absl::Status Reassign(
+      const std::string& name, uint64_t topic_id,
+      const std::map<int32_t, std::vector<BrokerId>>& replicas);
 
   // Of the broker that answers first, in turns; its image may be older than
   // what another one said.

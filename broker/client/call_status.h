@@ -4,22 +4,28 @@
 #define QUORATE_BROKER_CLIENT_CALL_STATUS_H_
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
 #include "coord/client/error.h"
 #include "grpcpp/support/status.h"
 
 namespace quorate::broker {
 
-// The broker's own error, with its kind. Without one no broker has said it: it
-// is trouble of the connection, or of a server that is being ended, whatever
-// gRPC calls it (CANCELLED, INTERNAL, UNKNOWN; RESOURCE_EXHAUSTED, if a server
-// has no memory for the call), and so Unavailable; but for a call that is not
-// known there. No message is too large: batches and answers are bounded.
+// Returns the broker's own error, with its kind. Other errors come from gRPC. A
+// limit on memory, message size or open files becomes Overloaded; any other
+// trouble with the connection becomes Unavailable, whatever gRPC calls it.
 inline absl::Status CallStatus(const grpc::Status& status) {
   absl::Status ours = FromGrpc(status);
   if (ours.ok() || client::ErrorInfoOf(ours) ||
       absl::IsDeadlineExceeded(ours) || absl::IsUnimplemented(ours)) {
     return ours;
+  }
+  if (absl::IsResourceExhausted(ours) ||
+      absl::StrContains(ours.message(), "Too many open files")) {
+    return BrokerError(ErrorKind::kOverloaded,
+                       absl::StrCat("a limit was reached: ", ours.message()));
   }
   return absl::UnavailableError(ours.message());
 }

@@ -5,9 +5,9 @@
 
 #include <functional>
 #include <memory>
-#include <string>
 
 #include "absl/status/status.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 
 namespace quorate::broker {
@@ -18,12 +18,13 @@ class BrokerLink {
   virtual ~BrokerLink() = default;
   // Control.ApplyImage, once, under a deadline of the link's own. One at a
   // time. `done` comes once, on any thread, and not before the call returns.
-  virtual void ApplyImage(const ClusterImage& image,
-                          std::function<void(absl::Status)> done) = 0;
+  // The report counts if the status is OK, NotReady or DiskFull.
+  using Done = std::function<void(absl::Status, BrokerReport)>;
+  virtual void ApplyImage(const ClusterImage& image, Done done) = 0;
 };
 
 using OpenBrokerLink =
-    std::function<std::unique_ptr<BrokerLink>(const std::string& address)>;
+    std::function<std::unique_ptr<BrokerLink>(const BrokerInfo& broker)>;
 
 }  // namespace quorate::broker
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <variant>
@@ -16,6 +17,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
 #include "broker/image/znodes.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -133,6 +135,40 @@ absl::StatusOr<Cluster> ReadTopics(client::Session& session) {
   }
   if (absl::Status s = ReadPartitions(session, cluster); !s.ok()) return s;
   return cluster;
+}
+
+absl::StatusOr<std::vector<std::string>> ReadEligible(client::Session& session,
+                                                      Cluster& cluster) {
+  ASSIGN_OR_RETURN(const client::Children children,
+                   session.GetChildren(kEligiblePath));
+  std::vector<std::string> paths;
+  for (const std::string& name : children.names) {
+    paths.push_back(absl::StrCat(kEligiblePath, "/", name));
+  }
+  ASSIGN_OR_RETURN(const auto answers, GetAll(session, paths));
+  std::map<std::string, PartitionState*> states;
+  for (auto& [name, topic] : cluster.image.topics) {
+    int32_t number = 0;
+    for (PartitionState& state : topic.partitions) {
+      states[EligiblePath(topic.topic_id, number++)] = &state;
+    }
+  }
+  std::vector<std::string> outdated;
+  for (size_t i = 0; i < paths.size(); ++i) {
+    if (const auto* failed = std::get_if<absl::Status>(&answers[i])) {
+      return *failed;
+    }
+    if (const auto state = states.find(paths[i]); state != states.end()) {
+      absl::StatusOr<PartitionState> parsed = ParseEligible(
+          paths[i], std::get<client::Data>(answers[i]).data, *state->second);
+      if (parsed.ok()) {
+        *state->second = *std::move(parsed);
+        continue;
+      }
+    }
+    outdated.push_back(paths[i]);
+  }
+  return outdated;
 }
 
 absl::StatusOr<RegisteredBrokers> ReadBrokers(client::Session& session) {

@@ -220,6 +220,7 @@ class ReignTest : public EnsembleTest {
     }
     reign_ = Begin(Win(*session_, 1), *session_);
     reign_->Work();
+    AnswerAll();
   }
   void TearDown() override { reign_.reset(); }
 
@@ -231,6 +232,8 @@ class ReignTest : public EnsembleTest {
     outside.listeners = {&counts_};
     outside.wake = [] {};
     outside.doubt = [] {};
+    outside.unreachable_ms = unreachable_ms_;
+    outside.balance_ms = balance_ms_;
     return std::make_unique<Reign>(leadership, session, std::move(outside));
   }
   // Every broker acknowledges what it is told, until all are told the newest.
@@ -274,6 +277,21 @@ class ReignTest : public EnsembleTest {
     return status.ok();
   }
 
+  // A new controller takes over, and has sent its first image.
+  void Reelect() {
+    reign_.reset();
+    reign_ = Begin(Win(*session_, 1), *session_);
+    reign_->Work();
+  }
+  void StopBroker(BrokerId id) {
+    others_[id].reset();
+    reign_->BrokersChanged();
+    reign_->Work();
+    AnswerAll();
+  }
+
+  int64_t unreachable_ms_ = 600'000;
+  int64_t balance_ms_ = 600'000;
   TestLinks links_;
   Executor timer_{1};
   server::Logger logger_{server::LogLevel::kWarn, server::LogFormat::kText};
@@ -283,14 +301,15 @@ class ReignTest : public EnsembleTest {
 };
 
 TEST_F(ReignTest, TellsTheBrokersAndListeners) {
-  EXPECT_EQ(counts_.begun, 1);
+  Reelect();
+  EXPECT_EQ(counts_.begun, 2);
   const TestLinks::Told told = links_.Take("host:2");
   EXPECT_EQ(told.image, *counts_.newest);
   EXPECT_EQ(told.image.version, 1);
   EXPECT_EQ(told.image.brokers.size(), 3);
   EXPECT_EQ(told.image.controller.controller_epoch, 1);
   reign_.reset();
-  EXPECT_EQ(counts_.ended, 1);
+  EXPECT_EQ(counts_.ended, 2);
 }
 
 TEST_F(ReignTest, ATopicIsDoneOnceItsLeadersWereTold) {
@@ -357,16 +376,17 @@ TEST_F(ReignTest, ANameIsGivenAgainOnceAllBrokersKnowThatItIsFree) {
 TEST_F(ReignTest, ANewControllerKnowsWhichNamesAreNotFreeYet) {
   ASSERT_TRUE(CreateTopic("t", 1).ok());
   const TestLinks::Told late = DeleteBehindTwo("t");
-  reign_.reset();
-  reign_ = Begin(Win(*session_, 1), *session_);
-  reign_->Work();
-  AskFor("u");
-  EXPECT_TRUE(IsThere("u"));
+  unreachable_ms_ = 0;
+  Reelect();
+  links_.Take("host:1").done(absl::OkStatus());
+  links_.Take("host:3").done(absl::OkStatus());
   const auto made = AskFor("t");
   EXPECT_FALSE(IsThere("t"));
+  AskFor("u");
+  EXPECT_TRUE(IsThere("u"));
   reign_.reset();
   EXPECT_TRUE(Is(*made, ErrorKind::kNotReady)) << *made;
-  EXPECT_TRUE(absl::StrContains(made->message(), "brokers 1, 2, 3")) << *made;
+  EXPECT_TRUE(absl::StrContains(made->message(), "brokers 2 ")) << *made;
 }
 
 // Else it would have fewer for good, as the end of its session may be what the
@@ -425,6 +445,7 @@ TEST_F(ReignTest, RefusesTopicsThatTheEnsembleWouldNotTake) {
   }
   reign_->BrokersChanged();
   reign_->Work();
+  AnswerAll();
   const absl::Status refusal = CreateTopic("t", 1'000).status();
   EXPECT_TRUE(Is(refusal, ErrorKind::kBadRequest)) << refusal;
   EXPECT_TRUE(CreateTopic("t", 1).ok()) << "it goes on at once";
@@ -477,6 +498,59 @@ TEST_F(ReignTest, NobodyIsToldOfANewLifeBeforeItsPartitionsAreWritten) {
   }
   EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
   EXPECT_FALSE(counts_.newest->Find("t", 1)->IsInSync(2));
+}
+
+TEST_F(ReignTest, EligibleReplicasOutliveTheControllerButNotTheirEpoch) {
+  const uint64_t topic_id = CreateTopic("t", 1).value().topic_id;
+  StopBroker(2);
+  StopBroker(3);
+  Reelect();
+  PartitionState state = *counts_.newest->Find("t", 0);
+  EXPECT_EQ(state.eligible, std::vector<BrokerId>{3});
+
+  // An older controller writes the partition alone.
+  ++state.leader_epoch;
+  ASSERT_TRUE(session_
+                  ->Write(client::SetData{PartitionPath("t", 0),
+                                          FormatPartition(state)})
+                  .ok());
+  Reelect();
+  EXPECT_TRUE(counts_.newest->Find("t", 0)->eligible.empty());
+  EXPECT_FALSE(session_->Exists(EligiblePath(topic_id, 0)).ok());
+}
+
+TEST_F(ReignTest, ALostLogCostsOnlyItsOwnLeadership) {
+  const uint64_t topic_id = CreateTopic("t", 6).value().topic_id;
+  Reelect();
+  links_.Take("host:1").done(absl::OkStatus());
+  links_.Take("host:2").answer(absl::OkStatus(),
+                               {.lost_logs = {{topic_id, 1}}});
+  reign_->Work();
+  EXPECT_FALSE(counts_.newest->Find("t", 1)->IsInSync(2));
+  EXPECT_EQ(counts_.newest->Find("t", 1)->leader, 1);
+  EXPECT_EQ(counts_.newest->Find("t", 4)->leader, 2);
+}
+
+TEST_F(ReignTest, LeadershipReturnsToThePreferredReplica) {
+  ASSERT_TRUE(CreateTopic("t", 3).ok());
+  others_[2] = ensemble_.Open();  // the session of before has ended
+  ASSERT_TRUE(Register(*others_[2], 2, Where(2)).ok());
+  balance_ms_ = 0;
+  Reelect();
+  EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
+  AnswerAll();
+  EXPECT_EQ(counts_.newest->Find("t", 1)->leader, 2);
+}
+
+TEST_F(ReignTest, AControllerThatCannotReachItselfStepsDown) {
+  unreachable_ms_ = 0;
+  Reelect();
+  reign_->Work();
+  EXPECT_FALSE(reign_->is_over()) << "nobody could do better";
+  links_.Take("host:2").done(absl::OkStatus());
+  reign_->Work();
+  EXPECT_TRUE(reign_->has_stepped_down());
+  EXPECT_FALSE(session_->Exists(kControllerPath).ok());
 }
 
 TEST_F(ReignTest, AnIsrIsWrittenOnce) {
@@ -563,6 +637,7 @@ TEST_F(ReignTest, AnAnswerThatWasLostMayMeanYes) {
   reign_ = Begin(Win(*brief, 1), *brief);
   reign_->Work();
   ASSERT_EQ(counts_.begun, 1);
+  AnswerAll();
   ensemble_.Kill(0);
   const absl::Status lost = CreateTopic("t", 1).status();
   EXPECT_TRUE(Is(lost, ErrorKind::kRequestTimedOut)) << lost;

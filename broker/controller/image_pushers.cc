@@ -11,9 +11,11 @@
 #include "absl/synchronization/mutex.h"
 #include "broker/controller/broker_link.h"
 #include "broker/error/broker_error.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
 #include "coord/runtime/executor.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::broker {
 
@@ -46,7 +48,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
       if (is_new) {
         it->second.broker = broker;
         it->second.generation = ++generations_;
-        it->second.link = open_(broker.address);
+        it->second.link = open_(broker);
       }
       SendIfDue(it->second);
     }
@@ -61,6 +63,11 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     absl::MutexLock lock(&mutex_);
     const Target* target = Find(broker);
     return target == nullptr ? 0 : target->obeyed;
+  }
+  Contact ContactWith(const BrokerInfo& broker) const {
+    absl::MutexLock lock(&mutex_);
+    const Target* target = Find(broker);
+    return target == nullptr ? Contact() : target->contact;
   }
   uint64_t ObeyedByAll() const {
     absl::MutexLock lock(&mutex_);
@@ -78,6 +85,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     std::unique_ptr<BrokerLink> link;
     uint64_t acknowledged = 0;
     uint64_t obeyed = 0;
+    Contact contact;
     bool is_busy = false;  // a call or a pause is under way
     int64_t backoff_ms = 0;
   };
@@ -101,16 +109,19 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
   void SendIfDue(Target& target) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     if (target.is_busy || target.acknowledged >= image_->version) return;
     target.is_busy = true;
+    if (!target.contact.silent_since_ms) {
+      target.contact.silent_since_ms = MonotonicMs();
+    }
     target.link->ApplyImage(
         *image_, [self = shared_from_this(), id = target.broker.id,
-                  generation = target.generation,
-                  version = image_->version](const absl::Status& status) {
-          self->Answered(id, generation, version, status);
+                  generation = target.generation, version = image_->version](
+                     const absl::Status& status, BrokerReport report) {
+          self->Answered(id, generation, version, status, std::move(report));
         });
   }
 
   void Answered(BrokerId id, uint64_t generation, uint64_t version,
-                const absl::Status& status) {
+                const absl::Status& status, BrokerReport report) {
     absl::MutexLock lock(&mutex_);
     Target* target = Find(id, generation);
     if (target == nullptr) return;
@@ -118,6 +129,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     if (status.ok() || Is(status, ErrorKind::kNotReady) ||
         Is(status, ErrorKind::kDiskFull)) {
       target->obeyed = std::max(target->obeyed, version);
+      target->contact = {.report = std::move(report)};
     }
     if (status.ok()) {
       target->acknowledged = std::max(target->acknowledged, version);
@@ -168,6 +180,10 @@ uint64_t ImagePushers::Obeyed(const BrokerInfo& broker) const {
   return shared_->Obeyed(broker);
 }
 uint64_t ImagePushers::ObeyedByAll() const { return shared_->ObeyedByAll(); }
+ImagePushers::Contact ImagePushers::ContactWith(
+    const BrokerInfo& broker) const {
+  return shared_->ContactWith(broker);
+}
 
 int64_t ImagePushers::BackoffMs(int64_t before_ms, const absl::Status& status) {
   return std::clamp(

@@ -10,9 +10,11 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "broker/controller/broker_link.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "coord/runtime/executor.h"
 
@@ -46,6 +48,13 @@ class ImagePushers {
   uint64_t Obeyed(const BrokerInfo& broker) const;
   // Of every broker in the newest image.
   uint64_t ObeyedByAll() const;
+
+  struct Contact {
+    std::optional<BrokerReport> report = {};  // the latest; empty: none yet
+    // Since when it has owed an answer, by MonotonicMs(); empty: it owes none.
+    std::optional<int64_t> silent_since_ms = {};
+  };
+  Contact ContactWith(const BrokerInfo& broker) const;
 
   // The pause after a failure; `before_ms`: the one before it, 0: none.
   static int64_t BackoffMs(int64_t before_ms, const absl::Status& status);

@@ -38,7 +38,8 @@ constexpr int64_t kIdleMs = 1'000;
 constexpr int64_t kRetryMs = 200;
 constexpr int64_t kReopenMs = 1'000;
 constexpr int64_t kSavePinMs = 5'000;
-constexpr uint64_t kProducerIdBlock = 1'000;
+// After stepping down as controller, so that another broker wins.
+constexpr int64_t kStandBackMs = 5'000;
 
 int64_t NowMs() { return MonotonicUs() / 1'000; }
 
@@ -73,6 +74,13 @@ void Membership::Stop() {
   stopping_.store(true);
   mailbox_.Post([] {});
   if (thread_.joinable()) thread_.join();
+}
+
+void Membership::RegisterAgain() {
+  mailbox_.Post([this] {
+    spent_epoch_ = broker_epoch_;
+    is_registration_in_doubt_ = true;
+  });
 }
 
 // --- The thread ------------------------------------------------------------
@@ -123,7 +131,13 @@ std::unique_ptr<client::Session> Membership::OpenSession() {
     if (session.ok()) return *std::move(session);
     // One that has served already waits for its ensemble to come back.
     if (IsForGood(session.status()) && broker_epoch_ == 0) {
-      Fatal(session.status());
+      Fatal(absl::Status(
+          session.status().code(),
+          absl::StrCat(
+              session.status().message(),
+              client::IsError(session.status(), "Pinned")
+                  ? ". After a rescue or restore, run quorate broker adopt"
+                  : "")));
       return nullptr;
     }
     Warn("no session with the ensemble", session.status());
@@ -185,7 +199,7 @@ absl::Status Membership::Begin(client::Session& session) {
 absl::Status Membership::RegisterNow(client::Session& session) {
   is_registration_in_doubt_ = false;
   const absl::StatusOr<uint64_t> broker_epoch =
-      Register(session, options_.id, options_.registration);
+      Register(session, options_.id, options_.registration, spent_epoch_);
   if (!broker_epoch.ok()) {
     is_registration_in_doubt_ = true;
     return broker_epoch.status();
@@ -245,6 +259,7 @@ void Membership::Step(client::Session& session) {
     under_replicated_.store(reign_->under_replicated());
     wait_ms = std::min(wait_ms, reign_->WaitMs());
     if (reign_->is_over()) {
+      if (reign_->has_stepped_down()) stand_at_ms_ = NowMs() + kStandBackMs;
       EndReign(session);
       is_office_in_doubt_ = true;
       return;
@@ -387,6 +402,14 @@ void Membership::ElectPreferred(Done<int32_t> done) {
   Ask<int32_t>(std::move(done), [](Reign& reign, const Done<int32_t>& answer) {
     reign.ElectPreferred(answer);
   });
+}
+void Membership::Reassign(std::string name, uint64_t topic_id,
+                          Reassignment wanted, Done<bool> done) {
+  Ask<bool>(std::move(done),
+            [name = std::move(name), topic_id, wanted = std::move(wanted)](
+                Reign& reign, const Done<bool>& answer) {
+              reign.Reassign(name, topic_id, wanted, answer);
+            });
 }
 void Membership::Resign(BrokerId broker, uint64_t broker_epoch,
                         Done<int32_t> done) {

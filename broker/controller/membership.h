@@ -81,6 +81,9 @@ class Membership {
   // reached. May be called again; not in a callback.
   void Stop();
 
+  // Replaces the registration, so that the broker gets a new broker epoch.
+  void RegisterAgain();
+
   bool is_registered() const { return is_registered_.load(); }
   // To the ensemble, by a session that has surely not expired there.
   bool is_connected() const;
@@ -98,6 +101,8 @@ class Membership {
   void CreateTopic(NewTopic topic, Done<TopicState> done);
   void DeleteTopic(std::string name, uint64_t topic_id, Done<bool> done);
   void ElectPreferred(Done<int32_t> done);
+  void Reassign(std::string name, uint64_t topic_id, Reassignment wanted,
+                Done<bool> done);
   void Resign(BrokerId broker, uint64_t broker_epoch, Done<int32_t> done);
 
   // A producer id above 0 that nobody was given. Any broker gives them.
@@ -149,6 +154,7 @@ class Membership {
   std::vector<std::string> voters_;  // as the last session was told
   client::Pin pin_;
   uint64_t broker_epoch_ = 0;  // of the last registration; 0: none yet
+  uint64_t spent_epoch_ = 0;   // see RegisterAgain()
   FormerSession former_session_;
   LastingTrouble trouble_;
   bool is_registration_in_doubt_ = false;

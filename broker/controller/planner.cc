@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -14,150 +14,251 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "broker/controller/placement.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
-#include "coord/base/check.h"
+#include "broker/image/rules.h"
+#include "coord/base/status_macros.h"
 
 namespace quorate::broker {
 namespace {
 
-constexpr int32_t kDefaultReplicationFactor = 3;
-constexpr int32_t kDefaultMinInsync = 2;
-constexpr int64_t kDefaultSegmentBytes = 64 << 20;
-constexpr int32_t kDefaultMaxBatchBytes = 1 << 20;
+using Ids = std::vector<BrokerId>;
 
-// In sync is a data directory. A broker that has another one by now has lost
-// what it acknowledged: it is like one that is gone.
-bool IsLiveInSync(const Cluster& cluster, const PartitionState& state,
-                  BrokerId id) {
-  const auto broker = cluster.image.brokers.find(id);
-  if (broker == cluster.image.brokers.end()) return false;
-  for (size_t i = 0; i < state.isr.size(); ++i) {
-    if (state.isr[i] != id) continue;
-    return state.isr_directories.empty() ||
-           state.isr_directories[i] == broker->second.directory;
-  }
-  return false;
+bool Has(const Ids& ids, BrokerId id) {
+  return std::find(ids.begin(), ids.end(), id) != ids.end();
 }
-// REQUIRES: all of `isr` are registered.
-void SetIsr(const Cluster& cluster, std::vector<BrokerId> isr,
-            PartitionState& state) {
-  state.isr_directories.clear();
-  for (const BrokerId id : isr) {
-    state.isr_directories.push_back(cluster.image.brokers.at(id).directory);
-  }
-  state.isr = std::move(isr);
+template <typename Keep>
+Ids Filter(Ids ids, const Keep& keep) {
+  std::erase_if(ids, [&](BrokerId id) { return !keep(id); });
+  return ids;
 }
 bool Resigns(const Cluster& cluster, BrokerId id) {
   return cluster.resigning.contains(id);
 }
-
-std::vector<BrokerId> LiveInSync(const Cluster& cluster,
-                                 const PartitionState& state) {
-  std::vector<BrokerId> live;
-  for (const BrokerId id : state.replicas) {
-    if (IsLiveInSync(cluster, state, id)) live.push_back(id);
-  }
-  return live;
+// Whether it has answered, and is of a version that knows eligible replicas.
+bool IsModern(const Cluster& cluster, BrokerId id) {
+  const auto report = cluster.reports.find(id);
+  return !cluster.unheard.contains(id) &&
+         (report == cluster.reports.end() || !report->second.is_legacy);
 }
 
-// `in_sync`: live, in the order of the replicas.
-BrokerId ChooseLeader(const Cluster& cluster, BrokerId present,
-                      const std::vector<BrokerId>& in_sync) {
-  const auto stays = [&](BrokerId id) { return !Resigns(cluster, id); };
-  const bool present_could =
-      std::count(in_sync.begin(), in_sync.end(), present);
-  if (present_could && stays(present)) return present;
-  const auto best = std::find_if(in_sync.begin(), in_sync.end(), stays);
-  if (best != in_sync.end()) return *best;
-  if (present_could) return present;
-  return in_sync.empty() ? kNoBroker : in_sync.front();
-}
-
-// Whether the leader has registered since `written`.
-bool LivesAgain(const Cluster& cluster, BrokerId leader, uint64_t written) {
-  const auto broker = cluster.image.brokers.find(leader);
-  return broker != cluster.image.brokers.end() &&
-         broker->second.broker_epoch > written;
-}
-
-std::optional<PartitionState> Reassess(const Cluster& cluster,
-                                       const PartitionState& state,
-                                       uint64_t written) {
-  const std::vector<BrokerId> in_sync = LiveInSync(cluster, state);
-  PartitionState next = state;
-  if (!in_sync.empty()) SetIsr(cluster, in_sync, next);
-  next.leader = ChooseLeader(cluster, state.leader, in_sync);
-  if (next == state && !LivesAgain(cluster, state.leader, written)) {
-    return std::nullopt;
-  }
-  ++next.leader_epoch;
-  return next;
-}
-
-// Calls `visit` with each partition: topic, number, state, mzxid.
-template <typename Visit>
-void ForEachPartition(const Cluster& cluster, const Visit& visit) {
-  for (const auto& [name, topic] : cluster.image.topics) {
-    const std::vector<uint64_t>& written = cluster.written.at(name);
-    QUORATE_CHECK(written.size() == topic.partitions.size());
-    for (size_t i = 0; i < topic.partitions.size(); ++i) {
-      visit(name, static_cast<int32_t>(i), topic.partitions[i], written[i]);
-    }
-  }
-}
-
-// What brokers have to do already.
-class Load {
+// One partition of a cluster, which must outlive it.
+class Partition {
  public:
-  explicit Load(const Cluster& cluster) : cluster_(cluster) {
-    for (const auto& [id, broker] : cluster.image.brokers) ids_.push_back(id);
-    ForEachPartition(cluster, [this](const std::string&, int32_t,
-                                     const PartitionState& state,
-                                     uint64_t) { Count(state.replicas); });
+  Partition(const Cluster& cluster, const std::string& topic, int32_t number)
+      : cluster_(cluster),
+        topic_(cluster.image.topics.at(topic)),
+        number_(number),
+        state_(topic_.partitions.at(static_cast<size_t>(number))),
+        written_(cluster.written.at(topic).at(static_cast<size_t>(number))) {}
+
+  const PartitionState& state() const { return state_; }
+
+  bool IsReportedLost(BrokerId id) const {
+    const auto report = cluster_.reports.find(id);
+    return report != cluster_.reports.end() &&
+           report->second.lost_logs.contains({topic_.topic_id, number_});
+  }
+  // Whether the broker is registered without the copy that the state names.
+  bool IsLost(BrokerId id) const {
+    const auto broker = cluster_.image.brokers.find(id);
+    if (broker == cluster_.image.brokers.end()) return false;
+    const std::optional<std::string> directory = DirectoryOf(id);
+    return IsReportedLost(id) ||
+           (directory && *directory != broker->second.directory);
+  }
+  // Those of `ids` that are registered with their copy.
+  Ids Live(const Ids& ids) const {
+    return Filter(ids, [this](BrokerId id) {
+      return cluster_.image.brokers.contains(id) && !IsLost(id);
+    });
+  }
+  Ids Serving(const Ids& ids) const {
+    return Filter(Live(ids),
+                  [this](BrokerId id) { return cluster_.CanServe(id); });
   }
 
-  std::vector<BrokerId> Place(size_t factor) {
-    std::vector<BrokerId> replicas;
-    while (replicas.size() < factor) replicas.push_back(Best(replicas));
-    Count(replicas);
-    return replicas;
+  // The state in the next leader epoch. REQUIRES: all of `isr` are registered.
+  PartitionState Next(Ids replicas, BrokerId leader, const Ids& isr) const {
+    PartitionState next = {.replicas = std::move(replicas),
+                           .leader = leader,
+                           .leader_epoch = state_.leader_epoch + 1,
+                           .version = state_.version};
+    const bool is_small =
+        std::cmp_less(isr.size(), topic_.config.min_insync_replicas);
+    for (const BrokerId id : next.replicas) {
+      const std::optional<std::string> directory = DirectoryOf(id);
+      if (Has(isr, id)) {
+        next.isr.push_back(id);
+        next.isr_directories.push_back(cluster_.image.brokers.at(id).directory);
+      } else if (is_small && directory && !IsLost(id)) {
+        next.eligible.push_back(id);
+        next.eligible_directories.push_back(*directory);
+      }
+    }
+    next.eligible_may_lag =
+        !next.eligible.empty() &&
+        (state_.eligible_may_lag || !IsModern(cluster_, leader));
+    return next;
+  }
+
+  // Nothing: it stays as it is.
+  std::optional<PartitionState> Reassess() const {
+    std::optional<PartitionState> next = Choose();
+    if (!next) return next;
+    --next->leader_epoch;
+    if (*next == state_ && !LeaderLivesAgain()) return std::nullopt;
+    ++next->leader_epoch;
+    return next;
   }
 
  private:
-  void Count(const std::vector<BrokerId>& replicas) {
-    for (size_t place = 0; place < replicas.size(); ++place) {
-      ++total_[replicas[place]];
-      if (place == 0) ++leads_[replicas[0]];
-      if (place == 1) ++next_in_line_[{replicas[0], replicas[1]}];
+  // Of an in-sync or eligible replica, unless an older version wrote the znode.
+  std::optional<std::string> DirectoryOf(BrokerId id) const {
+    for (size_t i = 0; i < state_.isr_directories.size(); ++i) {
+      if (state_.isr[i] == id) return state_.isr_directories[i];
     }
+    for (size_t i = 0; i < state_.eligible_directories.size(); ++i) {
+      if (state_.eligible[i] == id) return state_.eligible_directories[i];
+    }
+    return std::nullopt;
+  }
+  // Whether the leader has registered since the znode was written.
+  bool LeaderLivesAgain() const {
+    const auto broker = cluster_.image.brokers.find(state_.leader);
+    return broker != cluster_.image.brokers.end() &&
+           broker->second.broker_epoch > written_;
   }
 
-  BrokerId Best(const std::vector<BrokerId>& taken) {
-    const size_t place = taken.size();
-    const auto cost = [&](BrokerId id) {
-      const int total = total_[id];
-      // Leaders are spread, and who follows each of them if it fails; what
-      // comes behind these evens out how much everyone has.
-      int first = total;
-      if (place == 0) first = leads_[id];
-      if (place == 1) first = next_in_line_[{taken[0], id}];
-      return std::tuple(Resigns(cluster_, id), first, total, id);
-    };
-    std::optional<BrokerId> best;
-    for (const BrokerId id : ids_) {
-      if (std::count(taken.begin(), taken.end(), id) != 0) continue;
-      if (!best || cost(id) < cost(*best)) best = id;
+  // REQUIRES: `able` is not empty, and in the order of the replicas.
+  BrokerId ChooseLeader(const Ids& able) const {
+    const Ids staying =
+        Filter(able, [this](BrokerId id) { return !Resigns(cluster_, id); });
+    const Ids& best = staying.empty() ? able : staying;
+    return Has(best, state_.leader) ? state_.leader : best.front();
+  }
+
+  std::optional<PartitionState> Choose() const {
+    Ids live = Live(state_.isr);
+    const Ids able = Serving(state_.isr);
+    const bool are_enough = std::cmp_greater_equal(
+        able.size(), std::max(topic_.config.min_insync_replicas, 1));
+    // A silent leader may still serve its clients, and the fault may be the
+    // controller's own. It is replaced only if the others can take writes.
+    if (Has(live, state_.leader) && !Has(able, state_.leader) &&
+        !LeaderLivesAgain() &&
+        !(are_enough && cluster_.unreachable.contains(state_.leader))) {
+      if (std::ranges::none_of(state_.isr,
+                               [this](BrokerId id) { return IsLost(id); })) {
+        return std::nullopt;
+      }
+      return Next(state_.replicas, state_.leader, live);
     }
-    return best.value();
+    if (able.empty()) return ChooseEligible();
+    const auto factor = static_cast<size_t>(topic_.config.replication_factor);
+    if (factor > 0 && state_.replicas.size() > factor) {
+      Ids wanted = state_.replicas;
+      wanted.resize(factor);
+      if (Filter(wanted, [&](BrokerId id) { return Has(able, id); }) ==
+          wanted) {
+        return Next(wanted, ChooseLeader(wanted), wanted);
+      }
+    }
+    if (are_enough) {
+      std::erase_if(live, [this](BrokerId id) {
+        return cluster_.unreachable.contains(id);
+      });
+    }
+    return Next(state_.replicas, ChooseLeader(able), live);
+  }
+
+  // No member of the ISR can serve.
+  PartitionState ChooseEligible() const {
+    // If the ISR may hold more that was read, only its loss justifies a change.
+    // Otherwise it is enough to wait for members that are just starting.
+    const bool waits = std::ranges::any_of(state_.isr, [this](BrokerId id) {
+      return !IsLost(id) &&
+             (state_.eligible_may_lag || (cluster_.unheard.contains(id) &&
+                                          !cluster_.unreachable.contains(id)));
+    });
+    const Ids able = Serving(state_.eligible);
+    if (!waits && !able.empty()) {
+      const BrokerId leader = ChooseLeader(able);
+      return Next(state_.replicas, leader, {leader});
+    }
+    PartitionState next = state_;
+    next.leader = kNoBroker;
+    ++next.leader_epoch;
+    return next;
   }
 
   const Cluster& cluster_;
-  std::vector<BrokerId> ids_;
-  std::map<BrokerId, int> total_;
-  std::map<BrokerId, int> leads_;
-  std::map<std::pair<BrokerId, BrokerId>, int> next_in_line_;
+  const TopicState& topic_;
+  const int32_t number_;
+  const PartitionState& state_;
+  const uint64_t written_;  // mzxid of its znode
 };
+
+// Collects the states that `decide` returns for the partitions.
+template <typename Decide>
+std::vector<PartitionChange> PlanEach(const Cluster& cluster,
+                                      const Decide& decide) {
+  std::vector<PartitionChange> changes;
+  for (const auto& [name, topic] : cluster.image.topics) {
+    for (int32_t i = 0; std::cmp_less(i, topic.partitions.size()); ++i) {
+      std::optional<PartitionState> next = decide(Partition(cluster, name, i));
+      if (next) changes.push_back({name, i, *std::move(next)});
+    }
+  }
+  return changes;
+}
+
+absl::Status CheckMove(const Cluster& cluster, const TopicState& topic,
+                       int32_t number, const Ids& wanted) {
+  if (number < 0 || std::cmp_greater_equal(number, topic.partitions.size())) {
+    return BrokerError(
+        ErrorKind::kBadRequest,
+        absl::StrCat("the topic has partitions 0 to ",
+                     topic.partitions.size() - 1, ", not ", number));
+  }
+  const int32_t factor = topic.config.replication_factor;
+  if (std::cmp_not_equal(wanted.size(), factor) ||
+      std::set(wanted.begin(), wanted.end()).size() != wanted.size()) {
+    return BrokerError(
+        ErrorKind::kBadRequest,
+        absl::StrCat(
+            "expected ", factor,
+            " different brokers, the topic's replication factor; found ",
+            absl::StrJoin(wanted, ",")));
+  }
+  const PartitionState& state = topic.partitions[static_cast<size_t>(number)];
+  Ids involved =
+      Filter(wanted, [&](BrokerId id) { return !state.IsReplica(id); });
+  if (state.replicas.size() + involved.size() >
+      size_t{2} * kMaxReplicationFactor) {
+    return BrokerError(ErrorKind::kBadRequest,
+                       "the partition has too many replicas; wait for its "
+                       "previous move to finish");
+  }
+  if (state.leader != kNoBroker) involved.push_back(state.leader);
+  for (const BrokerId id : involved) {
+    if (cluster.CanServe(id)) continue;
+    const bool is_starting =
+        cluster.unheard.contains(id) && !cluster.unreachable.contains(id);
+    return BrokerError(
+        is_starting ? ErrorKind::kNotReady : ErrorKind::kNotEnoughBrokers,
+        absl::StrCat("broker ", id,
+                     " is not registered, or does not answer the controller"));
+  }
+  if (!IsModern(cluster, state.leader)) {
+    return BrokerError(
+        ErrorKind::kBadRequest,
+        absl::StrCat("broker ", state.leader, " leads partition ", number,
+                     " and is too old to move replicas; upgrade it first"));
+  }
+  return absl::OkStatus();
+}
 
 absl::Status CheckAsker(const Cluster& cluster, const IsrRequest& request) {
   const auto asker = cluster.image.brokers.find(request.broker);
@@ -200,11 +301,18 @@ absl::StatusOr<std::vector<BrokerId>> InOrder(const PartitionState& state,
                    request.isr_broker_epochs.size(), " broker epochs"));
 }
 
-absl::Status CheckNewcomers(const Cluster& cluster, const PartitionState& state,
+absl::Status CheckNewcomers(const Cluster& cluster, const Partition& partition,
                             const IsrRequest& request) {
+  const Ids live = partition.Live(partition.state().isr);
   for (size_t i = 0; i < request.isr.size(); ++i) {
     const BrokerId id = request.isr[i];
-    if (IsLiveInSync(cluster, state, id)) continue;
+    if (Has(live, id)) continue;
+    if (cluster.unreachable.contains(id) || partition.IsReportedLost(id)) {
+      return BrokerError(ErrorKind::kStaleBroker,
+                         absl::StrCat("broker ", id,
+                                      " cannot enter the ISR: it is "
+                                      "unreachable, or has lost its log"));
+    }
     const auto broker = cluster.image.brokers.find(id);
     if (broker != cluster.image.brokers.end() &&
         broker->second.broker_epoch == request.isr_broker_epochs[i]) {
@@ -232,81 +340,79 @@ absl::Status Stale(const PartitionState& state, const IsrRequest& request) {
 }  // namespace
 
 std::vector<PartitionChange> PlanLeaders(const Cluster& cluster) {
-  std::vector<PartitionChange> changes;
-  ForEachPartition(cluster, [&](const std::string& topic, int32_t partition,
-                                const PartitionState& state, uint64_t written) {
-    std::optional<PartitionState> next = Reassess(cluster, state, written);
-    if (next) changes.push_back({topic, partition, *std::move(next)});
-  });
-  return changes;
+  return PlanEach(
+      cluster, [](const Partition& partition) { return partition.Reassess(); });
 }
 
 std::vector<PartitionChange> PlanPreferred(const Cluster& cluster) {
-  std::vector<PartitionChange> changes;
-  ForEachPartition(cluster, [&](const std::string& topic, int32_t partition,
-                                const PartitionState& state, uint64_t) {
-    const BrokerId preferred = state.replicas.front();
-    if (state.leader == preferred || !IsLiveInSync(cluster, state, preferred) ||
-        Resigns(cluster, preferred)) {
-      return;
-    }
-    PartitionState next = state;
-    next.leader = preferred;
-    ++next.leader_epoch;
-    changes.push_back({topic, partition, std::move(next)});
-  });
-  return changes;
+  return PlanEach(
+      cluster,
+      [&](const Partition& partition) -> std::optional<PartitionState> {
+        const PartitionState& state = partition.state();
+        const BrokerId preferred = state.replicas.front();
+        if (state.leader == preferred || Resigns(cluster, preferred) ||
+            !Has(partition.Serving(state.isr), preferred)) {
+          return std::nullopt;
+        }
+        return partition.Next(state.replicas, preferred,
+                              partition.Live(state.isr));
+      });
 }
 
 int32_t CountRemaining(const Cluster& cluster, BrokerId broker) {
+  const auto could_lead = [&](BrokerId id) {
+    return id != broker && !Resigns(cluster, id) &&
+           !cluster.unreachable.contains(id);
+  };
   int32_t remaining = 0;
-  ForEachPartition(cluster, [&](const std::string&, int32_t,
-                                const PartitionState& state, uint64_t) {
-    if (state.leader != broker) return;
-    const std::vector<BrokerId> in_sync = LiveInSync(cluster, state);
-    remaining += std::any_of(in_sync.begin(), in_sync.end(), [&](BrokerId id) {
-      return id != broker && !Resigns(cluster, id);
-    });
-  });
+  for (const auto& [name, topic] : cluster.image.topics) {
+    for (int32_t i = 0; std::cmp_less(i, topic.partitions.size()); ++i) {
+      const Partition partition(cluster, name, i);
+      remaining += partition.state().leader == broker &&
+                   std::ranges::any_of(partition.Live(partition.state().isr),
+                                       could_lead);
+    }
+  }
   return remaining;
 }
 
-absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
-    const Cluster& cluster, int32_t partitions, int32_t replication_factor) {
-  const size_t brokers = cluster.image.brokers.size();
-  const auto factor = static_cast<size_t>(std::max(replication_factor, 1));
-  if (brokers < factor) {
+absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
+    const Cluster& cluster, const std::string& topic, uint64_t topic_id,
+    const Reassignment& wanted) {
+  const auto found = cluster.image.topics.find(topic);
+  if (found == cluster.image.topics.end() ||
+      found->second.topic_id != topic_id) {
     return BrokerError(
-        ErrorKind::kNotEnoughBrokers,
-        absl::StrCat("a replication factor of ", factor,
-                     " needs as many brokers; registered brokers: ", brokers));
+        ErrorKind::kNoTopic,
+        absl::StrCat("there is no topic ", topic, " with id ", topic_id));
   }
-  Load load(cluster);
-  std::vector<PartitionState> placed;
-  for (int32_t i = 0; i < partitions; ++i) {
-    PartitionState state;
-    state.replicas = load.Place(factor);
-    SetIsr(cluster, state.replicas, state);
-    state.leader = state.replicas.front();
-    placed.push_back(std::move(state));
+  std::vector<PartitionChange> changes;
+  std::map<BrokerId, int64_t> added;
+  for (const auto& [number, replicas] : wanted) {
+    RETURN_IF_ERROR(CheckMove(cluster, found->second, number, replicas));
+    const PartitionState& state = *cluster.image.Find(topic, number);
+    PartitionState next = state;
+    next.replicas = replicas;
+    for (const BrokerId id : replicas) {
+      if (!state.IsReplica(id)) ++added[id];
+    }
+    for (const BrokerId id : state.replicas) {
+      if (!Has(replicas, id)) next.replicas.push_back(id);
+    }
+    if (next.replicas == state.replicas) continue;
+    // The ISR keeps its members, but follows the order of the replicas.
+    next.isr =
+        Filter(next.replicas, [&](BrokerId id) { return state.IsInSync(id); });
+    for (size_t i = 0; i < state.isr_directories.size(); ++i) {
+      const auto at =
+          std::ranges::find(next.isr, state.isr[i]) - next.isr.begin();
+      next.isr_directories[static_cast<size_t>(at)] = state.isr_directories[i];
+    }
+    ++next.leader_epoch;
+    changes.push_back({topic, number, std::move(next)});
   }
-  return placed;
-}
-
-TopicConfig WithDefaults(TopicConfig config, size_t brokers) {
-  if (config.replication_factor == 0) {
-    config.replication_factor = static_cast<int32_t>(
-        std::clamp<size_t>(brokers, 1, kDefaultReplicationFactor));
-  }
-  if (config.min_insync_replicas == 0) {
-    config.min_insync_replicas =
-        std::min(kDefaultMinInsync, config.replication_factor);
-  }
-  if (config.segment_bytes == 0) config.segment_bytes = kDefaultSegmentBytes;
-  if (config.max_batch_bytes == 0) {
-    config.max_batch_bytes = kDefaultMaxBatchBytes;
-  }
-  return config;
+  RETURN_IF_ERROR(CheckCapacity(cluster, added));
+  return changes;
 }
 
 absl::StatusOr<std::optional<PartitionState>> DecideIsr(
@@ -328,12 +434,12 @@ absl::StatusOr<std::optional<PartitionState>> DecideIsr(
   if (!isr.ok()) return isr.status();
   if (state.version == request.version &&
       state.leader_epoch == request.leader_epoch) {
-    if (absl::Status s = CheckNewcomers(cluster, state, request); !s.ok()) {
-      return s;
+    const Partition partition(cluster, request.topic, request.partition);
+    RETURN_IF_ERROR(CheckNewcomers(cluster, partition, request));
+    PartitionState next = partition.Next(state.replicas, state.leader, *isr);
+    if (request.eligible_may_lag && !next.eligible.empty()) {
+      next.eligible_may_lag = true;
     }
-    PartitionState next = state;
-    SetIsr(cluster, *std::move(isr), next);
-    ++next.leader_epoch;
     return next;
   }
   // The answer to this very request was lost. Numbers of a request may be any;

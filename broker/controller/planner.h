@@ -1,13 +1,19 @@
 // The planner: what a controller decides, as functions of what it knows. No
 // I/O, time or chance.
 //
-// A broker is live while it is registered. What is in sync is its data
-// directory: with another one it has nothing yet, and counts as gone. Rules:
-// - A broker that is gone leaves the ISR, unless nobody would be left: then the
-//   ISR stays as it is, as each of it has everything that was acknowledged.
-// - A leader stays while it is live and in sync and does not resign; else the
-//   first live in-sync replica in the order of `replicas` leads, those that do
-//   not resign first; else nobody (there is no unclean election).
+// A broker is live while it is registered. What is in sync is its copy of the
+// log: with another data directory, or a log that it reports as lost, it counts
+// as gone. It can serve once it has answered an image in its current broker
+// epoch, and for as long as it keeps answering. Rules:
+// - A broker that is gone leaves the ISR, unless no member of it can serve:
+//   then the ISR stays as it is, as each has everything that was acknowledged.
+// - Replicas that leave an ISR below its minimum size stay eligible to lead,
+//   because nothing more is acknowledged until the ISR has that size again.
+// - A leader stays while it is in sync, can serve and does not resign; else the
+//   first such replica in the order of `replicas` leads; else one that resigns;
+//   else an eligible one; else nobody (there is no unclean election).
+// - Replicas beyond the replication factor are removed once all others are in
+//   sync.
 // - Each change of leader or ISR has a leader epoch of its own. So has each
 //   life of a leader: one that registered again since its partition was written
 //   may have lost what was not yet durable, and must not number it again.
@@ -23,6 +29,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 
 namespace quorate::broker {
@@ -33,6 +40,17 @@ struct Cluster {
   std::set<BrokerId> resigning = {};  // see Resignations
   // Of each partition of each topic: mzxid of its znode.
   std::map<std::string, std::vector<uint64_t>> written = {};
+  // Brokers that have not answered an image in their current broker epoch.
+  std::set<BrokerId> unheard = {};
+  // Brokers that have left an image unanswered for too long.
+  std::set<BrokerId> unreachable = {};
+  // The latest answer of each broker; a missing one counts as the default.
+  std::map<BrokerId, BrokerReport> reports = {};
+
+  bool CanServe(BrokerId id) const {
+    return image.brokers.contains(id) && !unheard.contains(id) &&
+           !unreachable.contains(id);
+  }
 };
 
 struct PartitionChange {
@@ -55,14 +73,14 @@ std::vector<PartitionChange> PlanPreferred(const Cluster& cluster);
 // Partitions that `broker` leads and another could, now.
 int32_t CountRemaining(const Cluster& cluster, BrokerId broker);
 
-// Where the replicas of a new topic go: evenly, in the mean of all topics, as
-// to replicas, leaders and the next in line; brokers that resign last.
-// NotEnoughBrokers.
-absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
-    const Cluster& cluster, int32_t partitions, int32_t replication_factor);
-
-// Zeros in `config` replaced by the defaults for so many brokers, at least 1.
-TopicConfig WithDefaults(TopicConfig config, size_t brokers);
+// The replicas that each of some partitions is to have.
+using Reassignment = std::map<int32_t, std::vector<BrokerId>>;
+// The first step of a move: the wanted replicas, followed by the other present
+// ones. PlanLeaders() finishes it. NoTopic, BadRequest, NotEnoughBrokers;
+// NotReady: a broker that it involves has not answered yet.
+absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
+    const Cluster& cluster, const std::string& topic, uint64_t topic_id,
+    const Reassignment& wanted);
 
 // A leader asks for another ISR.
 struct IsrRequest {
@@ -76,11 +94,12 @@ struct IsrRequest {
   std::vector<BrokerId> isr = {};
   // One for each of `isr`: the life of it that has caught up.
   std::vector<uint64_t> isr_broker_epochs = {};
+  bool eligible_may_lag = false;  // see PartitionState
 };
 // The state to be written, also for the present ISR: its new version settles
 // what became of earlier requests. Nothing: this one was carried out before.
 // StaleBroker: the leader, or one that is to enter the ISR, is not registered,
-// or by another life. NoTopic, StaleVersion, BadRequest.
+// or by another life, or cannot serve. NoTopic, StaleVersion, BadRequest.
 absl::StatusOr<std::optional<PartitionState>> DecideIsr(
     const Cluster& cluster, const IsrRequest& request);
 

@@ -12,6 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "broker/controller/placement.h"
 #include "broker/controller/planner.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/seeded_random.h"

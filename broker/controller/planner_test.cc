@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "broker/controller/placement.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "gtest/gtest.h"
@@ -137,6 +139,198 @@ TEST(PlanLeaders, EachLifeOfALeaderHasAnEpoch) {
   EXPECT_EQ(next.leader_epoch, 6);
   // A follower's life changes nothing: what it has is durable.
   EXPECT_TRUE(PlanLeaders(Make({{1, 10}, {2, 1'001}}, {state}, 1'000)).empty());
+}
+
+// One partition with three replicas, two of which must be in sync.
+class PartitionPlanTest : public testing::Test {
+ protected:
+  using Ids = std::vector<BrokerId>;
+
+  PartitionPlanTest() {
+    cluster_.image.topics["t"].config = {.replication_factor = 3,
+                                         .min_insync_replicas = 2};
+  }
+
+  PartitionState& state() { return cluster_.image.topics["t"].partitions[0]; }
+  void Settle() {
+    state() = Planned(cluster_);
+    cluster_.written["t"] = {++zxid_};
+    EXPECT_TRUE(PlanLeaders(cluster_).empty());
+  }
+  void Stop(const Ids& ids) {
+    for (const BrokerId id : ids) {
+      cluster_.image.brokers.erase(id);
+      Settle();
+    }
+  }
+  // Registers, but does not answer yet.
+  void Register(BrokerId id) {
+    cluster_.image.brokers[id] = {id, "host:1", ++zxid_, DirectoryOf(id)};
+    cluster_.unheard.insert(id);
+    Settle();
+  }
+  void Answer(BrokerId id, const BrokerReport& report = {}) {
+    cluster_.unheard.erase(id);
+    cluster_.reports[id] = report;
+    Settle();
+  }
+  void Start(BrokerId id, const BrokerReport& report = {}) {
+    Register(id);
+    Answer(id, report);
+  }
+  absl::Status AlterIsr(const Ids& isr, bool may_lag = false) {
+    const auto& brokers = cluster_.image.brokers;
+    IsrRequest request = {
+        .broker = state().leader,
+        .broker_epoch = brokers.at(state().leader).broker_epoch,
+        .topic = "t",
+        .topic_id = 77,
+        .leader_epoch = state().leader_epoch,
+        .version = state().version,
+        .isr = isr,
+        .eligible_may_lag = may_lag};
+    for (const BrokerId id : isr) {
+      request.isr_broker_epochs.push_back(brokers.at(id).broker_epoch);
+    }
+    const auto decided = DecideIsr(cluster_, request);
+    if (decided.ok()) state() = decided->value();
+    Settle();
+    return decided.status();
+  }
+  absl::Status Reassign(const Ids& replicas) {
+    const auto changes = PlanReassignment(cluster_, "t", 77, {{0, replicas}});
+    if (changes.ok() && !changes->empty()) state() = changes->front().state;
+    Settle();
+    return changes.status();
+  }
+
+  const BrokerReport lost_ = {.lost_logs = {{77, 0}}};
+  uint64_t zxid_ = 1'000;
+  Cluster cluster_ =
+      Make({{1, 10}, {2, 11}, {3, 12}}, {State({1, 2, 3}, 1, {1, 2, 3})});
+};
+
+TEST_F(PartitionPlanTest, TheLastButOneStaysEligible) {
+  Stop({1, 2, 3});
+  EXPECT_EQ(state().isr, Ids{3});
+  EXPECT_EQ(state().eligible, Ids{2});
+  Start(1);
+  EXPECT_EQ(state().leader, kNoBroker) << "it may lack acknowledged records";
+  Start(2);
+  EXPECT_EQ(state().leader, 2);
+  EXPECT_EQ(state().eligible, Ids{3});
+  ASSERT_TRUE(AlterIsr({1, 2}).ok());
+  EXPECT_EQ(state().eligible, Ids{});
+}
+
+TEST_F(PartitionPlanTest, ALostLogNeverLeadsAndDisplacesNobody) {
+  cluster_.image.brokers.clear();
+  Settle();
+  Register(1);
+  EXPECT_EQ(state().leader, kNoBroker);
+  Answer(1, lost_);
+  EXPECT_EQ(state().leader, kNoBroker);
+  EXPECT_EQ(state().isr, (Ids{1, 2, 3}));
+  Start(2);
+  EXPECT_EQ(state().isr, Ids{2});
+  EXPECT_EQ(state().eligible, Ids{3});
+  EXPECT_TRUE(Is(AlterIsr({1, 2}), ErrorKind::kStaleBroker));
+  Start(3, lost_);
+  EXPECT_EQ(state().eligible, Ids{});
+}
+
+TEST_F(PartitionPlanTest, ALaggingEligibleReplicaLeadsOnlyIfTheIsrIsLost) {
+  Stop({1, 2});
+  ASSERT_TRUE(AlterIsr({3}, /*may_lag=*/true).ok());
+  Stop({3});
+  Start(2);
+  EXPECT_EQ(state().leader, kNoBroker);
+  Start(3, lost_);
+  EXPECT_EQ(state().leader, 2);
+}
+
+TEST_F(PartitionPlanTest, AnOldLeaderDoesNotHoldItsHighWatermark) {
+  Answer(3, {.is_legacy = true});
+  Stop({1, 2});
+  EXPECT_EQ(state().eligible, Ids{2});
+  EXPECT_TRUE(state().eligible_may_lag);
+}
+
+TEST_F(PartitionPlanTest, ABrokerThatRestartsLeadsNothingBeforeItAnswers) {
+  Register(1);
+  EXPECT_EQ(state().leader, 2);
+  EXPECT_TRUE(PlanPreferred(cluster_).empty());
+  Answer(1);
+  EXPECT_EQ(PlanPreferred(cluster_).size(), 1);
+}
+
+TEST_F(PartitionPlanTest, ASilentLeaderIsReplacedIfTheOthersAreEnough) {
+  cluster_.unheard = {1, 2, 3};
+  EXPECT_TRUE(PlanLeaders(cluster_).empty()) << "as under a new controller";
+  cluster_.unheard.clear();
+  cluster_.unreachable = {1, 2};
+  EXPECT_TRUE(PlanLeaders(cluster_).empty());
+  cluster_.unreachable = {1};
+  Settle();
+  EXPECT_EQ(state().leader, 2);
+  EXPECT_EQ(state().isr, (Ids{2, 3}));
+  EXPECT_TRUE(Is(AlterIsr({1, 2, 3}), ErrorKind::kStaleBroker));
+}
+
+TEST_F(PartitionPlanTest, AMoveAddsBeforeItRemoves) {
+  Start(4);
+  ASSERT_TRUE(Reassign({4, 3, 2}).ok());
+  EXPECT_EQ(state().replicas, (Ids{4, 3, 2, 1}));
+  EXPECT_EQ(state().isr, (Ids{3, 2, 1}));
+  EXPECT_EQ(state().leader, 1);
+  Stop({2});
+  ASSERT_TRUE(AlterIsr({4, 3, 1}).ok());
+  EXPECT_EQ(state().replicas.size(), 4) << "2 is not in sync";
+  Start(2);
+  ASSERT_TRUE(AlterIsr({4, 3, 2, 1}).ok());
+  EXPECT_EQ(state().replicas, (Ids{4, 3, 2}));
+  EXPECT_EQ(state().isr, state().replicas);
+  EXPECT_EQ(state().leader, 4);
+}
+
+TEST_F(PartitionPlanTest, AMoveCanBeTakenBack) {
+  Start(4);
+  ASSERT_TRUE(Reassign({1, 2, 4}).ok());
+  ASSERT_TRUE(Reassign({1, 2, 3}).ok());
+  EXPECT_EQ(state().replicas, (Ids{1, 2, 3}));
+}
+
+TEST_F(PartitionPlanTest, RefusesMovesThatCannotWork) {
+  EXPECT_TRUE(Is(Reassign({1, 2}), ErrorKind::kBadRequest));
+  EXPECT_TRUE(Is(Reassign({1, 2, 2}), ErrorKind::kBadRequest));
+  EXPECT_TRUE(Is(Reassign({1, 2, 4}), ErrorKind::kNotEnoughBrokers));
+  Start(4);
+  Answer(1, {.is_legacy = true});
+  EXPECT_TRUE(Is(Reassign({1, 2, 4}), ErrorKind::kBadRequest));
+  EXPECT_EQ(state().replicas, (Ids{1, 2, 3}));
+}
+
+TEST(PlaceReplicas, GivesAnUnreachableBrokerNoLeadership) {
+  Cluster cluster = Make({{1, 10}, {2, 11}, {3, 12}}, {});
+  cluster.unreachable = {1};
+  const auto placed = PlaceReplicas(cluster, 6, 3, 2);
+  ASSERT_TRUE(placed.ok()) << placed.status();
+  for (const PartitionState& state : *placed) {
+    EXPECT_TRUE(state.IsReplica(1));
+    EXPECT_FALSE(state.IsInSync(1));
+    EXPECT_TRUE(state.IsInSync(state.leader));
+  }
+  EXPECT_TRUE(Is(PlaceReplicas(cluster, 1, 3, 3).status(),
+                 ErrorKind::kNotEnoughBrokers));
+}
+
+TEST(PlaceReplicas, StaysWithinTheLimitsOnOpenFiles) {
+  Cluster cluster = Make({{1, 10}, {2, 11}}, {State({1}, 1, {1})});
+  cluster.reports = {{1, {.max_replicas = 2}}, {2, {.max_replicas = 5}}};
+  EXPECT_TRUE(PlaceReplicas(cluster, 6, 1).ok());
+  const absl::Status refused = PlaceReplicas(cluster, 7, 1).status();
+  EXPECT_TRUE(Is(refused, ErrorKind::kBadRequest));
+  EXPECT_TRUE(absl::StrContains(refused.message(), "open files")) << refused;
 }
 
 TEST(PlanPreferred, GivesBackWhatCanBe) {

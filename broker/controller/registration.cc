@@ -48,7 +48,8 @@ absl::Status Copied(const std::string& path, const Registration& found) {
 }  // namespace
 
 absl::StatusOr<uint64_t> Register(client::Session& session, BrokerId id,
-                                  const Registration& registration) {
+                                  const Registration& registration,
+                                  uint64_t spent_epoch) {
   const std::string path = BrokerPath(id);
   const client::Create create = {.path = path,
                                  .data = FormatRegistration(registration),
@@ -81,7 +82,8 @@ absl::StatusOr<uint64_t> Register(client::Session& session, BrokerId id,
     const absl::StatusOr<Registration> other =
         ParseRegistration(path, found->data);
     if (!other.ok()) return other.status();
-    if (found->stat.ephemeral_owner == session.id() && *other == registration) {
+    if (found->stat.ephemeral_owner == session.id() && *other == registration &&
+        found->stat.czxid != spent_epoch) {
       return found->stat.czxid;
     }
     if (other->directory != registration.directory) {

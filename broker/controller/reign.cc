@@ -19,11 +19,13 @@
 #include "broker/controller/cluster_reader.h"
 #include "broker/controller/freed_names.h"
 #include "broker/controller/leadership.h"
+#include "broker/controller/placement.h"
 #include "broker/controller/planner.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/rules.h"
 #include "broker/image/znodes.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -35,8 +37,8 @@ namespace {
 
 using server::LogLevel;
 
-// Partitions that one multi writes; data and path of each are below 2.5 KiB.
-constexpr size_t kMaxWrites = 400;
+// Partitions that one multi writes; data and path of each are below 4 KiB.
+constexpr size_t kMaxWrites = 250;
 constexpr int64_t kRetryMs = 200;
 // Damage goes away by somebody's hand.
 constexpr int64_t kRetryDamagedMs = 5'000;
@@ -72,6 +74,16 @@ std::set<BrokerId> LeadersOf(const TopicState& topic) {
   return leaders;
 }
 
+// Keeps the partition's znode under kEligiblePath in step with its state.
+void WriteEligible(const std::string& path, const PartitionState& before,
+                   const PartitionState& after,
+                   std::vector<client::MultiOp>& ops) {
+  if (!before.eligible.empty()) ops.push_back(client::Delete{path});
+  if (!after.eligible.empty()) {
+    ops.push_back(client::Create{.path = path, .data = FormatEligible(after)});
+  }
+}
+
 }  // namespace
 
 Reign::Reign(const Leadership& leadership, client::Session& session,
@@ -79,6 +91,7 @@ Reign::Reign(const Leadership& leadership, client::Session& session,
     : leadership_(leadership),
       session_(session),
       outside_(std::move(outside)),
+      balance_at_ms_(NowMs() + outside_.balance_ms),
       push_failures_(kPushLogUs),
       pushers_(absl::make_unique<ImagePushers>(
           outside_.open_link, *outside_.timer,
@@ -92,6 +105,7 @@ Reign::Reign(const Leadership& leadership, client::Session& session,
 }
 
 Reign::~Reign() {
+  is_over_ = true;
   pushers_.reset();
   if (was_told_) {
     for (LeadershipListener* listener : outside_.listeners) listener->Ended();
@@ -105,7 +119,8 @@ Reign::~Reign() {
 }
 
 void Reign::Answered(BrokerId broker, const absl::Status& status) {
-  if (status.ok()) return outside_.wake();
+  outside_.wake();
+  if (status.ok()) return;
   if (const auto left_out =
           push_failures_.Admit(static_cast<uint64_t>(broker), MonotonicUs())) {
     outside_.logger->Log(LogLevel::kWarn, "a broker has not taken the image",
@@ -129,11 +144,18 @@ void Reign::Decide() {
   if (!is_loaded_ && !Load()) return;
   if (brokers_changed_ && !RefreshBrokers()) return;
   cluster_.resigning = resignations_.Valid(cluster_.image.brokers, NowMs());
+  RefreshContacts();
+  StepDownIfUnreachable();
+  if (!CheckReady().ok()) return;
   // Who has registered anew may have lost its logs: brokers are told of it only
   // together with what it may lead. If that was not written, all is read and
   // planned again before long.
   const bool is_planned = Commit(PlanLeaders(cluster_)).ok();
   DecideIsrs();
+  if (is_planned && CheckReady().ok() && NowMs() >= balance_at_ms_) {
+    balance_at_ms_ = NowMs() + outside_.balance_ms;
+    (void)Commit(PlanPreferred(cluster_));
+  }
   if (changed_ && is_planned && !is_over_) Publish();
 }
 
@@ -159,15 +181,28 @@ bool Reign::Load() {
     return false;
   }
   topics->image.version = cluster_.image.version;
+  topics->image.takes_reports = true;
   cluster_ = *std::move(topics);
   freed_ = FreedNames(freed->data, cluster_.image.version + 1);
   cluster_.image.controller = leadership_.token;
   TakeBrokers(*std::move(brokers));
+  if (!LoadEligible()) return false;
   brokers_changed_ = false;
   is_loaded_ = true;
   retry_at_ms_ = 0;
   changed_ = true;
   return true;
+}
+
+bool Reign::LoadEligible() {
+  const absl::StatusOr<std::vector<std::string>> outdated =
+      ReadEligible(session_, cluster_);
+  if (outdated.ok()) return DeleteAll(*outdated).ok();
+  if (client::IsError(outdated.status(), "NoNode")) {
+    return Write({client::Create{.path = kEligiblePath}}).ok();
+  }
+  Failed(outdated.status(), "cannot read the eligible replicas");
+  return false;
 }
 
 bool Reign::RefreshBrokers() {
@@ -191,6 +226,44 @@ void Reign::TakeBrokers(RegisteredBrokers found) {
                          {{"why", why}});
   }
   cluster_.image.brokers = std::move(found.brokers);
+}
+
+void Reign::RefreshContacts() {
+  const std::set<BrokerId> known = std::exchange(cluster_.unreachable, {});
+  cluster_.unheard.clear();
+  cluster_.reports.clear();
+  for (const auto& [id, broker] : cluster_.image.brokers) {
+    ImagePushers::Contact contact = pushers_->ContactWith(broker);
+    if (contact.report) {
+      cluster_.reports[id] = *std::move(contact.report);
+    } else {
+      cluster_.unheard.insert(id);
+    }
+    if (!contact.silent_since_ms ||
+        NowMs() - *contact.silent_since_ms < outside_.unreachable_ms) {
+      continue;
+    }
+    cluster_.unreachable.insert(id);
+    if (known.contains(id)) continue;
+    outside_.logger->Log(
+        LogLevel::kWarn, "a broker is unreachable",
+        {{"broker", id},
+         {"address", broker.address},
+         {"advice", "check that it runs, and its --advertise address"}});
+  }
+}
+
+// Clients and leaders could not reach this controller either.
+void Reign::StepDownIfUnreachable() {
+  if (!cluster_.unreachable.contains(leadership_.token.broker_id) ||
+      std::ranges::none_of(cluster_.image.brokers, [this](const auto& broker) {
+        return cluster_.CanServe(broker.first);
+      })) {
+    return;
+  }
+  if (!Write({client::Delete{kControllerPath}}).ok()) return;
+  has_stepped_down_ = true;
+  End("this broker cannot be reached at its advertised address");
 }
 
 void Reign::Doubt() {
@@ -231,6 +304,14 @@ absl::Status Reign::Commit(const std::vector<PartitionChange>& changes) {
           client::SetData{PartitionPath(change.topic, change.partition),
                           FormatPartition(change.state), change.state.version});
     }
+    for (size_t i = begin; i < end; ++i) {
+      const PartitionChange& change = changes[i];
+      WriteEligible(
+          EligiblePath(cluster_.image.topics.at(change.topic).topic_id,
+                       change.partition),
+          *cluster_.image.Find(change.topic, change.partition), change.state,
+          ops);
+    }
     const absl::StatusOr<client::WriteResult> written = Write(std::move(ops));
     if (!written.ok()) return written.status();
     for (size_t i = begin; i < end; ++i) {
@@ -245,6 +326,17 @@ absl::Status Reign::Commit(const std::vector<PartitionChange>& changes) {
       cluster_.written.at(change.topic).at(partition) = stat.mzxid;
     }
     changed_ = true;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Reign::DeleteAll(const std::vector<std::string>& paths) {
+  std::vector<client::MultiOp> ops;
+  for (size_t i = 0; i < paths.size(); ++i) {
+    ops.push_back(client::Delete{paths[i]});
+    if (ops.size() == kMaxWrites || i + 1 == paths.size()) {
+      RETURN_IF_ERROR(Write(std::exchange(ops, {})).status());
+    }
   }
   return absl::OkStatus();
 }
@@ -431,13 +523,29 @@ absl::StatusOr<TopicState> Reign::Place(const NewTopic& topic) const {
       .config = WithDefaults(topic.config, cluster_.image.brokers.size())};
   if (absl::Status s = CheckConfig(made.config); !s.ok()) return s;
   absl::StatusOr<std::vector<PartitionState>> placed =
-      PlaceReplicas(cluster_, topic.partitions, made.config.replication_factor);
+      PlaceReplicas(cluster_, topic.partitions, made.config.replication_factor,
+                    made.config.min_insync_replicas);
   if (!placed.ok()) return placed.status();
   made.partitions = *std::move(placed);
   return made;
 }
 
 void Reign::CreateTopic(const NewTopic& topic, const Done<TopicState>& done) {
+  if (absl::Status s = CheckReady(); !s.ok()) return done(s);
+  RefreshContacts();
+  std::set<BrokerId> starting = cluster_.unheard;
+  for (const BrokerId id : cluster_.unreachable) starting.erase(id);
+  if (starting.empty()) return CreateTopicNow(topic, done);
+  // Otherwise they would be the preferred leaders of nothing, for good.
+  WaitUntilTold(std::move(starting), kTellFirstMs,
+                [this, topic, done](const absl::Status&) {
+                  if (!is_over_) RefreshContacts();
+                  CreateTopicNow(topic, done);
+                });
+}
+
+void Reign::CreateTopicNow(const NewTopic& topic,
+                           const Done<TopicState>& done) {
   absl::StatusOr<TopicState> placed = Place(topic);
   if (!placed.ok()) return done(placed.status());
   std::set<BrokerId> behind = Behind(freed_.Since(topic.name));
@@ -496,10 +604,21 @@ void Reign::MakeTopic(const std::string& name, TopicState made,
                         {"partitions", made.partitions.size()}});
   WaitUntilTold(
       LeadersOf(made), kTellMs,
-      [done, made](const absl::Status& told) {
-        done(told.ok() ? absl::StatusOr<TopicState>(made) : told);
+      [this, name, done](const absl::Status& told) {
+        done(told.ok() ? WorkingTopic(name) : told);
       },
       /*with_logs=*/true);
+}
+
+absl::StatusOr<TopicState> Reign::WorkingTopic(const std::string& name) const {
+  const auto topic = cluster_.image.topics.find(name);
+  if (topic != cluster_.image.topics.end() &&
+      !LeadersOf(topic->second).contains(kNoBroker)) {
+    return topic->second;
+  }
+  return BrokerError(ErrorKind::kRequestTimedOut,
+                     "the topic was created, but not all of its partitions "
+                     "have a leader");
 }
 
 void Reign::DeleteTopic(const std::string& name, uint64_t topic_id,
@@ -521,6 +640,8 @@ void Reign::DeleteTopic(const std::string& name, uint64_t topic_id,
   std::vector<client::MultiOp> ops;
   for (size_t i = 0; i < topic->second.partitions.size(); ++i) {
     ops.push_back(client::Delete{PartitionPath(name, static_cast<int32_t>(i))});
+    WriteEligible(EligiblePath(topic->second.topic_id, static_cast<int32_t>(i)),
+                  topic->second.partitions[i], {}, ops);
   }
   ops.push_back(client::Delete{TopicPath(name)});
   freed_.Add(name, cluster_.image.version + 1);  // read again if this fails
@@ -559,6 +680,18 @@ void Reign::ElectPreferred(const Done<int32_t>& done) {
   const std::vector<PartitionChange> changes = PlanPreferred(cluster_);
   if (absl::Status s = Commit(changes); !s.ok()) return done(AnswerFor(s));
   done(static_cast<int32_t>(changes.size()));
+}
+
+void Reign::Reassign(const std::string& name, uint64_t topic_id,
+                     const Reassignment& wanted, const Done<bool>& done) {
+  if (absl::Status s = CheckReady(); !s.ok()) return done(s);
+  const absl::StatusOr<std::vector<PartitionChange>> changes =
+      PlanReassignment(cluster_, name, topic_id, wanted);
+  if (!changes.ok()) return done(changes.status());
+  if (absl::Status s = Commit(*changes); !s.ok()) return done(AnswerFor(s));
+  outside_.logger->Log(LogLevel::kInfo, "began to move replicas",
+                       {{"topic", name}, {"partitions", changes->size()}});
+  done(true);
 }
 
 void Reign::Resign(BrokerId broker, uint64_t broker_epoch,

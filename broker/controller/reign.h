@@ -57,6 +57,10 @@ struct ReignOutside {
   std::function<void()> wake;
   // A broker obeys a newer controller: Doubt() is to be called. On any thread.
   std::function<void()> doubt;
+  // A broker that owes an answer for this long is unreachable.
+  int64_t unreachable_ms = 5'000;
+  // How often leadership returns to the preferred replicas.
+  int64_t balance_ms = 10'000;
 };
 
 class Reign {
@@ -80,6 +84,8 @@ class Reign {
   int64_t WaitMs() const;
   // Somebody else is, or may be, controller: it does nothing any more.
   bool is_over() const { return is_over_; }
+  // It gave up the office because its own address is unreachable.
+  bool has_stepped_down() const { return has_stepped_down_; }
 
   // Requests. NotReady: it has not read everything yet. NotController: it was
   // over. RequestTimedOut: it may have been done.
@@ -91,6 +97,9 @@ class Reign {
                    const Done<bool>& done);
   // Answers how many were moved.
   void ElectPreferred(const Done<int32_t>& done);
+  // Answers once the move has begun. Errors of PlanReassignment().
+  void Reassign(const std::string& name, uint64_t topic_id,
+                const Reassignment& wanted, const Done<bool>& done);
   // Answers how many remain, once the others were told.
   void Resign(BrokerId broker, uint64_t broker_epoch,
               const Done<int32_t>& done);
@@ -118,11 +127,16 @@ class Reign {
   void Decide();
   // Reads everything. False: not now.
   bool Load();
+  bool LoadEligible();
   bool RefreshBrokers();
   void TakeBrokers(RegisteredBrokers found);
+  // Takes over what the brokers have answered, and who has not.
+  void RefreshContacts();
+  void StepDownIfUnreachable();
   // Writes the changes, as far as it gets, and takes over what was written.
   absl::Status Commit(const std::vector<PartitionChange>& changes);
   absl::StatusOr<client::WriteResult> Write(std::vector<client::MultiOp> ops);
+  absl::Status DeleteAll(const std::vector<std::string>& paths);
   void DecideIsrs();
   // The image as it is, to brokers and listeners.
   void Publish();
@@ -135,8 +149,12 @@ class Reign {
   std::set<BrokerId> Behind(uint64_t version) const;
   // A topic as it would be made now.
   absl::StatusOr<TopicState> Place(const NewTopic& topic) const;
+  // As CreateTopic(), without waiting for brokers that are just starting.
+  void CreateTopicNow(const NewTopic& topic, const Done<TopicState>& done);
   void MakeTopic(const std::string& name, TopicState made,
                  const Done<TopicState>& done);
+  // The topic, if each of its partitions has a leader.
+  absl::StatusOr<TopicState> WorkingTopic(const std::string& name) const;
   void AnswerNoTopic(const std::string& what, const Done<bool>& done);
 
   // Something went wrong with the session or the znodes: what that means.
@@ -154,12 +172,14 @@ class Reign {
   Cluster cluster_;
   Resignations resignations_;
   bool is_over_ = false;
+  bool has_stepped_down_ = false;
   bool is_loaded_ = false;
   bool was_told_ = false;  // listeners, that it began
   bool brokers_changed_ = false;
   bool changed_ = false;  // the image, since it was published
   FreedNames freed_;
   int64_t retry_at_ms_ = 0;
+  int64_t balance_at_ms_ = 0;
   std::vector<PendingIsr> isrs_;
   std::list<Waiter> waiters_;
   server::RateLimiter push_failures_;  // by Answered() alone

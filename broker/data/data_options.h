@@ -45,8 +45,12 @@ struct DataOptions {
   // followers are counted by themselves.
   size_t max_waiting_produces = 10'000;
   size_t max_waiting_fetches = 10'000;
+  // No log is created while there are this many; 0: unlimited.
+  int64_t max_replicas = 0;
 
-  // A replica has stopped; may be empty. On any thread, must not block.
+  // A replica has stopped; may be empty. On any thread, must not block. After
+  // DataLoss the broker can go on, and must register again before the log can
+  // be replaced. Any other error means that the disk has failed.
   std::function<void(const PartitionId&, const absl::Status&)> on_failed = {};
   // The disk is full: again every second, as long as it is; then once that it
   // is not. May be empty; as above.
@@ -67,6 +71,15 @@ struct ReplicaInfo {
   // What opening has cut from the end of the log; empty: nothing.
   std::string torn_tail = {};
   absl::Status failed = {};  // OK: at work
+  uint64_t failed_in_broker_epoch = 0;
+};
+
+// What producers have appended and consumers have fetched, without replication.
+struct Traffic {
+  uint64_t records_in = 0;
+  uint64_t bytes_in = 0;
+  uint64_t records_out = 0;
+  uint64_t bytes_out = 0;
 };
 
 }  // namespace quorate::broker

@@ -17,9 +17,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/data/disk_room.h"
@@ -31,9 +29,12 @@
 #include "broker/data/requests.h"
 #include "broker/data/sync_thread.h"
 #include "broker/error/broker_error.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
+#include "broker/log/log_list.h"
 #include "broker/log/partition_log.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/monotonic_clock.h"
@@ -48,15 +49,6 @@ constexpr int64_t kLookAtDiskMs = 1'000;
 
 absl::Status Stopping() {
   return BrokerError(ErrorKind::kStopping, "the broker is stopping");
-}
-
-// Of the name of a log. False: it is none of ours.
-bool ParseLogName(absl::string_view name, PartitionId* of) {
-  const size_t dash = name.rfind('-');
-  if (dash == absl::string_view::npos || dash == 0) return false;
-  of->topic = std::string(name.substr(0, dash));
-  return absl::SimpleAtoi(name.substr(dash + 1), &of->partition) &&
-         of->partition >= 0;
 }
 
 // (controller epoch, version): images are ordered by it.
@@ -77,6 +69,33 @@ bool IsOfAnother(const Replica& replica, const TopicState& topic) {
   return replica.topic_id() != 0 && replica.topic_id() != topic.topic_id;
 }
 
+// Whether broker `self` may discard this replica's damaged log and copy the
+// leader's. The partition must have a leader, and nobody may count on the log.
+bool MayCopyAgain(const Replica& replica, const ClusterImage& image,
+                  BrokerId self) {
+  const ReplicaInfo info = replica.Info();
+  if (storage::StorageErrorOf(info.failed).kind !=
+      storage::StorageErrorKind::kDamaged) {
+    return false;
+  }
+  const PartitionState* state = image.Find(info.of.topic, info.of.partition);
+  if (state == nullptr || state->leader == kNoBroker || state->IsInSync(self) ||
+      state->IsEligible(self)) {
+    return false;
+  }
+  // An older controller does not show who is eligible; with a full ISR none is.
+  if (!image.takes_reports &&
+      std::cmp_less(
+          state->isr.size(),
+          image.topics.at(info.of.topic).config.min_insync_replicas)) {
+    return false;
+  }
+  // The leader remembers how far each broker epoch has fetched.
+  const auto own = image.brokers.find(self);
+  return own != image.brokers.end() &&
+         own->second.broker_epoch > info.failed_in_broker_epoch;
+}
+
 class DataPlaneImpl final : public DataPlane {
  public:
   explicit DataPlaneImpl(DataOptions options);
@@ -91,7 +110,7 @@ class DataPlaneImpl final : public DataPlane {
     return image_;
   }
   void SetBrokerEpoch(uint64_t broker_epoch) override {
-    broker_epoch_.store(broker_epoch);
+    owner_->broker_epoch.store(broker_epoch);
   }
   void Produce(ProduceQuery query,
                std::function<void(ProduceReply)> done) override;
@@ -100,6 +119,8 @@ class DataPlaneImpl final : public DataPlane {
                                      OffsetKind at,
                                      int64_t timestamp_ms) override;
   std::vector<ReplicaInfo> Replicas() const override;
+  BrokerReport Report() const override;
+  Traffic traffic() const override { return owner_->traffic.Read(); }
   void Stop() override;
 
  private:
@@ -118,6 +139,8 @@ class DataPlaneImpl final : public DataPlane {
   absl::Status MakeAll(const std::vector<PartitionId>& missing,
                        const ClusterImage& image);
   absl::Status Make(const PartitionId& of, uint64_t topic_id);
+  absl::Status SaveLogList();
+  absl::Status WriteFailed(const PartitionId& of, const absl::Status& why);
   void ChangeRoles(const ClusterImage& image);
   void ChangeFetchers(const ClusterImage& image);
   void LookAtIsrs();
@@ -128,7 +151,6 @@ class DataPlaneImpl final : public DataPlane {
   const DataOptions options_;
   const std::shared_ptr<Replica::Owner> owner_ =
       std::make_shared<Replica::Owner>();
-  std::atomic<uint64_t> broker_epoch_{0};
   std::atomic<uint64_t> rotation_{0};
   std::atomic<size_t> waiting_produces_{0};
   DiskRoom disk_;
@@ -136,6 +158,7 @@ class DataPlaneImpl final : public DataPlane {
 
   std::mutex apply_mutex_;  // one image after the other
   std::map<BrokerId, std::unique_ptr<Fetcher>> fetchers_;  // by apply_mutex_
+  LogList listed_;  // as on disk; by apply_mutex_
 
   mutable std::mutex mutex_;
   // All below is guarded by mutex_.
@@ -157,7 +180,7 @@ DataPlaneImpl::DataPlaneImpl(DataOptions options)
     : options_(std::move(options)) {
   owner_->id = options_.id;
   owner_->replica_lag_ms = options_.replica_lag_ms;
-  owner_->directory = storage::JoinPath(options_.directory, "data");
+  owner_->directory = LogDirectory(options_.directory);
   owner_->files = options_.file_system;
   owner_->grown = [this](ReplicaPointer replica) {
     sync_.Add(std::move(replica));
@@ -166,18 +189,18 @@ DataPlaneImpl::DataPlaneImpl(DataOptions options)
 }
 
 absl::Status DataPlaneImpl::OpenAll() {
-  absl::Status made = options_.file_system->CreateDirectory(owner_->directory);
-  if (!made.ok()) return made;
-  const absl::StatusOr<std::vector<std::string>> names =
-      PartitionLog::List(*options_.file_system, owner_->directory);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(listed_,
+                   ReadLogList(*options_.file_system, options_.directory));
+  const std::vector<std::pair<std::string, uint64_t>> logs(listed_.begin(),
+                                                           listed_.end());
   // Each reads its log and waits for the disk, which has time for many.
   std::atomic<size_t> next = 0;
   const auto open_some = [&] {
-    for (size_t i = next++; i < names->size(); i = next++) {
-      PartitionId of;
-      if (!ParseLogName((*names)[i], &of)) continue;
-      ReplicaPointer replica = Replica::Open(owner_, of);
+    for (size_t i = next++; i < logs.size(); i = next++) {
+      const auto name = ParseLogName(logs[i].first);
+      if (!name) continue;
+      const PartitionId of{name->first, name->second};
+      ReplicaPointer replica = Replica::Open(owner_, of, logs[i].second);
       const std::scoped_lock lock(mutex_);
       replicas_[of] = std::move(replica);
     }
@@ -220,8 +243,9 @@ absl::Status DataPlaneImpl::ApplyImage(
   ChangeRoles(*image);
   ChangeFetchers(*image);
   const std::vector<PartitionId> missing = Missing(*image);
-  if (missing.empty()) return absl::OkStatus();
-  const absl::Status made = MakeAll(missing, *image);
+  absl::Status made = MakeAll(missing, *image);
+  made.Update(SaveLogList());
+  if (missing.empty()) return made;
   ChangeRoles(*image);
   ChangeFetchers(*image);
   return made;
@@ -244,14 +268,42 @@ absl::Status DataPlaneImpl::MakeAll(const std::vector<PartitionId>& missing,
   return status;
 }
 
-// Deletes replicas that are not in the image.
+absl::Status DataPlaneImpl::SaveLogList() {
+  LogList logs;
+  for (const ReplicaPointer& replica : All()) {
+    logs[LogName(replica->of().topic, replica->of().partition)] =
+        replica->topic_id();
+  }
+  if (logs == listed_) return absl::OkStatus();
+  const absl::Status saved =
+      WriteLogList(*options_.file_system, options_.directory, logs);
+  if (!saved.ok()) return WriteFailed({}, saved);
+  listed_ = std::move(logs);
+  return absl::OkStatus();
+}
+
+// Returns the answer to the image.
+absl::Status DataPlaneImpl::WriteFailed(const PartitionId& of,
+                                        const absl::Status& why) {
+  disk_.Failed(why);
+  if (storage::IsDiskFull(why)) return Refusal(why);
+  // Not Overloaded: the controller is to know that all but the log is done.
+  if (storage::IsExhausted(why)) {
+    return BrokerError(ErrorKind::kNotReady, why.message());
+  }
+  if (options_.on_failed) options_.on_failed(of, why);
+  return why;
+}
+
+// Deletes replicas that are not in the image, or that are to be copied again.
 void DataPlaneImpl::Forget(const ClusterImage& image) {
   std::vector<ReplicaPointer> gone;
   for (const ReplicaPointer& replica : All()) {
     const PartitionState* state =
         image.Find(replica->of().topic, replica->of().partition);
     if (state == nullptr || !state->IsReplica(options_.id) ||
-        IsOfAnother(*replica, image.topics.at(replica->of().topic))) {
+        IsOfAnother(*replica, image.topics.at(replica->of().topic)) ||
+        MayCopyAgain(*replica, image, options_.id)) {
       gone.push_back(replica);
     }
   }
@@ -272,7 +324,7 @@ void DataPlaneImpl::Delete(const ReplicaPointer& replica) {
 void DataPlaneImpl::RemoveFiles(const ReplicaPointer& replica) {
   const absl::Status removed = PartitionLog::Remove(
       *options_.file_system, owner_->directory,
-      absl::StrCat(replica->of().topic, "-", replica->of().partition));
+      LogName(replica->of().topic, replica->of().partition));
   if (!removed.ok() && !storage::IsExhausted(removed) && options_.on_failed) {
     options_.on_failed(replica->of(), removed);
   }
@@ -292,7 +344,8 @@ std::vector<PartitionId> DataPlaneImpl::Missing(
       PartitionId of{name, static_cast<int32_t>(i)};
       if (!topic.partitions[i].IsReplica(options_.id)) continue;
       const auto found = replicas_.find(of);
-      if (found == replicas_.end() || IsOfAnother(*found->second, topic)) {
+      if (found == replicas_.end() || IsOfAnother(*found->second, topic) ||
+          MayCopyAgain(*found->second, image, options_.id)) {
         missing.push_back(std::move(of));
       }
     }
@@ -307,23 +360,24 @@ absl::Status DataPlaneImpl::Make(const PartitionId& of, uint64_t topic_id) {
     const std::scoped_lock lock(mutex_);
     if (removing_.contains(of) || replicas_.contains(of)) {
       return BrokerError(ErrorKind::kNotReady,
-                         "the files of a former topic are still there");
+                         "the files of a former log are still there");
+    }
+    if (options_.max_replicas > 0 &&
+        std::cmp_greater_equal(replicas_.size(), options_.max_replicas)) {
+      return BrokerError(
+          ErrorKind::kNotReady,
+          absl::StrCat("the limit on open files allows broker ", options_.id,
+                       " only ", options_.max_replicas, " replicas"));
     }
   }
   absl::StatusOr<ReplicaPointer> made = Replica::Create(owner_, of, topic_id);
-  if (made.ok()) {
-    const std::scoped_lock lock(mutex_);
-    replicas_[of] = *std::move(made);
-    return absl::OkStatus();
-  }
-  disk_.Failed(made.status());
-  if (storage::IsDiskFull(made.status())) return Refusal(made.status());
-  // Not Overloaded: the controller is to know that all but the log is done.
-  if (storage::IsExhausted(made.status())) {
-    return BrokerError(ErrorKind::kNotReady, made.status().message());
-  }
-  if (options_.on_failed) options_.on_failed(of, made.status());
-  return made.status();
+  // Segments without a checkpoint: the log existed before, and is damaged.
+  if (absl::IsDataLoss(made.status()))
+    made = Replica::Open(owner_, of, topic_id);
+  if (!made.ok()) return WriteFailed(of, made.status());
+  const std::scoped_lock lock(mutex_);
+  replicas_[of] = *std::move(made);
+  return absl::OkStatus();
 }
 
 void DataPlaneImpl::ChangeRoles(const ClusterImage& image) {
@@ -350,7 +404,7 @@ void DataPlaneImpl::ChangeFetchers(const ClusterImage& image) {
     const PartitionState* state =
         image.Find(replica->of().topic, replica->of().partition);
     if (state == nullptr || state->leader == options_.id) continue;
-    if (image.brokers.contains(state->leader)) {
+    if (image.brokers.contains(state->leader) && replica->Info().failed.ok()) {
       followed[state->leader].push_back(replica);
     }
   }
@@ -360,8 +414,8 @@ void DataPlaneImpl::ChangeFetchers(const ClusterImage& image) {
   for (auto& [leader, replicas] : followed) {
     std::unique_ptr<Fetcher>& fetcher = fetchers_[leader];
     if (fetcher == nullptr) {
-      fetcher =
-          std::make_unique<Fetcher>(options_, leader, broker_epoch_, disk_);
+      fetcher = std::make_unique<Fetcher>(options_, leader,
+                                          owner_->broker_epoch, disk_);
     }
     fetcher->Follow(image.brokers.at(leader).address, std::move(replicas));
   }
@@ -468,6 +522,11 @@ void DataPlaneImpl::Fetch(FetchQuery query,
           const std::scoped_lock lock(mutex_);
           fetches.erase(self->lock());
         }
+        if (&fetches == &consumer_fetches_) {
+          for (const PartitionReply& one : reply.results) {
+            owner_->traffic.Fetched(one.batches);
+          }
+        }
         done(std::move(reply));
       });
   *self = call;
@@ -505,12 +564,26 @@ std::vector<ReplicaInfo> DataPlaneImpl::Replicas() const {
   return infos;
 }
 
+BrokerReport DataPlaneImpl::Report() const {
+  BrokerReport report = {.max_replicas = options_.max_replicas};
+  const std::shared_ptr<const ClusterImage> newest = image();
+  for (const ReplicaPointer& replica : All()) {
+    if (newest == nullptr || replica->Info().failed.ok()) continue;
+    const auto topic = newest->topics.find(replica->of().topic);
+    if (topic != newest->topics.end() &&
+        !IsOfAnother(*replica, topic->second)) {
+      report.lost_logs.emplace(topic->second.topic_id, replica->of().partition);
+    }
+  }
+  return report;
+}
+
 // --- Now and then -----------------------------------------------------------
 
 void DataPlaneImpl::LookAtIsrs() {
   for (const ReplicaPointer& replica : All()) {
     const std::optional<IsrChange> change =
-        replica->ProposeIsr(broker_epoch_.load(), MonotonicMs());
+        replica->ProposeIsr(owner_->broker_epoch.load(), MonotonicMs());
     if (!change) continue;
     const std::weak_ptr<Replica> asker = replica;
     options_.isr->AlterIsr(*change,

@@ -5,9 +5,10 @@
 // leaders of the partitions that it does not lead, and answers producers and
 // consumers for those that it leads.
 //
-// A log that is damaged, or whose sync has failed, stops that replica alone,
-// for good: clients are answered NoLeader with the cause, `on_failed` is told.
-// brokerd should then stop, so that its partitions get other leaders.
+// A log that is damaged or missing, or whose sync has failed, stops that
+// replica alone: clients are answered NoLeader with the cause, and `on_failed`
+// is called. A damaged or missing log is replaced by an empty one, which
+// catches up, once an image shows that the cluster no longer relies on it.
 //
 // Thread-safe. Callbacks come on threads of the data plane or before the call
 // returns; they must be short and must not block.
@@ -24,6 +25,7 @@
 #include "absl/status/statusor.h"
 #include "broker/data/data_options.h"
 #include "broker/data/requests.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 
 namespace quorate::broker {
@@ -68,6 +70,9 @@ class DataPlane {
 
   // By topic and partition.
   virtual std::vector<ReplicaInfo> Replicas() const = 0;
+  // For the controller, as of the newest image.
+  virtual BrokerReport Report() const = 0;
+  virtual Traffic traffic() const = 0;
 
   // Answers all that waits with Stopping, ends the threads, makes logs and high
   // watermarks durable. Later requests are answered with Stopping. May be

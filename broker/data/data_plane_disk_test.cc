@@ -70,6 +70,7 @@ class DataPlaneDiskTest : public testing::Test {
     options.fetch = &loopback_;
     options.housekeeping_ms = 10;
     options.make_logs_ms = make_logs_ms_;
+    options.max_replicas = max_replicas_;
     options.on_failed = [this](const PartitionId&, const absl::Status&) {
       ++failures_;
     };
@@ -113,6 +114,7 @@ class DataPlaneDiskTest : public testing::Test {
   }
 
   int64_t make_logs_ms_ = 60'000;
+  int64_t max_replicas_ = 0;
   std::string directory_;
   HookedFileSystem files_;  // its hooks are called until plane_ has stopped
   HookedFileSystem leader_files_;
@@ -166,6 +168,7 @@ TEST_F(DataPlaneDiskTest, LogsAreOpenedSideBySide) {
   // Neither before the other.
   const auto begun = std::make_shared<std::atomic<int>>(0);
   files_.before_open = [begun](absl::string_view path) {
+    if (!absl::StrContains(path, "/data/")) return absl::OkStatus();
     begun->fetch_or(absl::StrContains(path, "/t-0") ? 1 : 2);
     begun->notify_all();
     for (int seen = 0; (seen = begun->load()) != 3;) begun->wait(seen);
@@ -271,6 +274,20 @@ TEST_F(DataPlaneDiskTest, ImagesDoNotWaitForAllLogsOfABigTopic) {
   }
   EXPECT_TRUE(plane_->ApplyImage(next).ok());
   EXPECT_TRUE(Produce("big").status.ok());
+}
+
+// An older controller does not know the limit.
+TEST_F(DataPlaneDiskTest, MakesNoMoreLogsThanItHasDescriptorsFor) {
+  max_replicas_ = 1;
+  Start();
+  CreateTopic("t");
+  ClusterImage image = *plane_->image();
+  ++image.version;
+  image.topics["u"] = image.topics.at("t");
+  const absl::Status refused =
+      plane_->ApplyImage(std::make_shared<const ClusterImage>(image));
+  EXPECT_TRUE(absl::StrContains(refused.message(), "open files")) << refused;
+  EXPECT_TRUE(Produce("t").status.ok());
 }
 
 TEST_F(DataPlaneDiskTest, ProducersDoNotWaitForSegmentsThatGo) {

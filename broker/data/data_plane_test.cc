@@ -422,22 +422,77 @@ TEST_F(TopicMadeAgainTest, AFollowerOfTheOldOneAcknowledgesNothing) {
   EXPECT_EQ(LogOf(3), LogOf(1));
 }
 
-TEST_F(DataPlaneTest, DamagedLogStopsThatReplicaAlone) {
+// What can happen to the log t-0 in the directory `data`.
+const std::vector<void (*)(const std::string&)> kLosses = {
+    [](const std::string& data) {
+      const std::string path = data + "/t-0/00000000000000000000.log";
+      std::filesystem::resize_file(path, std::filesystem::file_size(path) - 1);
+    },
+    [](const std::string& data) {
+      std::ofstream(data + "/t-0.checkpoint") << "x";
+    },
+    [](const std::string& data) {
+      std::filesystem::remove(data + "/t-0.checkpoint");
+    },
+    [](const std::string& data) { std::filesystem::remove_all(data + "/t-0"); },
+    [](const std::string& data) {
+      std::filesystem::remove_all(data + "/t-0");
+      std::filesystem::remove(data + "/t-0.checkpoint");
+    }};
+
+TEST_F(DataPlaneTest, ALostLogIsCopiedAgain) {
   CreateTopic();
   CreateTopic("u");
   ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
-  Stop(1);
-  const std::string path =
-      DirectoryOf(1) + "/data/t-0/00000000000000000000.log";
-  std::filesystem::resize_file(path, std::filesystem::file_size(path) - 1);
-  Start(1);
-  EXPECT_EQ(failed_, (std::set<PartitionId>{{"t", 0}}));
-  for (const ReplicaInfo& info : planes_[1]->Replicas()) {
-    EXPECT_EQ(info.failed.ok(), info.of.topic == "u") << info.failed;
+  for (const auto& lose : kLosses) {
+    Stop(3);
+    lose(DirectoryOf(3) + "/data");
+    failed_.clear();
+    Start(3);
+    EXPECT_EQ(failed_, (std::set<PartitionId>{{"t", 0}}));
+    controller_.AwaitIsr("t", 0, {1, 2, 3});
+    EXPECT_EQ(LogOf(3), LogOf(1));
+    EXPECT_TRUE(planes_[3]->Report().lost_logs.empty());
   }
-  EXPECT_TRUE(std::filesystem::exists(path)) << "it is not deleted";
+}
+
+TEST_F(DataPlaneTest, ALostLogThatTheClusterReliesOnStaysOffline) {
+  for (const auto& lose : kLosses) {
+    controller_.CreateTopic("t", 1, {1, 1, 0, 0, 1 << 20, 1'000});
+    ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
+    Stop(1);
+    lose(DirectoryOf(1) + "/data");
+    Start(1);
+    EXPECT_TRUE(Is(Produce(1, Batch("b")).status, ErrorKind::kNoLeader));
+    EXPECT_EQ(planes_[1]->Report().lost_logs.size(), 1u);
+    controller_.DeleteTopic("t");
+  }
+}
+
+// The leader remembers how far the lost log reached in this broker epoch.
+TEST_F(DataPlaneTest, ALogLostWhileRunningWaitsForANewBrokerEpoch) {
+  CreateTopic();
+  ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
+  std::filesystem::remove_all(DirectoryOf(1) + "/data/t-0");
+  EXPECT_FALSE(Fetch(1, 0).status.ok());
+  controller_.SetLeader("t", 0, 2);
   controller_.AwaitIsr("t", 0, {2, 3});
-  ASSERT_TRUE(Produce(2, Batch("b")).status.ok());
+  EXPECT_EQ(planes_[1]->Report().lost_logs.size(), 1u);
+  controller_.SetBroker(1, "1", planes_[1].get());
+  controller_.AwaitIsr("t", 0, {1, 2, 3});
+  EXPECT_EQ(LogOf(1), LogOf(2));
+}
+
+TEST_F(DataPlaneTest, CountsTheTrafficOfClientsOnly) {
+  CreateTopic();
+  ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
+  EXPECT_EQ(planes_[1]->traffic().records_in, 1u);
+  EXPECT_EQ(planes_[1]->traffic().bytes_in, Batch("a").size());
+  EXPECT_EQ(planes_[1]->traffic().records_out, 0u);
+  EXPECT_EQ(planes_[2]->traffic().records_in, 0u);
+  EXPECT_EQ(Values(1, 0), "a ");
+  EXPECT_EQ(planes_[1]->traffic().records_out, 1u);
+  EXPECT_EQ(planes_[1]->traffic().bytes_out, Batch("a").size());
 }
 
 TEST_F(DataPlaneTest, ATornTailIsCutAndTold) {

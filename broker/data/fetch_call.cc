@@ -162,7 +162,13 @@ void FetchCall::ReadInto(const PartitionQuery& asked, int64_t left,
       return;
     }
     if (attempt < kReadAttempts) continue;
-    if (!read.ok() && counts) replica->Fail(read);
+    // Also an I/O error: a bad sector affects only this log.
+    if (!read.ok() && counts) {
+      replica->Fail(absl::IsDataLoss(read)
+                        ? read
+                        : storage::DamagedError(plan.path, plan.position,
+                                                read.message()));
+    }
     reply->status = BrokerError(ErrorKind::kNotReady,
                                 "the log was changed while it was read");
     return;

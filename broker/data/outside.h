@@ -29,6 +29,7 @@ struct IsrChange {
   std::vector<BrokerId> isr = {};
   // One for each of `isr`: the life that the leader has heard from; 0: none.
   std::vector<uint64_t> isr_broker_epochs = {};
+  bool eligible_may_lag = false;  // see PartitionState
 
   bool operator==(const IsrChange&) const = default;
 };

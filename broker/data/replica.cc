@@ -18,6 +18,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/log/epoch_table.h"
+#include "broker/log/log_list.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/read_plan.h"
 #include "broker/partition/partition_replica.h"
@@ -32,8 +33,11 @@ namespace {
 // So many watchers may have gone before they are looked for.
 constexpr size_t kWatchersBetweenSweeps = 64;
 
-std::string LogName(const PartitionId& of) {
-  return absl::StrCat(of.topic, "-", of.partition);
+// A file that has vanished is damage to one log, not a failure of the disk.
+absl::Status MissingAsDamage(const absl::Status& status) {
+  if (!absl::IsNotFound(status)) return status;
+  return storage::DamagedError(storage::StorageErrorOf(status).file, 0,
+                               "the file is missing");
 }
 
 }  // namespace
@@ -48,12 +52,13 @@ Replica::Replica(std::shared_ptr<const Owner> owner, const PartitionId& of)
     : owner_(std::move(owner)), of_(of) {}
 
 std::shared_ptr<Replica> Replica::Open(std::shared_ptr<const Owner> owner,
-                                       const PartitionId& of) {
+                                       const PartitionId& of,
+                                       uint64_t listed_topic_id) {
   const std::shared_ptr<Replica> replica(new Replica(owner, of));
-  const std::string name = LogName(of);
+  const std::string name = LogName(of.topic, of.partition);
   const absl::StatusOr<uint64_t> id =
       PartitionLog::TopicIdOf(*owner->files, owner->directory, name);
-  if (id.ok()) replica->topic_id_ = *id;
+  replica->topic_id_ = id.value_or(listed_topic_id);
   absl::StatusOr<std::unique_ptr<PartitionLog>> log = PartitionLog::Open(
       *owner->files, owner->directory, name,
       [&](const BatchHeader& header) { replica->producers_.Add(header); });
@@ -74,8 +79,9 @@ std::shared_ptr<Replica> Replica::Open(std::shared_ptr<const Owner> owner,
 absl::StatusOr<std::shared_ptr<Replica>> Replica::Create(
     std::shared_ptr<const Owner> owner, const PartitionId& of,
     uint64_t topic_id) {
-  absl::StatusOr<std::unique_ptr<PartitionLog>> log = PartitionLog::Create(
-      *owner->files, owner->directory, LogName(of), topic_id);
+  absl::StatusOr<std::unique_ptr<PartitionLog>> log =
+      PartitionLog::Create(*owner->files, owner->directory,
+                           LogName(of.topic, of.partition), topic_id);
   if (!log.ok()) return log.status();
   const std::shared_ptr<Replica> replica(new Replica(owner, of));
   replica->topic_id_ = topic_id;
@@ -102,7 +108,7 @@ auto Replica::Do(Work work) -> decltype(work()) {
 
 Replica::Ready Replica::Collect() {
   Ready ready;
-  if (log_ != nullptr && failed_.ok()) failed_ = log_->failed();
+  if (log_ != nullptr) StopFor(log_->failed());
   const bool is_over = !failed_.ok() || !retired_.ok();
   // Not only Sync() moves it: a cut, and appends, also those that fail.
   if (!is_over && log_->durable_end() != state_->durable_end()) {
@@ -169,7 +175,9 @@ absl::Status Replica::CheckUsable() const {
 }
 
 void Replica::StopFor(const absl::Status& cause) {
-  if (failed_.ok()) failed_ = cause;
+  if (!failed_.ok() || cause.ok()) return;
+  failed_ = MissingAsDamage(cause);
+  failed_in_broker_epoch_ = owner_->broker_epoch.load();
 }
 
 void Replica::Fail(const absl::Status& status) {
@@ -192,6 +200,7 @@ ReplicaInfo Replica::Info() const {
   info.of = of_;
   info.topic_id = topic_id_;
   info.failed = failed_;
+  info.failed_in_broker_epoch = failed_in_broker_epoch_;
   if (log_ == nullptr) return info;
   info.is_leader = state_->role() == PartitionReplica::Role::kLeader;
   info.leader_epoch = state_->leader_epoch();
@@ -213,7 +222,14 @@ void Replica::Apply(const Assignment& assignment, const TopicConfig& config,
     config_ = config;
     assignment_ = assignment;
     log_->SetSegmentBytes(config.segment_bytes);
-    return state_->Apply(assignment, log_->end_offset(), now_ms);
+    const bool is_new = state_->Apply(assignment, log_->end_offset(), now_ms);
+    // No checksum covers a batch's leader epoch.
+    if (state_->leader_epoch() < log_->epochs().last_epoch()) {
+      StopFor(absl::DataLossError(absl::StrCat(
+          "the partition is in leader epoch ", state_->leader_epoch(),
+          ", but the log has epoch ", log_->epochs().last_epoch())));
+    }
+    return is_new;
   });
 }
 
@@ -242,12 +258,6 @@ absl::Status Replica::AppendBatch(ProduceBatch* batch,
     *end_offset = (*held)->end_offset;
     return absl::OkStatus();
   }
-  if (state_->leader_epoch() < log_->epochs().last_epoch()) {
-    return BrokerError(
-        ErrorKind::kNotReady,
-        absl::StrCat("the image says epoch ", state_->leader_epoch(),
-                     ", the log already has ", log_->epochs().last_epoch()));
-  }
   absl::Status appended =
       log_->AppendAsLeader(&batch->batch, state_->leader_epoch());
   if (storage::IsExhausted(appended)) return Refusal(appended);
@@ -258,6 +268,7 @@ absl::Status Replica::AppendBatch(ProduceBatch* batch,
   BatchHeader taken = header;
   taken.base_offset = log_->end_offset() - header.record_count;
   producers_.Add(taken);
+  owner_->traffic.Appended(taken);
   answer->base_offset = taken.base_offset;
   *end_offset = log_->end_offset();
   return absl::OkStatus();
@@ -408,6 +419,7 @@ std::optional<IsrChange> Replica::ProposeIsr(uint64_t own_broker_epoch,
     change.version = state_->state().version;
     change.isr = std::move(proposal->isr);
     change.isr_broker_epochs = std::move(proposal->broker_epochs);
+    change.eligible_may_lag = proposal->eligible_may_lag;
     return change;
   });
 }

@@ -5,6 +5,7 @@
 #ifndef QUORATE_BROKER_DATA_REPLICA_H_
 #define QUORATE_BROKER_DATA_REPLICA_H_
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -20,6 +21,7 @@
 #include "broker/data/data_options.h"
 #include "broker/data/outside.h"
 #include "broker/data/requests.h"
+#include "broker/data/traffic_meter.h"
 #include "broker/image/cluster_image.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/read_plan.h"
@@ -54,12 +56,16 @@ class Replica : public std::enable_shared_from_this<Replica> {
     // The log has grown: Sync() is to be called.
     std::function<void(std::shared_ptr<Replica>)> grown = {};
     std::function<void(const PartitionId&, const absl::Status&)> failed = {};
+    std::atomic<uint64_t> broker_epoch = 0;
+    mutable TrafficMeter traffic;
   };
   using Reply = std::function<void(BatchReply)>;
 
-  // Opens what is on disk. Damage is no error here: the replica has failed.
+  // Opens what is on disk. If the log is damaged or missing, the replica has
+  // failed; it has `listed_topic_id` unless its checkpoint can be read.
   static std::shared_ptr<Replica> Open(std::shared_ptr<const Owner> owner,
-                                       const PartitionId& of);
+                                       const PartitionId& of,
+                                       uint64_t listed_topic_id = 0);
   static absl::StatusOr<std::shared_ptr<Replica>> Create(
       std::shared_ptr<const Owner> owner, const PartitionId& of,
       uint64_t topic_id);
@@ -164,6 +170,7 @@ class Replica : public std::enable_shared_from_this<Replica> {
   Assignment assignment_;
   absl::Status failed_;  // also in log_
   bool told_failed_ = false;
+  uint64_t failed_in_broker_epoch_ = 0;
   absl::Status retired_;
   uint64_t next_id_ = 1;
   std::map<uint64_t, Waiting> waiting_;

@@ -51,7 +51,9 @@ struct TopicConfig {
 };
 
 struct PartitionState {
-  std::vector<BrokerId> replicas = {};  // the first is the preferred leader
+  // The first is the preferred leader. Any beyond the topic's replication
+  // factor are being moved away.
+  std::vector<BrokerId> replicas = {};
   BrokerId leader = kNoBroker;
   int32_t leader_epoch = 0;        // grows whenever leader or ISR are written
   std::vector<BrokerId> isr = {};  // in the order of `replicas`; never empty
@@ -59,12 +61,23 @@ struct PartitionState {
   // Whose content is in sync: one for each of `isr`. Only controllers know
   // them; empty: not known, the znode is of an older version.
   std::vector<std::string> isr_directories = {};
+  // Replicas that left an ISR that is now below its minimum size. They hold
+  // every record that was acknowledged with acks=all (KIP-966).
+  std::vector<BrokerId> eligible = {};
+  // One for each of `eligible`. Only controllers know them.
+  std::vector<std::string> eligible_directories = {};
+  // The high watermark may have passed the eligible replicas. While this is
+  // false and there are some, the leader does not advance it.
+  bool eligible_may_lag = false;
 
   bool IsReplica(BrokerId id) const {
     return std::find(replicas.begin(), replicas.end(), id) != replicas.end();
   }
   bool IsInSync(BrokerId id) const {
     return std::find(isr.begin(), isr.end(), id) != isr.end();
+  }
+  bool IsEligible(BrokerId id) const {
+    return std::find(eligible.begin(), eligible.end(), id) != eligible.end();
   }
   bool operator==(const PartitionState&) const = default;
 };
@@ -82,6 +95,9 @@ struct ClusterImage {
   uint64_t version = 0;  // grows within one controller epoch, from 1
   std::map<BrokerId, BrokerInfo> brokers = {};
   std::map<std::string, TopicState> topics = {};
+  // The controller reads BrokerReports and tracks eligible replicas. Older
+  // controllers do neither.
+  bool takes_reports = false;
 
   // nullptr: there is none.
   const PartitionState* Find(const std::string& topic,

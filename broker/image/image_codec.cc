@@ -68,6 +68,8 @@ v1::PartitionImage ToProto(int32_t partition, const PartitionState& state) {
   proto.set_leader_epoch(state.leader_epoch);
   proto.mutable_isr()->Add(state.isr.begin(), state.isr.end());
   proto.set_version(state.version);
+  proto.mutable_eligible()->Add(state.eligible.begin(), state.eligible.end());
+  proto.set_eligible_may_lag(state.eligible_may_lag);
   return proto;
 }
 
@@ -87,6 +89,7 @@ v1::ClusterImage ToProto(const ClusterImage& image) {
   v1::ClusterImage proto;
   *proto.mutable_controller() = ToProto(image.controller);
   proto.set_version(image.version);
+  proto.set_takes_reports(image.takes_reports);
   for (const auto& [id, broker] : image.brokers) {
     v1::BrokerImage& added = *proto.add_brokers();
     added.set_id(id);
@@ -126,7 +129,9 @@ absl::StatusOr<PartitionState> FromProto(const v1::PartitionImage& partition) {
       .leader = partition.leader(),
       .leader_epoch = partition.leader_epoch(),
       .isr = {partition.isr().begin(), partition.isr().end()},
-      .version = partition.version()};
+      .version = partition.version(),
+      .eligible = {partition.eligible().begin(), partition.eligible().end()},
+      .eligible_may_lag = partition.eligible_may_lag()};
   if (absl::Status s = CheckPartition(state); !s.ok()) return s;
   return state;
 }
@@ -167,7 +172,8 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
   if (!controller.ok()) return controller.status();
   if (proto.version() == 0) return Bad("version: expected a number above 0");
   ClusterImage image = {.controller = *std::move(controller),
-                        .version = proto.version()};
+                        .version = proto.version(),
+                        .takes_reports = proto.takes_reports()};
   for (const v1::BrokerImage& broker : proto.brokers()) {
     absl::StatusOr<BrokerInfo> parsed = FromProto(broker);
     if (!parsed.ok()) return parsed.status();

@@ -93,6 +93,11 @@ absl::Status CheckPartition(const PartitionState& state) {
                      "replicas; found ",
                      state.leader));
   }
+  for (const BrokerId id : state.eligible) {
+    if (state.IsReplica(id) && !state.IsInSync(id)) continue;
+    return Bad(absl::StrCat(
+        "eligible: expected replicas that are not in sync; found ", id));
+  }
   if (state.leader_epoch < 0 || state.version < 0) {
     return Bad(
         absl::StrCat("leader_epoch and version: expected 0 or more; "

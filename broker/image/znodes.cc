@@ -125,6 +125,9 @@ std::string TopicPath(absl::string_view topic) {
 std::string PartitionPath(absl::string_view topic, int32_t partition) {
   return absl::StrCat(kTopicsPath, "/", topic, "/", partition);
 }
+std::string EligiblePath(uint64_t topic_id, int32_t partition) {
+  return absl::StrCat(kEligiblePath, "/", topic_id, "-", partition);
+}
 
 absl::Status CheckRootData(absl::string_view data) {
   Reader reader(kRootPath, data, 1);
@@ -230,6 +233,31 @@ absl::StatusOr<PartitionState> ParsePartition(absl::string_view path,
   if (!state.isr_directories.empty() &&
       state.isr_directories.size() != state.isr.size()) {
     reader.Fail("one directory for each in-sync replica");
+  }
+  if (!reader.status().ok()) return reader.status();
+  return state;
+}
+
+std::string FormatEligible(const PartitionState& state) {
+  return Json({{"leader_epoch", state.leader_epoch},
+               {"eligible", state.eligible},
+               {"directories", state.eligible_directories},
+               {"may_lag", state.eligible_may_lag ? 1 : 0}})
+      .dump();
+}
+
+absl::StatusOr<PartitionState> ParseEligible(absl::string_view path,
+                                             absl::string_view data,
+                                             PartitionState state) {
+  Reader reader(path, data, 4);
+  reader.Number("leader_epoch", state.leader_epoch, state.leader_epoch);
+  state.eligible = reader.Ids("eligible");
+  state.eligible_directories = reader.Texts("directories");
+  state.eligible_may_lag = reader.Number("may_lag", 0, 1) == 1;
+  if (state.eligible.empty() ||
+      state.eligible.size() != state.eligible_directories.size() ||
+      !CheckPartition(state).ok()) {
+    reader.Fail("replicas that are not in sync, each with its directory");
   }
   if (!reader.status().ok()) return reader.status();
   return state;

@@ -23,10 +23,12 @@ inline constexpr char kControllerPath[] = "/broker/controller";
 inline constexpr char kBrokersPath[] = "/broker/ids";
 inline constexpr char kTopicsPath[] = "/broker/topics";
 inline constexpr char kGroupsPath[] = "/broker/groups";
+inline constexpr char kEligiblePath[] = "/broker/eligible";
 
 std::string BrokerPath(BrokerId id);
 std::string TopicPath(absl::string_view topic);
 std::string PartitionPath(absl::string_view topic, int32_t partition);
+std::string EligiblePath(uint64_t topic_id, int32_t partition);
 
 // Of kRootPath.
 inline constexpr char kRootData[] = "{\"format\":1}";
@@ -53,6 +55,9 @@ struct Office {
 std::string FormatOffice(const Office& office);
 absl::StatusOr<Office> ParseOffice(absl::string_view data);
 
+// Block N of kProducerIdsPath has the ids after N times this.
+inline constexpr uint64_t kProducerIdBlock = 1'000;
+
 // Of kControllerEpochPath and kProducerIdsPath: a decimal number, 0 or more.
 absl::StatusOr<int64_t> ParseCounter(absl::string_view path,
                                      absl::string_view data);
@@ -67,6 +72,15 @@ std::string FormatPartition(const PartitionState& state);
 absl::StatusOr<PartitionState> ParsePartition(absl::string_view path,
                                               absl::string_view data,
                                               int32_t version);
+
+// Of EligiblePath(), which exists while a partition has eligible replicas. They
+// have a znode of their own because older controllers refuse unknown keys.
+std::string FormatEligible(const PartitionState& state);
+// Returns `state` with its eligible replicas. It is an error if they were
+// written in another leader epoch, as an older controller leaves them.
+absl::StatusOr<PartitionState> ParseEligible(absl::string_view path,
+                                             absl::string_view data,
+                                             PartitionState state);
 
 }  // namespace quorate::broker
 

@@ -25,6 +25,7 @@ using storage::OpenMode;
 constexpr absl::string_view kMagic = "QRBCHKPT";
 constexpr uint32_t kVersion = 1;
 constexpr size_t kChecksumAt = 40;
+constexpr size_t kSecondChecksumAt = 56;
 
 std::string Encode(const Checkpoint& value) {
   std::string sector(kMagic);
@@ -34,6 +35,11 @@ std::string Encode(const Checkpoint& value) {
   storage::PutU64(&sector, static_cast<uint64_t>(value.high_watermark));
   storage::PutU64(&sector, static_cast<uint64_t>(value.durable_end));
   storage::PutU64(&sector, storage::Checksum(sector, 0));
+  // Older versions ignore these bytes, and overwrite them with zeros.
+  if (value.max_start) {
+    storage::PutU64(&sector, static_cast<uint64_t>(*value.max_start));
+    storage::PutU64(&sector, storage::Checksum(sector, 0));
+  }
   sector.resize(storage::kSectorBytes, '\0');
   return sector;
 }
@@ -51,6 +57,11 @@ absl::StatusOr<Checkpoint> Decode(absl::string_view sector,
   value.durable_end = static_cast<int64_t>(decoder.U64());
   if (decoder.U64() != storage::Checksum(body, 0) || magic != kMagic) {
     return storage::DamagedError(path, 0, "a checkpoint with a bad checksum");
+  }
+  const auto max_start = static_cast<int64_t>(decoder.U64());
+  if (decoder.U64() ==
+      storage::Checksum(sector.substr(0, kSecondChecksumAt), 0)) {
+    value.max_start = max_start;
   }
   if (version != kVersion) {
     return storage::MakeStorageError(

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -23,6 +24,9 @@ struct Checkpoint {
   int64_t high_watermark = 0;
   // What lies below was synced: damage there is no torn tail. May lag.
   int64_t durable_end = 0;
+  // The log starts at or before this offset, so a later start means that
+  // segments are missing. Empty: unknown.
+  std::optional<int64_t> max_start = {};
 
   bool operator==(const Checkpoint&) const = default;
 };

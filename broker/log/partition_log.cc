@@ -167,13 +167,17 @@ absl::Status PartitionLog::StartSegment(int64_t base_offset) {
   return opened;
 }
 
-// Whatever stands before the last segment is durable: recovery relies on it.
 absl::Status PartitionLog::RollFor(size_t bytes) {
   const Segment& last = segments_.back();
   if (last.size_bytes == 0 ||
       last.size_bytes + bytes <= static_cast<uint64_t>(segment_bytes_)) {
     return absl::OkStatus();
   }
+  return Roll();
+}
+
+// Whatever stands before the last segment is durable: recovery relies on it.
+absl::Status PartitionLog::Roll() {
   absl::Status clean = CleanTail();
   if (!clean.ok()) return clean;
   absl::Status synced = active_->SyncData();
@@ -273,7 +277,8 @@ void PartitionLog::FinishSync(const SyncPoint& point,
 // --- The checkpoint ---------------------------------------------------------
 
 Checkpoint PartitionLog::CheckpointNow() const {
-  return {checkpoint_->value().topic_id, high_watermark_, durable_end_};
+  return {checkpoint_->value().topic_id, high_watermark_, durable_end_,
+          max_start_};
 }
 
 void PartitionLog::SetHighWatermark(int64_t high_watermark) {
@@ -303,6 +308,12 @@ void PartitionLog::FinishCheckpoint(const absl::Status& synced) {
 absl::Status PartitionLog::LowerCheckpoint(int64_t end) {
   durable_end_ = std::min(durable_end_, end);
   high_watermark_ = std::min(high_watermark_, end);
+  return checkpoint_->WriteDurably(CheckpointNow());
+}
+
+// Must precede every change that moves the start of the log forward.
+absl::Status PartitionLog::SetMaxStart(std::optional<int64_t> offset) {
+  max_start_ = offset;
   return checkpoint_->WriteDurably(CheckpointNow());
 }
 
@@ -412,6 +423,7 @@ absl::Status PartitionLog::ResetTo(int64_t offset) {
   if (done.ok() && offset >= std::max(start_offset(), high_watermark_)) {
     done = TruncateTo(offset);
   }
+  if (done.ok()) done = SetMaxStart(std::nullopt);
   if (done.ok()) {
     done = offset == end_offset() ? DropAllBefore() : BeginAnew(offset);
     // Only what is dropped makes room.
@@ -420,7 +432,7 @@ absl::Status PartitionLog::ResetTo(int64_t offset) {
   if (!done.ok()) return Stop(done);
   epochs_.Clear();
   durable_end_ = high_watermark_ = offset;
-  done = checkpoint_->WriteDurably(CheckpointNow());
+  done = SetMaxStart(offset);
   return done.ok() ? done : Stop(done);
 }
 
@@ -460,12 +472,12 @@ absl::Status PartitionLog::RemoveOld(int64_t now_ms, int64_t retention_ms,
     return retention_ms > 0 && segment.size_bytes > 0 &&
            segment.max_timestamp_ms < now_ms - retention_ms;
   };
-  // The last one goes, too, when it is old: a new one takes its place.
-  if (is_too_old(segments_.back()) && end_offset() <= high_watermark_) {
-    absl::Status clean = CleanTail();
-    if (clean.ok()) clean = StartSegment(end_offset());
+  // Otherwise a trickle of new records would keep the old ones for ever.
+  if (retention_ms > 0 && segments_.back().size_bytes > 0 &&
+      segments_.back().first_timestamp_ms < now_ms - retention_ms) {
+    absl::Status rolled = Roll();
     // Without room for another file it can at least remove the rest.
-    if (!clean.ok() && !storage::IsExhausted(clean)) return Stop(clean);
+    if (!rolled.ok() && !storage::IsExhausted(rolled)) return Stop(rolled);
   }
   int64_t size = size_bytes();
   bool removed = false;
@@ -478,7 +490,9 @@ absl::Status PartitionLog::RemoveOld(int64_t now_ms, int64_t retention_ms,
         !(is_too_old(first) || is_too_much)) {
       break;
     }
-    absl::Status dropped = DropSegment(0);
+    absl::Status dropped = SetMaxStart(first.end_offset);
+    if (!dropped.ok()) return Stop(dropped);
+    dropped = DropSegment(0);
     if (storage::IsExhausted(dropped)) break;  // it goes later
     if (!dropped.ok()) return Stop(dropped);
     size -= bytes;
@@ -563,6 +577,19 @@ absl::StatusOr<uint64_t> PartitionLog::TopicIdOf(FileSystem& files,
   return (*checkpoint)->value().topic_id;
 }
 
+absl::Status PartitionLog::SetTopicId(FileSystem& files,
+                                      absl::string_view directory,
+                                      absl::string_view name,
+                                      uint64_t topic_id) {
+  const absl::StatusOr<std::unique_ptr<CheckpointFile>> checkpoint =
+      CheckpointFile::Open(
+          files, storage::JoinPath(directory, absl::StrCat(name, kSuffix)));
+  if (!checkpoint.ok()) return checkpoint.status();
+  Checkpoint value = (*checkpoint)->value();
+  value.topic_id = topic_id;
+  return (*checkpoint)->WriteDurably(value);
+}
+
 absl::StatusOr<std::unique_ptr<PartitionLog>> PartitionLog::Create(
     FileSystem& files, absl::string_view directory, absl::string_view name,
     uint64_t topic_id) {
@@ -634,6 +661,13 @@ absl::Status PartitionLog::Remove(FileSystem& files,
 
 // What the checkpoint says must be there; more may be.
 absl::Status PartitionLog::CheckWhole() const {
+  const std::optional<int64_t> max_start = checkpoint_->value().max_start;
+  if (max_start && start_offset() > *max_start) {
+    return storage::DamagedError(
+        segments_.front().path, 0,
+        absl::StrCat("the log starts at offset ", start_offset(),
+                     ", but should start at ", *max_start));
+  }
   const int64_t expected = checkpoint_->value().durable_end;
   if (end_offset() >= expected) return absl::OkStatus();
   return storage::DamagedError(
@@ -669,6 +703,7 @@ absl::Status PartitionLog::Recover(Visitor each) {
   if (opened.ok()) opened = files_.SyncDirectory(directory_);
   if (!opened.ok()) return opened;
   durable_end_ = end_offset();
+  max_start_ = start_offset();
   high_watermark_ = std::clamp(checkpoint_->value().high_watermark,
                                start_offset(), end_offset());
   is_checkpoint_durable_ = false;

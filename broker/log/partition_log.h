@@ -33,6 +33,9 @@
 
 namespace quorate::broker {
 
+// A log keeps its last segment and its checkpoint open, each twice.
+inline constexpr int64_t kOpenFilesPerLog = 4;
+
 class PartitionLog {
  public:
   using Visitor = absl::FunctionRef<void(const BatchHeader&)>;
@@ -45,6 +48,10 @@ class PartitionLog {
   static absl::StatusOr<uint64_t> TopicIdOf(storage::FileSystem& files,
                                             absl::string_view directory,
                                             absl::string_view name);
+  // Gives a closed log another topic id, durably.
+  static absl::Status SetTopicId(storage::FileSystem& files,
+                                 absl::string_view directory,
+                                 absl::string_view name, uint64_t topic_id);
   // REQUIRES: List() does not show it. An empty log that begins at 0.
   static absl::StatusOr<std::unique_ptr<PartitionLog>> Create(
       storage::FileSystem& files, absl::string_view directory,
@@ -128,6 +135,7 @@ class PartitionLog {
   absl::Status ResetTo(int64_t offset);
   // Removes segments that lie below the high watermark and are too old by their
   // records' times, or too many bytes; 0: without limit. `now_ms` since 1970.
+  // Starts a new segment once the first batch of the last one is too old.
   // Those that cannot be removed without a file descriptor go with a later
   // call.
   absl::Status RemoveOld(int64_t now_ms, int64_t retention_ms,
@@ -169,6 +177,7 @@ class PartitionLog {
   absl::Status OpenActive(storage::OpenMode mode);
   absl::Status StartSegment(int64_t base_offset);
   absl::Status RollFor(size_t bytes);
+  absl::Status Roll();
   absl::Status Write(absl::string_view bytes);
   absl::Status CleanTail();
   absl::Status DropFile(const std::string& path);
@@ -180,6 +189,7 @@ class PartitionLog {
   absl::StatusOr<Boundary> BoundaryBelow(int64_t offset) const;
   absl::Status CutLast(uint64_t position);
   absl::Status LowerCheckpoint(int64_t end);
+  absl::Status SetMaxStart(std::optional<int64_t> offset);
   absl::Status Stop(const absl::Status& cause);
   Checkpoint CheckpointNow() const;
 
@@ -195,6 +205,7 @@ class PartitionLog {
   int64_t segment_bytes_ = 64 << 20;
   int64_t durable_end_ = 0;
   int64_t high_watermark_ = 0;
+  std::optional<int64_t> max_start_ = 0;  // see Checkpoint
   // A failed write may have left something behind the end.
   bool is_tail_dirty_ = false;
   uint64_t cut_at_opening_ = 0;

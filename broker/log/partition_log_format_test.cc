@@ -48,7 +48,7 @@ TEST(PartitionLogFormatTest, ExampleIsAsWritten) {
   EXPECT_THAT(
       text.str(),
       HasSubstr("```\n" +
-                Dump(disk.Content("data/t-0.checkpoint").substr(0, 48)) +
+                Dump(disk.Content("data/t-0.checkpoint").substr(0, 64)) +
                 "```\n"));
   EXPECT_THAT(
       text.str(),

@@ -1,5 +1,6 @@
 #include "broker/log/partition_log.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
@@ -344,7 +345,7 @@ TEST_F(PartitionLogTest, FullDiskLetsAResetMakeRoom) {
   ASSERT_TRUE(Append({"a"}).ok());
   ASSERT_TRUE(Sync().ok());
   const uint64_t call = disk_.calls();
-  disk_.FailAt(call + 2, call + 2, ENOSPC);  // behind the sync: the new file
+  disk_.FailAt(call + 4, call + 4, ENOSPC);  // after the syncs: the new file
   EXPECT_TRUE(log_->ResetTo(1).ok());
   EXPECT_EQ(disk_.failed(), 1u);
   EXPECT_EQ(log_->start_offset(), 1);
@@ -446,6 +447,44 @@ TEST_F(PartitionLogTest, MissesWhatIsMissing) {
     ASSERT_TRUE(disk_.Remove(path).ok());
   }
   EXPECT_THAT(std::string(Reopen().message()), HasSubstr("no segments"));
+}
+
+TEST_F(PartitionLogTest, TellsRetentionFromAMissingFirstSegment) {
+  log_->SetSegmentBytes(100);
+  ASSERT_TRUE(Append({"a"}, 1, 1'000).ok());
+  for (const char* value : {"b", "c"})
+    ASSERT_TRUE(Append({value}, 1, 9'000).ok());
+  ASSERT_TRUE(Sync().ok());
+  log_->SetHighWatermark(3);
+  ASSERT_TRUE(log_->RemoveOld(9'000, 1'000, 0).ok());
+  ASSERT_TRUE(Reopen().ok());
+  EXPECT_EQ(log_->start_offset(), 1);
+  log_.reset();
+  ASSERT_TRUE(disk_.Remove("d/t-0/00000000000000000001.log").ok());
+  EXPECT_THAT(std::string(Reopen().message()), HasSubstr("should start at 1"));
+}
+
+TEST_F(PartitionLogTest, RetentionWorksOnATrickle) {
+  for (int64_t second = 0; second < 20; ++second) {
+    ASSERT_TRUE(Append({"a"}, 1, second * 1'000).ok());
+    ASSERT_TRUE(log_->RemoveOld(second * 1'000, 3'000, 0).ok());
+    ASSERT_TRUE(Sync().ok());
+    log_->SetHighWatermark(second + 1);
+    EXPECT_GE(log_->start_offset(), second - 8);
+    EXPECT_LE(log_->start_offset(), std::max<int64_t>(second - 3, 0));
+  }
+}
+
+TEST_F(PartitionLogTest, AReadFindsDamageThatCameAfterOpening) {
+  ASSERT_TRUE(Append({"a"}).ok());
+  const std::string content = disk_.Content(kSegment0);
+  const ReadPlan plan = log_->PlanRead(0, 1, 1 << 20).value();
+  std::string out;
+  disk_.FlipBit(kSegment0, content.size() - 1, 0);
+  EXPECT_TRUE(absl::IsDataLoss(CarryOut(plan, disk_, &out)));
+  disk_.SetContent(kSegment0, content.substr(0, content.size() - 1));
+  EXPECT_TRUE(absl::IsDataLoss(CarryOut(plan, disk_, &out)));
+  EXPECT_EQ(out, "");
 }
 
 TEST_F(PartitionLogTest, DamagedCheckpointIsAnError) {

@@ -63,6 +63,12 @@ absl::StatusOr<Found> Find(absl::string_view loaded, const ReadPlan& plan,
         (found.bytes > 0 && total > plan.max_bytes)) {
       break;
     }
+    // Damage must stop this replica rather than everybody who reads from it.
+    const absl::Status sound =
+        VerifyChecksum(loaded.substr(at, header->size_bytes));
+    if (!sound.ok()) {
+      return storage::DamagedError(plan.path, position + at, sound.message());
+    }
     found.bytes = total;
     at += header->size_bytes;
   }
@@ -89,7 +95,12 @@ absl::Status CarryOut(const ReadPlan& plan, storage::FileSystem& files,
     }
     const absl::string_view view = absl::string_view(*out).substr(keep);
     const absl::StatusOr<Found> found = Find(view, plan, position);
-    if (!found.ok() || found->bytes > 0 || view.size() < bytes) {
+    if (view.size() < bytes) {
+      out->resize(keep);
+      return storage::DamagedError(plan.path, position,
+                                   "the file is too short");
+    }
+    if (!found.ok() || found->bytes > 0) {
       out->resize(keep + (found.ok() ? found->begin + found->bytes : 0));
       if (found.ok()) out->erase(keep, found->begin);
       return found.status();

@@ -30,7 +30,7 @@ struct ReadPlan {
 
 // Appends whole batches to `*out`: from the one that holds `plan.offset`, at
 // most `max_bytes` of them, but one if there is one. kDamaged: what stands
-// there is no batch.
+// there is no batch, fails its checksum, or is cut off.
 absl::Status CarryOut(const ReadPlan& plan, storage::FileSystem& files,
                       std::string* out);
 

@@ -57,16 +57,23 @@ bool PartitionReplica::Apply(Assignment assignment, int64_t log_end,
                                        : Role::kNone;
     if (leads) BeginReign(log_end, now_ms);
   }
+  if (leads) {
+    // A reassignment adds and removes replicas under the same leader.
+    std::erase_if(followers_, [this](const auto& follower) {
+      return !state().IsReplica(follower.first);
+    });
+    for (const BrokerId id : state().replicas) {
+      if (id != self_) followers_.emplace(id, Follower{.caught_up_ms = now_ms});
+    }
+  }
   Advance();
   return true;
 }
 
 void PartitionReplica::BeginReign(int64_t log_end, int64_t now_ms) {
   reign_start_ = log_end;
+  by_leader_end_ = 0;
   followers_.clear();
-  for (const BrokerId id : state().replicas) {
-    if (id != self_) followers_[id].caught_up_ms = now_ms;
-  }
   looked_ms_ = now_ms;
   propose_after_ms_ = now_ms;
 }
@@ -109,6 +116,7 @@ absl::Status PartitionReplica::CheckProduce(bool by_all) const {
 void PartitionReplica::Await(uint64_t id, int64_t end_offset, bool by_all) {
   QUORATE_CHECK(role_ == Role::kLeader);
   waiting_[id] = {end_offset, by_all};
+  if (!by_all) by_leader_end_ = std::max(by_leader_end_, end_offset);
   (by_all ? by_all_ : by_leader_).emplace(end_offset, id);
   Advance();
 }
@@ -150,6 +158,10 @@ bool PartitionReplica::IsInLargerSet(BrokerId id) const {
          followers_.at(id).is_close;
 }
 
+bool PartitionReplica::IsHeld() const {
+  return !state().eligible.empty() && !state().eligible_may_lag;
+}
+
 void PartitionReplica::ForgetNewcomers() {
   maybe_in_sync_.clear();
   for (auto& [id, follower] : followers_) follower.is_close = false;
@@ -162,9 +174,10 @@ void PartitionReplica::Advance() {
     if (id == self_ || !IsInLargerSet(id)) continue;
     lowest = std::min(lowest, followers_[id].fetch_offset);
   }
-  high_watermark_ = std::max(high_watermark_, lowest);
+  if (!IsHeld()) high_watermark_ = std::max(high_watermark_, lowest);
   AnswerThose(/*by_all=*/false, durable_end_);
-  AnswerThose(/*by_all=*/true, high_watermark_);
+  // During a hold the ISR is too small, so these are refused.
+  AnswerThose(/*by_all=*/true, std::max(high_watermark_, lowest));
 }
 
 absl::StatusOr<std::optional<EpochTable::End>>
@@ -272,10 +285,14 @@ std::optional<PartitionReplica::Proposal> PartitionReplica::Propose(
   const bool is_settled =
       std::all_of(maybe_in_sync_.begin(), maybe_in_sync_.end(),
                   [&](BrokerId id) { return state().IsInSync(id); });
-  if (isr == state().isr && is_settled) return std::nullopt;
+  const bool hides_records =
+      IsHeld() && high_watermark_ < std::max(reign_start_, by_leader_end_);
+  if (isr == state().isr && is_settled && !hides_records) return std::nullopt;
   maybe_in_sync_.insert(isr.begin(), isr.end());
   is_proposing_ = true;
-  return WithEpochs(std::move(isr), own_broker_epoch);
+  Proposal proposal = WithEpochs(std::move(isr), own_broker_epoch);
+  proposal.eligible_may_lag = hides_records;
+  return proposal;
 }
 
 PartitionReplica::Proposal PartitionReplica::WithEpochs(

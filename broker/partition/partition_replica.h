@@ -9,6 +9,10 @@
 // goes back. Only what is durable here is shown to anybody, followers included:
 // so nobody can hold what this replica may lose.
 //
+// While the partition has eligible replicas the high watermark stands still,
+// so that one of them can lead without taking back what consumers have read. If
+// that would hide acknowledged records, the leader asks to end the hold.
+//
 // Times are in milliseconds of a monotonic clock. Not thread-safe.
 
 #ifndef QUORATE_BROKER_PARTITION_PARTITION_REPLICA_H_
@@ -103,6 +107,7 @@ class PartitionReplica {
   struct Proposal {
     std::vector<BrokerId> isr = {};
     std::vector<uint64_t> broker_epochs = {};  // heard from; 0: never
+    bool eligible_may_lag = false;             // asks to end the hold
   };
   std::optional<Proposal> Propose(uint64_t own_broker_epoch, int64_t now_ms);
   // The controller has answered, or nobody has. After most errors the change
@@ -149,6 +154,7 @@ class PartitionReplica {
   void AnswerThose(bool by_all, int64_t up_to);
   void Heard(Follower& follower, const FollowerFetch& fetch, int64_t now_ms);
   bool IsInLargerSet(BrokerId id) const;
+  bool IsHeld() const;
   void ForgetNewcomers();
   bool IsLate(const Follower& follower, int64_t now_ms) const;
   std::vector<BrokerId> BestIsr(int64_t now_ms) const;
@@ -164,7 +170,8 @@ class PartitionReplica {
   int64_t durable_end_ = 0;
 
   // Of a leader. A reign is as long as it leads without a break.
-  int64_t reign_start_ = 0;  // where the log ended then
+  int64_t reign_start_ = 0;    // where the log ended then
+  int64_t by_leader_end_ = 0;  // of the last batch with acks=leader
   std::map<BrokerId, Follower> followers_;
   std::map<uint64_t, Waiting> waiting_;
   std::set<std::pair<int64_t, uint64_t>> by_all_;     // end offset, id

@@ -93,6 +93,55 @@ TEST_F(PartitionReplicaTest, AnswersInOrderAndOnlyWhatIsCovered) {
   EXPECT_TRUE(answers[0].status.ok());
 }
 
+TEST_F(PartitionReplicaTest, EligibleReplicasHoldTheHighWatermark) {
+  ASSERT_TRUE(replica_.Apply(State(1, 1, {1, 2}), end_, 0));
+  ASSERT_TRUE(Fetch(2, 10).ok());
+  Append(1);
+  replica_.Await(1, 11, /*by_all=*/true);
+  replica_.Durable(11);
+  Assignment alone = State(1, 2, {1});
+  alone.state.eligible = {2};
+  ASSERT_TRUE(replica_.Apply(alone, end_, 0));
+  EXPECT_EQ(replica_.high_watermark(), 10);
+  const auto answers = replica_.TakeAnswers();
+  ASSERT_EQ(answers.size(), 1u);
+  EXPECT_TRUE(Is(answers[0].status, ErrorKind::kNotEnoughReplicas));
+  // It asks to have 2 back, but the hold hides nothing.
+  EXPECT_FALSE(replica_.Propose(1, 0).value().eligible_may_lag);
+  replica_.ProposalAnswered(absl::OkStatus(), 0);
+
+  // A record that is acknowledged by the leader alone must become readable.
+  Append(1);
+  replica_.Await(2, 12, /*by_all=*/false);
+  replica_.Durable(12);
+  EXPECT_TRUE(replica_.Propose(1, 0).value().eligible_may_lag);
+  ++alone.state.version;
+  alone.state.eligible_may_lag = true;
+  ASSERT_TRUE(replica_.Apply(alone, end_, 0));
+  EXPECT_EQ(replica_.high_watermark(), 12);
+}
+
+TEST_F(PartitionReplicaTest, ANewLeaderEndsAHoldThatMayHideRecords) {
+  Assignment alone = State(1, 1, {1});
+  alone.state.eligible = {2};
+  ASSERT_TRUE(replica_.Apply(alone, end_, 0));
+  EXPECT_EQ(replica_.high_watermark(), 5);
+  EXPECT_TRUE(replica_.Propose(1, 0).value().eligible_may_lag);
+}
+
+TEST_F(PartitionReplicaTest, ReplicasComeAndGoUnderOneLeader) {
+  ASSERT_TRUE(replica_.Apply(State(1, 1), end_, 0));
+  Assignment moving = State(1, 2);
+  moving.state.replicas = {1, 2, 4, 3};
+  ASSERT_TRUE(replica_.Apply(moving, end_, 0));
+  ASSERT_TRUE(Fetch(4, 10).ok());
+  EXPECT_EQ(replica_.Propose(1, 0).value().isr, moving.state.replicas);
+  Assignment moved = State(1, 3, {1, 2, 4});
+  moved.state.replicas = {1, 2, 4};
+  ASSERT_TRUE(replica_.Apply(moved, end_, 0));
+  EXPECT_TRUE(Is(Fetch(3, 10).status(), ErrorKind::kBadRequest));
+}
+
 TEST_F(PartitionReplicaTest, LostLeadershipFailsWhatWaits) {
   ASSERT_TRUE(replica_.Apply(State(1, 1), end_, 0));
   replica_.Await(1, 11, true);

@@ -246,6 +246,13 @@ absl::StatusOr<BatchHeader> ReadBatchHeader(absl::string_view bytes) {
   return header;
 }
 
+absl::Status VerifyChecksum(absl::string_view batch) {
+  if (LoadNumber<uint64_t>(batch.data() + kChecksumAt) != ChecksumOf(batch)) {
+    return Malformed("its checksum does not match");
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<BatchHeader> VerifyBatch(absl::string_view batch) {
   absl::StatusOr<BatchHeader> header = ReadBatchHeader(batch);
   if (!header.ok()) return Malformed(header.status().message());
@@ -253,9 +260,7 @@ absl::StatusOr<BatchHeader> VerifyBatch(absl::string_view batch) {
     return Malformed(absl::StrCat(batch.size() - header->size_bytes,
                                   " bytes after its end"));
   }
-  if (LoadNumber<uint64_t>(batch.data() + kChecksumAt) != ChecksumOf(batch)) {
-    return Malformed("its checksum does not match");
-  }
+  if (absl::Status s = VerifyChecksum(batch); !s.ok()) return s;
   absl::Status records = CheckRecords(*header, batch);
   if (!records.ok()) return records;
   return header;

@@ -97,6 +97,8 @@ absl::StatusOr<BatchHeader> PeekBatchHeader(absl::string_view bytes);
 // batch does. DataLoss: it cannot be a batch; the message says why. Does not
 // look at the checksum.
 absl::StatusOr<BatchHeader> ReadBatchHeader(absl::string_view bytes);
+// Only the checksum. REQUIRES: exactly one batch, as its header says.
+absl::Status VerifyChecksum(absl::string_view batch);
 // Checksum and structure of exactly one batch. DataLoss as above.
 absl::StatusOr<BatchHeader> VerifyBatch(absl::string_view batch);
 // Also verifies.

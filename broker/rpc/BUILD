@@ -22,7 +22,10 @@ folder_library(
         "//proto/broker/v1:topics_grpc",
         "//proto/broker/v1:topics_proto",
         "//proto/broker/v1:types_proto",
+        "//proto/health/v1:health_grpc",
+        "//proto/health/v1:health_proto",
         "@com_github_grpc_grpc//:grpc++",
+        "@com_github_grpc_grpc//:grpc++_reflection",
         "@com_google_protobuf//:protobuf",
     ],
 )

@@ -16,11 +16,13 @@
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "broker/controller/broker_link.h"
 #include "broker/data/outside.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
 #include "coord/runtime/grpc/channel.h"
@@ -49,16 +51,33 @@ struct Call {
   std::shared_ptr<v1::Control::Stub> stub;
 };
 
+absl::Status StatusOf(const v1::ApplyImageResponse& response, BrokerId asked) {
+  if (response.broker_id() != 0 && response.broker_id() != asked) {
+    return absl::UnavailableError(absl::StrCat("broker ", response.broker_id(),
+                                               " answers at its address"));
+  }
+  return response.has_unfinished() ? FromWire(response.unfinished())
+                                   : absl::OkStatus();
+}
+
+BrokerReport ReportOf(const v1::ApplyImageResponse& response) {
+  BrokerReport report = {.is_legacy = response.broker_id() == 0,
+                         .max_replicas = response.max_replicas()};
+  for (const v1::LostLog& log : response.lost_logs()) {
+    report.lost_logs.emplace(log.topic_id(), log.partition());
+  }
+  return report;
+}
+
 class GrpcBrokerLink final : public BrokerLink {
  public:
-  explicit GrpcBrokerLink(const std::string& address)
-      : stub_(Connect(address)) {}
+  explicit GrpcBrokerLink(const BrokerInfo& broker)
+      : id_(broker.id), stub_(Connect(broker.address)) {}
   ~GrpcBrokerLink() override {
     if (auto call = last_.lock()) call->context.TryCancel();
   }
 
-  void ApplyImage(const ClusterImage& image,
-                  std::function<void(absl::Status)> done) override {
+  void ApplyImage(const ClusterImage& image, Done done) override {
     auto call = std::make_shared<Apply>();
     last_ = call;
     call->stub = stub_;
@@ -67,14 +86,16 @@ class GrpcBrokerLink final : public BrokerLink {
                                kApplyDeadline);
     stub_->async()->ApplyImage(
         &call->context, &call->request, &call->response,
-        [call, done = std::move(done)](const grpc::Status& status) {
-          done(FromGrpc(status));
+        [call, id = id_, done = std::move(done)](const grpc::Status& status) {
+          done(status.ok() ? StatusOf(call->response, id) : FromGrpc(status),
+               ReportOf(call->response));
         });
   }
 
  private:
   using Apply = Call<v1::ApplyImageRequest, v1::ApplyImageResponse>;
 
+  const BrokerId id_;
   const std::shared_ptr<v1::Control::Stub> stub_;
   std::weak_ptr<Apply> last_;
 };
@@ -104,6 +125,7 @@ class ControllerClientImpl final : public ControllerClient {
     request.set_partition(change.partition);
     request.set_leader_epoch(change.leader_epoch);
     request.set_version(change.version);
+    request.set_eligible_may_lag(change.eligible_may_lag);
     for (const BrokerId id : change.isr) request.add_isr(id);
     // Those that the leader has heard from, not those that are registered now.
     for (const uint64_t epoch : change.isr_broker_epochs) {
@@ -171,8 +193,8 @@ class ControllerClientImpl final : public ControllerClient {
 
 }  // namespace
 
-std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const std::string& address) {
-  return absl::make_unique<GrpcBrokerLink>(address);
+std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const BrokerInfo& broker) {
+  return absl::make_unique<GrpcBrokerLink>(broker);
 }
 
 std::unique_ptr<ControllerClient> ControllerClient::Make(

@@ -20,7 +20,7 @@
 namespace quorate::broker {
 
 // A link over a connection of its own.
-std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const std::string& address);
+std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const BrokerInfo& broker);
 
 // To the controller of the newest image. NotReady: there is no image yet, or
 // the controller does not stand in it.

@@ -14,8 +14,10 @@
 #include "broker/controller/image_receiver.h"
 #include "broker/controller/membership.h"
 #include "broker/controller/planner.h"
+#include "broker/data/data_plane.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
 #include "broker/rpc/ensemble_pin.h"
@@ -27,32 +29,42 @@ namespace {
 
 class ControlService final : public v1::Control::CallbackService {
  public:
-  ControlService(EnsemblePin pin, ImageReceiver& receiver,
-                 Membership& membership,
+  ControlService(EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
+                 const DataPlane& data, Membership& membership,
                  std::function<void(const absl::Status&)> on_refused)
       : pin_(std::move(pin)),
+        id_(id),
         receiver_(receiver),
+        data_(data),
         membership_(membership),
         on_refused_(std::move(on_refused)) {}
 
-  grpc::ServerUnaryReactor* ApplyImage(grpc::CallbackServerContext* context,
-                                       const v1::ApplyImageRequest* request,
-                                       v1::ApplyImageResponse*) override {
+  grpc::ServerUnaryReactor* ApplyImage(
+      grpc::CallbackServerContext* context,
+      const v1::ApplyImageRequest* request,
+      v1::ApplyImageResponse* response) override {
     grpc::ServerUnaryReactor* call = context->DefaultReactor();
     absl::StatusOr<ClusterImage> image = FromProto(request->image());
     if (!image.ok()) {
       call->Finish(ToGrpc(image.status()));
       return call;
     }
-    receiver_.Receive(
-        std::make_shared<const ClusterImage>(*std::move(image)),
-        [call, on_refused = on_refused_](const absl::Status& status) {
-          if (Is(status, ErrorKind::kStaleController) ||
-              Is(status, ErrorKind::kWrongEnsemble)) {
-            on_refused(status);
-          }
-          call->Finish(ToGrpc(status));
-        });
+    receiver_.Receive(std::make_shared<const ClusterImage>(*std::move(image)),
+                      [this, call, response,
+                       takes_reports = request->image().takes_reports()](
+                          const absl::Status& status) {
+                        if (Is(status, ErrorKind::kStaleController) ||
+                            Is(status, ErrorKind::kWrongEnsemble)) {
+                          on_refused_(status);
+                        }
+                        const bool is_in_effect =
+                            status.ok() || Is(status, ErrorKind::kNotReady) ||
+                            Is(status, ErrorKind::kDiskFull);
+                        if (!takes_reports || !is_in_effect)
+                          return call->Finish(ToGrpc(status));
+                        Report(status, *response);
+                        call->Finish(grpc::Status::OK);
+                      });
     return call;
   }
 
@@ -75,7 +87,8 @@ class ControlService final : public v1::Control::CallbackService {
          .version = request->version(),
          .isr = {request->isr().begin(), request->isr().end()},
          .isr_broker_epochs = {request->isr_broker_epochs().begin(),
-                               request->isr_broker_epochs().end()}},
+                               request->isr_broker_epochs().end()},
+         .eligible_may_lag = request->eligible_may_lag()},
         [call, response,
          partition](const absl::StatusOr<PartitionState>& state) {
           if (state.ok()) {
@@ -103,8 +116,23 @@ class ControlService final : public v1::Control::CallbackService {
   }
 
  private:
+  void Report(const absl::Status& applied,
+              v1::ApplyImageResponse& response) const {
+    const BrokerReport report = data_.Report();
+    response.set_broker_id(id_);
+    if (!applied.ok()) *response.mutable_unfinished() = ToWire(applied);
+    response.set_max_replicas(report.max_replicas);
+    for (const auto& [topic_id, partition] : report.lost_logs) {
+      v1::LostLog& log = *response.add_lost_logs();
+      log.set_topic_id(topic_id);
+      log.set_partition(partition);
+    }
+  }
+
   const EnsemblePin pin_;
+  const BrokerId id_;
   ImageReceiver& receiver_;
+  const DataPlane& data_;
   Membership& membership_;
   const std::function<void(const absl::Status&)> on_refused_;
 };
@@ -112,10 +140,11 @@ class ControlService final : public v1::Control::CallbackService {
 }  // namespace
 
 std::unique_ptr<grpc::Service> MakeControlService(
-    EnsemblePin pin, ImageReceiver& receiver, Membership& membership,
+    EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
+    const DataPlane& data, Membership& membership,
     std::function<void(const absl::Status&)> on_refused) {
-  return absl::make_unique<ControlService>(std::move(pin), receiver, membership,
-                                           std::move(on_refused));
+  return absl::make_unique<ControlService>(std::move(pin), id, receiver, data,
+                                           membership, std::move(on_refused));
 }
 
 }  // namespace quorate::broker

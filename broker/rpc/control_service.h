@@ -9,6 +9,8 @@
 #include "absl/status/status.h"
 #include "broker/controller/image_receiver.h"
 #include "broker/controller/membership.h"
+#include "broker/data/data_plane.h"
+#include "broker/image/cluster_image.h"
 #include "broker/rpc/ensemble_pin.h"
 
 namespace grpc {
@@ -17,10 +19,11 @@ class Service;
 
 namespace quorate::broker {
 
-// `receiver` and `membership` must outlive it. `on_refused` is told of each
-// command that was refused because of who gave it; on any thread.
+// `receiver`, `data` and `membership` must outlive it. `on_refused` is told of
+// each command that was refused because of who gave it; on any thread.
 std::unique_ptr<grpc::Service> MakeControlService(
-    EnsemblePin pin, ImageReceiver& receiver, Membership& membership,
+    EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
+    const DataPlane& data, Membership& membership,
     std::function<void(const absl::Status&)> on_refused);
 
 }  // namespace quorate::broker

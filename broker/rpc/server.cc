@@ -8,6 +8,7 @@
 #include "absl/memory/memory.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/grpc/server.h"
+#include "grpcpp/ext/proto_server_reflection_plugin.h"
 #include "grpcpp/impl/service_type.h"
 
 namespace quorate::broker {
@@ -18,6 +19,7 @@ absl::StatusOr<std::unique_ptr<Server>> Server::Start(
     const std::string& listen_address,
     std::vector<std::unique_ptr<grpc::Service>> services) {
   auto server = absl::WrapUnique(new Server(std::move(services)));
+  grpc::reflection::InitProtoReflectionServerBuilderPlugin();
   const GrpcServerOptions options = {.address = listen_address,
                                      .max_receive_bytes = kMaxMessageBytes,
                                      .max_send_bytes = kMaxMessageBytes,

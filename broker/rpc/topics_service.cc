@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "broker/controller/membership.h"
+#include "broker/controller/placement.h"
 #include "broker/controller/planner.h"
 #include "broker/controller/reign.h"
 #include "broker/error/broker_error.h"
@@ -97,6 +98,28 @@ class TopicsService final : public v1::Topics::CallbackService {
           if (moved.ok()) response->set_moved(*moved);
           call->Finish(ToGrpc(moved.status()));
         });
+    return call;
+  }
+
+  grpc::ServerUnaryReactor* Reassign(grpc::CallbackServerContext* context,
+                                     const v1::ReassignRequest* request,
+                                     v1::ReassignResponse*) override {
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
+    absl::Status status = pin_.Check(request->header());
+    if (status.ok()) status = CheckTopicName(request->name());
+    if (!status.ok()) {
+      call->Finish(ToGrpc(status));
+      return call;
+    }
+    Reassignment wanted;
+    for (const v1::PartitionReplicas& one : request->partitions()) {
+      wanted[one.partition()] = {one.replicas().begin(), one.replicas().end()};
+    }
+    membership_.Reassign(request->name(), request->topic_id(),
+                         std::move(wanted),
+                         [call](const absl::StatusOr<bool>& done) {
+                           call->Finish(ToGrpc(done.status()));
+                         });
     return call;
   }
 

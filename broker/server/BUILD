@@ -1,13 +1,34 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
 
+# Also for //broker/adopt, which must not link the services.
+library(
+    name = "directory",
+    srcs = ["directory.cc"],
+    hdrs = ["directory.h"],
+    deps = [
+        "//broker/controller",
+        "//broker/image",
+        "//coord/base",
+        "//coord/client",
+        "//coord/runtime",
+        "//coord/runtime:file_system",
+    ],
+)
+
 folder_library(
     name = "server",
+    exclude = [
+        "directory.cc",
+        "directory.h",
+    ],
     deps = [
+        ":directory",
         "//broker/controller",
         "//broker/data",
         "//broker/error",
         "//broker/group",
         "//broker/image",
+        "//broker/log",
         "//broker/rpc",
         "//coord/base",
         "//coord/client",

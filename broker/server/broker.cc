@@ -1,7 +1,9 @@
 #include "broker/server/broker.h"
 
 #include <grpcpp/impl/service_type.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -28,12 +30,15 @@
 #include "broker/error/broker_error.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/image/cluster_image.h"
+#include "broker/log/log_list.h"
+#include "broker/log/partition_log.h"
 #include "broker/rpc/control_client.h"
 #include "broker/rpc/control_service.h"
 #include "broker/rpc/data_service.h"
 #include "broker/rpc/ensemble_pin.h"
 #include "broker/rpc/fetch_client.h"
 #include "broker/rpc/group_service.h"
+#include "broker/rpc/health_service.h"
 #include "broker/rpc/server.h"
 #include "broker/rpc/topics_service.h"
 #include "broker/server/directory.h"
@@ -51,6 +56,7 @@
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/rate_limiter.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::broker {
 namespace {
@@ -60,6 +66,20 @@ using server::LogLevel;
 
 // One line in so long for each kind of refused command.
 constexpr int64_t kRefusalLogUs = 5'000'000;
+
+constexpr int64_t kResignAgainMs = 1'000;
+
+// How many replicas the limit on open files allows; 0: unlimited. A quarter of
+// the descriptors, at most 4096, is left for connections and reads.
+int64_t MaxReplicas() {
+  rlimit limit = {};
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0 ||
+      limit.rlim_cur == RLIM_INFINITY) {
+    return 0;
+  }
+  const auto files = static_cast<int64_t>(limit.rlim_cur);
+  return (files - std::min<int64_t>(files / 4, 4'096)) / kOpenFilesPerLog;
+}
 
 // The membership asks the ensemble.
 class EnsembleProducerIds final : public ProducerIds {
@@ -96,6 +116,8 @@ class BrokerImpl final : public Broker {
 
   void Registered(uint64_t broker_epoch);
   void DiskFull(bool is_full);
+  void LogLost(const PartitionId& of, const absl::Status& why);
+  void ResignIfLeadingLostLog();
   void Refused(const absl::Status& why);
   std::string ControllerAddress() const;
   bool IsUpToDate() const;
@@ -109,6 +131,7 @@ class BrokerImpl final : public Broker {
   server::RateLimiter refusals_ ABSL_GUARDED_BY(refusals_mutex_);
   std::atomic<bool> is_open_ = false;  // what Facts() looks at is there
   std::atomic<bool> is_disk_full_ = false;
+  std::atomic<bool> has_lost_a_log_ = false;
   std::atomic<uint64_t> broker_epoch_ = 0;
 
   // In the order of their making.
@@ -165,6 +188,7 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
     return {ExitCode::kCannotListen, absl::StrCat("--listen: ", s.message())};
   }
   membership_->Start();
+  ResignIfLeadingLostLog();
   return {};
 }
 
@@ -195,9 +219,12 @@ absl::Status BrokerImpl::OpenData(
   options.isr = controller_.get();
   options.fetch = fetch_.get();
   options.replica_lag_ms = settings_.replica_lag_ms;
-  // Others can lead; who goes on without a replica would lead it for nobody.
-  options.on_failed = [on_stop = std::move(on_stop)](const PartitionId& of,
-                                                     const absl::Status& why) {
+  options.max_replicas = MaxReplicas();
+  options.on_failed = [this, on_stop = std::move(on_stop)](
+                          const PartitionId& of, const absl::Status& why) {
+    if (absl::IsDataLoss(why)) return LogLost(of, why);
+    // After a failed write or sync nothing on this disk can be trusted.
+    if (of.topic.empty()) return on_stop(why);
     on_stop(absl::Status(
         why.code(), absl::StrCat("the log of ", of.topic, "/", of.partition,
                                  " has failed: ", why.message())));
@@ -239,7 +266,11 @@ absl::Status BrokerImpl::StartHttp() {
                              : server::HttpAnswer{503, waits_for + "\n"};
   };
   handlers["/metrics"] = [this] {
-    return server::HttpAnswer{200, RenderMetrics(Facts())};
+    StatusFacts facts = Facts();
+    if (facts.image != nullptr && has_lost_a_log_.load()) {
+      facts.offline_replicas = data_->Report().lost_logs.size();
+    }
+    return server::HttpAnswer{200, RenderMetrics(facts)};
   };
   absl::StatusOr<std::unique_ptr<server::HttpServer>> http =
       server::HttpServer::Start(*address, std::move(handlers));
@@ -256,10 +287,12 @@ absl::Status BrokerImpl::Listen() {
   const EnsemblePin pin = {directory_->owner().ensemble_id,
                            settings_.is_unsafe};
   std::vector<std::unique_ptr<grpc::Service>> services;
-  services.push_back(
-      MakeControlService(pin, *receiver_, *membership_,
-                         [this](const absl::Status& why) { Refused(why); }));
+  services.push_back(MakeControlService(
+      pin, directory_->owner().id, *receiver_, *data_, *membership_,
+      [this](const absl::Status& why) { Refused(why); }));
   services.push_back(MakeTopicsService(pin, *membership_));
+  services.push_back(
+      MakeHealthService([this] { return WhatItWaitsFor(Facts()).empty(); }));
   services.push_back(MakeDataService(
       pin, directory_->owner().id, *data_, *producer_ids_,
       [this] { return WhatItWaitsFor(Facts()); },
@@ -330,6 +363,39 @@ void BrokerImpl::DiskFull(bool is_full) {
   }
 }
 
+void BrokerImpl::LogLost(const PartitionId& of, const absl::Status& why) {
+  const bool is_damage =
+      storage::StorageErrorOf(why).kind == storage::StorageErrorKind::kDamaged;
+  logger_.Log(
+      LogLevel::kError, "a replica is offline",
+      {{"log", LogName(of.topic, of.partition)},
+       {"why", std::string(why.message())},
+       {"advice",
+        is_damage
+            ? "none needed if another replica is whole; it is copied again"
+            : "the log may hold records that the leader lacks; to discard "
+              "them, move its files away and restart the broker"}});
+  has_lost_a_log_.store(true);
+  // This also makes the controller send an image, whose answer reports the log.
+  if (is_open_.load()) membership_->RegisterAgain();
+}
+
+// An older controller takes no reports, and would leave this broker the leader.
+void BrokerImpl::ResignIfLeadingLostLog() {
+  timer_.After(kResignAgainMs, [this] { ResignIfLeadingLostLog(); });
+  const std::shared_ptr<const ClusterImage> image = data_->image();
+  if (!has_lost_a_log_.load() || image == nullptr || image->takes_reports)
+    return;
+  for (const ReplicaInfo& replica : data_->Replicas()) {
+    const PartitionState* state =
+        image->Find(replica.of.topic, replica.of.partition);
+    if (!replica.failed.ok() && state != nullptr &&
+        state->leader == directory_->owner().id) {
+      return controller_->Resign([](const absl::StatusOr<int32_t>&) {});
+    }
+  }
+}
+
 void BrokerImpl::Refused(const absl::Status& why) {
   std::optional<uint64_t> left_out;
   {
@@ -383,6 +449,7 @@ StatusFacts BrokerImpl::Facts() const {
   facts.stale_controller = fence_->stale_count();
   facts.wrong_ensemble = fence_->wrong_ensemble_count();
   facts.image = data_->image();
+  facts.traffic = data_->traffic();
   return facts;
 }
 
@@ -402,6 +469,7 @@ void BrokerImpl::Shutdown() {
 void BrokerImpl::Stop() {
   // Everybody who holds a call answers it before the server waits for them.
   if (membership_ != nullptr) membership_->Stop();
+  timer_.Stop();
   if (receiver_ != nullptr) receiver_->Stop();
   if (data_ != nullptr) data_->Stop();
   if (server_ != nullptr) server_->Shutdown();

@@ -19,6 +19,7 @@
 #include "absl/strings/string_view.h"
 #include "broker/controller/small_file.h"
 #include "broker/image/cluster_image.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/json.h"
@@ -229,6 +230,21 @@ absl::StatusOr<std::unique_ptr<Directory>> Directory::Open(
 
 absl::Status Directory::SavePin(const client::Pin& pin) {
   return WriteSmallFile(files_, path_, kPinFile, FormatPin(pin));
+}
+
+absl::Status Directory::SetEnsemble(const std::string& ensemble_id) {
+  // First, because a pin of another ensemble would keep the directory closed.
+  const absl::Status removed =
+      files_.Remove(storage::JoinPath(path_, kPinFile));
+  if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
+  RETURN_IF_ERROR(files_.SyncDirectory(path_));
+  OwnerFile file = {.owner = owner_, .place = {}};
+  file.owner.ensemble_id = ensemble_id;
+  ASSIGN_OR_RETURN(file.place, files_.DirectoryIdentity(path_));
+  RETURN_IF_ERROR(WriteSmallFile(files_, path_, kOwnerFile, FormatOwner(file)));
+  owner_ = file.owner;
+  pin_ = {ensemble_id, 0};
+  return absl::OkStatus();
 }
 
 }  // namespace quorate::broker

@@ -6,6 +6,7 @@
 //   controller-token  of the newest controller, see fence.h
 //   lock              held as long as a brokerd uses it
 //   data/             the logs
+//   logs              the list of them, see broker/log/log_list.h
 //
 // Errors say what was expected, what was found, and what to do.
 
@@ -53,6 +54,8 @@ class Directory {
   const client::Pin& pin() const { return pin_; }
   // One caller at a time.
   absl::Status SavePin(const client::Pin& pin);
+  // Ties the directory to another ensemble, durably. See broker/adopt.
+  absl::Status SetEnsemble(const std::string& ensemble_id);
 
  private:
   Directory(storage::FileSystem& files, std::string path)

@@ -31,6 +31,7 @@
 #include "proto/broker/v1/control.pb.h"
 #include "proto/broker/v1/group.pb.h"
 #include "proto/broker/v1/topics.pb.h"
+#include "proto/health/v1/health.grpc.pb.h"
 #include "tests/end_to_end/client/ensemble.h"
 
 namespace quorate::broker {
@@ -110,7 +111,7 @@ bool SetEnsemble(Message& request, const std::string& id) {
 }
 
 TEST_F(EveryRpcTest, BearsAnyBytes) {
-  EXPECT_EQ(methods_.size(), 19U);
+  EXPECT_EQ(methods_.size(), 20U);
   for (const MethodDescriptor* method : methods_) {
     SCOPED_TRACE(method->full_name());
     EXPECT_FALSE(Call(*method, "\xff\xff\xff").ok());
@@ -125,6 +126,15 @@ TEST_F(EveryRpcTest, BearsAnyBytes) {
     EXPECT_FALSE(info->kind.empty()) << later;
     EXPECT_FALSE(later.message().empty());
   }
+}
+
+TEST_F(EveryRpcTest, AnswersHealthChecks) {
+  namespace health = grpc::health::v1;
+  grpc::ClientContext context;
+  health::HealthCheckResponse response;
+  ASSERT_TRUE(
+      health::Health::NewStub(channel_)->Check(&context, {}, &response).ok());
+  EXPECT_EQ(response.status(), health::HealthCheckResponse::SERVING);
 }
 
 TEST_F(EveryRpcTest, IsMeantForItsEnsemble) {
@@ -145,7 +155,7 @@ TEST_F(EveryRpcTest, IsMeantForItsEnsemble) {
     }
   }
   // ApplyImage shows a controller's token instead.
-  EXPECT_EQ(asked, 3 * 18);
+  EXPECT_EQ(asked, 3 * 19);
 }
 
 }  // namespace

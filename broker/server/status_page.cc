@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
 #include "broker/image/cluster_image.h"
 #include "coord/runtime/process_stats.h"
@@ -15,6 +16,11 @@ class Page {
  public:
   void Gauge(absl::string_view name, absl::string_view help, uint64_t value) {
     Begin(name, help, "gauge");
+    absl::StrAppend(&text_, name, " ", value, "\n");
+  }
+  void Counter(absl::string_view name, absl::string_view help,
+               const absl::AlphaNum& value) {
+    Begin(name, help, "counter");
     absl::StrAppend(&text_, name, " ", value, "\n");
   }
   void Begin(absl::string_view name, absl::string_view help,
@@ -48,6 +54,43 @@ Led CountLed(const ClusterImage& image, BrokerId id) {
   return led;
 }
 
+void AddData(const StatusFacts& facts, Page& page) {
+  page.Gauge("quorate_broker_replicas_offline",
+             "This is the number of the broker's replicas whose logs are "
+             "damaged or missing.",
+             facts.offline_replicas);
+  page.Counter("quorate_broker_records_in_total",
+               "This is the number of records appended for producers.",
+               facts.traffic.records_in);
+  page.Counter(
+      "quorate_broker_bytes_in_total",
+      "This is the size of the batches appended for producers, in bytes.",
+      facts.traffic.bytes_in);
+  page.Counter("quorate_broker_records_out_total",
+               "This is the number of records sent to consumers.",
+               facts.traffic.records_out);
+  page.Counter("quorate_broker_bytes_out_total",
+               "This is the size of the batches sent to consumers, in bytes.",
+               facts.traffic.bytes_out);
+}
+
+void AddProcess(Page& page) {
+  const server::ProcessStats process = server::ReadProcessStats();
+  page.Gauge("quorate_broker_resident_memory_bytes",
+             "This is the resident memory of the broker process, in bytes.",
+             process.resident_bytes);
+  page.Gauge("process_resident_memory_bytes",
+             "This is the resident memory of the process, in bytes.",
+             process.resident_bytes);
+  page.Counter("process_cpu_seconds_total",
+               "This is the CPU time that the process has used, in seconds.",
+               absl::StrFormat("%.3f", process.cpu_seconds));
+  page.Gauge(
+      "process_open_fds",
+      "This is the number of file descriptors that the process has open.",
+      process.open_files);
+}
+
 }  // namespace
 
 std::string WhatItWaitsFor(const StatusFacts& facts) {
@@ -69,7 +112,6 @@ std::string RenderReady(const StatusFacts& facts) {
 }
 
 std::string RenderMetrics(const StatusFacts& facts) {
-  const server::ProcessStats process = server::ReadProcessStats();
   Page page;
   page.Gauge("quorate_broker_unsafe",
              "The value is 1 if the broker runs with --unsafe-no-ensemble-pin, "
@@ -88,10 +130,9 @@ std::string RenderMetrics(const StatusFacts& facts) {
              "The value is 1 if the broker refuses writes because its disk is "
              "full, and 0 otherwise.",
              facts.is_disk_full ? 1 : 0);
-  page.Begin("quorate_broker_elections_won_total",
-             "This is the number of controller elections won by the broker.",
-             "counter");
-  page.Line("quorate_broker_elections_won_total", facts.elections_won);
+  page.Counter("quorate_broker_elections_won_total",
+               "This is the number of controller elections won by the broker.",
+               facts.elections_won);
   constexpr absl::string_view kRefused =
       "quorate_broker_refused_commands_total";
   page.Begin(kRefused,
@@ -133,9 +174,8 @@ std::string RenderMetrics(const StatusFacts& facts) {
   page.Gauge("quorate_broker_brokers",
              "This is the number of brokers in the newest cluster image.",
              image.brokers.size());
-  page.Gauge("quorate_broker_resident_memory_bytes",
-             "This is the resident memory of the broker process, in bytes.",
-             process.resident_bytes);
+  AddData(facts, page);
+  AddProcess(page);
   return page.text();
 }
 

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "broker/data/data_options.h"
 #include "broker/image/cluster_image.h"
 
 namespace quorate::broker {
@@ -24,6 +25,8 @@ struct StatusFacts {
   uint64_t stale_controller = 0;  // commands that were refused
   uint64_t wrong_ensemble = 0;
   std::shared_ptr<const ClusterImage> image = {};  // nullptr: none yet
+  uint64_t offline_replicas = 0;
+  Traffic traffic = {};
 };
 
 // Empty: it is ready to serve; else what it waits for. Not for room on its

@@ -33,6 +33,7 @@ DRILL = ["//tools/drill:quorate-drill"]
     )
     for name, more_programs in {
         "apply": [":steady_writer"],
+        "broker_recovery": BROKERD,
         "broker_verbs": BROKERD,
         "brokers": BROKERD,
         "cli": [],

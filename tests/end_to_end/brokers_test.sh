@@ -127,16 +127,11 @@ cp "${SCRATCH}/owner" "${owner}"
 old=$(ensemble_id)
 quorate cluster down > /dev/null
 
-# After a rescue no broker can, until it has an empty directory.
+# After a rescue no broker can, until it has adopted the new ensemble.
 quorate rescue --member 3 --confirm "${old}" > /dev/null
 expect 5 "has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
-for id in 1 2 3 4; do
-  data="${dir}/broker-${id}/data"
-  mv "${data}" "${data}.old"
-  "${QUORATE_BROKERD}" --format --dir "${data}" --id "${id}" \
-    --endpoints "$(address_in "${dir}" 3)" > /dev/null
-done
+expect 0 "broker 1, 2, 3, 4 can now" broker adopt "${dir}"/broker-*/data
 # It waits for the sessions that the old ensemble had.
 expect 0 "brokers at" cluster up
 expect 0 "orders" topic list

@@ -79,6 +79,16 @@ void Partition(absl::string_view data) {
 
 }  // namespace
 
+void Eligible(absl::string_view data) {
+  const broker::PartitionState state = {.replicas = {1, 2, 3}, .isr = {2}};
+  const absl::StatusOr<broker::PartitionState> parsed =
+      broker::ParseEligible(kPath, data, state);
+  if (!parsed.ok()) return CheckError(parsed.status());
+  const absl::StatusOr<broker::PartitionState> again =
+      broker::ParseEligible(kPath, broker::FormatEligible(*parsed), state);
+  QUORATE_CHECK(again.ok() && *again == *parsed);
+}
+
 std::vector<std::string> Seeds() {
   const broker::TopicConfig config = {.replication_factor = 3,
                                       .min_insync_replicas = 2,
@@ -94,7 +104,9 @@ std::vector<std::string> Seeds() {
       broker::FormatOffice({4, 5}),
       "9223372036854775807",
       broker::FormatConfig(config),
-      broker::FormatPartition(partition)};
+      broker::FormatPartition(partition),
+      broker::FormatEligible(
+          {.eligible = {1}, .eligible_directories = {"dir"}})};
   std::vector<std::string> seeds;
   for (size_t which = 0; which < texts.size(); ++which) {
     seeds.push_back(static_cast<char>(which) + texts[which]);
@@ -106,7 +118,7 @@ std::vector<std::string> Seeds() {
 void TestInput(absl::string_view input) {
   Choices choices(input);
   constexpr void (*kChecks[])(absl::string_view) = {
-      Root, Registration, Office, Counter, Config, Partition};
+      Root, Registration, Office, Counter, Config, Partition, Eligible};
   const auto check = kChecks[choices.Byte() % std::size(kChecks)];
   check(choices.rest());
 }

@@ -23,12 +23,14 @@ class TestLinks {
  public:
   struct Told {
     ClusterImage image;
-    std::function<void(absl::Status)> done;
+    BrokerLink::Done answer;
+
+    void done(const absl::Status& status) const { answer(status, {}); }
   };
 
   OpenBrokerLink Opener() {
-    return [this](const std::string& address) {
-      return absl::make_unique<Link>(*this, address);
+    return [this](const BrokerInfo& broker) {
+      return absl::make_unique<Link>(*this, broker.address);
     };
   }
 
@@ -51,8 +53,7 @@ class TestLinks {
    public:
     Link(TestLinks& links, std::string address)
         : links_(links), address_(std::move(address)) {}
-    void ApplyImage(const ClusterImage& image,
-                    std::function<void(absl::Status)> done) override {
+    void ApplyImage(const ClusterImage& image, Done done) override {
       absl::MutexLock lock(&links_.mutex_);
       links_.told_[address_] = Told{image, std::move(done)};
     }

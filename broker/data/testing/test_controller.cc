@@ -137,7 +137,16 @@ void TestController::AlterIsr(
       PartitionState& state =
           topic->second.partitions.at(static_cast<size_t>(change.partition));
       answer = BrokerError(ErrorKind::kStaleVersion, "");
-      if (state.version == change.version) {
+      bool is_current = state.version == change.version;
+      for (size_t i = 0; i < change.isr.size(); ++i) {
+        const auto broker = image_.brokers.find(change.isr[i]);
+        is_current =
+            is_current &&
+            (state.IsInSync(change.isr[i]) ||
+             (broker != image_.brokers.end() &&
+              broker->second.broker_epoch == change.isr_broker_epochs[i]));
+      }
+      if (is_current) {
         state.isr = change.isr;
         Changed(state);
         answer = state;

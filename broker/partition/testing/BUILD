@@ -5,6 +5,7 @@ folder_library(
     testonly = True,
     level = 1,
     deps = [
+        "//broker/controller",
         "//broker/error",
         "//broker/image",
         "//broker/log",

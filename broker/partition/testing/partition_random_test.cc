@@ -30,6 +30,8 @@ TEST(PartitionRandomTest, NothingAcknowledgedIsLost) {
   uint64_t acknowledged = 0;
   uint64_t crashes = 0;
   uint64_t cuts = 0;
+  uint64_t lost_logs = 0;
+  uint64_t eligible_elections = 0;
   for (int run = 0; run < (replay != nullptr ? 1 : kRuns); ++run) {
     const uint64_t seed =
         replay != nullptr ? std::strtoull(replay, nullptr, 10) : random.Next();
@@ -40,13 +42,19 @@ TEST(PartitionRandomTest, NothingAcknowledgedIsLost) {
     acknowledged += world.acknowledged();
     crashes += world.crashes();
     cuts += world.cuts();
+    lost_logs += world.lost_logs();
+    eligible_elections += world.eligible_elections();
   }
   RecordProperty("acknowledged", std::to_string(acknowledged));
-  std::printf("%d runs: %lu values, %lu crashes, %lu cuts\n", kRuns,
-              acknowledged, crashes, cuts);
+  std::printf(
+      "%d runs: %lu values, %lu crashes, %lu cuts, %lu lost logs, %lu eligible "
+      "leaders\n",
+      kRuns, acknowledged, crashes, cuts, lost_logs, eligible_elections);
   if (replay != nullptr) return;
   EXPECT_GT(crashes, kRuns);
   EXPECT_GT(cuts, kRuns / 4);
+  EXPECT_GT(lost_logs, kRuns / 2);
+  EXPECT_GT(eligible_elections, kRuns / 10);
 }
 
 // What is seen when a rule is broken.
@@ -73,6 +81,14 @@ TEST(PartitionRandomTest, UncleanElectionIsFound) {
   const std::set<std::string> seen = SeenWith(Mutation::kUncleanElection);
   EXPECT_THAT(seen, Contains("lost"));
   EXPECT_THAT(seen, Contains("two values"));
+}
+
+TEST(PartitionRandomTest, AnUnnoticedLossOfALogIsFound) {
+  EXPECT_THAT(SeenWith(Mutation::kLossUnnoticed), Contains("lost"));
+}
+
+TEST(PartitionRandomTest, AHighWatermarkPastEligibleReplicasIsFound) {
+  EXPECT_THAT(SeenWith(Mutation::kNoHold), Contains("two values"));
 }
 
 TEST(PartitionRandomTest, MissingSequenceCheckIsFound) {

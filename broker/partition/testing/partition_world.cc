@@ -11,7 +11,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/error/broker_error.h"
+#include "broker/controller/planner.h"
+#include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "broker/log/epoch_table.h"
 #include "broker/partition/partition_replica.h"
@@ -31,6 +32,19 @@ constexpr int32_t kMinInSync = 2;
 constexpr uint64_t kProducers = 3;
 constexpr int32_t kValuesOfProducer = 40;
 constexpr int32_t kInFlight = 5;
+constexpr char kTopic[] = "t";
+constexpr uint64_t kTopicId = 1;
+constexpr char kDirectory[] = "dir";
+
+Cluster OnePartition() {
+  Cluster cluster;
+  cluster.image.topics[kTopic] = {.topic_id = kTopicId,
+                                  .config = {.replication_factor = kNodes,
+                                             .min_insync_replicas = kMinInSync},
+                                  .partitions = {PartitionState()}};
+  cluster.written[kTopic] = {0};
+  return cluster;
+}
 
 BatchHeader HeaderOf(uint64_t producer, int32_t sequence, int64_t offset) {
   BatchHeader header;
@@ -44,19 +58,22 @@ BatchHeader HeaderOf(uint64_t producer, int32_t sequence, int64_t offset) {
 }  // namespace
 
 PartitionWorld::PartitionWorld(uint64_t seed, Mutation mutation)
-    : random_(seed), mutation_(mutation) {
+    : random_(seed),
+      mutation_(mutation),
+      cluster_(OnePartition()),
+      state_(cluster_.image.topics.at(kTopic).partitions[0]) {
   for (BrokerId id = 1; id <= kNodes; ++id) {
     state_.replicas.push_back(id);
     nodes_[id].id = id;
     StartNode(nodes_[id]);
   }
   state_.isr = state_.replicas;
+  state_.isr_directories.assign(kNodes, kDirectory);
   state_.leader = 1;
   state_.leader_epoch = 1;
   for (uint64_t id = 1; id <= kProducers; ++id) {
     producers_.emplace_back().id = id;
   }
-  PushImage();
 }
 
 PartitionWorld::~PartitionWorld() = default;
@@ -156,10 +173,39 @@ void PartitionWorld::Crash(Node& node) {
   // The session may end before it is back, or not.
   const int64_t back_ms = random_.Between(1, 600);
   const uint64_t life = node.life;
-  At(random_.Between(50, 300), [this, id = node.id, life] {
-    if (registered_[id] == life) registered_.erase(id);
-  });
+  At(random_.Between(50, 300),
+     [this, id = node.id, life] { EndSession(id, life); });
+  if (has_faults_ && random_.Chance(300'000)) LoseLog(node);
   At(back_ms, [this, id = node.id] { StartNode(nodes_.at(id)); });
+}
+
+// A damaged, shortened or removed log; a broker treats them alike.
+void PartitionWorld::LoseLog(Node& node) {
+  // Two losses can destroy all copies of an acknowledged value, and one can
+  // destroy the only copy of a value that was read but never acknowledged.
+  if (recovering_ != kNoBroker ||
+      (state_.eligible_may_lag && state_.IsInSync(node.id))) {
+    return;
+  }
+  ++lost_logs_;
+  recovering_ = node.id;
+  node.log.clear();
+  node.durable = 0;
+  node.is_offline = mutation_ != Mutation::kLossUnnoticed;
+}
+
+void PartitionWorld::Apply(Node& node, PartitionState state) {
+  // As MayCopyAgain() of the data plane has it.
+  if (node.is_offline &&
+      (state.leader == kNoBroker || state.IsInSync(node.id) ||
+       state.IsEligible(node.id))) {
+    return;
+  }
+  node.is_offline = false;
+  if (node.id == recovering_ && state.IsInSync(node.id))
+    recovering_ = kNoBroker;
+  if (mutation_ == Mutation::kNoHold) state.eligible.clear();
+  node.replica->Apply({std::move(state), kMinInSync, ""}, node.end(), now_ms_);
 }
 
 void PartitionWorld::AfterChange(Node& node) {
@@ -342,85 +388,105 @@ void PartitionWorld::Acknowledge(Node& node, const Waiter& waiter) {
 
 // --- Controller -------------------------------------------------------------
 
-bool PartitionWorld::IsLive(BrokerId id) const {
-  return registered_.contains(id);
+bool PartitionWorld::IsRegistered(BrokerId id, uint64_t life) const {
+  const auto found = registered_.find(id);
+  return found != registered_.end() && found->second == life;
 }
 
-void PartitionWorld::Changed() {
+void PartitionWorld::EndSession(BrokerId id, uint64_t life) {
+  if (IsRegistered(id, life)) registered_.erase(id);
+}
+
+void PartitionWorld::Write(PartitionState next) {
+  if (state_.IsEligible(next.leader)) ++eligible_elections_;
+  state_ = std::move(next);
   ++state_.version;
-  ++state_.leader_epoch;
+  cluster_.written[kTopic] = {next_number_++};
   PushImage();
 }
 
 void PartitionWorld::PushImage() {
-  for (BrokerId id = 1; id <= kNodes; ++id) {
-    // A connection ends with the process: no image of before a restart comes
-    // after it. (What a former controller sends is refused by the fence.)
-    Send(0, id, [this, state = state_, life = nodes_.at(id).life](Node& node) {
+  for (const auto& [id, broker] : cluster_.image.brokers) {
+    // A broker refuses images that do not name its broker epoch.
+    Send(0, id, [this, state = state_, life = broker.broker_epoch](Node& node) {
       if (node.life != life) return;
-      node.replica->Apply({state, kMinInSync, ""}, node.end(), now_ms_);
+      Apply(node, state);
+      BrokerReport report;
+      if (node.is_offline) report.lost_logs.emplace(kTopicId, 0);
+      if (!Passes(node.id, 0)) return;
+      // One delay for all: a broker's answers do not overtake each other.
+      At(5, [this, from = node.id, life, report] {
+        const auto known = cluster_.image.brokers.find(from);
+        if (known == cluster_.image.brokers.end() ||
+            known->second.broker_epoch != life) {
+          return;
+        }
+        cluster_.unheard.erase(from);
+        cluster_.reports[from] = report;
+      });
     });
   }
 }
 
 void PartitionWorld::TickController() {
   if (now_ms_ % 25 != 0) return;
-  // Images are sent until they are acknowledged.
-  if (now_ms_ % 100 == 0) PushImage();
-  std::vector<BrokerId> isr;
-  for (const BrokerId id : state_.isr) {
-    if (IsLive(id)) isr.push_back(id);
+  auto& brokers = cluster_.image.brokers;
+  std::erase_if(brokers, [this](const auto& broker) {
+    return !IsRegistered(broker.first, broker.second.broker_epoch);
+  });
+  for (const auto& [id, life] : registered_) {
+    if (!brokers.emplace(id, BrokerInfo{id, "", life, kDirectory}).second)
+      continue;
+    cluster_.unheard.insert(id);
+    cluster_.reports.erase(id);
   }
-  if (isr.empty()) isr = state_.isr;
-  BrokerId leader = state_.leader;
+  cluster_.resigning.clear();
   const bool is_bored = has_faults_ && random_.Chance(20'000);
-  if (leader == kNoBroker || !IsLive(leader) || is_bored) {
-    std::vector<BrokerId> able;
-    for (BrokerId id = 1; id <= kNodes; ++id) {
-      const bool may = mutation_ == Mutation::kUncleanElection ||
-                       std::count(isr.begin(), isr.end(), id) > 0;
-      if (may && IsLive(id)) able.push_back(id);
-    }
-    leader = able.empty() ? kNoBroker : able[random_.Below(able.size())];
-    if (leader != kNoBroker &&
-        std::count(isr.begin(), isr.end(), leader) == 0) {
-      isr = {leader};
-    }
+  if (is_bored) cluster_.resigning.insert(state_.leader);
+  for (PartitionChange& change : PlanLeaders(cluster_)) {
+    Write(std::move(change.state));
   }
-  if (isr == state_.isr && leader == state_.leader) return;
-  state_.isr = isr;
-  state_.leader = leader;
-  Changed();
+  if (mutation_ == Mutation::kUncleanElection &&
+      (is_bored || state_.leader == kNoBroker)) {
+    ElectAnybody();
+  }
+  // Images are sent until they are acknowledged.
+  if (now_ms_ % 100 == 25) PushImage();
+}
+
+void PartitionWorld::ElectAnybody() {
+  const auto id = static_cast<BrokerId>(random_.Between(1, kNodes));
+  if (!cluster_.CanServe(id) || state_.IsInSync(id)) return;
+  Write({.replicas = state_.replicas,
+         .leader = id,
+         .leader_epoch = state_.leader_epoch + 1,
+         .isr = {id},
+         .version = state_.version,
+         .isr_directories = {kDirectory}});
 }
 
 void PartitionWorld::OnAlterIsr(BrokerId from, uint64_t life, int32_t version,
                                 const PartitionReplica::Proposal& proposal) {
-  absl::Status refused;
-  bool is_current = registered_.contains(from) && registered_[from] == life;
-  for (size_t i = 0; i < proposal.isr.size(); ++i) {
-    const BrokerId id = proposal.isr[i];
-    is_current = is_current && (state_.IsInSync(id) ||
-                                (registered_.contains(id) &&
-                                 registered_[id] == proposal.broker_epochs[i]));
-  }
-  if (!is_current) refused = BrokerError(ErrorKind::kStaleBroker, "");
-  if (version != state_.version || state_.leader != from) {
-    refused = BrokerError(ErrorKind::kStaleVersion, "");
-  }
-  if (refused.ok()) {
-    state_.isr = proposal.isr;
-    Changed();
-  }
+  // Here each version has the next leader epoch.
+  const absl::StatusOr<std::optional<PartitionState>> decided =
+      DecideIsr(cluster_, {.broker = from,
+                           .broker_epoch = life,
+                           .topic = kTopic,
+                           .topic_id = kTopicId,
+                           .leader_epoch = version + 1,
+                           .version = version,
+                           .isr = proposal.isr,
+                           .isr_broker_epochs = proposal.broker_epochs,
+                           .eligible_may_lag = proposal.eligible_may_lag});
+  if (const auto next = decided.value_or(std::nullopt)) Write(*next);
   if (!Passes(0, from)) return;
   At(random_.Between(1, 20),
-     [this, from, life, version, refused, state = state_] {
+     [this, from, life, version, refused = decided.status(), state = state_] {
        Deliver(from, [this, life, version, refused, state](Node& node) {
          if (node.life != life || node.replica->state().version != version)
            return;
          node.replica->ProposalAnswered(refused, now_ms_);
-         if (refused.ok()) {
-           node.replica->Apply({state, kMinInSync, ""}, node.end(), now_ms_);
-         }
+         if (refused.ok()) Apply(node, state);
        });
      });
 }
@@ -464,9 +530,7 @@ void PartitionWorld::TickFaults() {
     // Long enough, at times, to be taken for dead.
     const int64_t pause_ms = random_.Between(20, 1'200);
     if (pause_ms > 500) {
-      At(400, [this, id, life] {
-        if (registered_[id] == life) registered_.erase(id);
-      });
+      At(400, [this, id, life] { EndSession(id, life); });
     }
     At(pause_ms, [this, id, life] {
       Node& back = nodes_.at(id);

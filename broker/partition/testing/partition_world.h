@@ -1,7 +1,7 @@
 // PartitionWorld: three replicas of one partition, a controller, producers and
-// a network that loses, delays and doubles, all by one seed. It carries out
-// what PartitionReplica decides, as broker/data does, and looks for what must
-// never be seen.
+// a network that loses, delays and doubles, all by one seed. Replicas crash,
+// and may lose their logs. It carries out what PartitionReplica and the planner
+// decide, as a broker does, and looks for what must never be seen.
 
 #ifndef QUORATE_BROKER_PARTITION_TESTING_PARTITION_WORLD_H_
 #define QUORATE_BROKER_PARTITION_TESTING_PARTITION_WORLD_H_
@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/controller/planner.h"
 #include "broker/image/cluster_image.h"
 #include "broker/log/epoch_table.h"
 #include "broker/partition/partition_replica.h"
@@ -32,7 +33,9 @@ enum class Mutation : uint8_t {
   kUncleanElection,  // of any replica that is alive
   kNoSequenceCheck,  // leaders append whatever comes
   kNoDivergence,     // leaders do not look where logs part
-  kAckUnsynced,  // followers fetch from where their log ends, not their disk
+  kAckUnsynced,    // followers fetch from where their log ends, not their disk
+  kLossUnnoticed,  // a replica that lost its log starts with an empty one
+  kNoHold,         // leaders advance the high watermark past eligible replicas
 };
 
 class PartitionWorld {
@@ -49,6 +52,8 @@ class PartitionWorld {
   uint64_t acknowledged() const { return acknowledged_; }
   uint64_t crashes() const { return crashes_; }
   uint64_t cuts() const { return cuts_; }
+  uint64_t lost_logs() const { return lost_logs_; }
+  uint64_t eligible_elections() const { return eligible_elections_; }
 
  private:
   struct Entry {
@@ -67,6 +72,7 @@ class PartitionWorld {
     BrokerId id = kNoBroker;
     bool is_up = true;
     bool is_paused = false;
+    bool is_offline = false;  // its log is lost, and not replaced yet
     uint64_t life = 0;
     std::unique_ptr<PartitionReplica> replica;
     ProducerTable producers;
@@ -109,6 +115,8 @@ class PartitionWorld {
   void TickNode(Node& node);
   void StartNode(Node& node);
   void Crash(Node& node);
+  void LoseLog(Node& node);
+  void Apply(Node& node, PartitionState state);
   void AfterChange(Node& node);
   void Append(Node& node, const Entry& entry);
   void CutTo(Node& node, int64_t offset);
@@ -122,11 +130,13 @@ class PartitionWorld {
 
   // --- Controller
   void TickController();
-  void Changed();
+  void ElectAnybody();
+  void Write(PartitionState next);
   void PushImage();
   void OnAlterIsr(BrokerId from, uint64_t life, int32_t version,
                   const PartitionReplica::Proposal& proposal);
-  bool IsLive(BrokerId id) const;
+  bool IsRegistered(BrokerId id, uint64_t life) const;
+  void EndSession(BrokerId id, uint64_t life);
 
   // --- Producers and faults
   void TickProducers();
@@ -146,7 +156,9 @@ class PartitionWorld {
   std::multimap<int64_t, std::function<void()>> events_;
   std::map<BrokerId, Node> nodes_;
   std::set<std::pair<BrokerId, BrokerId>> cut_links_;
-  PartitionState state_;  // the controller's
+  Cluster cluster_;                  // the controller's
+  PartitionState& state_;            // in `cluster_`
+  BrokerId recovering_ = kNoBroker;  // lost its log, and is not in sync again
   std::map<BrokerId, uint64_t> registered_;
   std::vector<Producer> producers_;
   std::map<int64_t, Entry> committed_;
@@ -155,6 +167,8 @@ class PartitionWorld {
   uint64_t acknowledged_ = 0;
   uint64_t crashes_ = 0;
   uint64_t cuts_ = 0;
+  uint64_t lost_logs_ = 0;
+  uint64_t eligible_elections_ = 0;
 };
 
 }  // namespace quorate::broker

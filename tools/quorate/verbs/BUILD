@@ -5,6 +5,7 @@ folder_library(
     grpc = True,
     level = 1,
     deps = [
+        "//broker/adopt",
         "//broker/client",
         "//broker/dlq",
         "//broker/error",

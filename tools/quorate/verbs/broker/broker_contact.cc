@@ -10,7 +10,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
@@ -201,6 +203,18 @@ absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
   limits.request_timeout_ms =
       std::min(limits.request_timeout_ms, limits.delivery_timeout_ms);
   return producer;
+}
+
+absl::StatusOr<std::vector<broker::BrokerId>> ParseBrokerIds(
+    const std::string& flag, const std::string& text) {
+  std::vector<broker::BrokerId> ids;
+  for (const absl::string_view word : absl::StrSplit(text, ',')) {
+    if (!absl::SimpleAtoi(word, &ids.emplace_back()) || ids.back() <= 0) {
+      return UsageError(absl::StrCat(
+          flag, ": expected broker ids, such as 1,2,4; found '", text, "'"));
+    }
+  }
+  return ids;
 }
 
 absl::Status PartitionError(const absl::Status& status,

@@ -69,6 +69,10 @@ absl::StatusOr<std::vector<broker::TopicPartition>> SelectPartitions(
     const std::string& name, const broker::TopicState& topic,
     std::optional<int64_t> only);
 
+// Parses the value of `flag`, such as "1,2,4". Returns a Usage error otherwise.
+absl::StatusOr<std::vector<broker::BrokerId>> ParseBrokerIds(
+    const std::string& flag, const std::string& text);
+
 // Options for a producer that tries each message for `delivery_timeout`.
 absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
     const Context& context, absl::Duration delivery_timeout);

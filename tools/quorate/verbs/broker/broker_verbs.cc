@@ -207,6 +207,7 @@ void AddBrokerVerbs(CommandLine& line, Context& context) {
                    "list the brokers and their partition counts")
       .Example("quorate broker list")
       .Does([&context] { return RunList(context); });
+  AddAdoptVerb(broker, context);
   Verb controller = line.AddVerb(
       "controller",
       "inspect the controller, the broker that assigns partitions");

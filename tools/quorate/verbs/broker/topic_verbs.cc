@@ -83,7 +83,8 @@ Json TopicJson(const std::string& name, const TopicState& topic) {
                                   {"leader", partition.leader},
                                   {"leader_epoch", partition.leader_epoch},
                                   {"replicas", partition.replicas},
-                                  {"isr", partition.isr}});
+                                  {"isr", partition.isr},
+                                  {"eligible", partition.eligible}});
   }
   return json;
 }
@@ -192,6 +193,13 @@ std::string Limit(int64_t value, const std::string& text) {
   return value == 0 ? "no limit" : text;
 }
 
+std::string InSyncText(const PartitionState& partition) {
+  std::string text = absl::StrJoin(partition.isr, ",");
+  if (partition.eligible.empty()) return text;
+  return absl::StrCat(
+      text, " (eligible: ", absl::StrJoin(partition.eligible, ","), ")");
+}
+
 void Print(const Console& console, const std::string& name,
            const TopicState& topic) {
   const broker::TopicConfig& config = topic.config;
@@ -219,8 +227,7 @@ void Print(const Console& console, const std::string& name,
                    ? "none"
                    : absl::StrCat(partition.leader),
                absl::StrCat(partition.leader_epoch),
-               absl::StrJoin(partition.replicas, ","),
-               absl::StrJoin(partition.isr, ",")});
+               absl::StrJoin(partition.replicas, ","), InSyncText(partition)});
     if (partition.leader == broker::kNoBroker) {
       table.PaintLast(Colour::kRed);
     } else if (partition.isr.size() < partition.replicas.size()) {
@@ -299,6 +306,7 @@ void AddTopicVerbs(CommandLine& line, Context& context) {
   AddNamedBrokerCommand(group, context, "topic", "describe",
                         "print a topic's settings and its partitions",
                         RunDescribe);
+  AddReassignVerb(group, context);
   AddNamedBrokerCommand(group, context, "topic", "delete",
                         "delete a topic and its records", RunDelete);
 }

@@ -176,8 +176,8 @@ std::string RescueConsequences(const RescueFindings& findings) {
       OldMembersWarning(findings),
       "  - Clients that remember the old ensemble's id refuse the new "
       "ensemble\n"
-      "    until they are reset. Brokers must start over with empty "
-      "directories.\n\n"
+      "    until they are reset. Brokers keep their records if they adopt "
+      "it.\n\n"
       "Before you continue:\n"
       "  1. If a majority of the old voters can be started or repaired, stop "
       "here\n"
@@ -204,7 +204,7 @@ std::string RescueNextSteps(const std::string& directory,
                                      " --listen HOST:PORT --join ", address)
                       : "quorate cluster add --dir " + cluster;
   const std::string broker_directory =
-      cluster.empty() ? "EMPTY_DIR" : cluster + "/broker-N/data";
+      cluster.empty() ? "DATA_DIR" : cluster + "/broker-*/data";
   std::string text = absl::Substitute(
       "member $0 is now the only voter of ensemble $1,\n"
       "which names $2 as its parent. Next steps:\n"
@@ -218,10 +218,8 @@ std::string RescueNextSteps(const std::string& directory,
       "     quorate member promote $6 --retry-for 10m --endpoints $4\n"
       "4. Reset clients that remember the old ensemble's id. For quorate:\n"
       "     rm PIN_FILE\n"
-      "5. Brokers of the old ensemble can never join this one. Move each "
-      "broker's\n"
-      "   directory away, and format an empty one in its place:\n"
-      "     brokerd --format --dir $7 --id N --endpoints $4\n",
+      "5. Stop all brokers, let each adopt the new ensemble, and start them:\n"
+      "     quorate broker adopt $7 --endpoints $4\n",
       findings.member.id.value, ToString(fresh), ToString(findings.ensemble),
       start, address, add, id, broker_directory);
   const std::string warning = OldMembersWarning(findings);

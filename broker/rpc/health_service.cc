@@ -1,0 +1,49 @@
+#include "broker/rpc/health_service.h"
+
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include "proto/broker/v1/broker.grpc.pb.h"
+#include "proto/health/v1/health.grpc.pb.h"
+#include "proto/health/v1/health.pb.h"
+
+namespace quorate::broker {
+namespace {
+
+namespace health = grpc::health::v1;
+
+class HealthService final : public health::Health::CallbackService {
+ public:
+  explicit HealthService(std::function<bool()> is_ready)
+      : is_ready_(std::move(is_ready)) {}
+
+  grpc::ServerUnaryReactor* Check(
+      grpc::CallbackServerContext* context,
+      const health::HealthCheckRequest* request,
+      health::HealthCheckResponse* response) override {
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
+    if (!request->service().empty() &&
+        request->service() != v1::Broker::service_full_name()) {
+      call->Finish({grpc::StatusCode::NOT_FOUND, "there is no such service"});
+      return call;
+    }
+    response->set_status(is_ready_()
+                             ? health::HealthCheckResponse::SERVING
+                             : health::HealthCheckResponse::NOT_SERVING);
+    call->Finish(grpc::Status::OK);
+    return call;
+  }
+
+ private:
+  const std::function<bool()> is_ready_;
+};
+
+}  // namespace
+
+std::unique_ptr<grpc::Service> MakeHealthService(
+    std::function<bool()> is_ready) {
+  return std::make_unique<HealthService>(std::move(is_ready));
+}
+
+}  // namespace quorate::broker
