@@ -31,3 +31,4 @@ run 1 registers,multi,sequential,watches,never-back,membership \
   leader-alone,kill,slow-disk
 run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
 run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
+run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs

@@ -6,6 +6,7 @@ folder_library(
     grpc = True,
     level = 1,
     deps = [
+        "//broker/image",
         "//coord/base",
         "//coord/client",
         "//proto/coord/v1:admin_proto",

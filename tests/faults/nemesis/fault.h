@@ -49,6 +49,7 @@ std::vector<Fault> LinkFaults();
 std::vector<Fault> ProcessFaults();
 std::vector<Fault> DiskFaults();
 std::vector<Fault> ClockFaults();
+std::vector<Fault> BrokerLogFaults();
 std::vector<Fault> MemberFaults();  // who belongs to the ensemble, and its data
 
 const std::vector<Fault>& AllFaults();

@@ -37,6 +37,7 @@ struct Victim {
 };
 
 bool IsOf(Part part, const std::string& name) {
+  if (part == Part::kBrokerLog) return name.ends_with(".log");
   return part == Part::kLog ? storage::ParseSegmentName(name).has_value()
                             : storage::ParseSnapshotName(name).has_value();
 }
@@ -56,9 +57,9 @@ absl::StatusOr<Victim> Choose(const std::string& directory, Part part,
   }
   if (error) return SystemError("opendir", directory, error.value());
   if (victims.empty()) {
-    return absl::NotFoundError(
-        absl::StrCat(directory, " has no ",
-                     part == Part::kLog ? "log" : "snapshot", " to damage"));
+    return absl::NotFoundError(absl::StrCat(
+        directory, " has no ", part == Part::kSnapshots ? "snapshot" : "log",
+        " to damage"));
   }
   std::sort(victims.begin(), victims.end(),
             [](const Victim& a, const Victim& b) { return a.path < b.path; });

@@ -14,8 +14,8 @@
 
 namespace quorate::faults {
 
-// Which files of a member's directory.
-enum class Part : uint8_t { kLog, kSnapshots };
+// Which files of a member's directory, or the segments in that of a partition.
+enum class Part : uint8_t { kLog, kSnapshots, kBrokerLog };
 
 // Flips one to eight bits of one sector.
 absl::StatusOr<std::string> FlipBits(const std::string& directory, Part part,
