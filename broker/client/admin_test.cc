@@ -69,6 +69,14 @@ TEST(AdminTest, AsksOneBrokerByItself) {
   EXPECT_EQ(admin->MetadataOf(cluster.AddressOf(3))->broker_id, 3);
 }
 
+TEST(AdminTest, FindsTheOnlyLiveBroker) {
+  FakeCluster cluster(3);
+  cluster.Kill(2);
+  cluster.Kill(3);
+  const auto admin = NewAdmin(cluster.Addresses());
+  for (int i = 0; i < 3; ++i) EXPECT_TRUE(admin->Metadata().ok());
+}
+
 TEST(AdminTest, LostAnswersAreNoErrors) {
   FakeCluster cluster(2);
   std::atomic<int> lost = 0;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -273,9 +274,18 @@ absl::StatusOr<MetadataAnswer> Cluster::AskAny(int64_t deadline_ms) {
 }
 
 absl::Status Cluster::CallAny(int64_t deadline_ms, const BrokerCall& call) {
-  const Targets next = [this] {
+  // Refresh() takes turns too, and stops at a live broker. The turn after that
+  // alone could be the same dead one each time.
+  std::set<std::string> asked;
+  const Targets next = [this, &asked] {
     const std::lock_guard<std::mutex> lock(mutex_);
-    return view_.NextAddresses();
+    std::vector<std::string> all = view_.NextAddresses();
+    const auto fresh = std::ranges::find_if(
+        all, [&](const std::string& one) { return !asked.contains(one); });
+    if (fresh == all.end()) asked.clear();
+    std::rotate(all.begin(), fresh, all.end());
+    asked.insert(all.front());
+    return all;
   };
   return CallUntil(deadline_ms, next, call, nullptr, {});
 }
