@@ -77,8 +77,6 @@ void Partition(absl::string_view data) {
   QUORATE_CHECK(again.ok() && *again == *parsed);
 }
 
-}  // namespace
-
 void Eligible(absl::string_view data) {
   const broker::PartitionState state = {.replicas = {1, 2, 3}, .isr = {2}};
   const absl::StatusOr<broker::PartitionState> parsed =
@@ -88,6 +86,8 @@ void Eligible(absl::string_view data) {
       broker::ParseEligible(kPath, broker::FormatEligible(*parsed), state);
   QUORATE_CHECK(again.ok() && *again == *parsed);
 }
+
+}  // namespace
 
 std::vector<std::string> Seeds() {
   const broker::TopicConfig config = {.replication_factor = 3,
