@@ -53,10 +53,11 @@ TEST(MultiScriptTest, ErrorsNameTheLine) {
               HasSubstr("use only one of"));
   EXPECT_THAT(ErrorOf("set /a 'b"), HasSubstr("not closed"));
   EXPECT_THAT(ErrorOf("check /a --version -1"), HasSubstr("from 0 to"));
-  for (const char* czxid : {"17", "''", "0:0"}) {
+  for (const char* czxid : {"17", "0:0"}) {
     EXPECT_THAT(ErrorOf(absl::StrCat("check /a --czxid ", czxid)),
                 HasSubstr("such as 3:17"));
   }
+  EXPECT_THAT(ErrorOf("check /a --czxid ''"), HasSubstr("the value is empty"));
   EXPECT_THAT(ErrorOf("# nothing"), HasSubstr("no op"));
 }
 
