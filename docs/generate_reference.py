@@ -100,7 +100,11 @@ def describe_command(quorate: Path, words: list[str],
         for other, flags in shared.items()]
     blocks.append("\n".join(lines))
     for command in parsed.entries("Subcommands", "Commands"):
-        blocks += describe_command(quorate, words + [command.name], first_use)
+        child, *aliases = command.name.split(", ")
+        described = describe_command(quorate, words + [child], first_use)
+        if aliases:
+            described[1] += f" (also: {', '.join(aliases)})"
+        blocks += described
     return blocks
 
 

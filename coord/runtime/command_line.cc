@@ -297,7 +297,15 @@ Verb& Verb::Positional(const std::string& name, Target target,
 
 Verb& Verb::OptionalPositional(const std::string& name, Target target,
                                const std::string& help) {
-  AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes);
+  CLI::Option* option =
+      AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes);
+  // Such a target could not tell an empty argument from none.
+  if (std::string** text = std::get_if<std::string*>(&target);
+      text != nullptr && (*text)->empty()) {
+    option->check([](const std::string& word) {
+      return std::string(word.empty() ? "the value is empty" : "");
+    });
+  }
   return *this;
 }
 

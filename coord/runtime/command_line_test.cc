@@ -162,6 +162,8 @@ TEST_F(CommandLineTest, AnEmptyValueIsAnError) {
               HasSubstr("--tag: the value is empty"));
   EXPECT_THAT(ErrorOf({"put", "--tag=", "/a", "data"}),
               HasSubstr("--tag: the value is empty"));
+  line_.AddVerb("drop", "").OptionalPositional("ID", &colour_, "");
+  EXPECT_THAT(ErrorOf({"drop", ""}), HasSubstr("ID: the value is empty"));
 }
 
 TEST_F(CommandLineTest, UnitsAreConvertedOrEchoed) {

@@ -40,6 +40,8 @@ DRILL = ["//tools/drill:quorate-drill"]
         "cluster": [],
         "demo": BROKERD + DRILL,
         "drill": DRILL,
+        "input": BROKERD,
+        "lock": [],
         "losing": [],
         "member_identity_rules": [],
         "member_quorum_rules": [],
@@ -49,6 +51,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "resize": [":steady_writer"],
         "shell": [],
         "snapshot": [],
+        "subtree": [],
         "unsafe_static": [],
     }.items()
 ]

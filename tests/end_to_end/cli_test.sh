@@ -21,7 +21,8 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "cluster pause" "cluster resume" "cluster restart" "cluster add" \
   "cluster logs" "cluster apply" "cluster export" "cluster grow" \
   "cluster shrink" "cluster replace" "cluster rolling-restart" \
-  "cluster connect-string" "snapshot from-zookeeper" bench; do
+  "cluster connect-string" "snapshot from-zookeeper" bench put deleteall \
+  export import lock elect health help version; do
   # The words of a verb are arguments of their own.
   # shellcheck disable=SC2086
   expect 0 "Usage: quorate" ${verb} --help
@@ -37,10 +38,10 @@ expect 2 "did you mean get?" gett /a
 expect 2 "did you mean list?" member lst
 expect 2 "expected one of these commands: get, set" acl
 expect 2 "did you mean --version?" set /a b --versoin 3
-expect 2 "no endpoints given" get /a
+QUORATE_ENDPOINTS='' expect 2 "no endpoints given" get /a
 expect 2 "HOST:PORT" get /a --endpoints nowhere
 expect 2 "HOST:PORT" get /a --endpoints 127.0.0.1:99999
-expect 2 "HOST:PORT" get /a --endpoints 127.0.0.1:70,
+expect 2 "HOST:PORT" get /a --endpoints '127.0.0.1:70;127.0.0.1:71'
 expect 2 "expected a time" get /a --timeout soon
 expect 2 "expected a time" get /a --timeout 0
 expect 2 "expected a time" get /a --timeout -5s
@@ -160,7 +161,8 @@ expect 2 "members?0?: the key \"role\" is missing" cluster apply \
   "${SCRATCH}/declared"
 echo '{"format": 1, "members": [{"address": "a:1", "role": "voter"}]}' \
   > "${SCRATCH}/declared"
-expect 2 "no endpoints given" cluster apply "${SCRATCH}/declared"
+QUORATE_ENDPOINTS='' expect 2 "no endpoints given" cluster apply \
+  "${SCRATCH}/declared"
 expect 3 "no leader answers" cluster apply "${SCRATCH}/declared" \
   --endpoints "${NOBODY}" --timeout 500ms --patience 1ms
 expect 3 "no leader answers" cluster export --endpoints "${NOBODY}" \

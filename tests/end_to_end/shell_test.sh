@@ -90,6 +90,16 @@ if [[ "${shown}" != *"not run"* ]]; then fail "ran a misread line: ${shown}"; fi
 expect 1 "NoNode" get /dropped
 expect 1 "NoNode" get "/dropped?"
 
+# What Tab completes can be run.
+quorate create "/ü with space" spaced > /dev/null
+quorate create "/it's" quoted > /dev/null
+for keys in $'ge\t/ü\t' $'get /ü\\ w\t' $'get "/ü wi\t' $'get \'/ü\t'; do
+  if [[ "$(typed "${keys}")" != *spaced* ]]; then fail "completed ${keys}"; fi
+done
+for keys in $'get /it\t' $'get \'/it\t' $'get /it\t\t'; do
+  if [[ "$(typed "${keys}")" != *quoted* ]]; then fail "completed ${keys}"; fi
+done
+
 # Shells that are open at the same time keep each other's lines, and closing a
 # terminal loses none. Ctrl-P goes back by one.
 typed "create /one 1" "create /two 2" > /dev/null

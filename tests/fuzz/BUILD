@@ -260,6 +260,12 @@ fuzz_target(
 )
 
 fuzz_target(
+    name = "subtree_json",
+    runs = 5000,
+    deps = ["//tools/quorate/verbs"],
+)
+
+fuzz_target(
     name = "tool_text",
     grpc = True,
     deps = ["//tools/quorate:context"],

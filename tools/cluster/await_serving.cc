@@ -65,7 +65,7 @@ class Look {
       }
       if (what_ == WaitFor::kAdmitted && status->role() == "joining") {
         return absl::UnavailableError(
-            absl::StrCat("member ", id, " is waiting to be admitted"));
+            absl::StrCat("member ", id, " is ", status->waits_for()));
       }
       if (what_ == WaitFor::kServing && !status->serving()) {
         return absl::UnavailableError(absl::StrCat(

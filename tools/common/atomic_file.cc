@@ -17,6 +17,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/text_file.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -79,6 +81,15 @@ absl::StatusOr<std::string> ReadFile(const std::string& path,
                                      " bytes are accepted"));
     }
   }
+}
+
+absl::StatusOr<std::string> ReadText(const std::string& path,
+                                     size_t max_bytes) {
+  ASSIGN_OR_RETURN(const std::string bytes, ReadFile(path, max_bytes));
+  absl::StatusOr<std::string> text = DecodeText(bytes);
+  if (text.ok()) return text;
+  return UsageError(absl::StrCat(path == "-" ? "standard input" : path, ": ",
+                                 text.status().message()));
 }
 
 bool FileExists(const std::string& path) {

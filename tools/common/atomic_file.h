@@ -16,6 +16,9 @@ namespace quorate::tools {
 // than `max_bytes`.
 absl::StatusOr<std::string> ReadFile(const std::string& path, size_t max_bytes);
 
+// The same for a text file, decoded as by DecodeText(). Usage: it is in UTF-16.
+absl::StatusOr<std::string> ReadText(const std::string& path, size_t max_bytes);
+
 bool FileExists(const std::string& path);
 
 // Writes under a temporary name beside it, syncs, renames, syncs the directory:

@@ -11,12 +11,14 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "tools/common/terminal_filter.h"
 
 namespace quorate::tools {
 namespace {
 
 constexpr absl::Duration kPatience = absl::Seconds(2);
-constexpr char kEraseLine[] = "\r\x1b[K";
+
+std::string EraseLine() { return TerminalFilter::Trusted("\r\x1b[K"); }
 
 absl::string_view EscapeOf(Colour colour) {
   switch (colour) {
@@ -36,11 +38,17 @@ absl::string_view EscapeOf(Colour colour) {
 
 std::string Console::Paint(Colour colour, absl::string_view text) const {
   if (!out_is_terminal || json) return std::string(text);
-  return absl::StrCat(EscapeOf(colour), text, "\x1b[0m");
+  return absl::StrCat(TerminalFilter::Trusted(EscapeOf(colour)), text,
+                      TerminalFilter::Trusted("\x1b[0m"));
 }
 
 void Console::Remark(absl::string_view text) const {
   if (!json) err << text << std::endl;
+}
+
+void Console::Warn(absl::string_view text) const {
+  if (json) err << Json{{"warning", text}} << std::endl;
+  Remark(absl::StrCat("warning: ", text));
 }
 
 void Console::Print(const Json& value) const { out << value << std::endl; }
@@ -61,7 +69,7 @@ struct Progress::State {
     while (!done) {
       if (console.err_is_terminal) {
         const int64_t seconds = absl::ToInt64Seconds(absl::Now() - started);
-        console.err << kEraseLine << text << " ... " << seconds << " s"
+        console.err << EraseLine() << text << " ... " << seconds << " s"
                     << std::flush;
         shown = true;
       } else if (printed != text) {
@@ -70,7 +78,7 @@ struct Progress::State {
       }
       mutex.AwaitWithTimeout(absl::Condition(&done), absl::Seconds(1));
     }
-    if (shown) console.err << kEraseLine << std::flush;
+    if (shown) console.err << EraseLine() << std::flush;
   }
 
   const Console& console;

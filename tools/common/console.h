@@ -33,6 +33,9 @@ struct Console {
   // A remark for people; nothing with `json`.
   void Remark(absl::string_view text) const;
 
+  // A warning on `err`; with `json` as {"warning": text}.
+  void Warn(absl::string_view text) const;
+
   // Prints one line of JSON to `out` and flushes it.
   void Print(const Json& value) const;
   // Prints a result as one line: `value` with `json`, otherwise `text`.

@@ -29,6 +29,7 @@ constexpr char kPinnedKind[] = "Pinned";
 constexpr char kNotObservedKind[] = "NotObserved";
 constexpr char kToldPayload[] = "quorate.tools/already-told";
 constexpr char kChangePayload[] = "quorate.tools/change-id";
+constexpr char kExitPayload[] = "quorate.tools/exit-code";
 constexpr char kHintPayload[] = "quorate.tools/hint";
 
 struct KindFacts {
@@ -221,6 +222,13 @@ absl::Status AlreadyTold(const absl::Status& status) {
   return told;
 }
 
+absl::Status CommandExit(int exit_code) {
+  if (exit_code == 0) return absl::OkStatus();
+  absl::Status status = AlreadyTold(absl::UnknownError("the command failed"));
+  status.SetPayload(kExitPayload, absl::Cord(absl::StrCat(exit_code)));
+  return status;
+}
+
 absl::Status WithChangeId(const absl::Status& status, uint64_t change_id) {
   absl::Status changed = status;
   changed.SetPayload(kChangePayload,
@@ -249,6 +257,9 @@ std::string KindOf(const absl::Status& status) {
 
 ExitCode ExitCodeOf(const absl::Status& status) {
   if (status.ok()) return ExitCode::kOk;
+  if (const auto code = status.GetPayload(kExitPayload)) {
+    return static_cast<ExitCode>(std::stoi(std::string(*code)));
+  }
   const std::optional<client::ErrorInfo> info = client::ErrorInfoOf(status);
   if (info && info->rule != 0) return ExitCode::kRefused;
   const KindFacts* facts = FactsOf(KindOf(status));

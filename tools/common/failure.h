@@ -40,6 +40,10 @@ absl::Status NotObservedError(absl::string_view message);
 // An error that was printed already; only its exit code is of use.
 absl::Status AlreadyTold(const absl::Status& status);
 
+// The end of a user's command: prints nothing, and ExitCodeOf() returns
+// `exit_code`. OK if that is 0.
+absl::Status CommandExit(int exit_code);
+
 // The same error, of a change of membership that was sent under this id: where
 // it stands can be asked, and it can be sent again without harm.
 absl::Status WithChangeId(const absl::Status& status, uint64_t change_id);

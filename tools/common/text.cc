@@ -18,7 +18,9 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/types.h"
+#include "coord/runtime/host_port.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/utf8.h"
 #include "coord/tree/node_kind.h"
@@ -240,20 +242,11 @@ std::string FormatAcl(const client::Acl& acl) {
 }
 
 absl::Status CheckEndpoint(absl::string_view endpoint) {
-  const size_t colon = endpoint.rfind(':');
-  uint32_t port = 0;
-  const bool digits = colon != absl::string_view::npos &&
-                      endpoint.substr(colon + 1).find_first_not_of(
-                          "0123456789") == absl::string_view::npos;
-  if (!digits || colon == 0 ||
-      !absl::SimpleAtoi(endpoint.substr(colon + 1), &port) || port == 0 ||
-      port > 65535 ||
-      endpoint.find_first_of(" \t\n/") != absl::string_view::npos) {
-    return UsageError(absl::StrCat(
-        "expected an endpoint HOST:PORT, such as 127.0.0.1:7001; found \"",
-        Printable(endpoint, 200), "\""));
-  }
-  return absl::OkStatus();
+  ASSIGN_OR_RETURN(const server::HostPort address,
+                   server::ParseHostPort(endpoint));
+  if (address.port != 0) return absl::OkStatus();
+  return UsageError(absl::StrCat(
+      "expected HOST:PORT with a port above 0; found \"", endpoint, "\""));
 }
 
 absl::StatusOr<Auth> ParseAuth(absl::string_view text) {

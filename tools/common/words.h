@@ -15,8 +15,10 @@
 
 namespace quorate::tools {
 
-// Usage: a quote is not closed, or an escape is none.
-absl::StatusOr<std::vector<std::string>> SplitWords(absl::string_view line);
+// Usage: a quote is not closed, or an escape is none. Adds to `warnings`, if it
+// is given, where quotes, a backslash or a # were probably meant as data.
+absl::StatusOr<std::vector<std::string>> SplitWords(
+    absl::string_view line, std::vector<std::string>* warnings = nullptr);
 
 }  // namespace quorate::tools
 

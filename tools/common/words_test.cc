@@ -1,5 +1,8 @@
 #include "tools/common/words.h"
 
+#include <string>
+#include <vector>
+
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -7,6 +10,7 @@ namespace quorate::tools {
 namespace {
 
 using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
 TEST(WordsTest, BlanksCommentsAndQuotes) {
@@ -20,6 +24,26 @@ TEST(WordsTest, BlanksCommentsAndQuotes) {
   EXPECT_THAT(*SplitWords("a'b c'd\\ e"), ElementsAre("ab cd e"));
   EXPECT_THAT(*SplitWords("'\\n' \"\\n\\t\\\"\\\\\\x41\""),
               ElementsAre("\\n", "\n\t\"\\A"));
+}
+
+TEST(WordsTest, WarnsWhereDataLosesCharacters) {
+  const auto warnings_of = [](const char* line) {
+    std::vector<std::string> warnings;
+    EXPECT_TRUE(SplitWords(line, &warnings).ok()) << line;
+    return warnings;
+  };
+  EXPECT_THAT(warnings_of(R"(set /a {"rate":5})"),
+              ElementsAre(HasSubstr(R"({"rate":5} is read as {rate:5})")));
+  EXPECT_THAT(warnings_of(R"(set /a C:\Users)"),
+              ElementsAre(HasSubstr("is read as C:Users")));
+  for (const char* line : {"create /a #ff0000", "# old Mac\rcreate /a"}) {
+    EXPECT_THAT(warnings_of(line), ElementsAre(HasSubstr("as a comment")));
+  }
+  for (const char* line :
+       {R"(set /a\ b '{"rate":5}' # comment)", R"(set /a 'it'\''s')",
+        R"(create /a "x\ty" --acl="world:anyone:r")", "#get /a"}) {
+    EXPECT_THAT(warnings_of(line), IsEmpty());
+  }
 }
 
 TEST(WordsTest, Errors) {

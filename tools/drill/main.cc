@@ -17,6 +17,7 @@
 #include "tools/common/drill_flags.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"
+#include "tools/common/terminal_filter.h"
 #include "tools/drill/outage/outage.h"
 #include "tools/drill/split_brain/drill.h"
 
@@ -50,6 +51,8 @@ absl::Status Run(const Console& console, const std::string& program,
 
 int Main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  const TerminalFilter out_filter(std::cout, isatty(STDOUT_FILENO) != 0);
+  const TerminalFilter err_filter(std::cerr, isatty(STDERR_FILENO) != 0);
   const Console console{.out = std::cout,
                         .err = std::cerr,
                         .json = std::ranges::count(arguments, "--json") > 0,

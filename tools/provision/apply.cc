@@ -49,7 +49,7 @@ absl::StatusOr<EnsembleContact> ContactOf(EnsembleContact::Options options,
 }  // namespace
 
 absl::StatusOr<Declaration> LoadDeclaration(const std::string& file) {
-  const absl::StatusOr<std::string> text = ReadFile(file, kMaxFileBytes);
+  const absl::StatusOr<std::string> text = ReadText(file, kMaxFileBytes);
   if (!text.ok()) return text.status();
   return ParseDeclaration(*text, file == "-" ? "standard input" : file);
 }

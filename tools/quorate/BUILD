@@ -4,10 +4,12 @@ library(
     name = "context",
     srcs = [
         "context.cc",
+        "destination.cc",
         "pin_file.cc",
     ],
     hdrs = [
         "context.h",
+        "destination.h",
         "pin_file.h",
     ],
     grpc = True,

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
 #include <utility>
@@ -14,16 +13,18 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
+#include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/process.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -32,15 +33,6 @@
 
 namespace quorate::tools {
 namespace {
-
-// Of the local cluster whose members are asked; "": they are named otherwise.
-std::string AskedCluster(const GlobalOptions& options) {
-  if (!options.endpoints.empty() || !options.directory.empty()) {
-    return options.endpoints.empty() ? options.directory : "";
-  }
-  return Environment("QUORATE_ENDPOINTS").empty() ? Environment("QUORATE_DIR")
-                                                  : "";
-}
 
 // The bytes of the ensemble that the members' data are of. While they are down
 // another cluster may have their addresses. "": none yet, or several.
@@ -53,10 +45,18 @@ std::string EnsembleIn(const std::string& directory) {
   return absl::HexStringToBytes(ToString(ensembles.begin()->first));
 }
 
-absl::StatusOr<std::vector<std::string>> EndpointsOf(
-    const std::string& directory) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
-  return cluster.MemberAddresses();
+bool IsStoppedCluster(const std::string& directory) {
+  if (directory.empty()) return false;
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
+  return cluster.ok() &&
+         std::ranges::all_of(cluster->members, [](const ClusterMember& member) {
+           return StateOf(member.process) == ProcessState::kGone;
+         });
+}
+
+// True if the request has reached no member, so that it can be sent again.
+bool ReachedNoMember(const absl::Status& status) {
+  return absl::IsUnavailable(status) && !client::ErrorInfoOf(status);
 }
 
 // The same error, which says `more` behind its message.
@@ -71,64 +71,12 @@ absl::Status SayMore(const absl::Status& status, const std::string& more) {
 
 }  // namespace
 
-std::string Environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
-absl::StatusOr<std::vector<std::string>> SplitEndpoints(
-    const std::vector<std::string>& lists) {
-  std::vector<std::string> endpoints;
-  for (const std::string& list : lists) {
-    for (const absl::string_view endpoint : absl::StrSplit(list, ',')) {
-      RETURN_IF_ERROR(CheckEndpoint(endpoint));
-      if (std::find(endpoints.begin(), endpoints.end(), endpoint) ==
-          endpoints.end()) {
-        endpoints.emplace_back(endpoint);
-      }
-    }
-  }
-  return endpoints;
-}
-
 absl::Duration Context::timeout(absl::Duration otherwise) const {
   return std::max(options_.timeout.value_or(otherwise), absl::Milliseconds(1));
 }
 
 int64_t Context::timeout_ms() const {
   return absl::ToInt64Milliseconds(timeout());
-}
-
-absl::StatusOr<std::vector<std::string>> Context::Endpoints() {
-  if (!endpoints_.empty()) return endpoints_;
-  absl::StatusOr<std::vector<std::string>> found = std::vector<std::string>();
-  const std::string variable = Environment("QUORATE_ENDPOINTS");
-  if (!options_.endpoints.empty()) {
-    found = SplitEndpoints(options_.endpoints);
-  } else if (!options_.directory.empty()) {
-    found = EndpointsOf(options_.directory);
-  } else if (!variable.empty()) {
-    found = SplitEndpoints({variable});
-  } else if (!Environment("QUORATE_DIR").empty()) {
-    found = EndpointsOf(Environment("QUORATE_DIR"));
-  } else {
-    return UsageError(
-        "no endpoints given; pass --endpoints HOST:PORT,... or --dir DIR of a "
-        "local cluster, or set QUORATE_ENDPOINTS or QUORATE_DIR");
-  }
-  // A member that is added later is not among those of a local cluster's file
-  // as it was read before.
-  if (found.ok() && !options_.endpoints.empty()) endpoints_ = *found;
-  return found;
-}
-
-absl::StatusOr<std::string> Context::Directory() const {
-  if (!options_.directory.empty()) return options_.directory;
-  std::string variable = Environment("QUORATE_DIR");
-  if (!variable.empty()) return variable;
-  return UsageError(
-      "no cluster directory given; pass --dir DIR or set QUORATE_DIR. To "
-      "create a cluster: quorate cluster up --dir DIR");
 }
 
 absl::StatusOr<ClusterContext> Context::Cluster() const {
@@ -144,7 +92,7 @@ absl::StatusOr<client::Pin> Context::StartingPin() const {
   absl::StatusOr<client::Pin> pin =
       options_.pin_file.empty() ? client::Pin() : LoadPin(options_.pin_file);
   if (pin.ok() && pin->ensemble_id.empty()) {
-    pin->ensemble_id = EnsembleIn(AskedCluster(options_));
+    pin->ensemble_id = EnsembleIn(options_.ClusterOfMembers());
   }
   return pin;
 }
@@ -164,10 +112,36 @@ absl::StatusOr<std::vector<client::Credential>> Context::Credentials() const {
   return credentials;
 }
 
+void Context::AwaitStart(absl::Time deadline) {
+  constexpr absl::Duration kProbeTimeout = absl::Milliseconds(500);
+  constexpr absl::Duration kPause = absl::Milliseconds(100);
+  const auto probe = NewAdmin(kProbeTimeout);
+  if (!probe.ok()) return;
+  const auto refuses = [&](const std::string& endpoint) {
+    // A member that is slow or cut off is left to the command's own timeout.
+    const absl::Time slow = absl::Now() + kProbeTimeout / 2;
+    return ReachedNoMember((*probe)->Status(endpoint).status()) &&
+           absl::Now() < slow;
+  };
+  const Progress progress(
+      console_, absl::StrCat("waiting for a member to listen at ",
+                             absl::StrJoin((*probe)->endpoints(), ",")));
+  while (absl::Now() + kPause < deadline &&
+         std::ranges::all_of((*probe)->endpoints(), refuses) &&
+         !IsStoppedCluster(options_.ClusterOfMembers())) {
+    absl::SleepFor(kPause);
+  }
+}
+
+absl::Status Context::OpenAdmin() {
+  if (admin_ != nullptr) return absl::OkStatus();
+  ASSIGN_OR_RETURN(admin_, NewAdmin(timeout()));
+  return absl::OkStatus();
+}
+
 absl::StatusOr<client::AdminClient*> Context::Admin() {
-  if (admin_ != nullptr) return admin_.get();
-  ASSIGN_OR_RETURN(auto admin, NewAdmin(timeout()));
-  admin_ = std::move(admin);
+  if (admin_ == nullptr) AwaitStart(absl::Now() + timeout());
+  RETURN_IF_ERROR(OpenAdmin());
   return admin_.get();
 }
 
@@ -187,6 +161,11 @@ absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
   ASSIGN_OR_RETURN(options.pin, StartingPin());
   ASSIGN_OR_RETURN(options.credentials, Credentials());
   options.call_timeout_ms = timeout_ms();
+  if (options_.session_timeout) {
+    // The members lower it further, to their --max-session-ms.
+    options.timeout_ms = static_cast<int32_t>(absl::ToInt64Milliseconds(
+        std::min(*options_.session_timeout, absl::Hours(24))));
+  }
   return options;
 }
 
@@ -206,35 +185,49 @@ absl::StatusOr<client::Session*> Context::Session() {
       absl::StrCat("connecting to ", absl::StrJoin(options.endpoints, ",")));
   absl::StatusOr<std::unique_ptr<client::Session>> session =
       client::Session::Open(std::move(options));
-  if (!session.ok()) return MentionPin(session.status());
+  if (!session.ok()) return AddLikelyCause(session.status());
   session_ = *std::move(session);
   return session_.get();
 }
 
 template <typename Result, typename Request>
 absl::StatusOr<Result> Context::Send(const Request& request) {
-  RETURN_IF_ERROR(shell_ ? Session().status() : Admin().status());
-  const Progress progress(console_, "waiting for the ensemble");
-  absl::StatusOr<Result> result =
-      shell_ ? request(*session_) : request(*admin_);
-  if (!result.ok()) return MentionPin(result.status());
+  RETURN_IF_ERROR(shell_ ? Session().status() : OpenAdmin());
+  const auto send = [&] {
+    const Progress progress(console_, "waiting for the ensemble");
+    return shell_ ? request(*session_) : request(*admin_);
+  };
+  const absl::Time deadline = absl::Now() + timeout();
+  absl::StatusOr<Result> result = send();
+  // Probing first would cost every command a connection.
+  if (!shell_ && ReachedNoMember(result.status()) &&
+      deadline - absl::Now() > timeout() / 2) {
+    AwaitStart(deadline);
+    result = send();
+  }
+  if (!result.ok()) return AddLikelyCause(result.status());
   return result;
 }
 
-absl::StatusOr<client::WriteResult> Context::Write(client::Write write) {
+absl::StatusOr<client::WriteResult> Context::Write(const client::Write& write) {
   return Send<client::WriteResult>(
-      [&](auto& sender) { return sender.Write(std::move(write)); });
+      [&](auto& sender) { return sender.Write(write); });
 }
 
 absl::StatusOr<client::ReadResult> Context::Read(
-    client::Read read, client::Consistency consistency) {
+    const client::Read& read, client::Consistency consistency) {
   return Send<client::ReadResult>(
-      [&](auto& sender) { return sender.Read(std::move(read), consistency); });
+      [&](auto& sender) { return sender.Read(read, consistency); });
 }
 
-absl::Status Context::MentionPin(const absl::Status& status) const {
+absl::Status Context::AddLikelyCause(const absl::Status& status) const {
+  if (options_.UsesDefault() && ExitCodeOf(status) == ExitCode::kUnreachable) {
+    return SayMore(status, absl::StrCat("; ", kDefaultEndpoint,
+                                        " is the default: to use other "
+                                        "members, pass --endpoints or --dir"));
+  }
   if (options_.pin_file.empty()) {
-    const std::string cluster = AskedCluster(options_);
+    const std::string cluster = options_.ClusterOfMembers();
     if (KindOf(status) != "Pinned" || cluster.empty()) return status;
     return SayMore(
         status,

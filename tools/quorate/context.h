@@ -24,27 +24,20 @@
 #include "coord/client/types.h"
 #include "tools/cluster/cluster_context.h"
 #include "tools/common/console.h"
+#include "tools/quorate/destination.h"
 
 namespace quorate::tools {
 
 // What may be given with every verb.
-struct GlobalOptions {
-  std::vector<std::string> endpoints;  // each may hold many, with commas
-  std::vector<std::string> brokers;    // likewise; only some commands take it
-  std::string directory;               // of a local cluster; empty: none
+struct GlobalOptions : Destination {
+  std::vector<std::string> brokers;  // only some commands take it
   bool json = false;
-  std::optional<absl::Duration> timeout;  // of each request
-  std::string pin_file;                   // empty: none
-  std::vector<std::string> auth;          // "digest:user:password"
+  std::optional<absl::Duration> timeout;          // of each request
+  std::optional<absl::Duration> session_timeout;  // of lock and elect
+  std::string pin_file;                           // empty: none
+  std::vector<std::string> auth;                  // "digest:user:password"
   std::string program;  // as it was called; coordd may stand beside it
 };
-
-// The value of a variable of the environment; "": not set.
-std::string Environment(const char* name);
-
-// The endpoints of lists with commas, each once. Usage: one is malformed.
-absl::StatusOr<std::vector<std::string>> SplitEndpoints(
-    const std::vector<std::string>& lists);
 
 class Context {
  public:
@@ -53,7 +46,7 @@ class Context {
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  Console& console() { return console_; }
+  Console& console() const { return console_; }
   GlobalOptions& options() { return options_; }
   const GlobalOptions& options() const { return options_; }
   bool in_shell() const { return shell_; }
@@ -61,12 +54,11 @@ class Context {
   absl::Duration timeout(absl::Duration otherwise = absl::Seconds(10)) const;
   int64_t timeout_ms() const;
 
-  // From --endpoints, --dir, QUORATE_ENDPOINTS or QUORATE_DIR, the first that
-  // is given. Usage: none is, or one is malformed. Local: a directory that
-  // holds no cluster.
-  absl::StatusOr<std::vector<std::string>> Endpoints();
-  // --dir or QUORATE_DIR. Usage: neither is given.
-  absl::StatusOr<std::string> Directory() const;
+  // See Destination::Members() and Destination::Directory().
+  absl::StatusOr<std::vector<std::string>> Endpoints() const {
+    return options_.Members();
+  }
+  absl::StatusOr<std::string> Directory() const { return options_.Directory(); }
   // The arguments of the commands in tools/cluster. Fails like Directory().
   absl::StatusOr<ClusterContext> Cluster() const;
 
@@ -74,7 +66,11 @@ class Context {
   // other may be changed (rule 22). Local: the pin file cannot be read.
   absl::StatusOr<std::string> PinnedEnsemble() const;
 
-  // For administration and for requests without a session.
+  // Waits until `deadline` at most while every member refuses connections, as
+  // they do while they start. Does not wait for a stopped local cluster.
+  void AwaitStart(absl::Time deadline);
+
+  // For administration. The first call waits for members that are starting.
   absl::StatusOr<client::AdminClient*> Admin();
   // Another one, which waits no longer than `patience` for an answer.
   absl::StatusOr<std::unique_ptr<client::AdminClient>> NewAdmin(
@@ -86,16 +82,15 @@ class Context {
   // What a further session would be opened with.
   absl::StatusOr<client::SessionOptions> NewSessionOptions();
 
-  absl::StatusOr<client::WriteResult> Write(client::Write write);
-  absl::StatusOr<client::ReadResult> Read(client::Read read,
+  absl::StatusOr<client::WriteResult> Write(const client::Write& write);
+  absl::StatusOr<client::ReadResult> Read(const client::Read& read,
                                           client::Consistency consistency);
   // The same, knowing what kind of answer it must be.
   template <typename T>
   absl::StatusOr<T> ReadAs(
-      client::Read read,
+      const client::Read& read,
       client::Consistency consistency = client::Consistency::kLinearizable) {
-    absl::StatusOr<client::ReadResult> result =
-        Read(std::move(read), consistency);
+    absl::StatusOr<client::ReadResult> result = Read(read, consistency);
     if (!result.ok()) return result.status();
     T* answer = std::get_if<T>(&*result);
     if (answer == nullptr) {
@@ -113,14 +108,14 @@ class Context {
   // Calls `request` with the shell's session, or else with the admin client.
   template <typename Result, typename Request>
   absl::StatusOr<Result> Send(const Request& request);
+  absl::Status OpenAdmin();
   absl::Status RememberPin();
-  // Adds to a failure to reach anybody that the pin may be why.
-  absl::Status MentionPin(const absl::Status& status) const;
+  // Adds to a failure that the pin or the default endpoint may be its cause.
+  absl::Status AddLikelyCause(const absl::Status& status) const;
 
   Console& console_;
   const bool shell_;
   GlobalOptions options_;
-  std::vector<std::string> endpoints_;  // once they have been worked out
   std::unique_ptr<client::AdminClient> admin_;
   std::unique_ptr<client::Session> session_;
 };

@@ -15,6 +15,7 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"
+#include "tools/common/terminal_filter.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/shell/shell.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -31,7 +32,7 @@ constexpr char kDescription[] =
     "NoNode; 2 invalid usage; 3 no member was reachable or served in time;\n"
     "4 refused by a membership rule or by the pin file; 5 a local file,\n"
     "process or port failed; 6 a drill did not observe all of its claims.\n"
-    "`quorate COMMAND --help` shows examples; `quorate --version` the version.";
+    "`quorate help COMMAND` shows options and examples.";
 
 bool UsesColours(int fd) {
   return isatty(fd) != 0 && std::getenv("NO_COLOR") == nullptr;
@@ -54,6 +55,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
     return absl::OkStatus();
   }
   Context context(console, /*shell=*/false);
+  context.options().ReadVariables();
   context.options().program = program;
   CommandLine line("quorate", kDescription);
   AddGlobalOptions(line, context);
@@ -63,6 +65,11 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   if (!line.help().empty()) {
     console.out << line.help();
     return absl::OkStatus();
+  }
+  for (const std::string& note : line.notes()) console.Remark(note);
+  if (const std::string conflict = context.options().ConflictOfVariables();
+      !conflict.empty()) {
+    console.Warn(conflict);
   }
   if (action) {
     absl::Status status = action();
@@ -80,6 +87,8 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
 int Main(int argc, char** argv) {
   std::ios::sync_with_stdio(false);
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  const TerminalFilter out_filter(std::cout, isatty(STDOUT_FILENO) != 0);
+  const TerminalFilter err_filter(std::cerr, isatty(STDERR_FILENO) != 0);
   Console console{.out = std::cout,
                   .err = std::cerr,
                   .json = WantsJson(arguments),

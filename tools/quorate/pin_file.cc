@@ -39,7 +39,7 @@ std::string FormatPin(const client::Pin& pin) {
 
 std::optional<client::Pin> ParsePin(absl::string_view text) {
   const std::vector<absl::string_view> words =
-      absl::StrSplit(text, absl::ByAnyChar(" \n"), absl::SkipEmpty());
+      absl::StrSplit(text, absl::ByAnyChar(" \t\r\n"), absl::SkipEmpty());
   if (words.size() != 4 || words[0] != kMagic || words[1] != "1" ||
       words[2].size() != kIdDigits || !IsHex(words[2])) {
     return std::nullopt;
@@ -51,9 +51,11 @@ std::optional<client::Pin> ParsePin(absl::string_view text) {
 }
 
 absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
+  if (path == "-") return UsageError("a pin file cannot be standard input");
   if (!FileExists(path)) return client::Pin();
-  ASSIGN_OR_RETURN(const std::string text, ReadFile(path, kMaxBytes));
-  const std::optional<client::Pin> pin = ParsePin(text);
+  const absl::StatusOr<std::string> text = ReadText(path, kMaxBytes);
+  if (!text.ok()) return LocalError(text.status().message());
+  const std::optional<client::Pin> pin = ParsePin(*text);
   if (!pin) {
     return LocalError(absl::StrCat(
         path, " is not a pin file; choose another file, or delete this one"));

@@ -17,6 +17,7 @@ program(
     srcs = ["peer_load.cc"],
     deps = [
         ":peer",
+        "//coord/base",
         "//coord/runtime",
         "//tools/bench",
         "//tools/common",

@@ -12,7 +12,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/host_port.h"
 #include "tools/bench/driver.h"
 #include "tools/bench/load.h"
 #include "tools/bench/load_flags.h"
@@ -38,13 +40,8 @@ struct Flags {
 };
 
 absl::StatusOr<DriverFactory> DriversOf(const Flags& flags) {
-  std::vector<std::string> endpoints =
-      absl::StrSplit(flags.endpoints, ',', absl::SkipEmpty());
-  if (endpoints.empty()) return UsageError("--endpoints: expected HOST:PORT");
-  for (const std::string& endpoint : endpoints) {
-    const absl::Status status = CheckEndpoint(endpoint);
-    if (!status.ok()) return status;
-  }
+  ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
+                   server::ParseEndpoints(flags.endpoints));
   if (flags.system == "etcd") {
     return MakeEtcdDrivers(
         {.endpoints = std::move(endpoints),

@@ -22,7 +22,10 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/words.h"
@@ -45,27 +48,58 @@ char* NextCandidate(const char*, int state) {
   return strdup((*candidates)[index].c_str());
 }
 
-// The words up to the cursor; the last is what is being typed.
-std::vector<std::string> WordsUpTo(absl::string_view line, int start,
-                                   const char* text) {
-  std::vector<std::string> words =
-      SplitWords(line.substr(0, start)).value_or(std::vector<std::string>());
-  words.push_back(text);
-  return words;
+// Writes `text` for a place where `quote`, which may be empty, is open.
+std::string Escape(absl::string_view text, absl::string_view quote) {
+  if (quote == "'") return absl::StrReplaceAll(text, {{"'", "'\\''"}});
+  const absl::string_view special = quote.empty() ? " '\"\\" : "\"\\";
+  std::string escaped;
+  for (const char c : text) {
+    if (absl::StrContains(special, c)) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
 }
 
-char** Complete(const char* text, int start, int) {
+// Returns what may follow `line`, which is all before the cursor.
+std::vector<std::string> Continuations(const std::string& line) {
+  for (const std::string quote : {"", "'", "\""}) {
+    // With a further letter there is a last word, even after a blank.
+    auto words = SplitWords(absl::StrCat(line, "x", quote));
+    if (!words.ok()) continue;
+    if (words->empty() || !words->back().ends_with('x')) break;  // a comment
+    words->back().pop_back();
+    std::vector<std::string> found = (*completer_in_use)(*words);
+    for (std::string& word : found) {
+      word = Escape(word.substr(words->back().size()), quote);
+    }
+    if (found.size() == 1) {
+      // A path may go on with a slash.
+      found[0] += words->back().starts_with('/') ? quote : quote + " ";
+    }
+    return found;
+  }
+  return {};
+}
+
+// libedit counts rl_point in characters, not in bytes.
+std::string LineBeforeCursor() {
+  const char* end = rl_line_buffer;
+  for (int i = 0; i < rl_point && *end != '\0'; ++i) {
+    end += std::max(1, std::mblen(end, MB_CUR_MAX));
+  }
+  return std::string(rl_line_buffer, end - rl_line_buffer);
+}
+
+// `text` is the end of the line that libedit will replace.
+char** Complete(const char* text, int, int) {
   // Never the names of files.
   rl_attempted_completion_over = 1;
-  std::vector<std::string> found =
-      (*completer_in_use)(WordsUpTo(rl_line_buffer, start, text));
+  rl_completion_append_character = 0;
+  std::vector<std::string> found = Continuations(LineBeforeCursor());
+  for (std::string& continuation : found) continuation.insert(0, text);
   candidates = &found;
   char** matches = rl_completion_matches(text, NextCandidate);
   candidates = nullptr;
-  // A path goes on below it.
-  const bool is_path =
-      found.size() == 1 && !found[0].empty() && found[0].back() == '/';
-  rl_completion_append_character = is_path ? 0 : ' ';
   return matches;
 }
 

@@ -14,7 +14,7 @@ namespace quorate::tools {
 
 class LineEditor {
  public:
-  // What could stand in place of the last of `words`, which may be empty.
+  // Returns the words that begin with the last of `words`, which may be empty.
   using Completer =
       std::function<std::vector<std::string>(const std::vector<std::string>&)>;
 

@@ -14,9 +14,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/text_file.h"
 #include "coord/tree/path.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -36,7 +40,7 @@ bool IsExit(const std::vector<std::string>& words) {
 }
 
 // Runs the verb of one line.
-absl::Status RunWords(Context& context, std::vector<std::string> words) {
+absl::Status RunWords(Context& context, const std::vector<std::string>& words) {
   Console& console = context.console();
   // What a line sets is for that line only.
   const GlobalOptions options = context.options();
@@ -45,16 +49,14 @@ absl::Status RunWords(Context& context, std::vector<std::string> words) {
       "quorate", "The interactive shell. Type exit or press Ctrl-D to leave.");
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
-  if (words[0] == "help") {
-    words.erase(words.begin());
-    words.push_back("--help");
-  }
   const absl::StatusOr<Action> action = line.Parse(words);
   absl::Status status = action.status();
   if (status.ok()) {
     console.json = context.options().json;
-    console.out << line.help() << std::flush;
+    for (const std::string& note : line.notes()) console.Remark(note);
+    console.out << line.help();
     if (*action) status = (*action)();
+    console.out << std::flush;
   }
   PrintFailure(console, status);
   context.options() = options;
@@ -76,7 +78,7 @@ class Completer {
     if (absl::StartsWith(typed, "/")) return Paths(typed);
     std::vector<std::string> verb(words.begin(), words.end() - 1);
     std::vector<std::string> names = line_.VerbNames(verb);
-    if (verb.empty()) names.insert(names.end(), {"help", "exit"});
+    if (verb.empty()) names.emplace_back("exit");
     if (absl::StartsWith(typed, "-")) names = Options(verb);
     std::erase_if(names, [&typed](const std::string& name) {
       return !absl::StartsWith(name, typed);
@@ -110,8 +112,6 @@ class Completer {
       if (absl::StartsWith(path, typed)) paths.push_back(std::move(path));
       if (paths.size() == kMaxShown) break;
     }
-    // The only one: what is below it can be typed right on.
-    if (paths.size() == 1 && paths[0] == typed) paths[0] += "/";
     return paths;
   }
 
@@ -126,10 +126,21 @@ std::string HistoryPath() {
   return home == nullptr ? "" : absl::StrCat(home, "/.quorate_history");
 }
 
-// Of the line that `editor` has read last.
-absl::StatusOr<std::vector<std::string>> WordsOf(const LineEditor& editor,
-                                                 const std::string& text) {
-  if (!editor.WasMisread()) return SplitWords(text);
+// Splits a line, and prints its warnings after `prefix`.
+absl::StatusOr<std::vector<std::string>> WordsOf(const Console& console,
+                                                 absl::string_view line,
+                                                 const std::string& prefix) {
+  if (line.size() > kMaxLineBytes) {
+    return UsageError(
+        absl::StrCat("a line may have at most ", kMaxLineBytes, " bytes"));
+  }
+  std::vector<std::string> warnings;
+  auto words = SplitWords(line, &warnings);
+  for (const std::string& warning : warnings) console.Warn(prefix + warning);
+  return words;
+}
+
+absl::Status MisreadError() {
   return UsageError(
       "the line was not run: it contains characters that your locale cannot "
       "represent, shown as ?; use a UTF-8 locale, or write \"\\xHH\"");
@@ -138,30 +149,25 @@ absl::StatusOr<std::vector<std::string>> WordsOf(const LineEditor& editor,
 }  // namespace
 
 absl::Status RunScript(Context& context, std::istream& input) {
-  std::string text;
+  const Console& console = context.console();
+  int number = 0;
   // Whoever sees no results any more wants no more lines run.
-  const std::ostream& out = context.console().out;
-  for (int number = 1; out && std::getline(input, text); ++number) {
-    absl::Status status;
-    absl::StatusOr<std::vector<std::string>> words = std::vector<std::string>();
-    if (text.size() > kMaxLineBytes) {
-      words = UsageError(
-          absl::StrCat("a line may have at most ", kMaxLineBytes, " bytes"));
-    } else {
-      words = SplitWords(text);
-    }
-    if (!words.ok()) {
-      PrintFailure(context.console(), words.status());
-      status = AlreadyTold(words.status());
-    } else if (IsExit(*words)) {
-      return absl::OkStatus();
-    } else if (!words->empty()) {
-      status = RunWords(context, *std::move(words));
-    }
-    if (!status.ok()) {
-      context.console().Remark(
-          absl::StrCat("  line ", number, ": ", Printable(text, 200)));
-      return status;
+  for (std::string bytes; console.out && std::getline(input, bytes);) {
+    if (!input.eof()) bytes += '\n';
+    // With CR as the line end, this is the whole script.
+    ASSIGN_OR_RETURN(const std::string text, DecodeText(bytes));
+    for (const absl::string_view line :
+         absl::StrSplit(absl::StripSuffix(text, "\n"), '\n')) {
+      const std::string where = absl::StrCat("line ", ++number, ": ");
+      const auto words = WordsOf(console, line, where);
+      if (words.ok() && words->empty()) continue;
+      if (words.ok() && IsExit(*words)) return absl::OkStatus();
+      const absl::Status status =
+          words.ok() ? RunWords(context, *words) : words.status();
+      if (status.ok()) continue;
+      PrintFailure(console, status);
+      console.Remark(absl::StrCat("  ", where, Printable(line, 200)));
+      return AlreadyTold(status);
     }
   }
   return absl::OkStatus();
@@ -178,14 +184,16 @@ absl::Status RunInteractive(Context& context) {
                       return completer(words);
                     });
   while (const std::optional<std::string> text = editor.Read("quorate> ")) {
-    absl::StatusOr<std::vector<std::string>> words = WordsOf(editor, *text);
+    const absl::StatusOr<std::vector<std::string>> words =
+        editor.WasMisread() ? MisreadError()
+                            : WordsOf(context.console(), *text, "");
     if (!words.ok()) {
       PrintFailure(context.console(), words.status());
     } else if (IsExit(*words)) {
       return absl::OkStatus();
     } else if (!words->empty()) {
       // It has been printed; the next line may do better.
-      RunWords(context, *std::move(words)).IgnoreError();
+      RunWords(context, *words).IgnoreError();
     }
   }
   context.console().out << std::endl;

@@ -12,8 +12,9 @@ void AddGlobalOptions(CommandLine& line, Context& context) {
   global.Option("--timeout", &options.timeout, "TIME",
                 "timeout of each request, such as 5s or 500ms (default 10s; "
                 "30s for requests to the controller, 1m for consume)");
-  global.Option("--endpoints", &options.endpoints, "HOST:PORT,...",
-                "members to connect to (default: QUORATE_ENDPOINTS)");
+  global.Option(
+      "--endpoints", &options.endpoints, "HOST:PORT,...",
+      "members to connect to (default: QUORATE_ENDPOINTS, or 127.0.0.1:7400)");
   global.Option("--dir", &options.directory, "DIR",
                 "directory of a local cluster (default: QUORATE_DIR)");
   global.Option(
@@ -29,10 +30,14 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddListVerb(line, context);
   AddMultiVerb(line, context);
   AddWatchVerb(line, context);
+  AddExportVerb(line, context);
+  AddImportVerb(line, context);
+  AddLockVerbs(line, context);
   AddAclVerbs(line, context);
   AddQuotaVerbs(line, context);
   AddSessionVerbs(line, context);
   AddStatusVerb(line, context);
+  AddHealthVerb(line, context);
   AddMemberVerbs(line, context);
   AddSnapshotVerbs(line, context);
   AddRescueVerb(line, context);
@@ -46,6 +51,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddBrokerVerbs(line, context);
   AddBenchVerb(line, context);
   AddDrillVerb(line, context);
+  AddHelpVerbs(line, context);
 }
 
 }  // namespace quorate::tools

@@ -32,14 +32,12 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
 
-// A DeleteRecursive takes at most 100,000 znodes at once.
-constexpr size_t kMaxRecursive = 90'000;
-constexpr size_t kDeletesInMulti = 1'000;
 // So long may removing the znodes take after Ctrl-C.
 constexpr absl::Duration kCleanUpPatience = absl::Seconds(30);
 
@@ -51,10 +49,9 @@ struct BenchOptions {
 // The members of the local cluster that is asked, if it is one.
 std::vector<WatchedProcess> MembersOf(Context& context) {
   std::vector<WatchedProcess> processes;
-  if (!context.options().endpoints.empty()) return processes;
-  const absl::StatusOr<std::string> directory = context.Directory();
-  if (!directory.ok()) return processes;
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(*directory);
+  const std::string directory = context.options().ClusterOfMembers();
+  if (directory.empty()) return processes;
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
   if (!cluster.ok()) return processes;
   for (const ClusterMember* member : cluster->Present()) {
     if (StateOf(member->process) == ProcessState::kGone) continue;
@@ -64,38 +61,16 @@ std::vector<WatchedProcess> MembersOf(Context& context) {
   return processes;
 }
 
-// The root and all below it. OK if there is none. Timeout: some are left.
-absl::Status RemoveRoot(client::Session& session, const std::string& root,
-                        absl::Time deadline) {
-  while (true) {
-    absl::StatusOr<client::Children> children = session.GetChildren(root);
-    if (!children.ok()) {
-      return client::IsError(children.status(), "NoNode") ? absl::OkStatus()
-                                                          : children.status();
-    }
-    std::vector<std::string>& names = children->names;
-    if (names.size() < kMaxRecursive) break;
-    while (names.size() >= kMaxRecursive) {
-      if (absl::Now() >= deadline) {
-        return TimeoutError(
-            absl::StrCat("some znodes were not deleted under ", root));
-      }
-      client::Multi multi;
-      for (size_t i = 0; i < kDeletesInMulti; ++i) {
-        multi.ops.push_back(
-            client::Delete{.path = absl::StrCat(root, "/", names.back())});
-        names.pop_back();
-      }
-      RETURN_IF_ERROR(session.Write(std::move(multi)).status());
-    }
-  }
-  return session.Write(client::DeleteRecursive{root}).status();
-}
-
+// Deletes the root and all below it, if there is one.
 absl::Status CleanUp(const client::SessionOptions& options,
-                     const std::string& root, absl::Time deadline) {
+                     const std::string& root, Progress& progress,
+                     absl::Time deadline) {
   ASSIGN_OR_RETURN(const auto session, client::Session::Open(options));
-  return RemoveRoot(*session, root, deadline);
+  const absl::Status status =
+      DeleteTree(*session, root, absl::Milliseconds(options.call_timeout_ms),
+                 progress, deadline)
+          .status();
+  return client::IsError(status, "NoNode") ? absl::OkStatus() : status;
 }
 
 // Each session pings three times in its timeout. Of very many, those pings
@@ -145,7 +120,7 @@ absl::Status Run(Context& context, BenchOptions& options) {
   if (!options.keep && !is_clean) {
     progress.Update("removing the znodes");
     status.Update(CleanUp(
-        session_options, load.root,
+        session_options, load.root, progress,
         interrupted ? absl::Now() + kCleanUpPatience : absl::InfiniteFuture()));
   }
   if (interrupted) status.Update(LocalError("interrupted; there is no result"));

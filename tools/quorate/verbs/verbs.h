@@ -14,10 +14,14 @@ void AddTreeVerbs(CommandLine& line, Context& context);
 void AddListVerb(CommandLine& line, Context& context);
 void AddMultiVerb(CommandLine& line, Context& context);
 void AddWatchVerb(CommandLine& line, Context& context);
+void AddExportVerb(CommandLine& line, Context& context);
+void AddImportVerb(CommandLine& line, Context& context);
+void AddLockVerbs(CommandLine& line, Context& context);
 void AddAclVerbs(CommandLine& line, Context& context);
 void AddQuotaVerbs(CommandLine& line, Context& context);
 void AddSessionVerbs(CommandLine& line, Context& context);
 void AddStatusVerb(CommandLine& line, Context& context);
+void AddHealthVerb(CommandLine& line, Context& context);
 void AddMemberVerbs(CommandLine& line, Context& context);
 void AddSnapshotVerbs(CommandLine& line, Context& context);
 void AddRescueVerb(CommandLine& line, Context& context);
@@ -33,6 +37,7 @@ void AddAdoptVerb(Verb& group, Context& context);
 void AddReassignVerb(Verb& group, Context& context);
 void AddBenchVerb(CommandLine& line, Context& context);
 void AddDrillVerb(CommandLine& line, Context& context);
+void AddHelpVerbs(CommandLine& line, Context& context);
 
 // Parts of AddMemberVerbs().
 void AddMemberListVerb(Verb& group, Context& context);

@@ -23,7 +23,6 @@
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
-#include "tools/cluster/cluster_file.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -37,18 +36,6 @@ namespace {
 // By default a dead controller is missed after 10 s (--session-timeout-ms of
 // brokerd), and only then is there another.
 constexpr absl::Duration kControllerPatience = absl::Seconds(30);
-
-absl::StatusOr<std::vector<std::string>> BrokersOf(
-    const std::string& directory) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(directory));
-  std::vector<std::string> endpoints = cluster.BrokerAddresses();
-  if (endpoints.empty()) {
-    return LocalError(absl::StrCat(
-        directory, " has no brokers; to start some: quorate cluster up --dir ",
-        directory, " --brokers 3"));
-  }
-  return endpoints;
-}
 
 absl::StatusOr<broker::MetadataView> AskForNewest(broker::Admin& admin) {
   absl::StatusOr<broker::MetadataView> view = admin.Metadata();
@@ -99,17 +86,7 @@ void AddNamedBrokerCommand(Verb& group, Context& context,
 
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists) {
-  if (!lists.empty()) return SplitEndpoints(lists);
-  if (!context.options().directory.empty()) {
-    return BrokersOf(context.options().directory);
-  }
-  const std::string variable = Environment("QUORATE_BROKERS");
-  if (!variable.empty()) return SplitEndpoints({variable});
-  const std::string directory = Environment("QUORATE_DIR");
-  if (!directory.empty()) return BrokersOf(directory);
-  return UsageError(
-      "no brokers given; pass --brokers HOST:PORT,... or --dir DIR of a local "
-      "cluster, or set QUORATE_BROKERS or QUORATE_DIR");
+  return context.options().Brokers(lists);
 }
 
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(

@@ -29,9 +29,7 @@ void AddNamedBrokerCommand(Verb& group, Context& context,
                            const std::string& help,
                            absl::Status (*run)(Context&, const std::string&));
 
-// From --brokers, --dir, QUORATE_BROKERS or QUORATE_DIR, the first that is
-// given. Usage: none is, or one is malformed. Local: a directory that holds no
-// cluster, or one without brokers.
+// See Destination::Brokers().
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists);
 

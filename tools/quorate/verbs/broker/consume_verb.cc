@@ -38,6 +38,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/line_format.h"
 #include "tools/quorate/verbs/broker/pipe_drain.h"
 #include "tools/quorate/verbs/broker/record_json.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -290,11 +291,15 @@ void AddConsumeVerb(CommandLine& line, Context& context) {
               "stop after N records")
       .Flag("--until-end", &options->until_end,
             "stop at the current end of the topic")
-      .Option("--key-separator", &options->key_separator, "TEXT",
-              "print each key and this separator before the value")
+      .Option(
+          "--key-separator", &options->key_separator, "TEXT",
+          "print each key and this separator before the value; \\t is a tab")
       .Example("quorate consume orders --until-end")
       .Example("quorate consume orders --group billing --max 100 --json")
-      .Does([options, &context] { return Run(context, *options); });
+      .Does([options, &context] {
+        options->key_separator = ParseKeySeparator(options->key_separator);
+        return Run(context, *options);
+      });
 }
 
 }  // namespace quorate::tools

@@ -29,7 +29,7 @@ constexpr int64_t kMaxCountedBytes = int64_t{1} << 30;
 
 absl::StatusOr<std::unique_ptr<LineSource>> LineSource::Open(
     const std::string& path, int interrupt_fd) {
-  if (path.empty()) {
+  if (path.empty() || path == "-") {
     return std::unique_ptr<LineSource>(
         new LineSource("standard input", STDIN_FILENO, interrupt_fd));
   }

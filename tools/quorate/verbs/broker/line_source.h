@@ -19,8 +19,8 @@ class LineSource {
  public:
   static constexpr size_t kMaxLineBytes = 16 << 20;
 
-  // `path` empty: standard input. `interrupt_fd` becomes readable when it is to
-  // end; -1: never. Local: it cannot be opened.
+  // `path` empty or "-": standard input. `interrupt_fd` becomes readable when
+  // it is to end; -1: never. Local: it cannot be opened.
   static absl::StatusOr<std::unique_ptr<LineSource>> Open(
       const std::string& path, int interrupt_fd);
   LineSource(const LineSource&) = delete;

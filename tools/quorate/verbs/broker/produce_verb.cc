@@ -31,6 +31,7 @@
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/broker/failed_lines.h"
+#include "tools/quorate/verbs/broker/line_format.h"
 #include "tools/quorate/verbs/broker/line_source.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -102,20 +103,14 @@ class Tally {
   FailedLines failed_lines_;
 };
 
-broker::Message MessageOf(const ProduceOptions& options, std::string line) {
+broker::Message MessageOf(const ProduceOptions& options,
+                          LineFormat::Parts parts) {
   broker::Message message = {.topic = options.topic};
   if (options.partition) {
     message.partition = static_cast<int32_t>(*options.partition);
   }
-  const size_t cut = options.key_separator.empty()
-                         ? std::string::npos
-                         : line.find(options.key_separator);
-  if (cut == std::string::npos) {
-    message.record.value = std::move(line);
-  } else {
-    message.record.key = line.substr(0, cut);
-    message.record.value = line.substr(cut + options.key_separator.size());
-  }
+  message.record.key = std::move(parts.key);
+  message.record.value = std::move(parts.value);
   return message;
 }
 
@@ -227,7 +222,7 @@ absl::StatusOr<broker::ProducerOptions> ProducerOptionsOf(
 }
 
 absl::Status Run(Context& context, const ProduceOptions& options) {
-  if (context.in_shell() && options.file.empty()) {
+  if (context.in_shell() && (options.file.empty() || options.file == "-")) {
     return UsageError("the shell is reading standard input; use --file FILE");
   }
   const Interrupt interrupt;
@@ -241,15 +236,19 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
                    broker::Producer::Create(std::move(producer_options)));
   int64_t read = 0;
   absl::Status input;
+  LineFormat format(options.key_separator);
   {
     Progress progress(context.console(), "sending");
     for (;;) {
       absl::StatusOr<std::optional<std::string>> line = lines->Next();
       input = line.status();
       if (!line.ok() || !line->has_value()) break;
+      absl::StatusOr<LineFormat::Parts> parts = format.Split(**std::move(line));
+      input = parts.status();
+      if (!parts.ok()) break;
       ++read;
       const absl::Status sent =
-          producer->Send(MessageOf(options, **std::move(line)),
+          producer->Send(MessageOf(options, *std::move(parts)),
                          [&tally, read](const broker::Delivery& delivery) {
                            tally.OnDelivery(read, delivery);
                          });
@@ -267,6 +266,8 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   std::optional<int64_t> unsent = 0;
   if (lines->interrupted()) unsent = lines->CountRest();
   const bool interrupted = unsent != 0;
+  for (const std::string& text : format.Warnings())
+    context.console().Warn(text);
   PrintSummary(context.console(), stats, tally, read, interrupted);
   if (!input.ok()) return input;
   const absl::Status verdict =
@@ -287,7 +288,8 @@ void AddProduceVerb(CommandLine& line, Context& context) {
       .Option("--file", &options->file, "FILE",
               "read the lines from FILE (default: standard input)")
       .Option("--key-separator", &options->key_separator, "TEXT",
-              "use the text before this separator as the message's key")
+              "use the text before this separator as the message's key; \\t is "
+              "a tab")
       .Option("--partition", Number{&options->partition, 0, 999}, "N",
               "send all messages to this partition (default: by the key's "
               "hash, or round-robin)")

@@ -7,9 +7,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/runtime/command_line.h"
+#include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_logs.h"
 #include "tools/cluster/cluster_up.h"
@@ -18,6 +21,7 @@
 #include "tools/provision/apply.h"
 #include "tools/provision/provisioner.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -61,11 +65,39 @@ void AddUp(Verb& group, Context& context) {
               "pass this flag to every brokerd; may be repeated")
       .Option("--wait", &options->wait, "TIME",
               "how long to wait for the cluster to serve (default 60s)")
+      .Alias("start")
       .Example("quorate cluster up --dir demo")
       .Example("quorate cluster up --dir demo --members 5 --base-port 7000")
       .Example("quorate cluster up --dir demo --members 3 --brokers 3")
       .Example("quorate cluster up --dir copy --from-snapshot backup.snap")
       .Does(OnCluster(context, RunUp, options));
+}
+
+// Asks the leader whether one more learner is too many, before a process and an
+// id are spent on it. Other obstacles pass by themselves, or show at the start.
+absl::Status CheckRoomForLearner(const Context& context,
+                                 const std::string& directory) {
+  Context local(context.console(), /*shell=*/false);
+  local.options().directory = directory;
+  const auto admin = local.NewAdmin(absl::Seconds(1));
+  if (!admin.ok()) return absl::OkStatus();
+  const auto members = (*admin)->Members();
+  if (!members.ok() || members->limits().auto_promote()) {
+    return absl::OkStatus();
+  }
+  coord::v1::ChangeMembershipRequest request;
+  request.set_dry_run(true);
+  coord::v1::NewMember& learner = *request.add_add_learners();
+  learner.set_id(std::numeric_limits<int64_t>::max());
+  learner.set_incarnation(1);
+  learner.set_address("new-member.invalid:1");
+  const auto answer = (*admin)->ChangeMembership(request);
+  constexpr auto kRule =
+      static_cast<uint32_t>(consensus::Rule::kBoundedJoining);
+  if (!answer.ok() || answer->refusal().rule() != kRule) {
+    return absl::OkStatus();
+  }
+  return StatusOfRefusal(answer->refusal());
 }
 
 constexpr char kWhich[] =
@@ -231,6 +263,7 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
       .Example("zkCli.sh -server $(quorate cluster connect-string --dir demo)")
       .Does(OnCluster(context, RunConnectString));
   group.AddVerb("down", "stop all brokers and members and keep their data")
+      .Alias("stop")
       .Example("quorate cluster down --dir demo")
       .Does(OnCluster(context, RunDown));
   AddOne(group, context, "kill",
@@ -244,7 +277,11 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
          RunRestart);
   group.AddVerb("add", "start one more member, which joins as a learner")
       .Example("quorate cluster add --dir demo")
-      .Does(OnCluster(context, RunAdd));
+      .Does([&context] {
+        ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        RETURN_IF_ERROR(CheckRoomForLearner(context, cluster.directory));
+        return RunAdd(cluster);
+      });
   AddLogs(group, context);
   AddProvisionVerbs(group, context);
 }

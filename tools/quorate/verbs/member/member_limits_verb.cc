@@ -22,6 +22,7 @@
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
+#include "coord/runtime/units.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -99,15 +100,12 @@ bool SetValue(MembershipLimits& limits, const FieldDescriptor& field,
     values.SetBool(&limits, &field, value);
     return true;
   }
-  uint64_t value = 0;
-  if (text.find_first_not_of("0123456789") != std::string::npos ||
-      !absl::SimpleAtoi(text, &value)) {
-    return false;
-  }
+  const int64_t value =
+      ParseQuantity(text, UnitOfName(field.name())).value_or(-1);
+  if (value < 0) return false;
   switch (field.cpp_type()) {
     case FieldDescriptor::CPPTYPE_INT64:
-      if (value > uint64_t{std::numeric_limits<int64_t>::max()}) return false;
-      values.SetInt64(&limits, &field, static_cast<int64_t>(value));
+      values.SetInt64(&limits, &field, value);
       return true;
     case FieldDescriptor::CPPTYPE_UINT64:
       values.SetUInt64(&limits, &field, value);

@@ -175,6 +175,7 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
 absl::Status Run(Context& context) {
   std::vector<std::string> endpoints;
   std::vector<StatusAnswer> answers;
+  context.AwaitStart(absl::Now() + context.timeout());
   {
     const Progress progress(context.console(), "waiting for the members");
     for (const absl::Duration patience : {kPatience, context.timeout()}) {

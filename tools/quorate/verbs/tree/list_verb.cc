@@ -137,9 +137,9 @@ void AddListVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ListOptions>();
   line.AddVerb("ls", "list the children of a znode")
       .OptionalPositional("PATH", &options->path, "the znode (default /)")
-      .Flag("-r,--recursive", &options->recursive,
+      .Flag("-r,-R,--recursive", &options->recursive,
             "list all descendants, with full paths")
-      .Flag("--stat", &options->stat, "also print versions, sizes and times")
+      .Flag("-s,--stat", &options->stat, "also print versions, sizes and times")
       .Flag("--local", &options->local, kLocalHelp)
       .Example("quorate ls /")
       .Example("quorate ls --recursive --stat /jobs")

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -32,7 +33,7 @@ constexpr int64_t kMaxVersion = std::numeric_limits<int32_t>::max();
 struct Line {
   CreateRequest create;
   std::string path;
-  std::string data;
+  std::optional<std::string> data;
   int64_t version = client::kAnyVersion;
   std::optional<std::string> czxid;  // of a check
   absl::StatusOr<client::MultiOp> op = UsageError("no op");
@@ -41,9 +42,10 @@ struct Line {
 void DeclareCreate(CommandLine& grammar, Line& line) {
   Verb verb = grammar.AddVerb("create", "create a znode");
   verb.Positional("PATH", &line.create.path, "")
-      .OptionalPositional("DATA", &line.create.data, "");
+      .OptionalPositional("DATA", &line.data, "");
   AddCreateOptions(verb, line.create);
   verb.Does([&line] {
+    line.create.data = line.data.value_or("");
     ASSIGN_OR_RETURN(client::Create create, ToCreate(line.create));
     line.op = client::MultiOp(std::move(create));
     return absl::OkStatus();
@@ -60,14 +62,15 @@ Verb Declare(CommandLine& grammar, Line& line, const char* name, bool has_data,
   verb.Option("--version", Number{&line.version, 0, kMaxVersion}, "N", "")
       .Does([&line, make] {
         RETURN_IF_ERROR(CheckPath(line.path));
-        line.op = client::MultiOp(
-            make(line.path, line.data, static_cast<int32_t>(line.version)));
+        line.op = client::MultiOp(make(line.path, line.data.value_or(""),
+                                       static_cast<int32_t>(line.version)));
         return absl::OkStatus();
       });
   return verb;
 }
 
-absl::StatusOr<client::MultiOp> ParseOp(const std::vector<std::string>& words) {
+absl::StatusOr<client::MultiOp> ParseOp(const std::vector<std::string>& words,
+                                        std::vector<std::string>& notes) {
   Line line;
   CommandLine grammar("multi", "");
   DeclareCreate(grammar, line);
@@ -87,6 +90,7 @@ absl::StatusOr<client::MultiOp> ParseOp(const std::vector<std::string>& words) {
   ASSIGN_OR_RETURN(const Action action, grammar.Parse(words));
   if (!action) return UsageError("expected create, set, delete or check");
   RETURN_IF_ERROR(action());
+  notes.insert(notes.end(), grammar.notes().begin(), grammar.notes().end());
   if (line.czxid) {
     const client::Zxid czxid = ParseZxid(*line.czxid).value_or(0);
     if (czxid == 0) {
@@ -102,7 +106,7 @@ absl::StatusOr<client::MultiOp> ParseOp(const std::vector<std::string>& words) {
 }  // namespace
 
 absl::StatusOr<std::vector<client::MultiOp>> ParseMulti(
-    absl::string_view text) {
+    absl::string_view text, std::vector<std::string>* warnings) {
   std::vector<client::MultiOp> ops;
   int number = 0;
   for (const absl::string_view line : absl::StrSplit(text, '\n')) {
@@ -110,14 +114,22 @@ absl::StatusOr<std::vector<client::MultiOp>> ParseMulti(
     const auto refuse = [number](const absl::Status& status) {
       return UsageError(absl::StrCat("line ", number, ": ", status.message()));
     };
-    const absl::StatusOr<std::vector<std::string>> words = SplitWords(line);
+    std::vector<std::string> notes;
+    const absl::Cleanup report = [&] {
+      if (warnings == nullptr) return;
+      for (const std::string& note : notes) {
+        warnings->push_back(absl::StrCat("line ", number, ": ", note));
+      }
+    };
+    const absl::StatusOr<std::vector<std::string>> words =
+        SplitWords(line, &notes);
     if (!words.ok()) return refuse(words.status());
     if (words->empty()) continue;
     if (ops.size() == kMaxOps) {
       return UsageError(absl::StrCat("line ", number, ": a multi has at most ",
                                      kMaxOps, " operations"));
     }
-    absl::StatusOr<client::MultiOp> op = ParseOp(*words);
+    absl::StatusOr<client::MultiOp> op = ParseOp(*words, notes);
     if (!op.ok()) return refuse(op.status());
     ops.push_back(*std::move(op));
   }

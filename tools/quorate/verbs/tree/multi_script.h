@@ -11,6 +11,7 @@
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_MULTI_SCRIPT_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_TREE_MULTI_SCRIPT_H_
 
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -20,8 +21,10 @@
 namespace quorate::tools {
 
 // Usage, with the number of the line: it is none of the above; or there is no
-// op, or more than 4096.
-absl::StatusOr<std::vector<client::MultiOp>> ParseMulti(absl::string_view text);
+// op, or more than 4096. Adds to `warnings`, if it is given, where a line may
+// not mean what was intended.
+absl::StatusOr<std::vector<client::MultiOp>> ParseMulti(
+    absl::string_view text, std::vector<std::string>* warnings = nullptr);
 
 }  // namespace quorate::tools
 

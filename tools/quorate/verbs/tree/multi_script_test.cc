@@ -61,6 +61,14 @@ TEST(MultiScriptTest, ErrorsNameTheLine) {
   EXPECT_THAT(ErrorOf("# nothing"), HasSubstr("no op"));
 }
 
+TEST(MultiScriptTest, WarningsNameTheLine) {
+  std::vector<std::string> warnings;
+  ASSERT_TRUE(
+      ParseMulti("create /a '' --ttl 5\nset /a {\"x\":1}", &warnings).ok());
+  EXPECT_THAT(warnings, testing::ElementsAre(StartsWith("line 1: --ttl 5 "),
+                                             StartsWith("line 2: {\"x\":1}")));
+}
+
 TEST(MultiScriptTest, AtMost4096Ops) {
   std::string text;
   for (int i = 0; i < 4096; ++i) absl::StrAppend(&text, "delete /a\n");

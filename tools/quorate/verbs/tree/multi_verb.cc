@@ -112,8 +112,11 @@ absl::Status Run(Context& context, const std::string& file) {
   if (file == "-" && context.in_shell()) {
     return UsageError("the shell is reading standard input; pass a file");
   }
-  ASSIGN_OR_RETURN(const std::string text, ReadFile(file, kMaxScriptBytes));
-  ASSIGN_OR_RETURN(const std::vector<client::MultiOp> ops, ParseMulti(text));
+  ASSIGN_OR_RETURN(const std::string text, ReadText(file, kMaxScriptBytes));
+  std::vector<std::string> warnings;
+  ASSIGN_OR_RETURN(const std::vector<client::MultiOp> ops,
+                   ParseMulti(text, &warnings));
+  for (const std::string& warning : warnings) context.console().Warn(warning);
   for (const client::MultiOp& op : ops) {
     if (IsEphemeral(op) && !context.in_shell()) {
       return UsageError(

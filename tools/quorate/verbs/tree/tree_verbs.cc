@@ -1,4 +1,4 @@
-// create, get, set, delete, stat, sync
+// create, get, set, put, delete, deleteall, stat, sync
 
 #include <cstdint>
 #include <limits>
@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
@@ -25,6 +26,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/tree/create_request.h"
+#include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/tree/ensure_znode.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -112,9 +114,9 @@ absl::Status RunCreate(Context& context, CreateOptions& options) {
     ASSIGN_OR_RETURN(client::Session * opened, context.Session());
     session = opened;
   }
-  ASSIGN_OR_RETURN(const client::WriteResult result,
-                   hold ? session->Write(std::move(create))
-                        : context.Write(std::move(create)));
+  ASSIGN_OR_RETURN(
+      const client::WriteResult result,
+      hold ? session->Write(std::move(create)) : context.Write(create));
   const Console& console = context.console();
   if (console.json) {
     PrintWritten(context, result.path, result);
@@ -189,7 +191,7 @@ void AddGet(CommandLine& line, Context& context) {
   auto options = std::make_shared<GetOptions>();
   line.AddVerb("get", "print the data of a znode")
       .Positional("PATH", &options->path, "the znode")
-      .Flag("--stat", &options->stat, "also print the znode's Stat")
+      .Flag("-s,--stat", &options->stat, "also print the znode's Stat")
       .Flag("--raw", &options->raw,
             "print only the data, without a trailing newline")
       .Flag("--local", &options->local, kLocalHelp)
@@ -231,7 +233,7 @@ void AddSet(CommandLine& line, Context& context) {
   Verb verb = line.AddVerb("set", "replace the data of a znode");
   verb.Positional("PATH", &options->path, "the znode");
   options->data.Declare(verb);
-  verb.Option("--version", Number{&options->version, 0, kMaxVersion}, "N",
+  verb.Option("-v,--version", Number{&options->version, 0, kMaxVersion}, "N",
               "fail unless the data has this version")
       .Example("quorate set /config '{\"rate\": 6}' --version 3")
       .Example("quorate set /config - < config.json")
@@ -248,6 +250,31 @@ void AddSet(CommandLine& line, Context& context) {
         PrintWritten(context, options->path, result);
         return absl::OkStatus();
       });
+}
+
+absl::Status RunPut(Context& context, const SetOptions& options) {
+  RETURN_IF_ERROR(CheckPath(options.path));
+  ASSIGN_OR_RETURN(const std::string data,
+                   ReadData(context, options.data, true));
+  absl::StatusOr<client::WriteResult> result;
+  do {
+    result = context.Write(client::SetData{options.path, data});
+    if (!client::IsError(result.status(), "NoNode")) break;
+    RETURN_IF_ERROR(EnsureParents(context, options.path));
+    result = context.Write(client::Create{options.path, data});
+  } while (client::IsError(result.status(), "NodeExists"));
+  if (result.ok()) PrintWritten(context, options.path, *result);
+  return result.status();
+}
+
+void AddPut(CommandLine& line, Context& context) {
+  auto options = std::make_shared<SetOptions>();
+  Verb verb = line.AddVerb(
+      "put", "set the data of a znode, creating it and its parents if needed");
+  verb.Positional("PATH", &options->path, "the znode");
+  options->data.Declare(verb);
+  verb.Example("quorate put /app/config '{\"rate\": 6}'")
+      .Does([options, &context] { return RunPut(context, *options); });
 }
 
 struct DeleteOptions {
@@ -267,9 +294,24 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
                            .version = static_cast<int32_t>(
                                options.version.value_or(client::kAnyVersion))};
   }
-  ASSIGN_OR_RETURN(const client::WriteResult result,
-                   context.Write(std::move(write)));
-  if (context.console().json) PrintWritten(context, options.path, result);
+  absl::StatusOr<client::WriteResult> result = context.Write(write);
+  if (options.recursive && client::IsError(result.status(), "NotEmpty")) {
+    ASSIGN_OR_RETURN(client::Session * session, context.Session());
+    Progress progress(context.console(), "deleting in steps");
+    result = DeleteTree(*session, options.path, context.timeout(), progress);
+    if (!result.ok()) {
+      return WithHint(result.status(),
+                      "a part of the subtree may be deleted; remove the cause, "
+                      "and run the command again");
+    }
+  }
+  if (client::IsError(result.status(), "NoNode")) {
+    return WithHint(result.status(),
+                    "there is nothing to delete; quorate ls lists the existing "
+                    "znodes");
+  }
+  RETURN_IF_ERROR(result.status());
+  if (context.console().json) PrintWritten(context, options.path, *result);
   return absl::OkStatus();
 }
 
@@ -277,13 +319,22 @@ void AddDelete(CommandLine& line, Context& context) {
   auto options = std::make_shared<DeleteOptions>();
   line.AddVerb("delete", "delete a znode")
       .Positional("PATH", &options->path, "the znode")
-      .Option("--version", Number{&options->version, 0, kMaxVersion}, "N",
+      .Option("-v,--version", Number{&options->version, 0, kMaxVersion}, "N",
               "fail unless the data has this version")
       .Flag("-r,--recursive", &options->recursive,
-            "also delete all descendants, atomically")
+            "also delete all descendants: atomically up to 100,000 znodes, and "
+            "in steps above that")
+      .Alias("del")
+      .Alias("rm")
       .Example("quorate delete /jobs/job-0000000007")
       .Example("quorate delete --recursive /jobs")
       .Does([options, &context] { return RunDelete(context, *options); });
+  auto all = std::make_shared<DeleteOptions>();
+  all->recursive = true;
+  line.AddVerb("deleteall", "the same as delete --recursive")
+      .Positional("PATH", &all->path, "the root of the subtree")
+      .Example("quorate deleteall /jobs")
+      .Does([all, &context] { return RunDelete(context, *all); });
 }
 
 void AddSync(CommandLine& line, Context& context) {
@@ -308,6 +359,7 @@ void AddTreeVerbs(CommandLine& line, Context& context) {
   AddCreate(line, context);
   AddGet(line, context);
   AddSet(line, context);
+  AddPut(line, context);
   AddDelete(line, context);
   AddStat(line, context);
   AddSync(line, context);

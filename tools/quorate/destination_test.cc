@@ -1,0 +1,65 @@
+#include "tools/quorate/destination.h"
+
+#include <filesystem>
+#include <string>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/common/failure.h"
+
+namespace quorate::tools {
+namespace {
+
+using ::testing::ElementsAre;
+
+// QUORATE_DIR names a cluster with the member a:1 and the broker a:2.
+class DestinationTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::filesystem::create_directory(local_);
+    ClusterFile cluster;
+    cluster.members.push_back({.id = 1, .address = "a:1", .metrics = "a:3"});
+    cluster.brokers.push_back({.id = 1, .address = "a:2", .metrics = "a:4"});
+    ASSERT_TRUE(SaveCluster(local_, cluster).ok());
+    named_.directory_variable = local_;
+  }
+
+  const std::string local_ = testing::TempDir() + "/cluster";
+  Destination named_;
+};
+
+TEST_F(DestinationTest, OtherEndpointsNeverLeadToWhatAVariableNames) {
+  named_.endpoints = {"b:1, http://b:2,", "b:1"};
+  named_.brokers_variable = "c:1";
+  EXPECT_THAT(named_.Members().value(), ElementsAre("b:1", "b:2"));
+  EXPECT_EQ(KindOf(named_.Directory().status()), "Usage");
+  EXPECT_EQ(KindOf(named_.Brokers({}).status()), "Usage");
+  EXPECT_THAT(named_.Brokers({"b:3"}).value(), ElementsAre("b:3"));
+}
+
+TEST_F(DestinationTest, EndpointsOfTheLocalClusterAreNoConflict) {
+  named_.endpoints = {"a:1"};
+  EXPECT_EQ(named_.Directory().value(), local_);
+  EXPECT_THAT(named_.Brokers({}).value(), ElementsAre("a:2"));
+}
+
+TEST_F(DestinationTest, VariablesThatDisagreeAreReported) {
+  named_.endpoints_variable = "a:1";
+  EXPECT_EQ(named_.ConflictOfVariables(), "");
+  named_.endpoints_variable = "b:1";
+  EXPECT_NE(named_.ConflictOfVariables(), "");
+  named_.directory = local_;
+  EXPECT_EQ(named_.ConflictOfVariables(), "");
+  EXPECT_THAT(named_.Members().value(), ElementsAre("a:1"));
+}
+
+TEST_F(DestinationTest, TheDefaultIsUsedOnlyIfNothingIsSet) {
+  named_ = {};
+  EXPECT_THAT(named_.Members().value(), ElementsAre("127.0.0.1:7400"));
+  named_.endpoints_variable = "";
+  EXPECT_EQ(KindOf(named_.Members().status()), "Usage");
+}
+
+}  // namespace
+}  // namespace quorate::tools

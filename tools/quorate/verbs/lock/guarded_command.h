@@ -1,0 +1,46 @@
+// GuardedCommand: a user's command that runs while a lock is held.
+//
+// It shares quorate's terminal and process group, so that it can be used
+// interactively. Stop() ends all descendants of this process, so the process
+// must have no other children. Use it on the main thread only.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_
+
+#include <sys/types.h>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+
+namespace quorate::tools {
+
+class GuardedCommand {
+ public:
+  // Searches PATH for `words[0]`, and adds `variables` to its environment. It
+  // is killed if this process dies. Local: it cannot be run.
+  static absl::StatusOr<GuardedCommand> Start(
+      std::vector<std::string> words,
+      const std::map<std::string, std::string>& variables);
+
+  // The exit code, or 128 plus the signal's number; nullopt while it runs.
+  std::optional<int> Poll();
+
+  // Sends SIGTERM to the command and to all that it has started, and SIGKILL
+  // after `grace`. Returns when they have ended, or may not be signalled.
+  void Stop(absl::Duration grace);
+
+ private:
+  explicit GuardedCommand(pid_t pid) : pid_(pid) {}
+
+  pid_t pid_;
+  std::optional<int> exit_code_;
+};
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_LOCK_GUARDED_COMMAND_H_

@@ -1,0 +1,224 @@
+// lock, elect: the client library's recipes, around a command.
+
+#include <chrono>
+#include <future>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/fencing_token.h"
+#include "coord/client/recipes/leader_election.h"
+#include "coord/client/recipes/paths.h"
+#include "coord/client/recipes/place_in_line.h"
+#include "coord/client/session.h"
+#include "coord/runtime/command_line.h"
+#include "coord/runtime/json.h"
+#include "tools/common/console.h"
+#include "tools/common/failure.h"
+#include "tools/common/interrupt.h"
+#include "tools/common/text.h"
+#include "tools/quorate/context.h"
+#include "tools/quorate/verbs/lock/guarded_command.h"
+#include "tools/quorate/verbs/verbs.h"
+
+namespace quorate::tools {
+namespace {
+
+constexpr absl::Duration kPollInterval = absl::Milliseconds(20);
+
+struct LockOptions {
+  std::string prefix;  // of the znode's name, as in the library's recipe
+  std::string path;
+  std::vector<std::string> command;
+  std::string data;
+  absl::Duration wait = absl::InfiniteDuration();
+  absl::Duration kill_after = absl::Seconds(5);
+  bool show = false;
+};
+
+template <typename T>
+bool IsReady(const std::future<T>& future) {
+  return future.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+}
+
+// A place in the line of those that want the lock. It is given up when the
+// object is destroyed.
+class Claim {
+ public:
+  Claim(client::Session& session, const LockOptions& options)
+      : session_(session), options_(options) {
+    auto granted = std::make_shared<std::promise<Token>>();
+    auto lost = std::make_shared<std::promise<absl::Status>>();
+    granted_ = granted->get_future();
+    lost_ = lost->get_future();
+    place_ = client::PlaceInLine::Enter(
+        session,
+        {.directory = options.path,
+         .prefix = options.prefix,
+         .data = options.data,
+         .blocks = nullptr,
+         .fail_if_blocked = options.wait == absl::ZeroDuration()},
+        [granted](Token token) { granted->set_value(std::move(token)); },
+        [lost](absl::Status why) { lost->set_value(std::move(why)); });
+  }
+  Claim(const Claim&) = delete;
+  Claim& operator=(const Claim&) = delete;
+  ~Claim() { place_->Leave(nullptr); }
+
+  absl::StatusOr<client::FencingToken> Await(const Interrupt& interrupt) {
+    const absl::Time deadline = options_.wait == absl::ZeroDuration()
+                                    ? absl::InfiniteFuture()
+                                    : absl::Now() + options_.wait;
+    while (!IsReady(granted_)) {
+      if (interrupt.Wait(absl::Milliseconds(5))) {
+        return KindError(absl::StatusCode::kAborted, "Interrupted",
+                         "stopped waiting for " + options_.path);
+      }
+      if (absl::Now() >= deadline) return HeldError();
+    }
+    const Token token = granted_.get();
+    return absl::IsUnavailable(token.status()) &&
+                   KindOf(token.status()) == "Unreachable"
+               ? HeldError()
+               : token;
+  }
+
+  // Returns LockLost once the lock is lost; do not call it again after that.
+  absl::Status CheckHeld() {
+    // The session's own clock may know it before the callback comes.
+    const bool expired = session_.state() == client::SessionState::kExpired;
+    if (!expired && !IsReady(lost_)) return absl::OkStatus();
+    return KindError(absl::StatusCode::kAborted, "LockLost",
+                     absl::StrCat("lost ", options_.path, ": ",
+                                  expired ? "the session has expired"
+                                          : lost_.get().message()));
+  }
+
+ private:
+  using Token = absl::StatusOr<client::FencingToken>;
+
+  absl::Status HeldError() const {
+    return KindError(absl::StatusCode::kAborted, "LockHeld",
+                     absl::StrCat("another client holds ", options_.path,
+                                  ", and --wait has expired"));
+  }
+
+  client::Session& session_;
+  const LockOptions& options_;
+  std::future<Token> granted_;
+  std::future<absl::Status> lost_;
+  std::shared_ptr<client::PlaceInLine> place_;
+};
+
+absl::Status RunCommand(const LockOptions& options,
+                        const client::FencingToken& token, Claim& claim,
+                        const Interrupt& interrupt) {
+  ASSIGN_OR_RETURN(
+      GuardedCommand command,
+      GuardedCommand::Start(
+          options.command,
+          {{"QUORATE_FENCING_TOKEN", ToString(token)},
+           {"QUORATE_FENCING_NUMBER", absl::StrCat(token.czxid)}}));
+  while (true) {
+    // A command that has ended counts only if the lock was held until then.
+    const std::optional<int> exit_code = command.Poll();
+    const absl::Status held = claim.CheckHeld();
+    if (held.ok() && exit_code) return CommandExit(*exit_code);
+    if (!held.ok() || interrupt.Wait(kPollInterval)) {
+      command.Stop(options.kill_after);
+      RETURN_IF_ERROR(held);
+      if (const auto code = command.Poll()) return CommandExit(*code);
+      return LocalError("no permission to stop " + options.command.front());
+    }
+  }
+}
+
+absl::Status Show(const Console& console, client::Session& session,
+                  const std::string& path) {
+  ASSIGN_OR_RETURN(const std::optional<client::Leader> leader,
+                   client::LeaderElection::Current(session, path));
+  if (!leader) {
+    return KindError(absl::StatusCode::kNotFound, "NoHolder",
+                     "no client holds " + path);
+  }
+  Json json = {{"path", path}, {"token", ToString(leader->token)}};
+  SetDataJson(leader->data, json);
+  console.Print(json, leader->data);
+  return absl::OkStatus();
+}
+
+absl::Status Run(Context& context, const LockOptions& options) {
+  RETURN_IF_ERROR(CheckPath(options.path));
+  if (options.show && !options.command.empty()) {
+    return UsageError("--show takes no command");
+  }
+  if (context.in_shell() && !options.show) {
+    return UsageError("lock and elect run only outside the shell");
+  }
+  const Console& console = context.console();
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  if (options.show) return Show(console, *session, options.path);
+  RETURN_IF_ERROR(client::EnsurePath(*session, options.path));
+  const Interrupt interrupt;
+  Claim claim(*session, options);
+  ASSIGN_OR_RETURN(const client::FencingToken token,
+                   WithProgress(console, "waiting for " + options.path,
+                                [&] { return claim.Await(interrupt); }));
+  if (!options.command.empty()) {
+    return RunCommand(options, token, claim, interrupt);
+  }
+  console.Print({{"path", options.path}, {"token", ToString(token)}},
+                ToString(token));
+  while (!interrupt.Wait(kPollInterval)) RETURN_IF_ERROR(claim.CheckHeld());
+  return absl::OkStatus();
+}
+
+Verb Add(CommandLine& line, Context& context, const std::string& name,
+         const std::string& prefix, const std::string& help) {
+  auto options = std::make_shared<LockOptions>();
+  options->prefix = prefix;
+  return line.AddVerb(name, help)
+      .Positional("PATH", &options->path,
+                  "a znode for this purpose alone; it is created if missing")
+      .OptionalPositional(
+          "COMMAND", &options->command,
+          "after --, the command to run; it gets QUORATE_FENCING_TOKEN, and "
+          "quorate exits with its code (default: print the token, and wait for "
+          "Ctrl-C)")
+      .Option("--data", &options->data, "TEXT",
+              "what --show prints about this client, such as its address")
+      .Flag("--show", &options->show, "only print the current holder's data")
+      .Option("--wait", TimeOrZero{&options->wait}, "TIME",
+              "how long to wait for other holders (default: forever)")
+      .Option("--session-timeout", &context.options().session_timeout, "TIME",
+              "the next client takes over when the ensemble has not heard from "
+              "this one for this long (default 10s)")
+      .Option("--kill-after", TimeOrZero{&options->kill_after}, "TIME",
+              "time between SIGTERM and SIGKILL when the command is stopped "
+              "(default 5s)")
+      .Does([options, &context] { return Run(context, *options); });
+}
+
+}  // namespace
+
+void AddLockVerbs(CommandLine& line, Context& context) {
+  Add(line, context, "lock", "lock-",
+      "run a command while holding a lock, and stop it if the lock is lost")
+      .Example("quorate lock /locks/backup -- ./backup.sh")
+      .Example("quorate lock /locks/cron --wait 0 -- ./hourly.sh");
+  Add(line, context, "elect", "candidate-",
+      "stand for election, run a command as the leader, and stop it if "
+      "leadership is lost")
+      .Example("quorate elect /scheduler --data \"$HOSTNAME\" -- ./scheduler")
+      .Example("quorate elect /scheduler --show");
+}
+
+}  // namespace quorate::tools

@@ -1,0 +1,42 @@
+// health
+
+#include <cstdint>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/types.h"
+#include "coord/runtime/command_line.h"
+#include "tools/common/text.h"
+#include "tools/quorate/context.h"
+#include "tools/quorate/verbs/verbs.h"
+
+namespace quorate::tools {
+namespace {
+
+// A member's own opinion may be out of date. A sync succeeds only after a
+// quorum has confirmed the leader, and needs no permission.
+absl::Status Run(Context& context) {
+  const absl::Time started = absl::Now();
+  RETURN_IF_ERROR(
+      context.Read(client::Sync{}, client::Consistency::kLinearizable)
+          .status());
+  const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
+  context.console().Print(
+      {{"healthy", true}, {"took_ms", took_ms}},
+      absl::StrCat("healthy: a quorum answered in ", FormatAge(took_ms)));
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+void AddHealthVerb(CommandLine& line, Context& context) {
+  line.AddVerb("health",
+               "exit with 0 only if a quorum confirms its leader in time")
+      .Example("quorate health --timeout 2s")
+      .Does([&context] { return Run(context); });
+}
+
+}  // namespace quorate::tools

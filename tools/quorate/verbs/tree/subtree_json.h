@@ -1,0 +1,35 @@
+// The JSON document that export writes and import reads. Pure functions.
+//
+//   {"format": 1, "znodes": [
+//     {"path": "/app", "data": "text", "acl": "world:anyone:r"},
+//     {"path": "/app/jobs", "data_base64": "/w==", "container": true},
+//     {"path": "/app/lease", "data": "", "ttl_ms": 30000}]}
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_JSON_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_JSON_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
+#include "coord/client/types.h"
+
+namespace quorate::tools {
+
+// The requests that create a subtree: its root first, and each parent before
+// its children. An empty ACL is one that the document does not state.
+using Subtree = std::vector<client::Create>;
+
+// Sorts the znodes into that order.
+void SortSubtree(Subtree& subtree);
+
+// Puts each znode on a line of its own, unless `one_line`.
+std::string FormatSubtree(const Subtree& subtree, bool one_line);
+
+// Accepts the znodes in any order. Usage errors name the znode and the key.
+absl::StatusOr<Subtree> ParseSubtree(absl::string_view text);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_JSON_H_
