@@ -1,6 +1,7 @@
 #include "coord/replica/writes/request_size.h"
 
 #include <cstddef>
+#include <string>
 #include <variant>
 
 #include "coord/replica/client_message.h"
