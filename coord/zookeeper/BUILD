@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "zookeeper",

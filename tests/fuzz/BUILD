@@ -293,3 +293,12 @@ fuzz_target(
     runs = 10000,
     deps = ["//coord/zookeeper/import/testing"],
 )
+
+fuzz_target(
+    name = "zookeeper_connection",
+    runs = 5000,
+    deps = [
+        "//coord/base",
+        "//coord/zookeeper/protocol/testing",
+    ],
+)

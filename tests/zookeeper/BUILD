@@ -27,6 +27,7 @@ PROGRAMS = [
         ] + PROGRAMS + more,
     )
     for name, more in {
+        "bad_input_test": [],
         "clients_test": [
             ":c_client",
             "JavaClients.java",

@@ -10,3 +10,10 @@ folder_library(
         "@com_github_nemtrif_utfcpp//:utfcpp",
     ],
 )
+
+folder_tests(
+    deps = [
+        ":protocol",
+        "//coord/zookeeper/protocol/testing",
+    ],
+)

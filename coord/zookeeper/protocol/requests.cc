@@ -1,7 +1,5 @@
 #include "coord/zookeeper/protocol/requests.h"
 
-
-
 #include <utility>
 
 #include "utf8cpp/utf8.h"

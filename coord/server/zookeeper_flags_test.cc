@@ -1,0 +1,50 @@
+#include "coord/server/zookeeper_flags.h"
+
+#include <string>
+#include <vector>
+
+#include "coord/server/flags.h"
+#include "coord/zookeeper/sasl.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace quorate::server {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+ParsedFlags ParseWithPort(std::vector<const char*> argv) {
+  argv.insert(argv.begin(),
+              {"coordd", "--dir=d", "--listen=0.0.0.0:7400",
+               "--advertise=a:7400", "--zookeeper-listen=0.0.0.0:2181"});
+  return ParseFlags(static_cast<int>(argv.size()), argv.data());
+}
+
+TEST(ZooKeeperFlagsTest, AWildcardIsAdvertisedWithTheMembersHost) {
+  EXPECT_EQ(
+      ParseWithPort({}).settings.value_or(Settings()).replica.zookeeper_address,
+      "a:2181");
+  EXPECT_THAT(ParseWithPort({"--zookeeper-advertise=0.0.0.0:1"}).text,
+              HasSubstr("can reach"));
+}
+
+TEST(ZooKeeperFlagsTest, APasswordInPlaceOfTheDigestIsRefusedAndNotShown) {
+  const std::string error =
+      ParseWithPort({"--zookeeper-super-digest=super:hunter2"}).text;
+  EXPECT_THAT(error, HasSubstr("openssl sha1"));
+  EXPECT_THAT(error, Not(HasSubstr("hunter2")));
+}
+
+TEST(ZooKeeperFlagsTest, TheUsersFileIsReadOrRefusedByLine) {
+  EXPECT_EQ(*zookeeper::ParseSaslUsers("# users\n\nkafka:a:#b \n"),
+            (zookeeper::SaslUsers{{"kafka", "a:#b"}}));
+  for (const char* text : {"a:b\nc", "a:b\nc:", "a:b\na:c", "a:b\nc : d"}) {
+    EXPECT_THAT(zookeeper::ParseSaslUsers(text).status().ToString(),
+                HasSubstr("line 2"));
+  }
+}
+
+}  // namespace
+
+}  // namespace quorate::server

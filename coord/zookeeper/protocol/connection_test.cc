@@ -1,0 +1,208 @@
+#include "coord/zookeeper/protocol/connection.h"
+
+#include <string>
+#include <vector>
+
+#include "coord/zookeeper/protocol/testing/test_connection.h"
+#include "gtest/gtest.h"
+
+namespace quorate::zookeeper {
+namespace {
+
+using State = Connection::State;
+
+struct Answer {
+  int32_t xid = 0;
+  int64_t zxid = 0;
+  int32_t error = 0;
+  std::string body;
+};
+
+std::vector<Answer> Answers(const std::string& bytes) {
+  std::vector<Answer> answers;
+  for (JuteReader frames(bytes); frames.remaining() > 0;) {
+    const absl::string_view frame = frames.String();
+    JuteReader in(frame);
+    answers.push_back(
+        {in.Int(), in.Long(), in.Int(), std::string(frame.substr(16))});
+  }
+  return answers;
+}
+
+Frame Create(absl::string_view path) {
+  return Frame(1, Opcode::kCreate).String(path).String("data").OpenAcl().Int(0);
+}
+
+TEST(HandshakeTest, TheReplyHasAReadOnlyByteOnlyIfTheRequestHad) {
+  EXPECT_EQ(TestConnection().Send(HandshakeFrame().Bytes()).size(), 4 + 36);
+  EXPECT_EQ(TestConnection().Send(HandshakeFrame().Bool(false).Bytes()).size(),
+            4 + 37);
+}
+
+TEST(HandshakeTest, AnUnknownSessionHasExpired) {
+  TestConnection client;
+  EXPECT_EQ(
+      client.Send(HandshakeFrame(77).Bytes()),
+      Frame().Int(0).Int(0).Long(0).String(std::string(16, '\0')).Bytes());
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST(HandshakeTest, AClientThatHasSeenMoreIsClosedWithoutAnAnswer) {
+  TestConnection client;
+  client.Send(HandshakeFrame(0, int64_t{9} << 32).Bytes());
+  client.harness().Advance(2'000);
+  EXPECT_EQ(client.Send(""), "");
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST(HandshakeTest, RequestsAfterItWaitForTheSessionHoweverTheyAreCut) {
+  TestConnection client;
+  std::string received;
+  for (const char byte : HandshakeFrame().Bytes() + Create("/a").Bytes()) {
+    received += client.Send({&byte, 1});
+  }
+  EXPECT_EQ(received, TestConnection().Send(HandshakeFrame().Bytes() +
+                                            Create("/a").Bytes()));
+  EXPECT_EQ(Answers(received.substr(40)).at(0).body,
+            Frame().String("/a").body());
+}
+
+struct ConnectionTest : testing::Test {
+  ConnectionTest() { client.Send(HandshakeFrame().Bytes()); }
+  Answer Ask(const Frame& frame) {
+    return Answers(client.Send(frame.Bytes())).at(0);
+  }
+
+  TestConnection client;
+};
+
+TEST_F(ConnectionTest, AFailedMultiReportsItsErrorsInTheBody) {
+  const Answer answer = Ask(Frame(5, Opcode::kMulti)
+                                .Op(Opcode::kCheck)
+                                .String("/")
+                                .Int(-1)
+                                .Op(Opcode::kDelete)
+                                .String("/missing")
+                                .Int(-1)
+                                .Op(Opcode::kCheck)
+                                .String("/")
+                                .Int(-1)
+                                .EndOfOps());
+  EXPECT_EQ(answer.error, 0);
+  EXPECT_EQ(answer.body, Frame()
+                             .Op(Opcode::kError, 0)
+                             .Int(0)
+                             .Op(Opcode::kError, -101)
+                             .Int(-101)
+                             .Op(Opcode::kError, -2)
+                             .Int(-2)
+                             .EndOfOps()
+                             .body());
+}
+
+TEST_F(ConnectionTest, AMultiMayFillAFrame) {
+  Frame multi(5, Opcode::kMulti);
+  Frame results;
+  while (multi.body().size() < kMaxFrameBytes - 32) {
+    multi.Op(Opcode::kCheck).String("/").Int(-1);
+    results.Op(Opcode::kCheck, 0);
+  }
+  EXPECT_TRUE(Ask(multi.EndOfOps()).body == results.EndOfOps().body());
+}
+
+TEST_F(ConnectionTest, ExistsNeedsNoPermissionAndSuperHasAll) {
+  Ask(Frame(1, Opcode::kCreate)
+          .String("/a")
+          .Int(-1)
+          .Int(1)
+          .Int(1)
+          .String("sasl")
+          .String("x")
+          .Int(0));
+  const Frame get = Frame(2, Opcode::kGetData).String("/a").Bool(false);
+  EXPECT_EQ(Ask(get).error, -102);
+  EXPECT_EQ(Ask(Frame(3, Opcode::kExists).String("/a").Bool(false)).error, 0);
+  EXPECT_EQ(
+      Ask(Frame(-4, Opcode::kAuth).Int(0).String("digest").String("super:hash"))
+          .xid,
+      -4);
+  EXPECT_EQ(Ask(get).body.substr(0, 4), Frame().Int(-1).body());
+  EXPECT_EQ(
+      Ask(Frame(4, Opcode::kReconfig).Int(-1).String("2").Int(-1).Long(-1))
+          .error,
+      kReconfigDisabled);
+}
+
+TEST_F(ConnectionTest, CheckWatchesLeavesTheWatchAndRemoveWatchesTakesIt) {
+  Ask(Frame(1, Opcode::kGetData).String("/").Bool(true));
+  EXPECT_EQ(Ask(Frame(2, Opcode::kCheckWatches).String("/").Int(1)).error,
+            -121);
+  EXPECT_EQ(Ask(Frame(3, Opcode::kCheckWatches).String("/").Int(2)).error, 0);
+  EXPECT_EQ(Ask(Frame(4, Opcode::kRemoveWatches).String("/").Int(3)).error, 0);
+  EXPECT_EQ(Ask(Frame(5, Opcode::kCheckWatches).String("/").Int(3)).error,
+            -121);
+}
+
+TEST_F(ConnectionTest, ALongPipelineIsHeldBackAndAnsweredInOrder) {
+  std::string writes;
+  for (int xid = 0; xid < 5'000; ++xid) {
+    writes +=
+        Frame(xid, Opcode::kSetData).String("/").String("x").Int(xid).Bytes();
+  }
+  const size_t used = client.connection.Read(writes);
+  EXPECT_TRUE(client.connection.is_stalled());
+  const std::vector<Answer> answers = Answers(client.Send(writes.substr(used)));
+  ASSERT_EQ(answers.size(), 5'000);
+  for (int xid = 0; xid < 5'000; ++xid) {
+    ASSERT_EQ(answers[xid].xid, xid);
+    ASSERT_EQ(answers[xid].error, 0);
+  }
+  EXPECT_EQ(client.context.stats.outstanding_bytes, 0);
+}
+
+TEST_F(ConnectionTest, BadArgumentsAndCutBodiesGetErrorsAndTheSessionGoesOn) {
+  EXPECT_EQ(Ask(Create("/\xff")).error, -8);
+  EXPECT_EQ(
+      Ask(Frame(1, Opcode::kCreate).String("/a").String("").OpenAcl().Int(99))
+          .error,
+      -8);
+  const Answer cut = Ask(Frame(2, Opcode::kSetData).String("/").Int(1'000'000));
+  EXPECT_EQ(cut.error, -5);
+  EXPECT_NE(cut.zxid, 0);
+  EXPECT_EQ(Ask(Create("/a")).error, 0);
+}
+
+TEST_F(ConnectionTest, AnUnknownOpcodeIsTheLastRequest) {
+  const auto answers = Answers(
+      client.Send(Frame(1, Opcode{999}).Bytes() + Create("/a").Bytes()));
+  ASSERT_EQ(answers.size(), 1);
+  EXPECT_EQ(answers[0].error, -6);
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST_F(ConnectionTest, AnUnknownSchemeFailsAuthentication) {
+  EXPECT_EQ(
+      Ask(Frame(-4, Opcode::kAuth).Int(0).String("other").String("")).error,
+      kAuthFailed);
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST_F(ConnectionTest, ACloseSessionIsExecutedAlthoughTheClientHasGone) {
+  client.connection.Read(Frame(1, Opcode::kCloseSession).Bytes());
+  client.connection.EndOfInput();
+  client.Send("");
+  EXPECT_EQ(client.harness().member(1).counters().sessions, 0);
+}
+
+TEST(FrameTest, AnImpossibleLengthClosesBeforeTheBodyArrives) {
+  for (const int32_t length : {-1, int32_t{kMaxFrameBytes + 1}}) {
+    TestConnection client;
+    client.Send(HandshakeFrame().Bytes());
+    EXPECT_EQ(client.Send(Frame().Int(length).body()), "");
+    EXPECT_EQ(client.connection.state(), State::kClosed);
+  }
+}
+
+}  // namespace
+
+}  // namespace quorate::zookeeper
