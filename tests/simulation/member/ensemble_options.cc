@@ -130,6 +130,19 @@ MemberDriverOptions DrawMember(SeededRandom& random) {
   return member;
 }
 
+// Uses its own random stream, so that it does not affect the other seeds' runs.
+void DrawZooKeeperClients(EnsembleOptions& options) {
+  SeededRandom random(options.seed ^ 0x6665'6e63'6564u);
+  if (random.Below(5) >= 2) return;
+  options.member.replica.zookeeper_address = "0.0.0.0:2181";
+  // The first client is always of this kind, and the last never.
+  for (size_t i = 0; i + 1 < options.clients.size(); ++i) {
+    options.clients[i].at_most_once = i == 0 || random.Below(2) == 0;
+  }
+  if (options.rates == EnsembleFaultRates()) return;
+  options.rates.stranded_writes = Rate(random, 75, kSecond, 3 * kSecond);
+}
+
 }  // namespace
 
 EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
@@ -164,6 +177,7 @@ EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
   options.max_downtime = random.Between(500, 5'000) * kMillisecond;
   options.max_fault_duration = random.Between(500, 5'000) * kMillisecond;
   options.faulty_phase = random.Between(8, 25) * kSecond;
+  DrawZooKeeperClients(options);
   return options;
 }
 
@@ -179,15 +193,27 @@ std::string Describe(const EnsembleOptions& options) {
       options.member.replica.snapshot_log_bytes,
       options.member.replica.watch_history_bytes,
       options.member.replica.max_outstanding);
+  for (size_t i = 0; i < options.clients.size(); ++i) {
+    if (!options.clients[i].at_most_once) continue;
+    absl::StrAppendFormat(&text, "client %d never resends\n", i);
+  }
   const FaultRate kinds[] = {
-      {"network", rates.network},       {"bad network", rates.bad_network},
-      {"client cut", rates.client_cut}, {"crash", rates.crash},
-      {"crash all", rates.crash_all},   {"pause", rates.pause},
-      {"clock drift", rates.drift},     {"slow disk", rates.slow_disk},
-      {"full disk", rates.full_disk},   {"disk error", rates.disk_error},
-      {"wiped disk", rates.wipe},       {"joiner", rates.join},
-      {"change", rates.change},         {"transfer", rates.transfer},
+      {"network", rates.network},
+      {"bad network", rates.bad_network},
+      {"client cut", rates.client_cut},
+      {"crash", rates.crash},
+      {"crash all", rates.crash_all},
+      {"pause", rates.pause},
+      {"clock drift", rates.drift},
+      {"slow disk", rates.slow_disk},
+      {"full disk", rates.full_disk},
+      {"disk error", rates.disk_error},
+      {"wiped disk", rates.wipe},
+      {"joiner", rates.join},
+      {"change", rates.change},
+      {"transfer", rates.transfer},
       {"snapshot", rates.snapshot},
+      {"stranded writes", rates.stranded_writes},
   };
   return text + DescribeRates(kinds);
 }

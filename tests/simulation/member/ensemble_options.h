@@ -37,7 +37,10 @@ struct EnsembleFaultRates {
   Micros join = 0;
   Micros change = 0;
   Micros transfer = 0;
-  Micros snapshot = 0;  // ordered by an operator
+  Micros snapshot = 0;         // ordered by an operator
+  Micros stranded_writes = 0;  // of an at-most-once client, at a cut-off member
+
+  bool operator==(const EnsembleFaultRates&) const = default;
 };
 
 struct EnsembleOptions {

@@ -73,6 +73,12 @@ std::string DescribeQuery(const replica::ReadRequest& read) {
 
 }  // namespace
 
+consensus::Zxid ConnectionRecord::WelcomedAt() const {
+  if (heard.empty()) return {};
+  const auto* welcome = std::get_if<replica::Welcome>(&heard.front().message);
+  return welcome == nullptr ? consensus::Zxid() : welcome->zxid;
+}
+
 int History::AddOp(OpRecord op) {
   ops.push_back(std::move(op));
   return static_cast<int>(ops.size()) - 1;
@@ -100,6 +106,12 @@ int History::Hear(int connection, replica::ServerMessage message, Micros now) {
   ConnectionRecord& record = connections[static_cast<size_t>(connection)];
   record.heard.push_back({next_sequence++, now, std::move(message)});
   return static_cast<int>(record.heard.size()) - 1;
+}
+
+size_t History::FirstConnectionOf(int op) const {
+  const int first = ops[static_cast<size_t>(op)].submissions.front();
+  return static_cast<size_t>(
+      submissions[static_cast<size_t>(first)].connection);
 }
 
 const replica::Reply* History::ReplyOf(

@@ -71,13 +71,20 @@ struct HeardRecord {
 struct ConnectionRecord {
   int client = -1;
   int member = -1;
-  int session = -1;               // -1: a call
-  bool resumes = false;           // Hello named the session
+  int session = -1;      // -1: a call
+  bool resumes = false;  // Hello named the session
+  // Unanswered writes are abandoned with the connection. A write's recorded
+  // number is the one that the member must give it, and a later connection may
+  // use that number for another write.
+  bool at_most_once = false;
   consensus::ClientPin pin = {};  // as shown
   uint64_t opened = 0;            // sequence number
   std::vector<HeardRecord> heard = {};
   std::vector<int> submissions = {};
   bool lost = false;  // the client knows that nothing more will come
+
+  // Returns the zxid of its Welcome, or none if the client received no Welcome.
+  consensus::Zxid WelcomedAt() const;
 };
 
 struct CommittedRecord {
@@ -122,6 +129,8 @@ struct History {
     submissions[static_cast<size_t>(submission)].answer = heard;
   }
 
+  // Returns the index of the connection on which `op` was first submitted.
+  size_t FirstConnectionOf(int op) const;
   // nullptr: not answered.
   const replica::Reply* ReplyOf(const SubmissionRecord& submission) const;
   // Of the last submission that was answered with anything but not_taken.

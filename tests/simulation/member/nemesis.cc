@@ -39,6 +39,7 @@ void Nemesis::Begin() {
   Plan(rates.change, &Nemesis::Change);
   Plan(rates.transfer, &Nemesis::Transfer);
   Plan(rates.snapshot, &Nemesis::Snapshot);
+  Plan(rates.stranded_writes, &Nemesis::StrandWrites);
   Supervise();
 }
 
@@ -52,13 +53,16 @@ void Nemesis::Plan(Micros mean, Fault fault) {
                          });
 }
 
+void Nemesis::After(Micros delay, std::function<void()> action) {
+  world_.scheduler.After(delay, [this, action = std::move(action)] {
+    if (!healed_) action();
+  });
+}
+
 void Nemesis::Undo(std::function<void()> action) {
-  world_.scheduler.After(
-      world_.random.Between(10 * kMillisecond,
-                            ensemble_.options().max_fault_duration),
-      [this, action = std::move(action)] {
-        if (!healed_) action();
-      });
+  After(world_.random.Between(10 * kMillisecond,
+                              ensemble_.options().max_fault_duration),
+        std::move(action));
 }
 
 void Nemesis::Count(const std::string& name) {
@@ -155,6 +159,43 @@ void Nemesis::ClientCut() {
     }
   }
   Undo([this] { ensemble_.wire().HealCuts(); });
+}
+
+// A cut-off member keeps the writes of a client that has moved on. It returns
+// under a new leader, which did not see the client move.
+void Nemesis::StrandWrites() {
+  const size_t clients = ensemble_.clients().size();
+  const Micros leave = 2 * ensemble_.options().wire.max_delay;
+  size_t client = world_.random.Below(clients);
+  int member = -1;
+  for (size_t tried = 0; tried < clients && member < 0; ++tried) {
+    client = (client + 1) % clients;
+    member = ensemble_.clients()[client]->WriteAndLeave(leave);
+  }
+  if (member < 0) return;
+  Count("writes stranded at a member");
+  for (const int other : ensemble_.Living()) {
+    if (other == member) continue;
+    ensemble_.peers().Cut(member, other);
+    ensemble_.peers().Cut(other, member);
+  }
+  // The member receives the writes, but does not see the connection close.
+  After(leave, [this, client, member] {
+    ensemble_.wire().Cut(static_cast<int>(client), member);
+    ReleaseWrites(client, world_.now() + kSecond);
+  });
+}
+
+// Waits until the client has resumed its session, or until `deadline`.
+void Nemesis::ReleaseWrites(size_t client, Micros deadline) {
+  if (!ensemble_.clients()[client]->IsSettled() && world_.now() < deadline) {
+    return After(5 * kMillisecond,
+                 [this, client, deadline] { ReleaseWrites(client, deadline); });
+  }
+  Transfer();
+  After(world_.random.Between(10, 100) * kMillisecond,
+        [this] { ensemble_.peers().HealCuts(); });
+  After(500 * kMillisecond, [this] { ensemble_.wire().HealCuts(); });
 }
 
 // --- Machines ---------------------------------------------------------------

@@ -9,6 +9,7 @@
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_NEMESIS_H_
 #define QUORATE_TESTS_SIMULATION_MEMBER_NEMESIS_H_
 
+#include <cstddef>
 #include <functional>
 #include <string>
 #include <vector>
@@ -33,6 +34,8 @@ class Nemesis {
   using Fault = void (Nemesis::*)();
 
   void Plan(Micros mean, Fault fault);
+  // Runs `action` after `delay`, unless all has been healed before.
+  void After(Micros delay, std::function<void()> action);
   // Undoes a fault after a while, unless all has been healed before.
   void Undo(std::function<void()> action);
   void Count(const std::string& name);
@@ -45,6 +48,8 @@ class Nemesis {
   void BadNetwork();
   void BreakConnections();
   void ClientCut();
+  void StrandWrites();
+  void ReleaseWrites(size_t client, Micros deadline);
   void Crash();
   void CrashAll();
   void Pause();

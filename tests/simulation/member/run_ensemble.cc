@@ -151,7 +151,14 @@ class Run {
     for (const int index : InEnsemble()) {
       ++world_.statistics.outcomes["final states compared"];
       CheckFinalState(index, ensemble_.member(index).replica().state(),
-                      replay.model, world_.violations);
+                      replay.model, world_.violations, replay.config);
+    }
+    const History& history = world_.history;
+    for (const auto& [op, txns] : replay.of_op) {
+      if (history.connections[history.FirstConnectionOf(op)].at_most_once &&
+          history.OutcomeOf(history.ops[static_cast<size_t>(op)]) == nullptr) {
+        ++world_.statistics.outcomes["writes abandoned, but logged"];
+      }
     }
   }
 
@@ -170,6 +177,8 @@ class Run {
     result.fingerprint = world_.trace.fingerprint();
     result.statistics = world_.statistics;
     result.statistics.seeds = 1;
+    result.statistics.outcomes["seeds with ZooKeeper clients"] =
+        options_.member.replica.zookeeper_address.empty() ? 0 : 1;
     result.statistics.simulated_us = static_cast<uint64_t>(world_.now());
     result.statistics.outcomes["records committed"] = world_.history.log.size();
     result.violations = world_.violations;

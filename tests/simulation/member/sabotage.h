@@ -23,6 +23,7 @@ enum class Sabotage : uint8_t {
   kWrongData,         // an answer's data is another's
   kDropTouches,       // the leader never hears that sessions live
   kLoseAnswer,        // an answer never comes, and the connection stays
+  kNoFence,           // a client that never resends does not ask for the fence
 };
 
 }  // namespace quorate::simulation

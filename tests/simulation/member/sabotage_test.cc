@@ -105,6 +105,10 @@ TEST(SabotageTest, NeverTellingTheLeaderThatSessionsLive) {
   EXPECT_TRUE(IsCaught(Sabotage::kDropTouches, {"sessions"}));
 }
 
+TEST(SabotageTest, ResumingWithoutAFence) {
+  EXPECT_TRUE(IsCaught(Sabotage::kNoFence, {"fence"}));
+}
+
 TEST(SabotageTest, NothingIsFoundWithoutSabotage) {
   for (uint64_t seed = kFirstSeed; seed < kFirstSeed + kMostSeeds; ++seed) {
     EXPECT_THAT(Objections(seed, Sabotage::kNone), IsEmpty()) << seed;
@@ -113,7 +117,10 @@ TEST(SabotageTest, NothingIsFoundWithoutSabotage) {
 
 // A member had to stop as it could not read the snapshot that it had received.
 TEST(SabotageTest, AStopForAnErrorOfTheDiskIsNotNeedless) {
-  EXPECT_THAT(Objections(99'004'238, Sabotage::kNone), IsEmpty());
+  constexpr uint64_t kSeed = 99'004'238;
+  // ZooKeeper clients would make it a different run.
+  ASSERT_EQ(DrawEnsembleOptions(kSeed).member.replica.zookeeper_address, "");
+  EXPECT_THAT(Objections(kSeed, Sabotage::kNone), IsEmpty());
 }
 
 }  // namespace

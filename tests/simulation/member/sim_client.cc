@@ -63,6 +63,10 @@ int SimClient::AnyMember() {
   return members[world_.random.Below(members.size())];
 }
 
+bool SimClient::IsFenced() const {
+  return options_.at_most_once && world_.sabotage != Sabotage::kNoFence;
+}
+
 // --- Connections ------------------------------------------------------------
 
 void SimClient::Turn() {
@@ -113,12 +117,16 @@ void SimClient::Connect() {
   hello.session = session_id_;
   hello.password = password_;
   hello.timeout_ms = options_.session_ms;
+  hello.fenced = IsFenced();
+  if (options_.at_most_once && !hello.fenced) ++world_.sabotaged;
   const int member = AnyMember();
-  connection_record_ = world_.history.AddConnection({.client = index_,
-                                                     .member = member,
-                                                     .session = session_,
-                                                     .resumes = resumes,
-                                                     .pin = pin_});
+  connection_record_ =
+      world_.history.AddConnection({.client = index_,
+                                    .member = member,
+                                    .session = session_,
+                                    .resumes = resumes,
+                                    .at_most_once = options_.at_most_once,
+                                    .pin = pin_});
   world_.trace.Line(
       TraceKind::kClient, index_,
       {static_cast<uint64_t>(member), static_cast<uint64_t>(session_id_.value)},
@@ -128,8 +136,8 @@ void SimClient::Connect() {
       });
   connection_ = wire_.Open(index_, member, std::move(hello));
   heard_at_ = sent_at_ = world_.now();
-  // A client need not wait for Welcome.
-  if (resumes && world_.OneIn(3)) {
+  // A client that numbers its writes need not wait for Welcome.
+  if (resumes && !options_.at_most_once && world_.OneIn(3)) {
     SubmitUnanswered();
     RenewWatches();
     welcomed_ = true;
@@ -150,6 +158,13 @@ void SimClient::ForgetConnection() {
   welcomed_ = must_resend_ = false;
   in_flight_.clear();
   writes_in_flight_ = 0;
+  if (options_.at_most_once) AbandonWrites();
+}
+
+void SimClient::AbandonWrites() {
+  world_.statistics.outcomes["writes abandoned"] += unanswered_.size();
+  unanswered_.clear();
+  closing_ = false;
 }
 
 void SimClient::ForgetSession() {
@@ -244,8 +259,16 @@ void SimClient::OnWelcome(const replica::Welcome& welcome) {
     session.timeout_ms = welcome.timeout_ms;
     // No event before this was asked for.
     complete_ = std::max(complete_, wishes_.empty() ? welcome.zxid : Zxid());
+  } else if (IsFenced()) {
+    ++world_.statistics.outcomes["fenced resumes"];
   }
   max_outstanding_ = welcome.max_outstanding;
+  if (options_.at_most_once) {
+    acked_through_ = welcome.last_request_id;
+    next_request_id_ = welcome.last_request_id + 1;
+    // Renewing more at once would end every connection in the same way.
+    if (wishes_.size() > max_outstanding_) wishes_.resize(max_outstanding_);
+  }
   if (std::exchange(welcomed_, true)) return;
   SubmitUnanswered();
   RenewWatches();
@@ -265,6 +288,9 @@ void SimClient::OnReply(const replica::Reply& reply, int heard) {
   world_.history.Answer(asked.submission, heard);
   See(reply.zxid);
   complete_ = std::max(complete_, reply.zxid);
+  if (reply.not_taken && options_.at_most_once) {
+    return Leave(world_.random.Between(0, 200 * kMillisecond));
+  }
   const OpRecord& op = world_.history.ops[static_cast<size_t>(asked.op)];
   if (op.write() != nullptr) {
     TakeWriteReply(asked, reply);
@@ -300,6 +326,11 @@ void SimClient::OnGoodbye(const replica::Goodbye& goodbye) {
   if (status.ok() || expired) {
     ++world_.statistics
           .outcomes[expired ? "sessions found expired" : "sessions closed"];
+    ForgetSession();
+  } else if (IsFenced() &&
+             tree::ErrorCodeOf(status) == tree::ErrorCode::kUnimplemented) {
+    // A member that is down for good keeps the data format from being raised.
+    ++world_.statistics.outcomes["resumes refused in data format 1"];
     ForgetSession();
   } else if (replica::ErrorKindOf(status) ==
              replica::ErrorKind::kWrongPassword) {

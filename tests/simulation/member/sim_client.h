@@ -5,6 +5,9 @@
 // connections and resumes elsewhere with all that is unanswered, falls silent,
 // closes sessions, and calls without a session. What it asks and hears goes to
 // the history.
+//
+// With SimClientOptions::at_most_once it behaves like a ZooKeeper client: it
+// abandons unanswered writes instead of resending them.
 
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_SIM_CLIENT_H_
 #define QUORATE_TESTS_SIMULATION_MEMBER_SIM_CLIENT_H_
@@ -32,8 +35,9 @@ struct SimClientOptions {
   Micros min_think = 5 * kMillisecond;
   Micros max_think = 100 * kMillisecond;
   int32_t session_ms = 2'000;
-  size_t pipeline = 8;  // most unanswered requests
-  bool greedy = false;  // asks for more than the member allows
+  size_t pipeline = 8;        // most unanswered requests
+  bool greedy = false;        // asks for more than the member allows
+  bool at_most_once = false;  // see AT MOST ONCE in client_message.h
   uint32_t watch_percent = 5;
   uint32_t read_percent = 45;
   // Mean number of turns between two of a kind; 0: never.
@@ -62,6 +66,10 @@ class SimClient {
   bool probed() const { return probe_done_; }
   // A connection with a session is up.
   bool IsSettled() const;
+  // Sends as many writes as the member allows and leaves `delay` later. Returns
+  // that member, or -1 without sending unless this is an at-most-once client
+  // that can write now.
+  int WriteAndLeave(Micros delay);
 
   void Take(uint64_t connection, replica::ServerMessage message);
   void Broken(uint64_t connection);
@@ -86,9 +94,11 @@ class SimClient {
   void Connect();
   void Leave(Micros away);
   void ForgetConnection();
+  void AbandonWrites();
   void ForgetSession();
   void FallSilent();
   int AnyMember();
+  bool IsFenced() const;
   bool AnswerIsOverdue() const;
   void Hear(replica::ServerMessage message);
   void OnWelcome(const replica::Welcome& welcome);

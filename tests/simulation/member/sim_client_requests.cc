@@ -24,6 +24,7 @@ namespace quorate::simulation {
 namespace {
 
 constexpr size_t kMostWishes = 6;
+constexpr size_t kMaxBurst = 16;
 
 const char* NameOf(const replica::ClientRequest& request) {
   static constexpr const char* kKinds[] = {
@@ -110,6 +111,18 @@ void SimClient::ActOnce() {
   BeginWrite(workload_.Write());
 }
 
+int SimClient::WriteAndLeave(Micros delay) {
+  if (!options_.at_most_once || !IsSettled() || closing_) return -1;
+  while (in_flight_.size() < std::min<size_t>(max_outstanding_, kMaxBurst)) {
+    BeginWrite(workload_.Write());
+  }
+  world_.scheduler.After(delay, [this, connection = connection_] {
+    if (connection_ == connection) Leave(0);
+  });
+  return world_.history.connections[static_cast<size_t>(connection_record_)]
+      .member;
+}
+
 void SimClient::BeginWrite(tree::RequestBody body) {
   replica::WriteRequest write;
   write.request_id = next_request_id_++;
@@ -137,6 +150,7 @@ void SimClient::Submit(int op) {
   request.tag = next_tag_++;
   if (auto* write = std::get_if<replica::WriteRequest>(&request.body)) {
     write->acked_through = acked_through_;
+    if (IsFenced()) write->request_id = write->acked_through = 0;
     ++writes_in_flight_;
   }
   const int submission =

@@ -11,6 +11,7 @@ Replay CheckHistory(const History& history, EnsembleViolations& violations) {
   CheckRealTime(history, violations);
   CheckNeverBack(history, violations);
   CheckFifo(history, replay, violations);
+  CheckFence(history, replay, violations);
   CheckWatches(history, replay, violations);
   CheckSessions(history, replay, violations);
   CheckEphemerals(history, replay, violations);

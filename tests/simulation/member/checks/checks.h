@@ -31,6 +31,12 @@ void CheckNeverBack(const History& history, EnsembleViolations& violations);
 void CheckFifo(const History& history, const Replay& replay,
                EnsembleViolations& violations);
 
+// A write of an at-most-once connection is logged before its session's next
+// fence and next Welcome, or never. So it follows no write of a newer
+// connection, and its result answers none.
+void CheckFence(const History& history, const Replay& replay,
+                EnsembleViolations& violations);
+
 // Watches: every event once, in order, before the answer that shows it; none
 // that is not due; after a reconnect without a gap, or the gap is announced.
 void CheckWatches(const History& history, const Replay& replay,

@@ -4,13 +4,15 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/tree/path.h"
 #include "coord/tree/reads.h"
 
 namespace quorate::simulation {
 
 void CheckFinalState(int member, const tree::StateMachine& state,
                      const tree::PlainModel& model,
-                     EnsembleViolations& violations) {
+                     EnsembleViolations& violations,
+                     const tree::PlainModel::Node& config) {
   const auto violation = [&](const std::string& text) {
     violations.push_back(
         {"final_state", absl::StrCat("member ", member, ": ", text)});
@@ -18,9 +20,12 @@ void CheckFinalState(int member, const tree::StateMachine& state,
   const tree::Reads reads(state, {});
   for (const auto& [path, node] : model.nodes()) {
     const absl::StatusOr<tree::DataAnswer> found = reads.GetData(path);
+    const bool is_config = path == tree::kConfigPath;
+    const std::string& data = is_config ? config.data : node.data;
+    const tree::Stat stat = is_config ? config.stat : model.StatOf(path);
     if (!found.ok()) {
       violation(absl::StrCat(path, " is missing: ", found.status().ToString()));
-    } else if (found->data != node.data || found->stat != model.StatOf(path)) {
+    } else if (found->data != data || found->stat != stat) {
       violation(absl::StrCat(path, " is not what was committed"));
     }
   }

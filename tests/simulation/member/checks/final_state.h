@@ -11,9 +11,11 @@
 namespace quorate::simulation {
 
 // `model` has carried out the whole log.
+// `config` replaces the model's /zookeeper/config; see Replay::config.
 void CheckFinalState(int member, const tree::StateMachine& state,
                      const tree::PlainModel& model,
-                     EnsembleViolations& violations);
+                     EnsembleViolations& violations,
+                     const tree::PlainModel::Node& config = {});
 
 }  // namespace quorate::simulation
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -15,6 +16,9 @@
 #include "coord/consensus/log/record.h"
 #include "coord/replica/client_message.h"
 #include "coord/tree/error.h"
+#include "coord/tree/event.h"
+#include "coord/tree/format.h"
+#include "coord/tree/path.h"
 #include "coord/tree/txn/request.h"
 #include "coord/tree/txn/txn_codec.h"
 #include "tests/simulation/member/history.h"
@@ -41,6 +45,25 @@ absl::string_view DataOf(const tree::TxnBody& body) {
   }
   const auto* set = std::get_if<tree::SetDataTxn>(&body);
   return set == nullptr ? absl::string_view() : set->data;
+}
+
+// Summarises a request or a txn so that the two can be compared: by its data,
+// which is unique, or else by its path.
+template <typename Variant>
+std::string SummaryOf(const Variant& body) {
+  return std::visit(
+      [](const auto& each) {
+        std::string summary;
+        if constexpr (requires { each.data; }) {
+          summary = std::string(each.data);
+        } else if constexpr (requires { each.path; }) {
+          summary = each.path;
+        } else if constexpr (requires { each.ops; }) {
+          for (const auto& op : each.ops) summary += SummaryOf(op) + ",";
+        }
+        return summary;
+      },
+      body);
 }
 
 // The request that stands for a txn of the leader's own.
@@ -119,12 +142,12 @@ class Replayer {
       if (session < 0) {
         lone_[std::string(DataOf(write->body))] = static_cast<int>(i);
       } else {
-        writes_[{session, write->request_id}] = static_cast<int>(i);
+        writes_[{session, write->request_id}].push_back(static_cast<int>(i));
       }
     }
   }
 
-  int OpOf(const Txn& txn) const {
+  int OpOf(const Txn& txn, Zxid zxid) const {
     if (txn.session.IsNone()) {
       const auto found = lone_.find(std::string(DataOf(txn.body)));
       return found == lone_.end() ? -1 : found->second;
@@ -132,11 +155,76 @@ class Replayer {
     const auto record = record_of_.find(txn.session);
     if (record == record_of_.end()) return -1;
     const auto found = writes_.find({record->second, txn.request_id});
-    return found == writes_.end() ? -1 : found->second;
+    return found == writes_.end() ? -1 : Choose(found->second, txn, zxid);
+  }
+
+  // At-most-once connections reuse the numbers of abandoned writes. The txn
+  // should belong to the newest connection welcomed before it. If its content
+  // shows otherwise, the older write is returned, and CheckFence objects.
+  int Choose(const std::vector<int>& ops, const Txn& txn, Zxid zxid) const {
+    if (ops.size() == 1) return ops.front();
+    int newest = -1;
+    for (auto op = ops.rbegin(); op != ops.rend(); ++op) {
+      const size_t connection = history_.FirstConnectionOf(*op);
+      if (history_.connections[connection].WelcomedAt() >= zxid) continue;
+      if (newest < 0) newest = *op;
+      const OpRecord& record = history_.ops[static_cast<size_t>(*op)];
+      if (Explains(record.write()->body, txn, zxid)) return *op;
+    }
+    return newest;
+  }
+
+  // Returns true if `body` can have resulted in `txn` in the present state.
+  bool Explains(const tree::RequestBody& body, const Txn& txn,
+                Zxid zxid) const {
+    const auto* error = std::get_if<tree::ErrorTxn>(&txn.body);
+    if (error == nullptr) return SummaryOf(body) == SummaryOf(txn.body);
+    tree::Request request;
+    request.session = txn.session;
+    request.body = body;
+    return tree::PlainModel(replay_.model).Ask(request, zxid).error ==
+           error->code;
+  }
+
+  // Returns true if the txn is one that the leader logs for ZooKeeper's
+  // clients. The model has no request for these.
+  bool ApplyZooKeeperTxn(ReplayedTxn& replayed) {
+    const Txn& txn = replayed.txn;
+    tree::PlainModel::Node& config = replay_.config;
+    if (std::holds_alternative<tree::MoveSessionTxn>(txn.body)) {
+      if (format_ < tree::kZooKeeperFormat) {
+        Violation(replayed.zxid, "a fence before the data format allows it");
+      }
+      if (!replay_.model.sessions().contains(txn.session.value)) {
+        Violation(replayed.zxid, "a fence for a session that is not open");
+      }
+      return true;
+    }
+    if (const auto* raise = std::get_if<tree::RaiseFormatTxn>(&txn.body)) {
+      if (config.data.empty() || raise->format <= format_) {
+        Violation(replayed.zxid, "the data format is raised needlessly");
+      }
+      format_ = raise->format;
+      return true;
+    }
+    const auto* set = std::get_if<tree::SetDataTxn>(&txn.body);
+    if (set == nullptr || set->path != tree::kConfigPath ||
+        !txn.session.IsNone() || txn.request_id != 0) {
+      return false;
+    }
+    config.data = std::string(set->data);
+    config.stat.data_length = static_cast<int32_t>(config.data.size());
+    ++config.stat.version;
+    config.stat.mzxid = replayed.zxid;
+    config.stat.mtime_ms = txn.time_ms;
+    replayed.outcome.events.emplace_back(
+        static_cast<int>(tree::EventType::kDataChanged), tree::kConfigPath);
+    return true;
   }
 
   // False: the model and the log have parted.
   bool Carry(ReplayedTxn& replayed) {
+    if (ApplyZooKeeperTxn(replayed)) return true;
     const Txn& txn = replayed.txn;
     const bool own =
         std::holds_alternative<tree::CreateSessionTxn>(txn.body) ||
@@ -154,7 +242,7 @@ class Replayer {
     if (own) {
       request.body = OwnRequest(txn);
     } else {
-      replayed.op = OpOf(txn);
+      replayed.op = OpOf(txn, replayed.zxid);
       if (replayed.op < 0) {
         Violation(replayed.zxid, "a txn that no client asked for");
         return false;
@@ -208,8 +296,10 @@ class Replayer {
   const History& history_;
   ReplayObserver* const observer_;
   std::map<tree::SessionId, int> record_of_;
-  std::map<std::pair<int, int64_t>, int> writes_;  // ops by session, number
-  std::map<std::string, int> lone_;                // ops by data
+  // Ops by session and number, oldest first.
+  std::map<std::pair<int, int64_t>, std::vector<int>> writes_;
+  std::map<std::string, int> lone_;  // ops by data
+  uint32_t format_ = tree::kFirstFormat;
   Replay replay_;
 };
 

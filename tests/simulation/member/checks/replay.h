@@ -45,6 +45,9 @@ struct Replay {
   std::map<int, std::vector<int>> of_op;  // indices in `txns` by op
   std::map<tree::SessionId, SessionLife> sessions;
   tree::PlainModel model;  // at the end
+  // /zookeeper/config at the end. Only the leader may write it, and the model
+  // has no superuser.
+  tree::PlainModel::Node config;
   EnsembleViolations violations;
 };
 
