@@ -32,3 +32,8 @@ run 1 registers,multi,sequential,watches,never-back,membership \
 run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
 run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
 run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
+run 5 zookeeper-registers,zookeeper-sequential kill,pause,leader-alone,resets
+# A client that never connects would violate nothing.
+for workload in zookeeper-registers zookeeper-sequential; do
+  grep --quiet "\"${workload}\":{\"answered\":[1-9]" -- "${TEST_TMPDIR}/5.json"
+done

@@ -46,6 +46,9 @@ class Links {
     std::string listen;     // where it listens
     std::string direct;     // where this program reaches it past all links
     std::string advertise;  // where everybody reaches it over links
+    // Its second port, for ZooKeeper's protocol, behind the same links.
+    std::string zookeeper_listen;
+    std::string zookeeper_advertise;
   };
 
   virtual ~Links() = default;

@@ -33,6 +33,7 @@ constexpr int kLinked = 1;
 constexpr int kDirect = 2;
 // Each has all ports to itself.
 constexpr int kPort = 7400;
+constexpr int kZooKeeperPort = 2181;
 
 std::string AddressIn(int network, Node node) {
   return node == kClients
@@ -158,7 +159,10 @@ absl::StatusOr<Links::Place> NamespaceLinks::AddNode(Node node) {
   if (!status.ok()) return status;
   return Place{.listen = absl::StrCat("0.0.0.0:", kPort),
                .direct = absl::StrCat(AddressIn(kDirect, node), ":", kPort),
-               .advertise = absl::StrCat(AddressIn(kLinked, node), ":", kPort)};
+               .advertise = absl::StrCat(AddressIn(kLinked, node), ":", kPort),
+               .zookeeper_listen = absl::StrCat("0.0.0.0:", kZooKeeperPort),
+               .zookeeper_advertise =
+                   absl::StrCat(AddressIn(kLinked, node), ":", kZooKeeperPort)};
 }
 
 absl::Status NamespaceLinks::StartIn(Node node,

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <iterator>
 #include <limits>
+#include <list>
 #include <map>
 #include <memory>
 #include <string>
@@ -81,11 +82,14 @@ class ProxyLinks final : public Links {
     std::unique_ptr<Connection> connection;
   };
 
+  // Listens on one more port for `node`, and returns its number.
+  absl::StatusOr<uint16_t> AddDoor(Node node);
   void Watch(int descriptor, uint64_t key);
   void Wake() { eventfd_write(wake_.fd, 1); }
   void Run();
   void OnEvent(const epoll_event& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void Accept(Node server) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Accept(Node server, const Door& door)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Returns when there is more to do.
   int64_t PumpAll(int64_t now_us) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   LinkTiming& LinkOf(Node from, Node to) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -95,7 +99,7 @@ class ProxyLinks final : public Links {
   Socket wake_;
   absl::Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  std::map<Node, Door> doors_ ABSL_GUARDED_BY(mutex_);
+  std::map<Node, std::list<Door>> doors_ ABSL_GUARDED_BY(mutex_);
   std::map<std::pair<Node, Node>, LinkTiming> links_ ABSL_GUARDED_BY(mutex_);
   std::map<uint64_t, Ends> connections_ ABSL_GUARDED_BY(mutex_);
   uint64_t next_key_ ABSL_GUARDED_BY(mutex_) = kFirstConnectionKey;
@@ -120,12 +124,24 @@ void ProxyLinks::Watch(int descriptor, uint64_t key) {
 
 absl::StatusOr<Links::Place> ProxyLinks::AddNode(Node node) {
   QUORATE_CHECK(node > kClients && node <= kLastNode);
+  const absl::StatusOr<uint16_t> port = AddDoor(node);
+  if (!port.ok()) return port.status();
+  const absl::StatusOr<uint16_t> zookeeper = AddDoor(node);
+  if (!zookeeper.ok()) return zookeeper.status();
+  const std::string own = SourceAddressOf(node);
+  return Place{.listen = absl::StrCat(own, ":", *port),
+               .direct = absl::StrCat(own, ":", *port),
+               .advertise = absl::StrCat("127.0.0.1:", *port),
+               .zookeeper_listen = absl::StrCat(own, ":", *zookeeper),
+               .zookeeper_advertise = absl::StrCat("127.0.0.1:", *zookeeper)};
+}
+
+absl::StatusOr<uint16_t> ProxyLinks::AddDoor(Node node) {
   absl::StatusOr<tools::HeldPort> port = tools::HeldPort::AnyFree();
   if (!port.ok()) return port.status();
   const uint16_t number = port->port();
   const absl::MutexLock lock(&mutex_);
-  Door& door = doors_[node];
-  QUORATE_CHECK(door.listener.fd < 0);
+  Door& door = doors_[node].emplace_back();
   door.listener.fd = port->TakeSocket();
   if (fcntl(door.listener.fd, F_SETFL, O_NONBLOCK) != 0 ||
       listen(door.listener.fd, SOMAXCONN) != 0) {
@@ -138,10 +154,7 @@ absl::StatusOr<Links::Place> ProxyLinks::AddNode(Node node) {
   door.server.sin_port = htons(number);
   QUORATE_CHECK(inet_pton(AF_INET, own.c_str(), &door.server.sin_addr) == 1);
   Watch(door.listener.fd, static_cast<uint64_t>(node));
-  const std::string address = absl::StrCat(own, ":", number);
-  return Place{.listen = address,
-               .direct = address,
-               .advertise = absl::StrCat("127.0.0.1:", number)};
+  return number;
 }
 
 LinkTiming& ProxyLinks::LinkOf(Node from, Node to) {
@@ -210,15 +223,15 @@ void ProxyLinks::OnEvent(const epoll_event& event) {
     eventfd_t count = 0;
     eventfd_read(wake_.fd, &count);
   } else if (key < kFirstConnectionKey) {
-    Accept(static_cast<Node>(key));
+    const auto server = static_cast<Node>(key);
+    for (const Door& door : doors_.at(server)) Accept(server, door);
   } else if (const auto found = connections_.find(key & ~uint64_t{1});
              found != connections_.end()) {
     found->second.connection->OnEvents(key, event.events);
   }
 }
 
-void ProxyLinks::Accept(Node server) {
-  const Door& door = doors_.at(server);
+void ProxyLinks::Accept(Node server, const Door& door) {
   while (true) {
     sockaddr_in source = {};
     socklen_t size = sizeof(source);

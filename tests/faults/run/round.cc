@@ -140,6 +140,10 @@ class Round {
            : sample.outcome == Outcome::kFailed ? facts.refused
                                                 : facts.unknown);
       }
+      if (const int64_t moves = one.workload->tally().moves(); moves > 0) {
+        tell_(absl::StrCat(one.name,
+                           ": moves of a session to another member: ", moves));
+      }
       tell_(absl::StrCat("judging ", one.name));
       facts.verdict = one.workload->Check(circumstances);
       if (!facts.verdict.ok()) Quote(one, facts);

@@ -108,6 +108,7 @@ class Site {
   std::string AddressOf(Node node) const;
   // Without members that have ended, which may have been removed.
   std::vector<std::string> MemberEndpoints() const;
+  std::vector<std::string> ZooKeeperEndpoints() const;
   std::vector<std::string> BrokerEndpoints() const;
   // "HOST:PORT" past all links, for who only looks.
   std::string DirectAddressOf(Node node) const;
@@ -146,6 +147,8 @@ class Site {
   std::string HomeOf(Node node) const;
   std::vector<Node> NodesBetween(Node first, Node last) const;
   Links::Place PlaceOf(Node node) const;
+  std::vector<std::string> MemberAddresses(
+      std::string Links::Place::*address) const;
   std::shared_ptr<tools::ChildProcess> ProcessOf(Node node) const;
 
   const SiteOptions options_;

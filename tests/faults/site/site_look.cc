@@ -91,10 +91,19 @@ std::vector<Node> Site::Brokers() const {
 }
 
 std::vector<std::string> Site::MemberEndpoints() const {
+  return MemberAddresses(&Links::Place::advertise);
+}
+
+std::vector<std::string> Site::ZooKeeperEndpoints() const {
+  return MemberAddresses(&Links::Place::zookeeper_advertise);
+}
+
+std::vector<std::string> Site::MemberAddresses(
+    std::string Links::Place::*address) const {
   std::vector<std::string> endpoints;
   for (const Node member : Members()) {
     if (StateOf(member) != NodeState::kEnded) {
-      endpoints.push_back(AddressOf(member));
+      endpoints.push_back(PlaceOf(member).*address);
     }
   }
   return endpoints;

@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "workloads",
@@ -19,5 +19,10 @@ folder_library(
         "//tests/faults/site",
         "//tools/cluster",
         "//tools/common",
+        "@org_apache_zookeeper//:zookeeper_mt",
     ],
+)
+
+folder_tests(
+    deps = [":workloads"],
 )

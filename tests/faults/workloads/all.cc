@@ -26,7 +26,12 @@ const std::vector<WorkloadKind>& AllWorkloads() {
       {"groups", "consumer groups that miss nothing", true, MakeGroups},
       {"processing",
        "each message has its effect once, though processors crash", true,
-       MakeProcessing}};
+       MakeProcessing},
+      {"zookeeper-registers", "registers through ZooKeeper's C client", false,
+       MakeZooKeeperRegisters},
+      {"zookeeper-sequential",
+       "pipelined creates of ZooKeeper's C client, in session order", false,
+       MakeZooKeeperSequentialNames}};
   return *all;
 }
 

@@ -1,4 +1,4 @@
-// All workloads, one a file.
+// All workloads. Each has a file, which it shares with its ZooKeeper variant.
 
 #ifndef QUORATE_TESTS_FAULTS_WORKLOADS_ALL_H_
 #define QUORATE_TESTS_FAULTS_WORKLOADS_ALL_H_
@@ -22,6 +22,8 @@ std::unique_ptr<Workload> MakeMembership(Setting setting);
 std::unique_ptr<Workload> MakeBrokerLog(Setting setting);
 std::unique_ptr<Workload> MakeGroups(Setting setting);
 std::unique_ptr<Workload> MakeProcessing(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperRegisters(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperSequentialNames(Setting setting);
 
 struct WorkloadKind {
   std::string name = {};  // as on the command line

@@ -23,6 +23,7 @@
 #include "tests/faults/workloads/outcome.h"
 #include "tests/faults/workloads/session_workload.h"
 #include "tests/faults/workloads/workload.h"
+#include "tests/faults/workloads/zookeeper_session.h"
 
 namespace quorate::faults {
 namespace {
@@ -69,7 +70,7 @@ absl::Status Do(client::Session& session, RegisterOperation& operation) {
   return absl::OkStatus();
 }
 
-class Registers final : public SessionWorkload<RegisterHistory> {
+class Registers : public SessionWorkload<RegisterHistory, ZooKeeperSession> {
  public:
   explicit Registers(Setting given)
       : SessionWorkload(std::move(given), 4, 12) {}
@@ -78,7 +79,7 @@ class Registers final : public SessionWorkload<RegisterHistory> {
     return CheckRegisters(records_);
   }
 
- private:
+ protected:
   absl::Status Furnish(client::Session& /*session*/) override {
     return absl::OkStatus();
   }
@@ -114,8 +115,12 @@ class Registers final : public SessionWorkload<RegisterHistory> {
     RegisterOperation operation = Choose(client);
     operation.call = Call::By(client.number, Now());
     const absl::Status status = Do(session, operation);
-    const Outcome outcome = End(client, operation.call, status);
     operation.answer = AnswerOf(status);
+    Record(client, std::move(operation), OutcomeOf(status));
+  }
+
+  void Record(Client& client, RegisterOperation operation, Outcome outcome) {
+    End(client, operation.call, outcome);
     // A read that was not answered says nothing.
     if (outcome == Outcome::kOk || operation.action != RegisterAction::kRead) {
       client.records.operations.push_back(std::move(operation));
@@ -144,7 +149,30 @@ class Registers final : public SessionWorkload<RegisterHistory> {
   }
 };
 
+// The same operations from ZooKeeper's C client. The last reads stay native.
+class ZooKeeperRegisters final : public Registers {
+ public:
+  using Registers::Registers;
+
+ private:
+  void TakeTurn(Client& client) override {
+    ZooKeeperSession& session = client.memory;
+    if (!session.Connect(setting().site, tally_)) return;
+    RegisterOperation operation = Choose(client);
+    operation.call = Call::By(client.number, Now());
+    const ZooKeeperReply reply = session.Do(operation);
+    operation.answer = reply.answer;
+    operation.version = reply.version;
+    if (operation.action == RegisterAction::kRead) operation.value = reply.text;
+    Record(client, std::move(operation), reply.outcome);
+  }
+};
+
 }  // namespace
+
+std::unique_ptr<Workload> MakeZooKeeperRegisters(Setting setting) {
+  return absl::make_unique<ZooKeeperRegisters>(std::move(setting));
+}
 
 std::unique_ptr<Workload> MakeRegisters(Setting setting) {
   return absl::make_unique<Registers>(std::move(setting));

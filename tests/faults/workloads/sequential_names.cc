@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
@@ -19,15 +20,19 @@
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/append.h"
 #include "tests/faults/workloads/clock.h"
+#include "tests/faults/workloads/session_order.h"
 #include "tests/faults/workloads/session_workload.h"
 #include "tests/faults/workloads/workload.h"
+#include "tests/faults/workloads/zookeeper_session.h"
 
 namespace quorate::faults {
 namespace {
 
 constexpr uint64_t kParents = 2;
+constexpr int kPipelineDepth = 4;
 
-class SequentialNames final : public SessionWorkload<SequentialHistory> {
+class SequentialNames
+    : public SessionWorkload<SequentialHistory, ZooKeeperSession> {
  public:
   explicit SequentialNames(Setting given)
       : SessionWorkload(std::move(given), 3, 4) {}
@@ -36,7 +41,7 @@ class SequentialNames final : public SessionWorkload<SequentialHistory> {
     return CheckSequentialNames(records_);
   }
 
- private:
+ protected:
   std::string ParentOf(uint64_t i) const {
     return absl::StrCat(root(), "/", i);
   }
@@ -96,7 +101,48 @@ class SequentialNames final : public SessionWorkload<SequentialHistory> {
   }
 };
 
+// Pipelined creates from ZooKeeper's C client. Only the last reads list them.
+class ZooKeeperSequentialNames final : public SequentialNames {
+ public:
+  using SequentialNames::SequentialNames;
+
+  Verdict Check(const Circumstances& circumstances) override {
+    Verdict verdict = SequentialNames::Check(circumstances);
+    for (const SequentialListing& listing : records_.listings) {
+      if (verdict.ok()) verdict = CheckSessionOrder(listing);
+    }
+    return verdict;
+  }
+
+ private:
+  void TakeTurn(Client& client) override {
+    ZooKeeperSession& session = client.memory;
+    if (!session.Connect(setting().site, tally_)) return;
+    const std::string parent = ParentOf(client.random.Below(kParents));
+    std::vector<SequentialCreate>& creates = client.records.creates;
+    auto next = creates.size();
+    std::vector<ZooKeeperSession::Pending> pipeline;
+    for (int i = 0; i < kPipelineDepth; ++i) {
+      creates.push_back(
+          {.call = Call::By(client.number, Now()),
+           .asked = absl::StrCat(parent, "/", absl::Hex(session.id()), "_",
+                                 creates.size(), "_")});
+      pipeline.push_back(session.CreateSequential(creates.back().asked));
+    }
+    for (ZooKeeperSession::Pending& pending : pipeline) {
+      SequentialCreate& create = creates[next++];
+      const ZooKeeperReply reply = session.Await(std::move(pending));
+      End(client, create.call, reply.outcome);
+      create.given = reply.text;
+    }
+  }
+};
+
 }  // namespace
+
+std::unique_ptr<Workload> MakeZooKeeperSequentialNames(Setting setting) {
+  return absl::make_unique<ZooKeeperSequentialNames>(std::move(setting));
+}
 
 std::unique_ptr<Workload> MakeSequentialNames(Setting setting) {
   return absl::make_unique<SequentialNames>(std::move(setting));

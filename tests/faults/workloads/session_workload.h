@@ -50,10 +50,8 @@ class SessionWorkload : public Workload {
           .session = SteadySession([this] { return Options(); }),
           .random = SeededRandom(setting().seed + static_cast<uint64_t>(i)),
           .number = NewClient()}));
-      clients_.Add(turns_per_second_, [this, client = all_.back().get()] {
-        client::Session* session = client->session.Get();
-        if (session != nullptr) Turn(*session, *client);
-      });
+      clients_.Add(turns_per_second_,
+                   [this, client = all_.back().get()] { TakeTurn(*client); });
     }
   }
 
@@ -87,6 +85,12 @@ class SessionWorkload : public Workload {
   virtual absl::Status Furnish(client::Session& session) = 0;
   // One operation, recorded in `client`; on the client's own thread.
   virtual void Turn(client::Session& session, Client& client) = 0;
+  // Calls Turn() if there is a session. Clients of another protocol override
+  // it.
+  virtual void TakeTurn(Client& client) {
+    client::Session* session = client.session.Get();
+    if (session != nullptr) Turn(*session, client);
+  }
   // Moves a client's records to records_, after its last turn.
   virtual void Collect(Client& client) = 0;
   // The last reads, recorded in records_.
@@ -94,7 +98,10 @@ class SessionWorkload : public Workload {
 
   // Ends a call of `client` that has returned with `status`.
   Outcome End(Client& client, Call& call, const absl::Status& status) {
-    call.End(OutcomeOf(status), Now());
+    return End(client, call, OutcomeOf(status));
+  }
+  Outcome End(Client& client, Call& call, Outcome outcome) {
+    call.End(outcome, Now());
     tally_.Add(call.called, call.returned, call.outcome);
     if (call.outcome == Outcome::kUnknown) client.number = NewClient();
     return call.outcome;

@@ -4,6 +4,7 @@
 #ifndef QUORATE_TESTS_FAULTS_WORKLOADS_TALLY_H_
 #define QUORATE_TESTS_FAULTS_WORKLOADS_TALLY_H_
 
+#include <atomic>
 #include <cstdint>
 #include <mutex>
 #include <vector>
@@ -31,7 +32,12 @@ class Tally {
     return samples_;
   }
 
+  // A ZooKeeper session has continued on another member.
+  void AddMove() { ++moves_; }
+  int64_t moves() const { return moves_; }
+
  private:
+  std::atomic<int64_t> moves_ = 0;
   mutable std::mutex mutex_;
   std::vector<Sample> samples_;
 };
