@@ -177,6 +177,23 @@ TEST_F(FencedTest, NothingNewIsLoggedUntilEveryMemberHasReported) {
   EXPECT_TRUE(Find("/null")->null_data());
 }
 
+TEST_F(FencedTest, ASessionThatCannotBeResumedYetExpires) {
+  harness.drop_peer = [&](const PeerEnvelope& envelope) {
+    return IsReportOf(envelope, harness.Follower());
+  };
+  Start();
+  const ConnectionId client = Connect(leader);
+  harness.Disconnect(client);
+  for (int attempt = 0; attempt < 7; ++attempt) {
+    Connect(other, harness.SessionOf(client));
+    harness.Advance(10'000);
+  }
+  const auto goodbye =
+      harness.GoodbyeOf(Connect(other, harness.SessionOf(client)));
+  EXPECT_EQ(tree::ErrorCodeOf(goodbye.value_or(absl::OkStatus())),
+            tree::ErrorCode::kSessionExpired);
+}
+
 TEST(DataFormatTest, StaysTheFirstWithoutAZooKeeperPort) {
   Harness harness(3);
   const int leader = harness.Elect();

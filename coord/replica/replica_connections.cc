@@ -218,6 +218,14 @@ void Replica::Impl::OpenSession(Connection& connection) {
 
 void Replica::Impl::AskForSession(Connection& connection) {
   if (!(connection.fenced ? CanSend() : CanAsk())) return;
+  // Asking the leader would keep alive a session that nobody can use.
+  if (connection.fenced && state_->format() < tree::kZooKeeperFormat &&
+      state_->sessions().Has(connection.session)) {
+    return Close(
+        connection,
+        tree::Error(tree::ErrorCode::kUnimplemented, "",
+                    "a session can be resumed once every member is upgraded"));
+  }
   if (connection.asked_ms.has_value() &&
       now_ms_ - *connection.asked_ms < options_.resend_ms) {
     return;
@@ -238,14 +246,8 @@ void Replica::Impl::OnAttached(const SessionAttached& attached) {
     return Close(*connection, attached.status);
   }
   if (connection->state != Connection::State::kAttaching) return;
-  if (attached.status.ok() && connection->fenced) {
-    // OnSessionMoved() goes on from here, if the log can hold the fence.
-    if (state_->format() >= tree::kZooKeeperFormat) return;
-    Close(
-        *connection,
-        tree::Error(tree::ErrorCode::kUnimplemented, "",
-                    "a session can be resumed once every member is upgraded"));
-  } else if (attached.status.ok()) {
+  if (attached.status.ok()) {
+    if (connection->fenced) return;  // It waits for OnSessionMoved().
     connection->state = Connection::State::kAttached;
     connection->serve_at = attached.zxid;
   } else if (absl::IsUnavailable(attached.status)) {
