@@ -10,6 +10,7 @@ namespace quorate {
 namespace {
 
 using ::testing::HasSubstr;
+// NOLINTNEXTLINE(misc-unused-using-decls): clang-tidy 14 overlooks literals
 using std::string_literals::operator""s;
 
 TEST(TextFileTest, EveryEditorGivesTheSameText) {

@@ -36,12 +36,11 @@ std::string Escape(absl::string_view bytes) {
     const absl::string_view character =
         bytes.substr(0, length == 0 ? 1 : length);
     bytes.remove_prefix(character.size());
-    if (trusted || character == "\n" || character == "\t") {
-      absl::StrAppend(&text, character);
-    } else if (length == 0 || character < " ") {
+    const bool stays = trusted || character == "\n" || character == "\t";
+    if (!stays && (length == 0 || character < " ")) {
       absl::StrAppendFormat(&text, "\\x%02x",
                             static_cast<unsigned char>(character[0]));
-    } else if (character >= "\x7f" && character < "\xc2\xa0") {
+    } else if (!stays && character >= "\x7f" && character < "\xc2\xa0") {
       // JSON strings may contain these control characters, and stay valid so.
       absl::StrAppendFormat(&text, "\\u%04x",
                             static_cast<unsigned char>(character.back()));

@@ -6,6 +6,7 @@
 #include <limits>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -31,7 +32,9 @@ struct NamedFile {
   Zxid zxid;
   std::string path;
 
-  auto operator<=>(const NamedFile&) const = default;
+  bool operator<(const NamedFile& other) const {
+    return std::tie(zxid, path) < std::tie(other.zxid, other.path);
+  }
 };
 
 absl::Status WithAdvice(const absl::Status& status, absl::string_view advice) {
