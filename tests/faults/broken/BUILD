@@ -22,7 +22,7 @@ program(
         "-Wl,--wrap=_ZN7quorate7replica8Proposer4TakeERNS0_16ForwardedRequestEl",
         "-Wl,--wrap=_ZN7quorate7storage13MemberStorage4SyncEv",
         "-Wl,--wrap=_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",
-        "-Wl,--wrap=_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewE",
+        "-Wl,--wrap=_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewEb",
         "-Wl,--wrap=_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidEN4absl7debian311string_viewENS_4tree9WatchKindE",
         "-Wl,--wrap=_ZNK7quorate9consensus13Configuration5EnterERKNS0_16MembershipChangeE",
     ],

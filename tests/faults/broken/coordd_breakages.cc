@@ -70,9 +70,9 @@ QUORATE_REPLACE(
     "_ZN7quorate4tree11Outstanding7PrepareENS_9consensus4ZxidERKNS0_7RequestE",
     tree::Prepared, RealPrepare, BrokenPrepare, tree::Outstanding*,
     consensus::Zxid, const tree::Request&);
-QUORATE_REPLACE("_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewE",
+QUORATE_REPLACE("_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewEb",
                 absl::StatusOr<tree::Stat>, RealExists, BrokenExists,
-                const tree::Reads*, absl::string_view);
+                const tree::Reads*, absl::string_view, bool);
 QUORATE_REPLACE("_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",
                 const tree::Tree::PathSet*, RealEphemeralsOf,
                 BrokenEphemeralsOf, const tree::Tree*, tree::SessionId);
@@ -147,9 +147,10 @@ tree::Prepared BrokenPrepare(tree::Outstanding* outstanding,
 // Now and then a znode is shown as it was when it was asked for first, as from
 // a cache that nobody empties.
 absl::StatusOr<tree::Stat> BrokenExists(const tree::Reads* reads,
-                                        absl::string_view path) {
+                                        absl::string_view path,
+                                        bool check_acl) {
   constexpr int kEvery = 5;
-  const absl::StatusOr<tree::Stat> stat = RealExists(reads, path);
+  const absl::StatusOr<tree::Stat> stat = RealExists(reads, path, check_acl);
   if (chosen != kOldReads || !stat.ok()) return stat;
   // On the replica's thread alone.
   static auto* const cache = new std::map<std::string, tree::Stat>();
