@@ -93,12 +93,12 @@ absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
     return place.Field("address").Expected("\"HOST:PORT\"", address);
   }
   member.address = address.get<std::string>();
-  const absl::Status valid = CheckEndpoint(member.address);
-  if (!valid.ok()) return place.Field("address").Error(valid.message());
   if (member.address.size() > consensus::kMaxAddressBytes) {
     return place.Field("address").Error(
         absl::StrCat("longer than ", consensus::kMaxAddressBytes, " bytes"));
   }
+  const absl::Status valid = CheckEndpoint(member.address);
+  if (!valid.ok()) return place.Field("address").Error(valid.message());
   const Json& role = json["role"];
   if (role != "voter" && role != "learner") {
     return place.Field("role").Expected("\"voter\" or \"learner\"", role);
