@@ -106,11 +106,13 @@ class Maker {
             .data = Data(),
             .acl = Acl(),
             .mode = static_cast<tree::CreateMode>(1 + random_.Below(6)),
-            .ttl_ms = I32()};
+            .ttl_ms = I32(),
+            .null_data = true};
   }
   tree::DeleteRequest Delete() { return {.path = Text(), .version = I32()}; }
   tree::SetDataRequest SetData() {
-    return {.path = Text(), .data = Data(), .version = I32()};
+    return {
+        .path = Text(), .data = Data(), .version = I32(), .null_data = true};
   }
   tree::CheckRequest Check() {
     return {.path = Text(), .version = I32(), .czxid = AnyZxid()};
@@ -291,8 +293,10 @@ class Maker {
         return refused;
       }
       case 2:
-        return replica::AttachSession{
-            .session = {I64()}, .password = Password(), .attachment = U64()};
+        return replica::AttachSession{.session = {I64()},
+                                      .password = Password(),
+                                      .attachment = U64(),
+                                      .fence_after = AnyZxid()};
       case 3:
         return replica::SessionAttached{.session = {I64()},
                                         .attachment = U64(),
@@ -303,6 +307,7 @@ class Maker {
         for (size_t i = Some(); i > 0; --i) {
           touches.touches.push_back({.session = {I64()}, .attachment = U64()});
         }
+        touches.report = {U32(), Text()};
         return touches;
       }
       default:
