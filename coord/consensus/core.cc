@@ -187,7 +187,8 @@ bool Core::Admissible(const Envelope& envelope) {
   }
   if (hard_state_.ensemble.IsNone()) {
     if (IsForNewcomers(message) || !On(Guard::kRule2NoSelfStart)) return true;
-    Count(Rule::kNoSelfStart, envelope.from.id);
+    Count(Rule::kNoSelfStart, envelope.from.id,
+          "this member does not belong to an ensemble yet");
     return false;
   }
   if (envelope.ensemble != hard_state_.ensemble &&
@@ -201,7 +202,8 @@ bool Core::Admissible(const Envelope& envelope) {
 
 void Core::RefuseOtherEnsemble(const Envelope& envelope) {
   if (IsFinalWord(envelope.message)) {
-    Count(Rule::kEnsembleId, envelope.from.id);
+    Count(Rule::kEnsembleId, envelope.from.id,
+          "the sender does not belong to this ensemble");
     // It changes nothing here, but whoever reads our log learns why.
     if (const auto* refused = std::get_if<Refused>(&envelope.message)) {
       Emit({EventKind::kRefusedByPeer, envelope.from.id, Rule::kEnsembleId, 0,
@@ -234,7 +236,7 @@ bool Core::AdmissibleSender(const Envelope& envelope) {
   const Message& message = envelope.message;
   const MemberKey& from = envelope.from;
   if (IsUnsafe() && !IsStaticPeer(from.id)) {
-    Count(Rule::kOneTruth, from.id);
+    Count(Rule::kOneTruth, from.id, "the sender is not in this member's list");
     return false;
   }
   const Configuration& committed = *history_.At(commit_).configuration;

@@ -53,7 +53,7 @@ namespace quorate::consensus {
 // Where a membership change stands (rule 18).
 enum class ChangeState {
   kUnknown,    // never accepted, or forgotten (kRememberedChanges)
-  kPending,    // appended, not committed
+  kPending,    // accepted, not committed
   kJoint,      // the joint configuration is committed
   kCommitted,  // the final configuration is committed
   kDone,       // and something after it: old members may be shut down
@@ -105,10 +105,15 @@ class Core final : private BootstrapActions {
   void RequestRead(uint64_t token);
 
   // Asks for a change of membership; PlanMembership only asks (dry run). On a
-  // member that is not the leader both refuse by rule 8.
+  // member that is not the leader both refuse by rule 8. An accepted change of
+  // voters or of a voter's address waits for a round of heartbeats (rule 15),
+  // and is dropped if too few members answer.
   AdmissionDecision ChangeMembership(const MembershipChange& change);
   AdmissionDecision PlanMembership(const MembershipChange& change) const;
   ChangeState StateOfChange(uint64_t change_id) const;
+  // The decision on a change that waits for that round, or was the last to be
+  // dropped; nullptr for any other. Valid until the next input.
+  const AdmissionDecision* UnconfirmedDecision(uint64_t change_id) const;
 
   // Hands leadership to `target`, or to the voter that is furthest if none.
   // FailedPrecondition: not the leader. InvalidArgument: no such other voter.
@@ -311,7 +316,13 @@ class Core final : private BootstrapActions {
   void BelieveOwnHistory();
 
   // membership.cc: changes of configuration.
+  void CountRefusedChange(const AdmissionDecision& decision);
+  std::optional<Refusal> MissingAnswers(const UnconfirmedChange& waiting) const;
+  void ResolveWaitingChange();
+  void AppendChange(const MembershipChange& change,
+                    const AdmissionDecision& decision);
   void TickAutopilot(Leader& leader);
+  void ReportAutomaticWait(const MembershipChange& change, const Refusal& why);
   void AppendConfiguration(Configuration next);
   void ConfigurationChanged();
   void MembershipCommitted();

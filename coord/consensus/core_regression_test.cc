@@ -453,6 +453,9 @@ TEST(CoreRegressionTest, LeavingLeaderRefusesFurtherChanges) {
   AdmissionDecision decision = core.ChangeMembership(removal);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kAccepted)
       << Describe(decision.refusal);
+  for (uint64_t id = 2; id <= 3; ++id) {
+    core.Step(From(id, 1, kEnsemble, HeartbeatAck{1, 1, 0, {}, {}, 0}));
+  }
   Settle(core);
   ack_all();  // joint
   ack_all();  // final: from here on it only hands over
@@ -484,13 +487,14 @@ TEST(CoreRegressionTest, AReadIsAnsweredThoughItsLeaderIsAloneMeanwhile) {
   const AdmissionDecision decision = core.ChangeMembership(removal);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kAccepted)
       << Describe(decision.refusal);
+  core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 1, 0, {}, {}, 0}));
   Settle(core);
   ASSERT_TRUE(core.configuration().IsJoint());
   core.RequestRead(5);
   ASSERT_TRUE(core.TakeOutput().reads.empty());
   ack();
   ASSERT_FALSE(core.configuration().IsJoint());
-  core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 1, 0, {}, {}, 0}));
+  core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 2, 0, {}, {}, 0}));
   const Output output = core.TakeOutput();
   ASSERT_EQ(output.reads.size(), 1u);
   EXPECT_EQ(output.reads[0].token, 5u);

@@ -77,6 +77,7 @@ void Core::TickLeader() {
   for (auto& [id, peer] : leader.peers) TickPeer(peer);
   if (now_ms_ >= leader.heartbeat_at_ms) SendHeartbeats();
   TickTransfer(leader);
+  ResolveWaitingChange();
   TickAutopilot(leader);
 }
 
@@ -333,6 +334,7 @@ void Core::OnHeartbeatAck(const Envelope& envelope, const HeartbeatAck& ack) {
   }
   ConfirmReads();
   TakeAck(*peer, ack.durable);
+  ResolveWaitingChange();
 }
 
 // A member that accepted a higher epoch can never follow this reign. Nobody but

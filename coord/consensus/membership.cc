@@ -31,6 +31,33 @@
 #include "coord/consensus/roles.h"
 
 namespace quorate::consensus {
+namespace {
+
+using Outcome = AdmissionDecision::Outcome;
+
+// The answer to `change` while another one, or the same, waits for its round.
+AdmissionDecision DecideBeside(const UnconfirmedChange& waiting,
+                               const MembershipChange& change,
+                               int64_t retry_after_ms) {
+  AdmissionDecision decision;
+  if (change.change_id == waiting.change.change_id) {
+    decision.outcome = Outcome::kAlreadyMade;
+    decision.version = waiting.decision.version;
+    return decision;
+  }
+  const uint64_t version = waiting.decision.next.version();
+  decision.outcome = Outcome::kRefused;
+  decision.refusal = {
+      Rule::kOneAtATime,
+      absl::StrCat("the change to configuration version ", version,
+                   " is waiting for answers from the members; ask again when "
+                   "it is finished"),
+      {{"version", static_cast<int64_t>(version)}, {"committed", 0}},
+      retry_after_ms};
+  return decision;
+}
+
+}  // namespace
 
 absl::string_view ChangeStateName(ChangeState state) {
   switch (state) {
@@ -55,18 +82,24 @@ AdmissionDecision Core::PlanMembership(const MembershipChange& change) const {
   const std::optional<AdmissionFacts> facts = Facts();
   AdmissionDecision decision;
   if (IsUnsafe()) {
-    decision.outcome = AdmissionDecision::Outcome::kRefused;
+    decision.outcome = Outcome::kRefused;
     decision.refusal = StaticMembershipRefusal();
     return decision;
   }
   if (facts.has_value()) {
+    // An automatic change gives way to any other.
+    const auto& waiting = std::get<Leader>(role_).waiting_change;
+    if (waiting.has_value() && !waiting->change.automatic &&
+        On(Guard::kRule7OneAtATime) &&
+        !configuration().VersionOfChange(change.change_id).has_value()) {
+      return DecideBeside(*waiting, change, options_.heartbeat_ms);
+    }
     decision = DecideAdmission(change, *facts);
-    if (decision.outcome != AdmissionDecision::Outcome::kAccepted ||
-        !Leaving()) {
+    if (decision.outcome != Outcome::kAccepted || !Leaving()) {
       return decision;
     }
     // A leader that is being removed ends its reign with that change.
-    decision.outcome = AdmissionDecision::Outcome::kRefused;
+    decision.outcome = Outcome::kRefused;
     decision.refusal = {Rule::kOrderlyExit,
                         absl::StrCat("leader ", ToString(hard_state_.member),
                                      " was removed and is handing over; ask "
@@ -75,7 +108,7 @@ AdmissionDecision Core::PlanMembership(const MembershipChange& change) const {
                         options_.election_ms};
     return decision;
   }
-  decision.outcome = AdmissionDecision::Outcome::kRefused;
+  decision.outcome = Outcome::kRefused;
   decision.refusal = {
       Rule::kSettledLeader,
       absl::StrCat("member ", ToString(hard_state_.member), " is a ",
@@ -88,23 +121,82 @@ AdmissionDecision Core::PlanMembership(const MembershipChange& change) const {
 
 AdmissionDecision Core::ChangeMembership(const MembershipChange& change) {
   AdmissionDecision decision = PlanMembership(change);
-  if (decision.outcome == AdmissionDecision::Outcome::kRefused) {
-    ++refusals_[static_cast<size_t>(decision.refusal.rule)];
-    Emit({EventKind::kChangeRefused, MemberId(), decision.refusal.rule,
-          configuration().version(), Zxid()});
-  }
-  if (decision.outcome != AdmissionDecision::Outcome::kAccepted) {
+  CountRefusedChange(decision);
+  if (decision.outcome != Outcome::kAccepted) return decision;
+  auto& leader = std::get<Leader>(role_);
+  UnconfirmedChange waiting = {
+      change, decision, leader.reads.round() + 1,
+      now_ms_ +
+          std::max(options_.election_ms, configuration().limits().contact_ms)};
+  if (!MissingAnswers(waiting).has_value()) {
+    AppendChange(change, decision);
     return decision;
   }
+  leader.waiting_change = std::move(waiting);
+  if (!change.automatic) leader.dropped_change.reset();  // it may be the same
+  leader.reads.StartRound();
+  SendHeartbeats();
+  ConfirmReads();  // a single voter is a quorum by itself
+  return decision;
+}
+
+void Core::CountRefusedChange(const AdmissionDecision& decision) {
+  if (decision.outcome != Outcome::kRefused) return;
+  ++refusals_[static_cast<size_t>(decision.refusal.rule)];
+  Emit({EventKind::kChangeRefused, MemberId(), decision.refusal.rule,
+        configuration().version(), Zxid()});
+}
+
+std::optional<Refusal> Core::MissingAnswers(
+    const UnconfirmedChange& waiting) const {
+  const auto& peers = std::get<Leader>(role_).peers;
+  return CheckAnswers(waiting.change, *Facts(), [&](MemberId id) {
+    return id == hard_state_.member || peers.at(id).read_round >= waiting.round;
+  });
+}
+
+// Appends the waiting change once its answers are in, or drops it.
+void Core::ResolveWaitingChange() {
+  auto& leader = std::get<Leader>(role_);
+  if (!leader.waiting_change.has_value()) return;
+  std::optional<Refusal> missing = MissingAnswers(*leader.waiting_change);
+  if (missing.has_value() && now_ms_ < leader.waiting_change->until_ms) return;
+  UnconfirmedChange waiting = *std::move(leader.waiting_change);
+  leader.waiting_change.reset();
+  // The other rules must still agree.
+  waiting.decision = PlanMembership(waiting.change);
+  if (missing.has_value()) {
+    waiting.decision.outcome = Outcome::kRefused;
+    waiting.decision.refusal = *std::move(missing);
+  }
+  if (waiting.decision.outcome == Outcome::kAccepted) {
+    return AppendChange(waiting.change, waiting.decision);
+  }
+  if (waiting.change.automatic) {
+    return ReportAutomaticWait(waiting.change, waiting.decision.refusal);
+  }
+  CountRefusedChange(waiting.decision);
+  leader.dropped_change = std::move(waiting);
+}
+
+void Core::AppendChange(const MembershipChange& change,
+                        const AdmissionDecision& decision) {
   auto& leader = std::get<Leader>(role_);
   if (!change.promote.empty()) leader.last_promotion_ms = now_ms_;
-  if (change.automatic && !change.remove.empty()) {
-    leader.last_auto_removal_ms = now_ms_;
+  if (change.automatic) {
+    leader.automatic_id = 0;
+    for (MemberId id : change.promote) {
+      Emit(
+          {EventKind::kAutoPromote, id, Rule::kNone, change.change_id, Zxid()});
+    }
+    for (MemberId id : change.remove) {
+      leader.last_auto_removal_ms = now_ms_;
+      Emit({EventKind::kAutoRemove, id, Rule::kNone, change.change_id, Zxid()});
+    }
   }
   Emit({EventKind::kChangeAccepted, MemberId(), Rule::kNone, decision.version,
         log_.last()});
   AppendConfiguration(decision.next);
-  return decision;
 }
 
 std::optional<AdmissionFacts> Core::Facts() const {
@@ -116,6 +208,8 @@ std::optional<AdmissionFacts> Core::Facts() const {
   facts.configuration_committed = newest.zxid <= commit_;
   facts.own_epoch_committed = commit_ >= leader->newleader;
   facts.now_ms = now_ms_;
+  facts.leader = hard_state_.member;
+  facts.leader_address = options_.address;
   facts.leader_since_ms = leader->since_ms;
   facts.last_promotion_ms = leader->last_promotion_ms;
   facts.last_auto_removal_ms = leader->last_auto_removal_ms;
@@ -144,25 +238,45 @@ void Core::TickAutopilot(Leader& leader) {
   }
   leader.ticked_ms = now_ms_;
   if (!limits.auto_promote && !limits.auto_remove_dead) return;
-  if (!leader.transfer_to.IsNone() || Leaving()) return;
+  if (!leader.transfer_to.IsNone() || Leaving() ||
+      leader.waiting_change.has_value()) {
+    return;
+  }
   if (leader.automatic_id == 0) leader.automatic_id = random_.Next();
   const std::optional<MembershipChange> change =
       ChooseAutomaticChange(*Facts(), leader.automatic_id);
   if (!change.has_value()) return;
-  leader.automatic_id = 0;
-  for (MemberId id : change->promote) {
-    Emit({EventKind::kAutoPromote, id, Rule::kNone, change->change_id, Zxid()});
+  const AdmissionDecision plan = PlanMembership(*change);
+  if (plan.outcome == Outcome::kAccepted) {
+    ChangeMembership(*change);
+  } else if (plan.outcome == Outcome::kRefused) {
+    ReportAutomaticWait(*change, plan.refusal);
   }
-  for (MemberId id : change->remove) {
-    Emit({EventKind::kAutoRemove, id, Rule::kNone, change->change_id, Zxid()});
+}
+
+void Core::ReportAutomaticWait(const MembershipChange& change,
+                               const Refusal& why) {
+  auto& leader = std::get<Leader>(role_);
+  // A change in progress and a new leader are over in a moment.
+  if (why.rule == Rule::kOneAtATime || why.rule == Rule::kSettledLeader ||
+      now_ms_ < leader.report_wait_at_ms) {
+    return;
   }
-  ChangeMembership(*change);
+  leader.report_wait_at_ms = now_ms_ + options_.election_ms;
+  const MemberId member =
+      change.remove.empty() ? change.promote.front() : change.remove.front();
+  Emit({EventKind::kAutoWaits, member, why.rule, 0, Zxid(), why.reason});
 }
 
 ChangeState Core::StateOfChange(uint64_t change_id) const {
   const std::optional<uint64_t> version =
       configuration().VersionOfChange(change_id);
-  if (!version.has_value()) return ChangeState::kUnknown;
+  if (!version.has_value()) {
+    const AdmissionDecision* decision = UnconfirmedDecision(change_id);
+    return decision != nullptr && decision->outcome == Outcome::kAccepted
+               ? ChangeState::kPending
+               : ChangeState::kUnknown;
+  }
   const auto& entries = history_.entries();
   const ConfigurationHistory::Entry& newest = entries.back();
   if (newest.configuration->version() < *version) {  // joint, on its way
@@ -181,10 +295,22 @@ ChangeState Core::StateOfChange(uint64_t change_id) const {
   return ChangeState::kDone;  // compacted away long ago
 }
 
+const AdmissionDecision* Core::UnconfirmedDecision(uint64_t change_id) const {
+  const auto* leader = std::get_if<Leader>(&role_);
+  if (leader == nullptr) return nullptr;
+  for (const auto* each : {&leader->waiting_change, &leader->dropped_change}) {
+    if (each->has_value() && (*each)->change.change_id == change_id) {
+      return &(*each)->decision;
+    }
+  }
+  return nullptr;
+}
+
 // --- Carrying it out
 // ------------------------------------------------------------------
 
 void Core::AppendConfiguration(Configuration next) {
+  std::get<Leader>(role_).waiting_change.reset();  // based on an older version
   AppendToLog({log_.last().Next(), RecordKind::kConfiguration, nullptr,
                std::make_shared<const Configuration>(std::move(next))});
 }
@@ -209,6 +335,7 @@ void Core::ConfigurationChanged() {
     const auto [entry, added] = leader->peers.try_emplace(
         member.id, member.Key(), member.address, now_ms_);
     Progress& peer = entry->second;
+    peer.address = member.address;
     if (!votes) peer.voter_since_ms.reset();
     if (votes && !peer.voter_since_ms.has_value()) {
       peer.voter_since_ms = now_ms_;
@@ -278,7 +405,7 @@ Refusal Core::OtherIncarnation(const Member& known) const {
 void Core::OnJoinRequest(const Envelope& envelope) {
   const Incarnation incarnation = envelope.from.incarnation;
   if (IsUnsafe()) {
-    Count(Rule::kEnsembleId, envelope.from.id);
+    Count(Rule::kEnsembleId, envelope.from.id, UnsafeEnsembleRefusal().reason);
     return Send(envelope,
                 JoinReply{incarnation, false, "", UnsafeEnsembleRefusal()});
   }
@@ -330,9 +457,9 @@ void Core::AdmitJoiner(const Envelope& envelope) {
   change.add_learners.push_back({envelope.from.id, envelope.from.incarnation,
                                  envelope.from_address, false, false});
   const AdmissionDecision decision = ChangeMembership(change);
-  if (decision.outcome == AdmissionDecision::Outcome::kRefused) {
+  if (decision.outcome == Outcome::kRefused) {
     reply.refusal = decision.refusal;
-  } else if (decision.outcome == AdmissionDecision::Outcome::kInvalid) {
+  } else if (decision.outcome == Outcome::kInvalid) {
     reply.refusal = {
         Rule::kNoSelfStart, std::string(decision.error.message()), {}, {}};
   }

@@ -39,6 +39,8 @@ absl::string_view Name(EventKind kind) {
       return "auto-promote";
     case EventKind::kAutoRemove:
       return "auto-remove";
+    case EventKind::kAutoWaits:
+      return "auto-waits";
     case EventKind::kFounded:
       return "founded";
     case EventKind::kAdmitted:

@@ -59,6 +59,7 @@ enum class EventKind : uint8_t {
   kChangeAccepted,  // number: version it leads to
   kAutoPromote,     // peer, number: change id; the leader's own idea
   kAutoRemove,      // the same
+  kAutoWaits,       // rule, peer, reason: why an automatic change is not made
   kFounded,         // the ensemble was founded
   kAdmitted,        // this member was admitted
   kTransfer,        // peer: leadership is handed to

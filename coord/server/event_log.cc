@@ -59,16 +59,14 @@ void EventLog::WriteOne(const Event& event) {
       logger_.Log(LogLevel::kInfo, "campaign", {{"epoch", event.number}});
       return;
     case EventKind::kBecameLeader:
+      no_leader_logged_us_.reset();
       logger_.Log(LogLevel::kInfo, "became leader", {{"epoch", event.number}});
       return;
     case EventKind::kBecameFollower:
-      if (event.peer.IsNone()) {
-        logger_.Log(LogLevel::kInfo, "no leader known",
-                    {{"epoch", event.number}});
-      } else {
-        logger_.Log(LogLevel::kInfo, "became follower",
-                    {{"epoch", event.number}, {"leader", peer}});
-      }
+      if (event.peer.IsNone()) return WriteNoLeader(event);
+      no_leader_logged_us_.reset();
+      logger_.Log(LogLevel::kInfo, "became follower",
+                  {{"epoch", event.number}, {"leader", peer}});
       return;
     case EventKind::kConfiguration:
       logger_.Log(LogLevel::kInfo, "configuration",
@@ -88,8 +86,8 @@ void EventLog::WriteOne(const Event& event) {
     case EventKind::kRefusedByPeer:
     case EventKind::kFoundingWaits:
     case EventKind::kChangeRefused:
-      WriteRefusal(event);
-      return;
+    case EventKind::kAutoWaits:
+      return WriteRefusal(event);
     case EventKind::kChangeAccepted:
       logger_.Log(LogLevel::kInfo, "membership change accepted",
                   {{"version", event.number}});
@@ -118,6 +116,17 @@ void EventLog::WriteOne(const Event& event) {
                    {"why", event.reason}});
       return;
   }
+}
+
+// Every failed campaign repeats this event.
+void EventLog::WriteNoLeader(const Event& event) {
+  const int64_t now_us = clock_();
+  if (no_leader_logged_us_ &&
+      now_us - *no_leader_logged_us_ < kRefusalPeriodUs) {
+    return;
+  }
+  no_leader_logged_us_ = now_us;
+  logger_.Log(LogLevel::kInfo, "no leader known", {{"epoch", event.number}});
 }
 
 void EventLog::WriteSync(const Event& event, const char* by) {
@@ -154,9 +163,22 @@ void EventLog::WriteRefusal(const Event& event) {
       logger_.Log(LogLevel::kWarn, "waiting for other founders",
                   {{"why", why}});
       return;
+    case EventKind::kAutoWaits:
+      logger_.Log(event.rule == consensus::Rule::kObservedStability
+                      ? LogLevel::kInfo
+                      : LogLevel::kWarn,
+                  "an automatic membership change is waiting",
+                  {{"member", event.peer.value},
+                   {"rule", rule},
+                   {"name", RuleName(event.rule)},
+                   {"why", why}});
+      return;
     default: {
       const bool is_ours = event.kind == EventKind::kRefused;
-      logger_.Log(LogLevel::kWarn,
+      // In every join, the leader's first messages precede the admission.
+      const bool is_normal =
+          is_ours && event.rule == consensus::Rule::kNoSelfStart;
+      logger_.Log(is_normal ? LogLevel::kDebug : LogLevel::kWarn,
                   is_ours ? "refused a message" : "a peer refuses this member",
                   {{"rule", rule},
                    {"name", RuleName(event.rule)},

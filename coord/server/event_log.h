@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,7 @@ class EventLog {
 
  private:
   void WriteOne(const consensus::Event& event);
+  void WriteNoLeader(const consensus::Event& event);
   void WriteSync(const consensus::Event& event, const char* by);
   void WriteAutomatic(const consensus::Event& event, const char* what);
   void WriteRefusal(const consensus::Event& event);
@@ -46,6 +48,8 @@ class EventLog {
   const std::function<int64_t()> clock_;
   RateLimiter refusals_;
   RateLimiter joining_;
+  // When "no leader known" was last logged; nothing while a leader is known.
+  std::optional<int64_t> no_leader_logged_us_;
   std::array<std::atomic<uint64_t>,
              static_cast<size_t>(consensus::EventKind::kStopped) + 1>
       counts_ = {};

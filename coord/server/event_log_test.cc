@@ -60,6 +60,28 @@ TEST(EventLogTest, RefusalsAreLimited) {
   EXPECT_NE(out.str().find("more=999"), std::string::npos) << out.str();
 }
 
+TEST(EventLogTest, AHealthyJoinLogsNoRefusal) {
+  std::ostringstream out;
+  Logger logger(LogLevel::kInfo, LogFormat::kText, out);
+  EventLog log(logger, [] { return int64_t{0}; });
+  log.Write({{EventKind::kRefused, {1}, consensus::Rule::kNoSelfStart, 0, {}}});
+  EXPECT_EQ(out.str(), "");
+}
+
+TEST(EventLogTest, ReportsTheLossOfALeaderAtOnceAndThenOnceAMinute) {
+  int64_t now_us = 0;
+  std::ostringstream out;
+  Logger logger(LogLevel::kInfo, LogFormat::kText, out);
+  EventLog log(logger, [&] { return now_us; });
+  const auto follows = [](uint64_t leader) {
+    return Event{EventKind::kBecameFollower, {leader}, {}, 1, {}};
+  };
+  for (; now_us < 90'000'000; now_us += 600'000) log.Write({follows(0)});
+  EXPECT_EQ(CountLines(out.str()), 2) << out.str();
+  log.Write({follows(2), follows(0)});
+  EXPECT_EQ(CountLines(out.str()), 4) << out.str();
+}
+
 TEST(EventLogTest, WhoWaitsToBeAdmittedSaysSoOnceAMinute) {
   int64_t now_us = 0;
   std::ostringstream out;

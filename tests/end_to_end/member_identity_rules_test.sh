@@ -38,9 +38,8 @@ free_address
 start_coordd lonely --id 9 --listen "${address}" --join 127.0.0.1:1
 await 0 "joining" status --endpoints "${address}"
 expect 3 "" get / --endpoints "${address}" --timeout 2s
-# Before its admission is committed, the leader is nobody to it either.
 quorate cluster add > /dev/null # member 4
-await_text "${dir}/member-4/log" 'rule=2 name="no self-start"'
+await_text "${dir}/member-4/log" "admitted to the ensemble"
 await 0 "learners {4}" member list
 
 # --- 3: founders that are not unanimous begin nothing --------------------------

@@ -59,17 +59,35 @@ kill -CONT "${pids[@]}"
 await 0 "DONE" member change-state 77
 await 0 "ACCEPTED" member plan --promote 4
 
+# --- 15: recent contact is not enough; the newcomer must answer once more ------
+newcomer=$(pid_of 4)
+kill -STOP "${newcomer}"
+expect 4 "rule 15 (live quorum)*no answer from member 4" member promote 4
+kill -CONT "${newcomer}"
+await 0 "ACCEPTED" member plan --promote 4
+look
+
 # --- 9, 10: the leader and the newcomer are half of the four, and no majority of
 # the three: a joint configuration that counts and is not committed. Nobody else
 # has it, so that the others take it back.
-newcomer=$(pid_of 4)
-look
-kill -KILL "${pids[@]}" "${newcomer}"
+others=("${pids[@]}" "$(pid_of 4)")
+addresses=$(for id in "${followers[@]}" 4; do address_of "${id}"; done)
+kill -STOP "${others[@]}"
 expect 0 "accepted: v*{1 2 3 4}<-{1 2 3}" member promote 4 --no-wait \
   --change-id 99
 expect 0 "PENDING" member change-state 99
-expect 0 "{1 2 3 4}<-{1 2 3}" member list
-kill -KILL "${leader_pid}"
+# It waits for their answers (rule 15). They answer while the leader is paused,
+# and never read the record.
+expect 0 "{1 2 3} learners {4}" member list
+kill -STOP "${leader_pid}"
+kill -CONT "${others[@]}"
+for address in ${addresses}; do
+  expect 0 "" status --endpoints "${address}"
+done
+kill -STOP "${others[@]}"
+kill -CONT "${leader_pid}"
+await 0 "{1 2 3 4}<-{1 2 3}" member list
+kill -KILL "${leader_pid}" "${others[@]}"
 unset QUORATE_ENDPOINTS
 for id in "${followers[@]}" 4; do
   quorate cluster restart "${id}" > /dev/null

@@ -1,5 +1,6 @@
 // Changes of membership, as an operator asks for them.
 
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -123,6 +124,22 @@ void Answer(const AdmissionDecision& decision, bool plan, std::string& out) {
   absl::StrAppend(&out, "\n");
 }
 
+// Runs until the leader has appended or dropped an accepted change (rule 15).
+void AwaitRound(Cluster& cluster, int at, uint64_t change_id,
+                std::string& out) {
+  const auto decision = [&] {
+    return cluster.IsUp(at) ? cluster.core(at).UnconfirmedDecision(change_id)
+                            : nullptr;
+  };
+  cluster.RunUntil(
+      [&] {
+        return decision() == nullptr ||
+               decision()->outcome != AdmissionDecision::Outcome::kAccepted;
+      },
+      120 * simulation::kSecond);
+  if (decision() != nullptr) Answer(*decision(), false, out);
+}
+
 absl::Status Ask(Stage& stage, Arguments& arguments, Request request, bool plan,
                  std::string& out) {
   absl::Status parsed = ParseRest(stage, arguments, request);
@@ -148,6 +165,7 @@ absl::Status Ask(Stage& stage, Arguments& arguments, Request request, bool plan,
       decision->outcome == AdmissionDecision::Outcome::kAlreadyMade;
   if (made && !plan) stage.last_change = request.change.change_id;
   Answer(*decision, plan, out);
+  if (made && !plan) AwaitRound(cluster, at, request.change.change_id, out);
   return absl::OkStatus();
 }
 
@@ -186,6 +204,15 @@ absl::Status Replace(Stage& stage, Arguments& arguments, std::string& out) {
   return Ask(stage, arguments, std::move(request), false, out);
 }
 
+absl::Status Update(Stage& stage, Arguments& arguments, std::string& out) {
+  const int member = arguments.Member();
+  const std::string address = arguments.Word("an address");
+  if (arguments.Failed()) return arguments.Finish();
+  Request request;
+  request.change.update = {IdOf(stage, member), address};
+  return Ask(stage, arguments, std::move(request), false, out);
+}
+
 absl::Status State(Stage& stage, Arguments& arguments, std::string& out) {
   const int at = arguments.Take("at") ? arguments.Member() : stage.Leader();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
@@ -208,6 +235,7 @@ constexpr Command kCommands[] = {
      "[add M...] [promote M...] [remove M...] [at MEMBER] [version N] [id N] "
      "[limits NAME=NUMBER...]",
      Change},
+    {"update", "MEMBER ADDRESS [at MEMBER] [version N] [id N]", Update},
     {"plan", "as change", Plan},
     {"change-state", "[at MEMBER]", State},
 };

@@ -39,11 +39,12 @@ absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
                                            const Member& member) {
   const std::string name = absl::StrCat("member ", ToString(member.id));
   if (member.address != declared.address) {
-    return UsageError(
-        absl::StrCat(name, " is declared at ", declared.address,
-                     " but has the address ", member.address,
-                     "; the address of a member never changes: declare a new "
-                     "member with an id that was never used"));
+    return UsageError(absl::StrCat(name, " is declared at ", declared.address,
+                                   " but has the address ", member.address,
+                                   "; run `quorate member update ",
+                                   ToString(member.id), " ", declared.address,
+                                   "` first, or declare a new "
+                                   "member with an id that was never used"));
   }
   if (member.voter && !declared.voter) {
     return UsageError(absl::StrCat(

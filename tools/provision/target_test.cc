@@ -194,7 +194,7 @@ TEST_F(TargetTest, RefusesIdsAndAddressesOfOthers) {
   declaration_.members.pop_back();
   Declare(3, "h:5");
   ExpectError(ExitCode::kUsage,
-              "has the address h:3; the address of a member never");
+              "has the address h:3; run `quorate member update");
   declaration_.members.pop_back();
   Declare(5, "h:3");
   ExpectError(ExitCode::kUsage, "the address of member 3");

@@ -7,9 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/guard.h"
@@ -128,6 +130,33 @@ AdmissionDecision DecideAdmission(const MembershipChange& change,
   decision.next = *std::move(next);
   decision.version = *decision.next.VersionOfChange(change.change_id);
   return decision;
+}
+
+std::optional<Refusal> CheckAnswers(
+    const MembershipChange& change, const AdmissionFacts& facts,
+    absl::FunctionRef<bool(MemberId)> answered) {
+  if (!On(Guard::kRule15LiveQuorum)) return std::nullopt;
+  const AdmissionCase c(change, facts);
+  if (!c.changes_voters && !c.moves_voter) return std::nullopt;
+  if (c.KeepsQuorum(answered) &&
+      std::all_of(change.promote.begin(), change.promote.end(), answered)) {
+    return std::nullopt;
+  }
+  std::vector<uint64_t> silent;
+  for (const Member& member : c.present.members()) {
+    if ((member.voter || c.Promotes(member.id)) && !answered(member.id)) {
+      silent.push_back(member.id.value);
+    }
+  }
+  Refusal refusal;
+  refusal.rule = Rule::kLiveQuorum;
+  refusal.reason = absl::StrCat(
+      "the members that the change depends on must answer the leader first; "
+      "there was no answer from member ",
+      absl::StrJoin(silent, ", "), "; check that they are running");
+  refusal.numbers = {{"silent_members", static_cast<int64_t>(silent.size())}};
+  refusal.retry_after_ms = c.limits.contact_ms;
+  return refusal;
 }
 
 std::optional<Refusal> CheckProven(const MemberFacts& member,

@@ -13,8 +13,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/configuration.h"
@@ -56,6 +58,10 @@ struct AdmissionFacts {
   // while it stood still it heard nobody, and that says nothing about them.
   int64_t watching_since_ms = 0;
   std::vector<MemberFacts> members;
+  // The leader and the address that it advertises, which differs from the
+  // configured one if it was started elsewhere.
+  MemberId leader;
+  std::string leader_address;
 };
 
 struct AdmissionDecision {
@@ -75,6 +81,15 @@ struct AdmissionDecision {
 
 AdmissionDecision DecideAdmission(const MembershipChange& change,
                                   const AdmissionFacts& facts);
+
+// The second half of rule 15. Recent contact does not prove that a member still
+// runs, so an accepted change is appended only after the members that it will
+// depend on have answered a round of heartbeats that began after the request.
+// Returns nothing if `answered` holds for enough of them, or none is needed.
+// REQUIRES: DecideAdmission() accepted `change` on this configuration.
+std::optional<Refusal> CheckAnswers(const MembershipChange& change,
+                                    const AdmissionFacts& facts,
+                                    absl::FunctionRef<bool(MemberId)> answered);
 
 // Rule 12 by itself: nothing if `member` is fit to be promoted at `now_ms`.
 // Leaders ask it on every tick, to keep proven_since_ms.

@@ -181,6 +181,11 @@ AdmissionCase::AdmissionCase(const MembershipChange& requested,
   is_first_growth = present.voters().size() == 1 &&
                     resulting_voters.size() == 2 &&
                     Contains(resulting_voters, present.voters().front());
+  if (!change.update.has_value()) return;
+  const auto& [id, address] = *change.update;
+  // The only voter needs no address to form a quorum.
+  moves_voter = Contains(present.voters(), id) && present.voters().size() > 1 &&
+                !(id == facts.leader && address == facts.leader_address);
 }
 
 const MemberFacts& AdmissionCase::Facts(MemberId id) const {
@@ -197,6 +202,15 @@ bool AdmissionCase::Promotes(MemberId id) const {
 
 bool AdmissionCase::Removes(MemberId id) const {
   return Contains(change.remove, id);
+}
+
+bool AdmissionCase::KeepsQuorum(absl::FunctionRef<bool(MemberId)> alive) const {
+  const auto counts = [&](MemberId id) {
+    return !Promotes(id) && !(moves_voter && change.update->id == id) &&
+           alive(id);
+  };
+  return HasMajority(present.voters(), counts) &&
+         (is_first_growth || HasMajority(resulting_voters, counts));
 }
 
 std::optional<Refusal> CheckNoResurrection(const AdmissionCase& c) {
@@ -317,6 +331,16 @@ std::optional<Refusal> CheckSeasonedMajority(const AdmissionCase& c) {
   if (!On(Guard::kRule14SeasonedMajority)) return std::nullopt;
   if (!c.changes_voters) return std::nullopt;
   if (auto refusal = CheckOnePromotion(c)) return refusal;
+  if (c.change.automatic && c.is_first_growth) {
+    const std::string id = ToString(c.change.promote.front());
+    return Refusal{
+        Rule::kSeasonedMajority,
+        absl::StrCat("two voters stop if either fails, so only an operator may "
+                     "add the second; run `quorate member promote ",
+                     id, "`"),
+        {},
+        {}};
+  }
   std::optional<Refusal> distance = CheckPromotionDistance(c);
   std::optional<Refusal> quorums = CheckSeasonedQuorums(c);
   if (!distance.has_value()) return quorums;
@@ -332,18 +356,30 @@ std::optional<Refusal> CheckSeasonedMajority(const AdmissionCase& c) {
 
 std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
   if (!On(Guard::kRule15LiveQuorum)) return std::nullopt;
-  if (!c.changes_voters) return std::nullopt;
+  if (!c.changes_voters && !c.moves_voter) return std::nullopt;
   const auto heard = [&](MemberId id) {
     return !c.Promotes(id) &&
            IsInContact(c.Facts(id), c.limits, c.facts.now_ms);
   };
   const std::vector<MemberId>& present = c.present.voters();
-  if (HasMajority(present, heard) &&
-      (c.is_first_growth || HasMajority(c.resulting_voters, heard))) {
-    return std::nullopt;
-  }
+  if (c.KeepsQuorum(heard)) return std::nullopt;
   Refusal refusal;
   refusal.rule = Rule::kLiveQuorum;
+  if (c.moves_voter) {
+    const MemberId moved = c.change.update->id;
+    const int64_t others =
+        CountIf(present, [&](MemberId id) { return id != moved && heard(id); });
+    refusal.numbers = {{"voters_in_contact", others},
+                       {"needed", Needed(present)}};
+    refusal.reason = absl::StrCat(
+        "voter ", ToString(moved),
+        " is unreachable until it runs at its new address, so the others must "
+        "be a quorum: ",
+        others, " are in contact and ", Needed(present), " are needed; first ",
+        present.size() == 2 ? "add a third voter"
+                            : "restart the voters that are down");
+    return refusal;
+  }
   refusal.numbers = {
       {"voters_in_contact", CountIf(c.resulting_voters, heard)},
       {"needed", Needed(c.resulting_voters)},
@@ -404,8 +440,6 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
       {"dead_ms", c.limits.dead_ms},
       {"since_removal_ms", passed_ms},
       {"stabilisation_ms", c.limits.stabilisation_ms},
-      {"needed", Needed(c.resulting_voters)},
-      {"present_needed", Needed(c.present.voters())},
   };
   if (!c.limits.auto_remove_dead || c.change.remove.size() > 1 ||
       !Contains(c.present.voters(), id)) {
@@ -414,11 +448,12 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
         "auto_remove_dead is set";
     return refusal;
   }
-  if (Needed(c.resulting_voters) < Needed(c.present.voters())) {
+  if (c.change.promote.empty()) {
     refusal.reason = absl::StrCat(
-        "a quorum would need ", Needed(c.resulting_voters),
-        " voters instead of ", Needed(c.present.voters()),
-        ", which is for an operator to decide; add a learner in its place");
+        "voter ", ToString(id),
+        " is dead, and there is no learner to replace it; restart it, start a "
+        "new member, or run `quorate member remove ",
+        ToString(id), "`");
     return refusal;
   }
   const int64_t remaining_ms = std::max(c.limits.dead_ms - silent_ms,

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
@@ -27,6 +28,9 @@ struct AdmissionCase {
   const MemberFacts& Facts(MemberId id) const;  // REQUIRES: `id` is a member
   bool Promotes(MemberId id) const;
   bool Removes(MemberId id) const;
+  // True if the voters that are `alive` are a majority before and after the
+  // change, without a promoted learner or a voter that still has to move.
+  bool KeepsQuorum(absl::FunctionRef<bool(MemberId)> alive) const;
 
   const MembershipChange& change;
   const AdmissionFacts& facts;
@@ -35,6 +39,8 @@ struct AdmissionCase {
   // The voters once the change is made; ascending.
   std::vector<MemberId> resulting_voters;
   bool changes_voters;
+  // A voter gets an address at which it is not known to be reachable.
+  bool moves_voter = false;
   // From one voter to two: the newcomer is needed for every quorum, so the
   // rules cannot ask for one without it (rules 14 and 15).
   bool is_first_growth;

@@ -1,8 +1,8 @@
 #include "coord/consensus/membership/autopilot.h"
 
 #include <cstdint>
+#include <limits>
 #include <optional>
-#include <vector>
 
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
@@ -12,16 +12,17 @@
 namespace quorate::consensus {
 namespace {
 
-using Outcome = AdmissionDecision::Outcome;
-
-// The learner that has been fit for the longest time; none: there is none.
+// The learner that has been fit for the longest time, or else an unfit one;
+// none: there is no learner.
 MemberId BestLearner(const AdmissionFacts& facts) {
+  const auto fit_since_ms = [](const MemberFacts& member) {
+    return member.proven_since_ms.value_or(std::numeric_limits<int64_t>::max());
+  };
   const MemberFacts* best = nullptr;
   for (const MemberFacts& member : facts.members) {
     const Member* known = facts.configuration->Find(member.key);
     if (known == nullptr || !known->IsLearner()) continue;
-    if (!member.proven_since_ms.has_value()) continue;
-    if (best == nullptr || *member.proven_since_ms < *best->proven_since_ms) {
+    if (best == nullptr || fit_since_ms(member) < fit_since_ms(*best)) {
       best = &member;
     }
   }
@@ -47,24 +48,17 @@ MemberId DeadVoter(const AdmissionFacts& facts) {
 std::optional<MembershipChange> ChooseAutomaticChange(
     const AdmissionFacts& facts, uint64_t change_id) {
   const Limits& limits = facts.configuration->limits();
-  const MemberId learner =
-      limits.auto_promote ? BestLearner(facts) : MemberId();
+  const MemberId learner = BestLearner(facts);
   const MemberId dead = limits.auto_remove_dead ? DeadVoter(facts) : MemberId();
-  const auto accepted = [&](MemberId promote, MemberId remove) {
-    MembershipChange change;
-    change.change_id = change_id;
-    change.expected_version = facts.configuration->version();
-    change.automatic = true;
-    if (!promote.IsNone()) change.promote = {promote};
-    if (!remove.IsNone()) change.remove = {remove};
-    const bool yes =
-        DecideAdmission(change, facts).outcome == Outcome::kAccepted;
-    return yes ? std::optional(change) : std::nullopt;
-  };
-  std::optional<MembershipChange> change;
-  if (!learner.IsNone() && !dead.IsNone()) change = accepted(learner, dead);
-  if (!change && !dead.IsNone()) change = accepted(MemberId(), dead);
-  if (!change && !learner.IsNone()) change = accepted(learner, MemberId());
+  if (dead.IsNone() && (!limits.auto_promote || learner.IsNone())) {
+    return std::nullopt;
+  }
+  MembershipChange change;
+  change.change_id = change_id;
+  change.expected_version = facts.configuration->version();
+  change.automatic = true;
+  if (!learner.IsNone()) change.promote = {learner};
+  if (!dead.IsNone()) change.remove = {dead};
   return change;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "coord/base/ids.h"
@@ -13,12 +14,14 @@
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/testing/test_facts.h"
 #include "coord/consensus/testing/test_members.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/support/test_seed.h"
 
 namespace quorate::consensus {
 namespace {
 
+using testing::HasSubstr;
 using Outcome = AdmissionDecision::Outcome;
 
 Limits Automatic() {
@@ -47,7 +50,10 @@ struct Chosen {
 std::optional<Chosen> Choose(const AdmissionFacts& facts) {
   const std::optional<MembershipChange> change =
       ChooseAutomaticChange(facts, 77);
-  if (!change.has_value()) return std::nullopt;
+  if (!change.has_value() ||
+      DecideAdmission(*change, facts).outcome != Outcome::kAccepted) {
+    return std::nullopt;
+  }
   EXPECT_EQ(change->change_id, 77u);
   EXPECT_EQ(change->expected_version, facts.configuration->version());
   EXPECT_TRUE(change->automatic);
@@ -57,6 +63,11 @@ std::optional<Chosen> Choose(const AdmissionFacts& facts) {
   if (!change->promote.empty()) chosen.promote = change->promote[0].value;
   if (!change->remove.empty()) chosen.remove = change->remove[0].value;
   return chosen;
+}
+
+std::string WhyItWaits(const AdmissionFacts& facts) {
+  return Describe(
+      DecideAdmission(ChooseAutomaticChange(facts, 77).value(), facts).refusal);
 }
 
 TEST(AutopilotTest, DoesNothingUnlessAsked) {
@@ -86,26 +97,30 @@ TEST(AutopilotTest, PromotesTheLearnerThatHasBeenFitForLongest) {
   EXPECT_EQ(Choose(Later(facts, 2)), (Chosen{4, 0}));
 }
 
-TEST(AutopilotTest, RemovesADeadVoterWhereNoQuorumShrinks) {
-  Limits limits = Automatic();
-  struct Case {
-    std::vector<uint64_t> voters;
-    std::optional<Chosen> chosen;
-  };
-  // Majorities of 3 of 5 and of 4; 3 of 4, but 2 of 3; 2 of 3 and of 2.
-  for (const Case& c :
-       {Case{{1, 2, 3, 4, 5}, Chosen{0, 2}}, Case{{1, 2, 3, 4}, std::nullopt},
-        Case{{1, 2, 3}, Chosen{0, 2}}, Case{{1, 2}, std::nullopt}}) {
-    AdmissionFacts facts = Healthy(Founded(c.voters, limits));
-    Silence(facts, 2, limits.dead_ms - 1);
-    EXPECT_EQ(Choose(facts), std::nullopt) << "not dead yet";
+TEST(AutopilotTest, NeverRemovesAVoterWithoutAProvenReplacement) {
+  const Limits limits = Automatic();
+  for (const std::vector<uint64_t>& voters :
+       {std::vector<uint64_t>{1, 2, 3}, {1, 2, 3, 4}, {1, 2, 3, 4, 5}}) {
+    AdmissionFacts facts = Healthy(Founded(voters, limits));
     Silence(facts, 2, limits.dead_ms);
-    EXPECT_EQ(Choose(facts), c.chosen) << c.voters.size();
+    EXPECT_THAT(WhyItWaits(facts), HasSubstr("no learner to replace it"));
+    facts = Healthy(WithLearners(voters, {9}, limits));
+    Silence(facts, 2, limits.dead_ms);
+    FactsOf(facts, 9).proven_since_ms.reset();
+    EXPECT_THAT(WhyItWaits(facts), HasSubstr("rule 13"));
   }
 }
 
+TEST(AutopilotTest, LeavesTheSecondVoterToAnOperator) {
+  const AdmissionFacts facts = Healthy(WithLearners({1}, {2}, Automatic()));
+  EXPECT_THAT(WhyItWaits(facts), HasSubstr("quorate member promote 2"));
+  EXPECT_EQ(DecideAdmission(Promote(*facts.configuration, {2}), facts).outcome,
+            Outcome::kAccepted);
+}
+
 TEST(AutopilotTest, ReplacesADeadVoterInOneChange) {
-  const Limits limits = Automatic();
+  Limits limits = Automatic();
+  limits.auto_promote = false;
   for (const std::vector<uint64_t>& voters :
        {std::vector<uint64_t>{1, 2, 3}, {1, 2, 3, 4}}) {
     AdmissionFacts facts = Healthy(WithLearners(voters, {9}, limits));
@@ -127,11 +142,11 @@ TEST(AutopilotTest, NeverBelowTheFloor) {
 
 TEST(AutopilotTest, OneRemovalInAStabilisationTime) {
   const Limits limits = Automatic();
-  AdmissionFacts facts = Healthy(WithLearners({1, 2, 3, 4, 5}, {}, limits));
+  AdmissionFacts facts = Healthy(WithLearners({1, 2, 3, 4, 5}, {9}, limits));
   Silence(facts, 2, limits.dead_ms);
   facts.last_auto_removal_ms = kTestNowMs - limits.stabilisation_ms + 1;
   EXPECT_EQ(Choose(facts), std::nullopt);
-  EXPECT_EQ(Choose(Later(facts, 1)), (Chosen{0, 2}));
+  EXPECT_EQ(Choose(Later(facts, 1)), (Chosen{9, 2}));
   // A new leader does not know of earlier ones, so it waits, too.
   facts.last_auto_removal_ms.reset();
   facts.leader_since_ms = kTestNowMs - limits.stabilisation_ms + 1;
@@ -140,19 +155,20 @@ TEST(AutopilotTest, OneRemovalInAStabilisationTime) {
 
 TEST(AutopilotTest, ALeaderThatStoodStillJudgesNobodyByThat) {
   const Limits limits = Automatic();
-  AdmissionFacts facts = Healthy(Founded({1, 2, 3, 4, 5}, limits));
+  AdmissionFacts facts = Healthy(WithLearners({1, 2, 3, 4, 5}, {9}, limits));
   Silence(facts, 2, limits.dead_ms + 5);
   facts.watching_since_ms = kTestNowMs - limits.dead_ms + 1;
   EXPECT_EQ(Choose(facts), std::nullopt);
-  EXPECT_EQ(Choose(Later(facts, 1)), (Chosen{0, 2}));
+  EXPECT_EQ(Choose(Later(facts, 1)), (Chosen{9, 2}));
 }
 
 TEST(AutopilotTest, AdmissionRefusesWhatItWouldNotChoose) {
   Limits limits = Automatic();
   limits.auto_remove_dead = false;
-  AdmissionFacts facts = Healthy(Founded({1, 2, 3, 4, 5}, limits));
+  AdmissionFacts facts =
+      Healthy(WithLearners({1, 2, 3, 4, 5, 6, 7}, {9}, limits));
   Silence(facts, 2, limits.dead_ms);
-  MembershipChange change = Remove(*facts.configuration, {2});
+  MembershipChange change = Replace(*facts.configuration, {9}, {2});
   EXPECT_EQ(DecideAdmission(change, facts).outcome, Outcome::kAccepted)
       << "an operator may";
   change.automatic = true;
@@ -160,7 +176,8 @@ TEST(AutopilotTest, AdmissionRefusesWhatItWouldNotChoose) {
   ASSERT_EQ(decision.outcome, Outcome::kRefused);
   EXPECT_EQ(decision.refusal.rule, Rule::kCarefulRemoval);
   limits.auto_remove_dead = true;
-  AdmissionFacts asked = Healthy(Founded({1, 2, 3, 4, 5}, limits));
+  AdmissionFacts asked =
+      Healthy(WithLearners({1, 2, 3, 4, 5, 6, 7}, {9}, limits));
   Silence(asked, 2, limits.dead_ms);
   EXPECT_EQ(DecideAdmission(change, asked).outcome, Outcome::kAccepted);
   Silence(asked, 3, limits.dead_ms);
@@ -221,7 +238,6 @@ AdmissionFacts RandomFacts(SeededRandom& random) {
 TEST(AutopilotTest, IsNeverBolderThanTheRules) {
   SeededRandom random{TestSeed()};
   int promotions = 0;
-  int removals = 0;
   int replacements = 0;
   for (int run = 0; run < 20'000; ++run) {
     const AdmissionFacts facts = RandomFacts(random);
@@ -231,8 +247,8 @@ TEST(AutopilotTest, IsNeverBolderThanTheRules) {
         ChooseAutomaticChange(facts, 1 + random.Below(1'000'000));
     if (!change.has_value()) continue;
     const AdmissionDecision decision = DecideAdmission(*change, facts);
-    ASSERT_EQ(decision.outcome, Outcome::kAccepted)
-        << Describe(decision.refusal);
+    if (decision.outcome == Outcome::kRefused) continue;
+    ASSERT_EQ(decision.outcome, Outcome::kAccepted) << decision.error;
     // The same, asked by an operator, passes too: the autopilot has no rights
     // of its own.
     MembershipChange operators = *change;
@@ -241,9 +257,9 @@ TEST(AutopilotTest, IsNeverBolderThanTheRules) {
 
     const size_t before = present.voters().size();
     const size_t after = decision.next.voters().size();
-    ASSERT_TRUE(after >= before || after >= limits.min_voters);
-    ASSERT_GE(after / 2 + 1, before / 2 + 1) << "a quorum became smaller";
-    ASSERT_TRUE(change->promote.empty() || limits.auto_promote);
+    ASSERT_GE(after, before);
+    ASSERT_GT(before, 1u);
+    ASSERT_TRUE(after == before || limits.auto_promote);
     ASSERT_TRUE(change->remove.empty() || limits.auto_remove_dead);
     for (MemberId id : change->remove) {
       const auto gone = std::find_if(
@@ -256,11 +272,9 @@ TEST(AutopilotTest, IsNeverBolderThanTheRules) {
       ASSERT_GE(facts.now_ms - facts.leader_since_ms, limits.stabilisation_ms);
     }
     promotions += change->remove.empty() ? 1 : 0;
-    removals += change->promote.empty() ? 1 : 0;
-    replacements += !change->promote.empty() && !change->remove.empty() ? 1 : 0;
+    replacements += change->remove.empty() ? 0 : 1;
   }
   EXPECT_GT(promotions, 50);
-  EXPECT_GT(removals, 50);
   EXPECT_GT(replacements, 20);
 }
 

@@ -42,6 +42,12 @@ struct Member {
   bool operator==(const Member&) const = default;
 };
 
+// A new address for a member that keeps its id, data and role.
+struct AddressUpdate {
+  MemberId id;
+  std::string address;
+};
+
 // What a change asks for; any combination, made in one step. All empty and no
 // limits: refused as invalid.
 struct MembershipChange {
@@ -54,6 +60,9 @@ struct MembershipChange {
   std::vector<MemberId> promote;     // learners that become voters
   std::vector<MemberId> remove;      // voters or learners that go for ever
   std::optional<Limits> limits;      // new limits, if any
+  // Cannot be combined with the above: a leader of release 0.1.0 would ignore
+  // it and make only the rest of the change.
+  std::optional<AddressUpdate> update;
   // The leader's own idea (autopilot.h): rule 17 asks more of it.
   bool automatic = false;
 
@@ -100,8 +109,8 @@ class Configuration {
   // a voter, an incomplete newcomer, bad limits, no voter left, or too many.
   absl::Status CheckSense(const MembershipChange& change) const;
 
-  // InvalidArgument if a newcomer's id was removed or is in use, or its address
-  // is in use (rule 5).
+  // InvalidArgument if a newcomer's id was removed or is in use, or a new
+  // address is in use (rule 5).
   absl::Status CheckIdentities(const MembershipChange& change) const;
 
   // The configuration that `change` leads to first: a joint one if voters

@@ -90,6 +90,36 @@ absl::Status CheckRemovals(const MembershipChange& change,
   return absl::OkStatus();
 }
 
+absl::Status CheckUpdate(const AddressUpdate& update,
+                         const Configuration& configuration) {
+  const std::string id = ToString(update.id);
+  const Member* member = configuration.Find(update.id);
+  if (member == nullptr) {
+    return Nonsense(
+        absl::StrCat("cannot update ", id, ", which is not a member"));
+  }
+  if (update.address.empty() || update.address.size() > kMaxAddressBytes) {
+    return Nonsense(absl::StrCat("the address of member ", id,
+                                 " must have 1 to ", kMaxAddressBytes,
+                                 " bytes"));
+  }
+  if (member->address == update.address) {
+    return Nonsense(absl::StrCat("member ", id, " already has the address ",
+                                 update.address));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckAddressIsFree(const std::string& address,
+                                const Configuration& configuration) {
+  const Member* holder = configuration.FindAddress(address);
+  if (holder == nullptr) return absl::OkStatus();
+  return Nonsense(absl::StrCat("address ", address, " is in use by member ",
+                               ToString(holder->id),
+                               "; remove that one first or use another "
+                               "address"));
+}
+
 // Rule 5: keeps `id` from ever being admitted again.
 void Remember(MemberId id, std::vector<MemberId>& removed) {
   if (!On(Guard::kRule5NoResurrection)) return;
@@ -146,11 +176,16 @@ absl::Status Configuration::CheckSense(const MembershipChange& change) const {
   if (VersionOfChange(change.change_id).has_value()) {
     return Nonsense("a change with this id was made before");
   }
-  if (change.add_learners.empty() && change.promote.empty() &&
+  const bool changes_nothing_else =
+      change.add_learners.empty() && change.promote.empty() &&
       change.remove.empty() &&
-      (!change.limits.has_value() || *change.limits == limits())) {
-    return Nonsense("there is nothing to do");
+      (!change.limits.has_value() || *change.limits == limits());
+  if (change.update.has_value()) {
+    return changes_nothing_else
+               ? CheckUpdate(*change.update, *this)
+               : Nonsense("update an address in a change of its own");
   }
+  if (changes_nothing_else) return Nonsense("there is nothing to do");
   if (NamesAnIdTwice(change)) return Nonsense("an id is named twice");
   absl::Status status = CheckNewcomers(change.add_learners);
   if (!status.ok()) return status;
@@ -195,15 +230,11 @@ absl::Status Configuration::CheckIdentities(
                              " with another data directory; "
                              "give the newcomer an id that was never used"));
     }
-    if (const Member* holder = FindAddress(member.address); holder != nullptr) {
-      return Nonsense(absl::StrCat("address ", member.address,
-                                   " is in use by member ",
-                                   ToString(holder->id),
-                                   "; remove that one first or use another "
-                                   "address"));
-    }
+    absl::Status is_free = CheckAddressIsFree(member.address, *this);
+    if (!is_free.ok()) return is_free;
   }
-  return absl::OkStatus();
+  if (!change.update.has_value()) return absl::OkStatus();
+  return CheckAddressIsFree(change.update->address, *this);
 }
 
 absl::StatusOr<Configuration> Configuration::Enter(
@@ -231,6 +262,9 @@ absl::StatusOr<Configuration> Configuration::Enter(
     if (joint) member.outgoing_voter = member.voter;
     if (Contains(change.promote, member.id)) member.voter = true;
     if (Contains(change.remove, member.id)) member.voter = false;
+    if (change.update.has_value() && change.update->id == member.id) {
+      member.address = change.update->address;
+    }
   }
   for (Member member : change.add_learners) {
     member.voter = false;

@@ -45,8 +45,8 @@ struct Limits {
   uint32_t max_snapshot_transfers = 1;
   // Rule 17: no change leaves fewer voters than this. 1 to 31.
   uint32_t min_voters = 1;
-  // The leader by itself promotes proven learners, and removes voters that are
-  // dead, as far as the rules allow (autopilot.h). Who is removed cannot come
+  // The leader by itself promotes proven learners, and replaces dead voters by
+  // them, as far as the rules allow (autopilot.h). A removed voter cannot come
   // back, so the second needs a dead_ms of at least stabilisation_ms: long
   // enough that a member which merely restarts is not taken for dead.
   bool auto_promote = false;

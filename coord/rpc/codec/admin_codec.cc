@@ -22,6 +22,7 @@
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/error_codec.h"
 #include "coord/rpc/codec/ids_codec.h"
+#include "coord/runtime/host_port.h"
 #include "coord/tree/sessions.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/tree.h"
@@ -298,6 +299,12 @@ absl::StatusOr<consensus::MembershipChange> ReadChange(
   for (const uint64_t id : request.remove()) {
     change.remove.push_back(MemberId{id});
   }
+  if (request.has_update()) {
+    const absl::StatusOr<std::string> address =
+        server::ParseEndpoint(request.update().address());
+    if (!address.ok()) return MalformedError(address.status().message());
+    change.update = {MemberId{request.update().id()}, *address};
+  }
   if (request.has_limits()) change.limits = ReadLimits(request.limits());
   return change;
 }
@@ -322,11 +329,17 @@ v1::ChangeStateResponse DescribeChange(const replica::Replica& replica,
   const consensus::ChangeState state = core.StateOfChange(change_id);
   v1::ChangeStateResponse response;
   response.set_state(std::string(consensus::ChangeStateName(state)));
-  response.set_version(
-      core.configuration().VersionOfChange(change_id).value_or(0));
-  if (state != consensus::ChangeState::kUnknown) return response;
+  const consensus::AdmissionDecision* unconfirmed =
+      core.UnconfirmedDecision(change_id);
+  if (state != consensus::ChangeState::kUnknown) {
+    response.set_version(
+        core.configuration().VersionOfChange(change_id).value_or(
+            unconfirmed == nullptr ? 0 : unconfirmed->version));
+    return response;
+  }
   const consensus::AdmissionDecision* refused =
       replica.RefusedChange(change_id);
+  if (refused == nullptr) refused = unconfirmed;
   if (refused == nullptr) return response;
   response.set_state("REFUSED");
   *response.mutable_refusal() = *WhyNot(*refused);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -16,6 +18,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/roles.h"
 
 namespace quorate::simulation {
 namespace {
@@ -63,27 +66,29 @@ bool KeepsMajority(const Cluster& cluster, const Configuration& configuration,
   return kept > voters.size() / 2 + reserve;
 }
 
-// How many disks less than now a majority may miss after changes that a leader
-// makes by itself. It removes voters whose disk is intact, and promotes
-// learners whose disk is lost: it does not ask here, and cannot see either.
+// Counts the learners with a bad disk that a leader may promote by itself. It
+// cannot see damage that shows only at the learner's next start.
 size_t AutomaticLosses(const Cluster& cluster,
                        const Configuration& configuration, int victim) {
   const consensus::Limits& limits = configuration.limits();
+  if (!limits.auto_promote && !limits.auto_remove_dead) return 0;
   size_t losses = 0;
-  // An odd number of voters becomes an even one, of which as many must stay. A
-  // healthy learner that is promoted next makes good for that.
-  const size_t voters = configuration.voters().size();
-  if (limits.auto_remove_dead && voters % 2 == 1 &&
-      voters > limits.min_voters) {
-    ++losses;
-  }
-  if (limits.auto_promote) {
-    for (const Member& member : configuration.members()) {
-      if (!member.IsLearner()) continue;
-      if (!KeepsDisk(cluster, member.Key(), victim)) ++losses;
+  for (const Member& member : configuration.members()) {
+    if (member.IsLearner() && !KeepsDisk(cluster, member.Key(), victim)) {
+      ++losses;
     }
   }
   return losses;
+}
+
+// The configuration that member `index` will append once its members answer.
+ConfigurationPtr WaitingConfiguration(const Cluster& cluster, int index) {
+  if (!cluster.IsUp(index)) return nullptr;
+  const auto* leader =
+      std::get_if<consensus::Leader>(&cluster.core(index).role());
+  if (leader == nullptr || !leader->waiting_change.has_value()) return nullptr;
+  return std::make_shared<const Configuration>(
+      leader->waiting_change->decision.next);
 }
 
 }  // namespace
@@ -92,14 +97,17 @@ std::vector<ConfigurationPtr> RelevantConfigurations(
     const Cluster& cluster, const EnsembleId& ensemble) {
   const Zxid committed = cluster.ledger().CommittedConfiguration(ensemble);
   std::map<Zxid, ConfigurationPtr> all;
+  std::vector<ConfigurationPtr> relevant;
   for (int i = 0; i < cluster.size(); ++i) {
     if (cluster.member(i).ensemble() != ensemble) continue;
     // What a member without history names is an empty configuration.
     VisitConfigurations(cluster, i, [&](const Entry& entry) {
       if (!entry.zxid.IsNone()) all[entry.zxid] = entry.configuration;
     });
+    if (auto waiting = WaitingConfiguration(cluster, i)) {
+      relevant.push_back(std::move(waiting));
+    }
   }
-  std::vector<ConfigurationPtr> relevant;
   for (auto& [zxid, configuration] : all) {
     if (zxid >= committed) relevant.push_back(std::move(configuration));
   }

@@ -1,12 +1,14 @@
 // Nemesis, second part: what an operator does.
 
 #include <cstdint>
+#include <variant>
 #include <vector>
 
 #include "coord/base/ids.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/roles.h"
 #include "coord/replica/replica.h"
 #include "tests/simulation/member/nemesis.h"
 
@@ -29,6 +31,10 @@ bool Nemesis::MayWipe(int victim) {
   const Configuration& configuration = core.configuration();
   const auto& newest = core.configurations().Newest();
   if (newest.zxid > core.commit() || configuration.IsJoint()) return false;
+  // An operator may choose a change that one lost disk strands; the leader
+  // must not.
+  const auto& waiting = std::get<consensus::Leader>(core.role()).waiting_change;
+  if (waiting.has_value() && !waiting->change.automatic) return false;
   for (const Member& member : configuration.members()) {
     if (IsDestroyed(member.id)) return false;
   }

@@ -132,8 +132,8 @@ std::string WhyTooBold(const Configuration& before, const Configuration& after,
   if (facts.since_auto_removal_ms + kSlackMs < limits.stabilisation_ms) {
     return "automatic removals follow too quickly (rule 17)";
   }
-  if (after.voters().size() / 2 < before.voters().size() / 2) {
-    return "a quorum needs fewer voters than before (rule 17)";
+  if (after.voters().size() < before.voters().size()) {
+    return "it leaves fewer voters than before (rule 17)";
   }
   int gone = 0;
   for (MemberId id : before.voters()) {

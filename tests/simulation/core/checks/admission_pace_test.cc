@@ -104,27 +104,29 @@ class WhyTooBoldTest : public testing::Test {
   }
 
   std::string Remove(const std::vector<uint64_t>& voters,
-                     const std::vector<uint64_t>& gone) const {
+                     const std::vector<uint64_t>& gone,
+                     const std::vector<uint64_t>& promoted = {9}) const {
     Configuration::Parts parts = Founding(voters).parts();
     parts.limits = limits_;
-    const Configuration before = *Configuration::FromParts(parts);
-    return WhyTooBold(before, Joint(before, {}, gone), facts_);
+    const Configuration before =
+        WithLearners(*Configuration::FromParts(parts), {8, 9});
+    return WhyTooBold(before, Joint(before, promoted, gone), facts_);
   }
 
   consensus::Limits limits_;
   PaceFacts facts_;
 };
 
-TEST_F(WhyTooBoldTest, AcceptsOneDeadVoterOfFive) {
+TEST_F(WhyTooBoldTest, AcceptsTheReplacementOfADeadVoter) {
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}), IsEmpty());
 }
 
 TEST_F(WhyTooBoldTest, RejectsWhatRule17Forbids) {
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {4}), HasSubstr("is not dead"));
-  EXPECT_THAT(Remove({1, 2, 3, 5}, {5}), HasSubstr("fewer voters"));
+  EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}, {}), HasSubstr("fewer voters"));
   facts_.members[{4}] = facts_.members[{5}];
-  EXPECT_THAT(Remove({1, 2, 3, 4, 5, 6, 7}, {4, 5}),
-              testing::AnyOf(HasSubstr("several"), HasSubstr("fewer")));
+  EXPECT_THAT(Remove({1, 2, 3, 4, 5, 6, 7}, {4, 5}, {8, 9}),
+              HasSubstr("several"));
   facts_.since_auto_removal_ms = 9'000;
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}), HasSubstr("too quickly"));
   limits_.auto_remove_dead = false;

@@ -59,9 +59,12 @@ std::string WhyIdentitiesAreWrong(const Configuration& before,
     if (!unique) return "an id or an address is used twice";
     if (removed.contains(member.id)) return "a removed id is back";
     const Member* same = before.Find(member.id);
-    if (same != nullptr && (same->incarnation != member.incarnation ||
-                            same->address != member.address)) {
+    if (same != nullptr && same->incarnation != member.incarnation) {
       return "an id has changed hands";
+    }
+    if (same != nullptr && same->address != member.address &&
+        (before.IsJoint() || after.IsJoint())) {
+      return "an address changes together with the voters";
     }
   }
   for (MemberId id : before.removed()) {

@@ -1,5 +1,6 @@
 // cluster up, status, down, kill, pause, resume, restart, add, logs
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <memory>
@@ -82,9 +83,12 @@ absl::Status CheckRoomForLearner(const Context& context,
   const auto admin = local.NewAdmin(absl::Seconds(1));
   if (!admin.ok()) return absl::OkStatus();
   const auto members = (*admin)->Members();
-  if (!members.ok() || members->limits().auto_promote()) {
-    return absl::OkStatus();
-  }
+  if (!members.ok()) return absl::OkStatus();
+  // The only voter does not promote a learner automatically.
+  const auto voters = std::count_if(
+      members->members().begin(), members->members().end(),
+      [](const coord::v1::MemberInfo& member) { return member.voter(); });
+  if (members->limits().auto_promote() && voters > 1) return absl::OkStatus();
   coord::v1::ChangeMembershipRequest request;
   request.set_dry_run(true);
   coord::v1::NewMember& learner = *request.add_add_learners();

@@ -63,7 +63,7 @@ constexpr Meaning kMeanings[] = {
      "maximum number of concurrent snapshot transfers (16)"},
     {"min_voters", "no change may leave fewer voters than this (17)"},
     {"auto_promote", "the leader promotes eligible learners automatically"},
-    {"auto_remove_dead", "the leader removes dead voters automatically (17)"},
+    {"auto_remove_dead", "the leader replaces dead voters by learners (17)"},
 };
 
 std::string MeaningOf(const std::string& name) {

@@ -1,4 +1,4 @@
-// member plan, change, add, promote, remove, transfer; and the group
+// member plan, change, add, promote, remove, update, transfer; and the group
 
 #include <cstdint>
 #include <memory>
@@ -8,11 +8,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/host_port.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
@@ -83,6 +85,51 @@ void AddSimpleChanges(Verb& group, Context& context) {
   verb.Example("quorate member remove 2").Does([remove, &context] {
     return ChangeMembership(context, *remove);
   });
+}
+
+struct UpdateOptions {
+  std::string id;
+  std::string address;
+  ChangeOptions change;
+};
+
+absl::Status RunUpdate(Context& context, const UpdateOptions& options) {
+  ASSIGN_OR_RETURN(const uint64_t id, ParseMemberId(options.id));
+  const absl::StatusOr<std::string> address =
+      server::ParseEndpoint(options.address);
+  if (!address.ok()) return UsageError(address.status().message());
+  if (server::ParseHostPort(*address)->IsWildcard()) {
+    return UsageError(absl::StrCat(
+        "expected an address that other members can reach; found ", *address));
+  }
+  ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
+  coord::v1::ChangeMembershipRequest request;
+  request.set_change_id(change_id);
+  request.mutable_update()->set_id(id);
+  request.mutable_update()->set_address(*address);
+  const auto response = CarryOut(context, request, options.change);
+  // A leader that does not know the field sees an empty change.
+  if (absl::StrContains(response.status().message(), "nothing to do")) {
+    return absl::FailedPreconditionError(
+        "the leader is too old to update an address; upgrade it, or transfer "
+        "leadership to an upgraded member");
+  }
+  RETURN_IF_ERROR(response.status());
+  PrintChange(context.console(), request, *response, options.change.no_wait);
+  return absl::OkStatus();
+}
+
+void AddUpdate(Verb& group, Context& context) {
+  auto update = std::make_shared<UpdateOptions>();
+  Verb verb = group.AddVerb(
+      "update",
+      "give a member a new address; it keeps its id, data and role. Restart it "
+      "with that --advertise before or after");
+  verb.Positional("ID", &update->id, "the member's id")
+      .Positional("ADDRESS", &update->address, "its new address, HOST:PORT");
+  AddChangeOptions(verb, update->change);
+  verb.Example("quorate member update 2 b.example:7400")
+      .Does([update, &context] { return RunUpdate(context, *update); });
 }
 
 // Waits until somebody else leads, `target` if it is not 0.
@@ -198,6 +245,7 @@ void AddMemberVerbs(CommandLine& line, Context& context) {
   AddMemberListVerb(group, context);
   AddPlanAndChange(group, context);
   AddSimpleChanges(group, context);
+  AddUpdate(group, context);
   AddMemberReplaceVerb(group, context);
   AddMemberQuestionVerbs(group, context);
   AddMemberLimitsVerb(group, context);

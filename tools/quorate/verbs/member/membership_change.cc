@@ -120,15 +120,15 @@ absl::StatusOr<ChangeMembershipResponse> Ask(
   }
 }
 
-absl::Status TakenBackError(const std::string& state) {
-  return KindError(
-      absl::StatusCode::kAborted, "TakenBack",
-      absl::StrCat("the change was accepted by a leader that lost leadership "
-                   "before committing it; the current leader reports it as ",
-                   state, ", so it was not made"));
+absl::Status TakenBackError() {
+  return KindError(absl::StatusCode::kAborted, "TakenBack",
+                   "the change was accepted by a leader that lost leadership "
+                   "before committing it; the current leader reports it as "
+                   "UNKNOWN, so it was not made");
 }
 
-// Sets the configuration of `response` to the one in force once it is done.
+// Sets the configuration of `response` to the one in force once it is done, or
+// its refusal if the leader dropped the change for lack of answers (rule 15).
 absl::Status AwaitDone(const Console& console, client::AdminClient& admin,
                        uint64_t change_id, absl::Duration patience,
                        ChangeMembershipResponse& response) {
@@ -147,7 +147,12 @@ absl::Status AwaitDone(const Console& console, client::AdminClient& admin,
       }
       return absl::OkStatus();
     }
-    if (state == "UNKNOWN" || state == "REFUSED") return TakenBackError(state);
+    if (state == "UNKNOWN") return TakenBackError();
+    if (state == "REFUSED") {
+      response.set_outcome(ChangeMembershipResponse::OUTCOME_REFUSED);
+      *response.mutable_refusal() = answer->refusal();
+      return StatusOfRefusal(answer->refusal());
+    }
     if (answer.ok()) progress.Update(absl::StrCat("the change is ", state));
     if (absl::Now() >= deadline) {
       return TimeoutError(
@@ -255,21 +260,24 @@ absl::StatusOr<ChangeMembershipResponse> CarryOut(
   request.set_expected_version(static_cast<uint64_t>(options.expected_version));
   const absl::Time deadline =
       absl::Now() + options.retry_for.value_or(absl::ZeroDuration());
-  absl::StatusOr<ChangeMembershipResponse> response =
-      Ask(context.console(), *admin, request, deadline);
-  absl::Status failure = response.status();
-  if (response.ok() && IsRefused(*response)) {
-    failure = StatusOfRefusal(response->refusal());
-  }
+  absl::StatusOr<ChangeMembershipResponse> response;
+  absl::Status failure;
+  do {
+    response = Ask(context.console(), *admin, request, deadline);
+    if (!response.ok() || IsRefused(*response)) {
+      failure = response.ok() ? StatusOfRefusal(response->refusal())
+                              : response.status();
+      break;
+    }
+    if (request.dry_run() || options.no_wait) return response;
+    failure = AwaitDone(context.console(), *admin, id, options.wait, *response);
+  } while (IsRefused(*response) && absl::Now() < deadline);
   // Whatever becomes of the ensemble, such a change is never made: it makes no
   // sense, or was not sent.
   const bool never =
       response.ok()
           ? response->outcome() == ChangeMembershipResponse::OUTCOME_INVALID
           : KindOf(failure) == "Pinned";
-  if (failure.ok() && !request.dry_run() && !options.no_wait) {
-    failure = AwaitDone(context.console(), *admin, id, options.wait, *response);
-  }
   if (failure.ok()) return response;
   return request.dry_run() || never ? failure : WithChangeId(failure, id);
 }
