@@ -88,7 +88,7 @@ TEST(CoorddStartTest, AnUnwritableDirectory) {
 
 TEST(CoorddStartTest, AnUnusedDirectoryNeedsItsOrders) {
   const std::string directory = FreshDirectory();
-  ExpectEnd({"--dir", directory}, 3, "--id");
+  ExpectEnd({"--dir", directory}, 3, "--join");
   ExpectEnd({"--dir", directory, "--id=1"}, 3, "--founders");
   EXPECT_FALSE(std::filesystem::exists(directory + "/state"));
 }

@@ -16,6 +16,7 @@
 #include "coord/runtime/logger.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/storage_error.h"
+#include "coord/server/founders.h"
 #include "coord/server/settings.h"
 #include "coord/storage/member_storage.h"
 
@@ -44,11 +45,6 @@ bool HasOrder(const consensus::Options& core) {
 
 absl::Status CheckMayFormat(storage::FileSystem& files,
                             const Settings& settings) {
-  if (settings.id.IsNone()) {
-    return Refuse(absl::StrCat(
-        settings.directory,
-        ": the directory was never used; give the member's id with --id N"));
-  }
   if (!HasOrder(settings.replica.core)) {
     return Refuse(
         absl::StrCat(settings.directory,
@@ -136,9 +132,11 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
       StorageErrorKind::kUnused) {
     if (absl::Status s = CheckMayFormat(files, settings); !s.ok()) return s;
     const bool is_unsafe = !settings.replica.core.static_members.empty();
-    const MemberKey member = {settings.id, is_unsafe
-                                               ? kUnsafeIncarnation
-                                               : Incarnation{RandomBits()}};
+    const MemberKey member = {
+        settings.id.IsNone()
+            ? ChooseMemberId(settings.replica.core, RandomBits())
+            : settings.id,
+        is_unsafe ? kUnsafeIncarnation : Incarnation{RandomBits()}};
     if (absl::Status s =
             replica::FormatMember(files, directory, member, settings.log);
         !s.ok()) {
@@ -171,6 +169,12 @@ std::string Explain(const absl::Status& status, const Settings& settings) {
     advice = Advice(kind);
   }
   const bool is_copy = kind == StorageErrorKind::kCopied;
+  if (is_copy) {
+    advice =
+        "start the original, or move it with `quorate data move`; a copied "
+        "disk "
+        "counts as another member: empty it and join under a new id";
+  }
   const bool is_lost = is_copy || kind == StorageErrorKind::kDamaged;
   return absl::StrCat(status.message(), advice.empty() ? "" : "; ", advice,
                       is_lost ? ReplaceCommands(settings) : "",

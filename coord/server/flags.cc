@@ -81,9 +81,11 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "Data directory. It is created if it is missing, but its parent "
               "must exist.")
       .Require("--dir");
-  line.AddNumber("--id", {&raw.settings.id.value, 1},
-                 "The member's id, which must never be reused. Required on the "
-                 "first start; after that it is read from the data directory.");
+  line.AddNumber(
+      "--id", {&raw.settings.id.value, 1},
+      "The member's id, which must never be reused. By default it is "
+      "read from the data directory; on the first start it is taken "
+      "from --founders by address, or with --join drawn at random.");
   line.AddAddresses(&raw.settings.listen_address);
   line.flags()
       .Option("--founders", &raw.founders, "1=HOST:PORT,2=HOST:PORT,...",
@@ -92,7 +94,7 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "effect, but a different list is rejected.")
       .Option("--join", &raw.join, "HOST:PORT,...",
               "Ask these members to admit this one to their ensemble. Has no "
-              "effect once it is admitted.")
+              "effect once it is admitted, or on a member in --founders.")
       .Option("--limit", &raw.limits, "NAME=VALUE ...",
               "With --founders: set a limit of the membership rules. Give "
               "every founder the same limits. Defaults: " +
@@ -105,7 +107,6 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
           "is started with, which must include the member itself. Such members "
           "never talk to safe members, and their data cannot be used in a safe "
           "ensemble. Required on every start; ids are 1 to 999.")
-      .Excludes("--join", "--founders")
       .Needs("--limit", "--founders")
       .Excludes("--unsafe-static-membership", "--founders")
       .Excludes("--unsafe-static-membership", "--join");
@@ -163,12 +164,13 @@ absl::Status ReadManifest(const Raw& raw, consensus::Options& core) {
                     return (id.IsNone() || founder.id == id) &&
                            founder.address == core.address;
                   });
-  if (!listed) {
+  if (!listed && raw.join.empty()) {
     return FlagError(
         "--founders",
         absl::StrCat("expected this member, ",
                      id.IsNone() ? "" : absl::StrCat(id.value, "="),
-                     core.address, ", in the list; found ", raw.founders));
+                     core.address, ", in the list; found ", raw.founders,
+                     "; add --join if it is not a founder or has moved"));
   }
   core.manifest = std::move(manifest);
   return absl::OkStatus();
@@ -217,7 +219,7 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   if (!raw.static_members.empty()) {
     return ReadStaticMembers(raw, replica.core);
   }
-  if (!raw.founders.empty()) return ReadManifest(raw, replica.core);
+  if (!raw.founders.empty()) RETURN_IF_ERROR(ReadManifest(raw, replica.core));
   if (raw.join.empty()) return absl::OkStatus();
   absl::StatusOr<std::vector<std::string>> seeds = ParseSeeds(raw.join);
   if (!seeds.ok()) return FlagError("--join", seeds.status().message());

@@ -8,6 +8,7 @@
 #include "coord/base/version.h"
 #include "coord/consensus/options.h"
 #include "coord/runtime/logger.h"
+#include "coord/server/founders.h"
 #include "coord/server/settings.h"
 #include "gtest/gtest.h"
 
@@ -60,6 +61,21 @@ TEST(FlagsTest, AFounder) {
   EXPECT_EQ(core.manifest->limits.contact_ms, 300);
   EXPECT_EQ(core.manifest->limits.dead_ms, 4000);
   EXPECT_TRUE(core.seeds.empty());
+}
+
+TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
+  for (const char* listen : {"--listen=b:1", "--listen=c:1"}) {
+    const ParsedFlags read =
+        Parse({"--dir=d", listen, "--founders=1=a:1,2=b:1", "--join=a:1,b:1"});
+    ASSERT_TRUE(read.settings.has_value()) << read.text;
+    consensus::Options core = read.settings->replica.core;
+    const bool founds = core.address == "b:1";
+    const MemberId id = ChooseMemberId(core, 5);
+    EXPECT_EQ(id.value, founds ? 2u : 1'000'005u);
+    FoundOrJoin(id, core);
+    EXPECT_EQ(core.manifest.has_value(), founds);
+    EXPECT_EQ(core.seeds.empty(), founds);
+  }
 }
 
 TEST(FlagsTest, AJoinerAndARestart) {
@@ -152,7 +168,6 @@ TEST(FlagsTest, EveryErrorIsOneLineThatNamesTheFlag) {
       {{"--dir=d", "--id=1", "--listen=a:1", "--limit=contact_ms=300",
         "--unsafe-static-membership=1=a:1"},
        "--founders"},
-      {{"--dir=d", "--join=a:1", "--founders=1=b:1"}, "--founders"},
       {{"--dir=d", "--limit=contact_ms=300"}, "--founders"},
       {{"--dir=d", "--listen=a:1", "--founders=1=b:1"}, "--founders"},
       {{"--dir=d", "--id=2", "--listen=a:1", "--founders=1=a:1"}, "--founders"},

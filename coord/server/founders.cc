@@ -93,6 +93,27 @@ absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text) {
   return seeds;
 }
 
+MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits) {
+  if (core.manifest) {
+    for (const Founder& founder : core.manifest->founders) {
+      if (founder.address == core.address) return founder.id;
+    }
+  }
+  if (core.seeds.empty()) return MemberId();
+  // Seven digits: easy to type, and admission refuses the rare collision.
+  constexpr uint64_t kLowest = 1'000'000;
+  return MemberId{kLowest + random_bits % (9 * kLowest)};
+}
+
+void FoundOrJoin(MemberId id, consensus::Options& core) {
+  if (!core.manifest || core.seeds.empty()) return;
+  if (std::ranges::count(core.manifest->founders, id, &Founder::id) > 0) {
+    core.seeds.clear();
+  } else {
+    core.manifest.reset();
+  }
+}
+
 absl::Status SetLimit(absl::string_view text, consensus::Limits& limits) {
   const std::pair<absl::string_view, absl::string_view> parts =
       absl::StrSplit(text, absl::MaxSplits('=', 1));

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/ids.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
 
@@ -20,6 +21,15 @@ absl::StatusOr<std::vector<consensus::Manifest::Founder>> ParseFounders(
 
 // "host:port,host:port": at least one, none twice. InvalidArgument.
 absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text);
+
+// The id for an unused directory when --id is not given: that of the founder at
+// this member's address, or else a random one with which to join. None if the
+// member neither founds nor joins.
+MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits);
+
+// If `core` has both a manifest and seeds, keeps only the manifest if member
+// `id` is in it, and otherwise only the seeds.
+void FoundOrJoin(MemberId id, consensus::Options& core);
 
 // Sets the limit that "NAME=VALUE" names. InvalidArgument: there is none of
 // that name, or the value is no number. Ranges are not checked here.

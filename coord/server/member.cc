@@ -39,6 +39,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/server/directory.h"
+#include "coord/server/founders.h"
 #include "coord/server/replica_facts.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
@@ -109,6 +110,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
       OpenDirectory(*files_, settings_, logger_);
   if (!opened.ok()) return opened.status();
   storage_ = std::move(opened->storage);
+  const MemberId member_id = opened->state.member.id;
 
   const int64_t begin_us = MonotonicUs();
   absl::StatusOr<replica::Recovered> recovered = replica::Recover(
@@ -121,6 +123,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
 
   replica::Options options = settings_.replica;
+  FoundOrJoin(member_id, options.core);
   options.core.fresh_ensemble_id = EnsembleId{RandomBits(), RandomBits()};
   auto replica = absl::make_unique<replica::Replica>(
       options, *std::move(recovered), RandomBits());
@@ -165,8 +168,10 @@ void Member::WarnOfAddress(const consensus::Core& core) {
               {{"configured", self->address},
                {"advertised", core.options().address},
                {"advice",
-                "peers connect to the configured address; to change an "
-                "address, replace the member"}});
+                absl::StrCat("peers connect to the configured address; if the "
+                             "member has moved, run `quorate member update ",
+                             ToString(self->id), " ", core.options().address,
+                             "` unless you already have")}});
 }
 
 absl::Status Member::StartServer() {
