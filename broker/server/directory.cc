@@ -29,7 +29,6 @@
 namespace quorate::broker {
 namespace {
 
-constexpr char kOwnerFile[] = "broker.json";
 constexpr char kPinFile[] = "pin";
 constexpr char kLockFile[] = "lock";
 constexpr absl::string_view kPinBegin = "quorate-pin";
@@ -157,7 +156,61 @@ absl::StatusOr<client::Pin> ReadPin(storage::FileSystem& files,
       absl::CHexEscape(absl::string_view(**text).substr(0, 200)), "'"));
 }
 
+absl::Status WhyNoOwner(storage::FileSystem& files, const std::string& path) {
+  // The marker files of `quorate data move`.
+  for (const std::string& name :
+       files.List(path).value_or(std::vector<std::string>())) {
+    if (absl::StartsWith(name, "moved-")) {
+      return absl::FailedPreconditionError(
+          absl::StrCat(path, ": the data was moved to the directory named in ",
+                       name, "; start the broker there"));
+    }
+    if (absl::StartsWith(name, "moving-")) {
+      return absl::FailedPreconditionError(
+          absl::StrCat(path,
+                       ": a move to this directory was interrupted; run "
+                       "`quorate data move` again"));
+    }
+  }
+  return absl::NotFoundError(absl::StrCat(
+      path,
+      ": expected the directory of a broker; it was never formatted; "
+      "to do: brokerd --format --dir ",
+      path, " --id N --endpoints HOST:PORT,..."));
+}
+
+absl::StatusOr<OwnerFile> ReadOriginal(storage::FileSystem& files,
+                                       const std::string& path) {
+  ASSIGN_OR_RETURN(const std::optional<OwnerFile> found,
+                   ReadOwner(files, path));
+  if (!found) return WhyNoOwner(files, path);
+  ASSIGN_OR_RETURN(const storage::FileIdentity place,
+                   files.DirectoryIdentity(path));
+  // A file system may begin or cease to report birth times.
+  const storage::FileIdentity& written = found->place;
+  if (place.inode == written.inode &&
+      (place.birth_ns == written.birth_ns || place.birth_ns == 0 ||
+       written.birth_ns == 0)) {
+    return *found;
+  }
+  return absl::FailedPreconditionError(absl::StrCat(
+      path, ": the directory is a copy of that of ", Describe(found->owner),
+      ", and two brokers with one identity lose data; move the original with "
+      "`quorate data move`, or format an empty directory, and the broker will "
+      "copy its data from the other replicas"));
+}
+
 }  // namespace
+
+absl::StatusOr<Owner> ReadOriginalOwner(storage::FileSystem& files,
+                                        const std::string& directory) {
+  ASSIGN_OR_RETURN(const OwnerFile file, ReadOriginal(files, directory));
+  return file.owner;
+}
+
+std::string FormatOwnerFile(const Owner& owner, storage::FileIdentity place) {
+  return FormatOwner({owner, place});
+}
 
 absl::Status FormatDirectory(storage::FileSystem& files,
                              const std::string& directory, BrokerId id,
@@ -194,33 +247,19 @@ absl::Status FormatDirectory(storage::FileSystem& files,
 
 absl::StatusOr<std::unique_ptr<Directory>> Directory::Open(
     storage::FileSystem& files, const std::string& path) {
-  const auto unformatted = [&path] {
-    return absl::NotFoundError(absl::StrCat(
-        path,
-        ": expected the directory of a broker; it was never formatted; "
-        "to do: brokerd --format --dir ",
-        path, " --id N --endpoints HOST:PORT,..."));
-  };
   auto directory = absl::WrapUnique(new Directory(files, path));
   // So that a directory that is none is not made one by the lock.
-  absl::StatusOr<std::optional<OwnerFile>> found = ReadOwner(files, path);
-  if (!found.ok()) return found.status();
-  if (!*found) return unformatted();
-  absl::StatusOr<std::unique_ptr<storage::FileLock>> lock = Lock(files, path);
-  if (!lock.ok()) return lock.status();
-  directory->lock_ = *std::move(lock);
-  directory->owner_ = (*found)->owner;
-
-  const absl::StatusOr<storage::FileIdentity> place =
-      files.DirectoryIdentity(path);
-  if (!place.ok()) return place.status();
-  if (*place != (*found)->place) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(path, ": the directory is a copy of that of ",
-                     Describe(directory->owner_),
-                     ", and two brokers with one identity lose data; format an "
-                     "empty directory, and the broker will copy its data from "
-                     "the other replicas"));
+  RETURN_IF_ERROR(ReadOriginal(files, path).status());
+  ASSIGN_OR_RETURN(directory->lock_, Lock(files, path));
+  // Again, because a move may have finished meanwhile.
+  ASSIGN_OR_RETURN(const OwnerFile found, ReadOriginal(files, path));
+  directory->owner_ = found.owner;
+  ASSIGN_OR_RETURN(const storage::FileIdentity place,
+                   files.DirectoryIdentity(path));
+  if (found.place.birth_ns == 0 && place.birth_ns != 0) {
+    // It helps to detect copies from now on. The next start tries again.
+    WriteSmallFile(files, path, kOwnerFile, FormatOwner({found.owner, place}))
+        .IgnoreError();
   }
   absl::StatusOr<client::Pin> pin = ReadPin(files, path, directory->owner_);
   if (!pin.ok()) return pin.status();

@@ -40,6 +40,15 @@ absl::Status FormatDirectory(storage::FileSystem& files,
                              const std::string& directory, BrokerId id,
                              const std::string& ensemble_id);
 
+// Returns the owner without locking the directory. Fails like Directory::Open.
+absl::StatusOr<Owner> ReadOriginalOwner(storage::FileSystem& files,
+                                        const std::string& directory);
+
+// The name of the file that records the owner, and its content in the directory
+// with the identity `place`.
+inline constexpr char kOwnerFile[] = "broker.json";
+std::string FormatOwnerFile(const Owner& owner, storage::FileIdentity place);
+
 class Directory {
  public:
   // Locks it. NotFound: it was never formatted. Unavailable: another process

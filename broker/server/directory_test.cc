@@ -56,6 +56,18 @@ TEST_F(DirectoryTest, FormatsOnce) {
   }
 }
 
+TEST_F(DirectoryTest, BirthTimesCountOnceTheyAreReported) {
+  ASSERT_TRUE(FormatDirectory(files_, "d", 3, kOne).ok());
+  const std::string original = files_.Content("d/broker.json");
+  const Owner owner = ReadOriginalOwner(files_, "d").value();
+  const auto inode = files_.DirectoryIdentity("d")->inode;
+  files_.SetContent("d/broker.json", FormatOwnerFile(owner, {inode, 0}));
+  EXPECT_TRUE(Opened().ok());
+  EXPECT_EQ(files_.Content("d/broker.json"), original);
+  files_.SetContent("d/broker.json", FormatOwnerFile(owner, {inode, 999}));
+  EXPECT_TRUE(absl::IsFailedPrecondition(Opened()));
+}
+
 TEST_F(DirectoryTest, RefusesForeignFilesAndCopies) {
   ASSERT_TRUE(files_.CreateDirectory("f").ok());
   files_.SetContent("f/letter", "dear");

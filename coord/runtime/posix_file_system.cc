@@ -237,7 +237,14 @@ class PosixFileSystem final : public FileSystem {
     if (::mkdir(name.c_str(), kDirectoryMode) < 0 && errno != EEXIST) {
       return SystemError("mkdir", name, errno);
     }
-    return SyncDirectoryAt(name + "/..");
+    absl::Status synced = SyncDirectoryAt(name + "/..");
+    if (!absl::IsPermissionDenied(synced)) return synced;
+    // A parent that cannot be listed cannot be opened for a sync either.
+    const absl::StatusOr<Descriptor> directory =
+        OpenDescriptor(name, O_RDONLY | O_DIRECTORY);
+    if (!directory.ok()) return directory.status();
+    if (::syncfs(directory->get()) == 0) return absl::OkStatus();
+    return SystemError("syncfs", name, errno);
   }
 
   absl::Status SyncDirectory(absl::string_view path) override {

@@ -20,6 +20,9 @@ inline constexpr absl::string_view kStateTemporaryName = "state.tmp";
 inline constexpr absl::string_view kSpareName = "spare.tmp";
 inline constexpr absl::string_view kKeptName = "kept.tmp";
 inline constexpr absl::string_view kIncomingName = "incoming.tmp";
+// Mark the target and the source of a move to another disk (offline/move.h).
+inline constexpr absl::string_view kMovingPrefix = "moving-";
+inline constexpr absl::string_view kMovedPrefix = "moved-";
 
 // "log-" or "snapshot-" or "received-" and 16 hexadecimal digits.
 std::string SegmentName(uint64_t number);

@@ -140,6 +140,20 @@ absl::Status CheckLength(const HardState& state) {
 
 }  // namespace
 
+bool IsSameFile(const FileIdentity& written, const FileIdentity& found) {
+  return written.inode == found.inode &&
+         (written.birth_ns == found.birth_ns || written.birth_ns == 0 ||
+          found.birth_ns == 0);
+}
+
+std::string EncodeHardStateFile(HardStateSlot slot) {
+  std::string content(kFileBytes, '\0');
+  for (slot.sequence = 1; slot.sequence <= 2; ++slot.sequence) {
+    content.replace(OffsetOf(slot.sequence), kSectorBytes, Encode(slot));
+  }
+  return content;
+}
+
 absl::StatusOr<HardStateSlot> ReadHardState(FileSystem& files,
                                             absl::string_view directory) {
   const std::string path = JoinPath(directory, kStateName);
@@ -165,12 +179,8 @@ absl::Status HardStateFile::Create(FileSystem& files,
   const absl::StatusOr<FileIdentity> self = (*file)->Identity();
   if (!self.ok()) return self.status();
 
-  HardStateSlot slot{
-      .member = member, .state = state, .directory = *here, .file = *self};
-  std::string content(kFileBytes, '\0');
-  for (slot.sequence = 1; slot.sequence <= 2; ++slot.sequence) {
-    content.replace(OffsetOf(slot.sequence), kSectorBytes, Encode(slot));
-  }
+  const std::string content = EncodeHardStateFile(
+      {.member = member, .state = state, .directory = *here, .file = *self});
   if (absl::Status s = (*file)->Write(0, content); !s.ok()) return s;
   if (absl::Status s = AsFinal((*file)->SyncData()); !s.ok()) return s;
   absl::Status s = files.Rename(path, JoinPath(directory, kStateName));
@@ -200,6 +210,11 @@ absl::StatusOr<std::unique_ptr<HardStateFile>> HardStateFile::Open(
                      written.directory.inode, " and ", written.file.inode,
                      " as they were created, found ", here->inode, " and ",
                      self->inode, " or a later creation: this is a copy"));
+  }
+  // Birth times that are reported for the first time count from now on.
+  if (!opened->is_copy()) {
+    if (here->birth_ns != 0) opened->slot_.directory = *here;
+    if (self->birth_ns != 0) opened->slot_.file = *self;
   }
   // What was read may be in memory only, if an earlier sync failed.
   if (absl::Status s = opened->WriteSlot(opened->slot_); !s.ok()) return s;

@@ -56,6 +56,13 @@ struct HardStateSlot {
   FileIdentity file;
 };
 
+// True if `found` is the file that was recorded as `written`. Birth times count
+// only if both are known: a file system may begin or cease to report them.
+bool IsSameFile(const FileIdentity& written, const FileIdentity& found);
+
+// The content of a new file that holds `slot`, with its sequence started again.
+std::string EncodeHardStateFile(HardStateSlot slot);
+
 // Reads the newer slot; for inspection. kUnused: no file. kDamaged, kVersion.
 absl::StatusOr<HardStateSlot> ReadHardState(FileSystem& files,
                                             absl::string_view directory);
@@ -75,7 +82,8 @@ class HardStateFile {
   const HardState& state() const { return slot_.state; }
   EnsembleId parent() const { return slot_.parent; }
   bool is_copy() const {
-    return slot_.directory != directory_ || slot_.file != identity_;
+    return !IsSameFile(slot_.directory, directory_) ||
+           !IsSameFile(slot_.file, identity_);
   }
   Owner owner() const {
     return {slot_.state.ensemble, slot_.member, !slot_.parent.IsNone()};

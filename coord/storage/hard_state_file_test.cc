@@ -101,6 +101,22 @@ TEST_F(HardStateFileTest, ACopyIsRefused) {
   EXPECT_TRUE(ReadHardState(disk_, "d").ok()) << "inspection may";
 }
 
+TEST_F(HardStateFileTest, BirthTimesCountOnceTheyAreReported) {
+  const HardStateSlot original = ReadHardState(disk_, "d").value();
+  const auto record_birth = [&](int64_t birth_ns) {
+    HardStateSlot slot = original;
+    slot.directory.birth_ns = slot.file.birth_ns = birth_ns;
+    const auto file = disk_.Open("d/state", OpenMode::kReadWrite).value();
+    ASSERT_TRUE(file->Write(0, EncodeHardStateFile(slot)).ok());
+  };
+  record_birth(0);
+  EXPECT_EQ(KindOfOpen(), StorageErrorKind::kNone);
+  EXPECT_EQ(ReadHardState(disk_, "d")->directory, original.directory);
+  record_birth(999);
+  EXPECT_EQ(KindOfOpen(), StorageErrorKind::kCopied);
+  EXPECT_TRUE(IsSameFile({.inode = 7, .birth_ns = 999}, {.inode = 7}));
+}
+
 TEST_F(HardStateFileTest, ACopyIsOneUntilItIsRescued) {
   const EnsembleId old{.high = 1, .low = 1};
   const EnsembleId fresh{.high = 2, .low = 2};

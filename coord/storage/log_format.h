@@ -31,6 +31,8 @@ namespace quorate::storage {
 inline constexpr uint16_t kLogVersion = 2;
 // Still read, and gone on with until the segment is full.
 inline constexpr uint16_t kOldLogVersion = 1;
+// The kernel reads and writes files in whole pages.
+inline constexpr size_t kPageBytes = 4096;
 inline constexpr size_t kChecksumBytes = 8;
 inline constexpr size_t kSectorPayloadBytes = kSectorBytes - kChecksumBytes;
 inline constexpr size_t kFrameHeaderBytes = 16;

@@ -18,8 +18,7 @@ namespace quorate::storage {
 namespace {
 
 constexpr uint64_t kClearSectors = 512;  // at once
-// What a system holds of a file in memory, it holds in whole pages.
-constexpr uint64_t kPageSectors = 4096 / kSectorBytes;
+constexpr uint64_t kPageSectors = kPageBytes / kSectorBytes;
 
 }  // namespace
 

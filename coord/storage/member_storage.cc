@@ -11,6 +11,7 @@
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
@@ -39,6 +40,16 @@ absl::Status CheckNothingIsThere(FileSystem& files,
   if (!names.ok()) return names.status();
   bool in_use = false;
   for (const std::string& name : *names) {
+    const bool is_source = absl::StartsWith(name, kMovedPrefix);
+    if (is_source || absl::StartsWith(name, kMovingPrefix)) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          directory,
+          is_source ? ": the data was moved to the directory named in "
+                    : ": a move to this directory was interrupted and left ",
+          name,
+          is_source ? "; start the member there"
+                    : "; run `quorate data move` again"));
+    }
     in_use = in_use || ParseSnapshotName(name) || ParseReceivedName(name);
   }
   if (!SegmentNumbers(*names).empty()) {

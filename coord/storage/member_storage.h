@@ -121,7 +121,7 @@ class MemberStorage {
   // As much of it as is needed by now. Thread-safe.
   bool IsPrepared() const { return log_->spare().IsPrepared(); }
   // Call before a pause, such as a shutdown: afterwards no damage to the log
-  // can pass for a torn write. At most two syncs.
+  // can pass for a torn write. At most nine syncs.
   absl::Status Settle();
 
   // A writer for a snapshot of the member's own. Thread-safe; one at a time.

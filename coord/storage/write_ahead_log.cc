@@ -289,8 +289,13 @@ absl::Status WriteAheadLog::Sync() {
 absl::Status WriteAheadLog::Settle() {
   if (!broken_.ok()) return broken_;
   if (!frame_.empty()) return MisuseError("Settle() with changes staged");
-  if (absl::Status s = Note(MakeRoom(0)); !s.ok()) return s;
-  return Note(writer_.AppendFrame(frame_));
+  // The loss of a segment's first page shows in its header.
+  do {
+    if (absl::Status s = Note(MakeRoom(0)); !s.ok()) return s;
+    if (absl::Status s = Note(writer_.AppendFrame(frame_)); !s.ok()) return s;
+  } while (writer_.WrittenBytes() > kPageBytes &&
+           writer_.WrittenBytes() % kPageBytes != kSectorBytes);
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<std::string>> WriteAheadLog::GiveUp(Zxid zxid) {

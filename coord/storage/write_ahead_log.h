@@ -84,8 +84,9 @@ class WriteAheadLog {
   bool HasStaged() const { return !frame_.empty(); }
 
   // Proves that everything before was acknowledged: with a later frame behind
-  // it, no damage to it can be taken for a torn tail. One sync. Nothing may be
-  // staged.
+  // it, no damage to it can be taken for a torn tail. Writes empty frames
+  // until one starts a new page, as a disk loses whole pages: up to eight
+  // syncs. Nothing may be staged.
   absl::Status Settle();
 
   // Has no more to do with the oldest segments that hold no record above

@@ -17,6 +17,7 @@
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/log_replay.h"
+#include "coord/storage/member_storage.h"
 #include "coord/storage/owner.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gtest/gtest.h"
@@ -421,6 +422,27 @@ TEST_F(WriteAheadLogTest, AZeroedSectorOfTheLastFrameIsDamageOnceSettled) {
   damaged.replace(2 * kSectorBytes, kSectorBytes, kSectorBytes, '\0');
   disk_.SetContent(path, damaged);
   EXPECT_EQ(StorageErrorOf(ReplayLog(disk_, "d").status()).kind,
+            StorageErrorKind::kDamaged);
+}
+
+TEST(WriteAheadLogPageTest, AZeroedPageOfRecordsIsDamageOnceSettled) {
+  FaultFileSystem disk(1);
+  LogOptions options;
+  options.segment_bytes = 8 * kPageBytes;
+  ASSERT_TRUE(MemberStorage::Format(disk, "d", {{1}, {2}}, {}, options).ok());
+  const auto opened = MemberStorage::Open(disk, "d", options);
+  ASSERT_TRUE(opened.ok()) << opened.status();
+  Batch batch;
+  for (uint32_t i = 1; i <= 10; ++i) {  // the last three are in the second page
+    batch.append = {{.zxid = Zxid(1, i), .kind = 1, .payload = MakeBytes("x")}};
+    ASSERT_TRUE(opened->storage->Write(batch).ok());
+    ASSERT_TRUE(opened->storage->Sync().ok());
+  }
+  ASSERT_TRUE(opened->storage->Settle().ok());
+  const std::string path = "d/log-0000000000000001";
+  disk.SetContent(path, disk.Content(path).replace(kPageBytes, kPageBytes,
+                                                   kPageBytes, '\0'));
+  EXPECT_EQ(StorageErrorOf(ReplayLog(disk, "d").status()).kind,
             StorageErrorKind::kDamaged);
 }
 

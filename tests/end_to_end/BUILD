@@ -46,6 +46,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "member_identity_rules": [],
         "member_quorum_rules": [],
         "member_rules": [],
+        "move": BROKERD,
         "produce_consume": BROKERD,
         "rescue": [],
         "resize": [":steady_writer"],

@@ -127,7 +127,8 @@ std::vector<MemberData> ReadData(const std::string& directory,
     const auto state = storage::ReadHardState(*files, data);
     const auto here = files->DirectoryIdentity(data);
     if (!state.ok() || !here.ok()) continue;
-    all.push_back({&member, *state, state->directory != *here});
+    all.push_back(
+        {&member, *state, !storage::IsSameFile(state->directory, *here)});
   }
   return all;
 }

@@ -11,6 +11,7 @@ folder_library(
         "//broker/error",
         "//broker/image",
         "//broker/record",
+        "//broker/server:directory",
         "//coord/base",
         "//coord/client",
         "//coord/client/recipes",

@@ -41,6 +41,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddMemberVerbs(line, context);
   AddSnapshotVerbs(line, context);
   AddRescueVerb(line, context);
+  AddDataVerbs(line, context);
   AddWalVerbs(line, context);
   AddClusterVerbs(line, context);
   AddTopicVerbs(line, context);

@@ -25,6 +25,7 @@ void AddHealthVerb(CommandLine& line, Context& context);
 void AddMemberVerbs(CommandLine& line, Context& context);
 void AddSnapshotVerbs(CommandLine& line, Context& context);
 void AddRescueVerb(CommandLine& line, Context& context);
+void AddDataVerbs(CommandLine& line, Context& context);
 void AddWalVerbs(CommandLine& line, Context& context);
 void AddClusterVerbs(CommandLine& line, Context& context);
 void AddTopicVerbs(CommandLine& line, Context& context);
