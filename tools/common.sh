@@ -30,6 +30,11 @@ if [[ -n "${QUORATE_OUTPUT_BASE:-}" ]]; then
   BAZEL_STARTUP+=("--output_base=${QUORATE_OUTPUT_BASE}")
 fi
 
+# Prints the commit of this checkout, or nothing if it is no git clone.
+source_commit() {
+  [[ ! -e .git ]] || git describe --always --dirty --abbrev=12 --exclude='*'
+}
+
 # build_programs LABEL... [-- BAZEL_OPTION...]: builds programs, optimised, into
 # out/bin/; each is called as its target is.
 build_programs() {
@@ -45,8 +50,12 @@ build_programs() {
   for program in "${programs[@]}"; do
     built="${program#//}"
     # A program that runs at this moment keeps its own file.
-    install --mode=755 --compare -- "${bin}/${built/://}" \
-      "out/bin/${program##*:}"
+    install --mode=755 -- "${bin}/${built/://}" "out/bin/${program##*:}"
+    case "${program##*:}" in
+      brokerd | coordd | quorate)
+        packaging/stamp "$(source_commit)" "out/bin/${program##*:}"
+        ;;
+    esac
     echo "out/bin/${program##*:}"
   done
 }

@@ -34,7 +34,10 @@ folder_library(
         "//coord/client",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime:server_flags",
+        "//coord/version",
         "@com_github_grpc_grpc//:grpc++",
+        "@systemd//:libsystemd",
     ],
 )
 

@@ -44,7 +44,7 @@ Signals:
 
 Exit codes:
   0  formatted, or stopped by SIGTERM, SIGINT or SIGHUP
-  2  invalid flags
+  2  invalid flags or configuration file
   3  the data directory is unusable: not formatted, damaged or locked
   4  cannot listen on an address
   5  the ensemble or a storage failure stopped the broker permanently
@@ -58,6 +58,9 @@ struct Raw {
 
 void AddFlags(ServerFlags& line, Raw& raw) {
   Settings& settings = raw.settings;
+  line.AddConfigOption(
+      "Also read flags from FILE: one name = \"value\" per line, without the "
+      "leading dashes. The command line takes precedence.");
   Verb& flags = line.flags();
   flags.Option("--dir", &settings.directory, "DIR", "Data directory.")
       .Option("--endpoints", &raw.endpoints, "HOST:PORT,...",

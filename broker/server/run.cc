@@ -1,5 +1,7 @@
 #include "broker/server/run.h"
 
+#include <systemd/sd-daemon.h>
+
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
@@ -10,13 +12,13 @@
 #include "broker/server/broker.h"
 #include "broker/server/format.h"
 #include "broker/server/settings.h"
-#include "coord/base/version.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/open_files.h"
 #include "coord/runtime/signal_thread.h"
 #include "coord/runtime/stop_latch.h"
+#include "coord/version/version.h"
 
 namespace quorate::broker {
 namespace {
@@ -46,15 +48,21 @@ Ended Run(const Settings& settings) {
   });
   server::Logger logger(settings.log_level, settings.log_format);
   logger.Log(LogLevel::kInfo, "starting",
-             {{"version", kVersion}, {"directory", settings.directory}});
+             {{"version", Release()},
+              {"commit", SourceCommit()},
+              {"directory", settings.directory}});
 
   const std::unique_ptr<Broker> broker = Broker::Make(settings, logger);
   const Ended failure =
       broker->Start([&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return failure;
   is_running.store(true);
+  // Ready means loaded and listening. Serving needs the ensemble, which may
+  // start later.
+  sd_notify(/*unset_environment=*/0, "READY=1");
 
   const absl::Status why = latch.Wait();
+  sd_notify(/*unset_environment=*/0, "STOPPING=1");
   if (!why.ok()) {
     logger.Log(LogLevel::kError, "stopped for good",
                {{"why", std::string(why.message())}});

@@ -4,6 +4,7 @@ folder_library(
     name = "runtime",
     exclude = [
         "file_system.*",
+        "server_flags.cc",
         "storage_error.*",
     ],
     deps = [
@@ -14,6 +15,17 @@ folder_library(
         "@com_github_nemtrif_utfcpp//:utfcpp",
         "@com_github_nlohmann_json//:json",
         "@org_gnu_libmicrohttpd//:microhttpd",
+    ],
+)
+
+# Separate, because only the servers may depend on the version.
+library(
+    name = "server_flags",
+    srcs = ["server_flags.cc"],
+    deps = [
+        ":runtime",
+        "//coord/base",
+        "//coord/version",
     ],
 )
 

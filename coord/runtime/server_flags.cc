@@ -7,8 +7,8 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
-#include "coord/base/version.h"
 #include "coord/runtime/host_port.h"
+#include "coord/version/version.h"
 
 namespace quorate::server {
 namespace {
@@ -35,7 +35,7 @@ ServerFlags::ServerFlags(const std::string& program,
                          const std::string& footer)
     : program_(program), line_(program, description) {
   line_.SetFooter(footer);
-  line_.AddVersionFlag(absl::StrCat(program, " ", kVersion));
+  line_.AddVersionFlag(VersionLine(program));
 }
 
 Verb& ServerFlags::AddNumber(const std::string& name, Number number,

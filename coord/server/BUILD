@@ -10,10 +10,13 @@ folder_library(
         "//coord/rpc",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime:server_flags",
         "//coord/storage",
+        "//coord/version",
         "//coord/zookeeper",
         "//coord/zookeeper/protocol",
         "@com_github_jupp0r_prometheus_cpp//core",
+        "@systemd//:libsystemd",
     ],
 )
 

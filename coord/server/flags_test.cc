@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "coord/base/version.h"
 #include "coord/consensus/options.h"
 #include "coord/runtime/logger.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
+#include "coord/version/version.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {
@@ -118,7 +118,7 @@ TEST(FlagsTest, HelpAndVersionAreNoErrors) {
   EXPECT_NE(help.text.find("Exit codes:"), std::string::npos);
   const ParsedFlags version = Parse({"--version"});
   EXPECT_FALSE(version.is_error);
-  EXPECT_EQ(version.text, std::string("coordd ") + kVersion + "\n");
+  EXPECT_EQ(version.text, "coordd " + Release() + "\n");
 }
 
 TEST(FlagsTest, EveryErrorIsOneLineThatNamesTheFlag) {

@@ -18,7 +18,6 @@
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/base/version.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/output.h"
@@ -44,6 +43,7 @@
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
 #include "coord/storage/member_storage.h"
+#include "coord/version/version.h"
 
 namespace quorate::server {
 namespace {
@@ -177,7 +177,7 @@ void Member::WarnOfAddress(const consensus::Core& core) {
 absl::Status Member::StartServer() {
   rpc::ServerOptions options;
   options.listen_address = settings_.listen_address;
-  options.version = kVersion;
+  options.version = Release();
   absl::StatusOr<std::unique_ptr<rpc::Server>> server =
       rpc::Server::Start(options, *replica_, disk_->snapshots());
   if (!server.ok()) return server.status();

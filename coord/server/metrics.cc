@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/base/version.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/output.h"
 #include "coord/host/timings.h"
@@ -18,6 +17,7 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/server/event_log.h"
 #include "coord/server/replica_facts.h"
+#include "coord/version/version.h"
 #include "prometheus/client_metric.h"
 #include "prometheus/metric_family.h"
 #include "prometheus/metric_type.h"
@@ -101,7 +101,7 @@ void AddMember(const ReplicaFacts& facts, Page& page) {
              {{"ensemble", ToString(facts.ensemble)},
               {"member", ToString(facts.key.id)},
               {"incarnation", ToString(facts.key.incarnation)},
-              {"version", kVersion}});
+              {"version", Release()}});
   for (const char* role : {"joining", "founding", "learner", "follower",
                            "candidate", "leader", "stopped"}) {
     page.Gauge("quorate_role",
@@ -150,6 +150,17 @@ void AddMember(const ReplicaFacts& facts, Page& page) {
         {{"rule", std::to_string(rule)},
          {"name", std::string(RuleName(static_cast<consensus::Rule>(rule)))}});
   }
+}
+
+void AddLeader(const LeaderFacts& facts, Page& page) {
+  page.Gauge("quorate_failures_tolerated",
+             "On the leader, the number of further voters that can fail before "
+             "the quorum is lost.",
+             facts.failures_tolerated);
+  page.Gauge("quorate_learners_unfit",
+             "On the leader, the number of learners that are too silent, too "
+             "far behind or too slow to be promoted.",
+             facts.learners_unfit);
 }
 
 // Epoch and counter apart: as one number they do not fit into a double.
@@ -355,6 +366,7 @@ std::string RenderMetrics(const MetricsInput& input) {
              input.replica ? 1 : 0);
   if (input.replica) {
     AddMember(*input.replica, page);
+    if (input.replica->as_leader) AddLeader(*input.replica->as_leader, page);
     AddPositions(*input.replica, page);
     AddCounters(input.replica->counters, page);
   }

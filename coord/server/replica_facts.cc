@@ -1,5 +1,6 @@
 #include "coord/server/replica_facts.h"
 
+#include <algorithm>
 #include <future>
 #include <memory>
 #include <optional>
@@ -7,11 +8,47 @@
 
 #include "absl/time/time.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/quorum.h"
 #include "coord/host/host.h"
 #include "coord/replica/replica.h"
 
 namespace quorate::server {
+namespace {
+
+using consensus::AdmissionFacts;
+using consensus::MemberFacts;
+
+// The voters in contact beyond a majority, on one side of a configuration.
+int64_t SpareVoters(const AdmissionFacts& seen, bool consensus::Member::*side) {
+  size_t voters = 0;
+  int64_t in_contact = 0;
+  for (const MemberFacts& member : seen.members) {
+    if (!(seen.configuration->Find(member.key)->*side)) continue;
+    ++voters;
+    if (IsInContact(member, seen.configuration->limits(), seen.now_ms)) {
+      ++in_contact;
+    }
+  }
+  return in_contact - static_cast<int64_t>(consensus::MajorityOf(voters));
+}
+
+LeaderFacts LeaderFactsOf(const AdmissionFacts& seen) {
+  const consensus::Configuration& configuration = *seen.configuration;
+  int64_t spare = SpareVoters(seen, &consensus::Member::voter);
+  if (configuration.IsJoint()) {
+    spare =
+        std::min(spare, SpareVoters(seen, &consensus::Member::outgoing_voter));
+  }
+  const auto is_unfit_learner = [&](const MemberFacts& member) {
+    return configuration.Find(member.key)->IsLearner() &&
+           CheckProven(member, configuration.limits(), seen.now_ms).has_value();
+  };
+  return {spare, std::ranges::count_if(seen.members, is_unfit_learner)};
+}
+
+}  // namespace
 
 ReplicaFacts FactsOf(const replica::Replica& replica) {
   const consensus::Core& core = replica.core();
@@ -34,6 +71,7 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
     facts.voters = configuration.voters().size();
     facts.learners = configuration.LearnerCount();
   }
+  if (const auto seen = core.Facts()) facts.as_leader = LeaderFactsOf(*seen);
   facts.data_format = replica.state().format();
   facts.refusals = core.refusals();
   facts.counters = replica.counters();

@@ -20,6 +20,12 @@
 
 namespace quorate::server {
 
+// What only a leader knows about the other members.
+struct LeaderFacts {
+  int64_t failures_tolerated = 0;  // negative: no quorum is in contact
+  int64_t learners_unfit = 0;      // by rule 12
+};
+
 struct ReplicaFacts {
   EnsembleId ensemble;  // none: belongs to none yet
   MemberKey key;
@@ -36,6 +42,7 @@ struct ReplicaFacts {
   bool joint = false;
   size_t voters = 0;
   size_t learners = 0;
+  std::optional<LeaderFacts> as_leader;
   std::array<uint64_t, consensus::kRuleCount> refusals = {};
   replica::Counters counters;
   bool serving = false;

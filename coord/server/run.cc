@@ -1,5 +1,7 @@
 #include "coord/server/run.h"
 
+#include <systemd/sd-daemon.h>
+
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
@@ -8,7 +10,6 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "coord/base/version.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
@@ -17,6 +18,7 @@
 #include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
 #include "coord/server/settings.h"
+#include "coord/version/version.h"
 
 namespace quorate::server {
 namespace {
@@ -45,15 +47,21 @@ Ended Run(const Settings& settings) {
   });
   Logger logger(settings.log_level, settings.log_format);
   logger.Log(LogLevel::kInfo, "starting",
-             {{"version", kVersion}, {"directory", settings.directory}});
+             {{"version", Release()},
+              {"commit", SourceCommit()},
+              {"directory", settings.directory}});
 
   Member member(settings, logger);
   const Member::Failure failure =
       member.Start([&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return {failure.code, failure.why};
   is_running.store(true);
+  // Ready means loaded and listening. Serving needs other members, which the
+  // operator may start only after this start has finished.
+  sd_notify(/*unset_environment=*/0, "READY=1");
 
   const absl::Status why = latch.Wait();
+  sd_notify(/*unset_environment=*/0, "STOPPING=1");
   if (!why.ok()) {
     logger.Log(LogLevel::kError, "stopped for good",
                {{"why", std::string(why.message())}});

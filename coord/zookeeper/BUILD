@@ -7,6 +7,7 @@ folder_library(
         "//coord/credential",
         "//coord/host",
         "//coord/runtime",
+        "//coord/version",
         "//coord/zookeeper/protocol",
         "@com_github_chriskohlhoff_asio//:asio",
         "@com_github_cyrusimap_cyrus_sasl//:sasl2",

@@ -24,6 +24,7 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/rate_limiter.h"
+#include "coord/version/version.h"
 #include "coord/zookeeper/client_socket.h"
 #include "coord/zookeeper/protocol/words.h"
 
@@ -198,7 +199,8 @@ class AsioPort final : public Port, private ClientSocket::Owner {
         .max_connections_per_address = options_.max_connections_per_address,
         .min_session_ms = options_.min_session_ms,
         .max_session_ms = options_.max_session_ms,
-        .uptime_ms = MonotonicMs() - started_ms_};
+        .uptime_ms = MonotonicMs() - started_ms_,
+        .release = Release()};
     if (rlimit files = {};
         word == "mntr" && getrlimit(RLIMIT_NOFILE, &files) == 0) {
       summary.open_files = server::ReadProcessStats().open_files;

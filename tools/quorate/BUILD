@@ -33,6 +33,7 @@ program(
         ":context",
         "//coord/base",
         "//coord/runtime",
+        "//coord/version",
         "//third_party/grpc_compat:steady_waits",
         "//tools/common",
         "//tools/quorate/shell",

@@ -10,8 +10,8 @@
 
 #include "absl/status/status.h"
 #include "coord/base/status_macros.h"
-#include "coord/base/version.h"
 #include "coord/runtime/command_line.h"
+#include "coord/version/version.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"
@@ -51,7 +51,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   // No option of the command line: some verbs have one of this name, for the
   // version of a znode, and forgotten there it must not pass for a success.
   if (arguments == std::vector<std::string>{"--version"}) {
-    console.out << "quorate " << kVersion << std::endl;
+    console.out << VersionLine("quorate") << std::endl;
     return absl::OkStatus();
   }
   Context context(console, /*shell=*/false);

@@ -4,15 +4,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "coord/base/version.h"
 #include "coord/tree/path.h"
 
 namespace quorate::zookeeper {
 namespace {
 
 // Clients choose their features by the ZooKeeper release at the start.
-std::string Version() {
-  return absl::StrCat("3.8.0-quorate-", kVersion,
+std::string Version(const PortSummary& port) {
+  return absl::StrCat("3.8.0-quorate-", port.release,
                       ", built on an unrecorded date");
 }
 
@@ -48,7 +47,7 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
   const auto add = [&text](absl::string_view key, const absl::AlphaNum& value) {
     absl::StrAppend(&text, "zk_", key, "\t", value, "\n");
   };
-  add("version", Version());
+  add("version", Version(port));
   add("server_state", replica.mode);
   add("uptime", port.uptime_ms);
   add("avg_latency", absl::StrFormat("%.4f", AverageLatencyMs(port.stats)));
@@ -113,11 +112,11 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
     if (!replica.mode.empty()) return text;
     return "This ZooKeeper instance is not currently serving requests\n";
   };
-  const std::string heading = "Zookeeper version: " + Version() + "\n";
+  const std::string heading = "Zookeeper version: " + Version(port) + "\n";
   if (word == "ruok") return "imok";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")
-    return "Environment:\nzookeeper.version=" + Version() + "\n";
+    return "Environment:\nzookeeper.version=" + Version(port) + "\n";
   if (word == "srvr") return if_serving(heading + Summary(replica, port.stats));
   if (word == "stat") {
     return if_serving(heading + "Clients:\n" + Clients(port) +

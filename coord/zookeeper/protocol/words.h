@@ -49,6 +49,7 @@ struct PortSummary {
   int32_t min_session_ms = 0;
   int32_t max_session_ms = 0;
   int64_t uptime_ms = 0;
+  std::string release = {};
   uint64_t open_files = 0;
   uint64_t max_open_files = 0;
 };

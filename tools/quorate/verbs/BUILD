@@ -22,6 +22,7 @@ folder_library(
         "//coord/runtime:file_system",
         "//coord/storage",
         "//coord/tree",
+        "//coord/version",
         "//coord/zookeeper/import",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",

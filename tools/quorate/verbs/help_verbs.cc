@@ -7,8 +7,8 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
-#include "coord/base/version.h"
 #include "coord/runtime/command_line.h"
+#include "coord/version/version.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -28,8 +28,9 @@ void AddHelpVerbs(CommandLine& line, Context& context) {
   line.AddVerb("version", "print the version of this program")
       .Example("quorate version")
       .Does([&context] {
-        context.console().Print({{"version", kVersion}},
-                                absl::StrCat("quorate ", kVersion));
+        context.console().Print(
+            {{"version", Release()}, {"commit", SourceCommit()}},
+            VersionLine("quorate"));
         return absl::OkStatus();
       });
 }
