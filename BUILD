@@ -1,4 +1,6 @@
 exports_files([
     ".clang-format",
+    "CHANGELOG.md",
+    "LICENSE",
     "README.md",
 ])

@@ -10,6 +10,17 @@ exports_files(
     visibility = ["//tests/end_to_end:__pkg__"],
 )
 
+filegroup(
+    name = "manual",
+    srcs = glob([
+        "*.md",
+        "*.png",
+        "generate_*.py",
+        "reference/*.md",
+    ]),
+    visibility = ["//packaging:__pkg__"],
+)
+
 PROGRAMS = [
     "//broker/server:brokerd",
     "//coord/server:coordd",

@@ -4,6 +4,8 @@ exports_files(
     ["python_test.sh"],
     visibility = [
         "//docs:__pkg__",
+        "//monitoring:__pkg__",
+        "//packaging:__pkg__",
         "//tests/bench:__pkg__",
         "//tests/zookeeper:__pkg__",
     ],

@@ -1,0 +1,28 @@
+# Alert rules for Prometheus and a dashboard for Grafana; see docs/monitoring.md.
+
+filegroup(
+    name = "files",
+    srcs = [
+        "alerts.yml",
+        "dashboard.json",
+    ],
+    visibility = ["//packaging:__pkg__"],
+)
+
+PROGRAMS = [
+    "//tools/quorate",
+    "//coord/server:coordd",
+    "//broker/server:brokerd",
+]
+
+sh_test(
+    name = "monitoring_test",
+    size = "medium",
+    srcs = ["//tests/style:python_test.sh"],
+    args = ["$(rootpath %s)" % file for file in ["monitoring_test.py"] + PROGRAMS],
+    data = [
+        "alerts_test.yml",
+        "monitoring_test.py",
+        ":files",
+    ] + PROGRAMS,
+)

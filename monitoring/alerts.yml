@@ -1,0 +1,143 @@
+# Prometheus alert rules for Quorate. Scrape each ensemble, together with its
+# brokers, as one job whose name starts with "quorate".
+
+groups:
+  - name: quorate
+    rules:
+      - alert: QuorateDown
+        expr: up{job=~"quorate.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.instance }}."
+          description: Check the process and its log.
+
+      # `up` keeps the job in the result when no member answers.
+      - alert: QuorateNoLeader
+        expr: max by (job) (quorate_role{role="leader"} or up{job=~"quorate.*"} * 0) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The ensemble {{ $labels.job }} has no leader."
+          description: Start a majority of the voters, and check the network between them.
+
+      # An ensemble of one voter never has one to spare, by choice.
+      - alert: QuorateNoFailureToSpare
+        expr: quorate_failures_tolerated < 1 and on (job, instance) quorate_members{kind="voter"} > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The ensemble {{ $labels.job }} loses its quorum if one more voter fails."
+          description: Run quorate member list, then restart, replace or add voters.
+
+      - alert: QuorateNotServing
+        expr: quorate_up == 0 or quorate_serving == 0 or quorate_broker_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs but does not serve clients."
+          description: Its /readyz gives the reason.
+
+      - alert: QuorateRepeatedElections
+        expr: max by (job) (changes(quorate_epoch[15m])) > 3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The ensemble {{ $labels.job }} keeps electing leaders."
+          description: Check the network and quorate_fsync_seconds.
+
+      - alert: QuorateLearnerStuck
+        expr: max by (job) (quorate_learners_unfit) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A learner of {{ $labels.job }} does not become fit for promotion."
+          description: Run quorate member list for the reason.
+
+      - alert: QuorateChangeStuck
+        expr: max by (job) (quorate_configuration_joint) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A membership change of {{ $labels.job }} cannot commit."
+          description: Start a majority of both the old and the new voters.
+
+      - alert: QuorateForeignMember
+        expr: sum by (job) (increase(quorate_refusals_total{rule=~"1|4"}[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A foreign or wiped member keeps contacting {{ $labels.job }}."
+          description: Find its address in the log, and stop it.
+
+      - alert: QuorateSlowFsync
+        expr: histogram_quantile(0.99, rate(quorate_fsync_seconds_bucket[5m])) > 0.2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The log of {{ $labels.instance }} needs more than 200 ms to sync."
+          description: Give it a faster disk, or one of its own.
+
+      - alert: QuorateDiskLow
+        expr: quorate_disk_free_bytes < 2 ^ 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has less than 1 GiB of disk left."
+          description: Free or add space before writes are refused.
+
+      - alert: QuorateDiskFull
+        expr: quorate_disk_full == 1 or quorate_broker_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes because its disk is full."
+          description: Free or add space.
+
+      - alert: QuorateCertificateExpiring
+        expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has less than 14 days left."
+          description: Renew it.
+
+      - alert: QuorateUnsafeFlag
+        expr: quorate_unsafe_static_membership == 1 or quorate_broker_unsafe == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} runs with an unsafe flag and may lose data."
+          description: Use these flags only in drills.
+
+      - alert: QuorateTwoControllers
+        expr: sum by (job) (quorate_broker_is_controller) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Several brokers of {{ $labels.job }} act as the controller."
+          description: Run quorate controller show, and check that all brokers use one ensemble.
+
+      - alert: QuorateNoController
+        expr: sum by (job) (quorate_broker_is_controller) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No broker of {{ $labels.job }} is the controller."
+          description: Check that the brokers reach the ensemble.
+
+      - alert: QuorateUnderReplicated
+        expr: max by (job) (quorate_controller_partitions_under_replicated) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Partitions of {{ $labels.job }} have replicas that are out of sync."
+          description: Run quorate broker list to find the broker that is down or slow.
+
+      - alert: QuorateReplicaOffline
+        expr: quorate_broker_replicas_offline > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged or missing logs."
+          description: Run quorate topic describe to see whether a whole copy is left.

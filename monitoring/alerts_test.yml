@@ -1,0 +1,269 @@
+# For `promtool test rules`. Each case has one source that must raise the alert,
+# though not at once, and similar sources that must not.
+
+rule_files: [alerts.yml]
+
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate",instance="a"}', values: 0x40}
+      - {series: 'up{job="quorate",instance="b"}', values: 1x40}
+      - {series: 'up{job="other",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateDown, eval_time: 0m}
+      - alertname: QuorateDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: Prometheus cannot reach a.
+              description: Check the process and its log.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_role{job="quorate",instance="a",role="leader"}', values: 0x40}
+      - {series: 'quorate_role{job="quorate-2",instance="a",role="leader"}', values: 0x40}
+      - {series: 'quorate_role{job="quorate-2",instance="b",role="leader"}', values: 1x40}
+      - {series: 'up{job="quorate-2",instance="b"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: QuorateNoLeader, eval_time: 0m}
+      - alertname: QuorateNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The ensemble quorate has no leader.
+              description: Start a majority of the voters, and check the network between them.
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateNoLeader, eval_time: 0m}
+      - alertname: QuorateNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The ensemble quorate has no leader.
+              description: Start a majority of the voters, and check the network between them.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_failures_tolerated{job="quorate",instance="a"}', values: 0x40}
+      - {series: 'quorate_members{job="quorate",instance="a",kind="voter"}', values: 3x40}
+      - {series: 'quorate_failures_tolerated{job="single",instance="a"}', values: 0x40}
+      - {series: 'quorate_members{job="single",instance="a",kind="voter"}', values: 1x40}
+      - {series: 'quorate_failures_tolerated{job="whole",instance="a"}', values: 1x40}
+      - {series: 'quorate_members{job="whole",instance="a",kind="voter"}', values: 3x40}
+    alert_rule_test:
+      - {alertname: QuorateNoFailureToSpare, eval_time: 0m}
+      - alertname: QuorateNoFailureToSpare
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The ensemble quorate loses its quorum if one more voter fails.
+              description: Run quorate member list, then restart, replace or add voters.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_serving{job="quorate",instance="a"}', values: 0x40}
+      - {series: 'quorate_up{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_broker_ready{job="quorate",instance="b"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: QuorateNotServing, eval_time: 0m}
+      - alertname: QuorateNotServing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a runs but does not serve clients.
+              description: Its /readyz gives the reason.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_epoch{job="quorate",instance="a"}', values: 1+1x40}
+      - {series: 'quorate_epoch{job="calm",instance="a"}', values: 1 2 3x38}
+    alert_rule_test:
+      - {alertname: QuorateRepeatedElections, eval_time: 0m}
+      - alertname: QuorateRepeatedElections
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The ensemble quorate keeps electing leaders.
+              description: Check the network and quorate_fsync_seconds.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_learners_unfit{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_learners_unfit{job="caught-up",instance="a"}', values: 1x10 0x30}
+    alert_rule_test:
+      - {alertname: QuorateLearnerStuck, eval_time: 0m}
+      - alertname: QuorateLearnerStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A learner of quorate does not become fit for promotion.
+              description: Run quorate member list for the reason.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_configuration_joint{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_configuration_joint{job="stable",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateChangeStuck, eval_time: 0m}
+      - alertname: QuorateChangeStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A membership change of quorate cannot commit.
+              description: Start a majority of both the old and the new voters.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_refusals_total{job="quorate",instance="a",rule="4"}', values: 0+1x40}
+      - {series: 'quorate_refusals_total{job="growing",instance="a",rule="14"}', values: 0+1x40}
+    alert_rule_test:
+      - {alertname: QuorateForeignMember, eval_time: 0m}
+      - alertname: QuorateForeignMember
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A foreign or wiped member keeps contacting quorate.
+              description: Find its address in the log, and stop it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="a",le="0.1"}', values: 0+9x40}
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="a",le="1"}', values: 0+10x40}
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="a",le="+Inf"}', values: 0+10x40}
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="b",le="0.1"}', values: 0+10x40}
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="b",le="1"}', values: 0+10x40}
+      - {series: 'quorate_fsync_seconds_bucket{job="quorate",instance="b",le="+Inf"}', values: 0+10x40}
+    alert_rule_test:
+      - {alertname: QuorateSlowFsync, eval_time: 0m}
+      - alertname: QuorateSlowFsync
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The log of a needs more than 200 ms to sync.
+              description: Give it a faster disk, or one of its own.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_disk_free_bytes{job="quorate",instance="a"}', values: 1000000000x40}
+      - {series: 'quorate_disk_free_bytes{job="quorate",instance="b"}', values: 2000000000x40}
+    alert_rule_test:
+      - {alertname: QuorateDiskLow, eval_time: 0m}
+      - alertname: QuorateDiskLow
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has less than 1 GiB of disk left.
+              description: Free or add space before writes are refused.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_broker_disk_full{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_disk_full{job="quorate",instance="b"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateDiskFull, eval_time: 0m}
+      - alertname: QuorateDiskFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: a refuses writes because its disk is full.
+              description: Free or add space.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate",instance="a"}', values: 1200000x40}
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate",instance="b"}', values: 1300000x40}
+    alert_rule_test:
+      - {alertname: QuorateCertificateExpiring, eval_time: 0m}
+      - alertname: QuorateCertificateExpiring
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The certificate of a has less than 14 days left.
+              description: Renew it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_unsafe_static_membership{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_broker_unsafe{job="quorate",instance="b"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateUnsafeFlag, eval_time: 0m}
+      - alertname: QuorateUnsafeFlag
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: a runs with an unsafe flag and may lose data.
+              description: Use these flags only in drills.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="b"}', values: 1x40}
+      - {series: 'quorate_broker_is_controller{job="other",instance="a"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: QuorateTwoControllers, eval_time: 0m}
+      - alertname: QuorateTwoControllers
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: Several brokers of quorate act as the controller.
+              description: Run quorate controller show, and check that all brokers use one ensemble.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="a"}', values: 0x40}
+      - {series: 'quorate_broker_is_controller{job="other",instance="a"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: QuorateNoController, eval_time: 0m}
+      - alertname: QuorateNoController
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: No broker of quorate is the controller.
+              description: Check that the brokers reach the ensemble.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_controller_partitions_under_replicated{job="quorate",instance="a"}', values: 2x40}
+      - {series: 'quorate_controller_partitions_under_replicated{job="other",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateUnderReplicated, eval_time: 0m}
+      - alertname: QuorateUnderReplicated
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: Partitions of quorate have replicas that are out of sync.
+              description: Run quorate broker list to find the broker that is down or slow.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_broker_replicas_offline{job="quorate",instance="a"}', values: 1x40}
+      - {series: 'quorate_broker_replicas_offline{job="quorate",instance="b"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateReplicaOffline, eval_time: 0m}
+      - alertname: QuorateReplicaOffline
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has damaged or missing logs.
+              description: Run quorate topic describe to see whether a whole copy is left.

@@ -1,0 +1,154 @@
+"""Tests the alerts and the dashboard, with Prometheus and a real cluster.
+
+Usage: monitoring_test.py QUORATE COORDD BROKERD
+"""
+
+import json
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+# Metrics that the cluster of this test does not have.
+ONLY_WITH_TLS = {"quorate_tls_certificate_expiry_timestamp_seconds"}
+
+QUORATE, COORDD, BROKERD = (Path(path).absolute() for path in sys.argv[1:])
+HERE = Path(__file__).parent
+ALERTS = dict(re.findall(r"- alert: (\w+)\n +expr: (.+)\n",
+                         (HERE / "alerts.yml").read_text()))
+DASHBOARD = json.loads((HERE / "dashboard.json").read_text())
+PANELS = [
+    target["expr"].replace("$job", "quorate").replace("$__rate_interval", "1m")
+    for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
+OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def selectors(expression):
+    """Returns the metrics that an expression names, with their matchers."""
+    syntax = r"(\w+ by|on) \(.*?\)|\w+\(|\[\w+\]|\b(and|or|unless)\b"
+    bare = re.sub(syntax, " ", expression)
+    return re.findall(r"\b[a-zA-Z_]\w*(?:\{.*?\})?", bare)
+
+
+class RulesTest(unittest.TestCase):
+    def test_promtool_accepts_and_tests_the_rules(self):
+        for arguments in ("check rules --lint-fatal alerts.yml",
+                          "test rules alerts_test.yml"):
+            subprocess.run(["promtool", *arguments.split()], cwd=HERE,
+                           check=True)
+
+    def test_every_alert_has_a_unit_test(self):
+        tested = re.findall(r"alertname: (\w+)",
+                            (HERE / "alerts_test.yml").read_text())
+        self.assertEqual(set(tested), set(ALERTS))
+        self.assertEqual(len(ALERTS),
+                         (HERE / "alerts.yml").read_text().count("expr:"))
+
+    def test_finds_the_metrics_of_an_expression(self):
+        self.assertEqual(
+            selectors('sum by (job) (rate(a{b=~"1|4"}[5m])) > 0.2 or typo'),
+            ['a{b=~"1|4"}', "typo"])
+
+
+class ClusterTest(unittest.TestCase):
+    def setUp(self):
+        self.scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.addCleanup(self.quorate, "cluster", "down")
+        self.quorate("cluster", "up", "--members", "3", "--brokers", "1",
+                     "--coordd", COORDD, "--brokerd", BROKERD,
+                     "--coordd-flag", "--segment-bytes=4194304")
+        self.quorate("cluster", "add")  # Member 4, a learner.
+        status = self.quorate("cluster", "status", "--json")
+        self.start_prometheus([json.loads(line)["metrics"]
+                               for line in status.splitlines()])
+
+    def quorate(self, *arguments, text=""):
+        return subprocess.run(
+            [QUORATE, "--dir", self.scratch / "cluster", *arguments],
+            input=text, text=True, stdout=subprocess.PIPE, check=True).stdout
+
+    def start_prometheus(self, targets):
+        config = self.scratch / "prometheus.yml"
+        config.write_text(json.dumps({"scrape_configs": [{
+            "job_name": "quorate", "scrape_interval": "1s",
+            "static_configs": [{"targets": targets}]}]}))
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            self.address = f"127.0.0.1:{free.getsockname()[1]}"
+        server = self.enterContext(subprocess.Popen([
+            "prometheus", f"--config.file={config}", "--log.level=error",
+            f"--storage.tsdb.path={self.scratch / 'tsdb'}",
+            f"--web.listen-address={self.address}"]))
+        self.addCleanup(server.kill)
+
+    def query(self, expression):
+        url = f"http://{self.address}/api/v1/query?" + urllib.parse.urlencode(
+            {"query": expression})
+        with OPENER.open(url, timeout=30) as response:
+            return [float(series["value"][1])
+                    for series in json.load(response)["data"]["result"]]
+
+    def await_values(self, expression, expected):
+        deadline = time.monotonic() + 60
+        while True:
+            try:
+                found = self.query(expression)
+            except OSError as error:  # Prometheus is still starting.
+                found = error
+            if found == expected or time.monotonic() > deadline:
+                return self.assertEqual(found, expected, expression)
+            time.sleep(0.1)
+
+    def check_names(self):
+        self.assertGreater(len(PANELS), 20)
+        for expression in [*ALERTS.values(), *PANELS]:
+            self.query(expression)  # Fails if Prometheus cannot evaluate it.
+            for selector in set(selectors(expression)) - ONLY_WITH_TLS:
+                with self.subTest(selector):
+                    self.assertTrue(self.query(selector), "no such series")
+
+    def check_broker_metrics(self):
+        self.quorate("topic", "create", "orders")
+        self.quorate("produce", "orders", text=("x" * 1000 + "\n") * 3)
+        self.await_values("quorate_broker_records_in_total", [3])
+        self.await_values("quorate_broker_records_out_total", [0])
+        [size] = self.query("quorate_broker_bytes_in_total")
+        self.assertTrue(3000 < size < 4000, size)
+        for _ in range(2):
+            self.quorate("consume", "orders", "--until-end")
+        self.await_values("quorate_broker_records_out_total", [6])
+        self.await_values("quorate_broker_bytes_out_total", [2 * size])
+        for name, low, high in [("resident_memory_bytes", 2**20, 2**31),
+                                ("cpu_seconds_total", 0, 600),
+                                ("open_fds", 4, 1000)]:
+            [value] = self.query(f"process_{name} and quorate_broker_ready")
+            self.assertTrue(low < value < high, (name, value))
+
+    def check_failures(self):
+        self.await_values("quorate_failures_tolerated", [1])
+        self.await_values("quorate_learners_unfit", [0])
+        self.await_values(ALERTS["QuorateNoLeader"], [])
+        self.quorate("cluster", "kill", "4")
+        self.await_values(ALERTS["QuorateLearnerStuck"], [1])
+        self.await_values("quorate_failures_tolerated", [1])
+        self.quorate("cluster", "kill", "3")
+        self.await_values(ALERTS["QuorateNoFailureToSpare"], [0])
+        self.quorate("cluster", "kill", "2")
+        self.await_values(ALERTS["QuorateNoLeader"], [0])
+
+    # One test, because the cluster and Prometheus need seconds to start.
+    def test_alerts_and_panels_match_real_metrics(self):
+        self.await_values("sum(quorate_serving or quorate_broker_ready)", [5])
+        self.await_values("count(quorate_failures_tolerated)", [1])
+        self.check_names()
+        self.check_broker_metrics()
+        self.check_failures()
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])

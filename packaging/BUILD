@@ -1,0 +1,60 @@
+# What tools/install and tools/package run. The scripts start in their runfiles.
+
+load(":client_library.bzl", "client_library")
+
+client_library(
+    name = "client",
+    protos = [
+        "//proto/broker/v1:files",
+        "//proto/coord/v1:files",
+        "//proto/health/v1:files",
+    ],
+    deps = [
+        "//broker/client",
+        "//broker/dlq",
+        "//broker/processor",
+        "//coord/client",
+        "//coord/client/recipes",
+        "//coord/credential",
+    ],
+)
+
+sh_binary(
+    name = "lay_out",
+    srcs = ["lay_out.sh"],
+    data = glob([
+        "etc/*",
+        "library/*",
+        "systemd/*",
+    ]) + [
+        "stamp",
+        ":client",
+        "//:CHANGELOG.md",
+        "//:LICENSE",
+        "//:README.md",
+        "//broker/server:brokerd",
+        "//coord/server:coordd",
+        "//docs:manual",
+        "//monitoring:files",
+        "//tools/drill:quorate-drill",
+        "//tools/quorate",
+    ],
+)
+
+sh_binary(
+    name = "make_debs",
+    srcs = ["make_debs.sh"],
+    data = glob(["debian/*"]) + [":lay_out"],
+)
+
+sh_test(
+    name = "package_test",
+    size = "large",
+    srcs = ["//tests/style:python_test.sh"],
+    args = ["$(rootpath package_test.py)"],
+    data = [
+        "package_test.py",
+        ":make_debs",
+        "//packaging/example:files",
+    ],
+)

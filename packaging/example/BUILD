@@ -1,0 +1,19 @@
+# A user's program, built with pkg-config, CMake and Bazel.
+
+cc_binary(
+    name = "take_lock",
+    srcs = ["take_lock.cc"],
+    deps = [
+        "//coord/client",
+        "//coord/client/recipes",
+    ],
+)
+
+filegroup(
+    name = "files",
+    srcs = [
+        "CMakeLists.txt",
+        "take_lock.cc",
+    ],
+    visibility = ["//packaging:__pkg__"],
+)
