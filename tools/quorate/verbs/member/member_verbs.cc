@@ -110,7 +110,8 @@ absl::Status RunUpdate(Context& context, const UpdateOptions& options) {
   const auto response = CarryOut(context, request, options.change);
   // A leader that does not know the field sees an empty change.
   if (absl::StrContains(response.status().message(), "nothing to do")) {
-    return absl::FailedPreconditionError(
+    return KindError(
+        absl::StatusCode::kFailedPrecondition, "LeaderTooOld",
         "the leader is too old to update an address; upgrade it, or transfer "
         "leadership to an upgraded member");
   }
