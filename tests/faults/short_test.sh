@@ -33,6 +33,8 @@ run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
 run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
 run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
 run 5 zookeeper-registers,zookeeper-sequential kill,pause,leader-alone,resets
+run 6 registers,membership new-address
+run 7 registers,never-back stale-names
 # A client that never connects would violate nothing.
 for workload in zookeeper-registers zookeeper-sequential; do
   grep --quiet "\"${workload}\":{\"answered\":[1-9]" -- "${TEST_TMPDIR}/5.json"

@@ -69,6 +69,16 @@ class Links {
   // sending.
   virtual absl::Status Reset(Node one, Node other) = 0;
 
+  // As with a stale name: new connections to the advertised addresses of `node`
+  // lead to `instead`, or nowhere if that is kClients. Open connections stay.
+  // Passing `node` ends it. FailedPrecondition: links of this kind cannot.
+  virtual absl::Status Misdirect(Node node, Node instead) = 0;
+
+  // Returns a new address for `node` to advertise. Members can no longer
+  // connect to the old one; clients and brokers, whose lists are fixed, still
+  // can. FailedPrecondition: links of this kind cannot.
+  virtual absl::StatusOr<std::string> Readdress(Node node) = 0;
+
   // Every link is as it was made.
   virtual absl::Status Heal() = 0;
 };

@@ -119,6 +119,13 @@ class NamespaceLinks final : public Links {
                        absl::FunctionRef<absl::Status()> start) override;
   absl::Status Set(Node from, Node to, const LinkState& state) override;
   absl::Status Reset(Node one, Node other) override;
+  absl::Status Misdirect(Node, Node) override {
+    return absl::FailedPreconditionError("links of the kernel have no names");
+  }
+  absl::StatusOr<std::string> Readdress(Node) override {
+    return absl::FailedPreconditionError(
+        "links of the kernel have fixed addresses");
+  }
   absl::Status Heal() override;
 
  private:

@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -69,12 +70,16 @@ class ProxyLinks final : public Links {
   }
   absl::Status Set(Node from, Node to, const LinkState& state) override;
   absl::Status Reset(Node one, Node other) override;
+  absl::Status Misdirect(Node node, Node instead) override;
+  absl::StatusOr<std::string> Readdress(Node node) override;
   absl::Status Heal() override;
 
  private:
+  enum Service : uint8_t { kNative, kZooKeeper };
   struct Door {
     Socket listener{-1};
-    sockaddr_in server = {};
+    Service service = kNative;
+    bool is_former = false;  // closed to members
   };
   struct Ends {
     Node client;
@@ -83,12 +88,12 @@ class ProxyLinks final : public Links {
   };
 
   // Listens on one more port for `node`, and returns its number.
-  absl::StatusOr<uint16_t> AddDoor(Node node);
+  absl::StatusOr<uint16_t> AddDoor(Node node, Service service);
   void Watch(int descriptor, uint64_t key);
   void Wake() { eventfd_write(wake_.fd, 1); }
   void Run();
   void OnEvent(const epoll_event& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void Accept(Node server, const Door& door)
+  void Accept(Node named, const Door& door)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Returns when there is more to do.
   int64_t PumpAll(int64_t now_us) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -100,6 +105,9 @@ class ProxyLinks final : public Links {
   absl::Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<Node, std::list<Door>> doors_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::pair<Node, Service>, sockaddr_in> servers_
+      ABSL_GUARDED_BY(mutex_);
+  std::map<Node, Node> misdirected_ ABSL_GUARDED_BY(mutex_);
   std::map<std::pair<Node, Node>, LinkTiming> links_ ABSL_GUARDED_BY(mutex_);
   std::map<uint64_t, Ends> connections_ ABSL_GUARDED_BY(mutex_);
   uint64_t next_key_ ABSL_GUARDED_BY(mutex_) = kFirstConnectionKey;
@@ -124,9 +132,9 @@ void ProxyLinks::Watch(int descriptor, uint64_t key) {
 
 absl::StatusOr<Links::Place> ProxyLinks::AddNode(Node node) {
   QUORATE_CHECK(node > kClients && node <= kLastNode);
-  const absl::StatusOr<uint16_t> port = AddDoor(node);
+  const absl::StatusOr<uint16_t> port = AddDoor(node, kNative);
   if (!port.ok()) return port.status();
-  const absl::StatusOr<uint16_t> zookeeper = AddDoor(node);
+  const absl::StatusOr<uint16_t> zookeeper = AddDoor(node, kZooKeeper);
   if (!zookeeper.ok()) return zookeeper.status();
   const std::string own = SourceAddressOf(node);
   return Place{.listen = absl::StrCat(own, ":", *port),
@@ -136,12 +144,13 @@ absl::StatusOr<Links::Place> ProxyLinks::AddNode(Node node) {
                .zookeeper_advertise = absl::StrCat("127.0.0.1:", *zookeeper)};
 }
 
-absl::StatusOr<uint16_t> ProxyLinks::AddDoor(Node node) {
+absl::StatusOr<uint16_t> ProxyLinks::AddDoor(Node node, Service service) {
   absl::StatusOr<tools::HeldPort> port = tools::HeldPort::AnyFree();
   if (!port.ok()) return port.status();
   const uint16_t number = port->port();
   const absl::MutexLock lock(&mutex_);
   Door& door = doors_[node].emplace_back();
+  door.service = service;
   door.listener.fd = port->TakeSocket();
   if (fcntl(door.listener.fd, F_SETFL, O_NONBLOCK) != 0 ||
       listen(door.listener.fd, SOMAXCONN) != 0) {
@@ -150,9 +159,12 @@ absl::StatusOr<uint16_t> ProxyLinks::AddDoor(Node node) {
   // The same port at the node's own address: as long as the proxy has it, no
   // other program chooses it.
   const std::string own = SourceAddressOf(node);
-  door.server.sin_family = AF_INET;
-  door.server.sin_port = htons(number);
-  QUORATE_CHECK(inet_pton(AF_INET, own.c_str(), &door.server.sin_addr) == 1);
+  sockaddr_in server = {};
+  server.sin_family = AF_INET;
+  server.sin_port = htons(number);
+  QUORATE_CHECK(inet_pton(AF_INET, own.c_str(), &server.sin_addr) == 1);
+  servers_.try_emplace({node, service},
+                       server);  // a later door leads there too
   Watch(door.listener.fd, static_cast<uint64_t>(node));
   return number;
 }
@@ -178,8 +190,26 @@ absl::Status ProxyLinks::Set(Node from, Node to, const LinkState& state) {
   return absl::OkStatus();
 }
 
+absl::Status ProxyLinks::Misdirect(Node node, Node instead) {
+  const absl::MutexLock lock(&mutex_);
+  misdirected_[node] = instead;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> ProxyLinks::Readdress(Node node) {
+  const absl::StatusOr<uint16_t> port = AddDoor(node, kNative);
+  if (!port.ok()) return port.status();
+  const absl::MutexLock lock(&mutex_);
+  std::list<Door>& doors = doors_.at(node);
+  for (Door& door : doors) {
+    door.is_former = door.service == kNative && &door != &doors.back();
+  }
+  return absl::StrCat("127.0.0.1:", *port);
+}
+
 absl::Status ProxyLinks::Heal() {
   const absl::MutexLock lock(&mutex_);
+  misdirected_.clear();
   for (auto& [nodes, link] : links_) link.Set({});
   const int64_t now_us = MonotonicUs();
   for (auto& [key, ends] : connections_) {
@@ -231,7 +261,8 @@ void ProxyLinks::OnEvent(const epoll_event& event) {
   }
 }
 
-void ProxyLinks::Accept(Node server, const Door& door) {
+void ProxyLinks::Accept(Node named, const Door& door) {
+  const Node server = misdirected_.try_emplace(named, named).first->second;
   while (true) {
     sockaddr_in source = {};
     socklen_t size = sizeof(source);
@@ -245,11 +276,17 @@ void ProxyLinks::Accept(Node server, const Door& door) {
       return;
     }
     const Node client = NodeOfSource(ntohl(source.sin_addr.s_addr));
+    const bool is_member = client != kClients && !IsBroker(client);
+    if (server == kClients || (door.is_former && is_member)) {
+      close(fd);
+      continue;
+    }
     const uint64_t key = next_key_;
     next_key_ += 2;
     connections_[key] = {
         client, server,
-        std::make_unique<Connection>(fd, door.server, LinkOf(client, server),
+        std::make_unique<Connection>(fd, servers_.at({server, door.service}),
+                                     LinkOf(client, server),
                                      LinkOf(server, client), epoll_.fd, key)};
   }
 }

@@ -62,6 +62,29 @@ class ProxyLinksTest : public testing::Test {
   const TestSocket server_;
 };
 
+TEST_F(ProxyLinksTest, AStaleNameMisleadsOnlyNewConnections) {
+  const Links::Place other = links_->AddNode(3).value();
+  const TestSocket other_server = TestSocket::Listen(other.listen);
+  ASSERT_TRUE(links_->Misdirect(2, 3).ok());
+  const TestSocket misled = Connect(1);
+  const TestSocket accepted = other_server.Accept();
+  ASSERT_TRUE(links_->Misdirect(2, kClients).ok());
+  EXPECT_EQ(Connect(1).ReceiveAll(), "");
+  ASSERT_TRUE(links_->Misdirect(2, 2).ok());
+  MakeRound(1);
+  misled.Send("?");
+  EXPECT_EQ(accepted.Receive(1), "?");
+}
+
+TEST_F(ProxyLinksTest, MembersMustUseTheNewAddress) {
+  const std::string address = links_->Readdress(2).value();
+  EXPECT_EQ(Connect(1).ReceiveAll(), "");
+  MakeRound(kClients);
+  const TestSocket member = TestSocket::Connect(1, address);
+  member.Send("?");
+  EXPECT_EQ(server_.Accept().Receive(1), "?");
+}
+
 TEST_F(ProxyLinksTest, EachDirectionEndsByItself) {
   const TestSocket client = Connect(1);
   const TestSocket accepted = server_.Accept();

@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
@@ -189,6 +190,36 @@ absl::StatusOr<Begun> Resets(Stage& stage, SeededRandom& random) {
                .again = again};
 }
 
+// The names of some members lead to the next member, or nowhere. Their
+// connections are reset, so that peers connect while that lasts.
+absl::StatusOr<Begun> StaleNames(Stage& stage, SeededRandom& random) {
+  const std::vector<Node> members = Stage::Shuffled(stage.Members(), random);
+  if (members.size() < 2) {
+    return absl::FailedPreconditionError("too few members run");
+  }
+  Links& links = stage.site.links();
+  const size_t count = 1 + random.Below(members.size());
+  std::string what;
+  for (size_t i = 0; i < count; ++i) {
+    const Node instead =
+        random.Below(3) == 0 ? kClients : members[(i + 1) % members.size()];
+    RETURN_IF_ERROR(links.Misdirect(members[i], instead));
+    for (const Node peer : members) {
+      RETURN_IF_ERROR(links.Reset(members[i], peer));
+    }
+    absl::StrAppend(&what, i == 0 ? "" : "; ", "the name of ",
+                    NameOf(members[i]), " leads ",
+                    instead == kClients ? "nowhere" : "to " + NameOf(instead));
+  }
+  return Begun{.what = what, .end = [&links, members] {
+                 absl::Status status;
+                 for (const Node node : members) {
+                   status.Update(links.Misdirect(node, node));
+                 }
+                 return status;
+               }};
+}
+
 FaultKind OnLinks(const char* name, int64_t min_ms, int64_t max_ms) {
   return {
       .name = name, .lane = Lane::kLinks, .min_ms = min_ms, .max_ms = max_ms};
@@ -223,7 +254,10 @@ std::vector<Fault> LinkFaults() {
           {OnLinks("narrow-links", 3'000, 8'000),
            "the links of one member carry little", false, Narrow},
           {OnLinks("resets", 2'000, 6'000),
-           "connections are reset in the middle of a frame", false, Resets}};
+           "connections are reset in the middle of a frame", false, Resets},
+          {OnLinks("stale-names", 2'000, 6'000),
+           "names of members lead to another member, or nowhere", false,
+           StaleNames}};
 }
 
 }  // namespace quorate::faults

@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/nemesis/schedule.h"
@@ -87,6 +88,27 @@ absl::StatusOr<Begun> Newcomers(Stage& stage, SeededRandom& random) {
                                 " at once, and as many have to go")};
 }
 
+absl::StatusOr<Begun> NewAddress(Stage& stage, SeededRandom& random) {
+  if (!stage.steward.IsWhole() || stage.Members().size() < 3) {
+    return absl::FailedPreconditionError(
+        "the others would not be a quorum without it");
+  }
+  const Node node = stage.MortalMember(random);
+  if (node == kClients) return absl::FailedPreconditionError("nobody runs");
+  RETURN_IF_ERROR(stage.steward.Readdress(node));
+  const auto restart = [&stage, node] {
+    RETURN_IF_ERROR(stage.site.Stop(node, kStopTimeout));
+    return stage.Start({node});
+  };
+  const std::string what =
+      absl::StrCat(stage.Title(node), " moves to ", stage.site.AddressOf(node));
+  if (random.Below(2) == 0) {
+    return Begun{.what = what + " after the update", .end = restart};
+  }
+  RETURN_IF_ERROR(restart());
+  return Begun{.what = what + " before the update"};
+}
+
 FaultKind Of(const char* name, int64_t min_ms, int64_t max_ms) {
   return {.name = name,
           .lane = Lane::kProcesses,
@@ -106,7 +128,10 @@ std::vector<Fault> MemberFaults() {
            false, Damage},
           {Of("newcomers", 1'000, 3'000),
            "members join in a burst; others are removed and go on running",
-           false, Newcomers}};
+           false, Newcomers},
+          {Of("new-address", 2'000, 5'000),
+           "a member restarts with its data at another address", false,
+           NewAddress}};
 }
 
 }  // namespace quorate::faults

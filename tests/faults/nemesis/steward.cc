@@ -75,6 +75,12 @@ void Steward::Lose(Node member) {
   lost_.insert(member);
 }
 
+absl::Status Steward::Readdress(Node member) {
+  absl::Status status = site_.Readdress(member);
+  if (status.ok()) whole_ = false;
+  return status;
+}
+
 absl::Status Steward::Invite(int count) {
   whole_ = false;
   for (int i = 0; i < count; ++i) {
@@ -94,7 +100,7 @@ void Steward::Step() {
                             all.status().message());
   } else if (!all->from_leader() || all->joint()) {
     trouble_ = all->joint() ? "a joint configuration" : "no leader";
-  } else {
+  } else if (!UpdateAddress(*admin, *all)) {
     Propose(*admin, *all);
   }
 }
@@ -122,6 +128,21 @@ bool Steward::IsChanging(client::AdminClient& admin) {
   return change_.has_value();
 }
 
+bool Steward::UpdateAddress(client::AdminClient& admin,
+                            const MembersResponse& all) {
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    const Node node = static_cast<Node>(member.id());
+    const std::string address = site_.AddressOf(node);
+    if (member.address() == address || lost_.contains(node)) continue;
+    ChangeMembershipRequest request;
+    request.mutable_update()->set_id(member.id());
+    request.mutable_update()->set_address(address);
+    Change(admin, std::move(request));
+    return true;
+  }
+  return false;
+}
+
 void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
   std::vector<Node> voters;    // with their data
   std::vector<Node> learners;  // likewise
@@ -143,6 +164,12 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
     return known.count(node) == 0;
   });
   ChangeMembershipRequest request;
+  if (all.members_size() == static_cast<int>(learners.size()) + 1 &&
+      !learners.empty()) {
+    // The only voter promotes nobody automatically.
+    request.add_promote(static_cast<uint64_t>(learners.front()));
+    return Change(admin, std::move(request));
+  }
   if (!lost.empty()) {
     request.add_remove(static_cast<uint64_t>(lost.front()));
     // In one change, as four voters of whom one is dead would be worse off.

@@ -44,6 +44,9 @@ class Steward {
 
   // Its data is gone or damaged. REQUIRES: IsWhole().
   void Lose(Node member);
+  // Gives it a new address, of which the ensemble is told in the next steps.
+  // REQUIRES: IsWhole().
+  absl::Status Readdress(Node member);
   // It is never asked to go.
   void Spare(Node member) { spared_ = member; }
   // So many newcomers at once; later as many others have to go.
@@ -65,6 +68,9 @@ class Steward {
  private:
   // True: a change is still under way.
   bool IsChanging(client::AdminClient& admin);
+  // True: a member's address in the configuration is out of date.
+  bool UpdateAddress(client::AdminClient& admin,
+                     const coord::v1::MembersResponse& all);
   void Propose(client::AdminClient& admin,
                const coord::v1::MembersResponse& all);
   void Change(client::AdminClient& admin,

@@ -219,6 +219,16 @@ absl::Status Site::Resume(Node node) {
   return status;
 }
 
+absl::Status Site::Readdress(Node member) {
+  ASSIGN_OR_RETURN(std::string address, links_->Readdress(member));
+  // A founder is no longer in its --founders.
+  std::vector<std::string> flags = JoinerFlags(MemberEndpoints());
+  const absl::MutexLock lock(&mutex_);
+  entries_.at(member).place.advertise = std::move(address);
+  entries_.at(member).flags = std::move(flags);
+  return absl::OkStatus();
+}
+
 absl::Status Site::Wipe(Node node) {
   const NodeState state = StateOf(node);
   QUORATE_CHECK(state == NodeState::kStopped || state == NodeState::kEnded);

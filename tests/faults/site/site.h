@@ -86,6 +86,9 @@ class Site {
   absl::Status Kill(Node node);
   absl::Status Pause(Node node);
   absl::Status Resume(Node node);
+  // Gives a member a new address, which it advertises from its next start on.
+  // Fails like Links::Readdress.
+  absl::Status Readdress(Node member);
   // Its disk is empty. REQUIRES: it does not run.
   absl::Status Wipe(Node node);
   // It will never be started again, and is no longer among Members().
