@@ -102,6 +102,11 @@ absl::Status Fence::Judge(const ControllerToken& token) {
                    "; the command comes from ", Describe(token)));
 }
 
+absl::Status Fence::Check(const ControllerToken& token) {
+  absl::MutexLock lock(&mutex_);
+  return Judge(token);
+}
+
 absl::Status Fence::Admit(const ControllerToken& token) {
   absl::MutexLock lock(&mutex_);
   if (absl::Status s = Judge(token); !s.ok()) return s;

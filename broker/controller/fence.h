@@ -44,6 +44,9 @@ class Fence {
   // obeyed, as it cannot be remembered.
   absl::Status Admit(const ControllerToken& token) ABSL_LOCKS_EXCLUDED(mutex_);
 
+  // Refuses what Admit() would, but remembers no token.
+  absl::Status Check(const ControllerToken& token) ABSL_LOCKS_EXCLUDED(mutex_);
+
   // The newest one; epoch 0: none yet.
   ControllerToken newest() const ABSL_LOCKS_EXCLUDED(mutex_);
   uint64_t stale_count() const ABSL_LOCKS_EXCLUDED(mutex_);

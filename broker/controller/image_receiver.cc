@@ -99,7 +99,7 @@ void ImageReceiver::Run() {
 
 absl::Status ImageReceiver::Obey(
     const std::shared_ptr<const ClusterImage>& image) {
-  if (absl::Status s = fence_.Admit(image->controller); !s.ok()) return s;
+  if (absl::Status s = fence_.Check(image->controller); !s.ok()) return s;
   {
     absl::MutexLock lock(&mutex_);
     if (absl::Status s = CheckLife(*image); !s.ok()) return s;
@@ -107,6 +107,8 @@ absl::Status ImageReceiver::Obey(
       return absl::OkStatus();
     }
   }
+  // Only now: an image that is refused must not fence off the real controller.
+  if (absl::Status s = fence_.Admit(image->controller); !s.ok()) return s;
   if (absl::Status s = apply_(image); !s.ok()) return s;
   absl::MutexLock lock(&mutex_);
   newest_ = image;

@@ -1,5 +1,5 @@
-// ImageReceiver: a broker's side of ApplyImage: fences, then applies, on a
-// thread of its own.
+// ImageReceiver: a broker's side of ApplyImage: judges an image, raises the
+// fence, then applies the image, on a thread of its own.
 //
 // It obeys images only that name this life of the broker. An older one, such as
 // a command that waited for a broker to come back, knows less than what the

@@ -76,6 +76,15 @@ TEST_F(ImageReceiverTest, AppliesNewerOnesOnly) {
   EXPECT_TRUE(Is(Receive(receiver, Image(3, 1)), ErrorKind::kStopping));
 }
 
+TEST_F(ImageReceiverTest, ARefusedImageDoesNotRaiseTheFence) {
+  ImageReceiver receiver(kSelf, *fence_,
+                         [](const auto&) { return absl::OkStatus(); });
+  receiver.SetBrokerEpoch(kThisLife);
+  EXPECT_TRUE(Is(Receive(receiver, Image(99, 1, 0)), ErrorKind::kStaleVersion));
+  EXPECT_EQ(fence_->newest().controller_epoch, 0);
+  EXPECT_TRUE(Receive(receiver, Image(1, 1)).ok());
+}
+
 // A command that was made before the broker came back, and waited for it.
 TEST_F(ImageReceiverTest, RefusesImagesOfAnotherLife) {
   ImageReceiver receiver(kSelf, *fence_, [this](const auto& image) {
