@@ -14,13 +14,17 @@
 namespace quorate::broker {
 
 // Returns the broker's own error, with its kind. Other errors come from gRPC. A
-// limit on memory, message size or open files becomes Overloaded; any other
+// message over the size limit becomes TooLarge, which is not retried, and a
+// limit on memory or open files Overloaded. Any other
 // trouble with the connection becomes Unavailable, whatever gRPC calls it.
 inline absl::Status CallStatus(const grpc::Status& status) {
   absl::Status ours = FromGrpc(status);
   if (ours.ok() || client::ErrorInfoOf(ours) ||
       absl::IsDeadlineExceeded(ours) || absl::IsUnimplemented(ours)) {
     return ours;
+  }
+  if (absl::StrContains(ours.message(), "message larger than max")) {
+    return BrokerError(ErrorKind::kTooLarge, ours.message());
   }
   if (absl::IsResourceExhausted(ours) ||
       absl::StrContains(ours.message(), "Too many open files")) {

@@ -20,6 +20,7 @@
 #include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
+#include "broker/rpc/checked_service.h"
 #include "broker/rpc/ensemble_pin.h"
 #include "proto/broker/v1/control.grpc.pb.h"
 #include "proto/broker/v1/control.pb.h"
@@ -27,7 +28,7 @@
 namespace quorate::broker {
 namespace {
 
-class ControlService final : public v1::Control::CallbackService {
+class ControlService final : public CheckedService<v1::Control> {
  public:
   ControlService(EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
                  const DataPlane& data, Membership& membership,
@@ -37,7 +38,10 @@ class ControlService final : public v1::Control::CallbackService {
         receiver_(receiver),
         data_(data),
         membership_(membership),
-        on_refused_(std::move(on_refused)) {}
+        on_refused_(std::move(on_refused)) {
+    CheckRequestsOf(&ControlService::ApplyImage, &ControlService::AlterIsr,
+                    &ControlService::Resign);
+  }
 
   grpc::ServerUnaryReactor* ApplyImage(
       grpc::CallbackServerContext* context,

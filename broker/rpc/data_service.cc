@@ -20,6 +20,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
+#include "broker/rpc/checked_service.h"
 #include "broker/rpc/data_codec.h"
 #include "broker/rpc/ensemble_pin.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
@@ -71,7 +72,7 @@ class FetchReactor final : public ServerUnaryReactor {
   int64_t bytes_ = 0;
 };
 
-class DataService final : public v1::Broker::CallbackService {
+class DataService final : public CheckedService<v1::Broker> {
  public:
   DataService(EnsemblePin pin, BrokerId id, DataPlane& data,
               ProducerIds& producer_ids, std::function<std::string()> waits_for,
@@ -81,7 +82,11 @@ class DataService final : public v1::Broker::CallbackService {
         data_(data),
         producer_ids_(producer_ids),
         waits_for_(std::move(waits_for)),
-        is_up_to_date_(std::move(is_up_to_date)) {}
+        is_up_to_date_(std::move(is_up_to_date)) {
+    CheckRequestsOf(&DataService::Metadata, &DataService::InitProducer,
+                    &DataService::Produce, &DataService::Fetch,
+                    &DataService::ListOffsets);
+  }
 
   ServerUnaryReactor* Metadata(CallbackServerContext* context,
                                const v1::MetadataRequest* request,

@@ -20,6 +20,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/group_state.h"
 #include "broker/group/group_types.h"
+#include "broker/rpc/checked_service.h"
 #include "proto/broker/v1/group.grpc.pb.h"
 #include "proto/broker/v1/group.pb.h"
 #include "proto/broker/v1/types.pb.h"
@@ -91,10 +92,15 @@ void Put(const GroupOffsets& offsets,
   }
 }
 
-class GroupService final : public v1::Group::CallbackService {
+class GroupService final : public CheckedService<v1::Group> {
  public:
   GroupService(GroupCoordinator& coordinator, GroupServiceOptions options)
-      : coordinator_(coordinator), options_(std::move(options)) {}
+      : coordinator_(coordinator), options_(std::move(options)) {
+    CheckRequestsOf(&GroupService::Join, &GroupService::Heartbeat,
+                    &GroupService::Leave, &GroupService::CommitOffsets,
+                    &GroupService::FetchOffsets, &GroupService::DescribeGroup,
+                    &GroupService::ListGroups, &GroupService::DeleteGroup);
+  }
 
   grpc::ServerUnaryReactor* Join(grpc::CallbackServerContext* context,
                                  const v1::JoinRequest* request,

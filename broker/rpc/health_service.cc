@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/rpc/checked_service.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/health/v1/health.grpc.pb.h"
 #include "proto/health/v1/health.pb.h"
@@ -13,10 +14,12 @@ namespace {
 
 namespace health = grpc::health::v1;
 
-class HealthService final : public health::Health::CallbackService {
+class HealthService final : public CheckedService<health::Health> {
  public:
   explicit HealthService(std::function<bool()> is_ready)
-      : is_ready_(std::move(is_ready)) {}
+      : is_ready_(std::move(is_ready)) {
+    CheckRequestsOf(&HealthService::Check);
+  }
 
   grpc::ServerUnaryReactor* Check(
       grpc::CallbackServerContext* context,

@@ -20,6 +20,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
 #include "broker/image/rules.h"
+#include "broker/rpc/checked_service.h"
 #include "broker/rpc/ensemble_pin.h"
 #include "proto/broker/v1/topics.grpc.pb.h"
 #include "proto/broker/v1/topics.pb.h"
@@ -41,10 +42,13 @@ absl::Status CheckCreate(const v1::CreateTopicRequest& request) {
       WithDefaults(FromProto(request.config()), kMaxReplicationFactor));
 }
 
-class TopicsService final : public v1::Topics::CallbackService {
+class TopicsService final : public CheckedService<v1::Topics> {
  public:
   TopicsService(EnsemblePin pin, Membership& membership)
-      : pin_(std::move(pin)), membership_(membership) {}
+      : pin_(std::move(pin)), membership_(membership) {
+    CheckRequestsOf(&TopicsService::CreateTopic, &TopicsService::DeleteTopic,
+                    &TopicsService::ElectPreferred, &TopicsService::Reassign);
+  }
 
   grpc::ServerUnaryReactor* CreateTopic(
       grpc::CallbackServerContext* context,

@@ -110,6 +110,16 @@ bool SetEnsemble(Message& request, const std::string& id) {
                      id);
 }
 
+TEST_F(EveryRpcTest, RefusesTooManyElementsBeforeParsingThem) {
+  std::string unknown_fields;
+  for (int i = 0; i < 600'000; ++i) unknown_fields += "\xc0\x3e\x01";
+  for (const MethodDescriptor* method : methods_) {
+    const absl::Status status = FromGrpc(Call(*method, unknown_fields));
+    EXPECT_TRUE(client::IsError(status, "BadRequest")) << method->name();
+    EXPECT_NE(status.message().find("elements"), std::string::npos) << status;
+  }
+}
+
 TEST_F(EveryRpcTest, BearsAnyBytes) {
   EXPECT_EQ(methods_.size(), 20U);
   for (const MethodDescriptor* method : methods_) {

@@ -12,11 +12,18 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/rpc/codec/error.h"
+#include "coord/runtime/grpc/request_size.h"
 
 namespace quorate::rpc {
 
 absl::Status ParseBuffer(grpc::ByteBuffer& buffer,
-                         google::protobuf::MessageLite& proto) {
+                         google::protobuf::Message& proto) {
+  if (const absl::Status fits =
+          CheckElementCount(buffer, *proto.GetDescriptor());
+      !fits.ok()) {
+    buffer.Clear();
+    return MalformedError(fits.message());
+  }
   bool parsed = false;
   const size_t bytes = buffer.Length();
   {

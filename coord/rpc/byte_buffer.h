@@ -6,6 +6,7 @@
 #ifndef QUORATE_COORD_RPC_BYTE_BUFFER_H_
 #define QUORATE_COORD_RPC_BYTE_BUFFER_H_
 
+#include <google/protobuf/message.h>
 #include <google/protobuf/message_lite.h>
 #include <grpcpp/support/byte_buffer.h>
 
@@ -13,9 +14,10 @@
 
 namespace quorate::rpc {
 
-// BadRequest: `buffer` does not hold such a proto. Empties `buffer`.
+// BadRequest: `buffer` does not hold such a proto, or holds too many elements.
+// Empties `buffer`.
 absl::Status ParseBuffer(grpc::ByteBuffer& buffer,
-                         google::protobuf::MessageLite& proto);
+                         google::protobuf::Message& proto);
 
 // Internal: the proto is longer than 2 GiB.
 absl::Status SerializeToBuffer(const google::protobuf::MessageLite& proto,

@@ -16,6 +16,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
 #include "coord/replica/replica.h"
+#include "coord/replica/writes/request_size.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/error.h"
@@ -123,12 +124,15 @@ absl::Status SessionStream::Translate(v1::ClientFrame& frame, Work& work) {
     if (!hello.ok()) return hello.status();
     work.hello = *std::move(hello);
   }
+  size_t decoded_bytes = 0;
   work.requests.reserve(static_cast<size_t>(frame.requests_size()));
   for (v1::Request& proto : *frame.mutable_requests()) {
     absl::StatusOr<replica::ClientRequest> request = TakeRequest(proto);
     if (!request.ok()) return request.status();
+    decoded_bytes += replica::SizeOf(*request);
     work.requests.push_back(*std::move(request));
   }
+  work.bytes = std::max(work.bytes, decoded_bytes);
   return absl::OkStatus();
 }
 

@@ -1,5 +1,6 @@
 #include "coord/rpc/codec/request_codec.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -25,8 +26,10 @@ namespace {
 
 tree::Acl TakeAcl(v1::Acl& proto) {
   tree::Acl acl;
-  acl.reserve(static_cast<size_t>(proto.entries_size()));
+  acl.reserve(std::min<size_t>(proto.entries_size(), tree::kMaxAclEntries + 1));
   for (v1::AclEntry& entry : *proto.mutable_entries()) {
+    // One entry too many is enough for the tree to answer InvalidACL.
+    if (acl.size() > tree::kMaxAclEntries) break;
     acl.push_back({.permissions = entry.permissions(),
                    .identity = {.scheme = std::move(*entry.mutable_scheme()),
                                 .id = std::move(*entry.mutable_id())}});

@@ -372,5 +372,26 @@ TEST_F(HostileTest, PeersThatSendNoMessage) {
   EXPECT_EQ(member_.server().stats().malformed, 1u);
 }
 
+TEST(ElementCountTest, TooManyElementsAreRefusedBeforeTheyAreParsed) {
+  TestMember member(1);
+  member.Found({{1, member.address()}});
+  member.AwaitServing();
+  v1::CallRequest call;
+  call.set_api_version(1);
+  *call.mutable_request() = CreateRequest(1, 0, "/a", "");
+  v1::Acl& acl =
+      *call.mutable_request()->mutable_write()->mutable_create()->mutable_acl();
+  const auto call_with_entries = [&](int entries) {
+    while (acl.entries_size() < entries) acl.add_entries();
+    v1::CallResponse response;
+    return Call(member.address(), call, &response);
+  };
+  EXPECT_EQ(call_with_entries(400'000).detail.zookeeper_code(),
+            -114);  // InvalidACL
+  const CallEnd end = call_with_entries(600'000);
+  EXPECT_EQ(end.detail.kind(), "BadRequest");
+  EXPECT_NE(end.detail.message().find("500000 elements"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace quorate::rpc

@@ -16,8 +16,11 @@ std::string ReadText(JuteReader& in) {
 }
 
 tree::Acl ReadAcl(JuteReader& in) {
-  tree::Acl acl(in.Count(12));
-  for (tree::AclEntry& entry : acl) {
+  tree::Acl acl;
+  for (size_t left = in.Count(12); left > 0; --left) {
+    // One entry too many is enough for the tree to answer InvalidACL.
+    if (acl.size() <= tree::kMaxAclEntries) acl.emplace_back();
+    tree::AclEntry& entry = acl.back();
     entry.permissions = static_cast<uint32_t>(in.Int());
     entry.identity.scheme = ReadText(in);
     entry.identity.id = ReadText(in);
