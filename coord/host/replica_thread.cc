@@ -200,6 +200,11 @@ void ReplicaThread::HandOut(replica::Output output) {
 }
 
 void ReplicaThread::TellState() {
+  if (const absl::string_view now = replica_->Impairment();
+      now != impairment_) {
+    impairment_ = now;
+    if (outlets_.impairment) outlets_.impairment(now);
+  }
   if (const bool serving = replica_->IsServing(); serving != serving_) {
     serving_ = serving;
     outlets_.serving(serving);

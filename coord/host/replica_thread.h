@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/string_view.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/output.h"
 #include "coord/host/host.h"
@@ -42,6 +43,8 @@ struct ReplicaOutlets {
   std::function<void(const std::vector<consensus::Event>&)> events;
   // It begins or ceases to serve. Not serving at first.
   std::function<void(bool)> serving;
+  // Replica::Impairment() has changed. May be unset.
+  std::function<void(absl::string_view)> impairment;
   // It has seen nothing of the world for so long: the process was paused, or
   // the machine is overloaded.
   std::function<void(int64_t ms)> paused;
@@ -109,6 +112,7 @@ class ReplicaThread final : public rpc::ReplicaHost {
   bool is_silent_ = false;  // nothing comes any more
   bool has_more_ = false;   // output
   bool serving_ = false;
+  absl::string_view impairment_;
   bool stopped_ = false;
   std::deque<Proposed> proposed_;  // ascending
 

@@ -8,6 +8,7 @@ folder_library(
         "//coord/storage",
         "//coord/tree",
         "@com_github_cyan4973_xxhash//:xxhash",
+        "@openssl//:crypto",
     ],
 )
 

@@ -34,7 +34,7 @@ enum class ErrorKind : uint8_t {
   kWrongPassword = 8,   // kPermissionDenied: the session is another client's
   kStopped = 9,         // kUnavailable: this member has stopped; the message
                         // says why; use another member
-  kNotServing = 10,     // kUnavailable: joining, founding, or still loading
+  kNotServing = 10,     // kUnavailable: joining, loading, or impaired
 };
 
 // "NoLeader"; "None" for kNone.

@@ -1,6 +1,7 @@
 #include "coord/replica/member_directory.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -27,6 +28,12 @@ absl::string_view PublishedAddress(absl::string_view published,
 void MemberDirectory::Add(MemberId member, const MemberReport& report,
                           int64_t now_ms) {
   members_[member] = {report, now_ms};
+}
+
+std::optional<int64_t> MemberDirectory::ReportedAt(MemberId member) const {
+  const auto found = members_.find(member);
+  if (found == members_.end()) return std::nullopt;
+  return found->second.received_ms;
 }
 
 uint32_t MemberDirectory::CommonFormat(

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "absl/strings/string_view.h"
@@ -21,6 +22,9 @@ namespace quorate::replica {
 class MemberDirectory {
  public:
   void Add(MemberId member, const MemberReport& report, int64_t now_ms);
+
+  // Returns when the member's last report came, or nullopt if none has.
+  std::optional<int64_t> ReportedAt(MemberId member) const;
 
   // Returns the newest data format that every member has reported since
   // `since_ms`. An older report may predate a rollback of that member.

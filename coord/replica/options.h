@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "coord/consensus/options.h"
@@ -39,6 +40,7 @@ struct Options {
   uint64_t max_told_bytes = 512 << 20;
   size_t max_connections = 50'000;
   size_t max_watches = 4'000'000;
+  size_t max_watch_bytes = 512 << 20;  // one session may use three quarters
   size_t watch_history_bytes = 8 << 20;
 
   // A request that was forwarded and has not come back is sent again after
@@ -47,11 +49,18 @@ struct Options {
   // A write without a session that has not come back after this time is
   // answered with kUnknownOutcome, a read with kNoLeader. 0 is not allowed.
   int64_t request_deadline_ms = 10'000;
+  // A member that needs longer to store what the ensemble has committed sends
+  // its clients away. Above core.disk_stall_ms, so that a leader hands over
+  // first.
+  int64_t max_lag_ms = 3'000;
   // Empty containers and TTL nodes that are due are looked for this often.
   int64_t sweep_ms = 1'000;
 
   // Where ZooKeeper's clients reach this member; empty if they cannot.
   std::string zookeeper_address;
+  // Checks the id of a "super" identity that another member forwards, which
+  // holds the client's credential. If unset, no such identity is accepted.
+  std::function<bool(const std::string& proof)> proves_super;
 };
 
 }  // namespace quorate::replica

@@ -36,6 +36,9 @@ struct ForwardedRequest : tree::Request {
   // whenever the client was told that a write was not taken, so that a copy of
   // an earlier submission, still under way, can be told from the next one.
   uint64_t round = 0;
+  // Of a CreateSessionRequest: the sender also recognises the txn by the hash
+  // of the password. Release 0.1.0 does not.
+  bool accepts_hash = false;
 };
 
 // Member to leader, in the order of submission.

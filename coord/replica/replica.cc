@@ -38,6 +38,18 @@ constexpr int64_t kTellDigestMs = 1'000;
 // Fewer records are applied sooner than a message is sent.
 constexpr size_t kMuchToApply = 16;
 
+// Another member's word is not enough to bypass all ACLs.
+void DropUnprovenSuper(const Options& options, tree::Identities& identities) {
+  const auto is_unproven = [&options](const tree::Identity& identity) {
+    return identity.scheme == "super" &&
+           !(options.proves_super && options.proves_super(identity.id));
+  };
+  if (std::none_of(identities.begin(), identities.end(), is_unproven)) return;
+  std::vector<tree::Identity> proven(identities.begin(), identities.end());
+  std::erase_if(proven, is_unproven);
+  identities = std::move(proven);
+}
+
 }  // namespace
 
 Replica::Impl::Impl(const Options& options, Recovered recovered, uint64_t seed)
@@ -52,6 +64,17 @@ Replica::Impl::Impl(const Options& options, Recovered recovered, uint64_t seed)
       snapshots_(options_, core_, outbox_.output().jobs, counters_) {
   RecallSessions();
   ObserveCore();
+}
+
+void Replica::Impl::Step(const consensus::Envelope& envelope) {
+  core_.Step(envelope);
+  ObserveCore();
+  const auto* heartbeat = std::get_if<consensus::Heartbeat>(&envelope.message);
+  if (heartbeat != nullptr && heartbeat->epoch == core_.epoch() &&
+      envelope.from.id == core_.leader() &&
+      IsAdmissible(envelope.ensemble, envelope.from)) {
+    leader_commit_ = heartbeat->commit;
+  }
 }
 
 void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
@@ -69,6 +92,8 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   if (proposer_.has_value()) {
     counters_.sessions_expired += proposer_->Advance(elapsed_ms, wall_ms);
   }
+  MeasureLag(elapsed_ms);
+  CloseIfImpaired();
   TickDeadlines();
   AdvanceConnecting();
   CloseLeaderless();
@@ -86,6 +111,17 @@ void Replica::Impl::LeaveLeadership() {
   if (!leader->transfer_to.IsNone()) return;
   // If nobody else can lead, it stays.
   core_.TransferLeadership(MemberId()).IgnoreError();
+}
+
+void Replica::Impl::MeasureLag(int64_t elapsed_ms) {
+  // Without a leader, no other member is known to be better off.
+  if (core_.leader().IsNone()) return lag_.Reset();
+  const consensus::Zxid usable =
+      snapshots_.IsInstalling() ? state_->applied() : core_.commit();
+  // After a pause of the process, the member gets time to catch up.
+  lag_.Advance(std::min(elapsed_ms, options_.core.election_ms),
+               std::max(leader_commit_, core_.commit()),
+               std::min(usable, core_.durable()));
 }
 
 void Replica::Impl::ObserveCore() {
@@ -115,6 +151,7 @@ void Replica::Impl::ObserveCore() {
   if (leader == leader_) return;
   leader_ = leader;
   leader_since_ms_ = report_at_ms_ = now_ms_;
+  leader_commit_ = consensus::Zxid();
   refused_changes_.Clear();
   forwarder_.writes().SendAllAgain();
   for (const ConnectionId id : connections_.Connecting()) {
@@ -241,12 +278,15 @@ void Replica::Impl::SetDiskFull(bool full) {
   if (proposer_.has_value()) proposer_->SetDiskFull(full);
 }
 
-// Rules 1 and 4; UNSAFE members hear nobody outside their own list.
+// Rules 1 and 4. A member that is catching up may not have the configuration
+// that lists its leader yet.
 bool Replica::Impl::IsAdmissible(EnsembleId ensemble, MemberKey peer) const {
   const EnsembleId own = core_.hard_state().ensemble;
   if (!stop_reason_.ok() || own.IsNone() || ensemble != own) return false;
   const consensus::Member* known = core_.configuration().Find(peer.id);
-  if (known == nullptr) return !core_.IsUnsafe();
+  if (known == nullptr) {
+    return !core_.IsUnsafe() && !peer.id.IsNone() && peer.id == core_.leader();
+  }
   return known->incarnation == peer.incarnation;
 }
 
@@ -261,7 +301,10 @@ void Replica::Impl::OnPeer(PeerEnvelope envelope) {
   if (!IsAdmissible(envelope.ensemble, envelope.from)) return;
   if (!envelope.to.IsNone() && envelope.to != core_.key().id) return;
   const PeerMessage& message = envelope.message;
-  if (std::holds_alternative<Forward>(message)) {
+  if (auto* forward = std::get_if<Forward>(&envelope.message)) {
+    for (ForwardedRequest& request : forward->requests) {
+      DropUnprovenSuper(options_, request.identities);
+    }
     forwarder_.AddForward(std::move(envelope));
   } else if (const auto* refused = std::get_if<ForwardRefused>(&message)) {
     OnForwardRefused(envelope, *refused);
@@ -272,6 +315,7 @@ void Replica::Impl::OnPeer(PeerEnvelope envelope) {
   } else if (const auto* touches = std::get_if<SessionTouches>(&message)) {
     OnTouches(envelope, *touches);
   } else if (const auto* told = std::get_if<StateDigest>(&message)) {
+    if (envelope.from.id != core_.leader()) return;
     const auto divergence = digests_.Told(told->zxid, told->digest);
     if (divergence.has_value()) Diverged(*divergence);
   }
@@ -290,14 +334,8 @@ void Replica::Impl::TellDigest() {
   }
 }
 
-// Reports are needed only if some member has a ZooKeeper port, which shows in
-// /zookeeper/config.
 void Replica::Impl::SendReport() {
   if (now_ms_ < report_at_ms_ || core_.IsLeader() || !CanAsk()) return;
-  if (options_.zookeeper_address.empty() &&
-      state_->tree().Find(tree::kConfigPath)->data().empty()) {
-    return;
-  }
   report_at_ms_ = now_ms_ + options_.resend_ms;
   const auto& follower = std::get<consensus::Follower>(core_.role());
   outbox_.SendToPeer(
@@ -320,9 +358,19 @@ Counters Replica::Impl::CountersNow() const {
 }
 
 bool Replica::Impl::IsServing() const {
-  return stop_reason_.ok() && CanSend() &&
+  return stop_reason_.ok() && CanSend() && Impairment().empty() &&
          state_->applied() >= logged_at_start_ &&
          LeaderlessMs() < 2 * options_.core.election_ms;
+}
+
+absl::string_view Replica::Impl::Impairment() const {
+  if (files_missing_) return "its data files were deleted, moved or replaced";
+  if (!lag_.is_behind()) return "";
+  if (disk_full_) return "it has fallen behind, because its disk is full";
+  if (snapshots_.IsInstalling()) return "it is loading a snapshot";
+  return core_.durable() < core_.commit()
+             ? "it has fallen behind, because its disk is slow or hung"
+             : "it has fallen behind the leader";
 }
 
 // --- Replica ----------------------------------------------------------------
@@ -332,8 +380,7 @@ Replica::Replica(const Options& options, Recovered recovered, uint64_t seed)
 Replica::~Replica() = default;
 
 void Replica::Step(const consensus::Envelope& envelope) {
-  impl_->core().Step(envelope);
-  impl_->ObserveCore();
+  impl_->Step(envelope);
 }
 void Replica::Step(PeerEnvelope envelope) {
   impl_->OnPeer(std::move(envelope));
@@ -355,6 +402,7 @@ bool Replica::IsCrowded() const { return impl_->forwarder().IsUnderLoad(); }
 void Replica::Written(uint64_t id) { impl_->Written(id); }
 void Replica::StorageFailed(const absl::Status& status) { impl_->Stop(status); }
 void Replica::SetDiskFull(bool full) { impl_->SetDiskFull(full); }
+void Replica::SetFilesMissing(bool missing) { impl_->SetFilesMissing(missing); }
 void Replica::ReportFsync(int64_t fsync_ms) {
   impl_->core().ReportFsync(fsync_ms);
 }
@@ -370,6 +418,9 @@ void Replica::SnapshotLoaded(
   impl_->SnapshotLoaded(std::move(state));
 }
 
+void Replica::LimitSessions(size_t max_sessions) {
+  impl_->LimitSessions(max_sessions);
+}
 void Replica::Connect(ConnectionId connection, const Hello& hello) {
   impl_->Connect(connection, hello);
 }
@@ -431,6 +482,7 @@ bool Replica::IsAttachedHere(tree::SessionId session) const {
   return impl_->connections().FindServing(session) != nullptr;
 }
 bool Replica::IsServing() const { return impl_->IsServing(); }
+absl::string_view Replica::Impairment() const { return impl_->Impairment(); }
 absl::Status Replica::stop_reason() const { return impl_->stop_reason(); }
 absl::Status Replica::snapshot_failure() const {
   return impl_->snapshots().last_failure();

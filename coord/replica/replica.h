@@ -60,6 +60,7 @@ struct Counters {
   uint64_t not_taken = 0;         // replies with Reply::not_taken
   uint64_t duplicates = 0;        // writes that were recognised as resent
   uint64_t sessions_expired = 0;  // by this member, as the leader
+  uint64_t sessions_refused = 0;  // because of LimitSessions()
   uint64_t snapshots_taken = 0;
   uint64_t snapshots_installed = 0;
   uint64_t snapshots_failed = 0;
@@ -102,6 +103,9 @@ class Replica {
   void Written(uint64_t id);
   void StorageFailed(const absl::Status& status);
   void SetDiskFull(bool full);
+  // While its files are missing, nothing that the member writes would survive a
+  // restart. So it acknowledges nothing, as if its disk hung.
+  void SetFilesMissing(bool missing);
   // Slowest fsync of the last seconds.
   void ReportFsync(int64_t fsync_ms);
   void SnapshotPieceWritten();
@@ -111,6 +115,8 @@ class Replica {
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
 
   // --- Clients --------------------------------------------------------------
+  // Connect() is refused while this many sessions are connected or connecting.
+  void LimitSessions(size_t max_sessions);
   // A new connection; answered with Welcome or Goodbye.
   void Connect(ConnectionId connection, const Hello& hello);
   // Allowed at once after Connect(), without waiting for Welcome. Answered with
@@ -164,8 +170,11 @@ class Replica {
   bool IsAttachedHere(tree::SessionId session) const;
   // It answers now, without much to do first: it leads, or knows a leader that
   // hears it, and has applied that one's NEWLEADER and all that its log held at
-  // the start.
+  // the start. It is not impaired either.
   bool IsServing() const;
+  // Why clients are better off at another member: this one has fallen behind,
+  // or its files are missing. Empty if it is well. The text is a constant.
+  absl::string_view Impairment() const;
   // Why it has stopped for good; OK while it runs.
   absl::Status stop_reason() const;
   // Why the last snapshot failed that did; OK: none has.

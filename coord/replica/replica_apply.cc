@@ -18,6 +18,7 @@
 #include "coord/replica/error.h"
 #include "coord/replica/reads/queries.h"
 #include "coord/replica/replica_impl.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/write_reply.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
@@ -139,7 +140,7 @@ bool Replica::Impl::MayBeStray(const Connection& connection,
 void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
                               tree::TxnResult result) {
   if (const auto* create = std::get_if<tree::CreateSessionTxn>(&txn.body)) {
-    return OnSessionOpened(txn, create->password);
+    return OnSessionOpened(txn, HashOfStored(create->password));
   }
   if (std::holds_alternative<tree::CloseSessionTxn>(txn.body)) {
     return OnSessionClosed(zxid, txn, std::move(result));
@@ -171,10 +172,10 @@ void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
 }
 
 void Replica::Impl::OnSessionOpened(const tree::Txn& txn,
-                                    const std::string& password) {
-  opened_.Add(password, txn.session);
+                                    const std::string& password_hash) {
+  opened_.Add(password_hash, txn.session);
   const ConnectionId asker =
-      forwarder_.writes().Take({tree::SessionId(), 0, password});
+      forwarder_.writes().Take({tree::SessionId(), 0, password_hash});
   Connection* connection = connections_.Find(asker);
   if (connection == nullptr) return;
   ++counters_.writes;
@@ -242,9 +243,18 @@ void Replica::Impl::BeginRollBack() {
 
 void Replica::Impl::Written(uint64_t id) {
   if (!stop_reason_.ok()) return;
+  if (files_missing_) {
+    withheld_write_ = id;
+    return;
+  }
   core_.Persisted(id);
   snapshots_.Written(id);
   ObserveCore();
+}
+
+void Replica::Impl::SetFilesMissing(bool missing) {
+  files_missing_ = missing;
+  if (withheld_write_ != 0) Written(std::exchange(withheld_write_, 0));
 }
 
 void Replica::Impl::SnapshotLoaded(
@@ -293,7 +303,7 @@ void Replica::Impl::RecallSessions() {
     --session;
   }
   for (; session != sessions.end(); ++session) {
-    opened_.Add(session->second->password, session->first);
+    opened_.Add(HashOfStored(session->second->password), session->first);
   }
 }
 
@@ -363,13 +373,13 @@ void Replica::Impl::SettleWritesAfterLoad() {
   }
   std::vector<tree::SessionId> opened;
   for (const auto& [id, session] : state_->sessions().sessions()) {
-    const WriteKey key{tree::SessionId(), 0, session->password};
+    const WriteKey key{tree::SessionId(), 0, HashOfStored(session->password)};
     if (forwarder_.writes().Find(key) != nullptr) opened.push_back(id);
   }
   for (const tree::SessionId id : opened) {
     tree::Txn txn;
     txn.session = id;
-    OnSessionOpened(txn, state_->sessions().Find(id)->password);
+    OnSessionOpened(txn, HashOfStored(state_->sessions().Find(id)->password));
   }
   for (const WriteKey& key : forwarder_.writes().Keys()) {
     const PendingWrites::Write* write = forwarder_.writes().Find(key);

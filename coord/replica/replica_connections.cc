@@ -30,28 +30,64 @@ constexpr int64_t kAskAgainMs = 50;
 
 }  // namespace
 
+absl::Status Replica::Impl::CheckNewClient() const {
+  if (!stop_reason_.ok())
+    return Error(ErrorKind::kStopped, stop_reason_.message());
+  if (core_.hard_state().ensemble.IsNone()) {
+    return Error(ErrorKind::kNotServing,
+                 "the member belongs to no ensemble yet; use another");
+  }
+  if (connections_.size() >= options_.max_connections) {
+    return Error(ErrorKind::kOverloaded,
+                 absl::StrCat(connections_.size(),
+                              " clients are connected; use another member"));
+  }
+  return CheckImpairment();
+}
+
+// A leader without its files goes on answering, because its memory may hold the
+// last copy of the data. It hands over once the others commit without it.
+absl::Status Replica::Impl::CheckImpairment() const {
+  if (!lag_.is_behind() && (!files_missing_ || core_.IsLeader()))
+    return absl::OkStatus();
+  return Error(ErrorKind::kNotServing,
+               absl::StrCat("this member is not serving: ", Impairment(),
+                            "; use another member"));
+}
+
+void Replica::Impl::CloseIfImpaired() {
+  const absl::Status why = CheckImpairment();
+  if (why.ok()) return;
+  for (const ConnectionId id : connections_.All()) {
+    Connection& connection = *connections_.Find(id);
+    if (connection.is_call) {
+      // A write that was sent cannot be repeated elsewhere. It may yet be
+      // answered.
+      const PendingWrites::Write* write = forwarder_.writes().Find(
+          {tree::SessionId(), connection.queue.front().random_id, ""});
+      if (write != nullptr && write->was_sent) continue;
+    }
+    Refuse(connection, why);
+  }
+}
+
 void Replica::Impl::Connect(ConnectionId id, const Hello& hello) {
   if (connections_.Find(id) != nullptr) return;
   const auto refuse = [&](const absl::Status& why) {
     watch_dispatcher_.Send(id, Goodbye{why});
   };
-  if (!stop_reason_.ok()) {
-    return refuse(Error(ErrorKind::kStopped, stop_reason_.message()));
-  }
-  if (core_.hard_state().ensemble.IsNone()) {
-    return refuse(Error(ErrorKind::kNotServing,
-                        "the member belongs to no ensemble yet; use another"));
-  }
+  if (const absl::Status why = CheckNewClient(); !why.ok()) return refuse(why);
   if (hello.password.size() != kPasswordBytes) {
     return refuse(Error(ErrorKind::kBadRequest,
                         absl::StrCat("a password has ", kPasswordBytes,
                                      " bytes; found ", hello.password.size())));
   }
-  if (connections_.size() >= options_.max_connections) {
-    return refuse(Error(ErrorKind::kOverloaded,
-                        absl::StrCat(connections_.size(),
-                                     " clients are connected; use another "
-                                     "member")));
+  if (connections_.num_sessions() >= max_sessions_) {
+    ++counters_.sessions_refused;
+    return refuse(
+        Error(ErrorKind::kOverloaded,
+              absl::StrCat("this member's limit on open files allows ",
+                           max_sessions_, " sessions; use another member")));
   }
   Connection& connection = connections_.Add(id);
   connection.fenced = hello.fenced;
@@ -72,18 +108,7 @@ void Replica::Impl::Call(ConnectionId id, const consensus::ClientPin& pin,
   Reply refusal;
   refusal.tag = request.tag;
   refusal.not_taken = true;
-  if (!stop_reason_.ok()) {
-    refusal.status = Error(ErrorKind::kStopped, stop_reason_.message());
-  } else if (core_.hard_state().ensemble.IsNone()) {
-    refusal.status =
-        Error(ErrorKind::kNotServing,
-              "the member belongs to no ensemble yet; use another");
-  } else if (connections_.size() >= options_.max_connections) {
-    refusal.status = Error(ErrorKind::kOverloaded,
-                           absl::StrCat(connections_.size(),
-                                        " clients are connected; use another "
-                                        "member"));
-  }
+  refusal.status = CheckNewClient();
   if (!refusal.status.ok())
     return watch_dispatcher_.Send(id, std::move(refusal));
   Connection& connection = connections_.Add(id);
@@ -196,13 +221,13 @@ void Replica::Impl::Refuse(Connection& connection, const absl::Status& why) {
 
 void Replica::Impl::OpenSession(Connection& connection) {
   // The client may have opened it before, and not been told.
-  const WriteKey key{tree::SessionId(), 0, connection.password};
+  const WriteKey key = KeyOfOpening(connection.password);
   if (const PendingWrites::Write* write = forwarder_.writes().Find(key)) {
     Close(*connections_.Find(write->connection),
           tree::Error(tree::ErrorCode::kSessionMoved, "",
                       "the client has reconnected"));
   }
-  const tree::SessionId opened = opened_.Find(connection.password);
+  const tree::SessionId opened = opened_.Find(key.password);
   if (state_->sessions().Has(opened)) {
     connection.session = opened;
     connection.state = Connection::State::kAttaching;
@@ -210,6 +235,7 @@ void Replica::Impl::OpenSession(Connection& connection) {
   }
   ForwardedRequest open;
   open.attachment = connection.attachment;
+  open.accepts_hash = true;
   open.body =
       tree::CreateSessionRequest{connection.timeout_ms, connection.password};
   connection.state = Connection::State::kOpening;
@@ -322,7 +348,7 @@ void Replica::Impl::Close(Connection& connection, const absl::Status& status) {
 // What is in the log already comes out of it, and nobody here is told.
 void Replica::Impl::Forget(Connection& connection) {
   if (connection.state == Connection::State::kOpening) {
-    forwarder_.writes().Take({tree::SessionId(), 0, connection.password});
+    forwarder_.writes().Take(KeyOfOpening(connection.password));
   }
   for (const QueuedRequest& queued : connection.queue) {
     const auto* write = std::get_if<WriteRequest>(&queued.request.body);

@@ -16,6 +16,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
@@ -34,6 +36,7 @@
 #include "coord/consensus/output.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/digest_log.h"
+#include "coord/replica/lag_timer.h"
 #include "coord/replica/options.h"
 #include "coord/replica/outbox.h"
 #include "coord/replica/output.h"
@@ -63,6 +66,7 @@ class Replica::Impl {
   Impl(const Options& options, Recovered recovered, uint64_t seed);
 
   // replica.cc
+  void Step(const consensus::Envelope& envelope);
   void Tick(int64_t elapsed_ms, int64_t wall_ms);
   // The core was given something: whether it leads may have changed.
   void ObserveCore();
@@ -76,6 +80,7 @@ class Replica::Impl {
   void Stop(const absl::Status& why);
   Counters CountersNow() const;
   bool IsServing() const;
+  absl::string_view Impairment() const;
   void OnPeer(PeerEnvelope envelope);
   void PeerReconnected(EnsembleId ensemble, MemberKey peer);
   absl::Status TakeSnapshot() { return snapshots_.Take(*state_); }
@@ -88,12 +93,14 @@ class Replica::Impl {
   void Call(ConnectionId id, const consensus::ClientPin& pin,
             std::vector<tree::Identity> identities, ClientRequest request);
   void Disconnect(ConnectionId id);
+  void LimitSessions(size_t max_sessions) { max_sessions_ = max_sessions; }
 
   // replica_requests.cc
   void Submit(ConnectionId id, ClientRequest request);
 
   // replica_apply.cc
   void Written(uint64_t id);
+  void SetFilesMissing(bool missing);
   void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
 
@@ -113,6 +120,7 @@ class Replica::Impl {
  private:
   // --- replica.cc
   void LeaveLeadership();
+  void MeasureLag(int64_t elapsed_ms);
   bool OthersCanBegin() const;
   void Absorb(consensus::Output output);
   void SaveExclusion(const consensus::Output& output);
@@ -130,12 +138,18 @@ class Replica::Impl {
   bool IsAdmissible(EnsembleId ensemble, MemberKey peer) const;
 
   // --- replica_connections.cc
+  // Returns why this member takes no new session or call, or OK.
+  absl::Status CheckNewClient() const;
+  // Returns NotServing if the member is impaired and its clients must move.
+  absl::Status CheckImpairment() const;
+  void CloseIfImpaired();
   // Takes all connections that are not served as far as they get now.
   void AdvanceConnecting();
   void AdvanceOne(ConnectionId id);
   void Advance(Connection& connection);
   void LeavePin(Connection& connection);
-  // Ends one that is not served yet; the reference is void afterwards.
+  // Ends a session's connection, or a call that has had no effect. The
+  // reference is void afterwards.
   void Refuse(Connection& connection, const absl::Status& why);
   void OpenSession(Connection& connection);
   void AskForSession(Connection& connection);
@@ -225,7 +239,7 @@ class Replica::Impl {
                  tree::TxnResult result);
   void OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
                        tree::TxnResult result);
-  void OnSessionOpened(const tree::Txn& txn, const std::string& password);
+  void OnSessionOpened(const tree::Txn& txn, const std::string& password_hash);
   void Diverged(const Divergence& divergence);
   // Where a divergence comes from, if the members are UNSAFE.
   std::string WhyDiverged() const;
@@ -254,6 +268,10 @@ class Replica::Impl {
   int64_t now_ms_ = 0;
   int64_t wall_ms_ = 0;
   bool disk_full_ = false;
+  bool files_missing_ = false;
+  uint64_t withheld_write_ =
+      0;  // the last batch written while they are missing
+  size_t max_sessions_ = std::numeric_limits<size_t>::max();
   absl::Status stop_reason_;
   Counters counters_;
   Outbox outbox_;
@@ -265,6 +283,8 @@ class Replica::Impl {
   int64_t report_at_ms_ = 0;
   int64_t led_ms_ = 0;                // until when a leader heard this member
   std::optional<Proposer> proposer_;  // while this member leads
+  consensus::Zxid leader_commit_;     // from the leader's heartbeats
+  LagTimer lag_{options_.max_lag_ms};
 
   RefusedChanges refused_changes_{kRefusedChanges};
 

@@ -131,7 +131,15 @@ void Replica::Impl::Enqueue(Connection& connection, ClientRequest request) {
         " bytes of requests are waiting at this member; retry later");
   }
   queued.request.tag = request.tag;
-  if (why.empty()) {
+  if (queued.bytes > options_.max_waiting_bytes) {
+    // No retry could succeed.
+    queued.Answer(Failed(
+        Error(ErrorKind::kBadRequest,
+              absl::StrCat("a request may take ", options_.max_waiting_bytes,
+                           " bytes of memory; found ", queued.bytes))));
+    queued.bytes = sizeof(queued);
+    queued.request.body = Ping();
+  } else if (why.empty()) {
     queued.request = std::move(request);
   } else {
     ++connection.refused;
@@ -416,6 +424,8 @@ Reply Replica::Impl::AnswerRead(Connection& connection,
   Answer answer = AnswerQuery(*state_, connection.identities,
                               connection.session, read.query);
   if (answer.watch.has_value()) {
+    const absl::Status share = watch_dispatcher_.CheckShare(connection.session);
+    if (!share.ok()) return Failed(share);
     watch_dispatcher_.watches().Add(connection.session, answer.watch->path,
                                     answer.watch->kind);
   }
@@ -435,6 +445,11 @@ Reply Replica::Impl::AnswerAddWatch(Connection& connection,
   }
   const absl::Status path = tree::ValidatePath(add.path);
   if (!path.ok()) return Failed(path);
+  // A resumed watch was granted before, and its client cannot do without it.
+  if (!add.resume_after.has_value()) {
+    const absl::Status share = watch_dispatcher_.CheckShare(connection.session);
+    if (!share.ok()) return Failed(share);
+  }
   const absl::Status capacity = watch_dispatcher_.CheckCapacity();
   if (!capacity.ok()) return NotTaken(capacity);
   watch_dispatcher_.Add(connection, add, state_->applied());
@@ -615,7 +630,9 @@ void Replica::Impl::OnForwardRefused(const PeerEnvelope& envelope,
     return;
   }
   for (const ForwardRefused::Item& item : refused.items) {
-    const WriteKey key = {item.session, item.request_id, item.password};
+    const WriteKey key = item.password.empty()
+                             ? WriteKey{item.session, item.request_id, ""}
+                             : KeyOfOpening(item.password);
     const PendingWrites::Write* write = forwarder_.writes().Find(key);
     // One of an earlier round was told to the client already.
     if (write == nullptr || write->request.round != item.round) continue;

@@ -5,6 +5,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus",
+        "//coord/credential",
         "//coord/host",
         "//coord/replica",
         "//coord/rpc",

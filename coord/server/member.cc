@@ -85,6 +85,8 @@ Member::Failure Member::Start(
     return {ExitCode::kCannotListen,
             absl::StrCat("--zookeeper-listen: ", s.message())};
   }
+  watchdog_ = std::make_unique<Watchdog>(*files_, settings_.directory,
+                                         *replica_, logger_);
   StartThreads(std::move(on_stop));
   monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
@@ -242,6 +244,10 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
     server_->SetServing(serving);
     logger_.Log(LogLevel::kInfo, serving ? "serving" : "not serving");
   };
+  outlets.impairment = [this](absl::string_view why) {
+    if (why.empty()) return;
+    logger_.Log(LogLevel::kError, "this member is impaired", {{"why", why}});
+  };
   outlets.paused = [this](int64_t ms) {
     logger_.Log(LogLevel::kWarn,
                 "the process was paused, or the machine is overloaded",
@@ -285,6 +291,7 @@ void Member::Stop() {
   is_stopped_ = true;
   // First nobody asks any more, then nobody decides, then the disk is settled.
   monitor_.Detach("shutting down");
+  if (watchdog_ != nullptr) watchdog_->Stop();
   if (zookeeper_ != nullptr) zookeeper_->Shutdown();
   if (server_ != nullptr) server_->Shutdown();
   if (replica_ != nullptr) replica_->Stop();

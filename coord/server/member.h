@@ -18,6 +18,7 @@
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
 #include "coord/host/timings.h"
+#include "coord/host/watchdog.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server.h"
 #include "coord/runtime/exit_code.h"
@@ -87,6 +88,7 @@ class Member : private rpc::DeliverySink {
   std::unique_ptr<Disk> disk_;
   std::unique_ptr<rpc::Server> server_;
   std::unique_ptr<zookeeper::Port> zookeeper_;  // may be null
+  std::unique_ptr<Watchdog> watchdog_;
   bool is_stopped_ = false;
 };
 

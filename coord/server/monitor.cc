@@ -99,6 +99,10 @@ HttpAnswer Monitor::Ready() {
     return NotReady(
         absl::StrCat("stopped: ", facts->stop_reason.message(), Mark(*facts)));
   }
+  if (!facts->impairment.empty()) {
+    return NotReady(
+        absl::StrCat("not serving: ", facts->impairment, Mark(*facts)));
+  }
   if (!facts->serving) {
     return NotReady(absl::StrCat(
         "not serving: ", facts->role,

@@ -1,12 +1,15 @@
 #include "coord/server/zookeeper_flags.h"
 
+#include <string>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
+#include "coord/credential/digest.h"
 #include "coord/runtime/text_file.h"
+#include "coord/zookeeper/protocol/login.h"
 
 namespace quorate::server {
 namespace {
@@ -57,12 +60,12 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
       .Option(
           kSuperDigest, &options_.super_digest, "USER:HASH",
           "The digest identity that bypasses all ACLs on the ZooKeeper port, "
-          "like ZooKeeper's superDigest.")
+          "like ZooKeeper's superDigest. Give it to every member, because the "
+          "leader checks it too.")
       .Option(kSaslUsers, &sasl_users_file_, "FILE",
               "Accept SASL DIGEST-MD5 from the users in FILE: one "
               "user:password per line.")
       .Needs(kAdvertise, kListen)
-      .Needs(kSuperDigest, kListen)
       .Needs(kSaslUsers, kListen);
   line.AddNumber(
       "--zookeeper-max-connections-per-address",
@@ -72,6 +75,11 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
 }
 
 absl::Status ZooKeeperFlags::Finish(Settings& settings) {
+  RETURN_IF_ERROR(CheckDigest(options_.super_digest));
+  settings.replica.proves_super = [digest = options_.super_digest](
+                                      const std::string& proof) {
+    return zookeeper::ProvesSuper({&UncheckedDigestId, digest, nullptr}, proof);
+  };
   if (listen_.empty()) return absl::OkStatus();
   const absl::StatusOr<HostPort> listen = ParseHostPort(listen_);
   if (!listen.ok()) return FlagError(kListen, listen.status().message());
@@ -96,7 +104,6 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   options_.min_session_ms = settings.replica.min_session_ms;
   options_.max_session_ms = settings.replica.max_session_ms;
 
-  RETURN_IF_ERROR(CheckDigest(options_.super_digest));
   if (!sasl_users_file_.empty()) {
     ASSIGN_OR_RETURN(options_.sasl_users, ReadUsers(sasl_users_file_));
   }

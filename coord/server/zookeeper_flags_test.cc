@@ -3,6 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/escaping.h"
+#include "coord/credential/digest.h"
 #include "coord/server/flags.h"
 #include "coord/zookeeper/sasl.h"
 #include "gmock/gmock.h"
@@ -34,6 +36,18 @@ TEST(ZooKeeperFlagsTest, APasswordInPlaceOfTheDigestIsRefusedAndNotShown) {
       ParseWithPort({"--zookeeper-super-digest=super:hunter2"}).text;
   EXPECT_THAT(error, HasSubstr("openssl sha1"));
   EXPECT_THAT(error, Not(HasSubstr("hunter2")));
+}
+
+TEST(ZooKeeperFlagsTest, OnlyThePasswordProvesSuperToALeaderWithoutAPort) {
+  const std::string digest = DigestId("super:secret").value();
+  const std::string flag = "--zookeeper-super-digest=" + digest;
+  const char* argv[] = {"coordd", "--dir=d", "--listen=a:7400", flag.c_str()};
+  const auto proves =
+      ParseFlags(4, argv).settings.value_or(Settings()).replica.proves_super;
+  ASSERT_TRUE(proves);
+  EXPECT_TRUE(proves(absl::Base64Escape("super:secret")));
+  EXPECT_FALSE(proves(absl::Base64Escape(digest)));
+  EXPECT_FALSE(proves(""));
 }
 
 TEST(ZooKeeperFlagsTest, TheUsersFileIsReadOrRefusedByLine) {

@@ -26,19 +26,40 @@ uint8_t KindsToldOf(EventType type) {
   return type == EventType::kDeleted ? kKinds | kChildBit : kKinds;
 }
 
+// A path is held twice, once in each index.
+size_t Estimate(size_t pairs, size_t paths, size_t path_bytes) {
+  constexpr size_t kBytesPerPair = 80;
+  constexpr size_t kBytesPerPath = 176;
+  return pairs * kBytesPerPair + paths * kBytesPerPath + 2 * path_bytes;
+}
+
 }  // namespace
 
 void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
   OnPath& on_path = by_path_[path];
   const auto [entry, inserted] = on_path.try_emplace(session, 0);
   if (inserted) {
-    by_session_[session].insert(std::string(path));
+    OfSession& own = by_session_[session];
+    own.paths.insert(std::string(path));
+    own.path_bytes += path.size();
+    path_bytes_ += path.size();
     ++size_;
   }
   if (kind == WatchKind::kRecursive && !(entry->second & kRecursiveBit)) {
     ++recursive_;
   }
   entry->second |= Bit(kind);
+}
+
+size_t Watches::bytes() const {
+  return Estimate(size_, by_path_.size(), path_bytes_);
+}
+
+size_t Watches::BytesOf(SessionId session) const {
+  const auto found = by_session_.find(session);
+  if (found == by_session_.end()) return 0;
+  const OfSession& own = found->second;
+  return Estimate(own.paths.size(), own.paths.size(), own.path_bytes);
 }
 
 bool Watches::Has(SessionId session, absl::string_view path,
@@ -81,7 +102,7 @@ absl::Status Watches::Take(SessionId session, absl::string_view path,
 void Watches::RemoveSession(SessionId session) {
   const auto found = by_session_.find(session);
   if (found == by_session_.end()) return;
-  for (const std::string& path : found->second) {
+  for (const std::string& path : found->second.paths) {
     const auto on_path = by_path_.find(path);
     const auto entry = on_path->second.find(session);
     if (entry->second & kRecursiveBit) --recursive_;
@@ -89,15 +110,18 @@ void Watches::RemoveSession(SessionId session) {
     if (on_path->second.empty()) by_path_.erase(on_path);
     --size_;
   }
+  path_bytes_ -= found->second.path_bytes;
   by_session_.erase(found);
 }
 
 // Takes `path` from the list of `session`.
 void Watches::Forget(SessionId session, absl::string_view path) {
   const auto found = by_session_.find(session);
-  const auto entry = found->second.find(path);
-  found->second.erase(entry);
-  if (found->second.empty()) by_session_.erase(found);
+  OfSession& own = found->second;
+  own.path_bytes -= path.size();
+  path_bytes_ -= path.size();
+  own.paths.erase(own.paths.find(path));
+  if (own.paths.empty()) by_session_.erase(found);
   --size_;
 }
 
@@ -190,8 +214,8 @@ bool Watches::Matches(WatchKind kind, absl::string_view path, EventType type,
 void Watches::ForEach(
     absl::FunctionRef<bool(absl::string_view, SessionId, uint8_t)> visit)
     const {
-  for (const auto& [session, paths] : by_session_) {
-    for (const std::string& path : paths) {
+  for (const auto& [session, own] : by_session_) {
+    for (const std::string& path : own.paths) {
       if (!visit(path, session, by_path_.find(path)->second.at(session))) {
         return;
       }

@@ -96,11 +96,20 @@ class Watches {
   size_t size() const { return size_; }
   size_t num_paths() const { return by_path_.size(); }
   size_t num_sessions() const { return by_session_.size(); }
+  // Estimates of the memory that all watches take, and that a session's would
+  // take alone.
+  size_t bytes() const;
+  size_t BytesOf(SessionId session) const;
 
  private:
   using Kinds = uint8_t;
   using OnPath = absl::btree_map<SessionId, Kinds>;
   using Visited = absl::flat_hash_set<std::pair<absl::string_view, Kinds>>;
+
+  struct OfSession {
+    absl::btree_set<std::string> paths;
+    size_t path_bytes = 0;
+  };
 
   static Kinds Bit(WatchKind kind) { return static_cast<Kinds>(kind); }
   // Adds to `fired` the sessions on `path` that have one of `firing`, and takes
@@ -115,9 +124,10 @@ class Watches {
   void Forget(SessionId session, absl::string_view path);
 
   absl::flat_hash_map<std::string, OnPath> by_path_;
-  absl::btree_map<SessionId, absl::btree_set<std::string>> by_session_;
+  absl::btree_map<SessionId, OfSession> by_session_;
   size_t size_ = 0;
-  size_t recursive_ = 0;  // pairs that have kRecursive
+  size_t path_bytes_ = 0;  // of all pairs
+  size_t recursive_ = 0;   // pairs that have kRecursive
 };
 
 }  // namespace quorate::tree

@@ -139,7 +139,8 @@ void Disk::DiskFull(bool full) {
   if (full) {
     logger_.Log(
         LogLevel::kError, "disk full",
-        {{"effect", "writes are refused, reads continue"},
+        {{"effect",
+          "writes are refused; clients move if other members can still write"},
          {"advice", "free disk space; the member resumes automatically"}});
   } else {
     logger_.Log(LogLevel::kInfo, "disk has room again");

@@ -119,6 +119,8 @@ class Connections {
 
   bool HasConnecting() const { return !connecting_.empty(); }
   size_t size() const { return connections_.size(); }
+  // Connections that have a session or are about to get one.
+  size_t num_sessions() const { return serving_.size() + connecting_.size(); }
   size_t queued() const { return queued_; }
   uint64_t queued_bytes() const { return queued_bytes_; }
 

@@ -1,4 +1,4 @@
-// RecentSessions: the sessions that were opened of late, by password.
+// RecentSessions: the sessions that were opened recently, by password hash.
 //
 // A client whose connection breaks before it is welcome comes again with the
 // same password and no session. It is given the session that it has opened

@@ -32,9 +32,21 @@ WatchDispatcher::WatchDispatcher(const Options& options,
 }
 
 absl::Status WatchDispatcher::CheckCapacity() const {
-  if (watches_.size() < options_.max_watches) return absl::OkStatus();
+  if (watches_.size() < options_.max_watches &&
+      watches_.bytes() < options_.max_watch_bytes) {
+    return absl::OkStatus();
+  }
   return Error(ErrorKind::kOverloaded,
-               absl::StrCat(watches_.size(), " watches are set here"));
+               absl::StrCat(watches_.size(), " watches are set here and take ",
+                            watches_.bytes(), " bytes; use another member"));
+}
+
+absl::Status WatchDispatcher::CheckShare(tree::SessionId session) const {
+  const size_t max_bytes = options_.max_watch_bytes / 4 * 3;
+  if (watches_.BytesOf(session) < max_bytes) return absl::OkStatus();
+  return Error(ErrorKind::kBadRequest,
+               absl::StrCat("the watches of a session may take ", max_bytes,
+                            " bytes; remove some, or use a recursive watch"));
 }
 
 void WatchDispatcher::Add(const Connection& connection, const AddWatch& add,

@@ -35,6 +35,8 @@ class WatchDispatcher {
   const tree::Watches& watches() const { return watches_; }
   // Returns an error if this member may hold no further watch.
   absl::Status CheckCapacity() const;
+  // Returns BadRequest if the session's own watches have reached its limit.
+  absl::Status CheckShare(tree::SessionId session) const;
   // Sets a watch. For one that is resumed, first sends the events that it has
   // missed, or a gap if they are not known.
   void Add(const Connection& connection, const AddWatch& add,

@@ -4,12 +4,14 @@
 #include <cstdint>
 #include <iterator>
 #include <list>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
@@ -17,9 +19,13 @@ namespace quorate::replica {
 WriteKey KeyOf(const ForwardedRequest& request) {
   if (const auto* create =
           std::get_if<tree::CreateSessionRequest>(&request.body)) {
-    return {tree::SessionId(), 0, create->password};
+    return KeyOfOpening(create->password);
   }
   return {request.session, request.request_id, ""};
+}
+
+WriteKey KeyOfOpening(const std::string& password) {
+  return {tree::SessionId(), 0, HashPassword(password)};
 }
 
 bool PendingWrites::Add(ConnectionId connection, ForwardedRequest request) {

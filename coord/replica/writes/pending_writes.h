@@ -28,7 +28,8 @@ namespace quorate::replica {
 struct WriteKey {
   tree::SessionId session;
   int64_t request_id = 0;
-  std::string password;  // of a CreateSessionRequest, whose other parts are 0
+  // The password's hash, for a CreateSessionRequest; its other parts are 0.
+  std::string password;
 
   auto operator<=>(const WriteKey&) const = default;
   template <typename H>
@@ -39,6 +40,8 @@ struct WriteKey {
   }
 };
 WriteKey KeyOf(const ForwardedRequest& request);
+// Returns the key of the request that opens a session with `password`.
+WriteKey KeyOfOpening(const std::string& password);
 
 class PendingWrites {
  public:

@@ -101,7 +101,7 @@ TEST(PendingWrites, KnowANewSessionByItsPassword) {
   open.body = tree::CreateSessionRequest{1'000, "0123456789abcdef"};
   EXPECT_TRUE(writes.Add(ConnectionId{7}, open));
   EXPECT_FALSE(writes.Add(ConnectionId{8}, open));
-  const WriteKey key{tree::SessionId(), 0, "0123456789abcdef"};
+  const WriteKey key = KeyOfOpening("0123456789abcdef");
   ASSERT_NE(writes.Find(key), nullptr);
   EXPECT_FALSE(writes.Find(key)->was_sent);
   SendAll(writes, 0);

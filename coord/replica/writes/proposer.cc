@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -18,6 +19,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/roles.h"
 #include "coord/replica/error.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/pending_writes.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/tree/due_nodes.h"
@@ -38,6 +40,8 @@ constexpr int64_t kCutOffHeartbeats = 5;
 constexpr size_t kPayloadsBytes = 4'000;
 // How many containers and TTL nodes a sweep looks at.
 constexpr size_t kSweepNodes = 10'000;
+// A member that is heard but misses this many reports does not send any.
+constexpr int64_t kMissedReports = 6;
 
 Verdict Refused(absl::Status why) {
   return {Verdict::Kind::kRefused, std::move(why)};
@@ -69,16 +73,6 @@ absl::Status CheckSense(const ForwardedRequest& request) {
                      request.request_id, " and ", request.acked_through));
   }
   return absl::OkStatus();
-}
-
-// In a time that does not tell how much of it fits.
-bool SamePassword(const std::string& a, const std::string& b) {
-  if (a.size() != b.size()) return false;
-  unsigned char differs = 0;
-  for (size_t i = 0; i < a.size(); ++i) {
-    differs |= static_cast<unsigned char>(a[i] ^ b[i]);
-  }
-  return differs == 0;
 }
 
 }  // namespace
@@ -233,12 +227,40 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
     return Refused(Error(ErrorKind::kOverloaded,
                          absl::StrCat(kMaxSessions, " sessions are open")));
   }
+  const std::string hash = HashPassword(create->password);
+  // A password that looks like a hash must not be taken for one later.
+  if (IsPasswordHash(create->password) ||
+      (forwarded.accepts_hash && MayHashPasswords())) {
+    create->password = hash;
+  }
   Propose(zxid, request, true);
-  opened_.Add(create->password, request.session);
+  opened_.Add(hash, request.session);
   if (forwarded.attachment != 0) {
     attachments_.Attach(request.session, forwarded.attachment);
   }
   return {Verdict::Kind::kTaken, {}};
+}
+
+// As a leader, release 0.1.0 could not resume a session whose password is
+// stored as a hash. A member of that release is recognised by sending no
+// reports.
+bool Proposer::MayHashPasswords() const {
+  if (state_.format() > tree::kFirstFormat) return true;
+  bool all_have_reported = true;
+  for (const auto& [id, peer] :
+       std::get<consensus::Leader>(core_.role()).peers) {
+    const std::optional<int64_t> reported_ms = directory_.ReportedAt(id);
+    const int64_t heard_without_report_ms =
+        peer.last_heard_ms.value_or(0) -
+        std::max(peer.heard_since_ms, reported_ms.value_or(0));
+    if (heard_without_report_ms > kMissedReports * options_.resend_ms)
+      return false;
+    all_have_reported &= reported_ms.has_value();
+  }
+  // If a member is down, or this leader is new, the last decision stands.
+  const tree::SessionTable::Map& sessions = state_.sessions().sessions();
+  return all_have_reported || sessions.empty() ||
+         IsPasswordHash(sessions.rbegin()->second->password);
 }
 
 absl::Status Proposer::CheckRoom(const tree::Request& request) const {
@@ -287,7 +309,7 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
                           "being opened or closed");
   } else if (session == nullptr) {
     answer.status = tree::Error(tree::ErrorCode::kSessionExpired, "");
-  } else if (!SamePassword(session->password, attach.password)) {
+  } else if (!PasswordMatches(session->password, attach.password)) {
     answer.status = Error(ErrorKind::kWrongPassword,
                           "the session was opened with another password");
   } else if (answer.status = Move(attach); answer.status.ok()) {
@@ -338,7 +360,7 @@ void Proposer::PublishMembers() {
   const std::string data =
       directory_.ConfigData(*newest.configuration, present);
   const uint32_t format = directory_.CommonFormat(
-      *newest.configuration, now_ms_ - 3 * options_.resend_ms);
+      *newest.configuration, core_.now_ms() - 3 * options_.resend_ms);
   const bool raises = !data.empty() && format > state_.format();
   if (!raises && data == present) return;
   tree::Request request;

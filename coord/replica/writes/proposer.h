@@ -90,7 +90,7 @@ class Proposer {
   // Notes a member's report, from which Advance() keeps /zookeeper/config and
   // the data format up to date.
   void OnReport(MemberId member, const MemberReport& report) {
-    directory_.Add(member, report, now_ms_);
+    directory_.Add(member, report, core_.now_ms());
   }
 
   void SetDiskFull(bool full) { disk_full_ = full; }
@@ -105,6 +105,7 @@ class Proposer {
   Verdict TakeOpenedAgain(const ForwardedRequest& request,
                           const std::string& password);
   Verdict OpenSession(const ForwardedRequest& request);
+  bool MayHashPasswords() const;
   // OK, or why nothing can be taken now, Unavailable or ResourceExhausted; or
   // BadRequest: this never can.
   absl::Status CheckRoom(const tree::Request& request) const;

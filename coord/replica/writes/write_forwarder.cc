@@ -119,10 +119,11 @@ void WriteForwarder::Propose(PeerEnvelope& envelope, Proposer* proposer,
         leads ? proposer->Take(request, wall_ms)
               : Verdict{Verdict::Kind::kRefused, NotLeading()};
     if (verdict.kind == Verdict::Kind::kRefused) {
-      WriteKey key = KeyOf(request);
+      const WriteKey key = KeyOf(request);
+      const auto* open = std::get_if<tree::CreateSessionRequest>(&request.body);
       refused.items.push_back({key.session, key.request_id,
-                               std::move(key.password), request.round,
-                               verdict.why});
+                               open != nullptr ? open->password : "",
+                               request.round, verdict.why});
     } else if (verdict.kind == Verdict::Kind::kMoved &&
                request.attachment != moved) {
       moved = request.attachment;

@@ -193,6 +193,7 @@ v1::StatusResponse DescribeStatus(const replica::Replica& replica) {
   status.set_applied_zxid(replica.state().applied().value());
   status.set_digest(replica.state().digest());
   status.set_serving(replica.IsServing());
+  status.set_impairment(std::string(replica.Impairment()));
   status.set_disk_full(replica.disk_full());
   if (const absl::Status why = replica.stop_reason(); !why.ok()) {
     *status.mutable_stopped() = ToErrorDetail(why);

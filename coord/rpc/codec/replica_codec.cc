@@ -38,6 +38,7 @@ absl::Status Put(const replica::ForwardedRequest& request,
   proto.set_request_id(request.request_id);
   proto.set_acked_through(request.acked_through);
   proto.set_round(request.round);
+  proto.set_accepts_hash(request.accepts_hash);
   for (const tree::Identity& identity : request.identities) {
     v1::PeerIdentity& out = *proto.add_identities();
     out.set_scheme(identity.scheme);
@@ -144,6 +145,7 @@ absl::StatusOr<replica::ForwardedRequest> Take(v1::ForwardedRequest& proto,
   request.body = *std::move(body);
   request.attachment = proto.attachment();
   request.round = proto.round();
+  request.accepts_hash = proto.accepts_hash();
   request.identities = TakeIdentities(proto, before);
   return request;
 }

@@ -131,6 +131,9 @@ TEST_F(ConnectionTest, ExistsNeedsNoPermissionAndSuperHasAll) {
       Ask(Frame(4, Opcode::kReconfig).Int(-1).String("2").Int(-1).Long(-1))
           .error,
       kReconfigDisabled);
+  // That is "super:hash" in Base64, which only the leader may be shown.
+  EXPECT_EQ(Ask(Frame(5, Opcode::kWhoAmI)).body.find("c3VwZXI6aGFzaA=="),
+            std::string::npos);
 }
 
 TEST_F(ConnectionTest, CheckWatchesLeavesTheWatchAndRemoveWatchesTakesIt) {

@@ -1,8 +1,10 @@
 #include "coord/zookeeper/protocol/login.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
@@ -16,6 +18,13 @@ constexpr size_t kMaxIdentities = 60;
 
 }  // namespace
 
+bool ProvesSuper(const LoginOptions& options, absl::string_view proof) {
+  std::string secret;
+  if (!absl::Base64Unescape(proof, &secret)) return false;
+  const absl::StatusOr<std::string> id = options.digest(secret);
+  return id.ok() && *id == options.super_digest;
+}
+
 absl::Status Login::Auth(JuteReader& in) {
   in.Int();  // an unused type
   const absl::string_view scheme = in.String();
@@ -26,7 +35,9 @@ absl::Status Login::Auth(JuteReader& in) {
         "expected the authentication scheme digest or ip");
   }
   ASSIGN_OR_RETURN(std::string id, options_.digest(secret));
-  if (id == options_.super_digest) RETURN_IF_ERROR(Add({"super", ""}));
+  if (id == options_.super_digest) {
+    RETURN_IF_ERROR(Add({"super", absl::Base64Escape(secret)}));
+  }
   return Add({"digest", std::move(id)});
 }
 
@@ -49,7 +60,11 @@ void Login::WhoAmI(ReplyForm& form) const {
   out.Count(identities_.size());
   for (const auto& [scheme, id] : identities_) {
     out.String(scheme);
-    out.String(scheme == "digest" ? id.substr(0, id.find(':')) : id);
+    if (scheme == "super") {
+      out.String("");  // Its id holds the password.
+    } else {
+      out.String(scheme == "digest" ? id.substr(0, id.find(':')) : id);
+    }
   }
 }
 
@@ -58,7 +73,8 @@ void Login::Reconfig(JuteReader& in, ReplyForm& form) const {
   form.error = kReconfigDisabled;
   if (!joining.empty() && !absl::StrContains(joining, '=')) {
     form.error = static_cast<int32_t>(tree::ErrorCode::kBadArguments);
-  } else if (!Has({"super", ""})) {
+  } else if (std::ranges::count(identities_, "super",
+                                &tree::Identity::scheme) == 0) {
     form.error = static_cast<int32_t>(tree::ErrorCode::kNoAuth);
   }
 }

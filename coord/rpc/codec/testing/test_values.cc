@@ -151,6 +151,7 @@ class Maker {
     request.request_id = I64();
     request.acked_through = I64();
     request.round = U64();
+    request.accepts_hash = true;
     request.body = Body();
     for (size_t i = Some(); i > 0; --i) {
       request.identities.Add({.scheme = Text(), .id = Text()});

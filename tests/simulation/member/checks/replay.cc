@@ -15,6 +15,7 @@
 #include "coord/base/bytes.h"
 #include "coord/consensus/log/record.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/tree/error.h"
 #include "coord/tree/event.h"
 #include "coord/tree/format.h"
@@ -123,12 +124,13 @@ class Replayer {
   void FindOps() {
     std::map<std::string, int> passwords;
     for (size_t i = 0; i < history_.sessions.size(); ++i) {
-      passwords[history_.sessions[i].password] = static_cast<int>(i);
+      passwords[replica::HashPassword(history_.sessions[i].password)] =
+          static_cast<int>(i);
     }
     for (const ReplayedTxn& txn : replay_.txns) {
       const auto* open = std::get_if<tree::CreateSessionTxn>(&txn.txn.body);
       if (open == nullptr) continue;
-      const auto found = passwords.find(open->password);
+      const auto found = passwords.find(replica::HashOfStored(open->password));
       if (found == passwords.end()) {
         Violation(txn.zxid, "opens a session that nobody asked for");
         continue;

@@ -1,0 +1,94 @@
+#include "coord/host/watchdog.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "coord/base/status_macros.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/storage/file_names.h"
+
+namespace quorate::server {
+namespace {
+
+constexpr int64_t kPeriodMs = 500;
+
+uint64_t MaxOpenFiles() {
+  rlimit limit = {};
+  return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : RLIM_INFINITY;
+}
+
+}  // namespace
+
+// Listeners keep an eighth for files. This keeps another eighth, and what an
+// idle member holds.
+size_t MaxSessions(uint64_t max_open_files) {
+  constexpr uint64_t kHeldWhenIdle = 16;
+  return std::max(max_open_files / 4 * 3, kHeldWhenIdle + 1) - kHeldWhenIdle;
+}
+
+Watchdog::Watchdog(storage::FileSystem& files, std::string directory,
+                   rpc::ReplicaHost& host, Logger& logger)
+    : files_(files),
+      directory_(std::move(directory)),
+      host_(host),
+      logger_(logger),
+      state_inode_(InodeOfState()) {
+  Check();
+}
+
+void Watchdog::Check() {
+  const bool are_missing = AreFilesMissing();
+  // One check can fall between the removal of a log and its replacement.
+  const bool is_confirmed =
+      std::exchange(were_missing_, are_missing) && are_missing;
+  const size_t max_sessions = MaxSessions(MaxOpenFiles());
+  host_.Post([this, is_confirmed, max_sessions](replica::Replica& replica) {
+    replica.SetFilesMissing(is_confirmed);
+    replica.LimitSessions(max_sessions);
+    WarnOfRefusals(replica.counters().sessions_refused, max_sessions);
+  });
+  thread_.After(kPeriodMs, [this] { Check(); });
+}
+
+absl::StatusOr<uint64_t> Watchdog::InodeOfState() const {
+  ASSIGN_OR_RETURN(
+      const std::unique_ptr<storage::File> file,
+      files_.Open(storage::JoinPath(directory_, storage::kStateName),
+                  storage::OpenMode::kRead));
+  ASSIGN_OR_RETURN(const storage::FileIdentity identity, file->Identity());
+  return identity.inode;
+}
+
+bool Watchdog::AreFilesMissing() const {
+  const absl::StatusOr<uint64_t> inode = InodeOfState();
+  if (!inode.ok()) return absl::IsNotFound(inode.status());
+  // A copy in its place does not receive this process's writes.
+  if (state_inode_.ok() && *inode != *state_inode_) return true;
+  const absl::StatusOr<std::vector<std::string>> names =
+      files_.List(directory_);
+  return names.ok() &&
+         std::ranges::none_of(*names, [](const std::string& name) {
+           return storage::ParseSegmentName(name).has_value();
+         });
+}
+
+void Watchdog::WarnOfRefusals(uint64_t refused, size_t max_sessions) {
+  if (refused == refusals_logged_ || !warnings_.Admit(0, MonotonicUs())) return;
+  const uint64_t recent = refused - refusals_logged_;
+  refusals_logged_ = refused;
+  logger_.Log(LogLevel::kWarn,
+              "sessions were refused to keep file descriptors free for members "
+              "and operators",
+              {{"refused", recent},
+               {"max_sessions", max_sessions},
+               {"advice",
+                "raise the limit on open files (ulimit -n, or LimitNOFILE in "
+                "systemd)"}});
+}
+
+}  // namespace quorate::server

@@ -1,0 +1,46 @@
+#include "coord/replica/sessions/password.h"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+
+#include <string>
+
+#include "absl/strings/match.h"
+#include "coord/base/check.h"
+#include "coord/tree/txn/txn.h"
+
+namespace quorate::replica {
+namespace {
+
+// Not valid UTF-8, so no password that is text begins with it.
+constexpr absl::string_view kHashTag = "\xffQH1";
+
+}  // namespace
+
+std::string HashPassword(absl::string_view password) {
+  unsigned char sum[EVP_MAX_MD_SIZE];
+  const int hashed = EVP_Digest(password.data(), password.size(), sum, nullptr,
+                                EVP_sha256(), nullptr);
+  QUORATE_CHECK(hashed == 1);
+  std::string hash(kHashTag);
+  hash.append(reinterpret_cast<const char*>(sum),
+              tree::kSessionPasswordBytes - kHashTag.size());
+  return hash;
+}
+
+bool IsPasswordHash(absl::string_view stored) {
+  return absl::StartsWith(stored, kHashTag);
+}
+
+std::string HashOfStored(const std::string& stored) {
+  return IsPasswordHash(stored) ? stored : HashPassword(stored);
+}
+
+bool PasswordMatches(const std::string& stored, absl::string_view password) {
+  const std::string expected = HashOfStored(stored);
+  const std::string found = HashPassword(password);
+  return expected.size() == found.size() &&
+         CRYPTO_memcmp(expected.data(), found.data(), found.size()) == 0;
+}
+
+}  // namespace quorate::replica
