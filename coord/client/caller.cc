@@ -8,6 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
@@ -19,6 +20,7 @@
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
+#include "proto/coord/v1/admin.grpc.pb.h"
 
 namespace quorate::client {
 namespace {
@@ -49,6 +51,18 @@ bool MayHelpElsewhere(const absl::Status& status) {
           absl::IsCancelled(status));
 }
 
+// gRPC reveals why a channel has failed only in the status of a call, which
+// then fails at once.
+std::string WhyNotConnected(const std::shared_ptr<grpc::Channel>& channel) {
+  grpc::ClientContext context;
+  context.set_deadline(absl::ToChronoTime(absl::Now() + kPause));
+  coord::v1::StatusResponse ignored;
+  const absl::Status status = FromGrpc(
+      coord::v1::Admin::NewStub(channel)->Status(&context, {}, &ignored));
+  return absl::IsUnavailable(status) ? std::string(status.message())
+                                     : "cannot connect";
+}
+
 }  // namespace
 
 absl::Status UnknownOutcomeError(absl::string_view why) {
@@ -76,14 +90,15 @@ absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
                         state == GRPC_CHANNEL_SHUTDOWN;
     if (failed ||
         !channel->WaitForStateChange(state, absl::ToChronoTime(deadline))) {
+      const std::string why =
+          failed ? WhyNotConnected(channel) : "no connection in time";
       // The next call makes a new one, which need not wait before it tries.
       absl::MutexLock lock(&mutex_);
       const auto kept = channels_.find(endpoint);
       if (kept != channels_.end() && kept->second == channel) {
         channels_.erase(kept);
       }
-      return absl::UnavailableError(absl::StrCat(
-          endpoint, failed ? ": cannot connect" : ": no connection in time"));
+      return absl::UnavailableError(absl::StrCat(endpoint, ": ", why));
     }
     state = channel->GetState(/*try_to_connect=*/true);
   }
@@ -101,6 +116,13 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
   if (status.ok() || ErrorInfoOf(status)) return status;
   // No member has answered this: the connection broke, or time ran out.
   const std::string why = absl::StrCat(endpoint, ": ", status.message());
+  if (absl::StrContains(why, "message larger than max")) {
+    // gRPC has refused it, and would again.
+    ErrorInfo info;
+    info.kind = "BadArguments";
+    info.zookeeper_code = -8;
+    return MakeError(absl::StatusCode::kInvalidArgument, why, info);
+  }
   if (kind == CallKind::kOnce) return UnknownOutcomeError(why);
   return absl::Status(status.code(), why);
 }
@@ -126,6 +148,13 @@ absl::Status Caller::CallAny(absl::Time deadline, CallKind kind,
         }
         endpoint = info->leader_address;
         status = CallOne(endpoint, until, kind, call);
+        if (!status.ok() && !ErrorInfoOf(status)) {
+          status = absl::Status(
+              status.code(),
+              absl::StrCat(endpoints_[i],
+                           " is up, but only the leader can answer: ",
+                           status.message()));
+        }
       }
       if (status.ok() || !MayHelpElsewhere(status)) return status;
       if (ErrorInfoOf(status)) {

@@ -9,6 +9,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/client/error.h"
+#include "coord/client/error_detail.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/security/server_credentials.h"
@@ -93,6 +94,35 @@ TEST(Caller, GoesOnFromAMemberThatClosesIfTheCallMayBeRepeated) {
       EXPECT_EQ(calls, 1);
     }
   }
+}
+
+TEST(Caller, AMessageThatIsTooLargeIsNeitherRetriedNorOfUnknownOutcome) {
+  const Member member;
+  Caller caller({member.endpoint()});
+  const absl::Status status = caller.CallAny(
+      absl::Now() + absl::Minutes(1), CallKind::kOnce,
+      [](const std::shared_ptr<grpc::Channel>&, grpc::ClientContext&) {
+        return grpc::Status(grpc::StatusCode::RESOURCE_EXHAUSTED,
+                            "Received message larger than max (9 vs. 8)");
+      });
+  EXPECT_TRUE(IsError(status, "BadArguments")) << status;
+}
+
+TEST(Caller, SaysThatAPortIsClosed) {
+  const std::string closed = Member().endpoint();
+  std::shared_ptr<grpc::Channel> channel;
+  const absl::Status status =
+      Caller({closed}).Connect(closed, absl::Now() + absl::Minutes(1), channel);
+  EXPECT_NE(status.message().find("nothing listens"), std::string::npos)
+      << status;
+}
+
+TEST(Caller, SaysThatANameIsUnknown) {
+  EXPECT_EQ(
+      StatusOfCall(grpc::StatusCode::UNAVAILABLE,
+                   "DNS resolution failed for a:1: Domain name not found", "")
+          .message(),
+      "cannot connect: the host name is unknown");
 }
 
 }  // namespace

@@ -40,6 +40,19 @@ std::optional<Message> Find(const coord::v1::RpcStatus& status) {
   return std::nullopt;
 }
 
+// Rewords gRPC's most common reasons for failing to connect.
+absl::string_view InPlainWords(absl::string_view message) {
+  if (absl::StrContains(message, "DNS resolution failed")) {
+    return absl::StrContains(message, "not found")
+               ? "cannot connect: the host name is unknown"
+               : "cannot connect: the host name could not be resolved";
+  }
+  if (absl::StrContains(message, "Connection refused")) {
+    return "cannot connect: nothing listens on this port (Connection refused)";
+  }
+  return message;
+}
+
 }  // namespace
 
 absl::Status StatusOf(const coord::v1::ErrorDetail& detail,
@@ -70,7 +83,7 @@ absl::Status StatusOfCall(int32_t code, absl::string_view message,
                                 static_cast<int>(details.size()))) {
     detail = Find<coord::v1::ErrorDetail>(rpc_status);
   }
-  if (!detail) return absl::Status(CodeOf(code), message);
+  if (!detail) return absl::Status(CodeOf(code), InPlainWords(message));
   // The status itself is what gRPC's own tools show: it decides.
   detail->set_code(code);
   if (detail->message().empty()) detail->set_message(std::string(message));

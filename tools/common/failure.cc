@@ -58,7 +58,8 @@ constexpr KindFacts kKinds[] = {
     {"NotLeader", ExitCode::kUnreachable,
      "a majority of the voters must be running; check quorate status"},
     {"NotServing", ExitCode::kUnreachable,
-     "the member is joining or starting; check quorate status"},
+     "the member is joining, starting or impaired; check quorate status, and "
+     "pass all members to --endpoints"},
     {"Stopped", ExitCode::kUnreachable,
      "this member has stopped permanently; pass other members to --endpoints"},
     {"UnknownOutcome", ExitCode::kUnreachable,
@@ -269,6 +270,12 @@ ExitCode ExitCodeOf(const absl::Status& status) {
 std::string HintFor(const absl::Status& status) {
   const auto own = status.GetPayload(kHintPayload);
   if (own) return std::string(*own);
+  if (KindOf(status) == kUnreachableKind &&
+      (absl::StrContains(status.message(), "the host name") ||
+       absl::StrContains(status.message(), "DNS resolution failed"))) {
+    return "check the spelling of the host name, and that this machine can "
+           "resolve it: getent hosts NAME";
+  }
   const KindFacts* facts = FactsOf(KindOf(status));
   return facts != nullptr ? facts->hint : "";
 }

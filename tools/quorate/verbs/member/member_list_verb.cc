@@ -171,10 +171,15 @@ absl::Status RunList(Context& context) {
   if (all.ensemble_id().empty()) {
     console.out << "the member that answered belongs to no ensemble yet; "
                    "quorate status shows what it is waiting for\n";
+  } else if (!all.from_leader() && all.leader_id() != 0) {
+    console.out << "member " << all.leader_id()
+                << " leads, but it cannot be reached from here, so this list "
+                   "comes from another member and may be stale\n";
   } else if (!all.from_leader()) {
-    console.out << "no leader answered, so this list may be stale. A majority "
-                   "of the voters must be running; if it is permanently lost, "
-                   "see quorate rescue --help\n";
+    console.out << "no leader answered, and the member that did knows none, so "
+                   "this list may be stale. If quorate status shows the same "
+                   "for all running members, and a majority of the voters is "
+                   "permanently lost, see quorate rescue --help\n";
   }
   console.out << std::flush;
   return absl::OkStatus();

@@ -44,6 +44,8 @@ std::string NotesOn(const coord::v1::StatusResponse& status) {
   if (status.disk_full()) notes.push_back("disk full");
   if (!status.waits_for().empty()) {
     notes.push_back(status.waits_for());
+  } else if (!status.impairment().empty()) {
+    notes.push_back(absl::StrCat("not serving: ", status.impairment()));
   } else if (!status.serving() && !status.has_stopped()) {
     notes.push_back("not serving");
   }
@@ -87,6 +89,7 @@ Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
   }
   json["unsafe"] = status.unsafe();
   if (!status.waits_for().empty()) json["waits_for"] = status.waits_for();
+  if (!status.impairment().empty()) json["impairment"] = status.impairment();
   return json;
 }
 
@@ -132,6 +135,19 @@ bool AnyAnswers(const std::vector<StatusAnswer>& answers) {
                      [](const StatusAnswer& answer) { return answer.ok(); });
 }
 
+// True if the members that answered take part in elections and know no leader.
+// Members that are stopped or joining cannot tell.
+bool ReportNoQuorum(const std::vector<StatusAnswer>& answers) {
+  bool any_can_tell = false;
+  for (const StatusAnswer& answer : answers) {
+    if (!answer.ok() || answer->has_stopped() || answer->ensemble_id().empty())
+      continue;
+    if (answer->leader_id() != 0) return false;
+    any_can_tell |= answer->impairment().empty();
+  }
+  return any_can_tell;
+}
+
 void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
               const std::vector<StatusAnswer>& answers) {
   Table table({"ENDPOINT", "ID", "ROLE", "EPOCH", "LOGGED", "APPLIED",
@@ -158,9 +174,14 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
                    "or unreachable, or have other addresses now\n";
   } else if (ensembles.empty()) {
     console.out << "none of these members belongs to an ensemble yet\n";
+  } else if (!any_serves && !ReportNoQuorum(answers)) {
+    console.out
+        << "none of the members that answered is serving, but others may be: "
+           "see the notes, and pass all members to --endpoints\n";
   } else if (!any_serves) {
     console.out
-        << "no member is serving: a majority of the voters must be running and "
+        << "no member is serving, and those that answered know no leader: a "
+           "majority of the voters must be running and "
            "able to reach each other (quorate member list shows the voters). "
            "If the majority is permanently lost, see quorate rescue --help\n";
   }

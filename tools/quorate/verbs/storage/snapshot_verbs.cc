@@ -223,9 +223,13 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
               << options.address << "\n  quorate member promote "
               << options.id + 1 << " --retry-for 10m --endpoints "
               << options.address
-              << "\nThe sessions of the old ensemble expire; clients that "
-                 "remember its id refuse the\nnew ensemble until they are "
-                 "reset. For quorate: rm PIN_FILE\n"
+              << "\nThe snapshot's sessions are restored. Each expires unless "
+                 "its client resumes it\n"
+                 "within its timeout, as ZooKeeper's clients can after an "
+                 "import. Clients that\n"
+                 "remember the old ensemble's id, or a later zxid, refuse the "
+                 "new ensemble until\n"
+                 "they are reset. For quorate: rm PIN_FILE\n"
               << std::flush;
   return absl::OkStatus();
 }
