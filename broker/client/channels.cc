@@ -8,7 +8,6 @@
 
 #include "broker/client/clock.h"
 #include "coord/client/channel.h"
-#include "coord/runtime/grpc/callback_threads.h"
 #include "coord/runtime/grpc/channel.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
@@ -43,10 +42,8 @@ std::shared_ptr<grpc::Channel> Channels::To(const std::string& address) {
     if (state != GRPC_CHANNEL_CONNECTING) made.at_ms = MonotonicMs();
     if (!failed) return made.channel;
   }
-  KeepCallbackThreads();
-  grpc::ChannelArguments arguments;
-  SetBrokerKeepalive(arguments);
-  made = {client::NewChannel(address, arguments), MonotonicMs()};
+  made = {client::NewChannel(address, {}, nullptr, ChannelKind::kBrokerClient),
+          MonotonicMs()};
   return made.channel;
 }
 

@@ -36,6 +36,8 @@ folder_library(
         "//coord/runtime:file_system",
         "//coord/runtime:server_flags",
         "//coord/version",
+        "//coord/runtime/http",
+        "//coord/runtime/tls",
         "@com_github_grpc_grpc//:grpc++",
         "@systemd//:libsystemd",
     ],

@@ -51,7 +51,7 @@
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/host_port.h"
-#include "coord/runtime/http_server.h"
+#include "coord/runtime/http/server.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/posix_file_system.h"
@@ -125,6 +125,7 @@ class BrokerImpl final : public Broker {
 
   const Settings settings_;
   server::Logger& logger_;
+  Gatekeeper gatekeeper_{nullptr, logger_};
   const std::unique_ptr<storage::FileSystem> files_;
   Executor timer_{1};
   absl::Mutex refusals_mutex_;
@@ -258,14 +259,16 @@ absl::Status BrokerImpl::StartHttp() {
       server::ParseHostPort(settings_.metrics_address);
   if (!address.ok()) return address.status();
   server::HttpServer::Handlers handlers;
-  handlers["/livez"] = [] { return server::HttpAnswer{200, "ok\n"}; };
-  handlers["/readyz"] = [this] {
+  handlers["/livez"] = [](const server::HttpQuery&) {
+    return server::HttpAnswer{200, "ok\n"};
+  };
+  handlers["/readyz"] = [this](const server::HttpQuery&) {
     const StatusFacts facts = Facts();
     const std::string waits_for = WhatItWaitsFor(facts);
     return waits_for.empty() ? server::HttpAnswer{200, RenderReady(facts)}
                              : server::HttpAnswer{503, waits_for + "\n"};
   };
-  handlers["/metrics"] = [this] {
+  handlers["/metrics"] = [this](const server::HttpQuery&) {
     StatusFacts facts = Facts();
     if (facts.image != nullptr && has_lost_a_log_.load()) {
       facts.offline_replicas = data_->Report().lost_logs.size();
@@ -273,7 +276,7 @@ absl::Status BrokerImpl::StartHttp() {
     return server::HttpAnswer{200, RenderMetrics(facts)};
   };
   absl::StatusOr<std::unique_ptr<server::HttpServer>> http =
-      server::HttpServer::Start(*address, std::move(handlers));
+      server::HttpServer::Start(*address, std::move(handlers), gatekeeper_);
   if (!http.ok()) return http.status();
   http_ = *std::move(http);
   const server::HostPort bound = {address->host,

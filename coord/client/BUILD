@@ -18,7 +18,9 @@ folder_library(
     grpc = True,
     deps = [
         "//coord/base",
+        "//coord/runtime",
         "//coord/runtime/grpc",
+        "//coord/runtime/tls",
         "//proto/coord/v1:admin_grpc",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:coord_grpc",

@@ -16,6 +16,8 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/addresses.h"
 #include "coord/client/caller.h"
 #include "coord/client/channel.h"
 #include "coord/client/codec.h"
@@ -42,9 +44,9 @@ using ChannelPtr = std::shared_ptr<grpc::Channel>;
 
 class GrpcAdminClient final : public AdminClient {
  public:
-  explicit GrpcAdminClient(AdminOptions options)
+  GrpcAdminClient(AdminOptions options, std::shared_ptr<TlsSource> tls)
       : options_(std::move(options)),
-        caller_(options_.endpoints),
+        caller_(WithEachAddress(options_.endpoints), std::move(tls)),
         pin_(options_.pin) {}
 
   absl::StatusOr<WriteResult> Write(quorate::client::Write write) override {
@@ -234,8 +236,10 @@ absl::Status GrpcAdminClient::Observe(const v1::CallResponse& response) {
 }
 
 absl::StatusOr<v1::MembersResponse> GrpcAdminClient::Members() {
+  v1::MembersRequest request;
+  request.set_ask_leader(true);
   absl::StatusOr<v1::MembersResponse> first =
-      Any<v1::MembersResponse>(v1::MembersRequest(), &v1::Admin::Stub::Members);
+      Any<v1::MembersResponse>(request, &v1::Admin::Stub::Members);
   if (!first.ok() || first->from_leader()) return first;
   for (const v1::MemberInfo& member : first->members()) {
     if (member.id() != first->leader_id()) continue;
@@ -305,7 +309,8 @@ absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Create(
     return absl::InvalidArgumentError(absl::StrCat(
         "the timeout must be above 0 ms; found ", options.timeout_ms));
   }
-  return std::make_unique<GrpcAdminClient>(std::move(options));
+  ASSIGN_OR_RETURN(auto tls, TlsSource::Open(options.tls));
+  return std::make_unique<GrpcAdminClient>(std::move(options), std::move(tls));
 }
 
 }  // namespace quorate::client

@@ -27,6 +27,7 @@ struct AdminOptions {
   int64_t timeout_ms = 10'000;         // of each call, all attempts together
   Pin pin = {};                        // of Call()s
   std::vector<Credential> credentials = {};
+  TlsFiles tls = {};
 };
 
 class AdminClient {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
@@ -79,9 +80,11 @@ absl::Status UnknownOutcomeError(absl::string_view why) {
 absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
                              std::shared_ptr<grpc::Channel>& channel) {
   {
+    const auto newest = tls_ ? tls_->Refreshed() : nullptr;
     absl::MutexLock lock(&mutex_);
+    if (std::exchange(credentials_, newest) != newest) channels_.clear();
     std::shared_ptr<grpc::Channel>& kept = channels_[endpoint];
-    if (kept == nullptr) kept = NewChannel(endpoint);
+    if (kept == nullptr) kept = NewChannel(endpoint, {}, newest.get());
     channel = kept;
   }
   grpc_connectivity_state state = channel->GetState(/*try_to_connect=*/true);

@@ -17,6 +17,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
+#include "coord/runtime/tls/credentials.h"
 
 namespace grpc {
 class Channel;
@@ -40,8 +41,9 @@ enum class CallKind {
 class Caller {
  public:
   // REQUIRES: at least one endpoint.
-  explicit Caller(std::vector<std::string> endpoints)
-      : endpoints_(std::move(endpoints)) {}
+  explicit Caller(std::vector<std::string> endpoints,
+                  std::shared_ptr<TlsSource> tls = nullptr)
+      : endpoints_(std::move(endpoints)), tls_(std::move(tls)) {}
 
   // Calls the endpoint. Unavailable if it cannot be reached.
   absl::Status CallOne(const std::string& endpoint, absl::Time deadline,
@@ -61,7 +63,10 @@ class Caller {
 
  private:
   const std::vector<std::string> endpoints_;
+  const std::shared_ptr<TlsSource> tls_;
   absl::Mutex mutex_;
+  // With which the channels were made.
+  std::shared_ptr<const TlsCredentials> credentials_ ABSL_GUARDED_BY(mutex_);
   absl::flat_hash_map<std::string, std::shared_ptr<grpc::Channel>> channels_
       ABSL_GUARDED_BY(mutex_);
 };

@@ -62,9 +62,11 @@ struct Used {
 }  // namespace
 
 std::shared_ptr<grpc::Channel> NewChannel(const std::string& endpoint,
-                                          grpc::ChannelArguments arguments) {
+                                          grpc::ChannelArguments arguments,
+                                          const TlsCredentials* tls,
+                                          ChannelKind kind) {
   auto used = std::make_shared<Used>(
-      MakeGrpcChannel(endpoint, ChannelKind::kClient, std::move(arguments)));
+      MakeGrpcChannel(endpoint, kind, tls, std::move(arguments)));
   grpc::Channel* const channel = used->channel.get();
   return std::shared_ptr<grpc::Channel>(std::move(used), channel);
 }

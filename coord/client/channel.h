@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "coord/runtime/grpc/channel.h"
 #include "grpcpp/support/channel_arguments.h"
 
 namespace grpc {
@@ -20,7 +21,9 @@ namespace quorate::client {
 // use any more. Shares nothing with other channels, so that what one has failed
 // to reach is tried at once by the next. `arguments`: besides its own.
 std::shared_ptr<grpc::Channel> NewChannel(
-    const std::string& endpoint, grpc::ChannelArguments arguments = {});
+    const std::string& endpoint, grpc::ChannelArguments arguments = {},
+    const TlsCredentials* tls = nullptr,
+    ChannelKind kind = ChannelKind::kClient);
 
 // With the ErrorDetail that it carries, if any.
 absl::Status FromGrpc(const grpc::Status& status);

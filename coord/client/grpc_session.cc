@@ -13,6 +13,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/addresses.h"
 #include "coord/client/await.h"
 #include "coord/client/endpoint_rotation.h"
 #include "coord/client/error.h"
@@ -190,7 +192,14 @@ absl::Status CheckOptions(const SessionOptions& options) {
 absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
   const absl::Status valid = CheckOptions(options);
   if (!valid.ok()) return valid;
-  auto driver = std::make_shared<SessionDriver>(options, Stream::Open);
+  ASSIGN_OR_RETURN(const auto tls, TlsSource::Open(options.tls));
+  options.endpoints = WithEachAddress(options.endpoints);
+  auto driver = std::make_shared<SessionDriver>(
+      options, [tls](const std::string& endpoint,
+                     std::shared_ptr<StreamListener> listener) {
+        return Stream::Open(endpoint, std::move(listener),
+                            tls ? tls->Refreshed().get() : nullptr);
+      });
   driver->Start();
   const absl::Status opened = driver->WaitUntilOpen();
   if (!opened.ok()) {

@@ -43,6 +43,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/client/types.h"
+#include "coord/runtime/tls/files.h"
 
 namespace quorate::client {
 
@@ -89,6 +90,7 @@ struct SessionOptions {
   Acl default_acl = {};
   // Told of every change of state; on the session's thread. May be empty.
   std::function<void(SessionState)> on_state = {};
+  TlsFiles tls = {};
 };
 
 template <typename T>

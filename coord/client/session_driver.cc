@@ -122,13 +122,17 @@ absl::Status SessionDriver::OpenFailure() const {
   for (const auto& endpoint : core_.endpoints().endpoints()) {
     const std::optional<ErrorInfo> info = ErrorInfoOf(endpoint.status);
     // A member that is behind may catch up; another ensemble stays another.
-    if (!info || info->kind != "Pinned" || info->retry_after_ms) {
+    const bool is_final =
+        info &&
+        (info->kind == "Unauthenticated" || info->kind == "PermissionDenied" ||
+         (info->kind == "Pinned" && !info->retry_after_ms));
+    if (!is_final) {
       return absl::OkStatus();
     }
   }
-  ErrorInfo info = *ErrorInfoOf(core_.endpoints().endpoints()[0].status);
-  return MakeError(absl::StatusCode::kFailedPrecondition,
-                   core_.endpoints().Describe(), info);
+  const absl::Status& first = core_.endpoints().endpoints()[0].status;
+  return MakeError(first.code(), core_.endpoints().Describe(),
+                   *ErrorInfoOf(first));
 }
 
 absl::Status SessionDriver::WaitUntilOpen() {

@@ -25,9 +25,10 @@ class GrpcStream final
       public grpc::ClientBidiReactor<v1::ClientFrame, v1::ServerFrame> {
  public:
   GrpcStream(const std::string& endpoint,
-             std::shared_ptr<StreamListener> listener)
+             std::shared_ptr<StreamListener> listener,
+             const TlsCredentials* tls)
       : listener_(std::move(listener)),
-        stub_(v1::Coord::NewStub(NewChannel(endpoint))) {}
+        stub_(v1::Coord::NewStub(NewChannel(endpoint, {}, tls))) {}
 
   void Start(std::shared_ptr<GrpcStream> self) {
     self_ = std::move(self);
@@ -110,8 +111,10 @@ class GrpcStream final
 }  // namespace
 
 std::shared_ptr<Stream> Stream::Open(const std::string& endpoint,
-                                     std::shared_ptr<StreamListener> listener) {
-  auto stream = std::make_shared<GrpcStream>(endpoint, std::move(listener));
+                                     std::shared_ptr<StreamListener> listener,
+                                     const TlsCredentials* tls) {
+  auto stream =
+      std::make_shared<GrpcStream>(endpoint, std::move(listener), tls);
   stream->Start(stream);
   return stream;
 }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "coord/runtime/tls/credentials.h"
 #include "proto/coord/v1/coord.pb.h"
 
 namespace quorate::client {
@@ -35,7 +36,8 @@ class Stream {
   // Connects in the background and reads. The stream keeps itself until
   // OnDone(), and `listener` as long as it lives.
   static std::shared_ptr<Stream> Open(const std::string& endpoint,
-                                      std::shared_ptr<StreamListener> listener);
+                                      std::shared_ptr<StreamListener> listener,
+                                      const TlsCredentials* tls = nullptr);
   virtual ~Stream() = default;
 
   // True if Write() may be called: no frame is on its way.

@@ -43,7 +43,7 @@ void AddLimits(const Limits& limits, Fnv1a& hash) {
   const auto& [stabilisation_ms, promotion_distance_ms, contact_ms, dead_ms,
                max_lag_records, max_lag_bytes, max_fsync_ms, max_learners,
                max_snapshot_transfers, min_voters, auto_promote,
-               auto_remove_dead] = limits;
+               auto_remove_dead, require_tls] = limits;
   for (int64_t ms : {stabilisation_ms, promotion_distance_ms, contact_ms,
                      dead_ms, max_fsync_ms}) {
     hash.Add(static_cast<uint64_t>(ms));
@@ -54,8 +54,9 @@ void AddLimits(const Limits& limits, Fnv1a& hash) {
     hash.Add(bound);
   }
   // Only if they are set, so that older manifests keep their hash.
-  if (auto_promote || auto_remove_dead) {
-    hash.Add(uint64_t{auto_promote} | uint64_t{auto_remove_dead} << 1);
+  if (auto_promote || auto_remove_dead || require_tls) {
+    hash.Add(uint64_t{auto_promote} | uint64_t{auto_remove_dead} << 1 |
+             uint64_t{require_tls} << 2);
   }
 }
 

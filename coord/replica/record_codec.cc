@@ -47,6 +47,7 @@ constexpr uint8_t kVoterBit = 1;
 constexpr uint8_t kOutgoingVoterBit = 2;
 constexpr uint8_t kAutoPromoteBit = 1;
 constexpr uint8_t kAutoRemoveDeadBit = 2;
+constexpr uint8_t kRequireTlsBit = 4;
 
 absl::Status Malformed(absl::string_view what) {
   return absl::InvalidArgumentError(absl::StrCat("malformed ", what));
@@ -167,14 +168,18 @@ void PutLimits(std::string* out, const Limits& limits) {
 uint8_t AutomaticBits(const Limits& limits) {
   return static_cast<uint8_t>(
       (limits.auto_promote ? kAutoPromoteBit : 0) |
-      (limits.auto_remove_dead ? kAutoRemoveDeadBit : 0));
+      (limits.auto_remove_dead ? kAutoRemoveDeadBit : 0) |
+      (limits.require_tls ? kRequireTlsBit : 0));
 }
 
 void ReadAutomatic(Reader& reader, Limits& limits) {
   const uint8_t bits = reader.U8();
-  if (bits == 0 || bits > (kAutoPromoteBit | kAutoRemoveDeadBit)) reader.Fail();
+  if (bits == 0 ||
+      bits > (kAutoPromoteBit | kAutoRemoveDeadBit | kRequireTlsBit))
+    reader.Fail();
   limits.auto_promote = (bits & kAutoPromoteBit) != 0;
   limits.auto_remove_dead = (bits & kAutoRemoveDeadBit) != 0;
+  limits.require_tls = (bits & kRequireTlsBit) != 0;
 }
 
 Limits ReadLimits(Reader& reader) {

@@ -7,11 +7,11 @@
 // bytes, then their bytes; every encoding begins with a version byte and is
 // canonical: what decodes encodes to the same bytes.
 //
-// A configuration has version 1, or 2 if its limits ask for automatic changes:
-// then a byte of them (1: auto_promote, 2: auto_remove_dead, or both) stands
-// behind the other limits. A hard state has version 1, or 2 if the member was
-// refused for good: then the reason stands at the end. So older programs read
-// all that does not need it.
+// A configuration has version 1, or 2 if its limits have a switch turned on:
+// then a byte of them (1: auto_promote, 2: auto_remove_dead, 4: require_tls)
+// stands behind the other limits. A hard state has version 1, or 2 if the
+// member was refused for good: then the reason stands at the end. So older
+// programs read all that does not need it.
 //
 // All decoders take bytes from anywhere: InvalidArgument if they are malformed,
 // Unimplemented if a newer version wrote them; they allocate at most a small

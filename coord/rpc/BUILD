@@ -11,6 +11,7 @@ folder_library(
         "//coord/rpc/codec",
         "//coord/runtime",
         "//coord/runtime/grpc",
+        "//coord/runtime/tls",
         "//coord/tree",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:coord_proto",

@@ -7,18 +7,22 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/admin_codec.h"
+#include "coord/rpc/codec/error.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/server_call.h"
 #include "coord/rpc/service.h"
@@ -37,13 +41,36 @@ namespace {
 // Most sessions, and watches, in one answer to Dump.
 constexpr uint32_t kDefaultDump = 1'000;
 constexpr uint32_t kMaxDump = 100'000;
+constexpr size_t kMaxAuditedBytes = 1'000;
+
+// Requiring TLS must not lock a member out.
+absl::Status CheckAllUseTls(const consensus::Core& core, const CallGate& gate) {
+  for (const consensus::Member& member : core.configuration().members()) {
+    const MemberId id = member.id;
+    if (id == core.key().id ? gate.gatekeeper().has_tls()
+                            : gate.HasTlsCallFromMember(id.value))
+      continue;
+    return absl::FailedPreconditionError(absl::StrCat(
+        "require_tls needs every member to use TLS, but member ", id.value,
+        " does not; restart it with --tls-cert, --tls-key and --tls-ca"));
+  }
+  return absl::OkStatus();
+}
 
 absl::StatusOr<v1::ChangeMembershipResponse> ChangeMembership(
-    const v1::ChangeMembershipRequest& request, replica::Replica& replica) {
+    const CallGate& gate, const v1::ChangeMembershipRequest& request,
+    replica::Replica& replica) {
   if (const absl::Status leads = CheckLeads(replica); !leads.ok()) return leads;
-  const absl::StatusOr<consensus::MembershipChange> change =
+  absl::StatusOr<consensus::MembershipChange> change =
       ReadChange(request, replica.core().configuration().version());
   if (!change.ok()) return change.status();
+  if (auto& limits = change->limits) {
+    const bool is_required =
+        replica.core().configuration().limits().require_tls;
+    if (!request.limits().has_require_tls()) limits->require_tls = is_required;
+    if (limits->require_tls && !is_required)
+      RETURN_IF_ERROR(CheckAllUseTls(replica.core(), gate));
+  }
   return DescribeDecision(request.dry_run()
                               ? replica.PlanMembership(*change)
                               : replica.ChangeMembership(*change));
@@ -69,6 +96,58 @@ absl::StatusOr<v1::TransferLeadershipResponse> TransferLeadership(
   return v1::TransferLeadershipResponse();
 }
 
+// The leader to which a call is passed on, given this member's own answer.
+std::string LeaderToAsk(const auto& /*request*/, const auto& answer) {
+  return TransportErrorOf(answer.status()).leader_address;
+}
+
+std::string LeaderToAsk(const v1::MembersRequest& request,
+                        const absl::StatusOr<v1::MembersResponse>& answer) {
+  if (!request.ask_leader() || !answer.ok() || answer->from_leader()) return "";
+  for (const v1::MemberInfo& member : answer->members()) {
+    if (member.id() == answer->leader_id()) return member.address();
+  }
+  return "";
+}
+
+std::string OutcomeOf(const google::protobuf::Message&) { return "done"; }
+
+std::string OutcomeOf(const v1::ChangeMembershipResponse& response) {
+  return response.has_refusal() ? "refused: " + response.refusal().message()
+                                : "accepted";
+}
+
+// Answers with `own` unless the leader has to be asked, and answers. On the
+// loop's thread.
+template <typename Request, typename Response>
+void AnswerOrForward(Context& context,
+                     const std::shared_ptr<UnaryCall<Response>>& call,
+                     const Request& request,
+                     const absl::StatusOr<Response>& own) {
+  const auto answer = [call, request](const absl::StatusOr<Response>& result) {
+    if (call->parts().is_audited && result.ok()) {
+      call->DescribeForAudit(
+          " " + request.ShortDebugString().substr(0, kMaxAuditedBytes),
+          OutcomeOf(*result));
+    }
+    call->Answer(result);
+  };
+  const std::string leader = LeaderToAsk(request, own);
+  grpc::ByteBuffer bytes;
+  if (leader.empty() || call->IsAnswered() ||
+      !context.proxy.MayForward(call->parts()) ||
+      !SerializeToBuffer(request, bytes).ok())
+    return answer(own);
+  context.proxy.Forward(
+      leader, call->parts().method, bytes,
+      [call, answer, own](const grpc::Status& status, grpc::ByteBuffer& reply) {
+        if (!status.error_details().empty()) return call->Relay(status);
+        Response response;
+        answer(status.ok() && ParseBuffer(reply, response).ok() ? response
+                                                                : own);
+      });
+}
+
 // Adds a method that is answered with what `ask` says on the replica's thread.
 template <typename Request, typename Response>
 void Add(
@@ -82,11 +161,15 @@ void Add(
     Request request;
     const absl::Status parsed = ParseBuffer(bytes, request);
     if (!parsed.ok()) return call->Answer(parsed);
-    AskReplica<Response>(context, call,
-                         [request, ask](replica::Replica& replica)
-                             -> std::optional<absl::StatusOr<Response>> {
-                           return ask(request, replica);
-                         });
+    AskReplica<Response>(
+        context, call,
+        [context, call, request, ask](replica::Replica& replica) {
+          context->loop.Add(
+              [context, call, request, own = ask(request, replica)] {
+                AnswerOrForward(*context, call, request, own);
+              });
+          return std::nullopt;
+        });
   };
   service.Add(method,
               [context, answer](std::unique_ptr<ServerCall::Parts> parts) {
@@ -116,7 +199,8 @@ void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
         return DescribeMembers(replica);
       });
   Add<v1::ChangeMembershipRequest, v1::ChangeMembershipResponse>(
-      service, context, "ChangeMembership", ChangeMembership);
+      service, context, "ChangeMembership",
+      std::bind_front(ChangeMembership, std::cref(context->gate)));
   Add<v1::ChangeStateRequest, v1::ChangeStateResponse>(
       service, context, "ChangeState",
       [](const v1::ChangeStateRequest& request,
@@ -145,6 +229,13 @@ std::shared_ptr<Service> MakeAdminService(
         v1::StatusResponse status = DescribeStatus(replica);
         status.set_version(context->options.version);
         status.set_uptime_ms(context->UptimeMs());
+        const Gatekeeper& gatekeeper = context->gate.gatekeeper();
+        status.set_tls(gatekeeper.requires_tls() ? "required"
+                       : gatekeeper.has_tls()    ? "optional"
+                                                 : "off");
+        for (const std::string& port :
+             gatekeeper.Exposed(context->options.ports))
+          status.add_plaintext_addresses(port);
         return status;
       });
   AddMembership(*service, context);

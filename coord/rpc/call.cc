@@ -18,7 +18,6 @@
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/identity.h"
 #include "coord/rpc/codec/ids_codec.h"
 #include "coord/rpc/codec/reply_codec.h"
 #include "coord/rpc/grpc_status.h"
@@ -72,8 +71,7 @@ void LoneCall::OnRequest(grpc::ByteBuffer& bytes) {
   v1::CallRequest request;
   const absl::Status parsed = ParseBuffer(bytes, request);
   absl::StatusOr<Call> call =
-      parsed.ok() ? TakeCall(request, AddressIdentity(server_context().peer()))
-                  : parsed;
+      parsed.ok() ? TakeCall(request, ProvedIdentities()) : parsed;
   if (call.ok()) return Submit(*std::move(call));
   context_->counts.malformed.fetch_add(1);
   End(call.status());

@@ -12,11 +12,14 @@
 #include "coord/host/deliveries.h"
 #include "coord/host/host.h"
 #include "coord/host/inbox.h"
+#include "coord/rpc/call_gate.h"
+#include "coord/rpc/leader_proxy.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/one_request_call.h"
 #include "coord/rpc/open_calls.h"
 #include "coord/rpc/server_options.h"
 #include "coord/runtime/executor.h"
+#include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::rpc {
@@ -36,10 +39,13 @@ struct Counts {
 class Context {
  public:
   Context(const ServerOptions& server_options, ReplicaHost& replica_host,
-          SnapshotSource& snapshot_source)
+          SnapshotSource& snapshot_source, Gatekeeper& gatekeeper,
+          server::Logger& the_logger)
       : options(server_options),
         inbox(replica_host),
-        snapshots(snapshot_source) {}
+        snapshots(snapshot_source),
+        logger(the_logger),
+        gate(gatekeeper) {}
 
   int64_t UptimeMs() const { return MonotonicMs() - started_ms; }
 
@@ -47,11 +53,14 @@ class Context {
   // To the replica.
   Inbox inbox;
   SnapshotSource& snapshots;
+  server::Logger& logger;
+  CallGate gate;
   Counts counts;
   OpenCalls open_calls;  // without a session
   // Reads, encodes and writes.
   Loop loop;
   Deliveries deliveries{loop, options.max_all_unsent_bytes};
+  LeaderProxy proxy{loop, gate.gatekeeper()};
   // Reads snapshots; one at a time is what a disk likes.
   Executor disk{1};
   Executor timer{1};

@@ -46,7 +46,8 @@ class ServerImpl final : public Server {
     const GrpcServerOptions options = {
         .address = context_->options.listen_address,
         .max_receive_bytes = static_cast<int>(
-            std::min<size_t>(context_->options.max_message_bytes, INT_MAX))};
+            std::min<size_t>(context_->options.max_message_bytes, INT_MAX)),
+        .gatekeeper = &context_->gate.gatekeeper()};
     std::unique_ptr<grpc::ServerCompletionQueue> queue;
     const auto add_services = [&](grpc::ServerBuilder& builder) {
       for (const auto& service : services_) {
@@ -58,7 +59,8 @@ class ServerImpl final : public Server {
     Context& context = *context_;
     context.loop.Start(std::move(queue), [&context] { context.inbox.Flush(); });
     context.loop.Add([this] {
-      for (const auto& service : services_) service->Serve(context_->loop);
+      for (const auto& service : services_)
+        service->Serve(context_->loop, context_->gate);
     });
     return absl::OkStatus();
   }
@@ -69,6 +71,11 @@ class ServerImpl final : public Server {
 
   void SetServing(bool serving) override { health_->SetServing(serving); }
   void StopServing() override { health_->StopServing(); }
+
+  void EndPlaintextCalls() override {
+    context_->loop.Add(
+        [context = context_] { context->gate.CancelPlaintextCalls(); });
+  }
 
   ServerStats stats() const override {
     const Counts& counts = context_->counts;
@@ -112,9 +119,10 @@ class ServerImpl final : public Server {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<Server>> Server::Start(
-    const ServerOptions& options, ReplicaHost& host,
-    SnapshotSource& snapshots) {
-  auto context = std::make_shared<Context>(options, host, snapshots);
+    const ServerOptions& options, ReplicaHost& host, SnapshotSource& snapshots,
+    Gatekeeper& gatekeeper, server::Logger& logger) {
+  auto context =
+      std::make_shared<Context>(options, host, snapshots, gatekeeper, logger);
   auto server = std::make_unique<ServerImpl>(std::move(context));
   const absl::Status listens = server->Listen();
   if (!listens.ok()) return listens;

@@ -4,7 +4,7 @@
 // (Peer), the standard health service ("" and "quorate.coord.v1.Coord") and
 // server reflection. It translates and forwards; it decides nothing.
 //
-//   auto server = Server::Start(options, host, snapshots);
+//   auto server = Server::Start(options, host, snapshots, gatekeeper, logger);
 //   ... the host hands outputs to (*server)->deliveries() and peers() ...
 //   (*server)->Shutdown();   // before the host goes
 //
@@ -18,16 +18,19 @@
 #include "absl/status/statusor.h"
 #include "coord/host/host.h"
 #include "coord/rpc/server_options.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/tls/gatekeeper.h"
 
 namespace quorate::rpc {
 
 class Server {
  public:
   // Unavailable: the address cannot be listened on (the message says which and
-  // why). Both arguments must outlive the server.
+  // why). The last four arguments must outlive the server.
   static absl::StatusOr<std::unique_ptr<Server>> Start(
       const ServerOptions& options, ReplicaHost& host,
-      SnapshotSource& snapshots);
+      SnapshotSource& snapshots, Gatekeeper& gatekeeper,
+      server::Logger& logger);
   virtual ~Server() = default;
 
   virtual int port() const = 0;
@@ -37,6 +40,9 @@ class Server {
   virtual void SetServing(bool serving) = 0;
   // It answers "not serving" from now on, whatever SetServing() says.
   virtual void StopServing() = 0;
+  // Call it once the gatekeeper requires TLS.
+  virtual void EndPlaintextCalls() = 0;
+
   virtual ServerStats stats() const = 0;
   // Takes no more calls and waits for the answers to those that it has, for
   // which the host has to go on; then ends all streams and refuses new ones.

@@ -6,9 +6,14 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "coord/rpc/call_gate.h"
+#include "coord/rpc/codec/identity.h"
+
 namespace quorate::rpc {
 
 void ServerCall::Parts::Ended(bool) {
+  gate.Forget(*this);
   ServerCall& ended = *call;
   if (context.IsCancelled()) ended.OnCancel();
   ended.Release();  // these parts may be gone now
@@ -31,12 +36,30 @@ void ServerCall::StartWrite(const grpc::ByteBuffer& message) {
 
 void ServerCall::StartWriteAndFinish(const grpc::ByteBuffer& message,
                                      const grpc::Status& status) {
+  Audit(status);
   parts_->stream.WriteAndFinish(message, grpc::WriteOptions(), status,
                                 &finish_);
 }
 
 void ServerCall::Finish(const grpc::Status& status) {
+  Audit(status);
   parts_->stream.Finish(status, &finish_);
+}
+
+std::vector<tree::Identity> ServerCall::ProvedIdentities() const {
+  std::vector<tree::Identity> identities;
+  if (auto address = AddressIdentity(parts_->context.peer()))
+    identities.push_back(*std::move(address));
+  if (const auto& principal = parts_->remote.principal)
+    identities.push_back({"x509", principal->subject});
+  return identities;
+}
+
+void ServerCall::Audit(const grpc::Status& status) {
+  if (!parts_->is_audited) return;
+  parts_->gate.gatekeeper().Audit(
+      absl::StrCat(parts_->method, audited_request_), parts_->remote,
+      status.ok() ? audited_outcome_ : "failed: " + status.error_message());
 }
 
 void ServerCall::Release() {

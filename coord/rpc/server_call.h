@@ -17,16 +17,23 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
+#include "absl/strings/string_view.h"
 #include "coord/rpc/loop.h"
+#include "coord/runtime/tls/gatekeeper.h"
+#include "coord/tree/acl.h"
 
 namespace quorate::rpc {
+
+class CallGate;
 
 class ServerCall {
  public:
   // What gRPC fills in when a call arrives.
   struct Parts final : public Loop::Event {
-    explicit Parts(Loop& loop) : use(loop) {
+    Parts(Loop& loop, CallGate& the_gate) : gate(the_gate), use(loop) {
       context.AsyncNotifyWhenDone(this);
     }
     void Ended(bool ok) override;  // the call is over
@@ -34,6 +41,10 @@ class ServerCall {
     grpc::ServerContext context;
     grpc::ServerAsyncReaderWriter<grpc::ByteBuffer, grpc::ByteBuffer> stream{
         &context};
+    CallGate& gate;
+    absl::string_view method;
+    Remote remote;
+    bool is_audited = false;
     ServerCall* call = nullptr;
     std::optional<Loop::Use> use;  // until nothing more can be begun
   };
@@ -41,7 +52,14 @@ class ServerCall {
   ServerCall(const ServerCall&) = delete;
   ServerCall& operator=(const ServerCall&) = delete;
 
+  const Parts& parts() const { return *parts_; }
+
  protected:
+  // An operator's call is audited when it finishes. These describe its request,
+  // and an outcome that its status does not show.
+  std::string audited_request_;
+  std::string audited_outcome_ = "done";
+
   // `parts` are of a call that has arrived; on the loop's thread.
   explicit ServerCall(std::unique_ptr<Parts> parts);
   virtual ~ServerCall() = default;
@@ -62,6 +80,9 @@ class ServerCall {
                            const grpc::Status& status);
   void Finish(const grpc::Status& status);
 
+  // What the connection itself proves to ACLs: its address and certificate.
+  std::vector<tree::Identity> ProvedIdentities() const;
+
   grpc::ServerContext& server_context() { return parts_->context; }
 
  private:
@@ -80,6 +101,7 @@ class ServerCall {
   void HandleFinish(bool) {}
   // One of those that it waits for has ended.
   void Release();
+  void Audit(const grpc::Status& status);
 
   const std::unique_ptr<Parts> parts_;
   Operation<&ServerCall::HandleRead> read_{*this};

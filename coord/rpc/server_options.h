@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace quorate::rpc {
 
@@ -15,6 +16,8 @@ inline constexpr size_t kMaxMessageBytes = 8 << 20;
 struct ServerOptions {
   // Where it listens, "host:port". Port 0: any free one.
   std::string listen_address;
+  // All addresses on which the member listens, for status.
+  std::vector<std::string> ports;
   // What the program calls itself, for status.
   std::string version;
   // Longest message taken from a client or a peer; a longer one fails its

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/rpc/call_gate.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_call.h"
 
@@ -17,8 +18,8 @@ namespace quorate::rpc {
 // the server shuts down.
 class Service::Acceptor final : public Loop::Event {
  public:
-  Acceptor(Service& service, int index, Loop& loop)
-      : service_(service), index_(index), loop_(loop) {
+  Acceptor(Service& service, int index, Loop& loop, CallGate& gate)
+      : service_(service), index_(index), loop_(loop), gate_(gate) {
     Next();
   }
 
@@ -29,12 +30,14 @@ class Service::Acceptor final : public Loop::Event {
     }
     std::unique_ptr<ServerCall::Parts> arrived = std::move(parts_);
     Next();
-    service_.methods_[static_cast<size_t>(index_)]->handler(std::move(arrived));
+    const Method& method = *service_.methods_[static_cast<size_t>(index_)];
+    if (auto admitted = gate_.Admit(method.path, std::move(arrived)))
+      method.handler(std::move(admitted));
   }
 
  private:
   void Next() {
-    parts_ = std::make_unique<ServerCall::Parts>(loop_);
+    parts_ = std::make_unique<ServerCall::Parts>(loop_, gate_);
     service_.RequestAsyncBidiStreaming(index_, &parts_->context,
                                        &parts_->stream, loop_.queue(),
                                        loop_.queue(), this);
@@ -43,6 +46,7 @@ class Service::Acceptor final : public Loop::Event {
   Service& service_;
   const int index_;
   Loop& loop_;
+  CallGate& gate_;
   std::unique_ptr<ServerCall::Parts> parts_;
 };
 
@@ -58,9 +62,9 @@ void Service::Add(absl::string_view method, Handler handler) {
   MarkMethodAsync(index);
 }
 
-void Service::Serve(Loop& loop) {
+void Service::Serve(Loop& loop, CallGate& gate) {
   for (size_t i = 0; i < methods_.size(); ++i) {
-    new Acceptor(*this, static_cast<int>(i), loop);
+    new Acceptor(*this, static_cast<int>(i), loop, gate);
   }
 }
 

@@ -26,8 +26,9 @@ class Service final : public grpc::Service {
 
   // Before it is registered with a server.
   void Add(absl::string_view method, Handler handler);
-  // Takes calls from now on. Once the server has started.
-  void Serve(Loop& loop);
+  // Takes the calls that `gate` admits from now on. Once the server has
+  // started.
+  void Serve(Loop& loop, CallGate& gate);
 
  private:
   class Acceptor;

@@ -20,7 +20,6 @@
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/identity.h"
 #include "coord/rpc/codec/reply_codec.h"
 #include "coord/rpc/grpc_status.h"
 #include "proto/coord/v1/coord.pb.h"
@@ -73,7 +72,7 @@ SessionStream::SessionStream(std::shared_ptr<Context> context,
     : ServerCall(std::move(parts)),
       context_(std::move(context)),
       id_(context_->deliveries.MintId()),
-      address_(AddressIdentity(server_context().peer())) {}
+      proved_(ProvedIdentities()) {}
 
 void SessionStream::OnReadDone(bool ok) {
   if (!ok) {
@@ -120,7 +119,7 @@ absl::Status SessionStream::Translate(v1::ClientFrame& frame, Work& work) {
   }
   if (frame.has_hello()) {
     absl::StatusOr<replica::Hello> hello =
-        TakeHello(*frame.mutable_hello(), address_);
+        TakeHello(*frame.mutable_hello(), proved_);
     if (!hello.ok()) return hello.status();
     work.hello = *std::move(hello);
   }

@@ -100,7 +100,7 @@ class SessionStream final : public ServerCall,
 
   const std::shared_ptr<Context> context_;
   const replica::ConnectionId id_;
-  const std::optional<tree::Identity> address_;
+  const std::vector<tree::Identity> proved_;
   std::shared_ptr<SessionStream> self_;  // until OnDone()
 
   // Used by whoever reads, and by whoever holds `writing_`.

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
@@ -57,6 +58,19 @@ class UnaryCall final : public OneRequestCall {
       Finish(ToGrpcStatus(status));
     }
   }
+  // Answers with the leader's own error.
+  void Relay(const grpc::Status& error) ABSL_LOCKS_EXCLUDED(mutex_) {
+    absl::MutexLock lock(&mutex_);
+    if (!std::exchange(answered_, true)) Finish(error);
+  }
+
+  void DescribeForAudit(std::string request, std::string outcome)
+      ABSL_LOCKS_EXCLUDED(mutex_) {
+    absl::MutexLock lock(&mutex_);
+    audited_request_ = std::move(request);
+    audited_outcome_ = std::move(outcome);
+  }
+
   bool IsAnswered() ABSL_LOCKS_EXCLUDED(mutex_) {
     absl::MutexLock lock(&mutex_);
     return answered_;

@@ -14,7 +14,6 @@ folder_library(
         "@com_github_gabime_spdlog//:spdlog",
         "@com_github_nemtrif_utfcpp//:utfcpp",
         "@com_github_nlohmann_json//:json",
-        "@org_gnu_libmicrohttpd//:microhttpd",
     ],
 )
 
@@ -52,6 +51,5 @@ folder_tests(
     deps = [
         ":runtime",
         "//coord/storage",
-        "@com_github_yhirose_cpp_httplib//:httplib",
     ],
 )

@@ -50,6 +50,12 @@ absl::string_view StripScheme(absl::string_view text) {
 
 bool HostPort::IsWildcard() const { return host == "0.0.0.0" || host == "::"; }
 
+bool HostPort::IsLoopback() const {
+  return host == "localhost" || host == "::1" ||
+         (absl::StartsWith(host, "127.") &&
+          host.find_first_not_of("0123456789.") == std::string::npos);
+}
+
 std::string HostPort::ToString() const {
   return host.find(':') == std::string::npos
              ? absl::StrCat(host, ":", port)
@@ -89,7 +95,9 @@ std::vector<std::string> SplitList(absl::string_view text) {
 absl::StatusOr<std::string> ParseEndpoint(absl::string_view text) {
   const absl::string_view address = StripScheme(text);
   if (absl::StrContains(address, "://")) {
-    return Bad(text, "Quorate speaks only gRPC without TLS; omit the scheme");
+    return Bad(text,
+               "omit the scheme; TLS is turned on by --tls-cert, --tls-key and "
+               "--tls-ca");
   }
   if (absl::StrContains(address, ';')) {
     return Bad(text, "separate addresses with commas");

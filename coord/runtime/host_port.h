@@ -18,6 +18,7 @@ struct HostPort {
 
   // "0.0.0.0" and "::": every interface, so nothing that a peer can reach.
   bool IsWildcard() const;
+  bool IsLoopback() const;
   // With brackets again.
   std::string ToString() const;
 };

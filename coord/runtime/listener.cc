@@ -27,6 +27,8 @@ namespace {
 
 // After an error the connection is still waiting, so poll() would spin.
 constexpr int kPauseAfterErrorMs = 50;
+// Neither HTTP, HTTP/2 nor ZooKeeper's protocol can begin with this byte.
+constexpr char kTlsHandshakeRecord = 0x16;
 
 void SetOption(int socket, int level, int option, int value) {
   (void)setsockopt(socket, level, option, &value, sizeof(value));
@@ -141,7 +143,20 @@ int Listener::Bind(const addrinfo& address) {
   return 0;
 }
 
-void Listener::Start(Handler handler) {
+void Listener::Start(Handler plaintext, Handler tls) {
+  Handler handler = std::move(plaintext);
+  if (tls) {
+    // The kernel then holds a connection back until it has sent something.
+    for (const int socket : sockets_)
+      SetOption(socket, IPPROTO_TCP, TCP_DEFER_ACCEPT, /*seconds*/ 10);
+    handler = [other = std::move(handler),
+               tls = std::move(tls)](int connection) {
+      char first = 0;
+      if (recv(connection, &first, 1, MSG_PEEK) != 1)
+        return void(close(connection));
+      (first == kTlsHandshakeRecord ? tls : other)(connection);
+    };
+  }
   thread_ = std::thread([this, handler = std::move(handler)] { Run(handler); });
 }
 

@@ -40,7 +40,8 @@ class Listener {
   Listener& operator=(const Listener&) = delete;
 
   // Call once. Connections that arrive earlier wait in the kernel.
-  void Start(Handler handler);
+  // With `tls`, the first byte of a connection decides which handler gets it.
+  void Start(Handler plaintext, Handler tls = nullptr);
 
   int port() const { return port_; }
 

@@ -17,6 +17,7 @@
 #include "coord/consensus/options.h"
 #include "coord/replica/options.h"
 #include "coord/replica/writes/txn_bound.h"
+#include "coord/runtime/tls/flags.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
 #include "coord/server/zookeeper_flags.h"
@@ -66,6 +67,7 @@ struct Raw {
   std::string join;
   std::string static_members;
   std::vector<std::string> limits;
+  TlsFiles tls;
 };
 
 // Each segment has room for the longest txn, and for what stands beside it.
@@ -148,6 +150,7 @@ absl::Status ReadManifest(const Raw& raw, consensus::Options& core) {
   if (!founders.ok())
     return FlagError("--founders", founders.status().message());
   manifest.founders = *std::move(founders);
+  manifest.limits.require_tls = !raw.tls.empty();
   for (const std::string& limit : raw.limits) {
     if (absl::Status status = SetLimit(limit, manifest.limits); !status.ok()) {
       return FlagError("--limit", status.message());
@@ -216,6 +219,8 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   ASSIGN_OR_RETURN(replica.core.address,
                    line.AdvertisedAddress(settings.listen_address));
   ASSIGN_OR_RETURN(settings.metrics_address, line.MetricsAddress());
+  ASSIGN_OR_RETURN(settings.tls,
+                   OpenServerTls(raw.tls, Role::kMember, settings.id.value));
   if (!raw.static_members.empty()) {
     return ReadStaticMembers(raw, replica.core);
   }
@@ -234,6 +239,7 @@ ParsedFlags ParseFlags(int argc, const char* const* argv) {
   ServerFlags line("coordd", kAbout, kFooter);
   AddMemberFlags(line, raw);
   ZooKeeperFlags zookeeper(line);
+  AddTlsFlags(line.flags(), raw.tls);
   line.AddLogging();
   AddTuningFlags(line, raw.settings);
   return line.Parse(argc, argv, raw.settings, [&] {

@@ -32,11 +32,12 @@
 #include "coord/rpc/server_options.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/host_port.h"
-#include "coord/runtime/http_server.h"
+#include "coord/runtime/http/server.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/random_bits.h"
+#include "coord/runtime/tls/flags.h"
 #include "coord/server/directory.h"
 #include "coord/server/founders.h"
 #include "coord/server/replica_facts.h"
@@ -52,14 +53,28 @@ constexpr absl::Duration kHandOverPatience = absl::Seconds(1);
 constexpr int64_t kHandOverPatienceUs = 1'000'000;
 constexpr absl::Duration kHandOverPause = absl::Milliseconds(20);
 
+// A newcomer with a certificate trusts no plaintext before it knows better. The
+// configurations from before its admission are only history.
+bool RequiresTls(const consensus::Core& core, bool has_tls) {
+  const consensus::Configuration& configuration = core.configuration();
+  return configuration.Find(core.key()) == nullptr
+             ? has_tls
+             : configuration.limits().require_tls;
+}
+
 }  // namespace
 
 Member::Member(const Settings& settings, Logger& logger)
     : settings_(settings),
       logger_(logger),
       files_(storage::MakePosixFileSystem()),
+      grpc_log_(logger),
+      gatekeeper_(settings.tls, logger),
       events_(logger, MonotonicUs),
-      monitor_(timings_, events_, *files_, settings.directory) {}
+      monitor_(timings_, events_, *files_, settings.directory, gatekeeper_) {
+  // Until the configuration is loaded.
+  gatekeeper_.RequireTls(gatekeeper_.has_tls());
+}
 
 Member::~Member() { Stop(); }
 
@@ -72,6 +87,8 @@ Member::Failure Member::Start(
   if (!replica.ok()) {
     return {ExitCode::kDirectory, Explain(replica.status(), settings_)};
   }
+  if (absl::Status s = CheckTls((*replica)->core()); !s.ok())
+    return {ExitCode::kUsage, std::string(s.message())};
   const int64_t tick_ms =
       std::max<int64_t>(settings_.replica.core.heartbeat_ms / 2, 1);
   replica_ = absl::make_unique<ReplicaThread>(
@@ -98,7 +115,7 @@ absl::Status Member::StartHttp() {
       ParseHostPort(settings_.metrics_address);
   if (!address.ok()) return address.status();
   absl::StatusOr<std::unique_ptr<HttpServer>> http =
-      HttpServer::Start(*address, monitor_.Handlers());
+      HttpServer::Start(*address, monitor_.Handlers(), gatekeeper_);
   if (!http.ok()) return http.status();
   http_ = *std::move(http);
   const HostPort bound = {address->host, static_cast<uint16_t>(http_->port())};
@@ -127,6 +144,13 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   replica::Options options = settings_.replica;
   FoundOrJoin(member_id, options.core);
   options.core.fresh_ensemble_id = EnsembleId{RandomBits(), RandomBits()};
+  const auto& founded = recovered->durable.hard_state;
+  // The TLS flags choose require_tls at the founding, and may change later.
+  if (auto& manifest = options.core.manifest;
+      manifest && !founded.ensemble.IsNone() &&
+      manifest->Hash() != founded.manifest_hash) {
+    manifest->limits.require_tls = !manifest->limits.require_tls;
+  }
   auto replica = absl::make_unique<replica::Replica>(
       options, *std::move(recovered), RandomBits());
   std::vector<std::string> addresses;
@@ -176,12 +200,39 @@ void Member::WarnOfAddress(const consensus::Core& core) {
                              "` unless you already have")}});
 }
 
+absl::Status Member::CheckTls(const consensus::Core& core) {
+  RETURN_IF_ERROR(
+      CheckOwnCertificate(settings_.tls.get(), core.key().id.value));
+  gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()));
+  if (gatekeeper_.requires_tls() && !gatekeeper_.has_tls()) {
+    return absl::InvalidArgumentError(
+        "the ensemble requires TLS; give --tls-cert, --tls-key and --tls-ca");
+  }
+  gatekeeper_.WarnIfExposed(Ports());
+  return absl::OkStatus();
+}
+
+void Member::FollowRequireTls(const consensus::Core& core) {
+  if (!gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()))) return;
+  logger_.Log(LogLevel::kInfo, "require_tls has changed",
+              {{"required", gatekeeper_.requires_tls()}});
+  if (!gatekeeper_.requires_tls()) return gatekeeper_.WarnIfExposed(Ports());
+  server_->EndPlaintextCalls();
+  if (zookeeper_ != nullptr) zookeeper_->EndPlaintextConnections();
+}
+
+std::vector<std::string> Member::Ports() const {
+  return {settings_.listen_address, settings_.metrics_address,
+          settings_.zookeeper ? settings_.zookeeper->address.ToString() : ""};
+}
+
 absl::Status Member::StartServer() {
   rpc::ServerOptions options;
   options.listen_address = settings_.listen_address;
+  options.ports = Ports();
   options.version = Release();
-  absl::StatusOr<std::unique_ptr<rpc::Server>> server =
-      rpc::Server::Start(options, *replica_, disk_->snapshots());
+  absl::StatusOr<std::unique_ptr<rpc::Server>> server = rpc::Server::Start(
+      options, *replica_, disk_->snapshots(), gatekeeper_, logger_);
   if (!server.ok()) return server.status();
   server_ = *std::move(server);
   // The address was good enough to listen on.
@@ -195,8 +246,9 @@ absl::Status Member::StartServer() {
 
 absl::Status Member::StartZooKeeperPort() {
   if (!settings_.zookeeper) return absl::OkStatus();
-  ASSIGN_OR_RETURN(zookeeper_, zookeeper::Port::Start(*settings_.zookeeper,
-                                                      *replica_, logger_));
+  ASSIGN_OR_RETURN(zookeeper_,
+                   zookeeper::Port::Start(*settings_.zookeeper, *replica_,
+                                          gatekeeper_, logger_));
   const HostPort bound = {settings_.zookeeper->address.host,
                           static_cast<uint16_t>(zookeeper_->port())};
   logger_.Log(LogLevel::kInfo, "zookeeper listening",
@@ -230,6 +282,9 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
   outlets.events = [this,
                     on_stop](const std::vector<consensus::Event>& events) {
     events_.Write(events);
+    replica_->Post([this](replica::Replica& replica) {
+      FollowRequireTls(replica.core());
+    });
     for (const consensus::Event& event : events) {
       // A newcomer that can never be taken need not go on asking.
       if (event.kind != consensus::EventKind::kRefusedByPeer ||

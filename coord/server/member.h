@@ -23,8 +23,10 @@
 #include "coord/rpc/server.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/file_system.h"
-#include "coord/runtime/http_server.h"
+#include "coord/runtime/grpc/log.h"
+#include "coord/runtime/http/server.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/event_log.h"
 #include "coord/server/monitor.h"
 #include "coord/server/settings.h"
@@ -65,6 +67,10 @@ class Member : private rpc::DeliverySink {
   void WarnOfAddress(const consensus::Core& core);
   // `why` with the command that helps, if one does.
   absl::Status WithAdvice(const absl::Status& why) const;
+  absl::Status CheckTls(const consensus::Core& core);
+  // Call it whenever the configuration may have changed.
+  void FollowRequireTls(const consensus::Core& core);
+  std::vector<std::string> Ports() const;
   absl::Status StartServer();
   absl::Status StartZooKeeperPort();
   // Passes each delivery to the front end that has its connection.
@@ -76,6 +82,8 @@ class Member : private rpc::DeliverySink {
   const Settings settings_;
   Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
+  const GrpcLog grpc_log_;
+  Gatekeeper gatekeeper_;
   Timings timings_;
   EventLog events_;
   Monitor monitor_;

@@ -380,6 +380,11 @@ std::string RenderMetrics(const MetricsInput& input) {
         input.replica->data_format);
   }
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
+  if (input.certificate_expiry) {
+    page.Gauge("quorate_tls_certificate_expiry_timestamp_seconds",
+               "When the TLS certificate or its CA expires, in Unix time.",
+               *input.certificate_expiry);
+  }
   if (input.disk_free_bytes) {
     page.Gauge("quorate_disk_free_bytes",
                "This is the free space on the file system of the data "

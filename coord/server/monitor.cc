@@ -12,7 +12,7 @@
 #include "coord/host/host.h"
 #include "coord/rpc/server.h"
 #include "coord/runtime/file_system.h"
-#include "coord/runtime/http_server.h"
+#include "coord/runtime/http/server.h"
 #include "coord/runtime/process_stats.h"
 #include "coord/server/metrics.h"
 #include "coord/server/replica_facts.h"
@@ -57,9 +57,9 @@ void Monitor::Detach(absl::string_view phase) {
 }
 
 HttpServer::Handlers Monitor::Handlers() {
-  return {{"/metrics", [this] { return Metrics(); }},
-          {"/livez", [this] { return Live(); }},
-          {"/readyz", [this] { return Ready(); }}};
+  return {{"/metrics", [this](const HttpQuery&) { return Metrics(); }},
+          {"/livez", [this](const HttpQuery&) { return Live(); }},
+          {"/readyz", [this](const HttpQuery&) { return Ready(); }}};
 }
 
 HttpAnswer Monitor::Metrics() {
@@ -67,6 +67,8 @@ HttpAnswer Monitor::Metrics() {
   input.timings = &timings_;
   input.events = &events_;
   input.process = ReadProcessStats();
+  if (const auto own = gatekeeper_.credentials())
+    input.certificate_expiry = absl::ToUnixSeconds(own->expiry());
   {
     const absl::MutexLock lock(&mutex_);
     if (host_ != nullptr) {

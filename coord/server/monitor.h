@@ -15,7 +15,7 @@
 #include "coord/host/timings.h"
 #include "coord/rpc/server.h"
 #include "coord/runtime/file_system.h"
-#include "coord/runtime/http_server.h"
+#include "coord/runtime/http/server.h"
 #include "coord/server/event_log.h"
 #include "coord/zookeeper/port.h"
 
@@ -25,11 +25,13 @@ class Monitor {
  public:
   // All must outlive this. `directory` is where the member's data is.
   Monitor(const Timings& timings, const EventLog& events,
-          storage::FileSystem& files, absl::string_view directory)
+          storage::FileSystem& files, absl::string_view directory,
+          const Gatekeeper& gatekeeper)
       : timings_(timings),
         events_(events),
         files_(files),
-        directory_(directory) {}
+        directory_(directory),
+        gatekeeper_(gatekeeper) {}
 
   // Before Attach() and after Detach(): why the member is not ready.
   void SetPhase(absl::string_view phase);
@@ -50,6 +52,7 @@ class Monitor {
   const EventLog& events_;
   storage::FileSystem& files_;
   const std::string directory_;
+  const Gatekeeper& gatekeeper_;
   // Held while the parts are asked; the answers are bounded in time.
   absl::Mutex mutex_;
   std::string phase_ ABSL_GUARDED_BY(mutex_) = "starting";

@@ -5,12 +5,14 @@
 #ifndef QUORATE_COORD_SERVER_SETTINGS_H_
 #define QUORATE_COORD_SERVER_SETTINGS_H_
 
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "coord/base/ids.h"
 #include "coord/replica/options.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/tls/credentials.h"
 #include "coord/storage/write_ahead_log.h"
 #include "coord/zookeeper/port.h"
 
@@ -22,6 +24,7 @@ struct Settings {
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
   std::optional<zookeeper::PortOptions> zookeeper;
+  std::shared_ptr<TlsSource> tls;  // null without TLS
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kText;
   // Without the fresh ensemble id, which is drawn when the member starts.

@@ -22,6 +22,7 @@ constexpr char kAuth[] = "auth";
 constexpr char kDigest[] = "digest";
 constexpr char kIp[] = "ip";
 constexpr char kSasl[] = "sasl";
+constexpr char kX509[] = "x509";
 constexpr char kSuper[] = "super";
 
 bool IsValidDigest(absl::string_view id) {
@@ -30,12 +31,16 @@ bool IsValidDigest(absl::string_view id) {
          id.find(':', colon + 1) == absl::string_view::npos;
 }
 
+bool IsUserName(const Identity& identity) {
+  return identity.scheme == kSasl || identity.scheme == kX509;
+}
+
 bool IsValid(const Identity& identity) {
   if (identity.id.size() > kMaxAclIdBytes) return false;
   if (identity.scheme == kWorld) return identity.id == kAnyone;
   if (identity.scheme == kDigest) return IsValidDigest(identity.id);
   if (identity.scheme == kIp) return IsIpRange(identity.id);
-  return identity.scheme == kSasl && !identity.id.empty();
+  return IsUserName(identity) && !identity.id.empty();
 }
 
 bool Matches(const Identity& requester, const Identity& granted) {
@@ -85,7 +90,7 @@ absl::StatusOr<Acl> ResolveAcl(absl::string_view path, const Acl& acl,
       bool authenticated = false;
       for (const Identity& identity : requester) {
         // An address proves nothing about who asks.
-        if (identity.scheme != kDigest && identity.scheme != kSasl) continue;
+        if (identity.scheme != kDigest && !IsUserName(identity)) continue;
         authenticated = true;
         AddUnique({entry.permissions, identity}, resolved);
       }

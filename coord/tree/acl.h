@@ -6,6 +6,7 @@
 //   digest  "user:BASE64(SHA1(user:password))"
 //   ip      an IPv4 or IPv6 address, or "address/bits"
 //   sasl    the name of a user who has authenticated with SASL
+//   x509    the subject of a client's certificate, such as "CN=kafka,O=Example"
 // A requester who has an identity of the scheme "super" may do everything.
 //
 // Passwords never come here. A request's ACLs hold digests already (clients

@@ -8,8 +8,10 @@ folder_library(
         "//coord/host",
         "//coord/runtime",
         "//coord/version",
+        "//coord/runtime/tls",
         "//coord/zookeeper/protocol",
         "@com_github_chriskohlhoff_asio//:asio",
         "@com_github_cyrusimap_cyrus_sasl//:sasl2",
+        "@openssl//:ssl",
     ],
 )

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/runtime/monotonic_clock.h"
+#include "coord/zookeeper/tls_context.h"
 
 namespace quorate::zookeeper {
 namespace {
@@ -39,9 +40,29 @@ ClientSocket::ClientSocket(Owner& owner, replica::ConnectionId id,
       timeout_(socket_.get_executor()),
       connection_(id, IpOf(peer), owner.context) {}
 
-void ClientSocket::Start() {
+void ClientSocket::Start(asio::ssl::context* tls) {
   StartTimeout();
-  Read();
+  if (tls == nullptr) return Read();
+  tls_ = std::make_unique<decltype(tls_)::element_type>(socket_, *tls);
+  tls_->async_handshake(
+      asio::ssl::stream_base::server,
+      [self = shared_from_this()](const asio::error_code& error) {
+        self->OnHandshake(error);
+      });
+}
+
+void ClientSocket::OnHandshake(const asio::error_code& error) {
+  if (!socket_.is_open()) return;
+  SSL& ssl = *tls_->native_handle();
+  absl::StatusOr<std::string> chain = ChainOf(ssl);
+  if (error) {
+    const int64_t verified = SSL_get_verify_result(&ssl);
+    chain = absl::UnauthenticatedError(absl::StrCat(
+        "the TLS handshake failed: ",
+        verified == X509_V_OK ? error.message()
+                              : X509_verify_cert_error_string(verified)));
+  }
+  owner_.OnHandshake(*this, chain) ? Read() : Abort(absl::OkStatus());
 }
 
 void ClientSocket::Advance() {
@@ -85,30 +106,33 @@ void ClientSocket::Read() {
   if (input_.capacity() > std::max(kMaxIdleBufferBytes, 4 * input_.size()))
     input_.shrink_to_fit();
   is_reading_ = true;
-  socket_.async_read_some(asio::buffer(input_) + kept,
-                          [this, self = shared_from_this()](
-                              const asio::error_code& error, size_t bytes) {
-                            is_reading_ = false;
-                            read_bytes_ = bytes;
-                            input_end_ += bytes;
-                            owner_.context.now_us = MonotonicUs();
-                            has_eof_ = static_cast<bool>(error);
-                            if (has_eof_) connection_.EndOfInput();
-                            Advance();
-                          });
+  auto done = [this, self = shared_from_this()](const asio::error_code& error,
+                                                size_t bytes) {
+    is_reading_ = false;
+    read_bytes_ = bytes;
+    input_end_ += bytes;
+    owner_.context.now_us = MonotonicUs();
+    has_eof_ = static_cast<bool>(error);
+    if (has_eof_) connection_.EndOfInput();
+    Advance();
+  };
+  const auto room = asio::buffer(input_) + kept;
+  tls_ ? tls_->async_read_some(room, std::move(done))
+       : socket_.async_read_some(room, std::move(done));
 }
 
 void ClientSocket::Write() {
   CountUnsent();
   if (!writing_.empty() || connection_.output().empty()) return;
   writing_.swap(connection_.output());
-  asio::async_write(
-      socket_, asio::buffer(writing_),
-      [this, self = shared_from_this()](const asio::error_code& error, size_t) {
-        writing_.clear();
-        if (writing_.capacity() > kMaxIdleBufferBytes) writing_.shrink_to_fit();
-        error ? Abort(absl::OkStatus()) : Advance();
-      });
+  auto done = [this, self = shared_from_this()](const asio::error_code& error,
+                                                size_t) {
+    writing_.clear();
+    if (writing_.capacity() > kMaxIdleBufferBytes) writing_.shrink_to_fit();
+    error ? Abort(absl::OkStatus()) : Advance();
+  };
+  tls_ ? asio::async_write(*tls_, asio::buffer(writing_), std::move(done))
+       : asio::async_write(socket_, asio::buffer(writing_), std::move(done));
 }
 
 void ClientSocket::CountUnsent() {

@@ -7,6 +7,7 @@
 #define QUORATE_COORD_ZOOKEEPER_CLIENT_SOCKET_H_
 
 #include <asio/ip/tcp.hpp>
+#include <asio/ssl.hpp>
 #include <asio/steady_timer.hpp>
 #include <chrono>
 #include <cstddef>
@@ -14,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "coord/zookeeper/protocol/connection.h"
 
 namespace quorate::zookeeper {
@@ -23,6 +25,10 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   class Owner {
    public:
     virtual ~Owner() = default;
+    // Takes the client's certificates, or why the TLS handshake has failed.
+    // Returns whether the client may proceed.
+    virtual bool OnHandshake(ClientSocket& client,
+                             const absl::StatusOr<std::string>& chain) = 0;
     // The client has sent a four-letter word, and waits for AnswerWord().
     virtual void OnWord(ClientSocket& client) = 0;
     // The port is full. The client waits for Advance().
@@ -38,7 +44,8 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
                asio::ip::tcp::socket socket,
                const asio::ip::tcp::endpoint& peer);
 
-  void Start();
+  // Without `tls`, the client speaks in plaintext.
+  void Start(asio::ssl::context* tls);
   // Does whatever has become possible: parsing, writing, reading, closing. Call
   // it after a change to connection().
   void Advance();
@@ -46,12 +53,14 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   // Closes the socket at once.
   void Abort(const absl::Status& reason);
 
+  bool uses_tls() const { return tls_ != nullptr; }
   replica::ConnectionId id() const { return id_; }
   const asio::ip::tcp::endpoint& peer() const { return peer_; }
   Connection& connection() { return connection_; }
   size_t unsent_bytes() const { return unsent_bytes_; }
 
  private:
+  void OnHandshake(const asio::error_code& error);
   void Parse();
   void Read();
   void Write();
@@ -62,6 +71,7 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   const replica::ConnectionId id_;
   const asio::ip::tcp::endpoint peer_;
   asio::ip::tcp::socket socket_;
+  std::unique_ptr<asio::ssl::stream<asio::ip::tcp::socket&>> tls_;
   asio::steady_timer timeout_;
   Connection connection_;
 

@@ -24,9 +24,11 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/rate_limiter.h"
+#include "coord/runtime/tls/access.h"
 #include "coord/version/version.h"
 #include "coord/zookeeper/client_socket.h"
 #include "coord/zookeeper/protocol/words.h"
+#include "coord/zookeeper/tls_context.h"
 
 namespace quorate::zookeeper {
 namespace {
@@ -46,23 +48,35 @@ std::string ToString(const tcp::endpoint& peer) {
   return server::HostPort{peer.address().to_string(), peer.port()}.ToString();
 }
 
+// The health check stays open in plaintext. A word ends its connection.
+bool AsksIfOk(int socket) {
+  char word[4];
+  return recv(socket, word, sizeof(word), MSG_PEEK) == sizeof(word) &&
+         absl::string_view(word, sizeof(word)) == "ruok";
+}
+
 class AsioPort final : public Port, private ClientSocket::Owner {
  public:
   AsioPort(const PortOptions& options, LoginOptions login,
            std::unique_ptr<Listener> listener, rpc::ReplicaHost& host,
-           server::Logger& logger)
+           Gatekeeper& gatekeeper, server::Logger& logger)
       : options_(options),
         port_(listener->port()),
         host_(host),
+        gatekeeper_(gatekeeper),
         logger_(logger),
         listener_(std::move(listener)) {
     context.login = std::move(login);
     context.random_bits = &server::RandomBits;
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
     thread_ = std::thread([this] { Run(); });
-    listener_->Start([this](int socket) {
-      asio::post(io_, [this, socket] { Accept(socket); });
-    });
+    const auto accept = [this](bool uses_tls) -> Listener::Handler {
+      return [this, uses_tls](int socket) {
+        asio::post(io_, [this, socket, uses_tls] { Accept(socket, uses_tls); });
+      };
+    };
+    listener_->Start(accept(false),
+                     gatekeeper.has_tls() ? accept(true) : nullptr);
   }
 
   ~AsioPort() override { AsioPort::Shutdown(); }
@@ -80,6 +94,16 @@ class AsioPort final : public Port, private ClientSocket::Owner {
 
   void Deliver(std::vector<replica::Delivery> deliveries) override {
     asio::post(io_, [this, all = std::move(deliveries)] { DeliverNow(all); });
+  }
+
+  void EndPlaintextConnections() override {
+    asio::post(io_, [this] {
+      for (const auto& [id, client] : decltype(clients_)(clients_)) {
+        if (!client->uses_tls())
+          client->Abort(
+              absl::UnauthenticatedError("the ensemble now requires TLS"));
+      }
+    });
   }
 
   void Shutdown() override {
@@ -119,7 +143,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     host_.RunQueued(kMaxReplicaTurns);
   }
 
-  void Accept(int descriptor) {
+  void Accept(int descriptor, bool uses_tls) {
     tcp::endpoint peer;
     auto size = static_cast<socklen_t>(peer.capacity());
     tcp::socket socket(io_);
@@ -130,6 +154,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       close(descriptor);
       return;
     }
+    if (Remote remote = {ToString(peer)};
+        !uses_tls && !AsksIfOk(descriptor) &&
+        !gatekeeper_.Admit(kZooKeeperSession, remote).ok())
+      return;
     size_t& count = per_address_[peer.address()];
     if (count > 0 && count == options_.max_connections_per_address) {
       ++context.stats.refused_connections;
@@ -145,7 +173,27 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     Owner& owner = *this;
     clients_[id] =
         std::make_shared<ClientSocket>(owner, id, std::move(socket), peer);
-    clients_[id]->Start();
+    clients_[id]->Start(uses_tls ? &TlsContext() : nullptr);
+  }
+
+  asio::ssl::context& TlsContext() {
+    const auto newest = gatekeeper_.credentials();
+    if (std::exchange(credentials_, newest) != newest || !tls_)
+      tls_ = MakeTlsContext(*newest);
+    return *tls_;
+  }
+
+  bool OnHandshake(ClientSocket& client,
+                   const absl::StatusOr<std::string>& chain) override {
+    Remote remote = {ToString(client.peer()), /*uses_tls=*/true,
+                     chain.value_or("")};
+    const absl::Status admitted =
+        chain.ok()
+            ? gatekeeper_.Admit(kZooKeeperSession, remote)
+            : gatekeeper_.Deny(kZooKeeperSession, remote, chain.status());
+    if (!admitted.ok() || !remote.principal) return false;
+    client.connection().AddCertificate(remote.principal->subject);
+    return true;
   }
 
   std::shared_ptr<ClientSocket> Find(ConnectionId id) const {
@@ -241,6 +289,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   const int port_;
   const int64_t started_ms_ = MonotonicMs();
   rpc::ReplicaHost& host_;
+  Gatekeeper& gatekeeper_;
   server::Logger& logger_;
   asio::io_context io_{1};
 
@@ -249,6 +298,8 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   absl::flat_hash_map<ConnectionId, std::shared_ptr<ClientSocket>> clients_;
   std::map<asio::ip::address, size_t> per_address_;
   std::set<ConnectionId> waiting_;  // for the port to be no longer full
+  std::shared_ptr<const TlsCredentials> credentials_;  // of `tls_`
+  std::optional<asio::ssl::context> tls_;
   server::RateLimiter log_limiter_{kLogPeriodUs};
 
   std::unique_ptr<Listener> listener_;
@@ -259,6 +310,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
 
 absl::StatusOr<std::unique_ptr<Port>> Port::Start(const PortOptions& options,
                                                   rpc::ReplicaHost& host,
+                                                  Gatekeeper& gatekeeper,
                                                   server::Logger& logger) {
   LoginOptions login = {&UncheckedDigestId, options.super_digest, nullptr};
   if (!options.sasl_users.empty()) {
@@ -266,8 +318,8 @@ absl::StatusOr<std::unique_ptr<Port>> Port::Start(const PortOptions& options,
   }
   ASSIGN_OR_RETURN(std::unique_ptr<Listener> listener,
                    Listener::Open(options.address));
-  return std::make_unique<AsioPort>(options, std::move(login),
-                                    std::move(listener), host, logger);
+  return std::make_unique<AsioPort>(
+      options, std::move(login), std::move(listener), host, gatekeeper, logger);
 }
 
 }  // namespace quorate::zookeeper

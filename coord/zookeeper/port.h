@@ -17,6 +17,7 @@
 #include "coord/host/host.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/tls/gatekeeper.h"
 #include "coord/zookeeper/protocol/stats.h"
 #include "coord/zookeeper/sasl.h"
 
@@ -37,9 +38,10 @@ struct PortOptions {
 
 class Port : public rpc::DeliverySink {
  public:
-  // `host` and `logger` must outlive the port.
+  // The last three arguments must outlive the port.
   static absl::StatusOr<std::unique_ptr<Port>> Start(const PortOptions& options,
                                                      rpc::ReplicaHost& host,
+                                                     Gatekeeper& gatekeeper,
                                                      server::Logger& logger);
 
   // The ids of this port's connections differ from those of the gRPC port.
@@ -52,6 +54,8 @@ class Port : public rpc::DeliverySink {
   // Returns nullopt if the port's thread does not answer in time.
   virtual std::optional<Stats> stats() = 0;
 
+  // Call it once the gatekeeper requires TLS.
+  virtual void EndPlaintextConnections() = 0;
   // Closes the port and its connections, and returns when its thread no longer
   // uses the host. Destroy the port only after the host has stopped.
   virtual void Shutdown() = 0;

@@ -60,7 +60,7 @@ void CheckFrame(v1::ClientFrame& frame) {
   const tree::Identity address{.scheme = "ip", .id = "10.0.0.7"};
   if (frame.has_hello()) {
     const absl::StatusOr<replica::Hello> hello =
-        rpc::TakeHello(*frame.mutable_hello(), address);
+        rpc::TakeHello(*frame.mutable_hello(), {address});
     if (!hello.ok()) CheckError(hello.status());
     if (hello.ok()) {
       QUORATE_CHECK(hello->password.size() == replica::kPasswordBytes);
@@ -82,7 +82,7 @@ void CheckFrame(v1::ClientFrame& frame) {
 }
 
 void CheckCall(v1::CallRequest& proto) {
-  const absl::StatusOr<rpc::Call> call = rpc::TakeCall(proto, std::nullopt);
+  const absl::StatusOr<rpc::Call> call = rpc::TakeCall(proto, {});
   if (!call.ok()) return CheckError(call.status());
   QUORATE_CHECK(call->identities.size() <= rpc::kMaxCredentials);
   CheckRequest(call->request);

@@ -51,6 +51,8 @@ struct Limits {
   // enough that a member which merely restarts is not taken for dead.
   bool auto_promote = false;
   bool auto_remove_dead = false;
+  // Members and brokers refuse plaintext. Consensus only replicates it.
+  bool require_tls = false;
 
   bool operator==(const Limits&) const = default;
 };
@@ -64,8 +66,8 @@ void ForEachLimit(AnyLimits& limits, Visit visit) {
   // Named one by one: a new limit does not compile until it is added here.
   auto& [stabilisation_ms, promotion_distance_ms, contact_ms, dead_ms,
          max_lag_records, max_lag_bytes, max_fsync_ms, max_learners,
-         max_snapshot_transfers, min_voters, auto_promote, auto_remove_dead] =
-      limits;
+         max_snapshot_transfers, min_voters, auto_promote, auto_remove_dead,
+         require_tls] = limits;
   visit("stabilisation_ms", stabilisation_ms);
   visit("promotion_distance_ms", promotion_distance_ms);
   visit("contact_ms", contact_ms);
@@ -78,6 +80,7 @@ void ForEachLimit(AnyLimits& limits, Visit visit) {
   visit("min_voters", min_voters);
   visit("auto_promote", auto_promote);
   visit("auto_remove_dead", auto_remove_dead);
+  visit("require_tls", require_tls);
 }
 
 }  // namespace quorate::consensus

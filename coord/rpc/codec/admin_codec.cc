@@ -101,7 +101,8 @@ consensus::Limits ReadLimits(const v1::MembershipLimits& proto) {
           .max_snapshot_transfers = proto.max_snapshot_transfers(),
           .min_voters = proto.min_voters(),
           .auto_promote = proto.auto_promote(),
-          .auto_remove_dead = proto.auto_remove_dead()};
+          .auto_remove_dead = proto.auto_remove_dead(),
+          .require_tls = proto.require_tls()};
 }
 
 void PutLimits(const consensus::Limits& limits, v1::MembershipLimits& proto) {
@@ -117,6 +118,7 @@ void PutLimits(const consensus::Limits& limits, v1::MembershipLimits& proto) {
   proto.set_min_voters(limits.min_voters);
   proto.set_auto_promote(limits.auto_promote);
   proto.set_auto_remove_dead(limits.auto_remove_dead);
+  proto.set_require_tls(limits.require_tls);
 }
 
 // The refusal or error of a decision; nothing if it is neither.

@@ -51,14 +51,13 @@ absl::StatusOr<consensus::ClientPin> TakePin(const v1::Pin& pin) {
 
 absl::StatusOr<std::vector<tree::Identity>> TakeIdentities(
     const google::protobuf::RepeatedPtrField<v1::Credential>& credentials,
-    const std::optional<tree::Identity>& address) {
+    const std::vector<tree::Identity>& proved) {
   if (credentials.size() > kMaxCredentials) {
     return MalformedError(absl::StrCat("at most ", kMaxCredentials,
                                        " credentials at once; found ",
                                        credentials.size()));
   }
-  std::vector<tree::Identity> identities;
-  if (address) identities.push_back(*address);
+  std::vector<tree::Identity> identities = proved;
   for (const v1::Credential& credential : credentials) {
     absl::StatusOr<tree::Identity> identity = CredentialIdentity(credential);
     if (!identity.ok()) return identity.status();
@@ -277,7 +276,7 @@ absl::Status CheckInSession(const Body& body) {
 }  // namespace
 
 absl::StatusOr<replica::Hello> TakeHello(
-    v1::Hello& hello, const std::optional<tree::Identity>& address) {
+    v1::Hello& hello, const std::vector<tree::Identity>& proved) {
   if (absl::Status known = CheckApiVersion(hello.api_version()); !known.ok()) {
     return known;
   }
@@ -300,7 +299,7 @@ absl::StatusOr<replica::Hello> TakeHello(
     return sane;
   }
   absl::StatusOr<std::vector<tree::Identity>> identities =
-      TakeIdentities(hello.credentials(), address);
+      TakeIdentities(hello.credentials(), proved);
   if (!identities.ok()) return identities.status();
   return replica::Hello{.pin = *pin,
                         .session = session,
@@ -320,14 +319,14 @@ absl::StatusOr<replica::ClientRequest> TakeRequest(v1::Request& request) {
 }
 
 absl::StatusOr<Call> TakeCall(v1::CallRequest& call,
-                              const std::optional<tree::Identity>& address) {
+                              const std::vector<tree::Identity>& proved) {
   if (absl::Status known = CheckApiVersion(call.api_version()); !known.ok()) {
     return known;
   }
   absl::StatusOr<consensus::ClientPin> pin = TakePin(call.pin());
   if (!pin.ok()) return pin.status();
   absl::StatusOr<std::vector<tree::Identity>> identities =
-      TakeIdentities(call.credentials(), address);
+      TakeIdentities(call.credentials(), proved);
   if (!identities.ok()) return identities.status();
   absl::StatusOr<Body> body = TakeBody(*call.mutable_request());
   if (!body.ok()) return body.status();

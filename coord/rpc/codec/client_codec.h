@@ -20,9 +20,9 @@ namespace quorate::rpc {
 
 inline constexpr uint32_t kApiVersion = 1;
 
-// `address`: of the client, if ACLs can name it.
+// `proved` are the identities that the connection itself proves.
 absl::StatusOr<replica::Hello> TakeHello(
-    coord::v1::Hello& hello, const std::optional<tree::Identity>& address);
+    coord::v1::Hello& hello, const std::vector<tree::Identity>& proved);
 
 // A request of a session.
 absl::StatusOr<replica::ClientRequest> TakeRequest(coord::v1::Request& request);
@@ -33,7 +33,7 @@ struct Call {
   replica::ClientRequest request;
 };
 absl::StatusOr<Call> TakeCall(coord::v1::CallRequest& call,
-                              const std::optional<tree::Identity>& address);
+                              const std::vector<tree::Identity>& proved);
 
 }  // namespace quorate::rpc
 

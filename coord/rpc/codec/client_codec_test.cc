@@ -217,7 +217,7 @@ constexpr char kHello[] = "api_version: 1 password: '0123456789abcdef' ";
 
 absl::StatusOr<replica::Hello> Hello(const std::string& text) {
   auto proto = Parse<v1::Hello>(text);
-  return TakeHello(proto, tree::Identity{.scheme = "ip", .id = "10.0.0.7"});
+  return TakeHello(proto, {{.scheme = "ip", .id = "10.0.0.7"}});
 }
 
 TEST(ClientCodecTest, Hello) {
@@ -270,7 +270,7 @@ TEST(ClientCodecTest, Calls) {
       "api_version: 1 pin { highest_zxid: 3 } "
       "credentials { scheme: 'digest' secret: 'a:b' } "
       "request { tag: 4 write { create { path: '/a' } } }");
-  const auto call = TakeCall(proto, std::nullopt);
+  const auto call = TakeCall(proto, {});
   ASSERT_TRUE(call.ok()) << call.status();
   EXPECT_EQ(call->pin.highest_seen.value(), 3u);
   EXPECT_EQ(call->identities.size(), 1u);
@@ -284,7 +284,7 @@ TEST(ClientCodecTest, Calls) {
         "request { add_watch { kind: WATCH_KIND_DATA } }",
         "request { write { check {} } } pin { ensemble_id: 'x' }"}) {
     proto = Parse<v1::CallRequest>(std::string("api_version: 1 ") + bad);
-    EXPECT_EQ(TakeCall(proto, std::nullopt).status().code(),
+    EXPECT_EQ(TakeCall(proto, {}).status().code(),
               absl::StatusCode::kInvalidArgument)
         << bad;
   }

@@ -17,6 +17,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -28,7 +29,7 @@
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_options.h"
-#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/grpc/peer_channel.h"
 #include "proto/coord/v1/peer.pb.h"
 
 namespace quorate::rpc {
@@ -50,6 +51,8 @@ constexpr auto kReopenAfter = std::chrono::milliseconds(50);
 // When a stream breaks that was open for so long, a new one is tried at once.
 // If that breaks sooner, nobody serves there.
 constexpr auto kProvenAfter = std::chrono::seconds(2);
+// By then a wrong member, or one that denies us, would have ended the stream.
+constexpr auto kBackAfter = std::chrono::milliseconds(500);
 
 const char* MethodName(PeerMethod method) {
   return method == PeerMethod::kMessages ? "/quorate.coord.v1.Peer/Messages"
@@ -64,8 +67,9 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
  public:
   Link(std::shared_ptr<Context> context, std::string address, PeerMethod method)
       : context_(std::move(context)),
-        address_(std::move(address)),
-        method_(method) {}
+        method_(method),
+        channel_(std::move(address), ChannelKind::kBetweenMembers,
+                 context_->gate.gatekeeper()) {}
 
   bool Keep(AnyEnvelope envelope) override ABSL_LOCKS_EXCLUDED(mutex_);
   void Flush() override ABSL_LOCKS_EXCLUDED(mutex_);
@@ -77,8 +81,8 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   // By the stream.
   void Written(bool ok) ABSL_LOCKS_EXCLUDED(mutex_);
   void Ended(const Stream* stream) ABSL_LOCKS_EXCLUDED(mutex_);
-  // `broke`: it was ended by the connection, after `age`.
-  void Gone(bool broke, Clock::duration age) ABSL_LOCKS_EXCLUDED(mutex_);
+  void Gone(const grpc::Status& why, Clock::duration age)
+      ABSL_LOCKS_EXCLUDED(mutex_);
 
  private:
   struct Kept {
@@ -100,10 +104,10 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   void Encode(const std::vector<AnyEnvelope>& batch);
 
   const std::shared_ptr<Context> context_;
-  const std::string address_;
   const PeerMethod method_;
+  PeerChannel channel_;
+
   // Of the holder of `writing_`.
-  std::shared_ptr<grpc::Channel> channel_;
   grpc::ByteBuffer out_;
   size_t out_messages_ = 0;
 
@@ -118,6 +122,9 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool probing_ ABSL_GUARDED_BY(mutex_) = false;  // once `writing_` is free
   Clock::time_point used_ ABSL_GUARDED_BY(mutex_) = Clock::now();
   Clock::time_point open_from_ ABSL_GUARDED_BY(mutex_);
+  Clock::time_point opened_ ABSL_GUARDED_BY(mutex_);
+  MemberId peer_ ABSL_GUARDED_BY(mutex_);  // of the last message
+  bool is_lost_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 // The stream is held by its link from the beginning until that lets go, and
@@ -173,8 +180,7 @@ class Stream final {
     if (failed_) OnWritten(false);
   }
   void OnFinished(bool) {
-    link_->Gone(status_.error_code() == grpc::StatusCode::UNAVAILABLE,
-                Clock::now() - opened_);
+    link_->Gone(status_, Clock::now() - opened_);
     Release();
   }
   void Release() {
@@ -205,6 +211,7 @@ bool Link::Keep(AnyEnvelope envelope) {
   const size_t bytes = SizeOf(envelope);
   absl::MutexLock lock(&mutex_);
   used_ = Clock::now();
+  peer_ = std::visit([](const auto& one) { return one.to; }, envelope);
   if (closed_) {
     context_->counts.peer_dropped.fetch_add(1);
     return false;
@@ -251,6 +258,7 @@ void Link::Flush() {
   Stream* stream = nullptr;
   {
     absl::MutexLock lock(&mutex_);
+    if (stream_ != nullptr && channel_.IsForbidden()) ended_ = true;
     if (closed_ || ended_) DropAll();
     if (kept_.empty()) return LetGo();
     stream = OpenStream();
@@ -268,10 +276,9 @@ void Link::Flush() {
 Stream* Link::OpenStream() {
   if (stream_ != nullptr) return stream_;
   if (Clock::now() < open_from_) return nullptr;
-  if (channel_ == nullptr)
-    channel_ = MakeGrpcChannel(address_, ChannelKind::kBetweenMembers);
+  opened_ = Clock::now();
   streams_ += 1;
-  stream_ = new Stream(shared_from_this(), channel_, MethodName(method_),
+  stream_ = new Stream(shared_from_this(), channel_.Get(), MethodName(method_),
                        context_->loop.queue());
   return stream_;
 }
@@ -320,6 +327,13 @@ void Link::Encode(const std::vector<AnyEnvelope>& batch) {
 void Link::Written(bool ok) {
   if (ok) {
     context_->counts.peer_batches_out.fetch_add(1, std::memory_order_relaxed);
+    absl::MutexLock lock(&mutex_);
+    if (is_lost_ && Clock::now() - opened_ >= kBackAfter) {
+      is_lost_ = false;
+      context_->logger.Log(
+          server::LogLevel::kInfo, "reached a peer again",
+          {{"member", peer_.value}, {"address", channel_.address()}});
+    }
   } else {
     absl::MutexLock lock(&mutex_);
     ended_ = true;
@@ -339,13 +353,24 @@ void Link::Ended(const Stream* stream) {
   Flush();
 }
 
-void Link::Gone(bool broke, Clock::duration age) {
+void Link::Gone(const grpc::Status& why, Clock::duration age) {
   absl::MutexLock lock(&mutex_);
   streams_ -= 1;
-  if (!broke || closed_ || method_ != PeerMethod::kMessages) return;
+  const bool falls_back = channel_.Failed(why);
+  if (closed_ || falls_back || method_ != PeerMethod::kMessages) return;
+  // The stream is cancelled when either side begins to require TLS.
+  if (why.error_code() != grpc::StatusCode::CANCELLED &&
+      !std::exchange(is_lost_, true)) {
+    context_->logger.Log(server::LogLevel::kWarn, "cannot reach a peer",
+                         {{"member", peer_.value},
+                          {"address", channel_.address()},
+                          {"why", why.error_message()}});
+  }
+  if (why.error_code() != grpc::StatusCode::UNAVAILABLE) return;
   if (age < kProvenAfter) {
-    context_->inbox.Post(
-        [address = address_](replica::Replica& r) { r.PeerGone(address); });
+    context_->inbox.Post([address = channel_.address()](replica::Replica& r) {
+      r.PeerGone(address);
+    });
     return;
   }
   ProbeNow();

@@ -32,7 +32,10 @@ class NoReplica final : public ReplicaHost, public SnapshotSource {
 // Which of 100 pieces wait if the link can write none of them.
 std::vector<size_t> WaitingPieces(PeerMethod method) {
   NoReplica host;
-  const auto context = std::make_shared<Context>(ServerOptions(), host, host);
+  server::Logger logger(server::LogLevel::kError, server::LogFormat::kText);
+  Gatekeeper gatekeeper(nullptr, logger);
+  const auto context = std::make_shared<Context>(ServerOptions(), host, host,
+                                                 gatekeeper, logger);
   const auto link = PeerLink::Make(context, "nowhere:1", method);
   std::vector<std::weak_ptr<const absl::string_view>> pieces;
   for (size_t i = 0; i < 100; ++i) {

@@ -16,7 +16,9 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/consensus/core.h"
 #include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
@@ -39,6 +41,25 @@ namespace {
 
 // Of one stream: bytes that may wait for the replica.
 constexpr size_t kMaxBytesInFlight = 8 << 20;
+
+// Says why a message has come to the wrong member, as it does when a name
+// leads to an outdated address.
+absl::Status CheckAddressee(const consensus::Core& self, EnsembleId ensemble,
+                            MemberId to) {
+  const EnsembleId own = self.hard_state().ensemble;
+  const char* found = nullptr;
+  if (!ensemble.IsNone() && !own.IsNone() && ensemble != own) {
+    found = " of another ensemble";
+  } else if (to.IsNone() && own.IsNone()) {
+    found = ", which has no ensemble yet";
+  } else if (!to.IsNone() && to != self.key().id) {
+    found = "";
+  } else {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      absl::StrCat("the address leads to member ", self.key().id.value, found));
+}
 
 // One stream of a peer. Each batch is posted to the host as one work. It is a
 // Receiver only so that a server that shuts down ends it.
@@ -81,6 +102,9 @@ class PeerStream final : public ServerCall,
       context_->counts.malformed.fetch_add(1);
       return End(envelopes.status());
     }
+    const absl::Status is_sender = context_->gate.gatekeeper().CheckClaim(
+        parts().method, parts().remote, Role::kMember, batch->from_id());
+    if (!is_sender.ok()) return End(is_sender);
     if (!sender_.has_value() && !envelopes->empty()) {
       const BatchSender sender = SenderOf(envelopes->front());
       sender_ = sender.from_address;
@@ -129,9 +153,20 @@ class PeerStream final : public ServerCall,
         std::make_shared<std::vector<AnyEnvelope>>(std::move(envelopes));
     context_->inbox.Hold([stream = shared_from_this(), shared,
                           bytes](replica::Replica& replica) {
+      absl::Status addressed;
       for (AnyEnvelope& envelope : *shared) {
-        std::visit([&](auto& e) { replica.Step(std::move(e)); }, envelope);
+        std::visit(
+            [&](auto& e) {
+              addressed.Update(
+                  CheckAddressee(replica.core(), e.ensemble, e.to));
+              replica.Step(std::move(e));
+            },
+            envelope);
       }
+      // The sender then resolves the name again.
+      if (!addressed.ok())
+        stream->context_->loop.Add(
+            [stream, addressed] { stream->End(addressed); });
       stream->BatchTaken(bytes);
     });
     return may_read;

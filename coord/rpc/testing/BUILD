@@ -12,6 +12,8 @@ folder_library(
         "//coord/replica",
         "//coord/replica/testing",
         "//coord/rpc",
+        "//coord/runtime",
+        "//coord/runtime/tls",
         "//proto/coord/v1:coord_grpc",
         "//proto/coord/v1:coord_proto",
         "//proto/coord/v1:error_proto",
@@ -24,6 +26,7 @@ folder_tests(
     grpc = True,
     deps = [
         ":testing",
+        "//coord/runtime/tls/testing",
         "//proto/coord/v1:admin_grpc",
         "//proto/coord/v1:peer_grpc",
     ],

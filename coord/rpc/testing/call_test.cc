@@ -78,8 +78,8 @@ TEST_F(CallTest, RefusesWhatNeedsASession) {
   EXPECT_EQ(Do(CreateRequest(0, 1, "/a", "")).detail.kind(), "BadRequest");
 }
 
-// Members compress nothing, but clients of other make may.
-TEST_F(CallTest, UnderstandsWhatIsCompressed) {
+// gRPC would inflate it before it checks its size.
+TEST_F(CallTest, RefusesWhatIsCompressed) {
   const std::string data(10'000, 'x');
   v1::CallRequest request;
   request.set_api_version(1);
@@ -89,9 +89,8 @@ TEST_F(CallTest, UnderstandsWhatIsCompressed) {
   const grpc::Status status =
       v1::Coord::NewStub(MakeTestChannel(member_.address()))
           ->Call(&context, request, &response_);
-  ASSERT_TRUE(status.ok()) << status.error_message();
-  ASSERT_TRUE(Do(GetDataRequest(0, "/a")).status.ok());
-  EXPECT_EQ(response_.reply().data().data(), data);
+  EXPECT_EQ(status.error_code(), grpc::StatusCode::UNIMPLEMENTED);
+  EXPECT_EQ(Do(GetDataRequest(0, "/a")).detail.kind(), "NoNode");
 }
 
 TEST_F(CallTest, RefusesAnotherVersion) {

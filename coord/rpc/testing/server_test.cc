@@ -36,13 +36,16 @@ class NoHost : public ReplicaHost, public SnapshotSource {
                                      uint64_t) override {
     return absl::NotFoundError("there are none");
   }
+
+  server::Logger logger{server::LogLevel::kError, server::LogFormat::kText};
+  Gatekeeper gatekeeper{nullptr, logger};
 };
 
 absl::StatusOr<std::unique_ptr<Server>> StartAt(const std::string& address,
                                                 NoHost& host) {
   ServerOptions options;
   options.listen_address = address;
-  return Server::Start(options, host, host);
+  return Server::Start(options, host, host, host.gatekeeper, host.logger);
 }
 
 // Of grpc.health.v1: field 1 is the service asked for, and the status.

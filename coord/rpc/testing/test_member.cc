@@ -41,11 +41,13 @@ int64_t Milliseconds(Clock::duration duration) {
 
 }  // namespace
 
-TestMember::TestMember(uint64_t id, ServerOptions options)
-    : id_(id), disk_({MemberId{id}, Incarnation{0x1000 + id}}) {
+TestMember::TestMember(uint64_t id, ServerOptions options, const TlsFiles& tls)
+    : id_(id),
+      gatekeeper_(TlsSource::Open(tls).value(), logger_),
+      disk_({MemberId{id}, Incarnation{0x1000 + id}}) {
   if (options.listen_address.empty()) options.listen_address = "127.0.0.1:0";
   if (options.version.empty()) options.version = "test";
-  auto server = Server::Start(options, *this, *this);
+  auto server = Server::Start(options, *this, *this, gatekeeper_, logger_);
   QUORATE_CHECK(server.ok());
   server_ = *std::move(server);
   address_ = absl::StrCat("127.0.0.1:", server_->port());

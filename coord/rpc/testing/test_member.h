@@ -35,11 +35,13 @@ namespace quorate::rpc {
 
 class TestMember : public ReplicaHost, public SnapshotSource {
  public:
-  explicit TestMember(uint64_t id, ServerOptions options = {});
+  explicit TestMember(uint64_t id, ServerOptions options = {},
+                      const TlsFiles& tls = {});
   ~TestMember() override;
 
   const std::string& address() const { return address_; }
   uint64_t id() const { return id_; }
+  Gatekeeper& gatekeeper() { return gatekeeper_; }
   Server& server() { return *server_; }
 
   // Starts the replica, as a founder of an ensemble of these (id to address),
@@ -98,6 +100,8 @@ class TestMember : public ReplicaHost, public SnapshotSource {
 
   const uint64_t id_;
   std::string address_;
+  server::Logger logger_{server::LogLevel::kError, server::LogFormat::kText};
+  Gatekeeper gatekeeper_;
 
   absl::Mutex mutex_;
   std::deque<Work> works_ ABSL_GUARDED_BY(mutex_);

@@ -6,6 +6,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/runtime",
+        "//coord/runtime/tls",
         "@com_github_grpc_grpc//:grpc++",
         "@com_google_protobuf//:protobuf",
     ],

@@ -1,6 +1,7 @@
 #include "coord/runtime/grpc/channel.h"
 
 #include "coord/runtime/grpc/callback_threads.h"
+#include "coord/runtime/grpc/credentials.h"
 #include "grpc/grpc.h"
 #include "grpcpp/create_channel.h"
 #include "grpcpp/security/credentials.h"
@@ -34,20 +35,33 @@ void SetKeepalive(grpc::ChannelArguments& arguments, int interval_ms,
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
 }
 
-}  // namespace
-
+// Otherwise TCP's own back-off keeps a connection that was cut silent for up to
+// two more minutes.
 void SetBrokerKeepalive(grpc::ChannelArguments& arguments) {
   SetKeepalive(arguments, /*interval_ms=*/3'000, /*timeout_ms=*/5'000);
 }
 
+}  // namespace
+
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
-    const std::string& address, ChannelKind kind,
+    const std::string& address, ChannelKind kind, const TlsCredentials* tls,
     grpc::ChannelArguments arguments) {
   // A new channel does not inherit the back-off of one that has failed.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
+  // Long enough to fall back to a second name server. gRPC's default is 120 s.
+  arguments.SetInt(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 10'000);
+  const bool is_client =
+      kind == ChannelKind::kClient || kind == ChannelKind::kBrokerClient;
+  if (!is_client) arguments.SetLoadBalancingPolicyName("round_robin");
+  Role server = Role::kMember;
   switch (kind) {
+    case ChannelKind::kBrokerClient:
+      server = Role::kBroker;
+      broker::KeepCallbackThreads();
+      SetBrokerKeepalive(arguments);
+      [[fallthrough]];
     case ChannelKind::kClient:
       SetReconnects(arguments, {60'000, 60'000, 120'000});
       // See GrpcServerOptions::grow_windows.
@@ -57,10 +71,10 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     case ChannelKind::kBetweenMembers:
       // A restarted member serves only once its leader has reached it.
       SetReconnects(arguments, {1'000, kShortestPauseMs, kShortestPauseMs});
-      arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
       SetKeepalive(arguments, /*interval_ms=*/2'000, /*timeout_ms=*/2'000);
       break;
     case ChannelKind::kBetweenBrokers:
+      server = Role::kBroker;
       broker::KeepCallbackThreads();
       SetReconnects(arguments, {1'000, kShortestPauseMs, 1'000});
       SetBrokerKeepalive(arguments);
@@ -68,9 +82,11 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
       break;
   }
   // An address that came over the network must not select another resolver.
-  return grpc::CreateCustomChannel(
-      kind == ChannelKind::kClient ? address : "dns:///" + address,
-      grpc::InsecureChannelCredentials(), arguments);
+  return grpc::CreateCustomChannel(is_client ? address : "dns:///" + address,
+                                   tls == nullptr
+                                       ? grpc::InsecureChannelCredentials()
+                                       : MakeChannelCredentials(*tls, server),
+                                   arguments);
 }
 
 }  // namespace quorate

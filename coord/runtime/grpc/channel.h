@@ -7,28 +7,28 @@
 #include <memory>
 #include <string>
 
+#include "coord/runtime/tls/credentials.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/support/channel_arguments.h"
 
 namespace quorate {
 
 enum class ChannelKind {
-  // Tries to connect once. The client libraries choose when and where to retry.
+  // These two try to connect once. The client libraries choose when and where
+  // to retry.
   kClient,
-  // These two reconnect by themselves, and quickly.
+  kBrokerClient,
+  // These two reconnect by themselves, and take turns among the addresses of a
+  // name. See PeerChannel.
   kBetweenMembers,
   kBetweenBrokers,
 };
 
-// The channel has a connection of its own and ignores http_proxy.
+// The channel has a connection of its own and ignores http_proxy. Without `tls`
+// it is in plaintext.
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     const std::string& address, ChannelKind kind,
-    grpc::ChannelArguments arguments = {});
-
-// Pings a broker while a call waits, and gives up a connection that does not
-// answer. Otherwise TCP's own back-off keeps a connection that was cut silent
-// for up to two more minutes.
-void SetBrokerKeepalive(grpc::ChannelArguments& arguments);
+    const TlsCredentials* tls = nullptr, grpc::ChannelArguments arguments = {});
 
 }  // namespace quorate
 

@@ -8,6 +8,7 @@
 #include "absl/memory/memory.h"
 #include "coord/base/check.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/grpc/credentials.h"
 #include "coord/runtime/host_port.h"
 #include "google/protobuf/stubs/logging.h"
 #include "grpc/grpc.h"
@@ -19,7 +20,7 @@ namespace {
 
 // For each connection. A call whose request never arrives holds 12 KiB.
 constexpr int kMaxStreams = 1'000;
-constexpr size_t kMaxMemoryBytes = size_t{1} << 30;
+constexpr size_t kMaxMemoryBytes = size_t{256} << 20;
 // Only reflection is synchronous: it takes a thread for each open stream.
 constexpr int kMaxSynchronousThreads = 8;
 constexpr auto kShutdownGrace = std::chrono::milliseconds(300);
@@ -35,6 +36,10 @@ void SetLimits(const GrpcServerOptions& options, grpc::ServerBuilder& builder) {
                              options.grow_windows ? 1 : 0);
   // Nothing here compresses, and gRPC would consider it for each message.
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
+  // gRPC would inflate a request before it checks its size.
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
   // A client may ping twice a second, also without a call.
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
@@ -45,6 +50,25 @@ void SetLimits(const GrpcServerOptions& options, grpc::ServerBuilder& builder) {
   quota.Resize(kMaxMemoryBytes);
   quota.SetMaxThreads(kMaxSynchronousThreads);
   builder.SetResourceQuota(quota);
+}
+
+using Acceptor = grpc::experimental::ExternalConnectionAcceptor;
+
+std::unique_ptr<Acceptor> AddAcceptor(
+    grpc::ServerBuilder& builder,
+    std::shared_ptr<grpc::ServerCredentials> credentials) {
+  return builder.experimental().AddExternalConnectionAcceptor(
+      grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+      std::move(credentials));
+}
+
+Listener::Handler HandlerFor(Acceptor* acceptor) {
+  if (acceptor == nullptr) return nullptr;
+  return [acceptor](int socket) {
+    Acceptor::NewConnectionParameters connection;
+    connection.fd = socket;
+    acceptor->HandleNewConnection(&connection);
+  };
 }
 
 }  // namespace
@@ -65,18 +89,15 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   grpc::ServerBuilder builder;
   SetLimits(options, builder);
   add_services(builder);
-  started->acceptor_ = builder.experimental().AddExternalConnectionAcceptor(
-      grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
-      grpc::InsecureServerCredentials());
+  started->plaintext_ = AddAcceptor(builder, grpc::InsecureServerCredentials());
+  if (options.gatekeeper != nullptr && options.gatekeeper->has_tls())
+    started->tls_ =
+        AddAcceptor(builder, MakeServerCredentials(*options.gatekeeper));
   started->server_ = builder.BuildAndStart();
   // Without a port of its own, only a mistake in the services can fail.
   QUORATE_CHECK(started->server_ != nullptr);
-  started->listener_->Start([acceptor = started->acceptor_.get()](int socket) {
-    grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters
-        connection;
-    connection.fd = socket;
-    acceptor->HandleNewConnection(&connection);
-  });
+  started->listener_->Start(HandlerFor(started->plaintext_.get()),
+                            HandlerFor(started->tls_.get()));
   return started;
 }
 

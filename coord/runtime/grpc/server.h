@@ -10,6 +10,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "coord/runtime/listener.h"
+#include "coord/runtime/tls/gatekeeper.h"
 #include "grpcpp/server.h"
 #include "grpcpp/server_builder.h"
 
@@ -26,6 +27,9 @@ struct GrpcServerOptions {
   // bandwidth with pings, two for each ping of an idle session. Without it, a
   // message above 64 KiB takes one more round trip.
   bool grow_windows = false;
+  // If it has a certificate, the port also serves TLS. The services must have
+  // it judge every call.
+  const Gatekeeper* gatekeeper = nullptr;
 };
 
 // Not thread-safe.
@@ -48,7 +52,8 @@ class GrpcServer {
 
   int port_ = 0;
   std::unique_ptr<grpc::Server> server_;
-  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> plaintext_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> tls_;
   std::unique_ptr<Listener> listener_;  // null after Shutdown()
 };
 

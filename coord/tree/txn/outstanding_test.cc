@@ -92,7 +92,7 @@ TEST_F(OutstandingTest, CreatesAsZooKeeperDoes) {
       {"create below ttl", MakeCreate("/ttl/x"), ErrorCode::kOk},
       {"create no permission", MakeCreate("/no_acl/x"), ErrorCode::kNoAuth},
       {"create without acl", WithAcl("/new2", {}), ErrorCode::kInvalidAcl},
-      {"create unknown scheme", WithAcl("/new2", {{31, {"x509", "me"}}}),
+      {"create unknown scheme", WithAcl("/new2", {{31, {"kerberos", "me"}}}),
        ErrorCode::kInvalidAcl},
       {"create auth by nobody", WithAcl("/new2", {{31, {"auth", ""}}}),
        ErrorCode::kInvalidAcl},

@@ -29,8 +29,6 @@
 namespace quorate::zookeeper::importer {
 namespace {
 
-constexpr char kX509[] = "x509";
-
 std::string Shown(absl::string_view text) {
   constexpr size_t kMaxBytes = 200;
   return absl::StrCat(absl::Utf8SafeCHexEscape(text.substr(0, kMaxBytes)),
@@ -108,11 +106,6 @@ class Converter {
       return;
     }
     if (kind == tree::NodeKind::kEphemeral) ++report_.ephemerals;
-    if (std::any_of(
-            image.acl->begin(), image.acl->end(),
-            [](const auto& entry) { return entry.identity.scheme == kX509; })) {
-      with_x509_.Add(path);
-    }
     NoteQuota(path, image.data);
   }
 
@@ -134,10 +127,6 @@ class Converter {
     report_.containers = tree_->containers().size();
     report_.ttl_znodes = tree_->ttl_nodes().size();
     report_.quotas = quotas_.size();
-    Warn(with_x509_,
-         "Quorate does not authenticate clients by certificate, so the x509 "
-         "entries in the ACLs of these znodes grant nothing; set other ACLs "
-         "as super");
     Warn(with_hard_quota_,
          "Quorate always enforces hard quotas, which ZooKeeper does only with "
          "enforceQuota; check those of");
@@ -232,7 +221,6 @@ class Converter {
   std::vector<std::string> quotas_;  // the paths that have one
   Findings refused_;
   Findings ownerless_;
-  Findings with_x509_;
   Findings with_hard_quota_;
 };
 

@@ -171,15 +171,13 @@ TEST_F(ImportTest, CountsQuotasAgainAndEmptiesTheConfig) {
   EXPECT_THAT(report().warnings, ElementsAre(HasSubstr("hard quotas")));
 }
 
-TEST_F(ImportTest, WarnsOfX509AndOfEphemeralsWithoutSession) {
+TEST_F(ImportTest, KeepsX509AndWarnsOfEphemeralsWithoutSession) {
   const tree::Acl acl = {{tree::kRead, {"x509", "CN=kafka"}}};
   Import(Only({.acls = {{1, acl}},
                .znodes = {{"/tls", "", 1}, {.path = "/left", .owner = 5}}}));
   EXPECT_EQ(*Get("/tls").acl, acl);
   EXPECT_EQ(tree().Find("/left"), nullptr);
-  EXPECT_THAT(report().warnings,
-              ElementsAre(AllOf(HasSubstr("x509"), HasSubstr("/tls")),
-                          HasSubstr("/left")));
+  EXPECT_THAT(report().warnings, ElementsAre(HasSubstr("/left")));
 }
 
 TEST_F(ImportTest, WarnsIfZooKeepersDigestDiffers) {

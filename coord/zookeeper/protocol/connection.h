@@ -83,6 +83,11 @@ class Connection {
   // The client has closed its side. Requests that were read are still executed.
   void EndOfInput();
 
+  // Call it before the first Read().
+  void AddCertificate(const std::string& subject) {
+    login_.AddCertificate(subject);
+  }
+
   void Deliver(const replica::ServerMessage& message);
   // `reason` is OK if there is nothing to report to an operator.
   void Close(const absl::Status& reason);

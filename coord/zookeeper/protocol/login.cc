@@ -30,9 +30,13 @@ absl::Status Login::Auth(JuteReader& in) {
   const absl::string_view scheme = in.String();
   const absl::string_view secret = in.String();
   if (!in.ok() || scheme == "ip") return absl::OkStatus();
+  // The TLS handshake has already added this identity.
+  if (scheme == "x509" && identities_.size() > 1 &&
+      identities_[1].scheme == scheme)
+    return absl::OkStatus();
   if (scheme != "digest") {
     return absl::UnauthenticatedError(
-        "expected the authentication scheme digest or ip");
+        "expected the authentication scheme digest, ip, or x509 over TLS");
   }
   ASSIGN_OR_RETURN(std::string id, options_.digest(secret));
   if (id == options_.super_digest) {

@@ -53,6 +53,10 @@ class Login {
   // Only grows at its end.
   const std::vector<tree::Identity>& identities() const { return identities_; }
 
+  void AddCertificate(const std::string& subject) {
+    identities_.push_back({"x509", subject});
+  }
+
   // Each takes the body of a request. On an error the client gets AuthFailed
   // and its connection is closed.
   absl::Status Auth(JuteReader& in);

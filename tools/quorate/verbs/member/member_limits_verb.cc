@@ -64,6 +64,7 @@ constexpr Meaning kMeanings[] = {
     {"min_voters", "no change may leave fewer voters than this (17)"},
     {"auto_promote", "the leader promotes eligible learners automatically"},
     {"auto_remove_dead", "the leader replaces dead voters by learners (17)"},
+    {"require_tls", "members and brokers refuse plaintext"},
 };
 
 std::string MeaningOf(const std::string& name) {

@@ -1,0 +1,19 @@
+// One name for several servers, as a Kubernetes service has.
+
+#ifndef QUORATE_COORD_CLIENT_ADDRESSES_H_
+#define QUORATE_COORD_CLIENT_ADDRESSES_H_
+
+#include <string>
+#include <vector>
+
+namespace quorate::client {
+
+// If the only endpoint is such a name, adds its addresses, so that all are
+// tried: gRPC would always take the first that connects. The name stays, for
+// when its addresses change. Blocks while names are resolved.
+std::vector<std::string> WithEachAddress(
+    const std::vector<std::string>& endpoints);
+
+}  // namespace quorate::client
+
+#endif  // QUORATE_COORD_CLIENT_ADDRESSES_H_

@@ -1,0 +1,44 @@
+// LeaderProxy: passes an operator's call on to the leader, for an operator who
+// can reach only this member. Use it on the loop's thread.
+
+#ifndef QUORATE_COORD_RPC_LEADER_PROXY_H_
+#define QUORATE_COORD_RPC_LEADER_PROXY_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "absl/strings/string_view.h"
+#include "coord/rpc/loop.h"
+#include "coord/rpc/server_call.h"
+#include "coord/runtime/grpc/peer_channel.h"
+#include "coord/runtime/tls/gatekeeper.h"
+#include "grpcpp/support/byte_buffer.h"
+#include "grpcpp/support/status.h"
+
+namespace quorate::rpc {
+
+class LeaderProxy {
+ public:
+
+  using Done =
+      std::function<void(const grpc::Status&, grpc::ByteBuffer& response)>;
+
+  LeaderProxy(Loop& loop, const Gatekeeper& gatekeeper)
+      : loop_(loop), gatekeeper_(gatekeeper) {}
+
+  // A call is passed on once at most. With TLS, this member calls in its own
+  // name, and so passes on only what a member may ask.
+  bool MayForward(const ServerCall::Parts& call) const;
+  void Forward(const std::string& leader, absl::string_view method,
+               const grpc::ByteBuffer& request, Done done);
+
+ private:
+  Loop& loop_;
+  const Gatekeeper& gatekeeper_;
+  std::shared_ptr<PeerChannel> channel_;  // to the last leader
+};
+
+}  // namespace quorate::rpc
+
+#endif  // QUORATE_COORD_RPC_LEADER_PROXY_H_

@@ -1,0 +1,218 @@
+// Members with certificates, and what a follower passes on to its leader.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "coord/rpc/testing/test_client.h"
+#include "coord/rpc/testing/test_member.h"
+#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/tls/access.h"
+#include "coord/runtime/tls/testing/test_authority.h"
+#include "gmock/gmock.h"
+#include "google/protobuf/descriptor.h"
+#include "grpcpp/impl/client_unary_call.h"
+#include "grpcpp/impl/rpc_method.h"
+#include "gtest/gtest.h"
+#include "proto/coord/v1/admin.grpc.pb.h"
+#include "proto/coord/v1/peer.grpc.pb.h"
+
+namespace quorate::rpc {
+namespace {
+
+namespace v1 = coord::v1;
+using grpc::StatusCode;
+using testing::HasSubstr;
+
+std::shared_ptr<grpc::Channel> Connect(
+    const TestMember& member, const TlsFiles& files = {},
+    ChannelKind kind = ChannelKind::kClient) {
+  const auto source = TlsSource::Open(files).value();
+  return MakeGrpcChannel(member.address(), kind,
+                         source ? source->current().get() : nullptr);
+}
+
+// Sends an empty message.
+grpc::Status Invoke(const std::shared_ptr<grpc::Channel>& channel,
+                    const std::string& method) {
+  grpc::ClientContext context;
+  v1::StatusRequest ignored;
+  return grpc::internal::BlockingUnaryCall(
+      channel.get(),
+      grpc::internal::RpcMethod(method.c_str(),
+                                grpc::internal::RpcMethod::NORMAL_RPC),
+      &context, v1::StatusRequest(), &ignored);
+}
+
+std::vector<std::string> AllMethods() {
+  std::vector<std::string> methods;
+  for (const char* name : {"Coord", "Admin", "Peer"}) {
+    const auto* service =
+        google::protobuf::DescriptorPool::generated_pool()->FindServiceByName(
+            absl::StrCat("quorate.coord.v1.", name));
+    for (int i = 0; i < service->method_count(); ++i)
+      methods.push_back(absl::StrCat("/", service->full_name(), "/",
+                                     service->method(i)->name()));
+  }
+  return methods;
+}
+
+// How the member ends a peer's stream after one message.
+grpc::Status SendAsMember(const std::shared_ptr<grpc::Channel>& channel,
+                          int from, int to, bool keep_open) {
+  grpc::ClientContext context;
+  v1::PeerEnd end;
+  const auto stream = v1::Peer::NewStub(channel)->Messages(&context, &end);
+  v1::PeerBatch batch;
+  batch.set_wire_version(1);
+  batch.set_from_id(from);
+  batch.set_from_incarnation(1);
+  batch.set_from_address("127.0.0.1:1");
+  batch.add_messages()->set_to_id(to);
+  batch.mutable_messages(0)->mutable_pre_vote();
+  stream->Write(batch);
+  if (!keep_open) stream->WritesDone();
+  return stream->Finish();
+}
+
+grpc::Status RequireTls(const std::shared_ptr<grpc::Channel>& channel) {
+  const auto admin = v1::Admin::NewStub(channel);
+  grpc::ClientContext first, second;
+  v1::MembersResponse members;
+  EXPECT_TRUE(admin->Members(&first, {}, &members).ok());
+  v1::ChangeMembershipRequest request;
+  request.set_dry_run(true);
+  *request.mutable_limits() = members.limits();
+  request.mutable_limits()->set_require_tls(true);
+  v1::ChangeMembershipResponse response;
+  return admin->ChangeMembership(&second, request, &response);
+}
+
+// Returns the leader first.
+std::vector<TestMember*> Found(std::vector<TestMember*> members) {
+  std::map<uint64_t, std::string> founders;
+  for (TestMember* member : members) founders[member->id()] = member->address();
+  for (TestMember* member : members) member->Found(founders);
+  for (TestMember* member : members) member->AwaitServing();
+  if (!members[0]->Ask<bool>(
+          [](replica::Replica& replica) { return replica.core().IsLeader(); }))
+    std::swap(members[0], members[1]);
+  return members;
+}
+
+class TlsTest : public testing::Test {
+ protected:
+  const TestAuthority ca;
+  TestMember member{1, {}, ca.Issue("member:1")};
+};
+
+TEST_F(TlsTest, EveryMethodIsInTheTableAndHeldToIt) {
+  member.gatekeeper().RequireTls(true);
+  Found({&member});
+  const TestAuthority other;
+  TlsFiles foreign = other.Issue("operator:a");
+  foreign.ca = ca.Issue("any").ca;
+  for (const TlsFiles& files :
+       {TlsFiles(), foreign, ca.Issue("operator:old", -absl::Minutes(1))}) {
+    const auto channel = Connect(member, files);
+    for (const std::string& method : AllMethods())
+      EXPECT_EQ(Invoke(channel, method).error_code(),
+                StatusCode::UNAUTHENTICATED)
+          << method << files.cert;
+    EXPECT_TRUE(Invoke(channel, "/grpc.health.v1.Health/Check").ok());
+  }
+  for (const char* name : {"client:a", "operator:a", "broker:1", "member:2"}) {
+    const auto channel = Connect(member, ca.Issue(name));
+    for (const std::string& method : AllMethods()) {
+      ASSERT_NE(AccessTo(method).roles, 0) << method;
+      if (method.ends_with("SaveSnapshot") && name == std::string("operator:a"))
+        continue;  // answers with a stream
+      const grpc::Status status = Invoke(channel, method);
+      EXPECT_EQ(status.error_code() != StatusCode::PERMISSION_DENIED,
+                AccessTo(method).Allows(Principal::Named(name, "").role))
+          << name << method << status.error_message();
+    }
+  }
+}
+
+TEST_F(TlsTest, APeerMustBeTheMemberThatItClaimsToBe) {
+  Found({&member});
+  const auto channel = Connect(member, ca.Issue("member:3"));
+  EXPECT_TRUE(SendAsMember(channel, 3, 1, /*keep_open=*/false).ok());
+  EXPECT_THAT(SendAsMember(channel, 2, 1, /*keep_open=*/true).error_message(),
+              HasSubstr("needs the certificate of member:2; found member:3"));
+}
+
+TEST_F(TlsTest, AStreamToTheWrongMemberIsEnded) {
+  Found({&member});
+  EXPECT_EQ(
+      SendAsMember(Connect(member), 3, 2, /*keep_open=*/true).error_message(),
+      "the address leads to member 1");
+}
+
+TEST_F(TlsTest, AClientChecksTheServersRoleAndAuthority) {
+  const TlsFiles own = ca.Issue("a");
+  const char* const health = "/grpc.health.v1.Health/Check";
+  EXPECT_THAT(Invoke(Connect(member, own, ChannelKind::kBrokerClient), health)
+                  .error_message(),
+              HasSubstr("expected the certificate of a broker"));
+  const TestAuthority other;
+  EXPECT_THAT(
+      Invoke(Connect(member, {own.cert, own.key, other.Issue("b").ca}), health)
+          .error_message(),
+      HasSubstr("certificate verify failed"));
+}
+
+TEST_F(TlsTest, RequiringTlsEndsOpenPlaintextStreams) {
+  Found({&member});
+  TestStream session(member.address());
+  session.Open();
+  member.gatekeeper().RequireTls(true);
+  member.server().EndPlaintextCalls();
+  EXPECT_TRUE(absl::IsCancelled(session.End().status));
+}
+
+TEST_F(TlsTest, AMemberWithoutTlsTakesPartButKeepsItFromBeingRequired) {
+  TestMember plain(2);
+  TestMember& leader = *Found({&member, &plain})[0];
+  EXPECT_THAT(RequireTls(Connect(leader)).error_message(),
+              HasSubstr("but member 2 does not"));
+}
+
+TEST(ForwardingTest, AFollowerAsksItsLeader) {
+  TestMember first(1);
+  TestMember second(2);
+  const auto follower = Connect(*Found({&first, &second})[1]);
+  EXPECT_THAT(RequireTls(follower).error_message(),
+              HasSubstr("needs every member to use TLS"));
+  for (const bool ask_leader : {false, true}) {
+    grpc::ClientContext context;
+    v1::MembersRequest request;
+    request.set_ask_leader(ask_leader);
+    v1::MembersResponse members;
+    ASSERT_TRUE(v1::Admin::NewStub(follower)
+                    ->Members(&context, request, &members)
+                    .ok());
+    EXPECT_EQ(members.from_leader(), ask_leader);
+  }
+}
+
+TEST_F(TlsTest, AFollowerPassesOnOnlyWhatAMemberMayAsk) {
+  TestMember second(2, {}, ca.Issue("member:2"));
+  const auto members = Found({&member, &second});
+  const TlsFiles files = ca.Issue("operator:a");
+  EXPECT_TRUE(RequireTls(Connect(*members[0], files)).ok());
+  EXPECT_THAT(RequireTls(Connect(*members[1], files)).error_message(),
+              HasSubstr("only the leader"));
+  EXPECT_TRUE(
+      Invoke(Connect(*members[1], files), "/quorate.coord.v1.Admin/ChangeState")
+          .ok());
+}
+
+}  // namespace
+
+}  // namespace quorate::rpc

@@ -1,0 +1,60 @@
+// PeerChannel: the channel from one member or broker to another.
+//
+// A channel that keeps failing is replaced every second, which resolves the
+// name again. gRPC alone would wait up to two minutes to ask for a name that
+// was missing, and would stay connected to the wrong server for ever.
+//
+// A server with a certificate uses TLS. Until TLS is required, it falls back to
+// plaintext when a handshake fails, as the other may have no certificate yet.
+// Thread-safe.
+
+#ifndef QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
+#define QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/tls/gatekeeper.h"
+#include "grpcpp/channel.h"
+#include "grpcpp/support/status.h"
+
+namespace quorate {
+
+class PeerChannel {
+ public:
+  // `gatekeeper` must outlive the last Get() and Failed().
+  PeerChannel(std::string address, ChannelKind kind,
+              const Gatekeeper& gatekeeper)
+      : address_(std::move(address)), kind_(kind), gatekeeper_(gatekeeper) {}
+
+  // The channel for the next call.
+  std::shared_ptr<grpc::Channel> Get();
+  // A call has failed in a way that another connection may cure.
+  // Returns whether the next call falls back to plaintext.
+  bool Failed(const grpc::Status& why);
+
+  // Whether calls that are still open must end, because TLS is now required.
+  bool IsForbidden();
+
+  const std::string& address() const { return address_; }
+
+ private:
+  const std::string address_;
+  const ChannelKind kind_;
+  const Gatekeeper& gatekeeper_;
+
+  std::mutex mutex_;
+  std::shared_ptr<grpc::Channel> channel_;
+  std::shared_ptr<const TlsCredentials> credentials_;  // of `channel_`
+  int64_t made_ms_ = 0;
+  bool has_failed_ = false;
+  bool prefers_plaintext_ = false;
+};
+
+}  // namespace quorate
+
+#endif  // QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_

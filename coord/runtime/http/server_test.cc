@@ -1,0 +1,102 @@
+#include "coord/runtime/http/server.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/tls/testing/test_authority.h"
+#include "gtest/gtest.h"
+#include "httplib.h"
+
+namespace quorate::server {
+namespace {
+
+Logger logger(LogLevel::kError, LogFormat::kText);
+Gatekeeper without_tls(nullptr, logger);
+
+absl::StatusOr<std::unique_ptr<HttpServer>> StartOn(
+    int port, Gatekeeper& gatekeeper = without_tls) {
+  HttpServer::Handlers handlers;
+  handlers["/good"] = handlers["/livez"] = [](const HttpQuery&) {
+    return HttpAnswer{200, "yes\n"};
+  };
+  handlers["/bad"] = [](const HttpQuery&) {
+    return HttpAnswer{503, "because\n"};
+  };
+  handlers["/echo"] = [](const HttpQuery& query) {
+    return HttpAnswer{200, query.at("text")};
+  };
+  return HttpServer::Start(HostPort{"127.0.0.1", static_cast<uint16_t>(port)},
+                           std::move(handlers), gatekeeper);
+}
+
+// Returns -1 if there is no answer.
+int StatusOf(const std::string& scheme, int port, const char* path,
+             const TlsFiles& files = {}) {
+  httplib::Client client(scheme + "://127.0.0.1:" + std::to_string(port),
+                         files.cert, files.key);
+  client.set_ca_cert_path(files.ca.c_str());
+  const auto answer = client.Get(path);
+  return answer ? answer->status : -1;
+}
+
+TEST(HttpServerTest, OnlyProbesAreOpenOnceTlsIsRequired) {
+  const TestAuthority ca;
+  const TlsFiles client = ca.Issue("prometheus");
+  Gatekeeper gatekeeper(TlsSource::Open(ca.Issue("member:1")).value(), logger);
+  const auto server = StartOn(0, gatekeeper).value();
+  const int port = server->port();
+  EXPECT_EQ(StatusOf("http", port, "/good"), 200);
+
+  gatekeeper.RequireTls(true);
+  EXPECT_EQ(StatusOf("http", port, "/good"), 403);
+  EXPECT_EQ(StatusOf("http", port, "/livez"), 200);
+  EXPECT_EQ(StatusOf("https", port, "/good", client), 200);
+  EXPECT_EQ(StatusOf("https", port, "/good", {.ca = client.ca}), 403);
+  EXPECT_EQ(StatusOf("https", port, "/livez", {.ca = client.ca}), 200);
+  EXPECT_EQ(
+      StatusOf("https", port, "/good", ca.Issue("old", -absl::Minutes(1))),
+      403);
+}
+
+TEST(HttpServerTest, DecodesTheQuery) {
+  const auto server = StartOn(0).value();
+  const auto answer =
+      httplib::Client("127.0.0.1", server->port()).Get("/echo?text=%2Fa%20b");
+  ASSERT_TRUE(answer);
+  EXPECT_EQ(answer->body, "/a b");
+}
+
+TEST(HttpServerTest, AnswersWhatItHas) {
+  const auto server = StartOn(0);
+  ASSERT_TRUE(server.ok()) << server.status();
+  httplib::Client client("127.0.0.1", (*server)->port());
+  const auto good = client.Get("/good");
+  ASSERT_TRUE(good);
+  EXPECT_EQ(good->status, 200);
+  EXPECT_EQ(good->body, "yes\n");
+  const auto bad = client.Get("/bad");
+  ASSERT_TRUE(bad);
+  EXPECT_EQ(bad->status, 503);
+  EXPECT_EQ(bad->body, "because\n");
+  const auto none = client.Get("/none");
+  ASSERT_TRUE(none);
+  EXPECT_EQ(none->status, 404);
+}
+
+TEST(HttpServerTest, APortIsForOne) {
+  const auto first = StartOn(0);
+  ASSERT_TRUE(first.ok()) << first.status();
+  const auto second = StartOn((*first)->port());
+  EXPECT_EQ(second.status().code(), absl::StatusCode::kUnavailable);
+  EXPECT_NE(std::string(second.status().message())
+                .find(std::to_string((*first)->port())),
+            std::string::npos)
+      << second.status();
+}
+
+}  // namespace
+}  // namespace quorate::server

@@ -1,0 +1,16 @@
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+
+folder_library(
+    name = "tls",
+    level = 1,
+    deps = [
+        "//coord/base",
+        "//coord/runtime",
+        "@openssl//:crypto",
+    ],
+)
+
+folder_tests(deps = [
+    ":tls",
+    "//coord/runtime/tls/testing",
+])

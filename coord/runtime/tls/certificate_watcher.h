@@ -1,0 +1,38 @@
+// CertificateWatcher: picks up a server's renewed files, and warns before its
+// certificate expires. It has a thread of its own, because it reads the disk.
+
+#ifndef QUORATE_COORD_RUNTIME_TLS_CERTIFICATE_WATCHER_H_
+#define QUORATE_COORD_RUNTIME_TLS_CERTIFICATE_WATCHER_H_
+
+#include <memory>
+
+#include "absl/status/status.h"
+#include "absl/time/time.h"
+#include "coord/runtime/executor.h"
+#include "coord/runtime/logger.h"
+#include "coord/runtime/tls/credentials.h"
+
+namespace quorate {
+
+class CertificateWatcher {
+ public:
+  // `logger` must outlive the watcher.
+  CertificateWatcher(std::shared_ptr<TlsSource> source, server::Logger& logger);
+
+  const TlsSource& source() const { return *source_; }
+
+ private:
+  void Poll();
+  absl::Status Reload();
+  void WarnOfExpiry();
+
+  const std::shared_ptr<TlsSource> source_;
+  server::Logger& logger_;
+  absl::Status last_reload_;
+  absl::Time next_warning_ = absl::InfinitePast();
+  Executor timer_{1};  // last, so that it stops first
+};
+
+}  // namespace quorate
+
+#endif  // QUORATE_COORD_RUNTIME_TLS_CERTIFICATE_WATCHER_H_

@@ -1,0 +1,253 @@
+#include "coord/runtime/tls/credentials.h"
+
+#include <openssl/err.h>
+#include <openssl/x509.h>
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/text_file.h"
+#include "coord/runtime/tls/openssl.h"
+
+namespace quorate {
+namespace {
+
+using openssl::Certificate;
+using Certificates = std::vector<Certificate>;
+
+constexpr size_t kMaxFileBytes = 1 << 20;
+constexpr size_t kMaxSubjectBytes = 1024;  // the longest id in an ACL
+constexpr size_t kMaxRemembered = 1024;
+constexpr int64_t kRefreshMs = 1'000;
+
+void FreeStack(STACK_OF(X509) * stack) { sk_X509_free(stack); }
+
+Principal NamedBy(X509& certificate) {
+  const X509_NAME* subject = X509_get_subject_name(&certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  std::string name;
+  // A CA may have checked only one of several common names.
+  if (at >= 0 && X509_NAME_get_index_by_NID(subject, NID_commonName, at) < 0) {
+    unsigned char* text = nullptr;
+    const int size = ASN1_STRING_to_UTF8(
+        &text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+    if (size > 0) name.assign(text, text + size);
+    OPENSSL_free(text);
+  }
+  return Principal::Named(name, openssl::ToString(*subject));
+}
+
+absl::Time ExpiryOf(X509& certificate) {
+  return openssl::ToTime(*X509_get0_notAfter(&certificate));
+}
+
+std::string Explain(X509_STORE_CTX& context, X509& leaf) {
+  const int error = X509_STORE_CTX_get_error(&context);
+  X509* const culprit = X509_STORE_CTX_get_current_cert(&context);
+  switch (error) {
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      return absl::StrCat(
+          culprit == &leaf ? "it" : "its CA", " expired at ",
+          absl::FormatTime("%FT%TZ", ExpiryOf(*culprit), absl::UTCTimeZone()),
+          "; renew it");
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return "it is not valid yet; check the clocks";
+    case X509_V_ERR_INVALID_PURPOSE:
+      return "its extended key usage must include clientAuth, and for a member "
+             "or broker also serverAuth";
+    default:
+      return absl::StrCat(
+          "expected a signature by a CA in the server's --tls-ca; found the "
+          "issuer \"",
+          absl::CHexEscape(
+              openssl::ToString(*X509_get_issuer_name(&leaf)).substr(0, 128)),
+          "\" (", X509_verify_cert_error_string(error), ")");
+  }
+}
+
+absl::StatusOr<Certificates> CertificatesIn(const std::string& pem,
+                                            const std::string& path) {
+  Certificates all = openssl::ParseCertificates(pem);
+  if (!all.empty()) return all;
+  return absl::InvalidArgumentError(absl::StrCat(
+      path,
+      ": expected certificates in PEM form (\"-----BEGIN CERTIFICATE-----\"); "
+      "found ",
+      absl::StrContains(pem, "BEGIN CERTIFICATE-") ? "a damaged one"
+      : absl::StrContains(pem, "PRIVATE KEY")
+          ? "a private key"
+          : "none (`openssl x509` converts DER, `openssl pkcs12` a Java "
+            "keystore)"));
+}
+
+absl::Status CheckKey(const std::string& pem, X509& certificate,
+                      const TlsFiles& names) {
+  const openssl::Key key = openssl::ParseKey(pem);
+  if (key == nullptr) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        names.key, ": expected a private key in PEM form; found ",
+        absl::StrContains(pem, "ENCRYPTED")
+            ? "an encrypted one (`openssl pkey` removes the passphrase)"
+            : "none"));
+  }
+  if (X509_check_private_key(&certificate, key.get()) == 1)
+    return absl::OkStatus();
+  ERR_clear_error();
+  return absl::InvalidArgumentError(absl::StrCat(
+      names.key, " is not the key of the first certificate in ", names.cert));
+}
+
+}  // namespace
+
+Principal NamedIn(absl::string_view pem) {
+  const Certificates chain = openssl::ParseCertificates(pem);
+  return chain.empty() ? Principal() : NamedBy(*chain.front());
+}
+
+absl::StatusOr<std::shared_ptr<const TlsCredentials>> TlsCredentials::Parse(
+    TlsPem pem, const TlsFiles& names) {
+  ASSIGN_OR_RETURN(const Certificates chain,
+                   CertificatesIn(pem.cert, names.cert));
+  ASSIGN_OR_RETURN(const Certificates authorities,
+                   CertificatesIn(pem.ca, names.ca));
+  X509& leaf = *chain.front();
+  RETURN_IF_ERROR(CheckKey(pem.key, leaf, names));
+
+  std::shared_ptr<TlsCredentials> made(new TlsCredentials(std::move(pem)));
+  made->trusted_.reset(X509_STORE_new());
+  for (const Certificate& authority : authorities)
+    X509_STORE_add_cert(made->trusted_.get(), authority.get());
+  made->principal_ = NamedBy(leaf);
+  made->issued_ = openssl::ToTime(*X509_get0_notBefore(&leaf));
+  const absl::StatusOr<Verified> verified =
+      made->Verify(made->pem_.cert, X509_PURPOSE_SSL_CLIENT);
+  made->expiry_ = verified.ok() ? verified->expiry : ExpiryOf(leaf);
+  return made;
+}
+
+absl::StatusOr<TlsCredentials::Verified> TlsCredentials::Verify(
+    absl::string_view chain, int purpose) const {
+  const Certificates shown = openssl::ParseCertificates(chain);
+  if (shown.empty())
+    return absl::UnauthenticatedError("the certificate cannot be read");
+  X509& leaf = *shown.front();
+  const openssl::Owned<STACK_OF(X509), FreeStack> untrusted(sk_X509_new_null());
+  for (const Certificate& each : shown)
+    sk_X509_push(untrusted.get(), each.get());
+
+  const openssl::Owned<X509_STORE_CTX, X509_STORE_CTX_free> context(
+      X509_STORE_CTX_new());
+  const bool is_valid =
+      X509_STORE_CTX_init(context.get(), trusted_.get(), &leaf,
+                          untrusted.get()) == 1 &&
+      X509_STORE_CTX_set_purpose(context.get(), purpose) == 1 &&
+      X509_verify_cert(context.get()) == 1;
+  ERR_clear_error();
+  Verified verified = {NamedBy(leaf), absl::InfiniteFuture()};
+  if (!is_valid) {
+    return absl::UnauthenticatedError(
+        absl::StrCat("the certificate of ", verified.principal.ToString(),
+                     " is not accepted: ", Explain(*context, leaf)));
+  }
+  if (verified.principal.subject.size() > kMaxSubjectBytes) {
+    return absl::UnauthenticatedError(
+        absl::StrCat("expected a subject of at most ", kMaxSubjectBytes,
+                     " bytes; found ", verified.principal.subject.size()));
+  }
+  const STACK_OF(X509)* const path = X509_STORE_CTX_get0_chain(context.get());
+  for (int i = 0; i < sk_X509_num(path); ++i)
+    verified.expiry =
+        std::min(verified.expiry, ExpiryOf(*sk_X509_value(path, i)));
+  return verified;
+}
+
+absl::StatusOr<Principal> TlsCredentials::Identify(
+    absl::string_view chain) const {
+  {
+    const std::scoped_lock lock(mutex_);
+    const auto known = verified_.find(chain);
+    if (known != verified_.end() && absl::Now() < known->second.expiry)
+      return known->second.principal;
+  }
+  ASSIGN_OR_RETURN(Verified verified, Verify(chain, X509_PURPOSE_SSL_CLIENT));
+  const std::scoped_lock lock(mutex_);
+  if (verified_.size() >= kMaxRemembered) verified_.erase(verified_.begin());
+  verified_[chain] = verified;
+  return std::move(verified.principal);
+}
+
+absl::Status TlsCredentials::CheckServer(Role role) const {
+  if (principal_.role != role) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "expected a certificate with the common name ", RoleName(role),
+        ":ID; found one for ", principal_.ToString(),
+        "; see `quorate cert issue --help`"));
+  }
+  RETURN_IF_ERROR(Verify(pem_.cert, X509_PURPOSE_SSL_SERVER).status());
+  return Verify(pem_.cert, X509_PURPOSE_SSL_CLIENT).status();
+}
+
+absl::StatusOr<std::shared_ptr<TlsSource>> TlsSource::Open(
+    const TlsFiles& files) {
+  if (files.empty()) return nullptr;
+  if (files.cert.empty() || files.key.empty() || files.ca.empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("TLS needs --tls-cert, --tls-key and --tls-ca; found no ",
+                     files.cert.empty()  ? "--tls-cert"
+                     : files.key.empty() ? "--tls-key"
+                                         : "--tls-ca"));
+  }
+  std::shared_ptr<TlsSource> source(new TlsSource(files));
+  ASSIGN_OR_RETURN(source->current_, source->ReadChanged());
+  return source;
+}
+
+std::shared_ptr<const TlsCredentials> TlsSource::current() const {
+  const std::scoped_lock lock(mutex_);
+  return current_;
+}
+
+std::shared_ptr<const TlsCredentials> TlsSource::Refreshed() {
+  {
+    const std::scoped_lock lock(mutex_);
+    if (MonotonicMs() - refreshed_ms_ < kRefreshMs) return current_;
+    refreshed_ms_ = MonotonicMs();
+  }
+  if (auto changed = ReadChanged(); changed.ok() && *changed != nullptr)
+    Use(*std::move(changed));
+  return current();
+}
+
+absl::StatusOr<std::shared_ptr<const TlsCredentials>> TlsSource::ReadChanged()
+    const {
+  TlsPem pem;
+  ASSIGN_OR_RETURN(pem.cert, ReadTextFile(files_.cert, kMaxFileBytes));
+  ASSIGN_OR_RETURN(pem.key, ReadTextFile(files_.key, kMaxFileBytes));
+  ASSIGN_OR_RETURN(pem.ca, ReadTextFile(files_.ca, kMaxFileBytes));
+  if (const auto known = current(); known != nullptr && known->pem() == pem)
+    return nullptr;
+  return TlsCredentials::Parse(std::move(pem), files_);
+}
+
+void TlsSource::Use(std::shared_ptr<const TlsCredentials> credentials) {
+  const std::scoped_lock lock(mutex_);
+  current_ = std::move(credentials);
+}
+
+}  // namespace quorate

@@ -1,0 +1,129 @@
+#include "coord/runtime/tls/gatekeeper.h"
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/string_view.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/tls/access.h"
+
+namespace quorate {
+namespace {
+
+using server::LogLevel;
+
+std::string Who(const Remote& remote) {
+  return remote.principal ? remote.principal->ToString() : "anonymous";
+}
+
+// "Admin/Dump" for "/quorate.coord.v1.Admin/Dump".
+absl::string_view ShortName(absl::string_view method) {
+  return method.substr(method.rfind('.', method.find('/', 1)) + 1);
+}
+
+std::string Needs(const Access& access, absl::string_view found) {
+  return absl::StrCat(ShortName(access.method),
+                      " needs a certificate with the role ",
+                      access.DescribeRoles(), "; found ", found);
+}
+
+}  // namespace
+
+Gatekeeper::Gatekeeper(std::shared_ptr<TlsSource> source,
+                       server::Logger& logger)
+    : logger_(logger) {
+  if (source != nullptr) watcher_.emplace(std::move(source), logger);
+}
+
+absl::Status Gatekeeper::Admit(absl::string_view method, Remote& remote) {
+  if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
+  const Access access = AccessTo(method);
+  if (access.IsOpen()) return absl::OkStatus();
+  if (remote.chain.empty()) {
+    return Deny(method, remote,
+                absl::UnauthenticatedError(Needs(
+                    access, absl::StrCat(
+                                remote.uses_tls ? "no certificate"
+                                                : "a connection without TLS",
+                                "; give --tls-cert, --tls-key and --tls-ca"))));
+  }
+  absl::StatusOr<Principal> principal = credentials()->Identify(remote.chain);
+  if (!principal.ok()) return Deny(method, remote, principal.status());
+  remote.principal = *std::move(principal);
+  if (access.Allows(remote.principal->role)) return absl::OkStatus();
+  return Deny(method, remote,
+              absl::PermissionDeniedError(Needs(access, Who(remote))));
+}
+
+absl::Status Gatekeeper::CheckClaim(absl::string_view method,
+                                    const Remote& remote, Role role,
+                                    uint64_t id) {
+  if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
+  if (remote.principal && remote.principal->role == role &&
+      remote.principal->id == id)
+    return absl::OkStatus();
+  return Deny(method, remote,
+              absl::PermissionDeniedError(absl::StrCat(
+                  "the caller claims to be ", RoleName(role), " ", id,
+                  ", which needs the certificate of ", RoleName(role), ":", id,
+                  "; found ", Who(remote))));
+}
+
+absl::Status Gatekeeper::Deny(absl::string_view method, const Remote& remote,
+                              absl::Status why) {
+  const std::string who = Who(remote);
+  const uint64_t kind = std::hash<std::string>()(
+      absl::StrCat(method, who, remote.uses_tls, remote.chain.empty()));
+  const std::scoped_lock lock(mutex_);
+  if (const std::optional<uint64_t> skipped =
+          denials_.Admit(kind, MonotonicUs())) {
+    logger_.Log(LogLevel::kWarn, "audit",
+                {{"who", who},
+                 {"what", ShortName(method)},
+                 {"from", remote.address},
+                 {"verdict", absl::StrCat("denied: ", why.message())},
+                 {"similar", *skipped}});
+  }
+  return why;
+}
+
+void Gatekeeper::Audit(absl::string_view what, const Remote& remote,
+                       absl::string_view verdict) {
+  logger_.Log(LogLevel::kInfo, "audit",
+              {{"who", Who(remote)},
+               {"what", ShortName(what)},
+               {"from", remote.address},
+               {"verdict", verdict}});
+}
+
+std::vector<std::string> Gatekeeper::Exposed(
+    std::vector<std::string> addresses) const {
+  std::erase_if(addresses, [this](const std::string& address) {
+    const absl::StatusOr<server::HostPort> parsed =
+        server::ParseHostPort(address);
+    return requires_tls_ || !parsed.ok() || parsed->IsLoopback();
+  });
+  return addresses;
+}
+
+void Gatekeeper::WarnIfExposed(std::vector<std::string> addresses) {
+  addresses = Exposed(std::move(addresses));
+  if (addresses.empty()) return;
+  logger_.Log(LogLevel::kWarn,
+              "whoever reaches these ports may do everything, because TLS is "
+              "not required; see docs/security.md",
+              {{"addresses", absl::StrJoin(addresses, ",")}});
+}
+
+}  // namespace quorate

@@ -1,0 +1,37 @@
+// Principal: whom a certificate names.
+//
+// The subject's common name decides: "member:2", "broker:1" or
+// "operator:alice". Any other name is a client's. A host name cannot contain a
+// colon, so a CA that also signs for web servers grants no role by accident.
+
+#ifndef QUORATE_COORD_RUNTIME_TLS_PRINCIPAL_H_
+#define QUORATE_COORD_RUNTIME_TLS_PRINCIPAL_H_
+
+#include <cstdint>
+#include <string>
+
+#include "absl/strings/string_view.h"
+
+namespace quorate {
+
+enum class Role : uint8_t { kClient, kOperator, kBroker, kMember };
+
+// "client", "operator", "broker" or "member".
+absl::string_view RoleName(Role role);
+
+struct Principal {
+  static Principal Named(absl::string_view common_name, std::string subject);
+
+  // Such as "member:2" or "client:kafka", shortened and safe to print.
+  std::string ToString() const;
+
+  Role role = Role::kClient;
+  uint64_t id = 0;  // of a member or broker
+  std::string name;
+  // As in RFC 2253, such as "CN=kafka,O=Example": the id in an x509 ACL.
+  std::string subject;
+};
+
+}  // namespace quorate
+
+#endif  // QUORATE_COORD_RUNTIME_TLS_PRINCIPAL_H_

@@ -1,0 +1,11 @@
+load("//tools/build_rules:defs.bzl", "folder_library")
+
+folder_library(
+    name = "testing",
+    testonly = True,
+    level = 0,
+    deps = [
+        "//coord/base",
+        "//coord/runtime/tls",
+    ],
+)

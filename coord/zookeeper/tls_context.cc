@@ -1,0 +1,39 @@
+#include "coord/zookeeper/tls_context.h"
+
+#include <openssl/ssl.h>
+
+#include <asio/buffer.hpp>
+#include <string>
+
+#include "coord/runtime/tls/openssl.h"
+
+namespace quorate::zookeeper {
+
+asio::ssl::context MakeTlsContext(const TlsCredentials& own) {
+  asio::ssl::context context(asio::ssl::context::tls_server);
+  SSL_CTX* const native = context.native_handle();
+  SSL_CTX_set_min_proto_version(native, TLS1_2_VERSION);
+  // A resumed session would not show its chain again.
+  SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_options(native, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_num_tickets(native, 0);
+  SSL_CTX_set_verify(native, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
+                     nullptr);
+  // The files were checked. Should one fail here, so does every handshake.
+  asio::error_code ignored;
+  context.use_certificate_chain(asio::buffer(own.pem().cert), ignored);
+  context.use_private_key(asio::buffer(own.pem().key), asio::ssl::context::pem,
+                          ignored);
+  context.add_certificate_authority(asio::buffer(own.pem().ca), ignored);
+  return context;
+}
+
+std::string ChainOf(SSL& connection) {
+  const STACK_OF(X509)* const chain = SSL_get0_verified_chain(&connection);
+  std::string pem;
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    pem += openssl::ToPem(*sk_X509_value(chain, i));
+  return pem;
+}
+
+}  // namespace quorate::zookeeper
