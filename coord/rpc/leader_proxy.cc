@@ -34,7 +34,7 @@ class ForwardedCall final : public Loop::Event {
   }
 
   void Ended(bool) override {
-    if (!status_.ok()) channel_->Failed(status_);
+    channel_->Ended(status_);
     done_(status_, response_);
     delete this;
   }

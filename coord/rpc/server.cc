@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <climits>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -27,6 +28,7 @@ namespace quorate::rpc {
 namespace {
 
 constexpr char kCoordService[] = "quorate.coord.v1.Coord";
+constexpr int64_t kFollowSessionsMs = 250;
 
 class ServerImpl final : public Server {
  public:
@@ -56,6 +58,7 @@ class ServerImpl final : public Server {
       queue = builder.AddCompletionQueue();
     };
     ASSIGN_OR_RETURN(server_, GrpcServer::Start(options, add_services));
+    FollowSessions();
     Context& context = *context_;
     context.loop.Start(std::move(queue), [&context] { context.inbox.Flush(); });
     context.loop.Add([this] {
@@ -107,6 +110,11 @@ class ServerImpl final : public Server {
   }
 
  private:
+  void FollowSessions() {
+    server_->MakeRoomForStreams(context_->counts.sessions_open);
+    context_->timer.After(kFollowSessionsMs, [this] { FollowSessions(); });
+  }
+
   const std::shared_ptr<Context> context_;
   const std::shared_ptr<Health> health_;
   const std::shared_ptr<PeerTransport> peers_;

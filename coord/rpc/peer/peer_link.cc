@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -122,7 +123,8 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool probing_ ABSL_GUARDED_BY(mutex_) = false;  // once `writing_` is free
   Clock::time_point used_ ABSL_GUARDED_BY(mutex_) = Clock::now();
   Clock::time_point open_from_ ABSL_GUARDED_BY(mutex_);
-  Clock::time_point opened_ ABSL_GUARDED_BY(mutex_);
+  // Of the stream's first successful write.
+  std::optional<Clock::time_point> written_ ABSL_GUARDED_BY(mutex_);
   MemberId peer_ ABSL_GUARDED_BY(mutex_);  // of the last message
   bool is_lost_ ABSL_GUARDED_BY(mutex_) = false;
 };
@@ -276,7 +278,7 @@ void Link::Flush() {
 Stream* Link::OpenStream() {
   if (stream_ != nullptr) return stream_;
   if (Clock::now() < open_from_) return nullptr;
-  opened_ = Clock::now();
+  written_.reset();
   streams_ += 1;
   stream_ = new Stream(shared_from_this(), channel_.Get(), MethodName(method_),
                        context_->loop.queue());
@@ -328,7 +330,11 @@ void Link::Written(bool ok) {
   if (ok) {
     context_->counts.peer_batches_out.fetch_add(1, std::memory_order_relaxed);
     absl::MutexLock lock(&mutex_);
-    if (is_lost_ && Clock::now() - opened_ >= kBackAfter) {
+    if (!written_) {
+      written_ = Clock::now();
+      channel_.Ended(grpc::Status::OK);
+    }
+    if (is_lost_ && Clock::now() - *written_ >= kBackAfter) {
       is_lost_ = false;
       context_->logger.Log(
           server::LogLevel::kInfo, "reached a peer again",
@@ -356,7 +362,7 @@ void Link::Ended(const Stream* stream) {
 void Link::Gone(const grpc::Status& why, Clock::duration age) {
   absl::MutexLock lock(&mutex_);
   streams_ -= 1;
-  const bool falls_back = channel_.Failed(why);
+  const bool falls_back = channel_.Ended(why);
   if (closed_ || falls_back || method_ != PeerMethod::kMessages) return;
   // The stream is cancelled when either side begins to require TLS.
   if (why.error_code() != grpc::StatusCode::CANCELLED &&

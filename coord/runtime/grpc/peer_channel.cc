@@ -3,7 +3,10 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <string>
+#include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "coord/runtime/monotonic_clock.h"
 
@@ -23,21 +26,33 @@ std::shared_ptr<grpc::Channel> PeerChannel::Get() {
   const auto wanted = prefers_plaintext_ && !gatekeeper_.requires_tls()
                           ? nullptr
                           : gatekeeper_.credentials();
-  if (channel_ == nullptr || is_due || wanted != credentials_) {
+  if (std::exchange(credentials_, wanted) != wanted)
+    channel_ = last_good_ = nullptr;
+  if (std::exchange(is_unresolved_, false) && last_good_ != nullptr &&
+      last_good_ != channel_) {
+    channel_ = last_good_;
+    made_ms_ = MonotonicMs();
+  } else if (channel_ == nullptr || is_due) {
     channel_ = MakeGrpcChannel(address_, kind_, wanted.get());
-    credentials_ = wanted;
     made_ms_ = MonotonicMs();
   }
+  may_fall_back_ = wanted != nullptr && !gatekeeper_.requires_tls();
   has_failed_ = false;
   return channel_;
 }
 
-bool PeerChannel::Failed(const grpc::Status& why) {
+bool PeerChannel::Ended(const grpc::Status& status) {
   const std::scoped_lock lock(mutex_);
+  if (status.ok()) {
+    last_good_ = channel_;
+    return false;
+  }
   has_failed_ = true;
-  if (credentials_ == nullptr || gatekeeper_.requires_tls()) return false;
-  // gRPC has no code for it, and begins the word in either case.
-  prefers_plaintext_ = absl::StrContains(why.error_message(), "andshake");
+  // gRPC has no codes for these two failures.
+  const std::string why = absl::AsciiStrToLower(status.error_message());
+  is_unresolved_ = absl::StrContains(why, "dns resolution failed");
+  if (!may_fall_back_) return false;
+  prefers_plaintext_ = absl::StrContains(why, "handshake");
   return prefers_plaintext_;
 }
 

@@ -2,7 +2,9 @@
 //
 // A channel that keeps failing is replaced every second, which resolves the
 // name again. gRPC alone would wait up to two minutes to ask for a name that
-// was missing, and would stay connected to the wrong server for ever.
+// was missing, and would stay connected to the wrong server for ever. While the
+// name cannot be resolved, the last channel that worked is used, which
+// remembers its addresses.
 //
 // A server with a certificate uses TLS. Until TLS is required, it falls back to
 // plaintext when a handshake fails, as the other may have no certificate yet.
@@ -26,16 +28,15 @@ namespace quorate {
 
 class PeerChannel {
  public:
-  // `gatekeeper` must outlive the last Get() and Failed().
+  // `gatekeeper` must outlive every call but Ended().
   PeerChannel(std::string address, ChannelKind kind,
               const Gatekeeper& gatekeeper)
       : address_(std::move(address)), kind_(kind), gatekeeper_(gatekeeper) {}
 
   // The channel for the next call.
   std::shared_ptr<grpc::Channel> Get();
-  // A call has failed in a way that another connection may cure.
-  // Returns whether the next call falls back to plaintext.
-  bool Failed(const grpc::Status& why);
+  // Report every call. Returns whether the next one falls back to plaintext.
+  bool Ended(const grpc::Status& status);
 
   // Whether calls that are still open must end, because TLS is now required.
   bool IsForbidden();
@@ -50,8 +51,11 @@ class PeerChannel {
   std::mutex mutex_;
   std::shared_ptr<grpc::Channel> channel_;
   std::shared_ptr<const TlsCredentials> credentials_;  // of `channel_`
+  std::shared_ptr<grpc::Channel> last_good_;  // has the same credentials
   int64_t made_ms_ = 0;
+  bool is_unresolved_ = false;
   bool has_failed_ = false;
+  bool may_fall_back_ = false;
   bool prefers_plaintext_ = false;
 };
 

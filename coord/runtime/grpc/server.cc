@@ -20,7 +20,9 @@ namespace {
 
 // For each connection. A call whose request never arrives holds 12 KiB.
 constexpr int kMaxStreams = 1'000;
+// gRPC gathers a whole message before it checks its size.
 constexpr size_t kMaxMemoryBytes = size_t{256} << 20;
+constexpr size_t kBytesPerStream = size_t{32} << 10;
 // Only reflection is synchronous: it takes a thread for each open stream.
 constexpr int kMaxSynchronousThreads = 8;
 constexpr auto kShutdownGrace = std::chrono::milliseconds(300);
@@ -46,10 +48,6 @@ void SetLimits(const GrpcServerOptions& options, grpc::ServerBuilder& builder) {
   builder.AddChannelArgument(
       GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 500);
   builder.SetSyncServerOption(grpc::ServerBuilder::NUM_CQS, 1);
-  grpc::ResourceQuota quota("quorate");
-  quota.Resize(kMaxMemoryBytes);
-  quota.SetMaxThreads(kMaxSynchronousThreads);
-  builder.SetResourceQuota(quota);
 }
 
 using Acceptor = grpc::experimental::ExternalConnectionAcceptor;
@@ -88,9 +86,12 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   google::protobuf::SetLogHandler(nullptr);
   grpc::ServerBuilder builder;
   SetLimits(options, builder);
+  started->MakeRoomForStreams(0);
+  builder.SetResourceQuota(
+      started->quota_.SetMaxThreads(kMaxSynchronousThreads));
   add_services(builder);
   started->plaintext_ = AddAcceptor(builder, grpc::InsecureServerCredentials());
-  if (options.gatekeeper != nullptr && options.gatekeeper->has_tls())
+  if (options.gatekeeper->has_tls())
     started->tls_ =
         AddAcceptor(builder, MakeServerCredentials(*options.gatekeeper));
   started->server_ = builder.BuildAndStart();
@@ -99,6 +100,10 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   started->listener_->Start(HandlerFor(started->plaintext_.get()),
                             HandlerFor(started->tls_.get()));
   return started;
+}
+
+void GrpcServer::MakeRoomForStreams(size_t count) {
+  quota_.Resize(kMaxMemoryBytes + count * kBytesPerStream);
 }
 
 void GrpcServer::Shutdown() {

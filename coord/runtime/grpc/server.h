@@ -4,6 +4,7 @@
 #ifndef QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
 #define QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
 
+#include <cstddef>
 #include <memory>
 #include <string>
 
@@ -11,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "coord/runtime/listener.h"
 #include "coord/runtime/tls/gatekeeper.h"
+#include "grpcpp/resource_quota.h"
 #include "grpcpp/server.h"
 #include "grpcpp/server_builder.h"
 
@@ -29,7 +31,7 @@ struct GrpcServerOptions {
   bool grow_windows = false;
   // If it has a certificate, the port also serves TLS. The services must have
   // it judge every call.
-  const Gatekeeper* gatekeeper = nullptr;
+  const Gatekeeper* gatekeeper = nullptr;  // required
 };
 
 // Not thread-safe.
@@ -44,6 +46,10 @@ class GrpcServer {
 
   int port() const { return port_; }
 
+  // gRPC resets streams when its memory runs out. This adds room for so many
+  // that stay open, such as sessions. Thread-safe.
+  void MakeRoomForStreams(size_t count);
+
   // Closes the port, gives open calls a moment to finish, and cancels the rest.
   void Shutdown();
 
@@ -51,6 +57,7 @@ class GrpcServer {
   GrpcServer() = default;
 
   int port_ = 0;
+  grpc::ResourceQuota quota_;
   std::unique_ptr<grpc::Server> server_;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> plaintext_;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> tls_;
