@@ -28,6 +28,7 @@ folder_library(
         "//coord/client",
         "//coord/runtime",
         "//coord/runtime/grpc",
+        "//coord/runtime/tls",
         "//proto/broker/v1:broker_grpc",
         "//proto/broker/v1:broker_proto",
         "//proto/broker/v1:group_grpc",

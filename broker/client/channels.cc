@@ -5,6 +5,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
 
 #include "broker/client/clock.h"
 #include "coord/client/channel.h"
@@ -28,7 +29,9 @@ constexpr int64_t kAttemptMs = 2'000;
 }  // namespace
 
 std::shared_ptr<grpc::Channel> Channels::To(const std::string& address) {
+  const auto newest = tls_ ? tls_->Refreshed() : nullptr;
   const std::lock_guard<std::mutex> lock(mutex_);
+  if (std::exchange(credentials_, newest) != newest) channels_.clear();
   if (channels_.size() >= kMaxChannels && channels_.count(address) == 0) {
     channels_.erase(channels_.begin());
   }
@@ -42,9 +45,15 @@ std::shared_ptr<grpc::Channel> Channels::To(const std::string& address) {
     if (state != GRPC_CHANNEL_CONNECTING) made.at_ms = MonotonicMs();
     if (!failed) return made.channel;
   }
-  made = {client::NewChannel(address, {}, nullptr, ChannelKind::kBrokerClient),
-          MonotonicMs()};
+  made = {
+      client::NewChannel(address, {}, newest.get(), ChannelKind::kBrokerClient),
+      MonotonicMs()};
   return made.channel;
+}
+
+void Channels::Drop(const std::string& address) {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  channels_.erase(address);
 }
 
 void SetTimeout(grpc::ClientContext& context, int64_t timeout_ms) {

@@ -11,6 +11,9 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
+
+#include "coord/runtime/tls/credentials.h"
 
 namespace grpc {
 class Channel;
@@ -21,7 +24,13 @@ namespace quorate::broker {
 
 class Channels {
  public:
+  explicit Channels(std::shared_ptr<TlsSource> tls = nullptr)
+      : tls_(std::move(tls)) {}
+
   std::shared_ptr<grpc::Channel> To(const std::string& address);
+  // Its connection leads to the wrong broker, so its name must be resolved
+  // again.
+  void Drop(const std::string& address);
 
  private:
   struct Made {
@@ -29,7 +38,9 @@ class Channels {
     int64_t at_ms = 0;  // made, or last seen not to be connecting
   };
 
+  const std::shared_ptr<TlsSource> tls_;
   std::mutex mutex_;
+  std::shared_ptr<const TlsCredentials> credentials_;  // of the channels
   std::map<std::string, Made> channels_;
 };
 

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "coord/runtime/tls/files.h"
+
 namespace quorate::broker {
 
 struct ClientOptions {
@@ -28,6 +30,7 @@ struct ClientOptions {
   // Believes whichever broker answers, of whichever ensemble and however old
   // its view is. Exists to show the outage.
   bool unsafe_no_ensemble_pin = false;
+  TlsFiles tls = {};
 };
 
 }  // namespace quorate::broker

@@ -26,6 +26,8 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/addresses.h"
 #include "coord/client/error.h"
 #include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
@@ -52,6 +54,13 @@ absl::Status CheckAddress(absl::string_view address) {
         "expected a broker as HOST:PORT, found \"", address, "\""));
   }
   return absl::OkStatus();
+}
+
+// Whether `address` belongs to another broker than the one that has answered.
+bool IsAnothers(const std::string& address, const MetadataAnswer& answer) {
+  return std::ranges::any_of(answer.image.brokers, [&](const auto& broker) {
+    return broker.second.address == address && broker.first != answer.broker_id;
+  });
 }
 
 absl::Status Cancelled() {
@@ -107,12 +116,14 @@ absl::StatusOr<std::shared_ptr<Cluster>> Cluster::Create(
         "the minimum back-off must be above 0 ms and must not exceed the "
         "maximum");
   }
-  return std::make_shared<Cluster>(std::move(options));
+  ASSIGN_OR_RETURN(auto tls, TlsSource::Open(options.tls));
+  return std::make_shared<Cluster>(std::move(options), std::move(tls));
 }
 
-Cluster::Cluster(ClientOptions options)
+Cluster::Cluster(ClientOptions options, std::shared_ptr<TlsSource> tls)
     : options_(std::move(options)),
-      view_(options_.bootstrap, options_.ensemble_id,
+      channels_(std::move(tls)),
+      view_(client::WithEachAddress(options_.bootstrap), options_.ensemble_id,
             options_.unsafe_no_ensemble_pin, server::RandomBits()),
       random_(server::RandomBits()) {}
 
@@ -220,6 +231,9 @@ absl::StatusOr<std::shared_ptr<const ClusterImage>> Cluster::Refresh(
     absl::StatusOr<MetadataAnswer> answer = AskOne(address, deadline_ms);
     const absl::Status status =
         answer.ok() ? Learn(address, *answer) : answer.status();
+    if (Is(status, ErrorKind::kWrongEnsemble) ||
+        (answer.ok() && IsAnothers(address, *answer)))
+      channels_.Drop(address);
     if (status.ok()) {
       if (!answer->lost_ensemble) return image();
       // It may have been left behind: whoever else answers knows more.

@@ -56,7 +56,8 @@ class Cluster {
   // option that is out of its range.
   static absl::StatusOr<std::shared_ptr<Cluster>> Create(ClientOptions options);
 
-  explicit Cluster(ClientOptions options);
+  explicit Cluster(ClientOptions options,
+                   std::shared_ptr<TlsSource> tls = nullptr);
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 

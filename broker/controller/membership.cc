@@ -123,6 +123,7 @@ std::unique_ptr<client::Session> Membership::OpenSession() {
   }
   options.timeout_ms = options_.session_timeout_ms;
   options.call_timeout_ms = options_.session_timeout_ms;
+  options.tls = options_.tls;
   ActAsBroker(options_.credential, options);
   while (!stopping_.load()) {
     options.pin = options_.is_unsafe ? client::Pin() : pin_;

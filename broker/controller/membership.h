@@ -47,6 +47,7 @@ struct MembershipOptions {
   client::Pin pin = {};
   // --unsafe-no-ensemble-pin: no pin, and missing znodes are made.
   bool is_unsafe = false;
+  TlsFiles tls = {};
 };
 
 // What it needs of others; all must outlive it. The functions are called on its

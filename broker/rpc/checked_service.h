@@ -1,5 +1,6 @@
 // CheckedService: a gRPC callback service that counts the elements of a request
-// before it parses it (coord/runtime/grpc/request_size.h).
+// before it parses it (coord/runtime/grpc/request_size.h), and passes every
+// call through the gate.
 //
 // gRPC has no hook before parsing, so the generated handlers are replaced by
 // handlers for a wrapper type with its own deserializer.
@@ -7,9 +8,14 @@
 #ifndef QUORATE_BROKER_RPC_CHECKED_SERVICE_H_
 #define QUORATE_BROKER_RPC_CHECKED_SERVICE_H_
 
+#include <functional>
+#include <string>
+
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
+#include "broker/rpc/call_gate.h"
 #include "coord/runtime/grpc/request_size.h"
 #include "grpcpp/impl/codegen/proto_utils.h"
 #include "grpcpp/impl/codegen/server_callback_handlers.h"
@@ -27,6 +33,8 @@ struct CheckedRequest {
 template <typename Generated>
 class CheckedService : public Generated::CallbackService {
  protected:
+  explicit CheckedService(CallGate& gate) : gate_(gate) {}
+
   // Call in the constructor, with every method that the service overrides.
   template <typename... Methods>
   void CheckRequestsOf(Methods... methods) {
@@ -37,16 +45,19 @@ class CheckedService : public Generated::CallbackService {
   template <typename Service, typename Request, typename Response>
   void Replace(grpc::ServerUnaryReactor* (Service::*method)(
       grpc::CallbackServerContext*, const Request*, Response*)) {
-    const auto handle = [this, method](grpc::CallbackServerContext* context,
+    const auto handle = [this, method](const std::string& path,
+                                       grpc::CallbackServerContext* context,
                                        const CheckedRequest<Request>* checked,
                                        Response* response) {
-      if (checked->size.ok()) {
+      const absl::Status status =
+          checked->size.ok()
+              ? gate_.Admit(path, *context, checked->request)
+              : BrokerError(ErrorKind::kBadRequest, checked->size.message());
+      if (status.ok())
         return (static_cast<Service*>(this)->*method)(
             context, &checked->request, response);
-      }
       grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-      reactor->Finish(
-          ToGrpc(BrokerError(ErrorKind::kBadRequest, checked->size.message())));
+      reactor->Finish(ToGrpc(status));
       return reactor;
     };
     const google::protobuf::ServiceDescriptor& service =
@@ -57,11 +68,16 @@ class CheckedService : public Generated::CallbackService {
           service.method(i)->server_streaming()) {
         continue;
       }
+      const std::string path = absl::StrCat("/", service.full_name(), "/",
+                                            service.method(i)->name());
       this->MarkMethodCallback(
           i, new grpc::internal::CallbackUnaryHandler<CheckedRequest<Request>,
-                                                      Response>(handle));
+                                                      Response>(
+                 std::bind_front(handle, path)));
     }
   }
+
+  CallGate& gate_;
 };
 
 }  // namespace quorate::broker

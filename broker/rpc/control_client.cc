@@ -25,7 +25,7 @@
 #include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
-#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/grpc/peer_channel.h"
 #include "proto/broker/v1/control.grpc.pb.h"
 #include "proto/broker/v1/control.pb.h"
 
@@ -36,19 +36,24 @@ namespace {
 constexpr auto kApplyDeadline = std::chrono::seconds(20);
 constexpr auto kAskDeadline = std::chrono::seconds(5);
 
-std::shared_ptr<v1::Control::Stub> Connect(const std::string& address) {
-  return v1::Control::NewStub(
-      MakeGrpcChannel(address, ChannelKind::kBetweenBrokers));
+std::shared_ptr<PeerChannel> Connect(const std::string& address,
+                                     const Gatekeeper& gatekeeper) {
+  return std::make_shared<PeerChannel>(address, ChannelKind::kBetweenBrokers,
+                                       gatekeeper);
 }
 
 // One call, alive until it is answered. The deadline that gRPC takes is a time
 // of the monotonic clock inside, however it is given.
 template <typename Request, typename Response>
 struct Call {
+  explicit Call(std::shared_ptr<PeerChannel> to)
+      : channel(std::move(to)), stub(v1::Control::NewStub(channel->Get())) {}
+
   grpc::ClientContext context;
   Request request;
   Response response;
-  std::shared_ptr<v1::Control::Stub> stub;
+  const std::shared_ptr<PeerChannel> channel;
+  const std::unique_ptr<v1::Control::Stub> stub;
 };
 
 absl::Status StatusOf(const v1::ApplyImageResponse& response, BrokerId asked) {
@@ -71,22 +76,25 @@ BrokerReport ReportOf(const v1::ApplyImageResponse& response) {
 
 class GrpcBrokerLink final : public BrokerLink {
  public:
-  explicit GrpcBrokerLink(const BrokerInfo& broker)
-      : id_(broker.id), stub_(Connect(broker.address)) {}
+  GrpcBrokerLink(const Gatekeeper& gatekeeper, const BrokerInfo& broker)
+      : id_(broker.id), channel_(Connect(broker.address, gatekeeper)) {}
   ~GrpcBrokerLink() override {
     if (auto call = last_.lock()) call->context.TryCancel();
   }
 
   void ApplyImage(const ClusterImage& image, Done done) override {
-    auto call = std::make_shared<Apply>();
+    auto call = std::make_shared<Apply>(channel_);
     last_ = call;
-    call->stub = stub_;
     *call->request.mutable_image() = ToProto(image);
     call->context.set_deadline(std::chrono::system_clock::now() +
                                kApplyDeadline);
-    stub_->async()->ApplyImage(
+    call->stub->async()->ApplyImage(
         &call->context, &call->request, &call->response,
         [call, id = id_, done = std::move(done)](const grpc::Status& status) {
+          const BrokerId answered = call->response.broker_id();
+          call->channel->Ended(answered == 0 || answered == id
+                                   ? status
+                                   : grpc::Status::CANCELLED);
           done(status.ok() ? StatusOf(call->response, id) : FromGrpc(status),
                ReportOf(call->response));
         });
@@ -96,26 +104,28 @@ class GrpcBrokerLink final : public BrokerLink {
   using Apply = Call<v1::ApplyImageRequest, v1::ApplyImageResponse>;
 
   const BrokerId id_;
-  const std::shared_ptr<v1::Control::Stub> stub_;
+  const std::shared_ptr<PeerChannel> channel_;
   std::weak_ptr<Apply> last_;
 };
 
 class ControllerClientImpl final : public ControllerClient {
  public:
-  ControllerClientImpl(std::string ensemble_id, BrokerId id, Image image)
+  ControllerClientImpl(std::string ensemble_id, BrokerId id, Image image,
+                       const Gatekeeper& gatekeeper)
       : ensemble_id_(std::move(ensemble_id)),
         id_(id),
-        image_(std::move(image)) {}
+        image_(std::move(image)),
+        gatekeeper_(gatekeeper) {}
 
   void AlterIsr(
       const IsrChange& change,
       std::function<void(absl::StatusOr<PartitionState>)> done) override {
     const std::shared_ptr<const ClusterImage> image = image_();
-    std::shared_ptr<v1::Control::Stub> stub = StubFor(image);
-    if (stub == nullptr) return done(NotReady());
+    const std::shared_ptr<PeerChannel> channel = ChannelFor(image);
+    if (channel == nullptr) return done(NotReady());
     auto call =
-        std::make_shared<Call<v1::AlterIsrRequest, v1::AlterIsrResponse>>();
-    call->stub = std::move(stub);
+        std::make_shared<Call<v1::AlterIsrRequest, v1::AlterIsrResponse>>(
+            channel);
     v1::AlterIsrRequest& request = call->request;
     request.set_ensemble_id(ensemble_id_);
     request.set_broker_id(id_);
@@ -135,6 +145,7 @@ class ControllerClientImpl final : public ControllerClient {
     call->stub->async()->AlterIsr(
         &call->context, &call->request, &call->response,
         [call, done = std::move(done)](const grpc::Status& status) {
+          call->channel->Ended(status);
           if (!status.ok()) return done(FromGrpc(status));
           done(FromProto(call->response.partition()));
         });
@@ -142,10 +153,10 @@ class ControllerClientImpl final : public ControllerClient {
 
   void Resign(std::function<void(absl::StatusOr<int32_t>)> done) override {
     const std::shared_ptr<const ClusterImage> image = image_();
-    std::shared_ptr<v1::Control::Stub> stub = StubFor(image);
-    if (stub == nullptr) return done(NotReady());
-    auto call = std::make_shared<Call<v1::ResignRequest, v1::ResignResponse>>();
-    call->stub = std::move(stub);
+    const std::shared_ptr<PeerChannel> channel = ChannelFor(image);
+    if (channel == nullptr) return done(NotReady());
+    auto call =
+        std::make_shared<Call<v1::ResignRequest, v1::ResignResponse>>(channel);
     call->request.set_ensemble_id(ensemble_id_);
     call->request.set_broker_id(id_);
     call->request.set_broker_epoch(EpochOf(*image, id_));
@@ -153,6 +164,7 @@ class ControllerClientImpl final : public ControllerClient {
     call->stub->async()->Resign(
         &call->context, &call->request, &call->response,
         [call, done = std::move(done)](const grpc::Status& status) {
+          call->channel->Ended(status);
           if (!status.ok()) return done(FromGrpc(status));
           done(call->response.remaining());
         });
@@ -170,37 +182,38 @@ class ControllerClientImpl final : public ControllerClient {
   }
 
   // nullptr: nobody is known.
-  std::shared_ptr<v1::Control::Stub> StubFor(
+  std::shared_ptr<PeerChannel> ChannelFor(
       const std::shared_ptr<const ClusterImage>& image) {
     if (image == nullptr) return nullptr;
     const auto controller = image->brokers.find(image->controller.broker_id);
     if (controller == image->brokers.end()) return nullptr;
     absl::MutexLock lock(&mutex_);
-    if (address_ != controller->second.address) {
-      address_ = controller->second.address;
-      stub_ = Connect(address_);
-    }
-    return stub_;
+    const std::string& address = controller->second.address;
+    if (channel_ == nullptr || channel_->address() != address)
+      channel_ = Connect(address, gatekeeper_);
+    return channel_;
   }
 
   const std::string ensemble_id_;
   const BrokerId id_;
   const Image image_;
+  const Gatekeeper& gatekeeper_;
   absl::Mutex mutex_;
-  std::string address_ ABSL_GUARDED_BY(mutex_);
-  std::shared_ptr<v1::Control::Stub> stub_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<PeerChannel> channel_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace
 
-std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const BrokerInfo& broker) {
-  return absl::make_unique<GrpcBrokerLink>(broker);
+std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const Gatekeeper& gatekeeper,
+                                               const BrokerInfo& broker) {
+  return absl::make_unique<GrpcBrokerLink>(gatekeeper, broker);
 }
 
 std::unique_ptr<ControllerClient> ControllerClient::Make(
-    std::string ensemble_id, BrokerId id, Image image) {
+    std::string ensemble_id, BrokerId id, Image image,
+    const Gatekeeper& gatekeeper) {
   return absl::make_unique<ControllerClientImpl>(std::move(ensemble_id), id,
-                                                 std::move(image));
+                                                 std::move(image), gatekeeper);
 }
 
 }  // namespace quorate::broker

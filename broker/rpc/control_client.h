@@ -16,11 +16,13 @@
 #include "broker/controller/broker_link.h"
 #include "broker/data/outside.h"
 #include "broker/image/cluster_image.h"
+#include "coord/runtime/tls/gatekeeper.h"
 
 namespace quorate::broker {
 
 // A link over a connection of its own.
-std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const BrokerInfo& broker);
+std::unique_ptr<BrokerLink> OpenGrpcBrokerLink(const Gatekeeper& gatekeeper,
+                                               const BrokerInfo& broker);
 
 // To the controller of the newest image. NotReady: there is no image yet, or
 // the controller does not stand in it.
@@ -30,7 +32,8 @@ class ControllerClient : public IsrClient {
 
   // `image`: the newest that broker `id` has; it may be nullptr.
   static std::unique_ptr<ControllerClient> Make(std::string ensemble_id,
-                                                BrokerId id, Image image);
+                                                BrokerId id, Image image,
+                                                const Gatekeeper& gatekeeper);
 
   // As IsrClient. Names this broker's life, and those of the ISR, by the image.
   // void AlterIsr(...)

@@ -30,10 +30,12 @@ namespace {
 
 class ControlService final : public CheckedService<v1::Control> {
  public:
-  ControlService(EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
-                 const DataPlane& data, Membership& membership,
+  ControlService(CallGate& gate, EnsemblePin pin, BrokerId id,
+                 ImageReceiver& receiver, const DataPlane& data,
+                 Membership& membership,
                  std::function<void(const absl::Status&)> on_refused)
-      : pin_(std::move(pin)),
+      : CheckedService(gate),
+        pin_(std::move(pin)),
         id_(id),
         receiver_(receiver),
         data_(data),
@@ -144,11 +146,12 @@ class ControlService final : public CheckedService<v1::Control> {
 }  // namespace
 
 std::unique_ptr<grpc::Service> MakeControlService(
-    EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
+    CallGate& gate, EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
     const DataPlane& data, Membership& membership,
     std::function<void(const absl::Status&)> on_refused) {
-  return absl::make_unique<ControlService>(std::move(pin), id, receiver, data,
-                                           membership, std::move(on_refused));
+  return absl::make_unique<ControlService>(gate, std::move(pin), id, receiver,
+                                           data, membership,
+                                           std::move(on_refused));
 }
 
 }  // namespace quorate::broker

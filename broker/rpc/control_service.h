@@ -19,10 +19,12 @@ class Service;
 
 namespace quorate::broker {
 
+class CallGate;
+
 // `receiver`, `data` and `membership` must outlive it. `on_refused` is told of
 // each command that was refused because of who gave it; on any thread.
 std::unique_ptr<grpc::Service> MakeControlService(
-    EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
+    CallGate& gate, EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
     const DataPlane& data, Membership& membership,
     std::function<void(const absl::Status&)> on_refused);
 

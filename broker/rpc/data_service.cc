@@ -74,10 +74,11 @@ class FetchReactor final : public ServerUnaryReactor {
 
 class DataService final : public CheckedService<v1::Broker> {
  public:
-  DataService(EnsemblePin pin, BrokerId id, DataPlane& data,
+  DataService(CallGate& gate, EnsemblePin pin, BrokerId id, DataPlane& data,
               ProducerIds& producer_ids, std::function<std::string()> waits_for,
               std::function<bool()> is_up_to_date)
-      : pin_(std::move(pin)),
+      : CheckedService(gate),
+        pin_(std::move(pin)),
         id_(id),
         data_(data),
         producer_ids_(producer_ids),
@@ -217,11 +218,11 @@ class DataService final : public CheckedService<v1::Broker> {
 }  // namespace
 
 std::unique_ptr<grpc::Service> MakeDataService(
-    EnsemblePin pin, BrokerId id, DataPlane& data, ProducerIds& producer_ids,
-    std::function<std::string()> waits_for,
+    CallGate& gate, EnsemblePin pin, BrokerId id, DataPlane& data,
+    ProducerIds& producer_ids, std::function<std::string()> waits_for,
     std::function<bool()> is_up_to_date) {
-  return std::make_unique<DataService>(std::move(pin), id, data, producer_ids,
-                                       std::move(waits_for),
+  return std::make_unique<DataService>(gate, std::move(pin), id, data,
+                                       producer_ids, std::move(waits_for),
                                        std::move(is_up_to_date));
 }
 

@@ -18,13 +18,15 @@ class Service;
 
 namespace quorate::broker {
 
+class CallGate;
+
 // What is referred to must outlive it. Unsafe, it answers in the name of the
 // ensemble that the newest image is of. `waits_for`: what the broker does,
 // while it has no image. `is_up_to_date`: the ensemble counts on it, and it was
 // told so. Both on any thread.
 std::unique_ptr<grpc::Service> MakeDataService(
-    EnsemblePin pin, BrokerId id, DataPlane& data, ProducerIds& producer_ids,
-    std::function<std::string()> waits_for,
+    CallGate& gate, EnsemblePin pin, BrokerId id, DataPlane& data,
+    ProducerIds& producer_ids, std::function<std::string()> waits_for,
     std::function<bool()> is_up_to_date);
 
 }  // namespace quorate::broker

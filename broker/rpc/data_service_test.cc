@@ -30,6 +30,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/record/record_batch.h"
+#include "broker/rpc/call_gate.h"
 #include "broker/rpc/data_codec.h"
 #include "broker/rpc/fetch_client.h"
 #include "broker/rpc/server.h"
@@ -41,6 +42,10 @@
 
 namespace quorate::broker {
 namespace {
+
+server::Logger logger(server::LogLevel::kError, server::LogFormat::kText);
+Gatekeeper gatekeeper(nullptr, logger);
+CallGate gate(gatekeeper);
 
 std::string Batch(absl::string_view value, uint64_t producer = 0,
                   int32_t sequence = 0) {
@@ -77,7 +82,7 @@ class DataServiceTest : public testing::Test {
     options.ensemble_id = TestController::kEnsemble;
     options.file_system = files_.get();
     options.isr = &controller_;
-    broker.fetch = MakeFetchClient(TestController::kEnsemble);
+    broker.fetch = MakeFetchClient(TestController::kEnsemble, gatekeeper);
     options.fetch = broker.fetch.get();
     options.replica_lag_ms = 1'000;
     options.fetch_wait_ms = 50;
@@ -87,10 +92,10 @@ class DataServiceTest : public testing::Test {
     broker.plane = *std::move(plane);
     std::vector<std::unique_ptr<grpc::Service>> services;
     services.push_back(MakeDataService(
-        {TestController::kEnsemble}, id, *broker.plane, controller_,
+        gate, {TestController::kEnsemble}, id, *broker.plane, controller_,
         [] { return "a controller"; },
         [this] { return is_up_to_date_.load(); }));
-    auto server = Server::Start("127.0.0.1:0", std::move(services));
+    auto server = Server::Start("127.0.0.1:0", std::move(services), gatekeeper);
     ASSERT_TRUE(server.ok()) << server.status();
     broker.server = *std::move(server);
     const std::string address =
@@ -430,9 +435,9 @@ TEST_F(DataServiceTest, NothingIsKnownBeforeTheFirstImage) {
   ASSERT_TRUE(plane.ok()) << plane.status();
   std::vector<std::unique_ptr<grpc::Service>> services;
   services.push_back(MakeDataService(
-      {TestController::kEnsemble}, 9, **plane, controller_,
+      gate, {TestController::kEnsemble}, 9, **plane, controller_,
       [] { return "a controller"; }, [] { return false; }));
-  auto server = Server::Start("127.0.0.1:0", std::move(services));
+  auto server = Server::Start("127.0.0.1:0", std::move(services), gatekeeper);
   ASSERT_TRUE(server.ok());
   const auto stub = v1::Broker::NewStub(
       grpc::CreateChannel(absl::StrCat("127.0.0.1:", (*server)->port()),

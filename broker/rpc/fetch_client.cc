@@ -7,6 +7,7 @@
 #include <grpcpp/support/channel_arguments.h>
 #include <grpcpp/support/status.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -21,7 +22,7 @@
 #include "broker/data/requests.h"
 #include "broker/error/error_wire.h"
 #include "broker/rpc/data_codec.h"
-#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/grpc/peer_channel.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/broker/v1/broker.pb.h"
 
@@ -29,13 +30,13 @@ namespace quorate::broker {
 namespace {
 
 // A cluster has fewer leaders; addresses that images name no more go.
-constexpr size_t kMaxStubs = 256;
+constexpr size_t kMaxChannels = 256;
 
-using Stub = std::shared_ptr<v1::Broker::Stub>;
-
-Stub Connect(const std::string& address) {
-  return v1::Broker::NewStub(
-      MakeGrpcChannel(address, ChannelKind::kBetweenBrokers));
+// An outdated address leads to a broker that does not lead the partitions.
+bool MayBeWrongBroker(const v1::FetchResponse& response) {
+  return std::ranges::any_of(response.results(), [](const auto& result) {
+    return result.has_error();
+  });
 }
 
 // One call, alive until it is answered.
@@ -43,56 +44,64 @@ struct Call {
   grpc::ClientContext context;
   v1::FetchRequest request;
   v1::FetchResponse response;
-  Stub stub;
+  std::unique_ptr<v1::Broker::Stub> stub;
 };
 
 class GrpcFetchClient final : public FetchClient {
  public:
-  explicit GrpcFetchClient(std::string ensemble_id)
-      : ensemble_id_(std::move(ensemble_id)) {}
+  GrpcFetchClient(std::string ensemble_id, const Gatekeeper& gatekeeper)
+      : ensemble_id_(std::move(ensemble_id)), gatekeeper_(gatekeeper) {}
 
   std::function<void()> Fetch(
       const std::string& address, const FetchQuery& query, int64_t timeout_ms,
       std::function<void(absl::StatusOr<FetchReply>)> done) override {
     auto call = std::make_shared<Call>();
-    call->stub = StubFor(address);
+    const std::shared_ptr<PeerChannel> channel = ChannelTo(address);
+    call->stub = v1::Broker::NewStub(channel->Get());
     call->request.mutable_header()->set_ensemble_id(ensemble_id_);
     ToProto(query, &call->request);
     call->context.set_deadline(
         gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
                      gpr_time_from_millis(timeout_ms, GPR_TIMESPAN)));
-    call->stub->async()->Fetch(
-        &call->context, &call->request, &call->response,
-        [call, query, done = std::move(done)](const grpc::Status& status) {
-          if (status.ok()) {
-            done(FromProto(query, &call->response));
-          } else {
-            done(FromGrpc(status));
-          }
-        });
+    call->stub->async()->Fetch(&call->context, &call->request, &call->response,
+                               [call, channel, query, done = std::move(done)](
+                                   const grpc::Status& status) {
+                                 channel->Ended(MayBeWrongBroker(call->response)
+                                                    ? grpc::Status::CANCELLED
+                                                    : status);
+                                 if (status.ok()) {
+                                   done(FromProto(query, &call->response));
+                                 } else {
+                                   done(FromGrpc(status));
+                                 }
+                               });
     return [call = std::weak_ptr<Call>(call)] {
       if (const auto alive = call.lock()) alive->context.TryCancel();
     };
   }
 
  private:
-  Stub StubFor(const std::string& address) {
+  std::shared_ptr<PeerChannel> ChannelTo(const std::string& address) {
     const std::scoped_lock lock(mutex_);
-    const auto found = stubs_.find(address);
-    if (found != stubs_.end()) return found->second;
-    if (stubs_.size() >= kMaxStubs) stubs_.erase(stubs_.begin());
-    return stubs_[address] = Connect(address);
+    const auto found = channels_.find(address);
+    if (found != channels_.end()) return found->second;
+    if (channels_.size() >= kMaxChannels) channels_.erase(channels_.begin());
+    return channels_[address] = std::make_shared<PeerChannel>(
+               address, ChannelKind::kBetweenBrokers, gatekeeper_);
   }
 
   const std::string ensemble_id_;
+  const Gatekeeper& gatekeeper_;
   std::mutex mutex_;
-  std::map<std::string, Stub> stubs_;  // guarded by mutex_
+  std::map<std::string, std::shared_ptr<PeerChannel>>
+      channels_;  // guarded by mutex_
 };
 
 }  // namespace
 
-std::unique_ptr<FetchClient> MakeFetchClient(std::string ensemble_id) {
-  return std::make_unique<GrpcFetchClient>(std::move(ensemble_id));
+std::unique_ptr<FetchClient> MakeFetchClient(std::string ensemble_id,
+                                             const Gatekeeper& gatekeeper) {
+  return std::make_unique<GrpcFetchClient>(std::move(ensemble_id), gatekeeper);
 }
 
 }  // namespace quorate::broker

@@ -94,8 +94,11 @@ void Put(const GroupOffsets& offsets,
 
 class GroupService final : public CheckedService<v1::Group> {
  public:
-  GroupService(GroupCoordinator& coordinator, GroupServiceOptions options)
-      : coordinator_(coordinator), options_(std::move(options)) {
+  GroupService(CallGate& gate, GroupCoordinator& coordinator,
+               GroupServiceOptions options)
+      : CheckedService(gate),
+        coordinator_(coordinator),
+        options_(std::move(options)) {
     CheckRequestsOf(&GroupService::Join, &GroupService::Heartbeat,
                     &GroupService::Leave, &GroupService::CommitOffsets,
                     &GroupService::FetchOffsets, &GroupService::DescribeGroup,
@@ -286,9 +289,10 @@ class GroupService final : public CheckedService<v1::Group> {
 
 }  // namespace
 
-std::unique_ptr<grpc::Service> MakeGroupService(GroupCoordinator& coordinator,
+std::unique_ptr<grpc::Service> MakeGroupService(CallGate& gate,
+                                                GroupCoordinator& coordinator,
                                                 GroupServiceOptions options) {
-  return std::make_unique<GroupService>(coordinator, std::move(options));
+  return std::make_unique<GroupService>(gate, coordinator, std::move(options));
 }
 
 }  // namespace quorate::broker

@@ -15,6 +15,7 @@ class Service;
 
 namespace quorate::broker {
 
+class CallGate;
 class GroupCoordinator;
 
 struct GroupServiceOptions {
@@ -27,7 +28,8 @@ struct GroupServiceOptions {
 
 // To be registered at a grpc::ServerBuilder; both must outlive the server.
 // REQUIRES: both functions are given.
-std::unique_ptr<grpc::Service> MakeGroupService(GroupCoordinator& coordinator,
+std::unique_ptr<grpc::Service> MakeGroupService(CallGate& gate,
+                                                GroupCoordinator& coordinator,
                                                 GroupServiceOptions options);
 
 }  // namespace quorate::broker

@@ -24,6 +24,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
+#include "broker/rpc/call_gate.h"
 #include "broker/rpc/server.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
@@ -36,6 +37,11 @@
 namespace quorate::broker {
 namespace {
 
+quorate::server::Logger logger(quorate::server::LogLevel::kError,
+                               quorate::server::LogFormat::kText);
+Gatekeeper gatekeeper(nullptr, logger);
+CallGate gate(gatekeeper);
+
 const std::string kEnsemble(16, 'e');
 
 class GroupServiceTest : public ::testing::Test {
@@ -43,10 +49,10 @@ class GroupServiceTest : public ::testing::Test {
   GroupServiceTest() {
     std::vector<std::unique_ptr<grpc::Service>> services;
     services.push_back(MakeGroupService(
-        coordinator,
+        gate, coordinator,
         {.ensemble_id = [] { return kEnsemble; },
          .controller_address = [] { return std::string("other:1"); }}));
-    server = *Server::Start("127.0.0.1:0", std::move(services));
+    server = *Server::Start("127.0.0.1:0", std::move(services), gatekeeper);
     stub = v1::Group::NewStub(
         grpc::CreateChannel(absl::StrCat("127.0.0.1:", server->port()),
                             grpc::InsecureChannelCredentials()));

@@ -16,8 +16,8 @@ namespace health = grpc::health::v1;
 
 class HealthService final : public CheckedService<health::Health> {
  public:
-  explicit HealthService(std::function<bool()> is_ready)
-      : is_ready_(std::move(is_ready)) {
+  HealthService(CallGate& gate, std::function<bool()> is_ready)
+      : CheckedService(gate), is_ready_(std::move(is_ready)) {
     CheckRequestsOf(&HealthService::Check);
   }
 
@@ -45,8 +45,8 @@ class HealthService final : public CheckedService<health::Health> {
 }  // namespace
 
 std::unique_ptr<grpc::Service> MakeHealthService(
-    std::function<bool()> is_ready) {
-  return std::make_unique<HealthService>(std::move(is_ready));
+    CallGate& gate, std::function<bool()> is_ready) {
+  return std::make_unique<HealthService>(gate, std::move(is_ready));
 }
 
 }  // namespace quorate::broker

@@ -11,10 +11,12 @@
 
 namespace quorate::broker {
 
+class CallGate;
+
 // Answers for "" and "quorate.broker.v1.Broker". `is_ready` is called on any
 // thread.
 std::unique_ptr<grpc::Service> MakeHealthService(
-    std::function<bool()> is_ready);
+    CallGate& gate, std::function<bool()> is_ready);
 
 }  // namespace quorate::broker
 

@@ -17,14 +17,16 @@ constexpr int kMaxMessageBytes = 16 << 20;
 
 absl::StatusOr<std::unique_ptr<Server>> Server::Start(
     const std::string& listen_address,
-    std::vector<std::unique_ptr<grpc::Service>> services) {
+    std::vector<std::unique_ptr<grpc::Service>> services,
+    const Gatekeeper& gatekeeper) {
   auto server = absl::WrapUnique(new Server(std::move(services)));
   grpc::reflection::InitProtoReflectionServerBuilderPlugin();
   const GrpcServerOptions options = {.address = listen_address,
                                      .max_receive_bytes = kMaxMessageBytes,
                                      .max_send_bytes = kMaxMessageBytes,
                                      .ping_clients = true,
-                                     .grow_windows = true};
+                                     .grow_windows = true,
+                                     .gatekeeper = &gatekeeper};
   const auto add_services = [&server](grpc::ServerBuilder& builder) {
     for (const auto& service : server->services_) {
       builder.RegisterService(service.get());

@@ -14,6 +14,7 @@ class Service;
 }  // namespace grpc
 
 namespace quorate {
+class Gatekeeper;
 class GrpcServer;
 }  // namespace quorate
 
@@ -24,7 +25,9 @@ class Server {
   // Unavailable: the address cannot be listened on; the message says why.
   static absl::StatusOr<std::unique_ptr<Server>> Start(
       const std::string& listen_address,
-      std::vector<std::unique_ptr<grpc::Service>> services);
+      std::vector<std::unique_ptr<grpc::Service>> services,
+      const Gatekeeper& gatekeeper);
+
   // As Shutdown().
   ~Server();
 

@@ -44,8 +44,8 @@ absl::Status CheckCreate(const v1::CreateTopicRequest& request) {
 
 class TopicsService final : public CheckedService<v1::Topics> {
  public:
-  TopicsService(EnsemblePin pin, Membership& membership)
-      : pin_(std::move(pin)), membership_(membership) {
+  TopicsService(CallGate& gate, EnsemblePin pin, Membership& membership)
+      : CheckedService(gate), pin_(std::move(pin)), membership_(membership) {
     CheckRequestsOf(&TopicsService::CreateTopic, &TopicsService::DeleteTopic,
                     &TopicsService::ElectPreferred, &TopicsService::Reassign);
   }
@@ -134,9 +134,10 @@ class TopicsService final : public CheckedService<v1::Topics> {
 
 }  // namespace
 
-std::unique_ptr<grpc::Service> MakeTopicsService(EnsemblePin pin,
+std::unique_ptr<grpc::Service> MakeTopicsService(CallGate& gate,
+                                                 EnsemblePin pin,
                                                  Membership& membership) {
-  return absl::make_unique<TopicsService>(std::move(pin), membership);
+  return absl::make_unique<TopicsService>(gate, std::move(pin), membership);
 }
 
 }  // namespace quorate::broker

@@ -14,8 +14,11 @@ class Service;
 
 namespace quorate::broker {
 
+class CallGate;
+
 // `membership` must outlive it.
-std::unique_ptr<grpc::Service> MakeTopicsService(EnsemblePin pin,
+std::unique_ptr<grpc::Service> MakeTopicsService(CallGate& gate,
+                                                 EnsemblePin pin,
                                                  Membership& membership);
 
 }  // namespace quorate::broker

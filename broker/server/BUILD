@@ -38,6 +38,8 @@ folder_library(
         "//coord/version",
         "//coord/runtime/http",
         "//coord/runtime/tls",
+        "//coord/runtime/grpc",
+        "//proto/coord/v1:admin_proto",
         "@com_github_grpc_grpc//:grpc++",
         "@systemd//:libsystemd",
     ],
@@ -70,6 +72,7 @@ folder_tests(
     deps = [
         ":server",
         "//broker/server/testing",
+        "//coord/runtime/tls/testing",
         "//coord/storage/testing",
         "//tests/end_to_end/client",
         "//tests/support",

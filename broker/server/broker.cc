@@ -32,6 +32,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/log/log_list.h"
 #include "broker/log/partition_log.h"
+#include "broker/rpc/call_gate.h"
 #include "broker/rpc/control_client.h"
 #include "broker/rpc/control_service.h"
 #include "broker/rpc/data_service.h"
@@ -46,10 +47,12 @@
 #include "broker/server/hand_over.h"
 #include "broker/server/settings.h"
 #include "broker/server/status_page.h"
+#include "broker/server/tls_requirement.h"
 #include "coord/client/session.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/grpc/log.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/http/server.h"
 #include "coord/runtime/logger.h"
@@ -57,6 +60,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/rate_limiter.h"
 #include "coord/runtime/storage_error.h"
+#include "coord/runtime/tls/flags.h"
 
 namespace quorate::broker {
 namespace {
@@ -110,6 +114,7 @@ class BrokerImpl final : public Broker {
   absl::Status StartHttp();
   absl::Status OpenDirectory();
   absl::Status OpenData(std::function<void(const absl::Status&)> on_stop);
+  void FollowTlsRequirement();
   absl::Status Listen();
   MembershipOutside Outside(std::function<void(const absl::Status&)> on_stop);
   void Stop();
@@ -125,7 +130,9 @@ class BrokerImpl final : public Broker {
 
   const Settings settings_;
   server::Logger& logger_;
-  Gatekeeper gatekeeper_{nullptr, logger_};
+  const GrpcLog grpc_log_{logger_};
+  Gatekeeper gatekeeper_{settings_.tls, logger_};
+  CallGate gate_{gatekeeper_};
   const std::unique_ptr<storage::FileSystem> files_;
   Executor timer_{1};
   absl::Mutex refusals_mutex_;
@@ -145,6 +152,7 @@ class BrokerImpl final : public Broker {
   GroupCoordinator groups_;  // told by the membership
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<EnsembleProducerIds> producer_ids_;
+  std::optional<TlsRequirement> tls_requirement_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<server::HttpServer> http_;
 };
@@ -160,6 +168,10 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
     return {ExitCode::kDirectory, std::string(s.message())};
   }
   const Owner& owner = directory_->owner();
+  if (absl::Status s = CheckOwnCertificate(settings_.tls.get(), owner.id);
+      !s.ok())
+    return {ExitCode::kUsage, std::string(s.message())};
+  FollowTlsRequirement();
   logger_.Log(LogLevel::kInfo, "directory opened",
               {{"broker", owner.id},
                {"ensemble", absl::BytesToHexString(owner.ensemble_id)},
@@ -181,7 +193,8 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
           .session_timeout_ms = settings_.session_timeout_ms,
           .credential = settings_.credential,
           .pin = directory_->pin(),
-          .is_unsafe = settings_.is_unsafe},
+          .is_unsafe = settings_.is_unsafe,
+          .tls = settings_.tls_files},
       Outside(std::move(on_stop)));
   producer_ids_ = absl::make_unique<EnsembleProducerIds>(*membership_);
   is_open_.store(true);
@@ -209,9 +222,10 @@ absl::Status BrokerImpl::OpenDirectory() {
 absl::Status BrokerImpl::OpenData(
     std::function<void(const absl::Status&)> on_stop) {
   const Owner& owner = directory_->owner();
-  controller_ = ControllerClient::Make(owner.ensemble_id, owner.id,
-                                       [this] { return data_->image(); });
-  fetch_ = MakeFetchClient(owner.ensemble_id);
+  controller_ = ControllerClient::Make(
+      owner.ensemble_id, owner.id, [this] { return data_->image(); },
+      gatekeeper_);
+  fetch_ = MakeFetchClient(owner.ensemble_id, gatekeeper_);
   DataOptions options;
   options.id = owner.id;
   options.directory = directory_->path();
@@ -286,26 +300,41 @@ absl::Status BrokerImpl::StartHttp() {
   return absl::OkStatus();
 }
 
+void BrokerImpl::FollowTlsRequirement() {
+  const auto follow = [this](bool required) {
+    if (gate_.RequireTls(required))
+      gatekeeper_.WarnIfExposed(
+          {settings_.listen_address, settings_.metrics_address});
+  };
+  if (!gatekeeper_.has_tls()) return follow(false);
+  tls_requirement_.emplace(
+      client::AdminOptions{.endpoints = settings_.endpoints,
+                           .timeout_ms = 2'000,
+                           .pin = directory_->pin(),
+                           .tls = settings_.tls_files},
+      follow);
+}
+
 absl::Status BrokerImpl::Listen() {
   const EnsemblePin pin = {directory_->owner().ensemble_id,
                            settings_.is_unsafe};
   std::vector<std::unique_ptr<grpc::Service>> services;
   services.push_back(MakeControlService(
-      pin, directory_->owner().id, *receiver_, *data_, *membership_,
+      gate_, pin, directory_->owner().id, *receiver_, *data_, *membership_,
       [this](const absl::Status& why) { Refused(why); }));
-  services.push_back(MakeTopicsService(pin, *membership_));
-  services.push_back(
-      MakeHealthService([this] { return WhatItWaitsFor(Facts()).empty(); }));
+  services.push_back(MakeTopicsService(gate_, pin, *membership_));
+  services.push_back(MakeHealthService(
+      gate_, [this] { return WhatItWaitsFor(Facts()).empty(); }));
   services.push_back(MakeDataService(
-      pin, directory_->owner().id, *data_, *producer_ids_,
+      gate_, pin, directory_->owner().id, *data_, *producer_ids_,
       [this] { return WhatItWaitsFor(Facts()); },
       [this] { return IsUpToDate(); }));
   services.push_back(MakeGroupService(
-      groups_,
+      gate_, groups_,
       {.ensemble_id = [pin] { return pin.is_unsafe ? "" : pin.ensemble_id; },
        .controller_address = [this] { return ControllerAddress(); }}));
   absl::StatusOr<std::unique_ptr<Server>> server =
-      Server::Start(settings_.listen_address, std::move(services));
+      Server::Start(settings_.listen_address, std::move(services), gatekeeper_);
   if (!server.ok()) return server.status();
   server_ = *std::move(server);
   // The address was good enough to listen on.
@@ -321,7 +350,8 @@ absl::Status BrokerImpl::Listen() {
 MembershipOutside BrokerImpl::Outside(
     std::function<void(const absl::Status&)> on_stop) {
   MembershipOutside outside;
-  outside.open_link = OpenGrpcBrokerLink;
+  outside.open_link =
+      std::bind_front(OpenGrpcBrokerLink, std::cref(gatekeeper_));
   outside.timer = &timer_;
   outside.logger = &logger_;
   outside.listeners = {&groups_};
@@ -441,6 +471,8 @@ bool BrokerImpl::IsUpToDate() const {
 StatusFacts BrokerImpl::Facts() const {
   StatusFacts facts;
   facts.is_unsafe = settings_.is_unsafe;
+  if (const auto own = gatekeeper_.credentials())
+    facts.certificate_expiry = absl::ToUnixSeconds(own->expiry());
   if (!is_open_.load()) return facts;
   facts.id = directory_->owner().id;
   facts.is_registered = membership_->is_registered();

@@ -17,6 +17,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@
 #include "broker/error/error_wire.h"
 #include "broker/server/testing/test_broker.h"
 #include "coord/client/error.h"
+#include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/tls/access.h"
+#include "coord/runtime/tls/testing/test_authority.h"
 #include "gtest/gtest.h"
 #include "proto/broker/v1/broker.pb.h"
 #include "proto/broker/v1/control.pb.h"
@@ -135,6 +139,40 @@ TEST_F(EveryRpcTest, BearsAnyBytes) {
     ASSERT_TRUE(info.has_value()) << later;
     EXPECT_FALSE(info->kind.empty()) << later;
     EXPECT_FALSE(later.message().empty());
+  }
+}
+
+TEST_F(EveryRpcTest, IsHeldToTheTableOfRoles) {
+  const TestAuthority ca;
+  const TlsFiles own = ca.Issue("broker:2");
+  // It cannot reach its plaintext ensemble, but judges its callers all the
+  // same.
+  TestBroker secured(2, ensemble_.endpoints());
+  ASSERT_EQ(secured.Format(), 0);
+  secured.Start(
+      {"--tls-cert", own.cert, "--tls-key", own.key, "--tls-ca", own.ca});
+  // An empty request to one of these speaks in the name of broker 0.
+  const std::set<std::string> with_claim = {"ApplyImage", "AlterIsr", "Resign",
+                                            "Fetch"};
+  for (const std::string name :
+       {"client:a", "operator:a", "member:1", "broker:0", "broker:1"}) {
+    const auto tls = TlsSource::Open(ca.Issue(name)).value()->current();
+    channel_ = MakeGrpcChannel(secured.address(), ChannelKind::kBetweenBrokers,
+                               tls.get());
+    ASSERT_TRUE(channel_->WaitForConnected(std::chrono::system_clock::now() +
+                                           std::chrono::minutes(1)));
+    for (const MethodDescriptor* method : methods_) {
+      const std::string path = absl::StrCat("/", method->service()->full_name(),
+                                            "/", method->name());
+      ASSERT_NE(AccessTo(path).roles, 0U) << path;
+      const bool is_allowed =
+          AccessTo(path).Allows(tls->principal().role) &&
+          (name == "broker:0" || !with_claim.contains(method->name()));
+      EXPECT_NE(
+          client::IsError(FromGrpc(Call(*method, "")), "PermissionDenied"),
+          is_allowed)
+          << name << path;
+    }
   }
 }
 

@@ -1,5 +1,7 @@
 #include "broker/server/flags.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <limits>
 #include <string>
 #include <utility>
@@ -11,6 +13,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/tls/flags.h"
 
 namespace quorate::broker {
 namespace {
@@ -76,6 +79,7 @@ void AddFlags(ServerFlags& line, Raw& raw) {
       "File with one line, digest:USER:PASSWORD. Use the same credential for "
       "every broker of a cluster, starting with --bootstrap. Other clients can "
       "then only read the cluster's znodes.");
+  AddTlsFlags(flags, settings.tls_files);
   line.AddLogging();
 
   flags.Flag("--format", &settings.format,
@@ -120,6 +124,10 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
     if (!read.ok()) return FlagError("--auth-file", read.status().message());
     settings.credential = *std::move(read);
   }
+  ASSIGN_OR_RETURN(
+      settings.tls,
+      OpenServerTls(settings.tls_files, Role::kBroker,
+                    static_cast<uint64_t>(std::max(settings.id, 0))));
   if (settings.format) {
     return settings.id == kNoBroker
                ? FlagError("--id", "required with --format")

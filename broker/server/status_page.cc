@@ -74,7 +74,11 @@ void AddData(const StatusFacts& facts, Page& page) {
                facts.traffic.bytes_out);
 }
 
-void AddProcess(Page& page) {
+void AddProcess(const StatusFacts& facts, Page& page) {
+  if (facts.certificate_expiry != 0)
+    page.Gauge("quorate_tls_certificate_expiry_timestamp_seconds",
+               "When the TLS certificate or its CA expires, in Unix time.",
+               facts.certificate_expiry);
   const server::ProcessStats process = server::ReadProcessStats();
   page.Gauge("quorate_broker_resident_memory_bytes",
              "This is the resident memory of the broker process, in bytes.",
@@ -175,7 +179,7 @@ std::string RenderMetrics(const StatusFacts& facts) {
              "This is the number of brokers in the newest cluster image.",
              image.brokers.size());
   AddData(facts, page);
-  AddProcess(page);
+  AddProcess(facts, page);
   return page.text();
 }
 

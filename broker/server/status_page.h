@@ -27,6 +27,7 @@ struct StatusFacts {
   std::shared_ptr<const ClusterImage> image = {};  // nullptr: none yet
   uint64_t offline_replicas = 0;
   Traffic traffic = {};
+  int64_t certificate_expiry = 0;  // in Unix time; 0 without TLS
 };
 
 // Empty: it is ready to serve; else what it waits for. Not for room on its
