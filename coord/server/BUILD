@@ -15,6 +15,7 @@ folder_library(
         "//coord/runtime/grpc",
         "//coord/runtime/http",
         "//coord/runtime/tls",
+        "//coord/server/status",
         "//coord/storage",
         "//coord/version",
         "//coord/zookeeper",

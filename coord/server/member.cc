@@ -114,8 +114,10 @@ absl::Status Member::StartHttp() {
   const absl::StatusOr<HostPort> address =
       ParseHostPort(settings_.metrics_address);
   if (!address.ok()) return address.status();
+  HttpServer::Handlers handlers = monitor_.Handlers();
+  handlers.merge(page_.Handlers());
   absl::StatusOr<std::unique_ptr<HttpServer>> http =
-      HttpServer::Start(*address, monitor_.Handlers(), gatekeeper_);
+      HttpServer::Start(*address, std::move(handlers), gatekeeper_);
   if (!http.ok()) return http.status();
   http_ = *std::move(http);
   const HostPort bound = {address->host, static_cast<uint16_t>(http_->port())};
@@ -282,7 +284,8 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
   outlets.events = [this,
                     on_stop](const std::vector<consensus::Event>& events) {
     events_.Write(events);
-    replica_->Post([this](replica::Replica& replica) {
+    replica_->Post([this, events](replica::Replica& replica) {
+      page_.history().Add(events, replica.core());
       FollowRequireTls(replica.core());
     });
     for (const consensus::Event& event : events) {

@@ -1,6 +1,6 @@
 // Member: all parts of one running member, put together.
 //
-//   HTTP -> Monitor --.
+//   HTTP -> Monitor, StatusPage --.
 //   gRPC -> rpc::Server <-> ReplicaThread <-> Disk (log, snapshot threads)
 //   TCP -> zookeeper::Port <-'
 
@@ -30,6 +30,7 @@
 #include "coord/server/event_log.h"
 #include "coord/server/monitor.h"
 #include "coord/server/settings.h"
+#include "coord/server/status/page.h"
 #include "coord/server/stop_advice.h"
 #include "coord/storage/member_storage.h"
 #include "coord/zookeeper/port.h"
@@ -87,6 +88,8 @@ class Member : private rpc::DeliverySink {
   Timings timings_;
   EventLog events_;
   Monitor monitor_;
+  StatusPage page_{std::bind_front(&Monitor::Post, &monitor_), timings_,
+                   gatekeeper_};
   AdviceFacts advice_facts_;  // once the state is loaded
 
   // In the order of their making.

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -54,6 +55,11 @@ void Monitor::Detach(absl::string_view phase) {
   host_ = nullptr;
   server_ = nullptr;
   zookeeper_ = nullptr;
+}
+
+void Monitor::Post(rpc::ReplicaHost::Work work) {
+  const absl::MutexLock lock(&mutex_);
+  if (host_ != nullptr) host_->Post(std::move(work));
 }
 
 HttpServer::Handlers Monitor::Handlers() {

@@ -42,6 +42,8 @@ class Monitor {
   void Detach(absl::string_view phase);
 
   HttpServer::Handlers Handlers();
+  // Drops `work` unless the member runs.
+  void Post(rpc::ReplicaHost::Work work);
 
  private:
   HttpAnswer Metrics();

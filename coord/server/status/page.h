@@ -1,0 +1,51 @@
+// StatusPage: the page at / of the metrics port, and its data under /api/.
+// docs/monitoring.md describes the JSON. Thread-safe.
+
+#ifndef QUORATE_COORD_SERVER_STATUS_PAGE_H_
+#define QUORATE_COORD_SERVER_STATUS_PAGE_H_
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "coord/host/host.h"
+#include "coord/host/timings.h"
+#include "coord/runtime/grpc/peer_channel.h"
+#include "coord/runtime/http/server.h"
+#include "coord/runtime/tls/gatekeeper.h"
+#include "coord/server/status/history.h"
+
+namespace quorate::server {
+
+class StatusPage {
+ public:
+  // Runs a work on the replica's thread, or drops it if there is no replica.
+  using Post = std::function<void(rpc::ReplicaHost::Work)>;
+
+  // `timings` and `gatekeeper` must outlive the page.
+  StatusPage(Post post, const Timings& timings, const Gatekeeper& gatekeeper)
+      : post_(std::move(post)), timings_(timings), gatekeeper_(gatekeeper) {}
+
+  HttpServer::Handlers Handlers();
+
+  // Use it on the replica's thread.
+  History& history() { return history_; }
+
+ private:
+  HttpAnswer Status();
+  HttpAnswer Znode(const HttpQuery& query);
+  std::shared_ptr<PeerChannel> ChannelTo(const std::string& leader);
+
+  const Post post_;
+  const Timings& timings_;
+  const Gatekeeper& gatekeeper_;
+  History history_;
+  std::mutex mutex_;
+  std::shared_ptr<PeerChannel> leader_;  // guarded by mutex_
+};
+
+}  // namespace quorate::server
+
+#endif  // QUORATE_COORD_SERVER_STATUS_PAGE_H_

@@ -1,0 +1,114 @@
+"""The status page in Chromium, while the leader dies and four members join.
+
+Usage: page_test.py QUORATE COORDD BROKERD
+Screenshots go to $TEST_UNDECLARED_OUTPUTS_DIR, if that is set.
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from browser import Browser
+
+QUORATE, COORDD, BROKERD = map(os.path.abspath, sys.argv[1:4])
+MARKUP = "<img src=x onerror=alert(1)>&amp; #?%"
+
+
+class PageTest(unittest.TestCase):
+    def setUp(self):
+        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(
+            dir=os.environ.get("TEST_TMPDIR"), ignore_cleanup_errors=True)))
+        self.addCleanup(self.quorate, "cluster", "down")
+        printed = self.quorate(
+            "cluster", "up", "--members", "3", "--brokers", "2",
+            "--coordd-flag=--segment-bytes=4194304",
+            "--coordd-flag=--limit=stabilisation_ms=8000",
+            "--coordd-flag=--limit=promotion_distance_ms=1000")
+        self.url = re.search(r"status page at (\S+)", printed)[1]
+        self.page = Browser(self.directory / "browser")
+        self.addCleanup(self.page.close)
+
+    def quorate(self, *arguments, check=True):
+        variables = {"QUORATE_DIR": str(self.directory / "cluster"),
+                     "QUORATE_COORDD": COORDD, "QUORATE_BROKERD": BROKERD}
+        return subprocess.run([QUORATE, *arguments], check=check, text=True,
+                              env=os.environ | variables,
+                              stdout=subprocess.PIPE).stdout
+
+    def leader(self):
+        rows = map(json.loads, self.quorate("status", "--json").splitlines())
+        return next(str(row["leader_id"]) for row in rows
+                    if row.get("role") == "leader")
+
+    def url_of(self, member):
+        cluster = json.loads(
+            (self.directory / "cluster/cluster.json").read_text())
+        return f"http://{cluster['members'][int(member) - 1]['metrics']}/"
+
+    def check_znodes(self):
+        self.quorate("create", "/" + MARKUP, "</pre>" + MARKUP)
+        self.quorate("create", "/secret", "hidden")
+        self.quorate("acl", "set", "/secret", "ip:127.0.0.1:cdrwa")
+        self.page.await_text("znodes", MARKUP, "secret")
+        self.page.evaluate("document.querySelector('#znodes li a').click()")
+        self.page.await_text("znodes", "/ " + MARKUP, "</pre>" + MARKUP)
+        self.assertEqual(self.page.evaluate("document.images.length"), 0)
+        self.page.evaluate("location.hash = 'path=/secret'")
+        self.page.await_text("znodes", "does not let everyone read")
+        self.quorate("delete", "/" + MARKUP)
+        self.page.evaluate("location.hash = 'path=/broker'")
+
+    def check_layout(self):
+        pictures = Path(os.environ.get("TEST_UNDECLARED_OUTPUTS_DIR",
+                                       self.directory))
+        for width in 1280, 400:
+            for scheme in "light", "dark":
+                self.page.screenshot(pictures / f"{width}-{scheme}.png",
+                                     width, scheme)
+                self.assertEqual(self.page.evaluate(
+                    "document.documentElement.scrollWidth"), width)
+
+    def test_follows_the_ensemble(self):
+        page = self.page
+        page.open(self.url)
+        page.await_text("verdict", "survives 1 more failure")
+        page.await_text("brokers", "Broker 1", "Broker 2", "controller")
+
+        first = self.leader()
+        watched = "2" if first == "1" else "1"
+        page.open(self.url_of(watched))
+        page.await_text("self", f"member {watched} at")
+        self.check_znodes()
+        self.quorate("cluster", "kill", first)
+        page.await_text("verdict", "no failure to spare")
+        page.await_text("members", "silent")
+        self.quorate("cluster", "restart", first)
+        page.await_text("verdict", "survives 1 more failure")
+
+        watched = self.leader()
+        page.open(self.url_of(watched) + "#path=/broker")
+        page.await_text("self", f"member {watched} at")
+        for _ in range(4):
+            self.quorate("cluster", "add")
+        self.quorate("member", "promote", "4", "5", "6", "7", check=False)
+        page.await_text("newcomers", "Member 7", "Rule 13", "s to go")
+        page.await_text("events", "Refused a membership change by rule",
+                        "learners {4 5 6 7}", "This member leads")
+        self.check_layout()
+        page.await_text("newcomers", "quorate member promote 4")
+
+        for member in {"1", "2", "3"} - {watched}:
+            self.quorate("cluster", "kill", member)
+        page.await_text("verdict", "This member is cut off")
+        self.quorate("cluster", "kill", watched)
+        page.await_text("verdict", "No answer from this member")
+        self.assertEqual(page.errors, [])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
