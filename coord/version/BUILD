@@ -1,5 +1,6 @@
-# Only the programs' top layers depend on this, so a release recompiles little.
-
 load("//tools/build_rules:defs.bzl", "folder_library")
 
-folder_library(name = "version")
+folder_library(
+    name = "version",
+    deps = ["//coord/base"],
+)

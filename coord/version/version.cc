@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "coord/base/version.h"
+
 namespace quorate {
 namespace {
 
@@ -12,7 +14,7 @@ namespace {
 
 }  // namespace
 
-std::string Release() { return "0.2.0"; }
+std::string Release() { return kVersion; }
 
 std::string SourceCommit() {
   std::string commit;

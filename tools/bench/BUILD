@@ -6,12 +6,14 @@ folder_library(
         "//coord/base",
         "//coord/client",
         "//coord/runtime",
+        "//coord/runtime/tls",
         "//proto/coord/v1:coord_proto",
         "//proto/coord/v1:error_proto",
         "//proto/coord/v1:tree_proto",
         "//tools/common",
         "@com_github_nghttp2_nghttp2//:nghttp2",
         "@com_google_protobuf//:protobuf",
+        "@openssl//:ssl",
     ],
 )
 

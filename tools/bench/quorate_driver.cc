@@ -331,8 +331,8 @@ void QuorateDriver::Ended(Lane& lane, int32_t code,
 }  // namespace
 
 DriverFactory MakeQuorateDrivers(QuorateDriverOptions options) {
-  const auto endpoints =
-      std::make_shared<const std::vector<Endpoint>>(Resolve(options.endpoints));
+  const auto endpoints = std::make_shared<const std::vector<Endpoint>>(
+      Resolve(options.endpoints, options.tls));
   const auto shared =
       std::make_shared<const QuorateDriverOptions>(std::move(options));
   return [shared, endpoints](size_t first, size_t count, DriverEvents& events) {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "coord/runtime/tls/files.h"
 #include "tools/bench/driver.h"
 
 namespace quorate::tools {
@@ -25,6 +26,7 @@ struct QuorateDriverOptions {
   uint64_t highest_zxid = 0;
   // Scheme and secret.
   std::vector<std::pair<std::string, std::string>> credentials = {};
+  TlsFiles tls = {};
 };
 
 DriverFactory MakeQuorateDrivers(QuorateDriverOptions options);

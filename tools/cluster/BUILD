@@ -19,6 +19,7 @@ folder_library(
         "//coord/replica",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime/tls",
         "//coord/storage",
         "//proto/coord/v1:admin_proto",
         "//tools/common",

@@ -98,6 +98,7 @@ class Look {
     client::AdminOptions options;
     options.endpoints = std::move(endpoints);
     options.timeout_ms = kCallTimeoutMs;
+    options.tls = cluster_.file().tls;
     ASSIGN_OR_RETURN(auto admin,
                      client::AdminClient::Create(std::move(options)));
     admin_ = std::move(admin);

@@ -46,7 +46,8 @@ absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
   // unsafe on purpose.
   return broker::Admin::Create({.bootstrap = cluster.BrokerAddresses(),
                                 .client_id = "quorate cluster",
-                                .unsafe_no_ensemble_pin = true},
+                                .unsafe_no_ensemble_pin = true,
+                                .tls = cluster.tls},
                                kCallTimeoutMs);
 }
 
@@ -54,6 +55,7 @@ absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
 absl::StatusOr<bool> IsBootstrapped(const ClusterFile& cluster) {
   client::AdminOptions options;
   options.endpoints = cluster.MemberAddresses();
+  options.tls = cluster.tls;
   ASSIGN_OR_RETURN(const auto admin,
                    client::AdminClient::Create(std::move(options)));
   const absl::Status found =

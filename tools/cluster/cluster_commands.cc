@@ -57,6 +57,7 @@ std::vector<Seen> Look(const ClusterFile& cluster) {
     options.endpoints.push_back(member.address);
   }
   options.timeout_ms = kStatusTimeoutMs;
+  options.tls = cluster.tls;
   const absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
       client::AdminClient::Create(std::move(options));
   return AskInParallel(cluster.members, [&](const ClusterMember& member) {

@@ -20,6 +20,7 @@
 #include "coord/storage/hard_state_file.h"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/certificate_files.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 
@@ -205,6 +206,10 @@ std::string ClusterFilePath(absl::string_view directory) {
   return absl::StrCat(directory, "/cluster.json");
 }
 
+std::string TlsDirectory(absl::string_view directory) {
+  return absl::StrCat(directory, "/tls");
+}
+
 std::string MemberDirectory(absl::string_view directory, uint64_t id) {
   return absl::StrCat(directory, "/member-", id);
 }
@@ -299,6 +304,9 @@ absl::StatusOr<ClusterFile> LoadCluster(const std::string& directory,
   ASSIGN_OR_RETURN(const std::string text, ReadFile(path, kMaxBytes));
   absl::StatusOr<ClusterFile> cluster = ParseCluster(text, path);
   if (!cluster.ok()) return cluster;
+  if (TlsFiles own = CertificateFiles(TlsDirectory(directory), kLocalOperator);
+      FileExists(own.ca))
+    cluster->tls = std::move(own);
   // In a copy of a cluster's directory these are the original's.
   bool any_runs = false;
   const auto drop_others = [&any_runs](Process& process,

@@ -26,10 +26,13 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/tls/files.h"
 #include "coord/storage/hard_state_file.h"
 #include "tools/cluster/process.h"
 
 namespace quorate::tools {
+
+inline constexpr char kLocalOperator[] = "operator:local";
 
 struct ClusterMember {
   uint64_t id = 0;
@@ -74,6 +77,10 @@ struct ClusterFile {
   std::vector<std::string> broker_flags = {};
   std::vector<ClusterBroker> brokers = {};  // by id
 
+  // The operator's certificate if the cluster uses TLS. It is not stored: a
+  // cluster does if its directory has a CA.
+  TlsFiles tls = {};
+
   ClusterMember* Find(uint64_t id);       // nullptr: no such member
   ClusterBroker* FindBroker(int32_t id);  // nullptr: no such broker
   // Those that are not retired, by id.
@@ -88,6 +95,8 @@ struct ClusterFile {
 };
 
 std::string ClusterFilePath(absl::string_view directory);
+// Holds the CA and all certificates.
+std::string TlsDirectory(absl::string_view directory);
 std::string MemberDirectory(absl::string_view directory, uint64_t id);
 std::string MemberDataDirectory(absl::string_view directory, uint64_t id);
 std::string MemberLogPath(absl::string_view directory, uint64_t id);

@@ -63,6 +63,7 @@ absl::Status RetireRemoved(LocalCluster& cluster,
       options.endpoints.push_back(member.address);
     }
   }
+  options.tls = cluster.file().tls;
   EnsembleContact ensemble(std::move(options));
   const absl::StatusOr<coord::v1::MembersResponse> members = ensemble.Look();
   if (!members.ok()) return why;
@@ -187,9 +188,12 @@ void Print(const Console& console, const LocalCluster& cluster) {
   const ClusterFile& file = cluster.file();
   Json json = {{"dir", cluster.directory()}, {"members", Json::array()}};
   Table table({"MEMBER", "ADDRESS", "METRICS", "PID", "LOG"});
-  const auto add = [&table](const char* key, const std::string& name,
-                            const auto& node, const std::string& log) -> Json {
-    table.Add({name, node.address, "http://" + node.metrics + "/metrics",
+  const std::string scheme = file.tls.empty() ? "http://" : "https://";
+  const std::string page = scheme + file.Present().front()->metrics + "/";
+  json["status_page"] = page;
+  const auto add = [&](const char* key, const std::string& name,
+                       const auto& node, const std::string& log) -> Json {
+    table.Add({name, node.address, scheme + node.metrics + "/metrics",
                absl::StrCat(node.process.pid), log});
     return {{key, node.id},
             {"address", node.address},
@@ -211,6 +215,10 @@ void Print(const Console& console, const LocalCluster& cluster) {
   if (console.json) return console.Print(json);
   table.Print(console);
   console.out << "\n";
+  if (!file.tls.empty())
+    console.out << "certificates are in " << TlsDirectory(cluster.directory())
+                << "\n";
+  console.out << "status page at " << page << "\n";
   if (const std::string hosts = file.ConnectString(); !hosts.empty()) {
     console.out << "ZooKeeper clients connect to " << hosts << "\n";
   }
@@ -295,14 +303,15 @@ absl::Status CheckOptionsAgain(const LocalCluster& cluster,
                     [](const ClusterMember& member) { return !member.joins; });
   if (options.members.value_or(founders) == founders && !options.base_port &&
       (options.flags.empty() || cluster.MayChangeFlags()) &&
-      options.from_snapshot.empty()) {
+      options.from_snapshot.empty() &&
+      (!options.tls || !cluster.file().tls.empty())) {
     return absl::OkStatus();
   }
-  return UsageError(
-      absl::StrCat(cluster.directory(), " holds a cluster of ", founders,
-                   " founders already: --members, --base-port, --coordd-flag "
-                   "and --from-snapshot apply only to a new cluster; choose "
-                   "another directory, or omit them"));
+  return UsageError(absl::StrCat(
+      cluster.directory(), " holds a cluster of ", founders,
+      " founders already: --members, --base-port, --coordd-flag, --tls "
+      "and --from-snapshot apply only to a new cluster; choose "
+      "another directory, or omit them"));
 }
 
 // Which program runs from now on, and how.
@@ -414,7 +423,7 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
   absl::StatusOr<LocalCluster> cluster =
       LocalCluster::Make(directory, static_cast<uint64_t>(members),
                          static_cast<uint16_t>(options.base_port.value_or(0)),
-                         coordd, options.flags);
+                         coordd, options.flags, options.tls);
   if (!cluster.ok()) {
     // Another `up` may have been quicker.
     return FileExists(ClusterFilePath(directory))

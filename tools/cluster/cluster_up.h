@@ -24,6 +24,7 @@ struct UpOptions {
   std::vector<std::string> flags;    // of a new cluster
   // A saved snapshot that a new cluster of one member begins with; empty: none.
   std::string from_snapshot;
+  bool tls = false;  // of a new cluster
   BrokerUpOptions brokers;
   absl::Duration wait = absl::Seconds(60);
 };

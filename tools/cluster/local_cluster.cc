@@ -36,6 +36,7 @@
 #include "tools/cluster/process.h"
 #include "tools/cluster/process_control.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/certificate_files.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -117,6 +118,21 @@ bool SpeaksZooKeeper(const std::string& coordd, const std::string& help_path) {
          absl::StrContains(help, kZooKeeperListenFlag);
 }
 
+// Nobody renews the certificates of a local cluster, so they last long.
+absl::StatusOr<TlsFiles> IssueLocal(const std::string& directory,
+                                    const std::string& name) {
+  const TlsFiles files = CertificateFiles(TlsDirectory(directory), name);
+  if (FileExists(files.cert)) return files;
+  return IssueFiles(TlsDirectory(directory), name, {"127.0.0.1", "localhost"},
+                    kAuthorityLifetime);
+}
+
+// Returns the operator's certificate.
+absl::StatusOr<TlsFiles> MakeLocalAuthority(const std::string& directory) {
+  RETURN_IF_ERROR(InitAuthority(TlsDirectory(directory)));
+  return IssueLocal(directory, kLocalOperator);
+}
+
 ClusterNode BrokerNode(int32_t id) {
   return {.is_broker = true, .id = static_cast<uint64_t>(id)};
 }
@@ -134,7 +150,8 @@ std::string NameOf(const ClusterNode& node) {
 
 absl::StatusOr<LocalCluster> LocalCluster::Make(
     const std::string& directory, uint64_t size, uint16_t base_port,
-    const std::string& coordd, const std::vector<std::string>& flags) {
+    const std::string& coordd, const std::vector<std::string>& flags,
+    bool tls) {
   absl::Status status = MakeDirectory(directory);
   if (!status.ok()) return status;
   ASSIGN_OR_RETURN(std::string real, RealPath(directory));
@@ -147,6 +164,9 @@ absl::StatusOr<LocalCluster> LocalCluster::Make(
   if (!status.ok()) return status;
   LocalCluster cluster(std::move(real), std::move(lock),
                        {.coordd = coordd, .flags = flags});
+  if (tls) {
+    ASSIGN_OR_RETURN(cluster.file_.tls, MakeLocalAuthority(cluster.directory_));
+  }
   for (uint64_t id = 1; id <= size; ++id) {
     cluster.file_.members.push_back({.id = id});
   }
@@ -280,6 +300,15 @@ absl::Status LocalCluster::Launch(const ClusterNode& node,
   const std::string log = node.is_broker ? BrokerLogPath(directory_, broker)
                                          : MemberLogPath(directory_, node.id);
   RETURN_IF_ERROR(MakeDirectory(home));
+  if (!file_.tls.empty()) {
+    ASSIGN_OR_RETURN(
+        const TlsFiles own,
+        IssueLocal(
+            directory_,
+            absl::StrCat(node.is_broker ? "broker:" : "member:", node.id)));
+    for (std::string& flag : TlsArguments(own))
+      arguments.push_back(std::move(flag));
+  }
   KeepLogShort(log);
   return StartDetached(
              {.executable = node.is_broker ? file_.brokerd : file_.coordd,
@@ -411,6 +440,7 @@ absl::Status LocalCluster::SetRestored() {
 absl::Status LocalCluster::Forget() {
   std::error_code error;
   fs::remove_all(MemberDirectory(directory_, file_.members.front().id), error);
+  if (!error) fs::remove_all(TlsDirectory(directory_), error);
   if (!error) fs::remove(ClusterFilePath(directory_), error);
   if (!error) return absl::OkStatus();
   return LocalError(

@@ -58,7 +58,8 @@ class LocalCluster {
   // member runs yet.
   static absl::StatusOr<LocalCluster> Make(
       const std::string& directory, uint64_t size, uint16_t base_port,
-      const std::string& coordd, const std::vector<std::string>& flags);
+      const std::string& coordd, const std::vector<std::string>& flags,
+      bool tls = false);
   // The cluster that `directory` holds. Errors as LoadCluster().
   static absl::StatusOr<LocalCluster> Open(
       const std::string& directory,

@@ -38,6 +38,7 @@ absl::StatusOr<MembersResponse> Look(const ClusterContext& context,
   EnsembleContact::Options options;
   options.ensemble_id = apply.contact.ensemble_id;
   options.endpoints = file.MemberAddresses();
+  options.tls = apply.contact.tls;
   EnsembleContact ensemble(std::move(options));
   const Progress progress(context.console, "waiting for the leader");
   return ensemble.AwaitLeader(apply.provision.patience);

@@ -100,6 +100,7 @@ class RollingRestart {
     remaining_ = cluster.Ids();
     EnsembleContact::Options contact;
     contact.ensemble_id = options_.ensemble_id;
+    contact.tls = cluster.file().tls;
     contact.endpoints = cluster.file().MemberAddresses();
     ensemble_ = std::make_unique<EnsembleContact>(std::move(contact));
     return absl::OkStatus();

@@ -7,6 +7,7 @@ folder_library(
         "//coord/base",
         "//coord/client",
         "//coord/runtime",
+        "//coord/runtime/tls",
         "//coord/tree",
     ],
 )

@@ -80,6 +80,9 @@ constexpr KindFacts kKinds[] = {
     {"NoAuth", ExitCode::kAnswered,
      "authenticate with --auth digest:USER:PASSWORD; a user with read or admin "
      "permission can see the ACL with quorate acl get"},
+    {"Unauthenticated", ExitCode::kAnswered, ""},
+    {"PermissionDenied", ExitCode::kAnswered,
+     "quorate cert issue makes a certificate for another role"},
     {"NoQuota", ExitCode::kAnswered, "create one with quorate quota set"},
     {"InvalidAcl", ExitCode::kAnswered,
      "an ACL has the form SCHEME:ID:PERMISSIONS, such as world:anyone:cdrwa"},

@@ -61,8 +61,9 @@ absl::StatusOr<client::AdminClient*> EnsembleContact::ClientOf(
   std::unique_ptr<client::AdminClient>& client = clients_[address];
   if (client == nullptr) {
     absl::StatusOr<std::unique_ptr<client::AdminClient>> made =
-        client::AdminClient::Create(
-            {.endpoints = {address}, .timeout_ms = options_.timeout_ms});
+        client::AdminClient::Create({.endpoints = {address},
+                                     .timeout_ms = options_.timeout_ms,
+                                     .tls = options_.tls});
     if (!made.ok()) return made.status();
     client = *std::move(made);
   }
@@ -103,6 +104,7 @@ absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
     const absl::StatusOr<client::AdminClient*> client = ClientOf(address);
     if (!client.ok()) return client.status();
     absl::StatusOr<v1::MembersResponse> members = (*client)->Members();
+    if (absl::IsUnauthenticated(members.status())) return members;
     const char* separator = tried.empty() ? "" : "; ";
     if (!members.ok()) {
       absl::StrAppend(&tried, separator, members.status().message());

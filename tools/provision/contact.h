@@ -35,6 +35,7 @@ class EnsembleContact {
     std::vector<std::string> others = {};
     std::string ensemble_id = {};  // the only one to speak to; empty: any
     int64_t timeout_ms = 2'000;    // of one call to one member
+    TlsFiles tls = {};
   };
   explicit EnsembleContact(Options options);
 

@@ -152,7 +152,8 @@ absl::StatusOr<std::unique_ptr<client::AdminClient>> Context::NewAdmin(
       {.endpoints = std::move(options.endpoints),
        .timeout_ms = absl::ToInt64Milliseconds(std::min(patience, timeout())),
        .pin = std::move(options.pin),
-       .credentials = std::move(options.credentials)});
+       .credentials = std::move(options.credentials),
+       .tls = std::move(options.tls)});
 }
 
 absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
@@ -160,6 +161,7 @@ absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
   ASSIGN_OR_RETURN(options.endpoints, Endpoints());
   ASSIGN_OR_RETURN(options.pin, StartingPin());
   ASSIGN_OR_RETURN(options.credentials, Credentials());
+  options.tls = options_.Tls();
   options.call_timeout_ms = timeout_ms();
   if (options_.session_timeout) {
     // The members lower it further, to their --max-session-ms.

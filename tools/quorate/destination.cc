@@ -65,6 +65,9 @@ void Destination::ReadVariables() {
   endpoints_variable = Variable("QUORATE_ENDPOINTS");
   brokers_variable = Variable("QUORATE_BROKERS");
   directory_variable = Variable("QUORATE_DIR");
+  tls_variables = {Variable("QUORATE_TLS_CERT").value_or(""),
+                   Variable("QUORATE_TLS_KEY").value_or(""),
+                   Variable("QUORATE_TLS_CA").value_or("")};
 }
 
 std::string Destination::ClusterOfMembers() const {
@@ -125,6 +128,22 @@ absl::StatusOr<std::string> Destination::Directory() const {
       "this command acts on the local cluster in ", local,
       ", but --endpoints names other members; omit --endpoints, or pass the "
       "--dir of their cluster"));
+}
+
+TlsFiles Destination::Tls() const {
+  TlsFiles files = tls_variables;
+  const absl::StatusOr<std::string> local = Directory();
+  const std::string list = endpoints_variable.value_or("");
+  if (local.ok() && (!endpoints.empty() || !ClusterOfMembers().empty() ||
+                     AreMembersOf({list}, *local))) {
+    files = LoadCluster(*local, storage::Copies::kTakenForRescue)
+                .value_or(ClusterFile())
+                .tls;
+  }
+  for (const auto file : {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca}) {
+    if (!(tls.*file).empty()) files.*file = tls.*file;
+  }
+  return files;
 }
 
 std::string Destination::ConflictOfVariables() const {

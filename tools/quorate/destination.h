@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "coord/runtime/tls/files.h"
 
 namespace quorate::tools {
 
@@ -20,11 +21,14 @@ struct Destination {
   // The flags; empty if absent. Each string may be a list.
   std::vector<std::string> endpoints;
   std::string directory;
+  TlsFiles tls;
 
   // QUORATE_ENDPOINTS, QUORATE_BROKERS and QUORATE_DIR, if they are set.
   std::optional<std::string> endpoints_variable;
   std::optional<std::string> brokers_variable;
   std::optional<std::string> directory_variable;
+  // QUORATE_TLS_CERT, QUORATE_TLS_KEY and QUORATE_TLS_CA.
+  TlsFiles tls_variables;
 
   void ReadVariables();
 
@@ -43,6 +47,10 @@ struct Destination {
       const std::vector<std::string>& flag) const;
   // The first of --dir and QUORATE_DIR.
   absl::StatusOr<std::string> Directory() const;
+
+  // The flags. What they leave open comes from the local cluster that the
+  // command acts on, or without one from the variables.
+  TlsFiles Tls() const;
 
   // A warning if QUORATE_ENDPOINTS and QUORATE_DIR name different ensembles and
   // no flag decides between them; otherwise "".

@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/grpc/log.h"
 #include "coord/version/version.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -86,6 +87,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
 
 int Main(int argc, char** argv) {
   std::ios::sync_with_stdio(false);
+  DiscardGrpcLog();
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   const TerminalFilter out_filter(std::cout, isatty(STDOUT_FILENO) != 0);
   const TerminalFilter err_filter(std::cerr, isatty(STDERR_FILENO) != 0);

@@ -71,11 +71,11 @@ std::string ProblemOf(const tree::Acl& acl) {
       return absl::StrCat("its ACL has an id of ", identity.id.size(),
                           " bytes; set one of at most ", tree::kMaxAclIdBytes);
     }
-    if (identity.scheme != kX509 && !tree::ResolveAcl("/", {entry}, {}).ok()) {
+    if (!tree::ResolveAcl("/", {entry}, {}).ok()) {
       return absl::StrCat(
           "its ACL has an unknown scheme or a malformed id, of the scheme \"",
           Shown(identity.scheme),
-          "\"; set an ACL of world, digest, ip or sasl");
+          "\"; set an ACL of world, digest, ip, sasl or x509");
     }
   }
   return "";

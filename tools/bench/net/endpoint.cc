@@ -38,9 +38,11 @@ Endpoint ResolveOne(const std::string& name) {
 
 }  // namespace
 
-std::vector<Endpoint> Resolve(const std::vector<std::string>& names) {
+std::vector<Endpoint> Resolve(const std::vector<std::string>& names,
+                              const TlsFiles& tls) {
   std::vector<Endpoint> endpoints;
-  for (const std::string& name : names) endpoints.push_back(ResolveOne(name));
+  for (const std::string& name : names)
+    endpoints.emplace_back(ResolveOne(name)).tls = MakeTlsContext(tls);
   return endpoints;
 }
 

@@ -6,8 +6,11 @@
 
 #include <sys/socket.h>
 
+#include <memory>
 #include <string>
 #include <vector>
+
+#include "tools/bench/net/tls_stream.h"
 
 namespace quorate::tools {
 
@@ -15,9 +18,11 @@ struct Endpoint {
   std::string name;  // "HOST:PORT"; an IPv6 address stands in brackets
   // In the order in which they are to be tried; empty: the name is not known.
   std::vector<sockaddr_storage> addresses;
+  std::shared_ptr<SSL_CTX> tls = {};  // null for plaintext
 };
 
-std::vector<Endpoint> Resolve(const std::vector<std::string>& names);
+std::vector<Endpoint> Resolve(const std::vector<std::string>& names,
+                              const TlsFiles& tls = {});
 
 }  // namespace quorate::tools
 

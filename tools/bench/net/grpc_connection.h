@@ -10,7 +10,7 @@
 //   connection->Flush();
 //
 // Everything belongs to the poller's thread; nothing blocks but Poller::Poll().
-// No TLS, no compression.
+// No compression.
 
 #ifndef QUORATE_TOOLS_BENCH_NET_GRPC_CONNECTION_H_
 #define QUORATE_TOOLS_BENCH_NET_GRPC_CONNECTION_H_

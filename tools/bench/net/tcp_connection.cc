@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "absl/strings/string_view.h"
 #include "tools/bench/net/endpoint.h"
@@ -25,6 +26,7 @@ constexpr size_t kReceiveBytes = 256 << 10;
 void TcpConnection::Connect(const Endpoint& endpoint) {
   endpoint_ = &endpoint;
   next_address_ = 0;
+  if (endpoint.tls != nullptr) tls_.emplace(*endpoint.tls);
   TryNextAddress();
 }
 
@@ -54,14 +56,18 @@ void TcpConnection::Disconnect() {
   if (fd_ >= 0) close(fd_);
   fd_ = -1;
   out_.clear();
+  encrypted_.clear();
+  tls_.reset();
 }
 
 void TcpConnection::Send() {
   if (is_blocked_ || fd_ < 0) return;
-  while (!out_.empty()) {
-    const ssize_t sent = send(fd_, out_.data(), out_.size(), MSG_NOSIGNAL);
+  if (tls_) tls_->Encrypt(out_, encrypted_);
+  std::string& wire = tls_ ? encrypted_ : out_;
+  while (!wire.empty()) {
+    const ssize_t sent = send(fd_, wire.data(), wire.size(), MSG_NOSIGNAL);
     if (sent >= 0) {
-      out_.erase(0, static_cast<size_t>(sent));
+      wire.erase(0, static_cast<size_t>(sent));
       continue;
     }
     // Another error is told by reading, too.
@@ -95,7 +101,13 @@ void TcpConnection::OnEvents(uint32_t events) {
 void TcpConnection::Receive() {
   std::array<char, kReceiveBytes> buffer;
   const ssize_t size = recv(fd_, buffer.data(), buffer.size(), 0);
-  if (size > 0) {
+  if (size > 0 && tls_) {
+    std::string plain;
+    if (!tls_->Decrypt({buffer.data(), static_cast<size_t>(size)}, plain))
+      return Break();
+    Send();  // the handshake may have advanced
+    if (!plain.empty()) OnBytes(plain);
+  } else if (size > 0) {
     OnBytes(absl::string_view(buffer.data(), static_cast<size_t>(size)));
   } else if (size == 0 || errno != EAGAIN) {
     Break();

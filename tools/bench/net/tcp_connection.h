@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/strings/string_view.h"
@@ -53,6 +54,8 @@ class TcpConnection : Poller::Listener {
   bool is_connected_ = false;
   bool is_blocked_ = false;  // until epoll says that it can be written to
   std::string out_;
+  std::optional<TlsStream> tls_;
+  std::string encrypted_;  // and not sent yet
 };
 
 }  // namespace quorate::tools

@@ -20,6 +20,7 @@ folder_library(
         "//coord/replica",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime/tls",
         "//coord/storage",
         "//coord/tree",
         "//coord/version",

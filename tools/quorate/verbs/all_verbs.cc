@@ -1,4 +1,5 @@
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/tls/flags.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -23,6 +24,7 @@ void AddGlobalOptions(CommandLine& line, Context& context) {
       "refuse another ensemble or a member with older data");
   global.Option("--auth", &options.auth, "SCHEME:SECRET",
                 "authenticate as digest:USER:PASSWORD; may be repeated");
+  AddTlsFlags(global, options.tls);
 }
 
 void AddAllVerbs(CommandLine& line, Context& context) {
@@ -44,6 +46,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddDataVerbs(line, context);
   AddWalVerbs(line, context);
   AddClusterVerbs(line, context);
+  AddCertVerbs(line, context);
   AddTopicVerbs(line, context);
   AddProduceVerb(line, context);
   AddConsumeVerb(line, context);

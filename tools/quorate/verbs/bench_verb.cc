@@ -21,6 +21,7 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/tls/credentials.h"
 #include "tools/bench/load.h"
 #include "tools/bench/load_flags.h"
 #include "tools/bench/process_usage.h"
@@ -100,6 +101,8 @@ absl::Status Run(Context& context, BenchOptions& options) {
       .sessions_per_connection = options.flags.sessions_per_connection,
       .ensemble_id = session_options.pin.ensemble_id,
       .highest_zxid = session_options.pin.highest_zxid};
+  RETURN_IF_ERROR(TlsSource::Open(session_options.tls).status());
+  driver.tls = session_options.tls;
   for (const client::Credential& credential : session_options.credentials) {
     driver.credentials.push_back({credential.scheme, credential.secret});
   }

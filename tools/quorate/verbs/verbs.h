@@ -28,6 +28,7 @@ void AddRescueVerb(CommandLine& line, Context& context);
 void AddDataVerbs(CommandLine& line, Context& context);
 void AddWalVerbs(CommandLine& line, Context& context);
 void AddClusterVerbs(CommandLine& line, Context& context);
+void AddCertVerbs(CommandLine& line, Context& context);
 void AddTopicVerbs(CommandLine& line, Context& context);
 void AddProduceVerb(CommandLine& line, Context& context);
 void AddConsumeVerb(CommandLine& line, Context& context);

@@ -96,6 +96,7 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
   broker::ClientOptions options;
   options.bootstrap = std::move(endpoints);
   options.client_id = "quorate";
+  options.tls = context.options().Tls();
   options.call_timeout_ms =
       std::min(options.call_timeout_ms, context.timeout_ms());
   if (!context.options().pin_file.empty()) {

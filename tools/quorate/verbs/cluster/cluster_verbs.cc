@@ -64,12 +64,15 @@ void AddUp(Verb& group, Context& context) {
               "beside quorate)")
       .Option("--brokerd-flag", &options->brokers.flags, "FLAG",
               "pass this flag to every brokerd; may be repeated")
+      .Flag("--tls", &options->tls,
+            "require TLS, with a CA and certificates in DIR/tls")
       .Option("--wait", &options->wait, "TIME",
               "how long to wait for the cluster to serve (default 60s)")
       .Alias("start")
       .Example("quorate cluster up --dir demo")
       .Example("quorate cluster up --dir demo --members 5 --base-port 7000")
       .Example("quorate cluster up --dir demo --members 3 --brokers 3")
+      .Example("quorate cluster up --dir secured --tls")
       .Example("quorate cluster up --dir copy --from-snapshot backup.snap")
       .Does(OnCluster(context, RunUp, options));
 }
@@ -145,6 +148,7 @@ absl::StatusOr<EnsembleContact::Options> ContactOptions(Context& context) {
   ASSIGN_OR_RETURN(contact.endpoints, context.Endpoints());
   ASSIGN_OR_RETURN(contact.ensemble_id, context.PinnedEnsemble());
   contact.timeout_ms = context.timeout_ms();
+  contact.tls = context.options().Tls();
   return contact;
 }
 

@@ -41,6 +41,10 @@ std::string NotesOn(const coord::v1::StatusResponse& status) {
     notes.push_back(absl::StrCat("stopped: ", status.stopped().message()));
   }
   if (status.joint()) notes.push_back("configuration is joint");
+  if (status.tls() == "optional") notes.push_back("TLS is optional");
+  if (!status.plaintext_addresses().empty())
+    notes.push_back("open to anyone at " +
+                    absl::StrJoin(status.plaintext_addresses(), ", "));
   if (status.disk_full()) notes.push_back("disk full");
   if (!status.waits_for().empty()) {
     notes.push_back(status.waits_for());
@@ -88,6 +92,9 @@ Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
     json["parent_ensemble_id"] = FormatId(status.parent_ensemble_id());
   }
   json["unsafe"] = status.unsafe();
+  json["tls"] = status.tls().empty() ? "off" : status.tls();
+  json["plaintext_addresses"] = std::vector(
+      status.plaintext_addresses().begin(), status.plaintext_addresses().end());
   if (!status.waits_for().empty()) json["waits_for"] = status.waits_for();
   if (!status.impairment().empty()) json["impairment"] = status.impairment();
   return json;
@@ -206,6 +213,9 @@ absl::Status Run(Context& context) {
         return admin->Status(endpoint);
       });
       if (AnyAnswers(answers)) break;
+      for (const StatusAnswer& answer : answers) {
+        if (absl::IsUnauthenticated(answer.status())) return answer.status();
+      }
     }
   }
   PrintAll(context.console(), endpoints, answers);

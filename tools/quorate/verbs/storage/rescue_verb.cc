@@ -165,12 +165,21 @@ absl::Status CheckQuorumIsLost(Context& context,
   }
   EnsembleContact::Options options;
   options.timeout_ms = std::min(context.timeout_ms(), kAskTimeoutMs);
+  options.tls = context.options().Tls();
   EnsembleContact contact(std::move(options));
   const auto answers = WithProgress(context.console(), "asking the old members",
                                     [&] { return contact.AskAll(addresses); });
   std::set<std::string> living;
   bool any_serves = false;
   for (const auto& [address, answer] : answers) {
+    // Someone is there, and without a valid certificate we cannot ask who.
+    if (absl::IsUnauthenticated(answer.status()) ||
+        absl::IsInvalidArgument(answer.status()) ||
+        absl::StrContains(answer.status().message(), "TLS failed")) {
+      return Refused(
+          absl::StrCat("not rescued: cannot tell whether ", address,
+                       " still serves: ", answer.status().message()));
+    }
     if (!answer.ok() || answer->has_stopped() ||
         FormatId(answer->ensemble_id()) != ToString(findings.ensemble)) {
       continue;

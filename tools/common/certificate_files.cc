@@ -1,0 +1,94 @@
+#include "tools/common/certificate_files.h"
+
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "absl/time/clock.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/random_bits.h"
+#include "coord/runtime/tls/authority.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/failure.h"
+
+namespace quorate::tools {
+namespace {
+
+constexpr char kAuthority[] = "ca";
+constexpr size_t kMaxFileBytes = 1 << 20;
+
+// The certificate comes last, so a pair is complete if it exists.
+absl::Status Write(const CertificateAndKey& pair, const TlsFiles& files) {
+  RETURN_IF_ERROR(WriteFileAtomically(files.key, pair.key));  // with mode 0600
+  RETURN_IF_ERROR(WriteFileAtomically(files.cert, pair.cert));
+  return chmod(files.cert.c_str(), 0644) == 0
+             ? absl::OkStatus()
+             : SystemError("chmod " + files.cert, errno);
+}
+
+}  // namespace
+
+TlsFiles CertificateFiles(const std::string& directory,
+                          const std::string& name) {
+  const std::string stem = absl::StrCat(
+      directory, "/", absl::StrReplaceAll(name, {{":", "-"}, {"/", "-"}}));
+  return {stem + ".pem", stem + ".key",
+          absl::StrCat(directory, "/", kAuthority, ".pem")};
+}
+
+absl::Status InitAuthority(const std::string& directory,
+                           absl::Duration lifetime) {
+  const TlsFiles files = CertificateFiles(directory, kAuthority);
+  if (FileExists(files.cert)) {
+    return LocalError(absl::StrCat(
+        files.cert, " exists; to make another CA, choose another directory"));
+  }
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) return SystemError("cannot create " + directory, error.value());
+  // Two CAs that are trusted side by side need different names.
+  ASSIGN_OR_RETURN(
+      const CertificateAndKey authority,
+      MakeAuthority(absl::StrFormat("Quorate CA %016x", server::RandomBits()),
+                    absl::Now() + lifetime));
+  return Write(authority, files);
+}
+
+absl::StatusOr<TlsFiles> IssueFiles(const std::string& directory,
+                                    const std::string& name,
+                                    const std::vector<std::string>& hosts,
+                                    absl::Duration lifetime) {
+  const TlsFiles own = CertificateFiles(directory, kAuthority);
+  if (!FileExists(own.cert)) {
+    return LocalError(absl::StrCat(
+        directory, " holds no CA; to make one: quorate cert init ", directory));
+  }
+  if (name == kAuthority)
+    return UsageError(
+        "the name \"ca\" would replace the CA's own files; choose another");
+  CertificateAndKey authority;
+  ASSIGN_OR_RETURN(authority.cert, ReadText(own.cert, kMaxFileBytes));
+  ASSIGN_OR_RETURN(authority.key, ReadText(own.key, kMaxFileBytes));
+  ASSIGN_OR_RETURN(
+      const CertificateAndKey issued,
+      IssueCertificate(authority, name, hosts, absl::Now() + lifetime));
+  const TlsFiles files = CertificateFiles(directory, name);
+  RETURN_IF_ERROR(Write(issued, files));
+  return files;
+}
+
+std::vector<std::string> TlsArguments(const TlsFiles& files) {
+  if (files.empty()) return {};
+  return {"--tls-cert", files.cert, "--tls-key",
+          files.key,    "--tls-ca", files.ca};
+}
+
+}  // namespace quorate::tools
