@@ -15,9 +15,6 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-# Metrics that the cluster of this test does not have.
-ONLY_WITH_TLS = {"quorate_tls_certificate_expiry_timestamp_seconds"}
-
 QUORATE, COORDD, BROKERD = (Path(path).absolute() for path in sys.argv[1:])
 HERE = Path(__file__).parent
 ALERTS = dict(re.findall(r"- alert: (\w+)\n +expr: (.+)\n",
@@ -61,7 +58,7 @@ class ClusterTest(unittest.TestCase):
         self.scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.addCleanup(self.quorate, "cluster", "down")
         self.quorate("cluster", "up", "--members", "3", "--brokers", "1",
-                     "--coordd", COORDD, "--brokerd", BROKERD,
+                     "--coordd", COORDD, "--brokerd", BROKERD, "--tls",
                      "--coordd-flag", "--segment-bytes=4194304")
         self.quorate("cluster", "add")  # Member 4, a learner.
         status = self.quorate("cluster", "status", "--json")
@@ -75,8 +72,14 @@ class ClusterTest(unittest.TestCase):
 
     def start_prometheus(self, targets):
         config = self.scratch / "prometheus.yml"
+        tls = self.scratch / "cluster/tls"
+        self.quorate("cert", "issue", "prometheus", "--ca", tls)
         config.write_text(json.dumps({"scrape_configs": [{
             "job_name": "quorate", "scrape_interval": "1s",
+            "scheme": "https",
+            "tls_config": {"ca_file": f"{tls}/ca.pem",
+                           "cert_file": f"{tls}/prometheus.pem",
+                           "key_file": f"{tls}/prometheus.key"},
             "static_configs": [{"targets": targets}]}]}))
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.address = f"127.0.0.1:{free.getsockname()[1]}"
@@ -108,7 +111,7 @@ class ClusterTest(unittest.TestCase):
         self.assertGreater(len(PANELS), 20)
         for expression in [*ALERTS.values(), *PANELS]:
             self.query(expression)  # Fails if Prometheus cannot evaluate it.
-            for selector in set(selectors(expression)) - ONLY_WITH_TLS:
+            for selector in set(selectors(expression)):
                 with self.subTest(selector):
                     self.assertTrue(self.query(selector), "no such series")
 
@@ -145,6 +148,9 @@ class ClusterTest(unittest.TestCase):
     def test_alerts_and_panels_match_real_metrics(self):
         self.await_values("sum(quorate_serving or quorate_broker_ready)", [5])
         self.await_values("count(quorate_failures_tolerated)", [1])
+        self.await_values(
+            "count(quorate_tls_certificate_expiry_timestamp_seconds > time())",
+            [5])
         self.check_names()
         self.check_broker_metrics()
         self.check_failures()

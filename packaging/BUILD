@@ -45,6 +45,7 @@ sh_binary(
     name = "make_debs",
     srcs = ["make_debs.sh"],
     data = glob(["debian/*"]) + [":lay_out"],
+    visibility = ["//tests/end_to_end:__pkg__"],
 )
 
 sh_test(

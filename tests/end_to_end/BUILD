@@ -47,12 +47,15 @@ DRILL = ["//tools/drill:quorate-drill"]
         "member_quorum_rules": [],
         "member_rules": [],
         "move": BROKERD,
+        "names": [],
         "produce_consume": BROKERD,
         "rescue": [],
         "resize": [":steady_writer"],
         "shell": [],
         "snapshot": [],
         "subtree": [],
+        "tls": BROKERD + [":steady_writer"],
+        "tls_migration": BROKERD + [":steady_writer"],
         "unsafe_static": [],
     }.items()
 ]
@@ -60,6 +63,12 @@ DRILL = ["//tools/drill:quorate-drill"]
 script_test(
     name = "operations_test",
     arguments = ["//docs:operations.md"] + PROGRAMS,
+)
+
+script_test(
+    name = "deploy_test",
+    arguments = ["//docs:deploy.md"],
+    data = ["//packaging:make_debs"],
 )
 
 script_test(

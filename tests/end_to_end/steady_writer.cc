@@ -1,7 +1,7 @@
 // A client with a steady load of writes, for tests that move or restart members
 // meanwhile.
 //
-//   steady_writer ENDPOINTS STOP_FILE
+//   steady_writer ENDPOINTS STOP_FILE [CERT KEY CA]
 //
 // Creates /steady-PID/1, /steady-PID/2, ... one after the other, in one
 // session, until STOP_FILE exists; then reads every one back. The library's own
@@ -105,12 +105,17 @@ class Writer {
 };
 
 int Main(const std::vector<std::string>& arguments) {
-  if (arguments.size() != 2) {
-    std::cerr << "usage: steady_writer ENDPOINTS STOP_FILE" << std::endl;
+  if (arguments.size() != 2 && arguments.size() != 5) {
+    std::cerr << "usage: steady_writer ENDPOINTS STOP_FILE [CERT KEY CA]"
+              << std::endl;
     return 2;
   }
+  client::SessionOptions options =
+      OptionsFor(absl::StrSplit(arguments[0], ','));
+  if (arguments.size() == 5)
+    options.tls = {arguments[2], arguments[3], arguments[4]};
   const absl::StatusOr<std::unique_ptr<client::Session>> session =
-      client::Session::Open(OptionsFor(absl::StrSplit(arguments[0], ',')));
+      client::Session::Open(options);
   if (!session.ok()) {
     std::cerr << session.status() << std::endl;
     return 1;

@@ -22,6 +22,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/tls/flags.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/report/facts.h"
@@ -88,6 +89,9 @@ void Declare(CommandLine& line, Flags& flags) {
       .Flag("--namespaces", &flags.run.namespaces,
             "let the kernel cut the links, in network namespaces, instead of a "
             "proxy: as root, or where everybody may have them")
+      .Flag("--tls", &flags.run.tls,
+            "require TLS; leaves out ZooKeeper's C client, which Debian builds "
+            "without it")
       .Flag("--soak", &flags.run.soak,
             "look for leaks: one member and one broker live through it all")
       .Option("--broken", &flags.broken, "NAME",
@@ -108,13 +112,17 @@ void Declare(CommandLine& line, Flags& flags) {
 void DeclareHolder(CommandLine& line) {
   const auto endpoints = std::make_shared<std::string>();
   const auto path = std::make_shared<std::string>();
-  line.AddVerb(kHoldVerb, "hold an ephemeral znode (a workload starts this)")
-      .Option("--endpoints", endpoints.get(), "HOST:PORT,...", "members")
+  const auto tls = std::make_shared<TlsFiles>();
+  Verb verb = line.AddVerb(kHoldVerb,
+                           "hold an ephemeral znode (a workload starts this)");
+  AddTlsFlags(verb, *tls);
+  verb.Option("--endpoints", endpoints.get(), "HOST:PORT,...", "members")
       .Option("--path", path.get(), "PATH", "the znode")
       .Example("faults hold --endpoints 127.0.0.1:7400 --path /here")
-      .Does([endpoints, path] {
-        return Hold(
-            {.endpoints = absl::StrSplit(*endpoints, ','), .path = *path});
+      .Does([endpoints, path, tls] {
+        return Hold({.endpoints = absl::StrSplit(*endpoints, ','),
+                     .path = *path,
+                     .tls = *tls});
       });
 }
 
@@ -158,6 +166,7 @@ std::string CommandOf(const Flags& flags, const RunFacts& facts) {
     absl::StrAppend(&command, " --rounds ", flags.run.rounds);
   }
   if (flags.run.namespaces) absl::StrAppend(&command, " --namespaces");
+  if (flags.run.tls) absl::StrAppend(&command, " --tls");
   if (flags.run.soak) absl::StrAppend(&command, " --soak");
   if (!flags.workloads.empty()) {
     absl::StrAppend(&command, " --workloads ", flags.workloads);

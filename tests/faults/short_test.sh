@@ -17,7 +17,7 @@ done
 # run SEED WORKLOADS FAULTS
 run() {
   "${bin}/faults" --seed "$1" --rounds 1 --round 15s --workloads "$2" \
-    --faults "$3" --json > "${TEST_TMPDIR}/$1.json" || {
+    --faults "$3" "${@:4}" --json > "${TEST_TMPDIR}/$1.json" || {
     cat -- "${TEST_TMPDIR}/$1.json"
     echo "seed $1: violated"
     exit 1
@@ -35,6 +35,7 @@ run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
 run 5 zookeeper-registers,zookeeper-sequential kill,pause,leader-alone,resets
 run 6 registers,membership new-address
 run 7 registers,never-back stale-names
+run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
 # A client that never connects would violate nothing.
 for workload in zookeeper-registers zookeeper-sequential; do
   grep --quiet "\"${workload}\":{\"answered\":[1-9]" -- "${TEST_TMPDIR}/5.json"

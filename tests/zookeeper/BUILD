@@ -33,5 +33,6 @@ PROGRAMS = [
             "JavaClients.java",
         ],
         "import_test": [],
+        "tls_test": [],
     }.items()
 ]

@@ -43,7 +43,8 @@ uint32_t NewestEpoch(const Site& site) {
 // Asks the members past all links, as one who sits at the machine.
 std::unique_ptr<client::AdminClient> Connect(const Site& site,
                                              const std::vector<Node>& members) {
-  client::AdminOptions options = {.endpoints = {}, .timeout_ms = kPatienceMs};
+  client::AdminOptions options = {
+      .endpoints = {}, .timeout_ms = kPatienceMs, .tls = site.ClientTls()};
   for (const Node member : members) {
     if (site.StateOf(member) == NodeState::kRunning) {
       options.endpoints.push_back(site.DirectAddressOf(member));

@@ -23,6 +23,7 @@ struct RunOptions {
   int brokers = 3;
   // Links are faulted by the kernel, in network namespaces, not by a proxy.
   bool namespaces = false;
+  bool tls = false;
   bool soak = false;  // also look for leaks; one member and broker live on
   ClientBreakage broken = ClientBreakage::kNone;
 

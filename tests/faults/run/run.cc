@@ -15,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "tests/faults/checkers/call.h"
@@ -88,6 +89,9 @@ absl::StatusOr<Choices> ChoicesOf(const RunOptions& options) {
       Choose(AllWorkloads(), options.workloads, "workload", brokers,
              [](const WorkloadKind& kind) { return kind.name; });
   if (!workloads.ok()) return workloads.status();
+  std::erase_if(*workloads, [&](const WorkloadKind& kind) {
+    return options.tls && absl::StartsWith(kind.name, "zookeeper-");
+  });
   const auto faults =
       Choose(AllFaults(), options.faults, "fault", brokers,
              [](const Fault& fault) { return fault.kind.name; });
@@ -108,7 +112,8 @@ absl::StatusOr<std::unique_ptr<Site>> OpenSite(const RunOptions& options) {
                   .brokerd = options.brokerd,
                   .members = options.members,
                   .brokers = options.brokers,
-                  .libfaulty = options.libfaulty},
+                  .libfaulty = options.libfaulty,
+                  .tls = options.tls},
                  *std::move(links));
   if (!site.ok()) return site;
   const absl::Status opened = (*site)->Open(kToOpen);

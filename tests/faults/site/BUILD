@@ -10,6 +10,7 @@ folder_library(
         "//broker/image",
         "//coord/base",
         "//coord/client",
+        "//coord/runtime/tls",
         "//proto/coord/v1:admin_proto",
         "//tests/faults/links",
         "//tests/faults/preload",

@@ -24,6 +24,7 @@
 #include "tests/faults/preload/control.h"
 #include "tests/faults/site/node_flags.h"
 #include "tools/cluster/process.h"
+#include "tools/common/certificate_files.h"
 #include "tools/common/failure.h"
 
 namespace quorate::faults {
@@ -37,6 +38,11 @@ using tools::LocalError;
 constexpr absl::Duration kFormatPatience = absl::Seconds(60);
 constexpr absl::Duration kPause = absl::Milliseconds(2);
 constexpr int kFirstSignalCode = 128;
+
+std::string CommonName(Node node) {
+  return IsBroker(node) ? absl::StrCat("broker:", node - kFirstBroker)
+                        : absl::StrCat("member:", node);
+}
 
 // An absolute path without symbolic links.
 absl::Status MakeReal(std::string& path) {
@@ -58,6 +64,11 @@ absl::StatusOr<std::unique_ptr<Site>> Site::Make(SiteOptions options,
     absl::Status status = MakeReal(*path);
     if (!status.ok()) return status;
   }
+  if (options.tls) {
+    RETURN_IF_ERROR(tools::InitAuthority(options.directory));
+    RETURN_IF_ERROR(
+        tools::IssueFiles(options.directory, "operator:test", {}).status());
+  }
   auto site = absl::WrapUnique(new Site(std::move(options), std::move(links)));
   std::vector<std::string> founders;
   for (Node node = 1; node <= site->options_.members; ++node) {
@@ -78,7 +89,15 @@ absl::StatusOr<std::unique_ptr<Site>> Site::Make(SiteOptions options,
   return site;
 }
 
+TlsFiles Site::TlsOf(const std::string& name) const {
+  return options_.tls ? tools::CertificateFiles(options_.directory, name)
+                      : TlsFiles();
+}
+
 absl::Status Site::Add(Node node) {
+  if (options_.tls)
+    RETURN_IF_ERROR(
+        tools::IssueFiles(options_.directory, CommonName(node), {}).status());
   absl::StatusOr<Links::Place> place = links_->AddNode(node);
   if (!place.ok()) return place.status();
   std::error_code error;
@@ -97,6 +116,8 @@ absl::Status Site::Add(Node node) {
 
 tools::StartOptions Site::OptionsOf(Node node,
                                     std::vector<std::string> flags) const {
+  for (std::string& flag : tools::TlsArguments(TlsOf(CommonName(node))))
+    flags.push_back(std::move(flag));
   return {.executable = IsBroker(node) ? options_.brokerd : options_.coordd,
           .arguments = std::move(flags),
           .environment = ControlOf(node).Environment(

@@ -24,6 +24,7 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
 #include "broker/image/cluster_image.h"
+#include "coord/runtime/tls/files.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
@@ -39,6 +40,7 @@ struct SiteOptions {
   int members = 3;        // founders
   int brokers = 0;
   std::string libfaulty;  // the library that Control needs
+  bool tls = false;
 };
 
 enum class NodeState {
@@ -120,6 +122,9 @@ class Site {
   absl::StatusOr<coord::v1::StatusResponse> LookAtMember(Node member) const;
   absl::StatusOr<broker::ClusterImage> LookAtBroker(Node broker) const;
 
+  // The operator's certificate, which all clients use; empty without TLS.
+  TlsFiles ClientTls() const { return TlsOf("operator:test"); }
+
   std::string DataDirectoryOf(Node node) const;
   std::string LogPathOf(Node node) const;
 
@@ -139,6 +144,7 @@ class Site {
         links_(std::move(links)),
         last_member_(options_.members) {}
 
+  TlsFiles TlsOf(const std::string& name) const;
   absl::Status Add(Node node);
   tools::StartOptions OptionsOf(Node node,
                                 std::vector<std::string> flags) const;

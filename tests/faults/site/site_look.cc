@@ -32,9 +32,9 @@ constexpr absl::Duration kPause = absl::Milliseconds(50);
 
 // Made anew for each look, so that none waits for a node that was down.
 absl::StatusOr<std::unique_ptr<client::AdminClient>> ClientOf(
-    const std::string& address) {
+    const std::string& address, const TlsFiles& tls) {
   return client::AdminClient::Create(
-      {.endpoints = {address}, .timeout_ms = kLookTimeoutMs});
+      {.endpoints = {address}, .timeout_ms = kLookTimeoutMs, .tls = tls});
 }
 
 }  // namespace
@@ -150,7 +150,7 @@ absl::StatusOr<coord::v1::StatusResponse> Site::LookAtMember(
     Node member) const {
   const std::string address = DirectAddressOf(member);
   const absl::StatusOr<std::unique_ptr<client::AdminClient>> client =
-      ClientOf(address);
+      ClientOf(address, ClientTls());
   if (!client.ok()) return client.status();
   return (*client)->Status(address);
 }
@@ -160,7 +160,8 @@ absl::StatusOr<broker::ClusterImage> Site::LookAtBroker(Node broker) const {
   const absl::StatusOr<std::unique_ptr<broker::Admin>> admin =
       broker::Admin::Create({.bootstrap = {address},
                              .client_id = "site",
-                             .unsafe_no_ensemble_pin = true},
+                             .unsafe_no_ensemble_pin = true,
+                             .tls = ClientTls()},
                             kLookTimeoutMs);
   if (!admin.ok()) return admin.status();
   absl::StatusOr<broker::MetadataView> view = (*admin)->MetadataOf(address);
@@ -171,7 +172,7 @@ absl::StatusOr<broker::ClusterImage> Site::LookAtBroker(Node broker) const {
 absl::Status Site::CheckServing(Node node) const {
   if (!IsBroker(node)) {
     const absl::StatusOr<std::unique_ptr<client::AdminClient>> client =
-        ClientOf(DirectAddressOf(node));
+        ClientOf(DirectAddressOf(node), ClientTls());
     if (!client.ok()) return client.status();
     return (*client)
         ->Read(client::Sync{}, client::Consistency::kLinearizable)

@@ -36,7 +36,8 @@ constexpr int kReplays = 4;  // half a minute each if nobody takes anything
 broker::ClientOptions BrokerOptions(const Site& site) {
   return {.bootstrap = site.BrokerEndpoints(),
           .call_timeout_ms = 2'000,
-          .max_backoff_ms = 500};
+          .max_backoff_ms = 500,
+          .tls = site.ClientTls()};
 }
 
 absl::Status MakeTopic(const Site& site, const std::string& topic) {

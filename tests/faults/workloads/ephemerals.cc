@@ -14,6 +14,7 @@
 #include <mutex>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
@@ -36,6 +37,7 @@
 #include "tests/faults/workloads/workload.h"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/certificate_files.h"
 
 namespace quorate::faults {
 namespace {
@@ -84,11 +86,15 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
     const std::string path = PathOf(number);
     const std::string log =
         absl::StrCat(setting().directory, "/holder-", number);
+    std::vector<std::string> arguments =
+        tools::TlsArguments(setting().site.ClientTls());
+    arguments.insert(
+        arguments.begin(),
+        {kHoldVerb, "--endpoints",
+         absl::StrJoin(setting().site.MemberEndpoints(), ","), "--path", path});
     const auto process = tools::ChildProcess::Start(
         {.executable = std::filesystem::read_symlink("/proc/self/exe"),
-         .arguments = {kHoldVerb, "--endpoints",
-                       absl::StrJoin(setting().site.MemberEndpoints(), ","),
-                       "--path", path},
+         .arguments = arguments,
          .working_directory = setting().directory,
          .log_path = log});
     if (!process.ok()) return;

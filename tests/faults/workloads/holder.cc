@@ -40,7 +40,8 @@ absl::Status Hold(const HolderOptions& options) {
           {.endpoints = options.endpoints,
            .timeout_ms = static_cast<int32_t>(options.timeout_ms),
            .call_timeout_ms = 10'000,
-           .max_backoff_ms = 300});
+           .max_backoff_ms = 300,
+           .tls = options.tls});
   if (!opened.ok()) return opened.status();
   client::Session& session = **opened;
   Tell("session", session.id(), session.timeout_ms());

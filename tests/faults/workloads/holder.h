@@ -13,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/tls/files.h"
 #include "tests/faults/checkers/ephemerals.h"
 
 namespace quorate::faults {
@@ -24,6 +25,7 @@ struct HolderOptions {
   std::vector<std::string> endpoints = {};
   std::string path = {};
   int64_t timeout_ms = 4'000;
+  TlsFiles tls = {};
 };
 
 // Until SIGTERM, which closes the session, or until the session is over. An

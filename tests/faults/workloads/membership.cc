@@ -91,9 +91,11 @@ class Membership final : public Workload {
 
  private:
   // For one call to one member.
-  static std::unique_ptr<client::AdminClient> Connect(std::string address) {
-    auto admin = client::AdminClient::Create(
-        {.endpoints = {std::move(address)}, .timeout_ms = kPatienceMs});
+  std::unique_ptr<client::AdminClient> Connect(std::string address) const {
+    auto admin =
+        client::AdminClient::Create({.endpoints = {std::move(address)},
+                                     .timeout_ms = kPatienceMs,
+                                     .tls = setting().site.ClientTls()});
     return admin.ok() ? *std::move(admin) : nullptr;
   }
 

@@ -18,6 +18,7 @@ client::SessionOptions Workload::Options() const {
   options.timeout_ms = 6'000;
   options.call_timeout_ms = 10'000;
   options.max_backoff_ms = 500;
+  options.tls = setting_.site.ClientTls();
   return options;
 }
 

@@ -1,0 +1,86 @@
+#!/bin/bash
+# Runs the sh blocks of the deployment page with the real package. Network and
+# mount namespaces are the machines, and the functions below stand in for ssh,
+# scp, apt and systemctl.
+# Usage: deploy_test.sh PAGE
+
+set -euo pipefail
+if [[ -z "${SCRATCH:-}" ]]; then
+  SCRATCH=$(mktemp -d "${TEST_TMPDIR:-/tmp}/deploy.XXXXXX")
+  export SCRATCH
+  trap 'rm -rf -- "${SCRATCH}"' EXIT
+  DPKG_DEB_COMPRESSOR_TYPE=none packaging/make_debs "${SCRATCH}" "" > /dev/null
+  # With its own process namespace, no server outlives the test.
+  unshare --map-root-user --net --mount --pid --fork --mount-proc bash "$0" "$@"
+  exit
+fi
+page=$(realpath -- "$1")
+cd "${SCRATCH}"
+dpkg-deb --extract quorate_*.deb workstation
+PATH="${SCRATCH}/workstation/usr/bin:${PATH}:/usr/sbin"
+unset "${!QUORATE_@}" https_proxy HTTPS_PROXY
+
+# on MACHINE COMMAND...
+on() {
+  local machine="${SCRATCH}/${1#root@}"
+  nsenter --target "$(< "${machine}/pid")" --net --mount --wd="${machine}" \
+    bash -ec "${*:2}"
+}
+ssh() { on "$@"; }
+scp() {
+  local target=${*: -1} file
+  for file in "${@:1:$#-1}"; do
+    on "${target%:*}" "cp -p '${PWD}/${file}' '${target#*:}.'"
+  done
+}
+apt() {
+  dpkg-deb --extract "$3" root
+  cp -r root/etc/quorate /etc
+  mkdir /var/lib/quorate
+  # The namespace has only one user id.
+  echo quorate:x:0:0::/: >> /etc/passwd
+}
+systemctl() {
+  if [[ "$1" == stop ]]; then
+    kill "$(< coordd.pid)"
+    tail --pid="$(< coordd.pid)" --follow /dev/null
+    return
+  fi
+  eval "root$(sed -n 's/^ExecStart=//p' root/lib/systemd/system/coordd.service)" \
+    '2>> log & echo $! > coordd.pid'
+  until grep --quiet 'zookeeper listening' log; do
+    kill -0 "$(< coordd.pid)" || { cat log && return 1; }
+    sleep 0.1
+  done
+}
+export -f on ssh scp apt systemctl
+
+ip link add name bridge type bridge
+ip address add 10.0.0.100/24 dev bridge
+ip link set dev bridge up
+ip link set lo up
+printf '10.0.0.%s.example\n' '1 a' '2 b' '3 c' > hosts
+mount --bind hosts /etc/hosts
+mapfile -t machines < hosts
+for line in "${machines[@]}"; do
+  read -r address host <<< "${line}"
+  mkdir -p "${host}/etc"
+  cp --dereference /etc/{hosts,passwd,nsswitch.conf,ld.so.cache} "${host}/etc"
+  unshare --net --mount sh -c "echo \$\$ > ${host}/pid && exec sleep infinity" &
+  until [[ -s "${host}/pid" ]]; do sleep 0.1; done
+  ip link add "${host}" type veth peer name eth0 netns "$(< "${host}/pid")"
+  ip link set "${host}" master bridge up
+  on "${host}" "ip address add ${address}/24 dev eth0; ip link set eth0 up
+    ip link set lo up; mount --bind etc /etc; mount -t tmpfs none /var/lib"
+done
+
+# The backticks are Markdown's.
+# shellcheck disable=SC2016
+commands=$(sed -n '/^```sh$/,/^```$/{/```/d;p}' -- "${page}" |
+  sed --regexp-extended 's/^! ([^#]*).*/if \1; then exit 1; fi/')
+if ! bash -exc "${commands}" > output; then
+  tail ./*.example/log
+  exit 1
+fi
+grep --line-regexp world output
+grep --only-matching '"from_leader":true' output

@@ -1,0 +1,89 @@
+#!/bin/bash
+# Moves members and brokers from plaintext to TLS under load, as
+# docs/security.md describes.
+# Usage: tls_migration_test.sh QUORATE COORDD BROKERD STEADY_WRITER
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source tests/end_to_end/cluster.sh
+brokerd="${PWD}/$3" writer="${PWD}/$4"
+cd "${SCRATCH}"
+
+declare -A at pid
+quorate cert init ca
+for name in member:{1,2,3} broker:{1,2} operator:alice; do
+  quorate cert issue "${name}" --ca ca
+  free_address
+  at[${name/:/-}]=${address}
+done
+export QUORATE_ENDPOINTS="${at[member-1]},${at[member-2]},${at[member-3]}"
+export QUORATE_BROKERS="${at[broker-1]},${at[broker-2]}"
+alice=(--tls-cert ca/operator-alice.pem --tls-key ca/operator-alice.key
+  --tls-ca ca/ca.pem)
+
+# start SERVER [tls]: stops it first if it runs.
+start() {
+  local command=("${brokerd}" --endpoints "${QUORATE_ENDPOINTS}")
+  if [[ "$1" == member-* ]]; then
+    command=("${QUORATE_COORDD}" --segment-bytes=4194304 --id "${1#*-}"
+      --founders "1=${at[member-1]},2=${at[member-2]},3=${at[member-3]}")
+  fi
+  if (($# > 1)); then
+    command+=(--tls-cert "ca/$1.pem" --tls-key "ca/$1.key" --tls-ca ca/ca.pem)
+  fi
+  if [[ -n "${pid[$1]:-}" ]] && kill "${pid[$1]}"; then wait "${pid[$1]}"; fi
+  "${command[@]}" --dir "$1" --listen "${at[$1]}" 2> "$1.log" &
+  pid[$1]=$!
+  started_pids+=($!)
+}
+
+for id in 1 2 3; do start "member-${id}"; done
+for id in 1 2; do
+  "${brokerd}" --format --bootstrap --id "${id}" --dir "broker-${id}" \
+    --endpoints "${QUORATE_ENDPOINTS}"
+  start "broker-${id}"
+done
+await 0 created topic create orders --replication-factor 2
+"${writer}" "${QUORATE_ENDPOINTS}" stop-plain > plain &
+plain=$!
+started_pids+=("${plain}")
+produce() { INPUT=<(echo "$1") expect 0 "1 of 1" produce orders "${@:2}"; }
+
+for id in 1 2 3; do
+  expect 1 "needs every member to use TLS" member limits --set require_tls=true
+  start "member-${id}" tls
+  await 0 "" ls / --endpoints "${at[member-${id}]}"
+  produce "member ${id}"
+done
+for id in 1 2; do
+  start "broker-${id}" tls
+  await_text "broker-${id}.log" 'msg="ready"'
+  produce "broker ${id}"
+done
+expect 0 "TLS is optional" status
+
+"${writer}" "${QUORATE_ENDPOINTS}" stop-secured \
+  ca/{operator-alice.pem,operator-alice.key,ca.pem} > secured &
+secured=$!
+started_pids+=("${secured}")
+touch stop-plain
+wait "${plain}" || fail "writes in plaintext were lost: $(< plain)"
+expect 0 "" member limits --set require_tls=true --retry-for 60s "${alice[@]}"
+for id in 1 2 3; do
+  await 1 "without TLS" ls / --endpoints "${at[member-${id}]}"
+done
+for id in 1 2; do
+  await 1 "without TLS" topic list --brokers "${at[broker-${id}]}"
+done
+produce required "${alice[@]}"
+expect 0 "member 1*member 2*member 3*broker 1*broker 2*required" \
+  consume orders --until-end "${alice[@]}"
+touch stop-secured
+wait "${secured}" || fail "writes with TLS were lost: $(< secured)"
+cat plain secured
+
+start member-3
+await_text member-3.log "the ensemble requires TLS"
+# Without a certificate, a rescue cannot see that the others still serve.
+expect 4 "cannot tell whether" rescue member-3
+
+report
