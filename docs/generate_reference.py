@@ -8,6 +8,7 @@ The default directory is out/bin, where tools/build puts the programs.
 
 import json
 import re
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -130,17 +131,22 @@ def describe_metrics(exposition: str) -> str:
 
 def scrape_metrics(programs: Path) -> list[str]:
     """Starts one member and one broker, and describes their metrics."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     blocks = []
     with tempfile.TemporaryDirectory() as directory:
         cluster = [str(programs / "quorate"), "--dir", directory, "cluster"]
         try:
-            run(*cluster, "up", "--members", "1", "--brokers", "1",
+            run(*cluster, "up", "--members", "1", "--brokers", "1", "--tls",
                 "--coordd", programs / "coordd",
                 "--brokerd", programs / "brokerd")
+            tls = ssl.create_default_context(cafile=f"{directory}/tls/ca.pem")
+            tls.load_cert_chain(f"{directory}/tls/operator-local.pem",
+                                f"{directory}/tls/operator-local.key")
+            opener = urllib.request.build_opener(
+                urllib.request.ProxyHandler({}),
+                urllib.request.HTTPSHandler(context=tls))
             for line in run(*cluster, "status", "--json").splitlines():
                 process = json.loads(line)
-                url = f"http://{process['metrics']}/metrics"
+                url = f"https://{process['metrics']}/metrics"
                 with opener.open(url, timeout=30) as response:
                     blocks += [
                         "## brokerd" if "broker" in process else "## coordd",
