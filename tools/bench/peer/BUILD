@@ -7,6 +7,7 @@ folder_library(
     grpc = True,
     deps = [
         ":etcd_proto",
+        "//coord/base",
         "//coord/runtime",
         "//tools/bench",
     ],

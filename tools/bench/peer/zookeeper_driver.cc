@@ -1,12 +1,15 @@
 #include "tools/bench/peer/zookeeper_driver.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "tools/bench/driver.h"
@@ -21,16 +24,18 @@ namespace {
 namespace zk = zookeeper;
 
 // Xids are tags; above them those whose answer is of no interest.
-constexpr int32_t kSyncXid = 1 << 30;
-constexpr int32_t kCloseXid = kSyncXid + 1;
+constexpr int32_t kIgnoredXid = 1 << 30;
+constexpr int32_t kCloseXid = kIgnoredXid + 1;
+
+constexpr size_t kDeletesPerMulti = 200;
 
 class ZooKeeperDriver final : public Driver {
  public:
   ZooKeeperDriver(const std::vector<Endpoint>& endpoints,
-                  int32_t session_timeout_ms, size_t first, size_t count,
+                  ZooKeeperDriverOptions options, size_t first, size_t count,
                   DriverEvents& events)
       : endpoints_(endpoints),
-        session_timeout_ms_(session_timeout_ms),
+        options_(std::move(options)),
         first_(first),
         events_(events) {
     for (size_t lane = 0; lane < count; ++lane) {
@@ -64,6 +69,9 @@ class ZooKeeperDriver final : public Driver {
     bool closing = false;
     bool dirty = false;  // in dirty_
     std::string in;
+    zk::Session session;
+    size_t created = 0;  // znodes, by multis
+    size_t events = 0;   // of watches
   };
   struct PingDue {
     int64_t at;
@@ -72,6 +80,9 @@ class ZooKeeperDriver final : public Driver {
   };
 
   zk::Writer Queue(size_t lane);
+  std::string CreatedPath(size_t lane, size_t number) const;
+  void SendSet(size_t lane, const LoadRequest& request);
+  void SendMulti(size_t lane, const LoadRequest& request);
   void HandleMessages(Lane& lane);
   // False: the session is gone.
   bool HandleMessage(Lane& lane, absl::string_view message);
@@ -79,7 +90,7 @@ class ZooKeeperDriver final : public Driver {
   void SendPings();
 
   const std::vector<Endpoint>& endpoints_;
-  const int32_t session_timeout_ms_;
+  const ZooKeeperDriverOptions options_;
   const size_t first_;
   DriverEvents& events_;
   Poller poller_;
@@ -92,7 +103,7 @@ void ZooKeeperDriver::Connect(size_t number) {
   Lane& lane = lanes_[number];
   lane.Connect(
       endpoints_[(first_ + number + lane.attempts++) % endpoints_.size()]);
-  zk::Writer(lane.out()).Connect(session_timeout_ms_);
+  zk::Writer(lane.out()).Connect(options_.session_timeout_ms, lane.session);
 }
 
 zk::Writer ZooKeeperDriver::Queue(size_t lane) {
@@ -104,9 +115,50 @@ zk::Writer ZooKeeperDriver::Queue(size_t lane) {
   return zk::Writer(self.out());
 }
 
+std::string ZooKeeperDriver::CreatedPath(size_t lane, size_t number) const {
+  return absl::StrCat(options_.created_prefix, first_ + lane, "_", number);
+}
+
 void ZooKeeperDriver::Close(size_t lane) {
   lanes_[lane].closing = true;
-  Queue(lane).Close(kCloseXid);
+  zk::Writer writer = Queue(lane);
+  size_t& created = lanes_[lane].created;
+  while (created > 0) {
+    writer.BeginMulti(kIgnoredXid);
+    for (size_t i = 0; i < kDeletesPerMulti && created > 0; ++i) {
+      writer.DeleteInMulti(CreatedPath(lane, --created));
+    }
+    writer.EndMulti();
+  }
+  writer.Close(kCloseXid);
+}
+
+void ZooKeeperDriver::SendSet(size_t lane, const LoadRequest& request) {
+  const auto xid = static_cast<int32_t>(request.tag);
+  zk::Writer writer = Queue(lane);
+  if (options_.also_watched.empty()) {
+    return writer.SetData(xid, request.paths[0], request.data);
+  }
+  writer.BeginMulti(xid);
+  writer.SetInMulti(request.paths[0], request.data);
+  for (const std::string& path : options_.also_watched) {
+    writer.SetInMulti(path, request.data);
+  }
+  writer.EndMulti();
+}
+
+void ZooKeeperDriver::SendMulti(size_t lane, const LoadRequest& request) {
+  zk::Writer writer = Queue(lane);
+  writer.BeginMulti(static_cast<int32_t>(request.tag));
+  for (size_t i = 0; i < request.paths.size(); ++i) {
+    if (i % 2 == 0 && !options_.created_prefix.empty()) {
+      writer.CreateInMulti(CreatedPath(lane, lanes_[lane].created++),
+                           request.data);
+    } else {
+      writer.SetInMulti(request.paths[i], request.data);
+    }
+  }
+  writer.EndMulti();
 }
 
 void ZooKeeperDriver::Send(size_t lane, const LoadRequest& request) {
@@ -117,22 +169,21 @@ void ZooKeeperDriver::Send(size_t lane, const LoadRequest& request) {
     case RequestKind::kCreate:
       return writer.Create(xid, path, request.data);
     case RequestKind::kSet:
-      return writer.SetData(xid, path, request.data);
+      return SendSet(lane, request);
     case RequestKind::kMulti:
-      writer.BeginMulti(xid);
-      for (const std::string& each : request.paths) {
-        writer.SetInMulti(each, request.data);
-      }
-      return writer.EndMulti();
+      return SendMulti(lane, request);
     case RequestKind::kGetLocal:
       return writer.Read(xid, zk::Type::kGetData, path);
     case RequestKind::kGetLinearizable:
-      writer.Sync(kSyncXid, path);
+      writer.Sync(kIgnoredXid, path);
       return writer.Read(xid, zk::Type::kGetData, path);
     case RequestKind::kExists:
-      writer.Sync(kSyncXid, path);
+      writer.Sync(kIgnoredXid, path);
       return writer.Read(xid, zk::Type::kExists, path);
     case RequestKind::kWatch:
+      for (const std::string& other : options_.also_watched) {
+        writer.AddWatch(kIgnoredXid, other);
+      }
       return writer.AddWatch(xid, path);
   }
 }
@@ -148,7 +199,7 @@ void ZooKeeperDriver::Flush() {
 
 void ZooKeeperDriver::SendPings() {
   const int64_t now = Now();
-  const int64_t interval = int64_t{session_timeout_ms_} * 1'000'000 / 3;
+  const int64_t interval = int64_t{options_.session_timeout_ms} * 1'000'000 / 3;
   while (!pings_.empty() && pings_.front().at <= now) {
     const PingDue due = pings_.front();
     pings_.pop_front();
@@ -176,13 +227,18 @@ void ZooKeeperDriver::HandleMessages(Lane& lane) {
 
 bool ZooKeeperDriver::HandleMessage(Lane& lane, absl::string_view message) {
   if (!lane.ready) {
-    if (!zk::ParseConnected(message)) {
+    const auto session = zk::ParseConnected(message);
+    if (!session) {
+      lane.session = {};
       End(lane, "SessionExpired");
       return false;
     }
+    lane.session.id = session->id;
+    lane.session.password = session->password;
     lane.ready = true;
-    pings_.push_back({Now() + int64_t{session_timeout_ms_} * 1'000'000 / 3,
-                      lane.lane, lane.life});
+    pings_.push_back(
+        {Now() + int64_t{options_.session_timeout_ms} * 1'000'000 / 3,
+         lane.lane, lane.life});
     events_.OnReady(lane.lane);
     return true;
   }
@@ -191,12 +247,15 @@ bool ZooKeeperDriver::HandleMessage(Lane& lane, absl::string_view message) {
     End(lane, "BadAnswer");
     return false;
   }
+  lane.session.last_zxid = std::max(lane.session.last_zxid, reply->zxid);
   if (reply->xid == zk::kWatchXid) {
-    events_.OnWatch(lane.lane);
+    if (++lane.events % (options_.also_watched.size() + 1) == 0) {
+      events_.OnWatch(lane.lane);
+    }
   } else if (reply->xid == kCloseXid) {
     End(lane, "Closed");
     return false;
-  } else if (reply->xid >= 0 && reply->xid != kSyncXid) {
+  } else if (reply->xid >= 0 && reply->xid != kIgnoredXid) {
     events_.OnAnswer(
         lane.lane, reply->xid,
         reply->error == 0 ? std::string() : zk::ErrorName(reply->error));
@@ -211,6 +270,7 @@ void ZooKeeperDriver::End(Lane& lane, absl::string_view why) {
   lane.ready = lane.closing = false;
   lane.in.clear();
   if (closed) {
+    lane.session = {};
     events_.OnClosed(lane.lane);
   } else {
     events_.OnBroken(lane.lane, why);
@@ -222,10 +282,9 @@ void ZooKeeperDriver::End(Lane& lane, absl::string_view why) {
 DriverFactory MakeZooKeeperDrivers(const ZooKeeperDriverOptions& options) {
   const auto endpoints =
       std::make_shared<const std::vector<Endpoint>>(Resolve(options.endpoints));
-  const int32_t timeout = options.session_timeout_ms;
   return
-      [endpoints, timeout](size_t first, size_t count, DriverEvents& events) {
-        return std::make_unique<ZooKeeperDriver>(*endpoints, timeout, first,
+      [endpoints, options](size_t first, size_t count, DriverEvents& events) {
+        return std::make_unique<ZooKeeperDriver>(*endpoints, options, first,
                                                  count, events);
       };
 }

@@ -16,9 +16,16 @@ namespace quorate::tools {
 struct ZooKeeperDriverOptions {
   std::vector<std::string> endpoints;  // "127.0.0.1:2181"; sessions take turns
   int32_t session_timeout_ms = 10'000;
+  // Not empty: every other operation of a multi creates a znode whose path
+  // begins like this. A session deletes its znodes before it closes.
+  std::string created_prefix;
+  // A watch also covers these znodes, and a set also changes them, in one txn.
+  // The events of such a txn count as one.
+  std::vector<std::string> also_watched;
 };
 
-// A linearizable read is a sync() and a read behind it.
+// A linearizable read is a sync() and a read behind it. A session whose
+// connection breaks is resumed at the next member, as ZooKeeper's clients do.
 DriverFactory MakeZooKeeperDrivers(const ZooKeeperDriverOptions& options);
 
 }  // namespace quorate::tools

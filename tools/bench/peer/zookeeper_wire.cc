@@ -13,6 +13,7 @@ namespace quorate::tools::zookeeper {
 namespace {
 
 constexpr size_t kPasswordBytes = 16;
+constexpr size_t kStatBytes = 68;
 constexpr int32_t kAllPermissions = 31;
 constexpr int32_t kAnyVersion = -1;
 constexpr int32_t kMaxMessageBytes = 64 << 20;
@@ -53,9 +54,13 @@ void Writer::Text(absl::string_view value) {
   out_.append(value.data(), value.size());
 }
 
-void Writer::Begin(int32_t xid, Type type) {
+void Writer::BeginMessage() {
   begin_ = out_.size();
   Int(0);  // the length, once it is known
+}
+
+void Writer::Begin(int32_t xid, Type type) {
+  BeginMessage();
   Int(xid);
   Int(static_cast<int32_t>(type));
 }
@@ -67,14 +72,13 @@ void Writer::Empty(int32_t xid, Type type) {
   End();
 }
 
-void Writer::Connect(int32_t timeout_ms) {
-  begin_ = out_.size();
-  Int(0);
-  Int(0);   // version of the protocol
-  Long(0);  // last zxid seen
+void Writer::Connect(int32_t timeout_ms, const Session& session) {
+  BeginMessage();
+  Int(0);  // version of the protocol
+  Long(session.last_zxid);
   Int(timeout_ms);
-  Long(0);  // a new session
-  Text(std::string(kPasswordBytes, '\0'));
+  Long(session.id);
+  Text(session.password);
   Bool(false);  // not read-only
   End();
 }
@@ -95,6 +99,11 @@ void Writer::Read(int32_t xid, Type type, absl::string_view path) {
 void Writer::Create(int32_t xid, absl::string_view path,
                     absl::string_view data) {
   Begin(xid, Type::kCreate);
+  CreateBody(path, data);
+  End();
+}
+
+void Writer::CreateBody(absl::string_view path, absl::string_view data) {
   Text(path);
   Text(data);
   Int(1);  // one entry of the ACL
@@ -102,7 +111,6 @@ void Writer::Create(int32_t xid, absl::string_view path,
   Text("world");
   Text("anyone");
   Int(0);  // persistent
-  End();
 }
 
 void Writer::SetData(int32_t xid, absl::string_view path,
@@ -116,10 +124,25 @@ void Writer::SetData(int32_t xid, absl::string_view path,
 
 void Writer::BeginMulti(int32_t xid) { Begin(xid, Type::kMulti); }
 
-void Writer::SetInMulti(absl::string_view path, absl::string_view data) {
-  Int(static_cast<int32_t>(Type::kSetData));
+void Writer::BeginInMulti(Type type) {
+  Int(static_cast<int32_t>(type));
   Bool(false);  // not the end
   Int(-1);
+}
+
+void Writer::CreateInMulti(absl::string_view path, absl::string_view data) {
+  BeginInMulti(Type::kCreate);
+  CreateBody(path, data);
+}
+
+void Writer::DeleteInMulti(absl::string_view path) {
+  BeginInMulti(Type::kDelete);
+  Text(path);
+  Int(kAnyVersion);
+}
+
+void Writer::SetInMulti(absl::string_view path, absl::string_view data) {
+  BeginInMulti(Type::kSetData);
   Text(path);
   Text(data);
   Int(kAnyVersion);
@@ -139,6 +162,31 @@ void Writer::AddWatch(int32_t xid, absl::string_view path) {
   End();
 }
 
+void Writer::BlankSession() {
+  BeginMessage();
+  Int(0);       // version of the protocol
+  Int(10'000);  // timeout
+  Long(1);      // id
+  Text(Session().password);
+  Bool(false);  // not read-only
+  End();
+}
+
+void Writer::BlankReply(absl::string_view request, size_t data_bytes) {
+  BeginMessage();
+  Int(ReadNumber<int32_t>(request, 0));  // xid
+  Long(0);                               // zxid
+  Int(0);                                // no error
+  const auto type = static_cast<Type>(ReadNumber<int32_t>(request, 4));
+  if (type == Type::kGetData) {
+    Int(static_cast<int32_t>(data_bytes));
+    out_.append(data_bytes + kStatBytes, '\0');
+  } else if (type == Type::kSetData) {
+    out_.append(kStatBytes, '\0');
+  }
+  End();
+}
+
 std::optional<std::pair<absl::string_view, size_t>> NextMessage(
     absl::string_view bytes) {
   if (bytes.size() < 4) return std::nullopt;
@@ -155,12 +203,18 @@ std::optional<Reply> ParseReply(absl::string_view message) {
   // Xid, zxid, error.
   if (message.size() < 16) return std::nullopt;
   return Reply{.xid = ReadNumber<int32_t>(message, 0),
+               .zxid = ReadNumber<int64_t>(message, 4),
                .error = ReadNumber<int32_t>(message, 12)};
 }
 
-bool ParseConnected(absl::string_view message) {
+std::optional<Session> ParseConnected(absl::string_view message) {
   // Version, time-out, session, password. A time-out of 0: the session is over.
-  return message.size() >= 16 && ReadNumber<int32_t>(message, 4) > 0;
+  if (message.size() < 20 + kPasswordBytes ||
+      ReadNumber<int32_t>(message, 4) <= 0) {
+    return std::nullopt;
+  }
+  return Session{.id = ReadNumber<int64_t>(message, 8),
+                 .password = std::string(message.substr(20, kPasswordBytes))};
 }
 
 std::string ErrorName(int32_t error) {

@@ -77,10 +77,32 @@ TEST(ZooKeeperWireTest, ReadsAnswers) {
   EXPECT_EQ(parsed->xid, 9);
   EXPECT_EQ(ErrorName(parsed->error), "NoNode");
   EXPECT_FALSE(ParseReply(reply.substr(1)).has_value());
-  EXPECT_FALSE(ParseConnected(std::string(16, '\0')));
-  std::string connected(16, '\0');
-  connected[7] = '\1';
-  EXPECT_TRUE(ParseConnected(connected));
+  EXPECT_EQ(parsed->zxid, 5);
+}
+
+TEST(ZooKeeperWireTest, ResumesTheSessionThatWasOpened) {
+  EXPECT_FALSE(ParseConnected(std::string(37, '\0')).has_value());
+  const std::string id_and_password =
+      Bytes({0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 16}) + std::string(16, 'p');
+  const std::optional<Session> session =
+      ParseConnected(Bytes({0, 0, 0, 0, 0, 0, 0, 1}) + id_and_password);
+  ASSERT_TRUE(session.has_value());
+  std::string out;
+  Writer(out).Connect(10'000, *session);
+  EXPECT_EQ(out.substr(20, id_and_password.size()), id_and_password);
+}
+
+TEST(ZooKeeperWireTest, ABlankReplyIsAsLongAsAServers) {
+  std::string request;
+  Writer(request).Read(7, Type::kGetData, "/a");
+  std::string out;
+  Writer(out).BlankReply(request.substr(4), 100);
+  // Length, header, data and stat.
+  EXPECT_EQ(out.size(), 4u + 16 + (4 + 100) + 68);
+  const std::optional<Reply> reply = ParseReply(out.substr(4));
+  ASSERT_TRUE(reply.has_value());
+  EXPECT_EQ(reply->xid, 7);
+  EXPECT_EQ(reply->error, 0);
 }
 
 }  // namespace
