@@ -11,6 +11,7 @@ sh_test(
     args = ["$(rootpath bench_works_test.py)"],
     data = [
         "bench_works_test.py",
+        "compare",
         "compare_report.py",
         "compare_systems.py",
         "compare_works.py",

@@ -6,7 +6,9 @@ import importlib.util
 import os
 import sys
 import threading
+import types
 import unittest
+from unittest import mock
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path.insert(0, HERE)
@@ -27,7 +29,15 @@ def script(name):
     return module
 
 
+compare = script("compare")
 steady_leader = script("steady_leader")
+
+
+def rate_of(rate, unsent=0):
+    """The result of a load of one second."""
+    return {"requests_per_second": rate, "requests": rate, "seconds": 1,
+            "unsent": unsent, "errors": 0, "latency_us": {"p99": 5_000},
+            "own": {"cpu_seconds": 0}, "processes": []}
 
 
 class FakeSystem:
@@ -154,14 +164,56 @@ class SteadyLeaderTest(unittest.TestCase):
         self.assertIsNone(steady_leader.reign(members))
 
 
+class FixedRateTest(unittest.TestCase):
+
+    def test_a_system_that_falls_behind_has_only_a_lower_bound(self):
+        system = FakeSystem("any", rate_of(1000), rate_of(900, unsent=100))
+        sizes = compare_works.QUICK._replace(fixed_rate=1000)
+        for p99_ms in (5, {"above": 5}):
+            measures = compare_works.writes_fixed_rate(system, sizes)
+            self.assertEqual(measures["p99_ms"], p99_ms)
+
+    def test_it_is_left_out_without_a_rate(self):
+        with self.assertRaisesRegex(LeftOut, "--rate"):
+            compare_works.writes_fixed_rate(FakeSystem("any"),
+                                            compare_works.QUICK)
+
+
+class RunTest(unittest.TestCase):
+
+    def test_systems_start_once_and_take_turns(self):
+        def kind(name, rate):
+            system = mock.Mock(protocol="zookeeper", has_jit=False)
+            system.load.return_value = rate_of(rate)
+            system.pids.return_value = {}
+            system.cpu_seconds.return_value = 0
+            made = mock.Mock(protocol="zookeeper", return_value=system)
+            made.name = system.name = name
+            return made
+        kinds = [kind("quorate-zk", 900), kind("zookeeper", 300)]
+        works = ["writes_64x4", "writes_fixed_rate"]
+        run = compare.Run(kinds, types.SimpleNamespace(
+            earlier=[], rounds=2, works=works, table=True, bin=".", rate=None,
+            sizes=compare_works.QUICK), scratch=None)
+        run.measure_all()
+        self.assertEqual([each[:2] for each in run.rounds],
+                         [(each.name, work) for work in works
+                          for each in kinds * 2])
+        self.assertEqual([each[2]["asked_rate"] for each in run.rounds[4:]],
+                         [150] * 4)
+        for each in kinds:
+            each.return_value.start.assert_called_once()
+            each.return_value.remove.assert_called_once()
+
+
 class WarmUpTest(unittest.TestCase):
 
     def loads(self, least, *rates):
         """Returns the op of each load that a warm-up makes."""
-        system = FakeSystem("any", *({"requests_per_second": rate}
-                                     for rate in rates))
-        system.warm_up_loads = least
-        compare_works.warm_up(system, compare_works.QUICK)
+        system = FakeSystem("any", *map(rate_of, rates))
+        system.has_jit = True
+        sizes = compare_works.QUICK._replace(seconds=20, jit_seconds=10 * least)
+        compare_works.warm_up(system, sizes, ["reads_64x1"])
         return [load[load.index("--op") + 1] for load in system.loads]
 
     def test_it_lasts_until_the_rate_is_level(self):

@@ -5,7 +5,9 @@ import html
 import math
 import statistics
 
-Target = collections.namedtuple("Target", "what measure checks")
+# `ours` is the system that has to meet the checks.
+Target = collections.namedtuple("Target", "what measure checks ours",
+                                defaults=("quorate",))
 # `against` is (system, measure) or None: `limit` is of the value itself.
 Check = collections.namedtuple("Check", "relation limit against")
 
@@ -22,6 +24,7 @@ def no_more_than(limit):
     return Check("at most", limit, None)
 
 
+# Of the gRPC port.
 TARGETS = [
     Target("writes/s, 100 B, 64 x 4", "writes_64x4.rate",
            [at_least(3, "zookeeper"), at_least(5, "etcd")]),
@@ -56,6 +59,24 @@ TARGETS = [
     Target("idle sessions, cores of the leader", "idle.leader_cores",
            [no_more_than(0.02)]),
 ]
+
+# Of the ZooKeeper port: the table in docs/performance.md.
+TABLE = [Target(what, of, [check], "quorate-zk") for what, of, check in (
+    ("writes/s, 64 x 4", "writes_64x4.rate", at_least(4, "zookeeper")),
+    ("writes/s, 64 x 1", "writes_64x1.rate", at_least(3, "zookeeper")),
+    ("reads/s, 64 x 4", "reads_local.rate", at_least(5, "zookeeper")),
+    ("reads/s, 64 x 1", "reads_64x1.rate", at_least(0.7, "echo")),
+    ("multis of ten/s, 64 x 1", "multi_64x1.rate", at_least(3, "zookeeper")),
+    ("one write in flight, p50, ms", "one_write.p50_ms",
+     at_most(0.7, "zookeeper")),
+    ("writes at a fixed rate, p99, ms", "writes_fixed_rate.p99_ms",
+     at_most(1 / 4, "zookeeper")),
+    ("a client's write gap, leader killed, ms", "failover.gap_ms",
+     at_most(1 / 4, "zookeeper")),
+    ("idle sessions, a member's CPU, % of a core", "idle_sessions.cpu_percent",
+     at_most(1 / 3, "zookeeper")),
+    ("idle sessions, a member's memory, MiB", "idle_sessions.memory_mib",
+     at_most(1 / 3, "zookeeper")))]
 
 
 def above(value):
@@ -98,6 +119,14 @@ def median_range(value):
     return least, math.inf if "median" in value["above"] else least
 
 
+def ratio(ours, theirs):
+    """Least and greatest that it may be; None if a value is missing."""
+    if not (ours and theirs and theirs["median"]):
+        return None
+    least, greatest = median_range(theirs)
+    return median_range(ours)[0] / greatest, median_range(ours)[1] / least
+
+
 def is_met(check, figure):
     """None: the figure is not known well enough."""
     verdicts = {bound >= check.limit if check.relation == "at least"
@@ -109,7 +138,7 @@ def judge(target, summary):
     """(text, figure, met) for each check. A figure is the least and the
     greatest that it may be; it and `met` are None if a value is missing."""
     verdicts = []
-    ours = summary.get(target.measure, {}).get("quorate")
+    ours = summary.get(target.measure, {}).get(target.ours)
     for check in target.checks:
         if check.against is None:
             wanted = "%s %g" % (check.relation, check.limit)
@@ -120,17 +149,13 @@ def judge(target, summary):
             if measure:
                 wanted += " (%s)" % measure
             theirs = summary.get(measure or target.measure, {}).get(system)
-            figure = None
-            if ours and theirs and theirs["median"]:
-                least, greatest = median_range(theirs)
-                figure = (median_range(ours)[0] / greatest,
-                          median_range(ours)[1] / least)
+            figure = ratio(ours, theirs)
         verdicts.append((wanted, figure, is_met(check, figure) if figure
                          else None))
     return verdicts
 
 
-def number(value):
+def number(value: float | dict[str, float] | None) -> str:
     if value is None:
         return "-"
     if isinstance(value, dict):
@@ -160,15 +185,18 @@ def with_spread(value):
     return "%s (%s..%s)" % (median, least, greatest)
 
 
-def rows(summary, systems):
+def rows(summary, systems, targets=TARGETS):
     """Heads, then a row for each check of each target that was measured."""
     yield ["work"] + list(systems) + ["target", "ratio", ""]
-    for target in TARGETS:
+    for target in targets:
         measured = summary.get(target.measure)
         if not measured:
             continue
         values = [with_spread(measured.get(system)) for system in systems]
         verdicts = judge(target, summary) or [("-", None, None)]
+        if "baseline" in measured:
+            verdicts.append(("quorate-zk / baseline", ratio(
+                measured.get("quorate-zk"), measured["baseline"]), None))
         for i, (wanted, figure, met) in enumerate(verdicts):
             head = [target.what] + values if i == 0 else [""] * (
                 len(systems) + 1)
@@ -176,8 +204,17 @@ def rows(summary, systems):
             yield head + [wanted, range_text(figure), verdict]
 
 
-def table(summary, systems):
-    lines = list(rows(summary, systems))
+def table(summary, systems, targets=TARGETS):
+    return align(list(rows(summary, systems, targets)))
+
+
+def markdown(summary, systems, targets=TARGETS):
+    heads, *lines = rows(summary, systems, targets)
+    text = ["| %s |" % " | ".join(line) for line in (heads, *lines)]
+    return "\n".join([text[0], "|---" * len(heads) + "|", *text[1:]])
+
+
+def align(lines: list[list[str]]) -> str:
     widths = [max(len(line[i]) for line in lines)
               for i in range(len(lines[0]))]
     return "\n".join(
@@ -185,7 +222,8 @@ def table(summary, systems):
         .rstrip() for line in lines)
 
 
-COLOURS = {"quorate": "#1b7f5c", "zookeeper": "#b5651d", "etcd": "#3a6ea5"}
+COLOURS = {"quorate": "#1b7f5c", "zookeeper": "#b5651d", "etcd": "#3a6ea5",
+           "quorate-zk": "#0f5c41"}
 STYLE = """body { font: 15px sans-serif; margin: 2em auto; max-width: 62em;
 color: #222; background: #fff } table { border-collapse: collapse }
 td, th { text-align: left; padding: .25em .8em .25em 0;
@@ -216,9 +254,9 @@ def plot(target, measured, systems):
     return "".join(parts) + "</svg>"
 
 
-def page(summary, systems, facts):
+def page(summary, systems, facts, targets=TARGETS):
     """One HTML file that needs nothing else."""
-    heads, *lines = rows(summary, systems)
+    heads, *lines = rows(summary, systems, targets)
     text = ["<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">"
             "<title>Quorate beside its peers</title><style>%s</style>"
             "<h1>Quorate beside its peers</h1>" % STYLE,
@@ -234,5 +272,5 @@ def page(summary, systems, facts):
                  for cell in line]
     text.append("</tr></table>")
     text += [plot(target, summary[target.measure], systems)
-             for target in TARGETS if summary.get(target.measure)]
+             for target in targets if summary.get(target.measure)]
     return "\n".join(text) + "</html>\n"

@@ -99,11 +99,27 @@ class CompareReportTest(unittest.TestCase):
         self.assertEqual(page.count("<svg"), 1)
         self.assertNotIn("<script", page)
 
+    def test_the_table_judges_the_zookeeper_port(self):
+        rates = {"quorate-zk": 60, "baseline": 40, "echo": 100, "quorate": 90}
+        summary = compare_report.summarise(
+            [(system, "reads_64x1", {"rate": rate})
+             for system, rate in rates.items()])
+        text = compare_report.markdown(summary, ["quorate-zk", "echo"],
+                                       compare_report.TABLE)
+        self.assertEqual(text.splitlines(), [
+            "| work | quorate-zk | echo | target | ratio |  |",
+            "|---|---|---|---|---|---|",
+            "| reads/s, 64 x 1 | 60 | 100 | at least 0.7 x echo | 0.6 "
+            "| MISSED |",
+            "|  |  |  | quorate-zk / baseline | 1.5 |  |"])
+
     def test_every_target_names_a_work(self):
         import compare_works
-        self.assertEqual(sorted(compare_works.WORKS),
-                         sorted(sum(compare_works.ENSEMBLES, ())))
-        for target in compare_report.TARGETS:
+        self.assertCountEqual(
+            compare_works.WORKS,
+            sum(compare_works.WARM_STAGES,
+                compare_works.UNLOADED + compare_works.FRESH))
+        for target in compare_report.TARGETS + compare_report.TABLE:
             self.assertIn(target.measure.split(".")[0], compare_works.WORKS)
 
 

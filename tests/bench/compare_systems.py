@@ -12,6 +12,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+from typing import Any
 
 MEMBERS = 3
 # How long a member may take to start or to come back.
@@ -54,6 +55,18 @@ def resident_bytes(pid):
         return int(file.read().split()[1]) * os.sysconf("SC_PAGESIZE")
 
 
+def cpu_seconds(pid):
+    # The clock of clock_getcpuclockid(), which is finer than /proc's ticks.
+    return time.clock_gettime(~pid << 3 | 2)
+
+
+def missing_program(binaries, *programs):
+    for program in programs:
+        if not os.access(os.path.join(binaries, program), os.X_OK):
+            return "%s has no %s: run tools/build" % (binaries, program)
+    return None
+
+
 def post(port, path):
     request = urllib.request.Request("http://127.0.0.1:%d%s" % (port, path),
                                      data=b"{}")
@@ -75,23 +88,38 @@ class System:
     """Three members, which are numbered from 1 on."""
 
     name = ""
-    # The least number of warm-up loads, which take 5 s by default.
-    warm_up_loads = 0
+    # What the load generator speaks to it: "grpc", "zookeeper" or "etcd".
+    protocol = "zookeeper"
+    # Whether it compiles while it runs, and so needs a long warm-up.
+    has_jit = False
 
-    def __init__(self, binaries, scratch):
+    def __init__(self, binaries: str, scratch: str | None) -> None:
         self.binaries = binaries
         self.directory = tempfile.mkdtemp(prefix=self.name + "-", dir=scratch)
 
     def pids(self):
         raise NotImplementedError
 
-    def load(self, *words):
-        """Sessions take turns among the members."""
+    def endpoints(self):
+        """The address for clients, by member."""
         raise NotImplementedError
+
+    def load(self, *words: str) -> Any:
+        """Sessions take turns among the members."""
+        return self.load_at(self.endpoints().values(), *words)
 
     def load_leader(self, *words):
         """All sessions are with the leader."""
-        raise NotImplementedError
+        return self.load_at([self.endpoints()[self.leader()]], *words)
+
+    def load_at(self, endpoints, *words):
+        """The first session begins at the first of the endpoints."""
+        command = [os.path.join(self.binaries, "peer_load"), "run", "--json",
+                   "--system", self.protocol, "--endpoints",
+                   ",".join(endpoints), "--timeout", "60s", *words]
+        for member, pid in self.pids().items():
+            command += ["--process", "member %d=%d" % (member, pid)]
+        return self.run_load(command)
 
     def run_load(self, command):
         done = subprocess.run(command, stdout=subprocess.PIPE,
@@ -104,23 +132,26 @@ class System:
     def signal(self, member, number):
         os.kill(self.pids()[member], number)
 
-    def resident(self):
+    def resident(self) -> int:
         return sum(resident_bytes(pid) for pid in self.pids().values())
 
-    def remove(self):
+    def cpu_seconds(self) -> float:
+        return sum(cpu_seconds(pid) for pid in self.pids().values())
+
+    def remove(self) -> None:
         self.stop()
         shutil.rmtree(self.directory, ignore_errors=True)
 
 
 class Quorate(System):
+    """Driven on its gRPC port."""
+
     name = "quorate"
+    protocol = "grpc"
 
     @staticmethod
     def missing(binaries):
-        for program in ("quorate", "coordd"):
-            if not os.access(os.path.join(binaries, program), os.X_OK):
-                return "%s has no %s: run tools/build" % (binaries, program)
-        return None
+        return missing_program(binaries, "quorate", "coordd")
 
     def command(self, *words, at=None):
         at = at or ("--dir", os.path.join(self.directory, "c"))
@@ -134,8 +165,13 @@ class Quorate(System):
             raise Failed("quorate %s: %s" % (" ".join(words), done.stderr))
         return [json.loads(line) for line in done.stdout.splitlines()]
 
-    def start(self):
-        self.ask("cluster", "up", "--members", str(MEMBERS))
+    def coordd(self):
+        return os.path.join(self.binaries, "coordd")
+
+    def start(self) -> None:
+        # A local cluster has no limit on the connections from one address.
+        self.ask("cluster", "up", "--members", str(MEMBERS), "--coordd",
+                 self.coordd())
 
     def status(self):
         return self.ask("cluster", "status")
@@ -153,11 +189,12 @@ class Quorate(System):
     def load(self, *words):
         return self.run_load(self.command("bench", "--keep", *words))
 
-    def load_leader(self, *words):
-        address = [each["address"] for each in self.status()
-                   if each.get("role") == "leader"][0]
-        return self.run_load(self.command("bench", "--keep", *words,
-                                          at=("--endpoints", address)))
+    def endpoints(self):
+        return {each["id"]: each["address"] for each in self.status()}
+
+    def load_at(self, endpoints, *words):
+        return self.run_load(self.command(
+            "bench", "--keep", *words, at=("--endpoints", ",".join(endpoints))))
 
     def kill(self, member):
         self.ask("cluster", "kill", str(member))
@@ -185,6 +222,32 @@ class Quorate(System):
                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
+class QuorateZk(Quorate):
+    """Driven on its ZooKeeper port, exactly as ZooKeeper is."""
+
+    name = "quorate-zk"
+    protocol = "zookeeper"
+    load = System.load
+    load_at = System.load_at
+
+    @staticmethod
+    def missing(binaries: str) -> str | None:
+        return missing_program(binaries, "quorate", "coordd", "peer_load")
+
+    def endpoints(self):
+        return {each["id"]: each["zookeeper"] for each in self.status()}
+
+
+def baseline(program):
+    """The system that is QuorateZk with another build of coordd."""
+    class Baseline(QuorateZk):
+        name = "baseline"
+
+        def coordd(self):
+            return os.path.abspath(program)
+    return Baseline
+
+
 class Peer(System):
     """A system whose members are children of this process."""
 
@@ -198,11 +261,16 @@ class Peer(System):
         os.makedirs(path, exist_ok=True)
         return path
 
+    def configure(self, member):
+        """Writes the files that a member needs to start."""
+
     def spawn(self, member):
         with open(os.path.join(self.home(member), "log"), "ab") as log:
+            # In a session of its own, like Quorate's members: Linux may share
+            # out the CPU by session.
             self.children[member] = subprocess.Popen(
                 self.argv(member), stdout=log, stderr=log,
-                cwd=self.home(member))
+                cwd=self.home(member), start_new_session=True)
 
     def start(self):
         for member in range(1, MEMBERS + 1):
@@ -224,21 +292,9 @@ class Peer(System):
                 return member
         raise Failed("%s has no leader" % self.name)
 
-    def load(self, *words):
-        return self.load_members(self.ports, words)
-
-    def load_leader(self, *words):
-        return self.load_members([self.leader()], words)
-
-    def load_members(self, members, words):
-        endpoints = ",".join("127.0.0.1:%d" % self.ports[member][0]
-                             for member in members)
-        command = [os.path.join(self.binaries, "peer_load"), "run", "--json",
-                   "--system", self.name, "--endpoints", endpoints,
-                   "--timeout", "60s", *words]
-        for member, pid in self.pids().items():
-            command += ["--process", "member %d=%d" % (member, pid)]
-        return self.run_load(command)
+    def endpoints(self):
+        return {member: "127.0.0.1:%d" % ports[0]
+                for member, ports in self.ports.items()}
 
     def kill(self, member):
         child = self.children[member]
@@ -262,16 +318,14 @@ class Peer(System):
 
 class ZooKeeper(Peer):
     name = "zookeeper"
-    warm_up_loads = 12
+    has_jit = True
     JAR = "/usr/share/java/zookeeper.jar"
     LOGGER = "/usr/share/java/slf4j-simple.jar"
 
     @staticmethod
     def missing(binaries):
-        if not os.access(os.path.join(binaries, "peer_load"), os.X_OK):
-            return "%s has no peer_load: run tools/build" % binaries
         if shutil.which("java") and glob.glob(ZooKeeper.JAR):
-            return None
+            return missing_program(binaries, "peer_load")
         return "apt-get install libzookeeper-java default-jre-headless"
 
     def configure(self, member):
@@ -316,17 +370,13 @@ class ZooKeeper(Peer):
 
 class Etcd(Peer):
     name = "etcd"
+    protocol = "etcd"
 
     @staticmethod
     def missing(binaries):
-        if not os.access(os.path.join(binaries, "peer_load"), os.X_OK):
-            return "%s has no peer_load: run tools/build" % binaries
         if shutil.which("etcd"):
-            return None
+            return missing_program(binaries, "peer_load")
         return "apt-get install etcd-server"
-
-    def configure(self, member):
-        self.home(member)
 
     def argv(self, member):
         clients, peers = ("http://127.0.0.1:%d" % port
@@ -351,4 +401,23 @@ class Etcd(Peer):
         return "leader" if is_leader else "follower"
 
 
-SYSTEMS = (Quorate, ZooKeeper, Etcd)
+class Echo(Peer):
+    """Three processes that answer at once: the ceiling for every server."""
+
+    name = "echo"
+
+    @staticmethod
+    def missing(binaries):
+        return missing_program(binaries, "peer_load")
+
+    def argv(self, member):
+        return [os.path.join(self.binaries, "peer_load"), "echo", "--listen",
+                self.endpoints()[member], "--size", "100"]
+
+    def role(self, member):
+        with socket.socket() as link:
+            error = link.connect_ex(("127.0.0.1", self.ports[member][0]))
+        return None if error else "echo"
+
+
+SYSTEMS = (QuorateZk, ZooKeeper, Echo, Quorate, Etcd)

@@ -6,21 +6,28 @@ import signal
 import statistics
 import threading
 import time
+from typing import Any
 
 from compare_report import above
-from compare_systems import MEMBERS, Failed, LeftOut, most_connections, \
-    wait_until
+from compare_systems import MEMBERS, Failed, LeftOut, System, \
+    most_connections, wait_until
 
 # `snapshot_pairs`: loads with snapshots, each after one without.
+# `jit_seconds`: the shortest warm-up of a JVM.
+# `fixed_rate`: writes a second for writes_fixed_rate(), once it is known.
 Sizes = collections.namedtuple(
     "Sizes", "seconds gap_seconds pause_seconds snapshot_pairs znodes "
-    "watchers idle")
+    "watchers idle many_sessions jit_seconds fixed_rate",
+    defaults=(10_000, 60, None))
 QUICK = Sizes(seconds=3, gap_seconds=8, pause_seconds=20, snapshot_pairs=1,
-              znodes=20_000, watchers=200, idle=500)
+              znodes=20_000, watchers=200, idle=500, many_sessions=500,
+              jit_seconds=0)
 NORMAL = Sizes(seconds=10, gap_seconds=15, pause_seconds=40, snapshot_pairs=5,
                znodes=100_000, watchers=2_000, idle=2_000)
 FULL = Sizes(seconds=15, gap_seconds=20, pause_seconds=60, snapshot_pairs=9,
              znodes=1_000_000, watchers=100_000, idle=10_000)
+# A session of the load generator pings three times in its timeout of 10 s.
+PING_INTERVAL_S = 10 / 3
 # Of each load of a pair: too short for a member to be due to take a snapshot by
 # itself if it has just taken one.
 SNAPSHOT_LOAD_S = 6
@@ -29,8 +36,9 @@ MAX_WARM_UP_LOADS = 40
 SESSIONS_PER_CONNECTION = 900
 
 
-def flags(seconds, **options):
-    words = ["--duration", "%gs" % seconds]
+def flags(seconds: float, **options: object) -> list[str]:
+    options.setdefault("warm_up", "%dms" % min(1000, seconds * 125))
+    words = ["--duration", "%dms" % (seconds * 1000)]
     for name, value in options.items():
         words += ["--" + name.replace("_", "-"), str(value)]
     return words
@@ -50,14 +58,37 @@ def loaded(system, result, **measures):
     return measures
 
 
-def writes(outstanding, size):
+def throughput(op, outstanding, *words, size=100):
     def work(system, sizes):
-        result = system.load(*flags(sizes.seconds, op="set", sessions=64,
-                                    outstanding=outstanding, size=size))
+        result = system.load(*flags(sizes.seconds, op=op, sessions=64,
+                                    outstanding=outstanding, size=size), *words)
         return loaded(system, result, rate=result["requests_per_second"],
                       p99_ms=result["latency_us"]["p99"] / 1000,
                       cpu_ms=cpu_ms_per_1000(result))
     return work
+
+
+def half_of_zookeepers_maximum(summary):
+    """In writes a second; None if ZooKeeper's writes were not measured."""
+    rates = [summary[measure]["zookeeper"]["median"]
+             for measure in ("writes_64x1.rate", "writes_64x4.rate")
+             if "zookeeper" in summary.get(measure, {})]
+    return round(max(rates) / 2) if rates else None
+
+
+def writes_fixed_rate(system, sizes):
+    """Latency counts from the moment at which a write was due."""
+    if not sizes.fixed_rate:
+        raise LeftOut("the rate is not known: measure writes_64x4 on "
+                      "zookeeper, too, or give --rate")
+    result = system.load(*flags(sizes.seconds, op="set", sessions=64,
+                                outstanding=4, size=100, rate=sizes.fixed_rate))
+    p99_ms = result["latency_us"]["p99"] / 1000
+    # Writes that were never sent would have been among the slowest.
+    fell_behind = result["unsent"] > result["requests"] / 100
+    return loaded(system, result, asked_rate=sizes.fixed_rate,
+                  rate=result["requests_per_second"],
+                  p99_ms=above(p99_ms) if fell_behind else p99_ms)
 
 
 def one_write(system, sizes):
@@ -68,30 +99,20 @@ def one_write(system, sizes):
                   p50_ms=result["latency_us"]["p50"] / 1000)
 
 
-def reads(op):
-    def work(system, sizes):
-        result = system.load(*flags(sizes.seconds, op=op, sessions=64,
-                                    outstanding=4, size=100))
-        return loaded(system, result, rate=result["requests_per_second"],
-                      p99_ms=result["latency_us"]["p99"] / 1000,
-                      cpu_ms=cpu_ms_per_1000(result))
-    return work
-
-
 class Background:
     """A load that runs beside what is done to the members."""
 
-    def __init__(self, system, *words):
+    def __init__(self, load, *words):
         self.result = None
         self.error = None
         self.began = time.monotonic()
         self.ended = None
-        self.thread = threading.Thread(target=self.run, args=(system, words))
+        self.thread = threading.Thread(target=self.run, args=(load, words))
         self.thread.start()
 
-    def run(self, system, words):
+    def run(self, load, words):
         try:
-            self.result = system.load(*words)
+            self.result = load(*words)
         except Failed as error:
             self.error = error
         self.ended = time.monotonic()
@@ -113,9 +134,9 @@ def gap_or_bound(gap_ms, left_ms):
 def write_gap(system, seconds, disturb, mend):
     """Longest time in which no write of any session succeeded, in ms."""
     warm_up = 2
-    load = Background(system, *flags(seconds, op="set", sessions=16,
-                                     outstanding=1, size=100,
-                                     warm_up="%ds" % warm_up))
+    load = Background(system.load, *flags(seconds, op="set", sessions=16,
+                                          outstanding=1, size=100,
+                                          warm_up="%ds" % warm_up))
     time.sleep(4)
     leader = system.leader()
     disturb(leader)
@@ -131,20 +152,42 @@ def kill_leader(system, sizes):
     return write_gap(system, sizes.gap_seconds, system.kill, system.restart)
 
 
+def failover(system, sizes):
+    """The longest write gap of one client of the leader, which is killed. The
+    client has to find another member."""
+    leader = system.leader()
+    endpoints = system.endpoints()
+    leader_first = [endpoints.pop(leader), *endpoints.values()]
+    seconds = 1 + max(sizes.seconds, 3)
+    load = Background(lambda *words: system.load_at(leader_first, *words),
+                      *flags(seconds, op="set", sessions=1, outstanding=1,
+                             size=100, keys=1, warm_up=0))
+    time.sleep(1)
+    system.kill(leader)
+    left = load.began + seconds - time.monotonic()
+    try:
+        result = load.end()
+    finally:
+        system.restart(leader)
+    if not result["reconnects"]:
+        raise Failed("the client was not connected to the killed leader")
+    return {"gap_ms": gap_or_bound(result["longest_gap_ms"], left * 1000)}
+
+
 def pause_leader(system, sizes):
     return write_gap(system, sizes.pause_seconds,
                      lambda member: system.signal(member, signal.SIGSTOP),
                      lambda member: system.signal(member, signal.SIGCONT))
 
 
-def fill(system, znodes):
+def fill(system: System, znodes: int) -> None:
     """Leaves so many znodes of 100 bytes behind."""
     each = 100_000
     for first in range(0, znodes, each):
         root = [] if system.name == "quorate" else [
             "--root", "/fill-%d" % first]
-        system.load(*flags(1, op="idle", sessions=16, outstanding=16, size=100,
-                           keys=min(each, znodes - first)), *root)
+        system.load(*flags(0.01, op="idle", sessions=16, outstanding=16,
+                           size=100, keys=min(each, znodes - first)), *root)
 
 
 def memory(system, sizes):
@@ -182,9 +225,9 @@ def probed_load(system, meanwhile):
     """Does `meanwhile`, which is given the load, under a full load and a probe:
     one more session with one write at a time. Returns the results of both."""
     # The probe has a single key, as it makes them one by one, too.
-    loads = [Background(system, *flags(SNAPSHOT_LOAD_S, op="set", size=100,
-                                       sessions=sessions, keys=keys,
-                                       outstanding=outstanding))
+    loads = [Background(system.load, *flags(SNAPSHOT_LOAD_S, op="set", size=100,
+                                            sessions=sessions, keys=keys,
+                                            outstanding=outstanding))
              for sessions, outstanding, keys in ((64, 4, 1000), (1, 1, 1))]
     try:
         meanwhile(loads[0])
@@ -209,8 +252,6 @@ def snapshot(system, sizes):
     longer that is than without snapshots. And a disk has bad moments of its own,
     which only some of the loads meet, while all of them meet the snapshots: so
     lower quartiles are compared."""
-    if system.name != "quorate":
-        return None
     members = system.status()
     took = [take_snapshot(system, member) for member in members]
 
@@ -237,7 +278,7 @@ def snapshot(system, sizes):
             "took_s": statistics.median(took)}
 
 
-def check_all_told(result):
+def check_all_told(result: Any) -> None:
     """Raises Failed unless every watcher was told of every change."""
     if result["errors"] or result["reconnects"]:
         raise Failed("%d sessions broke, and there were errors: %s" % (
@@ -256,8 +297,6 @@ def check_all_told(result):
 
 def fan_out(system, sizes):
     """One change after the other of a znode that all sessions watch."""
-    if system.name == "etcd":
-        return None
     shared = []
     if sizes.watchers > most_connections():
         if system.name != "quorate":
@@ -282,8 +321,6 @@ def fan_out(system, sizes):
 
 
 def idle(system, sizes):
-    if system.name == "etcd":
-        return None
     leader = system.leader()
     result = system.load(*flags(sizes.seconds + 2, op="idle", keys=1,
                                 sessions=sizes.idle, outstanding=1))
@@ -293,45 +330,118 @@ def idle(system, sizes):
     raise Failed("the leader's CPU time is not known")
 
 
+def hold(system: System, sessions: int, pings: int) -> Any:
+    """Keeps sessions open, and measures while each sends so many pings."""
+    result = system.load(*flags(pings * PING_INTERVAL_S, op="idle", keys=1,
+                                sessions=sessions, outstanding=1, warm_up="1s"))
+    if result["reconnects"]:
+        raise Failed("%d connections broke" % result["reconnects"])
+    return result
+
+
+def idle_sessions(system, sizes):
+    """CPU and resident memory, as means of the members."""
+    if sizes.many_sessions > most_connections():
+        raise LeftOut("it needs %d connections, and this machine allows %d: "
+                      "raise ulimit -n" % (sizes.many_sessions,
+                                           most_connections()))
+    result = hold(system, sizes.many_sessions, pings=2)
+    cpu, resident = (statistics.mean(each[key] for each in result["processes"])
+                     for key in ("cpu_seconds", "rss_bytes"))
+    return {"sessions": sizes.many_sessions,
+            "cpu_percent": 100 * cpu / result["seconds"],
+            "memory_mib": resident / 2**20}
+
+
 def is_level(rates):
     """Whether the last two rates are at most 5 % above the two before them."""
     return len(rates) >= 4 and sum(rates[-2:]) <= 1.05 * sum(rates[-4:-2])
 
 
-def warm_up(system, sizes):
+def warm_up_works(system, works):
+    """One work for each kind of request that `works` send."""
+    kinds = [] if system.name == "echo" else ["writes_64x4"]
+    if "multi_64x1" in works:
+        kinds.append("multi_64x1")
+    if any(name.startswith("reads") for name in works):
+        kinds.append("reads_local")
+    return kinds
+
+
+def warm_up(system, sizes, works):
     """Loads a system until its rates stop rising, so that a JVM is not measured
     while it compiles. A JVM's rate rises in steps, so it has a minimum."""
-    for op, at_least in (("set", system.warm_up_loads), ("get-local", 0)):
+    short = sizes._replace(seconds=max(1, sizes.seconds / 2))
+    least_s = sizes.jit_seconds if system.has_jit else 0
+    for name in warm_up_works(system, works):
+        least = least_s / short.seconds
         rates = []
-        while len(rates) < at_least or not is_level(rates):
-            if len(rates) == MAX_WARM_UP_LOADS:
+        while len(rates) < least or not is_level(rates):
+            if len(rates) >= least + MAX_WARM_UP_LOADS:
                 raise Failed("the rate of %s is still rising after %d loads" %
-                             (op, len(rates)))
-            result = system.load(*flags(sizes.seconds / 2, op=op, sessions=64,
-                                        outstanding=4, size=100))
-            rates.append(result["requests_per_second"])
+                             (name, len(rates)))
+            rates.append(WORKS[name](system, short)["rate"])
+        # Most of the code is compiled after the first kind.
+        least_s = min(least_s, 10)
 
 
-# On each ensemble, in this order: what was measured before leaves traces, most
-# of all in a JVM's memory.
-ENSEMBLES = (
-    ("one_write", "writes_64x4", "writes_64x16", "writes_1k_64x4",
-     "reads_local", "reads_linearizable", "fan_out", "idle", "kill_leader",
-     "pause_leader"),
-    ("memory", "restart", "snapshot"),
+def warm_again(system, sizes):
+    """Before each turn, as other systems have used the caches since."""
+    WORKS["writes_64x4"](system, sizes._replace(seconds=1.5))
+
+
+def applies(work, system, is_table):
+    """Whether a work makes sense on a system. To save time, the table has the
+    other protocols only in its main rows."""
+    if system.name == "echo":
+        return work in ("reads_local", "reads_64x1")
+    if work == "snapshot":
+        return system.name == "quorate"
+    if system.protocol == "zookeeper":
+        return True
+    if is_table:
+        return work in ("writes_64x4", "writes_64x1", "reads_local",
+                        "one_write", "failover")
+    if work in ("fan_out", "idle", "idle_sessions"):
+        return system.protocol == "grpc"
+    return work != "multi_64x1"
+
+
+# On one warmed ensemble of each system. All rounds of a stage come before the
+# next stage, which needs their results or disturbs the ensemble more.
+WARM_STAGES = (
+    ("one_write", "writes_64x4", "writes_64x1", "writes_64x16",
+     "writes_1k_64x4", "reads_local", "reads_64x1", "reads_linearizable",
+     "multi_64x1"),
+    ("writes_fixed_rate",),
+    ("fan_out", "idle"),
+    ("failover", "kill_leader", "pause_leader"),
 )
+# A load leaves traces in memory, most of all in a JVM's. So these get an
+# ensemble that has had no other load,
+UNLOADED = ("idle_sessions",)
+# and these a new one in each round.
+FRESH = ("memory", "restart", "snapshot")
 WORKS = {
     "one_write": one_write,
-    "writes_64x4": writes(4, 100),
-    "writes_64x16": writes(16, 100),
-    "writes_1k_64x4": writes(4, 1024),
-    "reads_local": reads("get-local"),
-    "reads_linearizable": reads("get-linearizable"),
+    "writes_64x4": throughput("set", 4),
+    "writes_64x1": throughput("set", 1),
+    "writes_64x16": throughput("set", 16),
+    "writes_1k_64x4": throughput("set", 4, size=1024),
+    "reads_local": throughput("get-local", 4),
+    "reads_64x1": throughput("get-local", 1),
+    "reads_linearizable": throughput("get-linearizable", 4),
+    # A session cannot ping while it deletes what it has created.
+    "multi_64x1": throughput("multi", 1, "--multi-creates",
+                             "--session-timeout", "30s"),
+    "writes_fixed_rate": writes_fixed_rate,
     "fan_out": fan_out,
     "idle": idle,
+    "idle_sessions": idle_sessions,
     "memory": memory,
     "snapshot": snapshot,
     "restart": restart,
+    "failover": failover,
     "kill_leader": kill_leader,
     "pause_leader": pause_leader,
 }
