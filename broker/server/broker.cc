@@ -131,7 +131,7 @@ class BrokerImpl final : public Broker {
   const Settings settings_;
   server::Logger& logger_;
   const GrpcLog grpc_log_{logger_};
-  Gatekeeper gatekeeper_{settings_.tls, logger_};
+  Gatekeeper gatekeeper_{settings_.tls.source, logger_};
   CallGate gate_{gatekeeper_};
   const std::unique_ptr<storage::FileSystem> files_;
   Executor timer_{1};
@@ -168,7 +168,8 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
     return {ExitCode::kDirectory, std::string(s.message())};
   }
   const Owner& owner = directory_->owner();
-  if (absl::Status s = CheckOwnCertificate(settings_.tls.get(), owner.id);
+  if (absl::Status s =
+          CheckOwnCertificate(settings_.tls.source.get(), owner.id);
       !s.ok())
     return {ExitCode::kUsage, std::string(s.message())};
   FollowTlsRequirement();
@@ -194,7 +195,7 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
           .credential = settings_.credential,
           .pin = directory_->pin(),
           .is_unsafe = settings_.is_unsafe,
-          .tls = settings_.tls_files},
+          .tls = settings_.tls},
       Outside(std::move(on_stop)));
   producer_ids_ = absl::make_unique<EnsembleProducerIds>(*membership_);
   is_open_.store(true);
@@ -311,8 +312,8 @@ void BrokerImpl::FollowTlsRequirement() {
       client::AdminOptions{.endpoints = settings_.endpoints,
                            .timeout_ms = 2'000,
                            .pin = directory_->pin(),
-                           .tls = settings_.tls_files},
-      follow);
+                           .tls = settings_.tls},
+      logger_, follow);
 }
 
 absl::Status BrokerImpl::Listen() {

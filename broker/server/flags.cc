@@ -79,7 +79,7 @@ void AddFlags(ServerFlags& line, Raw& raw) {
       "File with one line, digest:USER:PASSWORD. Use the same credential for "
       "every broker of a cluster, starting with --bootstrap. Other clients can "
       "then only read the cluster's znodes.");
-  AddTlsFlags(flags, settings.tls_files);
+  AddTlsFlags(flags, settings.tls);
   line.AddLogging();
 
   flags.Flag("--format", &settings.format,
@@ -125,8 +125,8 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
     settings.credential = *std::move(read);
   }
   ASSIGN_OR_RETURN(
-      settings.tls,
-      OpenServerTls(settings.tls_files, Role::kBroker,
+      settings.tls.source,
+      OpenServerTls(settings.tls, Role::kBroker,
                     static_cast<uint64_t>(std::max(settings.id, 0))));
   if (settings.format) {
     return settings.id == kNoBroker

@@ -24,7 +24,7 @@ Ended Format(const Settings& settings) {
   client::SessionOptions options;
   options.endpoints = settings.endpoints;
   options.timeout_ms = settings.session_timeout_ms;
-  options.tls = settings.tls_files;
+  options.tls = settings.tls;
   ActAsBroker(settings.credential, options);
   absl::StatusOr<std::unique_ptr<client::Session>> session =
       client::Session::Open(options);

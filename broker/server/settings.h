@@ -4,7 +4,6 @@
 #define QUORATE_BROKER_SERVER_SETTINGS_H_
 
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,7 +11,7 @@
 #include "broker/image/cluster_image.h"
 #include "coord/client/session.h"
 #include "coord/runtime/logger.h"
-#include "coord/runtime/tls/credentials.h"
+#include "coord/runtime/tls/files.h"
 
 namespace quorate::broker {
 
@@ -21,8 +20,7 @@ struct Settings {
   std::vector<std::string> endpoints;  // of the ensemble, "host:port"
   int32_t session_timeout_ms = 10'000;
   std::optional<client::Credential> credential;  // from --auth-file
-  TlsFiles tls_files;
-  std::shared_ptr<TlsSource> tls;  // null without TLS
+  TlsFiles tls;                                  // with its source
   server::LogLevel log_level = server::LogLevel::kInfo;
   server::LogFormat log_format = server::LogFormat::kText;
 

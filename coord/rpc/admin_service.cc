@@ -52,7 +52,8 @@ absl::Status CheckAllUseTls(const consensus::Core& core, const CallGate& gate) {
       continue;
     return absl::FailedPreconditionError(absl::StrCat(
         "require_tls needs every member to use TLS, but member ", id.value,
-        " does not; restart it with --tls-cert, --tls-key and --tls-ca"));
+        " does not; restart it with --tls-cert, --tls-key and --tls-ca, or see "
+        "in its log why TLS failed"));
   }
   return absl::OkStatus();
 }
@@ -120,16 +121,12 @@ std::string OutcomeOf(const v1::ChangeMembershipResponse& response) {
 // Answers with `own` unless the leader has to be asked, and answers. On the
 // loop's thread.
 template <typename Request, typename Response>
-void AnswerOrForward(Context& context,
+void AnswerOrForward(Context& context, EnsembleId ensemble,
                      const std::shared_ptr<UnaryCall<Response>>& call,
                      const Request& request,
                      const absl::StatusOr<Response>& own) {
-  const auto answer = [call, request](const absl::StatusOr<Response>& result) {
-    if (call->parts().is_audited && result.ok()) {
-      call->DescribeForAudit(
-          " " + request.ShortDebugString().substr(0, kMaxAuditedBytes),
-          OutcomeOf(*result));
-    }
+  const auto answer = [call](const absl::StatusOr<Response>& result) {
+    if (result.ok()) call->AuditOutcome(OutcomeOf(*result));
     call->Answer(result);
   };
   const std::string leader = LeaderToAsk(request, own);
@@ -139,9 +136,10 @@ void AnswerOrForward(Context& context,
       !SerializeToBuffer(request, bytes).ok())
     return answer(own);
   context.proxy.Forward(
-      leader, call->parts().method, bytes,
+      ensemble, leader, call->parts().method, bytes,
       [call, answer, own](const grpc::Status& status, grpc::ByteBuffer& reply) {
-        if (!status.error_details().empty()) return call->Relay(status);
+        if (!own.ok() && !status.error_details().empty())
+          return call->Relay(status);
         Response response;
         answer(status.ok() && ParseBuffer(reply, response).ok() ? response
                                                                 : own);
@@ -161,12 +159,19 @@ void Add(
     Request request;
     const absl::Status parsed = ParseBuffer(bytes, request);
     if (!parsed.ok()) return call->Answer(parsed);
+    if (call->parts().is_audited)
+      call->AuditRequest(
+          " " + request.ShortDebugString().substr(0, kMaxAuditedBytes));
     AskReplica<Response>(
         context, call,
         [context, call, request, ask](replica::Replica& replica) {
+          const consensus::Core& core = replica.core();
           context->loop.Add(
-              [context, call, request, own = ask(request, replica)] {
-                AnswerOrForward(*context, call, request, own);
+              [context, call, request, ensemble = core.hard_state().ensemble,
+               own = LeaderProxy::IsMisdirected(call->parts(), core)
+                         ? NotLeaderError("")
+                         : ask(request, replica)] {
+                AnswerOrForward(*context, ensemble, call, request, own);
               });
           return std::nullopt;
         });

@@ -12,17 +12,18 @@
 namespace quorate::rpc {
 namespace {
 
+// Its value is the id of the ensemble.
 constexpr char kForwardedKey[] = "quorate-forwarded";
 // The leader answers these calls at once, without waiting for a commit.
 constexpr int kTimeoutMs = 1'000;
 
 class ForwardedCall final : public Loop::Event {
  public:
-  ForwardedCall(Loop& loop, std::shared_ptr<PeerChannel> channel,
-                absl::string_view method, const grpc::ByteBuffer& request,
-                LeaderProxy::Done done)
+  ForwardedCall(Loop& loop, EnsembleId ensemble,
+                std::shared_ptr<PeerChannel> channel, absl::string_view method,
+                const grpc::ByteBuffer& request, LeaderProxy::Done done)
       : use_(loop), channel_(std::move(channel)), done_(std::move(done)) {
-    context_.AddMetadata(kForwardedKey, "1");
+    context_.AddMetadata(kForwardedKey, ToString(ensemble));
     context_.set_deadline(
         gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
                      gpr_time_from_millis(kTimeoutMs, GPR_TIMESPAN)));
@@ -57,13 +58,24 @@ bool LeaderProxy::MayForward(const ServerCall::Parts& call) const {
           AccessTo(call.method).Allows(Role::kMember));
 }
 
-void LeaderProxy::Forward(const std::string& leader, absl::string_view method,
+bool LeaderProxy::IsMisdirected(const ServerCall::Parts& call,
+                                const consensus::Core& self) {
+  const auto& metadata = call.context.client_metadata();
+  const auto ensemble = metadata.find(kForwardedKey);
+  return ensemble != metadata.end() &&
+         (!self.IsLeader() ||
+          ensemble->second != ToString(self.hard_state().ensemble));
+}
+
+void LeaderProxy::Forward(EnsembleId ensemble, const std::string& leader,
+                          absl::string_view method,
                           const grpc::ByteBuffer& request, Done done) {
   if (channel_ == nullptr || channel_->address() != leader) {
     channel_ = std::make_shared<PeerChannel>(
         leader, ChannelKind::kBetweenMembers, gatekeeper_);
   }
-  new ForwardedCall(loop_, channel_, method, request, std::move(done));
+  new ForwardedCall(loop_, ensemble, channel_, method, request,
+                    std::move(done));
 }
 
 }  // namespace quorate::rpc

@@ -9,6 +9,8 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
+#include "coord/base/ids.h"
+#include "coord/consensus/core.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_call.h"
 #include "coord/runtime/grpc/peer_channel.h"
@@ -20,7 +22,6 @@ namespace quorate::rpc {
 
 class LeaderProxy {
  public:
-
   using Done =
       std::function<void(const grpc::Status&, grpc::ByteBuffer& response)>;
 
@@ -30,8 +31,13 @@ class LeaderProxy {
   // A call is passed on once at most. With TLS, this member calls in its own
   // name, and so passes on only what a member may ask.
   bool MayForward(const ServerCall::Parts& call) const;
-  void Forward(const std::string& leader, absl::string_view method,
-               const grpc::ByteBuffer& request, Done done);
+  // Whether a call was passed on to `self` although it does not lead the
+  // sender's ensemble.
+  static bool IsMisdirected(const ServerCall::Parts& call,
+                            const consensus::Core& self);
+  void Forward(EnsembleId ensemble, const std::string& leader,
+               absl::string_view method, const grpc::ByteBuffer& request,
+               Done done);
 
  private:
   Loop& loop_;

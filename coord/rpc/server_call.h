@@ -80,6 +80,8 @@ class ServerCall {
                            const grpc::Status& status);
   void Finish(const grpc::Status& status);
 
+  void Audit(const grpc::Status& status);
+
   // What the connection itself proves to ACLs: its address and certificate.
   std::vector<tree::Identity> ProvedIdentities() const;
 
@@ -101,7 +103,6 @@ class ServerCall {
   void HandleFinish(bool) {}
   // One of those that it waits for has ended.
   void Release();
-  void Audit(const grpc::Status& status);
 
   const std::unique_ptr<Parts> parts_;
   Operation<&ServerCall::HandleRead> read_{*this};

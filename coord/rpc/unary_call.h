@@ -64,11 +64,16 @@ class UnaryCall final : public OneRequestCall {
     if (!std::exchange(answered_, true)) Finish(error);
   }
 
-  void DescribeForAudit(std::string request, std::string outcome)
-      ABSL_LOCKS_EXCLUDED(mutex_) {
+  void AuditRequest(std::string text) ABSL_LOCKS_EXCLUDED(mutex_) {
     absl::MutexLock lock(&mutex_);
-    audited_request_ = std::move(request);
-    audited_outcome_ = std::move(outcome);
+    audited_request_ = std::move(text);
+  }
+
+  void AuditOutcome(std::string text) ABSL_LOCKS_EXCLUDED(mutex_) {
+    absl::MutexLock lock(&mutex_);
+    audited_outcome_ = std::move(text);
+    // The action has been taken, although its caller has given up.
+    if (answered_) Audit(grpc::Status::OK);
   }
 
   bool IsAnswered() ABSL_LOCKS_EXCLUDED(mutex_) {

@@ -132,10 +132,10 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
       StorageErrorKind::kUnused) {
     if (absl::Status s = CheckMayFormat(files, settings); !s.ok()) return s;
     const bool is_unsafe = !settings.replica.core.static_members.empty();
+    MemberId id = settings.id;
+    if (settings.tls != nullptr) id = {settings.tls->current()->principal().id};
     const MemberKey member = {
-        settings.id.IsNone()
-            ? ChooseMemberId(settings.replica.core, RandomBits())
-            : settings.id,
+        id.IsNone() ? ChooseMemberId(settings.replica.core, RandomBits()) : id,
         is_unsafe ? kUnsafeIncarnation : Incarnation{RandomBits()}};
     if (absl::Status s =
             replica::FormatMember(files, directory, member, settings.log);

@@ -119,7 +119,8 @@ absl::Status SetLimit(absl::string_view text, consensus::Limits& limits) {
       absl::StrSplit(text, absl::MaxSplits('=', 1));
   const Unit unit = UnitOfName(parts.first);
   std::optional<int64_t> number = ParseQuantity(parts.second, unit);
-  if (bool on = false; absl::StartsWith(parts.first, "auto_") &&
+  if (bool on = false; (absl::StartsWith(parts.first, "auto_") ||
+                        parts.first == "require_tls") &&
                        absl::SimpleAtob(parts.second, &on)) {
     number = on;
   }

@@ -37,6 +37,7 @@ QUORATE_DIR='' expect 1 "found a connection without TLS" \
   get /a --endpoints "${members}"
 QUORATE_DIR='' expect 1 "without TLS" watch /a --for 1s --endpoints "${members}"
 expect 2 "expected member:ID" cert issue opertor:eve --ca "${ca}"
+expect 2 "belongs to CN=member:1" cert issue member-1 --ca "${ca}"
 expect 5 "exists" cert init "${ca}"
 
 quorate cert init other
@@ -73,6 +74,21 @@ as "${ca}" member-3
 start_coordd impostor --id 2 --listen "${address}" --join "${members}" \
   "${tls[@]}" --tls-ca "${ca}/ca.pem"
 await_text "${log}" "expected the certificate of member:2; found that of member:3"
+
+# A joiner takes its id from its certificate.
+quorate cert issue member:9 --ca "${ca}"
+as "${ca}" member-9
+start_coordd joiner --listen "${address}" --join "${members}" "${tls[@]}" \
+  --tls-ca "${ca}/ca.pem"
+await 0 "learners {9}" member list
+expect 0 "" member remove 9 --retry-for 60s
+
+# A restored cluster requires TLS if it is made with it, and only then.
+cluster_up "${SCRATCH}/plain" --from-snapshot saved > /dev/null
+expect 0 '"tls":"off"' status --json --dir plain
+expect 0 "" snapshot save saved-plain --dir plain
+cluster_up "${SCRATCH}/again" --from-snapshot saved-plain --tls > /dev/null
+expect 0 '"tls":"required"' status --json --dir again
 
 # Replaces the CA in the three steps of docs/security.md.
 "${writer}" "${members}" stop "${ca}"/{app.pem,app.key,ca.pem} > written &

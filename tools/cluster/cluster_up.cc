@@ -238,11 +238,12 @@ absl::Status RestoreInto(const ClusterContext& context, LocalCluster& cluster,
   const std::string home = MemberDirectory(cluster.directory(), member.id);
   std::error_code error;
   std::filesystem::create_directories(home, error);
-  const absl::StatusOr<Restored> restored =
-      RestoreFile(context.console, {.file = snapshot,
-                                    .directory = absl::StrCat(home, "/data"),
-                                    .id = member.id,
-                                    .address = member.address});
+  const absl::StatusOr<Restored> restored = RestoreFile(
+      context.console, {.file = snapshot,
+                        .directory = absl::StrCat(home, "/data"),
+                        .id = member.id,
+                        .address = member.address,
+                        .require_tls = !cluster.file().tls.empty()});
   if (!restored.ok()) {
     status = cluster.Forget();
     return status.ok() ? restored.status() : status;

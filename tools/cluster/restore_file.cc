@@ -51,6 +51,7 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
   if (meta->configuration != nullptr) {
     plan.limits = meta->configuration->limits();
   }
+  if (order.require_tls) plan.limits.require_tls = *order.require_tls;
   plan.zxid = info.zxid;
   plan.size_bytes = info.size_bytes;
   plan.log.segment_bytes = kSegmentBytes;

@@ -5,6 +5,7 @@
 #define QUORATE_TOOLS_CLUSTER_RESTORE_FILE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -19,6 +20,7 @@ struct RestoreOrder {
   std::string directory;  // empty, or not there yet
   uint64_t id = 1;
   std::string address;  // where peers and clients will reach the member
+  std::optional<bool> require_tls = {};  // unset: as in the snapshot
 };
 
 struct Restored {

@@ -16,6 +16,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/tls/authority.h"
+#include "coord/runtime/tls/credentials.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
@@ -81,6 +82,13 @@ absl::StatusOr<TlsFiles> IssueFiles(const std::string& directory,
       const CertificateAndKey issued,
       IssueCertificate(authority, name, hosts, absl::Now() + lifetime));
   const TlsFiles files = CertificateFiles(directory, name);
+  const std::string owner =
+      NamedIn(ReadFile(files.cert, kMaxFileBytes).value_or("")).subject;
+  if (!owner.empty() && owner != NamedIn(issued.cert).subject) {
+    return UsageError(
+        absl::StrCat(files.cert, " belongs to ", owner,
+                     "; use that name to renew it, or choose another"));
+  }
   RETURN_IF_ERROR(Write(issued, files));
   return files;
 }

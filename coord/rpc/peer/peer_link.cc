@@ -126,6 +126,7 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   // Of the stream's first successful write.
   std::optional<Clock::time_point> written_ ABSL_GUARDED_BY(mutex_);
   MemberId peer_ ABSL_GUARDED_BY(mutex_);  // of the last message
+  bool has_fallen_back_ ABSL_GUARDED_BY(mutex_) = false;
   bool is_lost_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
@@ -330,11 +331,9 @@ void Link::Written(bool ok) {
   if (ok) {
     context_->counts.peer_batches_out.fetch_add(1, std::memory_order_relaxed);
     absl::MutexLock lock(&mutex_);
-    if (!written_) {
-      written_ = Clock::now();
-      channel_.Ended(grpc::Status::OK);
-    }
+    if (is_lost_ && !written_) written_ = Clock::now();
     if (is_lost_ && Clock::now() - *written_ >= kBackAfter) {
+      channel_.Ended(grpc::Status::OK);
       is_lost_ = false;
       context_->logger.Log(
           server::LogLevel::kInfo, "reached a peer again",
@@ -363,7 +362,15 @@ void Link::Gone(const grpc::Status& why, Clock::duration age) {
   absl::MutexLock lock(&mutex_);
   streams_ -= 1;
   const bool falls_back = channel_.Ended(why);
-  if (closed_ || falls_back || method_ != PeerMethod::kMessages) return;
+  if (closed_ || method_ != PeerMethod::kMessages) return;
+  if (falls_back) {
+    if (std::exchange(has_fallen_back_, true) && is_lost_) return;
+    return context_->logger.Log(server::LogLevel::kWarn,
+                                "TLS failed with a peer; trying plaintext",
+                                {{"member", peer_.value},
+                                 {"address", channel_.address()},
+                                 {"why", why.error_message()}});
+  }
   // The stream is cancelled when either side begins to require TLS.
   if (why.error_code() != grpc::StatusCode::CANCELLED &&
       !std::exchange(is_lost_, true)) {

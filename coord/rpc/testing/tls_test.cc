@@ -201,6 +201,18 @@ TEST(ForwardingTest, AFollowerAsksItsLeader) {
   }
 }
 
+TEST(ForwardingTest, ALeaderRefusesWhatAnotherEnsemblePassesOn) {
+  TestMember leader(1);
+  Found({&leader});
+  grpc::ClientContext context;
+  context.AddMetadata("quorate-forwarded", "another ensemble");
+  v1::MembersResponse members;
+  EXPECT_EQ(v1::Admin::NewStub(Connect(leader))
+                ->Members(&context, {}, &members)
+                .error_code(),
+            StatusCode::FAILED_PRECONDITION);
+}
+
 TEST_F(TlsTest, AFollowerPassesOnOnlyWhatAMemberMayAsk) {
   TestMember second(2, {}, ca.Issue("member:2"));
   const auto members = Found({&member, &second});

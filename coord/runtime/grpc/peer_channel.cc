@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <string>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -13,46 +12,53 @@
 namespace quorate {
 namespace {
 
-// In between, the channel itself tries the known addresses every 100 ms.
-constexpr int64_t kReplaceAfterMs = 1'000;
+// In between, both channels try the addresses that they know every 100 ms.
+constexpr int64_t kResolveAgainMs = 1'000;
 
 }  // namespace
 
 std::shared_ptr<grpc::Channel> PeerChannel::Get() {
   const std::scoped_lock lock(mutex_);
   const bool is_due =
-      has_failed_ && MonotonicMs() - made_ms_ >= kReplaceAfterMs;
+      has_failed_ && MonotonicMs() - made_ms_ >= kResolveAgainMs;
   if (is_due && credentials_ == nullptr) prefers_plaintext_ = false;
   const auto wanted = prefers_plaintext_ && !gatekeeper_.requires_tls()
                           ? nullptr
                           : gatekeeper_.credentials();
-  if (std::exchange(credentials_, wanted) != wanted)
-    channel_ = last_good_ = nullptr;
-  if (std::exchange(is_unresolved_, false) && last_good_ != nullptr &&
-      last_good_ != channel_) {
-    channel_ = last_good_;
-    made_ms_ = MonotonicMs();
-  } else if (channel_ == nullptr || is_due) {
-    channel_ = MakeGrpcChannel(address_, kind_, wanted.get());
-    made_ms_ = MonotonicMs();
-  }
   may_fall_back_ = wanted != nullptr && !gatekeeper_.requires_tls();
+  const grpc_connectivity_state successor =
+      successor_ ? successor_->GetState(/*try_to_connect=*/true)
+                 : GRPC_CHANNEL_SHUTDOWN;
+
+  if (std::exchange(credentials_, wanted) != wanted || channel_ == nullptr) {
+    channel_ = Make();
+    successor_ = nullptr;
+  } else if (successor == GRPC_CHANNEL_READY) {
+    channel_ = std::exchange(successor_, nullptr);
+  } else if (is_due && successor != GRPC_CHANNEL_CONNECTING) {
+    successor_ = Make();
+    successor_->GetState(/*try_to_connect=*/true);
+  }
   has_failed_ = false;
   return channel_;
+}
+
+std::shared_ptr<grpc::Channel> PeerChannel::Make() {
+  made_ms_ = MonotonicMs();
+  return MakeGrpcChannel(address_, kind_, credentials_.get());
 }
 
 bool PeerChannel::Ended(const grpc::Status& status) {
   const std::scoped_lock lock(mutex_);
   if (status.ok()) {
-    last_good_ = channel_;
+    successor_ = nullptr;
     return false;
   }
   has_failed_ = true;
-  // gRPC has no codes for these two failures.
-  const std::string why = absl::AsciiStrToLower(status.error_message());
-  is_unresolved_ = absl::StrContains(why, "dns resolution failed");
   if (!may_fall_back_) return false;
-  prefers_plaintext_ = absl::StrContains(why, "handshake");
+  // gRPC has no code for it.
+  prefers_plaintext_ = absl::StrContains(
+      absl::AsciiStrToLower(status.error_message()), "handshake");
   return prefers_plaintext_;
 }
 

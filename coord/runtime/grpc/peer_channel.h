@@ -1,10 +1,10 @@
 // PeerChannel: the channel from one member or broker to another.
 //
-// A channel that keeps failing is replaced every second, which resolves the
-// name again. gRPC alone would wait up to two minutes to ask for a name that
-// was missing, and would stay connected to the wrong server for ever. While the
-// name cannot be resolved, the last channel that worked is used, which
-// remembers its addresses.
+// While calls fail, a second channel resolves the name again, every second, and
+// takes over once it is connected. gRPC alone would wait up to two minutes to
+// ask for a name that was missing, and would stay connected to the wrong server
+// for ever. The first channel is used meanwhile, so no name server is needed
+// to reach a known address.
 //
 // A server with a certificate uses TLS. Until TLS is required, it falls back to
 // plaintext when a handshake fails, as the other may have no certificate yet.
@@ -44,16 +44,17 @@ class PeerChannel {
   const std::string& address() const { return address_; }
 
  private:
+  std::shared_ptr<grpc::Channel> Make();
+
   const std::string address_;
   const ChannelKind kind_;
   const Gatekeeper& gatekeeper_;
 
   std::mutex mutex_;
   std::shared_ptr<grpc::Channel> channel_;
-  std::shared_ptr<const TlsCredentials> credentials_;  // of `channel_`
-  std::shared_ptr<grpc::Channel> last_good_;  // has the same credentials
+  std::shared_ptr<grpc::Channel> successor_;
+  std::shared_ptr<const TlsCredentials> credentials_;  // of both
   int64_t made_ms_ = 0;
-  bool is_unresolved_ = false;
   bool has_failed_ = false;
   bool may_fall_back_ = false;
   bool prefers_plaintext_ = false;

@@ -30,6 +30,7 @@ std::string ExpiryOf(const TlsCredentials& credentials) {
 CertificateWatcher::CertificateWatcher(std::shared_ptr<TlsSource> source,
                                        server::Logger& logger)
     : source_(std::move(source)), logger_(logger) {
+  source_->StopRefreshing();
   timer_.Run([this] { Poll(); });
 }
 

@@ -205,7 +205,7 @@ absl::Status TlsCredentials::CheckServer(Role role) const {
 
 absl::StatusOr<std::shared_ptr<TlsSource>> TlsSource::Open(
     const TlsFiles& files) {
-  if (files.empty()) return nullptr;
+  if (files.empty() || files.source != nullptr) return files.source;
   if (files.cert.empty() || files.key.empty() || files.ca.empty()) {
     return absl::InvalidArgumentError(
         absl::StrCat("TLS needs --tls-cert, --tls-key and --tls-ca; found no ",
@@ -226,7 +226,8 @@ std::shared_ptr<const TlsCredentials> TlsSource::current() const {
 std::shared_ptr<const TlsCredentials> TlsSource::Refreshed() {
   {
     const std::scoped_lock lock(mutex_);
-    if (MonotonicMs() - refreshed_ms_ < kRefreshMs) return current_;
+    if (!refreshes_ || MonotonicMs() - refreshed_ms_ < kRefreshMs)
+      return current_;
     refreshed_ms_ = MonotonicMs();
   }
   if (auto changed = ReadChanged(); changed.ok() && *changed != nullptr)

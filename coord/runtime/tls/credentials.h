@@ -4,6 +4,7 @@
 #ifndef QUORATE_COORD_RUNTIME_TLS_CREDENTIALS_H_
 #define QUORATE_COORD_RUNTIME_TLS_CREDENTIALS_H_
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -79,6 +80,8 @@ class TlsSource {
   // that cannot be used, as in the middle of a renewal, change nothing.
   std::shared_ptr<const TlsCredentials> Refreshed();
 
+  // From now on, only Use() changes the credentials.
+  void StopRefreshing() { refreshes_ = false; }
   // Returns null if the files have not changed. Does not change current().
   absl::StatusOr<std::shared_ptr<const TlsCredentials>> ReadChanged() const;
   void Use(std::shared_ptr<const TlsCredentials> credentials);
@@ -90,6 +93,7 @@ class TlsSource {
   mutable std::mutex mutex_;
   std::shared_ptr<const TlsCredentials> current_;
   int64_t refreshed_ms_ = 0;
+  std::atomic<bool> refreshes_ = true;
 };
 
 // Whom the first certificate in `pem` names, verified or not.

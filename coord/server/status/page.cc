@@ -90,10 +90,10 @@ void AskLeader(PeerChannel& leader, v1::MembersResponse& members) {
   v1::MembersResponse answer;
   const grpc::Status status =
       v1::Admin::NewStub(leader.Get())->Members(&context, {}, &answer);
-  leader.Ended(status);
-  if (status.ok() && answer.from_leader() &&
-      answer.ensemble_id() == members.ensemble_id())
-    members = std::move(answer);
+  const bool is_leader = status.ok() && answer.from_leader() &&
+                         answer.ensemble_id() == members.ensemble_id();
+  leader.Ended(is_leader || !status.ok() ? status : grpc::Status::CANCELLED);
+  if (is_leader) members = std::move(answer);
 }
 
 HttpAnswer DescribeZnode(const tree::Tree& tree, const std::string& path,
