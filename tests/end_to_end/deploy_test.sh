@@ -82,5 +82,5 @@ if ! bash -exc "${commands}" > output; then
   tail ./*.example/log
   exit 1
 fi
-grep --line-regexp world output
-grep --only-matching '"from_leader":true' output
+grep --only-matching 'world$' output
+grep --only-matching '"serving":true' output

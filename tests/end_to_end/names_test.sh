@@ -29,6 +29,16 @@ start() {
 stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 serves() { await 0 "" ls / --endpoints "127.0.0.$1:7400" --timeout 1s; }
 
+# await_link TEXT: until the leader's latest line about member 3 has it.
+await_link() {
+  local end=$((SECONDS + 120)) line
+  until line=$(grep 'a peer.* member=3' "m${leader}.log" | tail --lines=1) &&
+    [[ "${line}" == *"$1"* ]]; do
+    ((SECONDS < end)) || { fail "expected $1; found ${line}" && return; }
+    sleep 0.1
+  done
+}
+
 names 11 12 13
 for id in 1 2 3; do start "${id}" "1${id}"; done
 for id in 1 2 3; do serves "1${id}"; done
@@ -58,17 +68,15 @@ if ((leader == 3)); then
   leader=1
 fi
 serves 11
-lines=$(wc --lines < "m${leader}.log")
+await_link "reached a peer again"
 stop 3
 names 12 13
+await_link "cannot reach a peer"
 sleep 3
 names 12 13 14
 start 3 14
 serves 14
-tail --lines="+$((lines + 1))" --follow "m${leader}.log" > news &
-started_pids+=($!)
-await_text news 'msg="cannot reach a peer" member=3'
-await_text news 'msg="reached a peer again" member=3'
+await_link "reached a peer again"
 
 # One name for all members, of which the first hangs.
 kill -STOP "${pid[1]}"

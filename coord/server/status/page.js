@@ -62,6 +62,10 @@ function verdictOf({status, membership}) {
   if (status.stopped) return ['bad', 'This member has stopped', status.stopped.message];
   if (status.unsafe) return ['bad', 'Unsafe static membership', 'The membership rules are off.'];
   if (status.waits_for) return ['warn', 'This member has no ensemble yet', status.waits_for];
+  if (!membership.from_leader && status.serving) {
+    return ['warn', `Quorum, led by member ${status.leader_id}`,
+      'The leader has not told this page how the other members are doing.'];
+  }
   if (!membership.from_leader) {
     return ['bad', 'This member is cut off',
       'It cannot reach a leader. Either there is no quorum, or the others have one without it.'];

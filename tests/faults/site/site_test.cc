@@ -147,10 +147,10 @@ TEST_F(SiteTest, WhatEndsByItselfIsToldFromWhatWasStopped) {
 }
 
 TEST_F(SiteTest, AJoinedMemberIsPromoted) {
-  ASSERT_NO_FATAL_FAILURE(Open(1, 1));
+  ASSERT_NO_FATAL_FAILURE(Open(3, 1));
   const absl::StatusOr<Node> joined = site_->Join();
   ASSERT_TRUE(joined.ok()) << joined.status();
-  EXPECT_EQ(*joined, 2);
+  EXPECT_EQ(*joined, 4);
   EXPECT_TRUE(Eventually([&] {
     const absl::StatusOr<coord::v1::StatusResponse> seen =
         site_->LookAtMember(*joined);
