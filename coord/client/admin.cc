@@ -247,6 +247,19 @@ absl::StatusOr<v1::MembersResponse> GrpcAdminClient::Members() {
         member.address(), v1::MembersRequest(), &v1::Admin::Stub::Members);
     if (better.ok() && better->from_leader()) return better;
   }
+  // The member that answered may be the only one that is cut off.
+  if (caller_.endpoints().size() == 1) return first;
+  const absl::Duration patience =
+      std::min(absl::Milliseconds(options_.timeout_ms) / 4, absl::Seconds(1));
+  for (const std::string& endpoint : caller_.endpoints()) {
+    v1::MembersResponse other;
+    const absl::Status asked =
+        caller_.CallOne(endpoint, absl::Now() + patience, CallKind::kRepeatable,
+                        CallOf(request, other, &v1::Admin::Stub::Members));
+    if (asked.ok() && other.from_leader() &&
+        other.ensemble_id() == first->ensemble_id())
+      return other;
+  }
   return first;
 }
 
