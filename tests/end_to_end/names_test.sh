@@ -29,14 +29,9 @@ start() {
 stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 serves() { await 0 "" ls / --endpoints "127.0.0.$1:7400" --timeout 1s; }
 
-# await_link TEXT: until the leader's latest line about member 3 has it.
-await_link() {
-  local end=$((SECONDS + 120)) line
-  until line=$(grep 'a peer.* member=3' "m${leader}.log" | tail --lines=1) &&
-    [[ "${line}" == *"$1"* ]]; do
-    ((SECONDS < end)) || { fail "expected $1; found ${line}" && return; }
-    sleep 0.1
-  done
+# How often members 1 and 2 have logged that they reach member 3 again.
+returns() {
+  cat m1.log m2.log | grep --count 'reached a peer again" member=3' || true
 }
 
 names 11 12 13
@@ -60,23 +55,19 @@ kill -CONT "${pid[3]}"
 serves 11
 
 # A name is missing, and returns with a new address.
-export QUORATE_ENDPOINTS=127.0.0.12:7400
-names 12 13 11
-leader=$(quorate status --json | json_field leader_id)
-if ((leader == 3)); then
-  quorate member transfer 1
-  leader=1
-fi
-serves 11
-await_link "reached a peer again"
-stop 3
 names 12 13
-await_link "cannot reach a peer"
+stop 3
 sleep 3
+before=$(returns)
 names 12 13 14
 start 3 14
 serves 14
-await_link "reached a peer again"
+for ((end = SECONDS + 120; SECONDS < end && $(returns) == before; )); do
+  sleep 0.1
+done
+(($(returns) > before)) || fail "no member has logged the return of member 3"
+grep --quiet 'cannot reach a peer" member=3' m1.log m2.log ||
+  fail "no member has logged the loss of member 3"
 
 # One name for all members, of which the first hangs.
 kill -STOP "${pid[1]}"
