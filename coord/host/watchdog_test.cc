@@ -20,13 +20,14 @@ namespace fs = std::filesystem;
 
 class WatchdogTest : public testing::Test, public rpc::ReplicaHost {
  protected:
-  WatchdogTest() {
+  // Not in the constructor, because the watchdog's thread calls Post().
+  void SetUp() override {
     fs::create_directories(directory_);
     std::ofstream(directory_ / "state") << "x";
     std::ofstream(segment_) << "x";
     watchdog_ = std::make_unique<Watchdog>(*files_, directory_, *this, logger_);
   }
-  ~WatchdogTest() override {
+  void TearDown() override {
     watchdog_.reset();
     fs::remove_all(root_);
   }
