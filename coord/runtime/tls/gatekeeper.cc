@@ -121,7 +121,7 @@ void Gatekeeper::WarnIfExposed(std::vector<std::string> addresses) {
   addresses = Exposed(std::move(addresses));
   if (addresses.empty()) return;
   logger_.Log(LogLevel::kWarn,
-              "whoever reaches these ports may do everything, because TLS is "
+              "any caller on these ports may do everything, because TLS is "
               "not required; see docs/security.md",
               {{"addresses", absl::StrJoin(addresses, ",")}});
 }

@@ -44,7 +44,7 @@ class Steward {
 
   // Its data is gone or damaged. REQUIRES: IsWhole().
   void Lose(Node member);
-  // Gives it a new address, of which the ensemble is told in the next steps.
+  // Gives it a new address. Later steps update the ensemble's configuration.
   // REQUIRES: IsWhole().
   absl::Status Readdress(Node member);
   // It is never asked to go.
