@@ -131,8 +131,7 @@ class ImportTest(unittest.TestCase):
         cls.addClassCleanup(zookeeper.stop)
         generator = random.Random(SEED)
         for method in ["", "gz", "snappy"]:
-            zookeeper.start("snapCount=500",
-                            f"snapshot.compression.method={method}")
+            cls.start_from_the_log(zookeeper, method)
             client = cls.connect(zookeeper)
             for path in ["/load", "/bulk", "/brief"]:
                 client.ensure_path(path)
@@ -151,6 +150,17 @@ class ImportTest(unittest.TestCase):
             zookeeper.stop()
             client.stop()  # The server is down, so the session stays open.
         brief.stop()
+
+    @classmethod
+    def start_from_the_log(cls, zookeeper, compression):
+        """ZooKeeper 3.8.0 cannot load a fuzzy snapshot that lacks the ACL of
+        one of its znodes. So it is shown only its first, empty snapshot."""
+        hidden = {file: file.rename(cls.scratch / file.name)
+                  for file in cls.snapshots(cls.home)[1:]}
+        zookeeper.start("snapCount=500",
+                        f"snapshot.compression.method={compression}")
+        for file, moved in hidden.items():
+            moved.rename(file)
 
     @staticmethod
     def snapshots(home):

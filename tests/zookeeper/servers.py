@@ -13,6 +13,7 @@ from pathlib import Path
 
 JAVA = ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 JARS = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-nop.jar"
+SERVER_JARS = JARS.replace("slf4j-nop", "slf4j-simple")
 TIMEOUT_S = 120
 SASL_USER = "alice"
 SASL_PASSWORD = "wonderland"
@@ -147,7 +148,8 @@ class ZooKeeper(Servers):
             *self.properties, "extendedTypesEnabled=true",
             f"DigestAuthenticationProvider.superDigest={SUPER_DIGEST}"]
         self.processes[address] = subprocess.Popen([
-            *JAVA, "-cp", JARS, "-Dfile.encoding=UTF-8",
+            *JAVA, "-cp", SERVER_JARS, "-Dfile.encoding=UTF-8",
+            "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
             f"-Djava.security.auth.login.config={self.directory}/jaas.conf",
             *(f"-Dzookeeper.{value}" for value in properties),
             "org.apache.zookeeper.server.quorum.QuorumPeerMain",
