@@ -22,8 +22,9 @@
 namespace quorate::server {
 namespace {
 
-// Lines that may wait for a slow terminal.
-constexpr size_t kWaitingLines = 8192;
+// Lines that may wait for a slow terminal. Each slot takes 400 bytes, even when
+// it is empty.
+constexpr size_t kWaitingLines = 2048;
 // Of one value; what is longer, such as bytes from outside, is cut.
 constexpr size_t kMaxValueBytes = 4096;
 
