@@ -94,6 +94,7 @@ def summary_of(values):
     functions = {"median": statistics.median, "min": min, "max": max}
     summary = {name: of(bounds) for name, of in functions.items()}
     summary["rounds"] = len(values)
+    summary["values"] = list(values)
     summary["above"] = [name for name, of in functions.items()
                         if of(highest) != summary[name]]
     return summary
@@ -120,11 +121,20 @@ def median_range(value):
 
 
 def ratio(ours, theirs):
-    """Least and greatest that it may be; None if a value is missing."""
-    if not (ours and theirs and theirs["median"]):
+    """Least and greatest that it may be; None if a value is missing.
+
+    It is the median of the rounds' ratios, because the speed of a machine
+    changes between rounds. Only if a round is missing, it is that of the
+    medians."""
+    if not (ours and theirs and theirs["min"]):
         return None
-    least, greatest = median_range(theirs)
-    return median_range(ours)[0] / greatest, median_range(ours)[1] / least
+    pairs = [(ours, theirs)]
+    if ours["rounds"] == theirs["rounds"]:
+        pairs = [(summary_of([a]), summary_of([b]))
+                 for a, b in zip(ours["values"], theirs["values"])]
+    ranges = [(median_range(a), median_range(b)) for a, b in pairs]
+    return (statistics.median(a[0] / b[1] for a, b in ranges),
+            statistics.median(a[1] / b[0] for a, b in ranges))
 
 
 def is_met(check, figure):

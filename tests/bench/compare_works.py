@@ -387,7 +387,7 @@ def warm_up(system, sizes, works):
 
 def warm_again(system, sizes):
     """Before each turn, as other systems have used the caches since."""
-    WORKS["writes_64x4"](system, sizes._replace(seconds=1.5))
+    WORKS["writes_64x4"](system, sizes._replace(seconds=1))
 
 
 def applies(work, system, is_table):
