@@ -77,6 +77,7 @@ folder_tests(
         "library_test.cc",
     ],
     deps = [
+        ":formats",
         ":preload",
         "//broker/server/testing",
         "//tests/end_to_end/client",

@@ -28,6 +28,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/faults/preload/control.h"
+#include "tests/faults/preload/undo_format.h"
 
 namespace quorate::faults {
 namespace {
@@ -146,6 +147,18 @@ TEST_F(Library, WhatWasNotSyncedIsLost) {
   EXPECT_EQ(Contents("b"), "-");
   // Once.
   EXPECT_EQ(Lose(0).sectors, 0u);
+}
+
+TEST_F(Library, ADirectoryMayReuseTheInodeOfADeletedFile) {
+  Run({"create $a", "sync-directory $", "write $a 0 x", "die"});
+  // The file system chooses inodes, so the record is written here.
+  struct stat directory = {};
+  ASSERT_EQ(stat(data_.c_str(), &directory), 0);
+  const UndoRecord write = {.inode = directory.st_ino, .length = 1};
+  std::ofstream(absl::StrCat(folder_, "/control", kUndoSuffix), std::ios::app)
+      .write(reinterpret_cast<const char*>(&write), sizeof(write));
+  EXPECT_EQ(Lose(0).sectors, 1u);
+  EXPECT_EQ(Contents("a"), "");
 }
 
 TEST_F(Library, WhatWasSyncedIsNeverLost) {

@@ -128,6 +128,8 @@ class Undoer {
     if (path == paths_.end()) return absl::OkStatus();
     Settled& settled = settled_[note.record.inode];
     const int fd = open(path->second.c_str(), O_RDWR | O_CLOEXEC);
+    // The file was deleted, and a new directory has its inode.
+    if (fd < 0 && errno == EISDIR) return absl::OkStatus();
     if (fd < 0) return SystemError("open", path->second, errno);
     errno = 0;
     const bool is_done = note.record.kind == UndoKind::kGrow
