@@ -35,7 +35,7 @@ sh_binary(
         "//broker/server:brokerd",
         "//coord/server:coordd",
         "//docs:manual",
-        "//monitoring:files",
+        "//packaging/monitoring:files",
         "//tools/drill:quorate-drill",
         "//tools/quorate",
     ],

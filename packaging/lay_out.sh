@@ -54,7 +54,7 @@ fill packaging/systemd/tmpfiles.conf "${to}/lib/tmpfiles.d/quorate.conf"
 put "${to}/share/doc/quorate" CHANGELOG.md LICENSE README.md
 put "${to}/share/doc/quorate/docs" docs/*.md docs/*.png
 put "${to}/share/doc/quorate/docs/reference" docs/reference/*.md
-put "${to}/share/quorate" monitoring/alerts.yml monitoring/dashboard.json
+put "${to}/share/quorate" packaging/monitoring/{alerts.yml,dashboard.json}
 
 put "${to}/lib" packaging/client/libquorate.a
 strip --strip-debug -- "${to}/lib/libquorate.a"

@@ -4,7 +4,7 @@ exports_files(
     ["python_test.sh"],
     visibility = [
         "//docs:__pkg__",
-        "//monitoring:__pkg__",
+        "//packaging/monitoring:__pkg__",
         "//packaging:__pkg__",
         "//tests/bench:__pkg__",
         "//tests/status_page:__pkg__",
