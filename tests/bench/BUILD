@@ -15,7 +15,6 @@ sh_test(
         "compare_report.py",
         "compare_systems.py",
         "compare_works.py",
-        "steady_leader",
     ],
 )
 

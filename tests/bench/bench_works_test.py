@@ -1,5 +1,4 @@
-"""Tests of compare_works and steady_leader, on what load generators and members
-say: that they see what went wrong."""
+"""Tests that the workloads of compare notice what went wrong."""
 
 import importlib.machinery
 import importlib.util
@@ -30,7 +29,6 @@ def script(name):
 
 
 compare = script("compare")
-steady_leader = script("steady_leader")
 
 
 def rate_of(rate, unsent=0):
@@ -145,23 +143,15 @@ class BackgroundTest(unittest.TestCase):
 
 class SteadyLeaderTest(unittest.TestCase):
 
-    @staticmethod
-    def members(*epochs, leader=1):
-        return [{"member_id": i, "epoch": epoch,
-                 "role": "leader" if i == leader else "follower"}
-                for i, epoch in enumerate(epochs, 1)]
-
-    def test_an_election_shows(self):
-        before = steady_leader.reign(self.members(4, 4, 4))
-        self.assertEqual(before, (4, 1))
-        for members in (self.members(5, 5, 5),  # and won it again
-                        self.members(5, 5, 5, leader=2),
-                        self.members(4, 4, 5)):  # under way
-            self.assertNotEqual(steady_leader.reign(members), before)
-
-    def test_nobody_leads(self):
-        members = self.members(4, 4, leader=None) + [{"reachable": False}]
-        self.assertIsNone(steady_leader.reign(members))
+    def test_elections_are_counted(self):
+        for epochs, elections in (((4, 4, 4), 0), ((4, 4, 5), 1)):
+            system = FakeSystem("quorate", rate_of(1000))
+            system.ask = mock.Mock(side_effect=[
+                [{"epoch": 4}, {"reachable": False}],
+                [{"epoch": epoch} for epoch in epochs]])
+            self.assertEqual(
+                compare_works.steady_leader(system, compare_works.QUICK),
+                {"elections": elections})
 
 
 class FixedRateTest(unittest.TestCase):

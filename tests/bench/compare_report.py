@@ -58,6 +58,9 @@ TARGETS = [
            [no_more_than(20)]),
     Target("idle sessions, cores of the leader", "idle.leader_cores",
            [no_more_than(0.02)]),
+    Target("elections under full load", "steady_leader.elections",
+           [no_more_than(0)]),
+    Target("write gap, membership changes, ms", "membership.gap_ms", []),
 ]
 
 # Of the ZooKeeper port: the table in docs/performance.md.
@@ -69,6 +72,12 @@ TABLE = [Target(what, of, [check], "quorate-zk") for what, of, check in (
     ("multis of ten/s, 64 x 1", "multi_64x1.rate", at_least(3, "zookeeper")),
     ("one write in flight, p50, ms", "one_write.p50_ms",
      at_most(0.7, "zookeeper")),
+    ("one write after a burst, p50, ms", "after_burst.p50_ms",
+     at_most(1, "zookeeper")),
+    ("reads/s of 900 kB, 1,000 x 1", "herd.rate", at_least(2, "zookeeper")),
+    ("a small read beside them, max, ms", "herd.reader_max_ms",
+     no_more_than(50)),
+    ("connections lost by them", "herd.lost_connections", no_more_than(0)),
     ("writes at a fixed rate, p99, ms", "writes_fixed_rate.p99_ms",
      at_most(1 / 4, "zookeeper")),
     ("a client's write gap, leader killed, ms", "failover.gap_ms",

@@ -9,7 +9,7 @@ import time
 from typing import Any
 
 from compare_report import above
-from compare_systems import MEMBERS, Failed, LeftOut, System, \
+from compare_systems import MEMBERS, Failed, LeftOut, Quorate, System, \
     most_connections, wait_until
 
 # `snapshot_pairs`: loads with snapshots, each after one without.
@@ -178,6 +178,50 @@ def pause_leader(system, sizes):
     return write_gap(system, sizes.pause_seconds,
                      lambda member: system.signal(member, signal.SIGSTOP),
                      lambda member: system.signal(member, signal.SIGCONT))
+
+
+def herd(system: System, sizes: Sizes) -> dict[str, float]:
+    """A thousand sessions read one znode of 900 kB, beside a small reader."""
+    reader = Background(system.load, *flags(
+        sizes.seconds, op="get-local", sessions=1, outstanding=1, keys=1))
+    result = system.load(*flags(sizes.seconds, op="get-local", sessions=1000,
+                                outstanding=1, keys=1, size=900_000,
+                                root="/herd"))
+    return {"rate": result["requests_per_second"],
+            "lost_connections": result["reconnects"],
+            "reader_max_ms": reader.end()["latency_us"]["max"] / 1000}
+
+
+def after_burst(system: System, sizes: Sizes) -> dict[str, float]:
+    """Lone writes that follow a burst of writes, beside a steady reader."""
+    reader = Background(system.load_leader, *flags(
+        sizes.seconds + 2, op="get-local", sessions=1, outstanding=1, keys=1))
+    system.load_leader(*flags(0.5, op="set", sessions=64, outstanding=4))
+    measures: dict[str, float] = one_write(system, sizes)
+    reader.end()
+    return measures
+
+
+def steady_leader(system: Quorate, sizes: Sizes) -> dict[str, float]:
+    """Counts the elections under a full load; try it with --seconds 3600."""
+    def epoch() -> int:
+        return max(each.get("epoch", 0) for each in system.ask("status"))
+    before = epoch()
+    WORKS["writes_64x4"](system, sizes)
+    return {"elections": epoch() - before}
+
+
+def membership(system: Quorate, sizes: Sizes) -> dict[str, float]:
+    """The longest write gap while the voters grow to five and shrink back."""
+    gaps = []
+    for command in (("grow", "5"), ("shrink", "3")):
+        change = Background(system.ask, "cluster", *command)
+        while change.ended is None:
+            gaps.append(system.load(*flags(
+                sizes.seconds, op="set", sessions=MEMBERS, outstanding=1,
+                keys=1, warm_up=0))["longest_gap_ms"])
+        change.end()
+    return {"gap_ms": max(gaps)}
 
 
 def fill(system: System, znodes: int) -> None:
@@ -395,7 +439,7 @@ def applies(work, system, is_table):
     other protocols only in its main rows."""
     if system.name == "echo":
         return work in ("reads_local", "reads_64x1")
-    if work == "snapshot":
+    if work in ("snapshot", "steady_leader", "membership"):
         return system.name == "quorate"
     if system.protocol == "zookeeper":
         return True
@@ -404,7 +448,7 @@ def applies(work, system, is_table):
                         "one_write", "failover")
     if work in ("fan_out", "idle", "idle_sessions"):
         return system.protocol == "grpc"
-    return work != "multi_64x1"
+    return work not in ("multi_64x1", "herd")
 
 
 # On one warmed ensemble of each system. All rounds of a stage come before the
@@ -414,14 +458,14 @@ WARM_STAGES = (
      "writes_1k_64x4", "reads_local", "reads_64x1", "reads_linearizable",
      "multi_64x1"),
     ("writes_fixed_rate",),
-    ("fan_out", "idle"),
+    ("after_burst", "herd", "fan_out", "idle", "steady_leader"),
     ("failover", "kill_leader", "pause_leader"),
 )
 # A load leaves traces in memory, most of all in a JVM's. So these get an
 # ensemble that has had no other load,
 UNLOADED = ("idle_sessions",)
 # and these a new one in each round.
-FRESH = ("memory", "restart", "snapshot")
+FRESH = ("memory", "restart", "snapshot", "membership")
 WORKS = {
     "one_write": one_write,
     "writes_64x4": throughput("set", 4),
@@ -435,6 +479,10 @@ WORKS = {
     "multi_64x1": throughput("multi", 1, "--multi-creates",
                              "--session-timeout", "30s"),
     "writes_fixed_rate": writes_fixed_rate,
+    "after_burst": after_burst,
+    "herd": herd,
+    "steady_leader": steady_leader,
+    "membership": membership,
     "fan_out": fan_out,
     "idle": idle,
     "idle_sessions": idle_sessions,
