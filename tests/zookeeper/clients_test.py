@@ -166,6 +166,7 @@ class ProgramsTest(unittest.TestCase):
                          servers.SASL_PASSWORD, *grow)
 
     def test_zkcli(self):
+        # None: the command prints nothing, and the next one shows its effect.
         script = {
             "create /cli hello": "Created /cli",
             "create -s -e /cli/job-": "Created /cli/job-0000000000",
@@ -176,11 +177,12 @@ class ProgramsTest(unittest.TestCase):
             "set /cli again": "type:NodeDataChanged path:/cli",
             "stat /cli": "numChildren = 3",
             "getAcl /cli": ": cdrwa",
-            "setquota -n 10 /cli": "",
+            "setquota -n 10 /cli": None,
+            "get /zookeeper/quota/cli/zookeeper_limits": "count=10,",
             "listquota /cli": "count=4,bytes=5",
             "delete /cli": "Node not empty: /cli",
             "config": ";" + ensemble.addresses[1],
-            "deleteall /cli": "",
+            "deleteall /cli": None,
             "get /cli": "Node does not exist: /cli",
             "ls /zookeeper": "[config, quota]",
         }
@@ -189,7 +191,8 @@ class ProgramsTest(unittest.TestCase):
             input="\n".join([*script, "quit", ""]),
             env={**os.environ, "CLIENT_JVMFLAGS": " ".join(servers.JAVA[1:])})
         for command, expected in script.items():
-            self.assertIn(expected, output, command)
+            if expected is not None:
+                self.assertIn(expected, output, command)
 
 
 if __name__ == "__main__":

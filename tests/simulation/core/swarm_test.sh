@@ -9,7 +9,8 @@ swarm=$1
 
 # The same seed gives the same run, in another process too.
 fingerprint() { "${swarm}" --seed=7 --safety-seconds=20 | grep fingerprint; }
-[[ "$(fingerprint)" == "$(fingerprint)" ]]
+first=$(fingerprint)
+[[ "$(fingerprint)" == "${first}" ]]
 
 # A leader that removed a voter by itself once overdrew the fault budget.
 "${swarm}" --seed=1373

@@ -9,7 +9,8 @@ swarm=$1
 
 # The same seed gives the same run, in another process too.
 fingerprint() { "${swarm}" --seed=7 | grep fingerprint; }
-[[ "$(fingerprint)" == "$(fingerprint)" ]]
+first=$(fingerprint)
+[[ "$(fingerprint)" == "${first}" ]]
 
 # Automatic changes once left these without a leader.
 for seed in 428975 1101998 1200473 9000088; do "${swarm}" --seed="${seed}"; done
