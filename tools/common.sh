@@ -60,14 +60,16 @@ build_programs() {
   done
 }
 
-# bazel COMMAND ARGUMENT...: runs Bazel quietly, with the user's cache.
+# bazel COMMAND ARGUMENT...: runs Bazel with the user's cache. It shows its
+# progress only on a terminal.
 bazel() {
   local command=$1
   shift
   local options=()
   case "${command}" in
     build | test | run)
-      options=("--disk_cache=${BAZEL_CACHE}" --noshow_progress)
+      options=("--disk_cache=${BAZEL_CACHE}")
+      [[ -t 2 ]] || options+=(--noshow_progress)
       ;;
   esac
   command bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \

@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "group",
+    alone = ["group_coordinator.cc"],
     deps = [
         "//broker/controller",
         "//broker/error",

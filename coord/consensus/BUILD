@@ -3,6 +3,7 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 folder_library(
     name = "consensus",
     exclude = ["guard.*"],
+    wrapped = True,
     deps = [
         ":guard",
         "//coord/base",
@@ -53,6 +54,17 @@ test(
 )
 
 folder_tests(
+    # The message Founded clashes with the function in test_members.h.
+    alone = [
+        "core_regression_test.cc",
+        "core_snapshot_test.cc",
+        "core_test.cc",
+        "founding_test.cc",
+        "log/log_view_test.cc",
+        "log/persist_queue_test.cc",
+        "membership/static_membership_test.cc",
+        "progress_test.cc",
+    ],
     exclude = [
         "guards_test.cc",
         "membership/admission_stream_test.cc",

@@ -2,6 +2,8 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 
 folder_library(
     name = "replica",
+    alone = ["record_codec.cc"],
+    wrapped = True,
     deps = [
         "//coord/base",
         "//coord/consensus",
@@ -13,6 +15,7 @@ folder_library(
 )
 
 folder_tests(
+    alone = ["recovery_test.cc"],
     deps = [
         ":replica",
         "//coord/replica/testing",

@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 
 folder_library(
     name = "rpc",
+    alone = ["grpc_status.cc"],
     grpc = True,
     deps = [
         "//coord/base",

@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 
 folder_library(
     name = "storage",
+    wrapped = True,
     deps = [
         "//coord/base",
         "//coord/runtime:file_system",

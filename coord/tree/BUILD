@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 
 folder_library(
     name = "tree",
+    wrapped = True,
     deps = [
         "//coord/base",
         "@com_github_cyan4973_xxhash//:xxhash",

@@ -5,9 +5,8 @@ import os
 import re
 import sys
 
-# The precompiled headers, and the options that only g++ knows.
-GCC_ONLY = re.compile(r"-include|third_party/pch/.*|--param=.*|-Winvalid-pch"
-                      r"|-fno-canonical-system-headers|-Werror")
+# The options that only g++ knows.
+GCC_ONLY = re.compile(r"-fno-canonical-system-headers|-Werror")
 
 
 def main() -> None:

@@ -7,13 +7,51 @@ The C++ rules take these arguments, and those of the native rule:
   level: the optimisation level, 0, 1 or 2. Lower levels compile faster.
   grpc: whether to precompile the headers of gRPC and Protobuf too. This pays
     when many of the files include them.
+  alone: files that do not compile together with the others (combine.py).
+  wrapped: whether tests/faults/broken replaces functions of the library. The
+    linker can only do that between files that were compiled separately.
 """
 
-load("//third_party/pch:pch.bzl", "compile_options")
+load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
 
-def _define(rule, header, level, copts = [], deps = [], **kwargs):
+_FILES_PER_UNIT = 12
+
+def _units(name, srcs, alone):
+    """Returns `srcs` with the source files combined into few generated ones."""
+    files = [src for src in srcs if src.endswith(".cc") and src not in alone]
+    if len(files) < 2:
+        return srcs
+    count = (len(files) - 1) // _FILES_PER_UNIT + 1
+    units = ["%s_unit%d.cc" % (name, i) for i in range(count)]
+    script = str(Label("//tools/build_rules:combine.py"))
+    for i, unit in enumerate(units):
+        native.genrule(
+            name = unit[:-len(".cc")],
+            srcs = files[i * len(files) // count:(i + 1) * len(files) // count],
+            outs = [unit],
+            cmd = "/usr/bin/python3 $(location %s) $@ $(SRCS)" % script,
+            message = "Combining",
+            tags = ["manual"],
+            tools = [script],
+        )
+    return units + [src for src in srcs if src not in files]
+
+def _define(
+        rule,
+        header,
+        level,
+        name,
+        srcs = [],
+        alone = [],
+        wrapped = False,
+        copts = [],
+        deps = [],
+        **kwargs):
     options = compile_options(header, level)
+    units = _units(name, srcs, alone)
     rule(
+        name = name,
+        srcs = by_mode(srcs if wrapped else units, units, srcs),
         copts = options.copts + copts,
         deps = deps + ["//third_party:abseil"] + options.deps,
         **kwargs

@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library"
 
 folder_library(
     name = "cluster",
+    alone = ["cluster_commands.cc"],
     exclude = [
         "port.*",
         "process.*",

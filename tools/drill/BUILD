@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program"
 
 folder_library(
     name = "drill",
+    alone = ["rules_operator.cc"],
     grpc = True,
     level = 1,
     deps = [

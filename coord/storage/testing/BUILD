@@ -3,6 +3,7 @@ load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tes
 folder_library(
     name = "testing",
     testonly = True,
+    alone = ["fault_file_system.cc"],
     level = 1,
     deps = [
         "//coord/base",

@@ -1,0 +1,92 @@
+"""Runs clang-tidy on C++ files, many of them in one translation unit.
+
+Usage: tidy.py FILE...     from the root, after tools/compile_commands
+
+clang-tidy spends ten seconds on the libraries' headers, however short a file
+is. The exit code is 1 if it finds something.
+"""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+import combine
+
+FILES_PER_UNIT = 40
+
+
+def compiler_options(files: list[str]) -> list[str]:
+    """Returns the options of one of these files, and the macros of all."""
+    database = json.loads(pathlib.Path("compile_commands.json").read_text())
+    commands = [each["arguments"] for each in database
+                if each["file"] in files] or [database[0]["arguments"]]
+    words = " ".join(word for command in commands for word in command)
+    return list(dict.fromkeys(
+        ["-std=c++20", "-iquote.", "-iquoteout/bazel-bin", "-w"]
+        + re.findall(r"(?<= )-D[A-Z]\w*(?= )", words)))
+
+
+def original_position(unit: list[str], number: int) -> str:
+    """Returns FILE:LINE for a line of a combined unit."""
+    for before in reversed(range(number - 1)):
+        if unit[before].startswith("#line 1 "):
+            return f"{unit[before][9:-1]}:{number - before - 1}"
+    return f"(includes):{number}"
+
+
+def tidy(files: list[str], headers: list[str]) -> str:
+    """Returns the findings in `files`, and in the `headers` that they use."""
+    unit = combine.combine([file for file in files if file not in headers])
+    unit = "".join(f'#include "{file}"\n'
+                   for file in files if file in headers) + unit
+    with tempfile.NamedTemporaryFile("w", suffix=".cc") as source:
+        source.write(unit)
+        source.flush()
+        done = subprocess.run(
+            ["clang-tidy", "--quiet", "--config-file=.clang-tidy",
+             f"--header-filter=(^|/)({'|'.join(headers) or 'none'})$",
+             source.name, "--", *compiler_options(files)],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+            check=False)
+    if done.returncode == 0:
+        return ""
+    # Some files do not compile together.
+    if "[clang-diagnostic-error]" in done.stdout and len(files) > 1:
+        half = len(files) // 2
+        return tidy(files[:half], headers) + tidy(files[half:], headers)
+    return f"clang-tidy exited with {done.returncode}:\n" + re.sub(
+        re.escape(source.name) + r":(\d+)",
+        lambda match: original_position(unit.split("\n"), int(match[1])),
+        done.stdout)
+
+
+def main() -> int:
+    headers = [file for file in sys.argv[1:] if file.endswith(".h")]
+    # A header is checked with its source file, or else by itself.
+    files = sorted(file for file in sys.argv[1:] if file not in headers
+                   or file[:-1] + "cc" not in sys.argv)
+    # Every fuzz target defines the same functions.
+    units = [[file] for file in files if file.endswith("_fuzz.cc")]
+    files = [file for file in files if [file] not in units]
+    count = -(-len(files) // FILES_PER_UNIT)
+    units[:0] = [files[i * len(files) // count:(i + 1) * len(files) // count]
+                 for i in range(count)]
+    status = 0
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        results = pool.map(lambda unit: tidy(unit, headers), units)
+        for number, findings in enumerate(results, 1):
+            status |= bool(findings)
+            print(findings, end="", flush=True)
+            if sys.stderr.isatty():
+                print(f"clang-tidy: {number} of {len(units)} units",
+                      file=sys.stderr)
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
