@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program"
 
 folder_library(
     name = "client",
+    alone = ["session_core.cc"],
     aliases = [
         "admin",
         "await",
