@@ -8,6 +8,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus",
+        "//coord/host",
         "//coord/replica",
         "//coord/runtime:file_system",
         "//coord/storage",

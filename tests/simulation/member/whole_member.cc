@@ -101,7 +101,7 @@ absl::Status WholeMember::Start() {
   process_->storage = std::move(opened->storage);
   process_->replica = std::make_unique<replica::Replica>(
       options, *std::move(recovered), world_.random.Next());
-  process_->worker = std::make_unique<DiskWorker>(
+  process_->worker = std::make_unique<DiskThreads>(
       world_, disk_, *process_->storage, options_.disk,
       static_cast<DiskListener&>(*this));
   ScheduleDrain(0);

@@ -31,7 +31,7 @@
 #include "coord/storage/write_ahead_log.h"
 #include "coord/tree/state_machine.h"
 #include "tests/simulation/common/event_queue.h"
-#include "tests/simulation/member/disk_worker.h"
+#include "tests/simulation/member/disk_threads.h"
 #include "tests/simulation/member/ledger.h"
 #include "tests/simulation/member/peer_network.h"
 #include "tests/simulation/member/wire.h"
@@ -110,7 +110,7 @@ class WholeMember final : private DiskListener {
   struct Process {
     std::unique_ptr<storage::MemberStorage> storage;
     std::unique_ptr<replica::Replica> replica;
-    std::unique_ptr<DiskWorker> worker;
+    std::unique_ptr<DiskThreads> worker;
   };
 
   // DiskListener.
