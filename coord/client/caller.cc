@@ -79,12 +79,25 @@ absl::Status UnknownOutcomeError(absl::string_view why) {
 
 absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
                              std::shared_ptr<grpc::Channel>& channel) {
+  const absl::Time slow_from =
+      absl::Now() + absl::Milliseconds(kAddressAttemptMs / 2);
+  absl::Status status =
+      TryToConnect(endpoint, deadline, ChannelKind::kClient, channel);
+  const absl::Time now = absl::Now();
+  if (status.ok() || now < slow_from || now >= deadline) return status;
+  // The server may only have needed more time than kClient allows.
+  return TryToConnect(endpoint, deadline, ChannelKind::kSlowClient, channel);
+}
+
+absl::Status Caller::TryToConnect(const std::string& endpoint,
+                                  absl::Time deadline, ChannelKind kind,
+                                  std::shared_ptr<grpc::Channel>& channel) {
   {
     const auto newest = tls_ ? tls_->Refreshed() : nullptr;
     absl::MutexLock lock(&mutex_);
     if (std::exchange(credentials_, newest) != newest) channels_.clear();
     std::shared_ptr<grpc::Channel>& kept = channels_[endpoint];
-    if (kept == nullptr) kept = NewChannel(endpoint, {}, newest.get());
+    if (kept == nullptr) kept = NewChannel(endpoint, {}, newest.get(), kind);
     channel = kept;
   }
   grpc_connectivity_state state = channel->GetState(/*try_to_connect=*/true);

@@ -19,6 +19,10 @@
 #include "absl/time/time.h"
 #include "coord/runtime/tls/credentials.h"
 
+namespace quorate {
+enum class ChannelKind;
+}  // namespace quorate
+
 namespace grpc {
 class Channel;
 class ClientContext;
@@ -62,6 +66,10 @@ class Caller {
   const std::vector<std::string>& endpoints() const { return endpoints_; }
 
  private:
+  absl::Status TryToConnect(const std::string& endpoint, absl::Time deadline,
+                            ChannelKind kind,
+                            std::shared_ptr<grpc::Channel>& channel);
+
   const std::vector<std::string> endpoints_;
   const std::shared_ptr<TlsSource> tls_;
   absl::Mutex mutex_;

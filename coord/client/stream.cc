@@ -1,5 +1,7 @@
 #include "coord/client/stream.h"
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -8,6 +10,7 @@
 #include "absl/synchronization/mutex.h"
 #include "coord/base/check.h"
 #include "coord/client/channel.h"
+#include "coord/client/monotonic_wait.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/client_callback.h"
@@ -20,6 +23,36 @@ namespace {
 
 namespace v1 = coord::v1;
 
+// The endpoints of this process at which a stream has recently waited in vain.
+// They may only need more time than ChannelKind::kClient allows.
+class SlowEndpoints {
+ public:
+  static SlowEndpoints& Get() {
+    static auto* const all = new SlowEndpoints();
+    return *all;
+  }
+
+  void Add(const std::string& endpoint) {
+    absl::MutexLock lock(&mutex_);
+    until_ms_[endpoint] = MonotonicMs() + kRememberMs;
+  }
+
+  ChannelKind KindFor(const std::string& endpoint) {
+    absl::MutexLock lock(&mutex_);
+    std::erase_if(until_ms_, [now_ms = MonotonicMs()](const auto& slow) {
+      return slow.second <= now_ms;
+    });
+    return until_ms_.contains(endpoint) ? ChannelKind::kSlowClient
+                                        : ChannelKind::kClient;
+  }
+
+ private:
+  static constexpr int64_t kRememberMs = 60'000;
+
+  absl::Mutex mutex_;
+  std::map<std::string, int64_t> until_ms_ ABSL_GUARDED_BY(mutex_);
+};
+
 class GrpcStream final
     : public Stream,
       public grpc::ClientBidiReactor<v1::ClientFrame, v1::ServerFrame> {
@@ -27,8 +60,10 @@ class GrpcStream final
   GrpcStream(const std::string& endpoint,
              std::shared_ptr<StreamListener> listener,
              const TlsCredentials* tls)
-      : listener_(std::move(listener)),
-        stub_(v1::Coord::NewStub(NewChannel(endpoint, {}, tls))) {}
+      : endpoint_(endpoint),
+        listener_(std::move(listener)),
+        stub_(v1::Coord::NewStub(NewChannel(
+            endpoint, {}, tls, SlowEndpoints::Get().KindFor(endpoint)))) {}
 
   void Start(std::shared_ptr<GrpcStream> self) {
     self_ = std::move(self);
@@ -66,6 +101,7 @@ class GrpcStream final
 
   void OnReadDone(bool ok) override {
     if (ok) {
+      answered_ = true;
       listener_->OnFrame(incoming_);
     } else {
       End();
@@ -82,6 +118,8 @@ class GrpcStream final
   }
 
   void OnDone(const grpc::Status& status) override {
+    if (!answered_ && MonotonicMs() - opened_ms_ >= kAddressAttemptMs / 2)
+      SlowEndpoints::Get().Add(endpoint_);
     // Not held by the stream: it goes with the listener's reference.
     const std::shared_ptr<StreamListener> listener = listener_;
     listener->OnDone(FromGrpc(status), std::move(self_));
@@ -96,6 +134,9 @@ class GrpcStream final
     RemoveHold();
   }
 
+  const std::string endpoint_;
+  const int64_t opened_ms_ = MonotonicMs();
+  bool answered_ = false;  // used only by reactions that do not overlap
   const std::shared_ptr<StreamListener> listener_;
   const std::unique_ptr<v1::Coord::Stub> stub_;
   grpc::ClientContext context_;

@@ -41,6 +41,12 @@ void SetBrokerKeepalive(grpc::ChannelArguments& arguments) {
   SetKeepalive(arguments, /*interval_ms=*/3'000, /*timeout_ms=*/5'000);
 }
 
+bool IsName(const std::string& address) {
+  const std::string host = address.substr(0, address.rfind(':'));
+  return !host.starts_with('[') &&
+         host.find_first_not_of("0123456789.") != std::string::npos;
+}
+
 }  // namespace
 
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
@@ -52,9 +58,10 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
   arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
   // Long enough to fall back to a second name server. gRPC's default is 120 s.
   arguments.SetInt(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 10'000);
-  const bool is_client =
-      kind == ChannelKind::kClient || kind == ChannelKind::kBrokerClient;
-  if (!is_client) arguments.SetLoadBalancingPolicyName("round_robin");
+  const bool is_client = kind != ChannelKind::kBetweenMembers &&
+                         kind != ChannelKind::kBetweenBrokers;
+  const bool in_turn = kind == ChannelKind::kClient;
+  if (!in_turn) arguments.SetLoadBalancingPolicyName("round_robin");
   Role server = Role::kMember;
   switch (kind) {
     case ChannelKind::kBrokerClient:
@@ -63,11 +70,15 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
       SetBrokerKeepalive(arguments);
       [[fallthrough]];
     case ChannelKind::kClient:
-      SetReconnects(arguments, {60'000, 60'000, 120'000});
+    case ChannelKind::kSlowClient: {
+      // An attempt also lasts at least as long as the first pause.
+      const int ms = in_turn && IsName(address) ? kAddressAttemptMs : 60'000;
+      SetReconnects(arguments, {ms, ms, 120'000});
       // See GrpcServerOptions::grow_windows.
       arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
       arguments.SetMaxReceiveMessageSize(kMaxClientMessageBytes);
       break;
+    }
     case ChannelKind::kBetweenMembers:
       // A restarted member serves only once its leader has reached it.
       SetReconnects(arguments, {1'000, kShortestPauseMs, kShortestPauseMs});

@@ -13,10 +13,15 @@
 
 namespace quorate {
 
+inline constexpr int kAddressAttemptMs = 500;
+
 enum class ChannelKind {
-  // These two try to connect once. The client libraries choose when and where
-  // to retry.
+  // These try to connect once. The client libraries choose when and where to
+  // retry. kClient tries the addresses of a name in turn, each for
+  // kAddressAttemptMs. The other two try all at once, wait for slow servers,
+  // and keep a connection to each address that answers.
   kClient,
+  kSlowClient,
   kBrokerClient,
   // These two reconnect by themselves, and take turns among the addresses of a
   // name. See PeerChannel.

@@ -20,6 +20,13 @@ namespace quorate::tools {
 namespace {
 
 constexpr size_t kReceiveBytes = 256 << 10;
+// An address that drops packets must not keep the next one from being tried.
+constexpr int kAddressAttemptMs = 500;
+
+// 0 selects the system's default.
+void SetUserTimeout(int fd, int ms) {
+  setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof(ms));
+}
 
 }  // namespace
 
@@ -40,6 +47,8 @@ void TcpConnection::TryNextAddress() {
     if (fd_ < 0) continue;
     const int on = 1;
     setsockopt(fd_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+    if (next_address_ < endpoint_->addresses.size())
+      SetUserTimeout(fd_, kAddressAttemptMs);
     if (connect(fd_, reinterpret_cast<const sockaddr*>(&address),
                 sizeof(address)) == 0 ||
         errno == EINPROGRESS) {
@@ -89,6 +98,7 @@ void TcpConnection::OnEvents(uint32_t events) {
       return TryNextAddress();
     }
     is_connected_ = true;
+    SetUserTimeout(fd_, 0);
   }
   if ((events & EPOLLOUT) != 0) {
     is_blocked_ = false;
