@@ -59,6 +59,8 @@ folder_tests(
         "core_regression_test.cc",
         "core_snapshot_test.cc",
         "core_test.cc",
+        "disk_probe_test.cc",
+        "election_test.cc",
         "founding_test.cc",
         "log/log_view_test.cc",
         "log/persist_queue_test.cc",

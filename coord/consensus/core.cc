@@ -33,6 +33,8 @@
 namespace quorate::consensus {
 namespace {
 
+constexpr int64_t kDiskProbeMs = 2'000;
+
 template <typename... Handlers>
 struct Overloaded : Handlers... {
   using Handlers::operator()...;
@@ -77,6 +79,7 @@ Core::Core(Options options, DurableState recovered, uint64_t seed)
       snapshot_(recovered.snapshot),
       log_(recovered.log_base),
       persists_(EndOf(recovered), recovered.hard_state.accepted_epoch),
+      timeout_(options_.election_ms),
       next_read_batch_(random_.Next()) {
   if (!options_.static_members.empty()) BelieveListOrStop();
   if (!IsStopped()) RecoverOrStop(recovered);
@@ -171,6 +174,9 @@ void Core::StartAsMember() {
 
 void Core::Step(const Envelope& envelope) {
   if (IsStopped() || !Admissible(envelope)) return;
+  if (envelope.from.id == gone_leader_) gone_leader_ = MemberId();
+  if (timeout_.Heard(envelope.from.id, now_ms_))
+    ReportTimeout(envelope.from.id);
   Dispatch(envelope);
 }
 
@@ -346,6 +352,8 @@ void Core::Dispatch(const Envelope& envelope) {
 void Core::Tick(int64_t elapsed_ms) {
   if (IsStopped()) return;
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
+  AdaptTimeout();
+  ProbeDisk();
   if (auto* founding = std::get_if<Founding>(&role_)) {
     Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
@@ -411,9 +419,32 @@ void Core::FinishPersist() {
     return;
   }
   output_.persist_id = next_persist_id_++;
+  last_persist_ms_ = now_ms_;
   persists_.Add({output_.persist_id, log_.last(), promise,
                  hard_state_.accepted_epoch, now_ms_,
                  std::exchange(held_, {})});
+}
+
+// Only a write measures a disk. In a quiet ensemble, rule 12 would judge a
+// learner by an old reading, and a voter would be listed as slow for ever.
+void Core::ProbeDisk() {
+  if (leader().IsNone() || persists_.oldest_ms().has_value() ||
+      now_ms_ - last_persist_ms_ < kDiskProbeMs) {
+    return;
+  }
+  if (!MayCampaign() || fsync_ms_ > configuration().limits().max_fsync_ms)
+    SaveHardState();
+}
+
+bool Core::IsDiskStalled() const {
+  return now_ms_ - persists_.oldest_ms().value_or(now_ms_) >
+         options_.disk_stall_ms;
+}
+
+// The driver cannot report a sync that never ends.
+int64_t Core::FsyncMs() const {
+  if (!IsDiskStalled()) return fsync_ms_;
+  return std::max(fsync_ms_, now_ms_ - *persists_.oldest_ms());
 }
 
 void Core::Stop(Refusal why) {

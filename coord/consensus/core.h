@@ -34,6 +34,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/election_timeout.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/persist_queue.h"
@@ -163,6 +164,11 @@ class Core final : private BootstrapActions {
   Zxid applied() const { return applied_; }
   Zxid durable() const { return persists_.durable(); }
   int64_t now_ms() const { return now_ms_; }
+  // Options::election_ms, or more after false alarms (election_timeout.h).
+  int64_t election_timeout_ms() const { return timeout_.ms(); }
+  // This member leads only because its timeout has grown. Members with a
+  // shorter one may have elected another leader.
+  bool IsLeadershipInDoubt() const;
   // Refusals so far, of messages and of changes, by rule number.
   const std::array<uint64_t, kRuleCount>& refusals() const { return refusals_; }
   // Why it stopped; nullptr while it runs.
@@ -199,6 +205,9 @@ class Core final : private BootstrapActions {
   void ResetLog(const SnapshotMeta& meta);
   void HandOutCommitted();
   void FinishPersist();
+  void ProbeDisk();
+  bool IsDiskStalled() const;
+  int64_t FsyncMs() const;
   // This output holds something that a message may have to wait for.
   bool PromisePending() const;
   // The configuration that counts (rule 10).
@@ -212,11 +221,14 @@ class Core final : private BootstrapActions {
   // election.cc: campaigns and votes.
   void ResetElectionTimer();
   void AwaitElection();
-  int64_t SuccessionDelay(MemberId leader) const;
+  void AdaptTimeout();
+  void ReportTimeout(MemberId suspect);
   void CampaignOrAsk();
   Epoch NextEpoch(Epoch above = 0) const;
   void StartCampaign(bool pre, Epoch aim, Epoch transfer_of);
   void OnPreVote(const Envelope& envelope, const PreVote& request);
+  bool Outranks(const Candidate& own, MemberId rival,
+                const PreVote& request) const;
   void OnVote(const Envelope& envelope, const Vote& request);
   void OnPreVoteReply(const Envelope& envelope, const PreVoteReply& reply);
   void OnVoteReply(const Envelope& envelope, const VoteReply& reply);
@@ -266,7 +278,9 @@ class Core final : private BootstrapActions {
   void TakeAck(Progress& peer, Zxid acked);
   void AdvanceCommit();
   Zxid OwnAck() const;
-  bool HoldsQuorum() const;
+  int64_t QuorumSilenceMs() const;
+  bool HoldsQuorum() const { return QuorumSilenceMs() < timeout_.ms(); }
+  void ResolveDoubt();
   void MoveToFreshEpoch(Epoch above);
   void HandOver(MemberId target);
   void TickTransfer(Leader& leader);
@@ -342,6 +356,7 @@ class Core final : private BootstrapActions {
   ConfigurationHistory history_;
   std::optional<StaticMembership> static_membership_;  // nothing: safe
   PersistQueue persists_;
+  ElectionTimeout timeout_;
   Role role_;
 
   Zxid commit_;
@@ -349,7 +364,9 @@ class Core final : private BootstrapActions {
   int64_t now_ms_ = 0;
   int64_t election_at_ms_ = 0;
   int fruitless_elections_ = 0;  // since a leader was heard, up to a bound
+  MemberId gone_leader_;         // see PeerGone(); none once it is heard again
   int64_t fsync_ms_ = 0;
+  int64_t last_persist_ms_ = 0;
   // Highest epoch that a voter was found to have accepted; a campaign aims
   // above it. Volatile: it only saves a round.
   Epoch epoch_floor_ = 0;

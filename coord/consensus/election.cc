@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <variant>
 
@@ -36,9 +37,35 @@ void Core::ResetElectionTimer() {
 // An election takes two syncs, one after the other. On disks or links that are
 // so slow that it has failed for that, the next one has more time.
 void Core::AwaitElection() {
-  const int64_t patience_ms = options_.election_ms << fruitless_elections_;
+  const int64_t patience_ms =
+      std::max(timeout_.ms(), options_.election_ms << fruitless_elections_);
   election_at_ms_ = now_ms_ + random_.Between(patience_ms, 2 * patience_ms - 1);
   fruitless_elections_ = std::min(fruitless_elections_ + 1, kMostDoublings);
+}
+
+void Core::AdaptTimeout() {
+  int64_t silent_ms = 0;
+  if (const auto* leader = std::get_if<Leader>(&role_)) {
+    silent_ms = QuorumSilenceMs();
+    for (const auto& [id, peer] : leader->peers) {
+      const int64_t heard_ms = peer.last_heard_ms.value_or(leader->since_ms);
+      if (std::min(silent_ms, now_ms_ - heard_ms) >= timeout_.ms() &&
+          Effective().IsVoter(peer.key)) {
+        timeout_.Suspect(id, heard_ms);
+      }
+    }
+  } else if (const auto* follower = std::get_if<Follower>(&role_);
+             follower != nullptr && !follower->leader.IsNone()) {
+    silent_ms = now_ms_ - follower->heard_ms;
+    if (silent_ms >= timeout_.ms())
+      timeout_.Suspect(follower->leader, follower->heard_ms);
+  }
+  if (timeout_.Tick(silent_ms, now_ms_)) ReportTimeout(MemberId());
+}
+
+void Core::ReportTimeout(MemberId suspect) {
+  Emit({EventKind::kElectionTimeout, suspect, Rule::kNone,
+        static_cast<uint64_t>(timeout_.ms()), Zxid()});
 }
 
 // A follower takes nobody's word for it but its own connection's, and asks for
@@ -50,22 +77,9 @@ void Core::PeerGone(const std::string& address) {
       follower->leader_address != address) {
     return;
   }
-  const int64_t delay = SuccessionDelay(follower->leader);
+  gone_leader_ = follower->leader;
+  if (MayCampaign()) return CampaignOrAsk();
   BecomeFollower(MemberId(), "");
-  if (MayCampaign()) {
-    election_at_ms_ = std::min(election_at_ms_, now_ms_ + delay);
-  }
-}
-
-// All followers lose the leader at the same instant. By turns of a heartbeat,
-// in the order of their ids, they do not split the vote.
-int64_t Core::SuccessionDelay(MemberId leader) const {
-  int64_t before = 0;
-  for (const Member& member : Effective().members()) {
-    if (member.IsLearner() || member.id == leader) continue;
-    if (member.id < hard_state_.member) ++before;
-  }
-  return before * options_.heartbeat_ms;
 }
 
 void Core::CampaignOrAsk() {
@@ -98,6 +112,7 @@ void Core::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
   candidate.pre = pre;
   candidate.epoch = aim;
   candidate.transfer_of = transfer_of;
+  candidate.since_ms = now_ms_;
   role_ = std::move(candidate);
   ResetElectionTimer();
   if (pre) {
@@ -135,13 +150,17 @@ void Core::DecideCampaign() {
   const auto& candidate = std::get<Candidate>(role_);
   auto vote = [&](MemberId voter) -> std::optional<bool> {
     const auto answer = candidate.votes.find(voter);
-    if (answer == candidate.votes.end()) return std::nullopt;
-    return answer->second;
+    if (answer != candidate.votes.end()) return answer->second;
+    if (voter == gone_leader_) return false;
+    return std::nullopt;
   };
   const VoteResult result = On(Guard::kQuorumOfBothInElection)
                                 ? Effective().Vote(vote)
                                 : MajorityVote(Effective().voters(), vote);
-  if (result != VoteResult::kWon) return;  // lost: the timer ends it
+  // After a split vote, the rivals' next pre-votes cross and break the tie. A
+  // lost pre-vote would only be lost again, so it waits for the timer.
+  if (result == VoteResult::kLost && !candidate.pre) return CampaignOrAsk();
+  if (result != VoteResult::kWon) return;
   if (candidate.pre) {
     // In just the epoch that was asked for.
     return StartCampaign(false, candidate.epoch, candidate.transfer_of);
@@ -149,11 +168,33 @@ void Core::DecideCampaign() {
   BecomeLeader();
 }
 
+// Of two members that ask for pre-votes at the same time, only the one with the
+// higher rank goes on. Otherwise both would campaign and split the vote.
 void Core::OnPreVote(const Envelope& envelope, const PreVote& request) {
-  const bool granted = request.epoch > epoch() &&
+  const MemberId rival = envelope.from.id;
+  auto* own = std::get_if<Candidate>(&role_);
+  if (own != nullptr && !own->pre) own = nullptr;
+  const bool goes_first = own != nullptr && Outranks(*own, rival, request);
+  // A member that cannot win must not keep the others from winning.
+  const bool insists =
+      goes_first && now_ms_ - own->since_ms < options_.election_ms / 2;
+  const bool granted = !insists && request.epoch > epoch() &&
                        WouldVote(envelope, request.epoch, request.last_zxid, 0);
-  SendDurably(envelope.from.id, envelope.from_address,
+  SendDurably(rival, envelope.from_address,
               PreVoteReply{request.epoch, granted, epoch()});
+  if (own == nullptr) return;
+  if (granted) return BecomeFollower(MemberId(), "");
+  // The rival may have refused this member because it still had a leader.
+  if (goes_first) {
+    SendDurably(rival, envelope.from_address, PreVote{own->epoch, log_.last()});
+  }
+}
+
+// The longer log ranks higher, then the higher epoch, then the lower id.
+bool Core::Outranks(const Candidate& own, MemberId rival,
+                    const PreVote& request) const {
+  return std::tuple(log_.last(), own.epoch, rival) >
+         std::tuple(request.last_zxid, request.epoch, hard_state_.member);
 }
 
 void Core::OnVote(const Envelope& envelope, const Vote& request) {
@@ -197,7 +238,7 @@ bool Core::HearsALeaderOtherThan(MemberId candidate) const {
   const auto* follower = std::get_if<Follower>(&role_);
   return follower != nullptr && !follower->leader.IsNone() &&
          follower->leader != candidate &&
-         now_ms_ - follower->heard_ms < options_.election_ms;
+         now_ms_ - follower->heard_ms < timeout_.ms();
 }
 
 void Core::OnPreVoteReply(const Envelope& envelope, const PreVoteReply& reply) {

@@ -65,6 +65,7 @@ bool Core::FollowSender(const Envelope& envelope, Epoch sender_epoch) {
   std::get<Follower>(role_).heard_ms = now_ms_;
   fruitless_elections_ = 0;
   ResetElectionTimer();
+  election_at_ms_ += timeout_.ms() - options_.election_ms;
   return true;
 }
 
@@ -166,7 +167,7 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
       now_ms_ - std::clamp<int64_t>(heartbeat.missed_ms, 0, now_ms_);
   FollowCommit(follower, heartbeat.commit);
   HeartbeatAck ack = {epoch(),          heartbeat.read_round, heartbeat.sent_ms,
-                      follower.matched, AckZxid(follower),    fsync_ms_};
+                      follower.matched, AckZxid(follower),    FsyncMs()};
   // It promises the epoch alone, and must not wait for pieces of a snapshot:
   // without it the leader gives up.
   if (persists_.durable_epoch() >= epoch()) {

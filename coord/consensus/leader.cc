@@ -74,6 +74,7 @@ void Core::TickLeader() {
     return MoveToFreshEpoch(epoch());
   }
   auto& leader = std::get<Leader>(role_);
+  if (QuorumSilenceMs() >= options_.election_ms) leader.doubted_ms = now_ms_;
   for (auto& [id, peer] : leader.peers) TickPeer(peer);
   if (now_ms_ >= leader.heartbeat_at_ms) SendHeartbeats();
   TickTransfer(leader);
@@ -96,16 +97,36 @@ void Core::TickPeer(Progress& peer) {
   }
 }
 
-// True if the voters heard from of late, this one included, are a quorum.
-bool Core::HoldsQuorum() const {
+// For how long the voters that were heard, this one included, have been no
+// quorum.
+int64_t Core::QuorumSilenceMs() const {
   const auto& leader = std::get<Leader>(role_);
-  return Effective().HasQuorum([&](MemberId id) {
-    if (id == hard_state_.member) return true;
+  const uint64_t heard_ms = Effective().QuorumNumber([&](MemberId id) {
+    if (id == hard_state_.member) return static_cast<uint64_t>(now_ms_);
     const auto peer = leader.peers.find(id);
-    if (peer == leader.peers.end()) return false;
-    const int64_t heard = peer->second.last_heard_ms.value_or(leader.since_ms);
-    return now_ms_ - heard < options_.election_ms;
+    if (peer == leader.peers.end()) return uint64_t{0};
+    return static_cast<uint64_t>(
+        peer->second.last_heard_ms.value_or(leader.since_ms));
   });
+  return now_ms_ - static_cast<int64_t>(heard_ms);
+}
+
+bool Core::IsLeadershipInDoubt() const {
+  const auto* leader = std::get_if<Leader>(&role_);
+  return leader != nullptr && leader->doubted_ms.has_value();
+}
+
+// Answers that were queued while this process stood still prove nothing.
+void Core::ResolveDoubt() {
+  auto& leader = std::get<Leader>(role_);
+  if (!leader.doubted_ms.has_value()) return;
+  const bool is_confirmed = Effective().HasQuorum([&](MemberId id) {
+    const auto peer = leader.peers.find(id);
+    return peer == leader.peers.end()
+               ? id == hard_state_.member
+               : peer->second.answered_ms >= *leader.doubted_ms;
+  });
+  if (is_confirmed) leader.doubted_ms.reset();
 }
 
 // Elects this leader anew in a higher epoch: before the counter runs out, or to
@@ -320,8 +341,8 @@ void Core::TakeAck(Progress& peer, Zxid acked) {
 void Core::OnHeartbeatAck(const Envelope& envelope, const HeartbeatAck& ack) {
   Progress* peer = PeerOf(envelope, ack.epoch);
   if (peer == nullptr) return;
-  if (ack.sent_ms >= peer->fsync_sent_ms) {  // a late answer is out of date
-    peer->fsync_sent_ms = ack.sent_ms;
+  if (ack.sent_ms >= peer->answered_ms) {  // a late answer is out of date
+    peer->answered_ms = ack.sent_ms;
     peer->fsync_ms = ack.fsync_ms;
   }
   peer->read_round = std::max(peer->read_round, ack.read_round);
@@ -332,6 +353,7 @@ void Core::OnHeartbeatAck(const Envelope& envelope, const HeartbeatAck& ack) {
   } else if (log_.Contains(ack.received)) {
     peer->received = std::max(peer->received, ack.received);
   }
+  ResolveDoubt();
   ConfirmReads();
   TakeAck(*peer, ack.durable);
   ResolveWaitingChange();
@@ -399,9 +421,7 @@ void Core::HandOver(MemberId target) {
 }
 
 void Core::TickTransfer(Leader& leader) {
-  const bool stalled =
-      persists_.oldest_ms().has_value() &&
-      now_ms_ - *persists_.oldest_ms() > options_.disk_stall_ms;
+  const bool stalled = IsDiskStalled();
   if (leader.transfer_to.IsNone()) {
     // A removed leader hands over once it may (rule 18), and one whose disk
     // stands still lets somebody else lead, if the others get on without it.

@@ -55,9 +55,8 @@ struct Options {
   // if this member happens to be the one that mints (rules 1 and 3).
   EnsembleId fresh_ensemble_id;
 
-  // Times in milliseconds. The election time-out is drawn anew from
-  // [election_ms, 2 * election_ms) each time. election_ms is at least three
-  // times heartbeat_ms.
+  // Times in milliseconds. election_ms is the shortest election timeout
+  // (election_timeout.h), and at least three times heartbeat_ms.
   int64_t heartbeat_ms = 100;
   int64_t election_ms = 500;
   // A leader whose own disk has not finished a write for this long hands over,

@@ -49,6 +49,8 @@ absl::string_view Name(EventKind kind) {
       return "transfer";
     case EventKind::kFreshEpoch:
       return "fresh-epoch";
+    case EventKind::kElectionTimeout:
+      return "election-timeout";
     case EventKind::kRefusedByPeer:
       return "refused-by-peer";
     case EventKind::kFoundingWaits:

@@ -52,21 +52,22 @@ enum class EventKind : uint8_t {
   kConfiguration,           // number: version, taken on append
   kConfigurationTakenBack,  // number: version now in force
   kSyncDiff,                // peer, zxid: common point
-  kSyncTrunc,       // peer, zxid: common point; the peer has more than that
-  kSyncSnapshot,    // peer, zxid: of the snapshot
-  kRefused,         // rule, peer, reason: something of a peer was refused
-  kChangeRefused,   // rule: a membership change was refused
-  kChangeAccepted,  // number: version it leads to
-  kAutoPromote,     // peer, number: change id; the leader's own idea
-  kAutoRemove,      // the same
-  kAutoWaits,       // rule, peer, reason: why an automatic change is not made
-  kFounded,         // the ensemble was founded
-  kAdmitted,        // this member was admitted
-  kTransfer,        // peer: leadership is handed to
-  kFreshEpoch,      // number: epoch that the leader moves from
-  kRefusedByPeer,   // rule, peer, reason: a peer has refused something of us
-  kFoundingWaits,   // reason: which founders have not confirmed yet
-  kStopped,         // rule, reason
+  kSyncTrunc,        // peer, zxid: common point; the peer has more than that
+  kSyncSnapshot,     // peer, zxid: of the snapshot
+  kRefused,          // rule, peer, reason: something of a peer was refused
+  kChangeRefused,    // rule: a membership change was refused
+  kChangeAccepted,   // number: version it leads to
+  kAutoPromote,      // peer, number: change id; the leader's own idea
+  kAutoRemove,       // the same
+  kAutoWaits,        // rule, peer, reason: why an automatic change is not made
+  kFounded,          // the ensemble was founded
+  kAdmitted,         // this member was admitted
+  kTransfer,         // peer: leadership is handed to
+  kFreshEpoch,       // number: epoch that the leader moves from
+  kElectionTimeout,  // number: ms; peer: the suspect, or none if it shrank
+  kRefusedByPeer,    // rule, peer, reason: a peer has refused something of us
+  kFoundingWaits,    // reason: which founders have not confirmed yet
+  kStopped,          // rule, reason
 };
 struct Event {
   EventKind kind;

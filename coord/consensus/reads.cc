@@ -101,7 +101,7 @@ void Core::ForwardReads(Follower& follower) {
 void Core::TickReads(Follower& follower) {
   while (!follower.reads.empty()) {
     const auto oldest = follower.reads.begin();
-    if (now_ms_ - oldest->second.sent_ms < 2 * options_.election_ms) return;
+    if (now_ms_ - oldest->second.sent_ms < 2 * timeout_.ms()) return;
     FailReads(oldest->second.tokens);
     follower.reads.erase(oldest);
   }

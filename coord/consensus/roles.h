@@ -74,6 +74,7 @@ struct Candidate {
   bool pre = true;        // asking for pre-votes; else for votes
   Epoch epoch = 0;        // the one it campaigns in
   Epoch transfer_of = 0;  // leader's epoch that asked for it; 0: none
+  int64_t since_ms = 0;
   // Answers by voter; its own is added once its vote is durable.
   std::map<MemberId, bool> votes;
 };
@@ -92,6 +93,9 @@ struct Leader {
   Zxid newleader;
   std::map<MemberId, Progress> peers;  // every member but itself
   int64_t heartbeat_at_ms = 0;
+  // When its quorum had last been silent for Options::election_ms. Unset once a
+  // quorum has answered a later heartbeat.
+  std::optional<int64_t> doubted_ms;
   ReadQueue reads;
   uint64_t confirmed_round = 0;  // newest read round that a quorum answered
   std::optional<int64_t> last_promotion_ms;

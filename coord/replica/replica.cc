@@ -147,7 +147,12 @@ void Replica::Impl::ObserveCore() {
   // one has yet to tell.
   const bool is_told = follower != nullptr && leader == leader_;
   const int64_t missed_ms = is_told ? core_.now_ms() - follower->reached_ms : 0;
-  led_ms_ = std::max(led_ms_, now_ms_ - missed_ms);
+  if (core_.IsLeadershipInDoubt()) {
+    // Another leader may be timing this member's sessions already.
+    led_ms_ = std::min(led_ms_, now_ms_ - options_.core.election_ms - 1);
+  } else {
+    led_ms_ = std::max(led_ms_, now_ms_ - missed_ms);
+  }
   if (leader == leader_) return;
   leader_ = leader;
   leader_since_ms_ = report_at_ms_ = now_ms_;
@@ -360,7 +365,7 @@ Counters Replica::Impl::CountersNow() const {
 bool Replica::Impl::IsServing() const {
   return stop_reason_.ok() && CanSend() && Impairment().empty() &&
          state_->applied() >= logged_at_start_ &&
-         LeaderlessMs() < 2 * options_.core.election_ms;
+         LeaderlessMs() < 2 * core_.election_timeout_ms();
 }
 
 absl::string_view Replica::Impl::Impairment() const {

@@ -28,6 +28,18 @@ constexpr int64_t kRefusalPeriodUs = 60'000'000;
 // Of a text that a peer has sent.
 constexpr size_t kMaxReasonBytes = 2000;
 
+void WriteElectionTimeout(Logger& logger, const Event& event) {
+  if (event.peer.IsNone()) {
+    return logger.Log(LogLevel::kInfo, "election timeout lowered",
+                      {{"timeout_ms", event.number}});
+  }
+  logger.Log(LogLevel::kWarn, "election timeout raised",
+             {{"timeout_ms", event.number},
+              {"peer", event.peer.value},
+              {"why", "the peer seemed to have failed, but was only slow"},
+              {"advice", "check the hosts and the network for overload"}});
+}
+
 }  // namespace
 
 EventLog::EventLog(Logger& logger, std::function<int64_t()> clock)
@@ -109,6 +121,8 @@ void EventLog::WriteOne(const Event& event) {
       logger_.Log(LogLevel::kInfo, "moving to a fresh epoch",
                   {{"from_epoch", event.number}});
       return;
+    case EventKind::kElectionTimeout:
+      return WriteElectionTimeout(logger_, event);
     case EventKind::kStopped:
       logger_.Log(LogLevel::kError, "stopped by a rule",
                   {{"rule", rule},

@@ -122,6 +122,10 @@ void AddMember(const ReplicaFacts& facts, Page& page) {
   page.Gauge("quorate_epoch",
              "This is the newest epoch that this member has accepted.",
              facts.epoch);
+  page.Gauge("quorate_election_timeout_seconds",
+             "The current election timeout. It exceeds --election-ms after "
+             "members that seemed to have failed were only slow.",
+             static_cast<double>(facts.election_timeout_ms) / 1000);
   page.Gauge("quorate_configuration_version",
              "This is the version of this member's newest configuration.",
              facts.configuration_version);

@@ -48,6 +48,7 @@ TEST_F(MetricsTest, OfAReplica) {
   input_.replica.emplace();
   input_.replica->role = "leader";
   input_.replica->epoch = 7;
+  input_.replica->election_timeout_ms = 2'000;
   input_.replica->counters.znodes = 12;
   input_.replica->refusals[4] = 3;
   input_.server.emplace();
@@ -57,6 +58,7 @@ TEST_F(MetricsTest, OfAReplica) {
   EXPECT_TRUE(HasLine(text, "quorate_role{role=\"leader\"} 1")) << text;
   EXPECT_TRUE(HasLine(text, "quorate_role{role=\"follower\"} 0")) << text;
   EXPECT_TRUE(HasLine(text, "quorate_epoch 7")) << text;
+  EXPECT_TRUE(HasLine(text, "quorate_election_timeout_seconds 2")) << text;
   EXPECT_TRUE(HasLine(text, "quorate_znodes 12")) << text;
   EXPECT_TRUE(HasLine(
       text, "quorate_refusals_total{rule=\"4\",name=\"incarnation\"} 3"))

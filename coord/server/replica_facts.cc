@@ -58,6 +58,7 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
   facts.role = std::string(core.RoleName());
   facts.leader = core.leader();
   facts.epoch = core.epoch();
+  facts.election_timeout_ms = core.election_timeout_ms();
   facts.last = core.log().last();
   facts.durable = core.durable();
   facts.commit = core.commit();

@@ -32,6 +32,7 @@ struct ReplicaFacts {
   std::string role;
   MemberId leader;  // none: not known
   consensus::Epoch epoch = 0;
+  int64_t election_timeout_ms = 0;
   consensus::Zxid last;
   consensus::Zxid durable;
   consensus::Zxid commit;

@@ -1,5 +1,6 @@
 #include "coord/host/disk/log_worker.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -68,7 +69,12 @@ absl::Status LogWorker::WriteWaiting() {
   while (!jobs_.empty()) {
     auto* write = std::get_if<replica::WriteBatch>(&jobs_.front().work);
     if (write == nullptr) break;
+    const bool syncs = write->batch.hard_state.has_value();
+    const int64_t begin_us = syncs ? clock_() : 0;
     if (absl::Status s = WriteOne(write->batch); !s.ok()) return s;
+    if (syncs)
+      group_.hard_state_us =
+          std::max(group_.hard_state_us, clock_() - begin_us);
     written_records_ = 0;
     group_.last_id = write->id;
     group_.posted_us.push_back(jobs_.front().posted_us);
@@ -119,8 +125,10 @@ absl::Status LogWorker::SyncGroup() {
   const int64_t begin_us = clock_();
   if (absl::Status s = storage_.Sync(); !s.ok()) return s;
   const int64_t end_us = clock_();
+  const int64_t took_us =
+      std::max(end_us - begin_us, std::exchange(group_.hard_state_us, 0));
 
-  timings_.fsync_us.Observe(static_cast<uint64_t>(end_us - begin_us));
+  timings_.fsync_us.Observe(static_cast<uint64_t>(took_us));
   timings_.group_batches.Observe(group_.posted_us.size());
   for (const int64_t posted_us : group_.posted_us) {
     timings_.log_us.Observe(static_cast<uint64_t>(end_us - posted_us));
@@ -128,7 +136,7 @@ absl::Status LogWorker::SyncGroup() {
   group_.posted_us.clear();
   report_.Written(group_.last_id);
 
-  fsyncs_.Add(end_us, end_us - begin_us);
+  fsyncs_.Add(end_us, took_us);
   const int64_t slowest_ms = fsyncs_.SlowestMs(end_us);
   if (slowest_ms != reported_fsync_ms_) {
     reported_fsync_ms_ = slowest_ms;

@@ -97,6 +97,7 @@ class LogWorker {
   struct Group {
     uint64_t last_id = 0;
     std::vector<int64_t> posted_us;
+    int64_t hard_state_us = 0;  // the slowest write of one, which syncs at once
   };
   Group group_;
   FsyncWindow fsyncs_;

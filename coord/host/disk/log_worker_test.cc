@@ -67,6 +67,19 @@ TEST_F(LogWorkerTest, ManyBatchesShareOneSync) {
   EXPECT_EQ(LastOnDisk(), 100u);
 }
 
+TEST_F(LogWorkerTest, TheSyncOfAHardStateIsMeasured) {
+  LogWorker worker(*on_disk_.storage, report_, timings_, [this] {
+    return static_cast<int64_t>(on_disk_.disk.syncs()) * 300'000;
+  });
+  replica::WriteBatch probe = MakeBatch(1, 1, /*records=*/0);
+  probe.batch.hard_state = on_disk_.storage->hard_state();
+  std::vector<LogJob> jobs;
+  jobs.push_back({0, std::move(probe)});
+  worker.Add(std::move(jobs));
+  worker.Work();
+  EXPECT_EQ(report_.Take(), (Lines{"written 1", "fsync 300"}));
+}
+
 TEST_F(LogWorkerTest, NothingIsSaidBeforeItIsDurable) {
   Add(MakeBatch(1, 1));
   EXPECT_TRUE(report_.lines.empty());

@@ -32,7 +32,7 @@ void LeaderHoldsQuorum::OnOutput(const MemberView& member,
   // A leader looks at its clock when it ticks; so do we.
   if (!leader.contacts.leads() || core.now_ms() == leader.looked_ms) return;
   leader.looked_ms = core.now_ms();
-  const int64_t limit_ms = 2 * core.options().election_ms;
+  const int64_t limit_ms = 2 * core.election_timeout_ms();
   auto heard = [&](const MemberKey& key) {
     if (key == core.key()) return true;
     const ReignContacts::Contact* contact = leader.contacts.Find(key);

@@ -1,4 +1,4 @@
-// A leader that has not heard from both majorities for twice the shortest
+// A leader that has not heard from both majorities for twice its
 // election time-out does not lead any more: those whom it cannot reach may have
 // elected another one.
 

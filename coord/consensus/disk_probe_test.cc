@@ -1,0 +1,74 @@
+// The fsync time that a member reports stays current in a quiet ensemble.
+
+#include <cstdint>
+#include <variant>
+
+#include "coord/consensus/core.h"
+#include "coord/consensus/message.h"
+#include "coord/consensus/output.h"
+#include "coord/consensus/testing/test_core.h"
+#include "gtest/gtest.h"
+
+namespace quorate::consensus {
+namespace {
+
+// A follower of member 1. The founders are 1 to 3, so member 4 has no vote.
+class IdleMember {
+ public:
+  explicit IdleMember(uint64_t id)
+      : core_(OptionsOf(id), MemberDisk(id, 3), 1) {
+    Run(100);
+    syncs_ = 0;
+  }
+
+  // Returns the fsync time in the last answer to a heartbeat.
+  int64_t Run(int64_t ms, bool disk_works = true) {
+    int64_t reported_ms = -1;
+    for (; ms > 0; ms -= 100) {
+      core_.Tick(100);
+      core_.Step(From(1, core_.key().id.value, kEnsemble,
+                      Heartbeat{.epoch = 1, .commit = {}}));
+      const Output output = core_.TakeOutput();
+      if (output.persist_id != 0) ++syncs_;
+      if (disk_works) core_.Persisted(output.persist_id);
+      for (const Envelope& envelope : output.messages) {
+        if (const auto* ack = std::get_if<HeartbeatAck>(&envelope.message))
+          reported_ms = ack->fsync_ms;
+      }
+    }
+    return reported_ms;
+  }
+
+  Core& core() { return core_; }
+  int syncs() const { return syncs_; }
+
+ private:
+  Core core_;
+  int syncs_ = 0;
+};
+
+TEST(DiskProbeTest, ALearnerKeepsMeasuringItsDisk) {
+  IdleMember learner(4);
+  learner.Run(10'000);
+  EXPECT_EQ(learner.syncs(), 5);
+}
+
+TEST(DiskProbeTest, AVoterMeasuresOnlyWhileItSeemsSlow) {
+  IdleMember voter(2);
+  voter.core().ReportFsync(1'500);
+  voter.Run(4'000);
+  EXPECT_EQ(voter.syncs(), 2);
+  voter.core().ReportFsync(1);
+  voter.Run(10'000);
+  EXPECT_EQ(voter.syncs(), 2);
+}
+
+TEST(DiskProbeTest, ASyncThatNeverEndsIsReported) {
+  IdleMember learner(4);
+  learner.core().ReportFsync(1);
+  EXPECT_EQ(learner.Run(10'000, /*disk_works=*/false), 8'000);
+  EXPECT_EQ(learner.syncs(), 1);
+}
+
+}  // namespace
+}  // namespace quorate::consensus
