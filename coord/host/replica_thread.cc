@@ -23,8 +23,6 @@
 namespace quorate::server {
 namespace {
 
-// When nothing has come for so long, writes need not wait for more.
-constexpr int64_t kSilenceUs = 5'000;
 // With more to do than this, two threads are faster than one that does not
 // change.
 constexpr size_t kMaxLentWorks = 64;
@@ -114,13 +112,7 @@ bool ReplicaThread::AwaitTurn(std::unique_lock<std::mutex>& lock) {
       wait_us = ticked_us_ + tick_us_ - MonotonicUs();
       if (!posted_.empty() || has_more_ || wait_us <= 0) return true;
     }
-    if (is_crowded_) wait_us = std::min(wait_us, kSilenceUs);
-    const uint64_t turns = turns_;
     changed_.wait_for(lock, std::chrono::microseconds(wait_us));
-    if (is_crowded_ && !busy_ && turns_ == turns && posted_.empty()) {
-      is_silent_ = true;
-      return !stopping_;
-    }
   }
   return false;
 }
@@ -139,16 +131,10 @@ void ReplicaThread::TakeTurn(std::unique_lock<std::mutex>& lock) {
   lock.unlock();
   RunTurn(works);
   works.clear();
-  const bool is_crowded = replica_->IsCrowded();
   has_more_ = replica_->HasMoreOutput();
   lock.lock();
   busy_ = false;
-  ++turns_;
-  // The replica's own thread is the one that hears when nothing more comes; it
-  // may be waiting for no more than the next tick.
-  const bool must_listen = is_crowded && !is_crowded_;
-  is_crowded_ = is_crowded;
-  if (stopping_ || must_listen || has_more_) changed_.notify_all();
+  if (stopping_ || has_more_) changed_.notify_all();
 }
 
 void ReplicaThread::RunTurn(const std::deque<Work>& works) {
@@ -162,7 +148,6 @@ void ReplicaThread::RunTurn(const std::deque<Work>& works) {
     replica_->Tick(elapsed_ms, WallMs());
     if (replica_->core().RoleName() == "joining") outlets_.joining();
   }
-  if (std::exchange(is_silent_, false)) replica_->SendGathered();
   for (const Work& work : works) {
     timings_.queue_us.Observe(
         static_cast<uint64_t>(std::max<int64_t>(begin_us - work.posted_us, 0)));

@@ -108,9 +108,7 @@ class ReplicaThread final : public rpc::ReplicaHost {
 
   // Of whoever has set busy_, or else of the lock's holder.
   int64_t ticked_us_ = 0;
-  bool is_crowded_ = false;
-  bool is_silent_ = false;  // nothing comes any more
-  bool has_more_ = false;   // output
+  bool has_more_ = false;  // output
   bool serving_ = false;
   absl::string_view impairment_;
   bool stopped_ = false;
@@ -123,7 +121,6 @@ class ReplicaThread final : public rpc::ReplicaHost {
   // Guarded by mutex_.
   std::deque<Work> posted_;
   bool busy_ = true;  // somebody takes a turn; at first, until it has begun
-  uint64_t turns_ = 0;
   bool stopping_ = false;
   std::thread thread_;
 };

@@ -10,15 +10,10 @@
 #include <memory>
 #include <thread>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
-#include "absl/time/time.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/host/host.h"
@@ -29,7 +24,6 @@
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/testing/disk.h"
-#include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {
@@ -56,21 +50,16 @@ replica::Options Stranger() {
 
 class ReplicaThreadTest : public testing::Test {
  protected:
-  explicit ReplicaThreadTest(const replica::Options& options = Stranger(),
-                             int64_t tick_ms = 1) {
+  ReplicaThreadTest() {
     replica::MemoryDisk disk({MemberId{1}, Incarnation{2}});
     thread_ = std::make_unique<ReplicaThread>(
-        std::make_unique<replica::Replica>(options, disk.Recover(), 3), tick_ms,
+        std::make_unique<replica::Replica>(Stranger(), disk.Recover(), 3), 1,
         10'000'000, timings_);
   }
 
-  virtual void Do(std::vector<replica::Job>) {}
-
   void Start() {
     ReplicaOutlets outlets;
-    outlets.jobs = [this](std::vector<replica::Job> jobs) {
-      Do(std::move(jobs));
-    };
+    outlets.jobs = [](const std::vector<replica::Job>&) {};
     outlets.deliveries = &nobody_;
     outlets.peers = &nobody_;
     outlets.events = [](const std::vector<consensus::Event>&) {};
@@ -166,68 +155,6 @@ TEST_F(ReplicaThreadTest, WorksWaitForTheStart) {
             std::future_status::timeout);
   Start();
   done.wait();
-}
-
-replica::Options Founder() {
-  replica::Options options;
-  options.core.address = kAddress;
-  options.core.fresh_ensemble_id = {.high = 1, .low = 2};
-  options.core.manifest.emplace();
-  options.core.manifest->founders = {{MemberId{1}, kAddress}};
-  return options;
-}
-
-// An ensemble of one, which ticks when a test says so, not by itself.
-class LoneMemberTest : public ReplicaThreadTest {
- protected:
-  LoneMemberTest() : ReplicaThreadTest(Founder(), 3'600'000) {}
-  ~LoneMemberTest() override { thread_->Stop(); }
-
-  void Do(std::vector<replica::Job> jobs) override {
-    for (const replica::Job& job : jobs) {
-      const auto* write = std::get_if<replica::WriteBatch>(&job);
-      if (write == nullptr) continue;
-      logged_ += write->batch.append.size();
-      if (disk_hangs_) continue;
-      thread_->Post(
-          [id = write->id](replica::Replica& replica) { replica.Written(id); });
-    }
-  }
-
-  void AwaitServing() {
-    for (bool serves = false; !serves;) {
-      std::promise<bool> answer;  // another thread may be at it
-      Lend([&](replica::Replica& replica) {
-        replica.Tick(20, 1);
-        const consensus::Core& core = replica.core();
-        answer.set_value(replica.IsServing() &&
-                         core.commit() == core.log().last());
-      });
-      serves = answer.get_future().get();
-    }
-  }
-
-  std::atomic<size_t> logged_ = 0;  // records
-  std::atomic<bool> disk_hangs_ = false;
-};
-
-// If it were not for the next tick, it would wait for ever.
-TEST_F(LoneMemberTest, AWriteThatWaitsForCompanyIsSentWhenNobodyComes) {
-  constexpr size_t kWrites = 4;  // the last one waits
-  Start();
-  AwaitServing();
-  disk_hangs_ = true;
-  logged_ = 0;
-  for (size_t i = 1; i <= kWrites; ++i) {
-    Lend([i](replica::Replica& replica) {
-      replica::WriteRequest write;
-      write.body = tree::CreateRequest{
-          .path = absl::StrCat("/", i), .data = "", .acl = tree::OpenAcl()};
-      replica.SubmitCall(replica::ConnectionId{i}, {}, {},
-                         {0, std::move(write)});
-    });
-  }
-  while (logged_ < kWrites) absl::SleepFor(absl::Milliseconds(1));
 }
 
 }  // namespace

@@ -43,8 +43,7 @@ struct Options {
   size_t max_watch_bytes = 512 << 20;  // one session may use three quarters
   size_t watch_history_bytes = 8 << 20;
 
-  // A request that was forwarded and has not come back is sent again after
-  // this time.
+  // A follower repeats its report, and an unanswered AttachSession, this often.
   int64_t resend_ms = 500;
   // A write without a session that has not come back after this time is
   // answered with kUnknownOutcome, a read with kNoLeader. 0 is not allowed.

@@ -85,7 +85,8 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   if (!stop_reason_.ok()) return;
   LeaveLeadership();
   reads_.Retry([this](ConnectionId id) { return connections_.Find(id); });
-  forwarder_.writes().Tick(now_ms_, options_.resend_ms);
+  // Only for a loss that nothing reports: the leader's queue may overflow.
+  forwarder_.writes().Tick(now_ms_, options_.request_deadline_ms);
   // Whatever is under way, nobody waits for company longer than this.
   forwarder_.StopWaiting();
   SendTouches();
@@ -139,7 +140,8 @@ void Replica::Impl::ObserveCore() {
     proposer_.emplace(options_, core_, *state_);
     proposer_->SetDiskFull(disk_full_);
   }
-  if (core_.leader().IsNone()) return;
+  // Refusals are ignored meanwhile, so resend even if the same leader returns.
+  if (core_.leader().IsNone()) return forwarder_.writes().SendAllAgain();
   const std::pair<MemberId, consensus::Epoch> leader(core_.leader(),
                                                      core_.epoch());
   const auto* follower = std::get_if<consensus::Follower>(&core_.role());
@@ -397,12 +399,14 @@ void Replica::PeerGone(const std::string& address) {
 void Replica::PeerReconnected(EnsembleId ensemble, MemberKey peer) {
   impl_->PeerReconnected(ensemble, peer);
 }
+void Replica::MessagesLost(const std::string& address) {
+  const auto* follower = std::get_if<consensus::Follower>(&core().role());
+  if (follower != nullptr && follower->leader_address == address)
+    impl_->forwarder().writes().SendAllAgain();
+}
 void Replica::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   impl_->Tick(elapsed_ms, wall_ms);
 }
-
-void Replica::SendGathered() { impl_->forwarder().SendGathered(); }
-bool Replica::IsCrowded() const { return impl_->forwarder().IsUnderLoad(); }
 
 void Replica::Written(uint64_t id) { impl_->Written(id); }
 void Replica::StorageFailed(const absl::Status& status) { impl_->Stop(status); }

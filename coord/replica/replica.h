@@ -90,14 +90,11 @@ class Replica {
   // `peer` of `ensemble` speaks on a new connection: what it said last on the
   // one before may be lost.
   void PeerReconnected(EnsembleId ensemble, MemberKey peer);
+  // Messages to or from `address` may have been lost.
+  void MessagesLost(const std::string& address);
   // `elapsed_ms` of a monotonic clock since the last call; `wall_ms` since
   // 1970, for the times in Stats and for TTLs. About twice every heartbeat.
   void Tick(int64_t elapsed_ms, int64_t wall_ms);
-  // Writes wait for company (pace.h). Whoever sees that nothing comes any more
-  // sends them with the next output; with a Tick() they go in any case.
-  void SendGathered();
-  // Lately there were several at once.
-  bool IsCrowded() const;
 
   // --- The disk's answers to the jobs of output.h ---------------------------
   void Written(uint64_t id);

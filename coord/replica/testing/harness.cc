@@ -155,6 +155,9 @@ void Harness::Settle() {
 void Harness::Advance(int64_t ms) {
   for (; ms > 0; ms -= kTickMs) {
     wall_ms += kTickMs;
+    for (const auto& [id, other] : std::exchange(losses_, {})) {
+      if (id != 0 && IsUp(id)) member(id).MessagesLost(AddressOf(other));
+    }
     for (auto& [id, node] : nodes_) {
       if (node.replica != nullptr) node.replica->Tick(kTickMs, wall_ms);
     }
@@ -253,13 +256,20 @@ void Harness::Send(consensus::Envelope envelope, int from) {
 }
 
 void Harness::Send(PeerEnvelope envelope) {
-  if (drop_peer && drop_peer(envelope)) return;
+  if (drop_peer && drop_peer(envelope)) return Lose(envelope);
   if (hold_peer && hold_peer(envelope)) {
     held_.push_back(std::move(envelope));
     return;
   }
   if (duplicate_peers) wires_.push_back(envelope);
   wires_.push_back(std::move(envelope));
+}
+
+void Harness::Lose(const PeerEnvelope& envelope) {
+  const int from = MemberAt(envelope.from_address);
+  const int to = MemberAt(envelope.to_address);
+  losses_.emplace(from, to);
+  losses_.emplace(to, from);
 }
 
 void Harness::Release(bool reversed) {
@@ -273,10 +283,13 @@ void Harness::DeliverOne() {
   const Wire wire = std::move(wires_.front());
   wires_.pop_front();
   std::visit(
-      [this](const auto& envelope) {
+      [&](const auto& envelope) {
         const int to = MemberAt(envelope.to_address);
-        if (!MayPass(MemberAt(envelope.from_address), to)) return;
-        member(to).Step(envelope);
+        if (MayPass(MemberAt(envelope.from_address), to)) {
+          member(to).Step(envelope);
+        } else if (const auto* lost = std::get_if<PeerEnvelope>(&wire)) {
+          Lose(*lost);
+        }
       },
       wire);
 }

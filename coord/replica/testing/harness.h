@@ -23,6 +23,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -75,7 +76,8 @@ class Harness {
   // Nothing passes between it and the others, until Heal().
   void Isolate(int id) { isolated_.insert(id); }
   void Heal() { isolated_.clear(); }
-  // If set: a message for which it is true is dropped.
+  // If set: a message for which it is true is dropped. Both ends learn of a
+  // lost peer message at the next tick, as if their stream had broken.
   std::function<bool(const consensus::Envelope&)> drop;
   std::function<bool(const PeerEnvelope&)> drop_peer;
   // If set: such messages wait until Release(), which delivers them in order,
@@ -158,6 +160,7 @@ class Harness {
   void Send(consensus::Envelope envelope, int from);
   void Send(PeerEnvelope envelope);
   void DeliverOne();
+  void Lose(const PeerEnvelope& envelope);
   bool MayPass(int from, int to) const;
   static std::string AddressOf(int id);
   // 0: no such address.
@@ -172,6 +175,7 @@ class Harness {
   std::set<int> isolated_;
   std::deque<Wire> wires_;
   std::deque<PeerEnvelope> held_;
+  std::set<std::pair<int, int>> losses_;  // a member, and the other end
   std::map<ConnectionId, Client> clients_;
 };
 

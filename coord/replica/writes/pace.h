@@ -4,8 +4,7 @@
 // a turn of its threads. So a write waits for company while many are about:
 // until half of those that were lately here at once, waiting or under way, wait
 // together. Then two batches take turns, one under way while the other gathers.
-// Nobody looks at a clock here: whoever drives this sends what waits when
-// nothing more comes.
+// A write waits only while an earlier batch is in flight.
 
 #ifndef QUORATE_COORD_REPLICA_WRITES_PACE_H_
 #define QUORATE_COORD_REPLICA_WRITES_PACE_H_
@@ -27,15 +26,9 @@ class Pace {
   // What waited is on its way. Those that are about may become fewer.
   void Sent() { lately_ -= lately_ / 4; }
 
-  // Nothing came for a while: there are no others about.
-  void Silence(size_t about) { lately_ = about; }
-
-  // Always true for one that is alone.
-  bool IsBatch(size_t waiting) const {
-    return waiting >= std::min(kFullBatch, lately_ / 2);
+  bool IsBatch(size_t waiting, size_t under_way) const {
+    return under_way == 0 || waiting >= std::min(kFullBatch, lately_ / 2);
   }
-  // Some may have to wait.
-  bool IsCrowded() const { return lately_ / 2 > 1; }
 
  private:
   size_t lately_ = 0;

@@ -12,6 +12,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/sessions/password.h"
+#include "coord/replica/writes/request_size.h"
 #include "coord/tree/txn/request.h"
 
 namespace quorate::replica {
@@ -31,7 +32,8 @@ WriteKey KeyOfOpening(const std::string& password) {
 bool PendingWrites::Add(ConnectionId connection, ForwardedRequest request) {
   const auto [found, inserted] = by_key_.try_emplace(KeyOf(request));
   if (!inserted) return false;
-  unsent_.push_back({.write = {connection, std::move(request), false},
+  const size_t bytes = SizeOf(request);
+  unsent_.push_back({.write = {connection, std::move(request), bytes, false},
                      .number = next_number_++,
                      .sent_ms = 0,
                      .list = &unsent_});
@@ -49,12 +51,15 @@ ConnectionId PendingWrites::Take(const WriteKey& key) {
   if (found == by_key_.end()) return ConnectionId();
   const List::iterator entry = found->second;
   const ConnectionId connection = entry->write.connection;
+  if (entry->list == &under_way_) bytes_under_way_ -= entry->write.bytes;
   entry->list->erase(entry);
   by_key_.erase(found);
   return connection;
 }
 
 void PendingWrites::Move(List::iterator entry, List& to) {
+  if (entry->list == &under_way_) bytes_under_way_ -= entry->write.bytes;
+  if (&to == &under_way_) bytes_under_way_ += entry->write.bytes;
   to.splice(to.end(), *entry->list, entry);
   entry->list = &to;
 }
@@ -69,7 +74,10 @@ PendingWrites::Write* PendingWrites::NextToSend(int64_t now_ms) {
 }
 
 void PendingWrites::SendAgain(List& list) {
-  for (Entry& entry : list) entry.list = &unsent_;
+  for (Entry& entry : list) {
+    if (entry.list == &under_way_) bytes_under_way_ -= entry.write.bytes;
+    entry.list = &unsent_;
+  }
   const auto earlier = [](const Entry& a, const Entry& b) {
     return a.number < b.number;
   };

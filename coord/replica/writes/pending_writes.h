@@ -2,8 +2,8 @@
 // to the leader and have not come out of the log.
 //
 // Each is kept until the log brings it back or the leader refuses it, and is
-// sent again, in order: to every new leader, and to the same one when nothing
-// was heard of it for a while. That is safe for all of them, as the leader
+// sent again, in order: to every new leader, and to the same one when messages
+// were lost. That is safe for all of them, as the leader
 // recognises what it has taken already (proposer.h). Not thread-safe.
 
 #ifndef QUORATE_COORD_REPLICA_WRITES_PENDING_WRITES_H_
@@ -48,6 +48,7 @@ class PendingWrites {
   struct Write {
     ConnectionId connection;
     ForwardedRequest request;
+    size_t bytes = 0;       // SizeOf(request)
     bool was_sent = false;  // at least once, so that it may be in the log
   };
 
@@ -66,11 +67,12 @@ class PendingWrites {
   size_t num_unsent() const { return unsent_.size(); }
   // Sent, and neither back nor refused.
   size_t num_under_way() const { return under_way_.size(); }
+  size_t bytes_under_way() const { return bytes_under_way_; }
   // The next of those to be sent, in order of submission; it counts as sent.
   // nullptr: no more. Valid until the next call that is not const.
   Write* NextToSend(int64_t now_ms);
 
-  // There is another leader, or a new epoch: all are to be sent again.
+  // The leader or messages were lost: all are to be sent again.
   void SendAllAgain();
   // The leader could not take it: to be sent again with the next Tick().
   void Defer(const WriteKey& key);
@@ -94,7 +96,7 @@ class PendingWrites {
     List* list = nullptr;  // that it is in
   };
 
-  static void Move(List::iterator entry, List& to);
+  void Move(List::iterator entry, List& to);
   // Those of `list` are to be sent, each in its order.
   void SendAgain(List& list);
 
@@ -102,6 +104,7 @@ class PendingWrites {
   List unsent_;     // by number
   List under_way_;  // by sent_ms
   List deferred_;
+  size_t bytes_under_way_ = 0;
   absl::flat_hash_map<WriteKey, List::iterator> by_key_;
 };
 

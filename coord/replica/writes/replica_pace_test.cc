@@ -2,6 +2,7 @@
 // by who no longer leads.
 
 #include <cstdint>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -46,32 +47,65 @@ void ExpectAllAnswered(const Harness& harness, ConnectionId client) {
 
 TEST(Pace, HalfOfThoseThatAreAboutAreABatch) {
   Pace pace;
-  pace.Observe(1, 0);
-  EXPECT_TRUE(pace.IsBatch(1));
-  EXPECT_FALSE(pace.IsCrowded());
   pace.Observe(10, 90);
-  EXPECT_FALSE(pace.IsBatch(49));
-  EXPECT_TRUE(pace.IsBatch(50));
-  EXPECT_TRUE(pace.IsCrowded());
+  EXPECT_FALSE(pace.IsBatch(49, 1));
+  EXPECT_TRUE(pace.IsBatch(50, 1));
   pace.Observe(0, 1'000'000);
-  EXPECT_TRUE(pace.IsBatch(kFullBatch));
+  EXPECT_TRUE(pace.IsBatch(kFullBatch, 1));
 }
 
 TEST(Pace, WhoIsLeftAloneSoonWaitsNoMore) {
   Pace pace;
   pace.Observe(100, 0);
   int sent = 0;
-  for (; !pace.IsBatch(1); ++sent) pace.Sent();
+  for (; !pace.IsBatch(1, 1); ++sent) pace.Sent();
   EXPECT_LT(sent, 20);
-  EXPECT_FALSE(pace.IsCrowded());
 }
 
-TEST(Pace, AfterASilenceOnlyThoseThatAreHereCount) {
-  Pace pace;
-  pace.Observe(10, 90);
-  pace.Silence(1);
-  EXPECT_TRUE(pace.IsBatch(1));
-  EXPECT_FALSE(pace.IsCrowded());
+TEST(Pace, ALoneWriteAfterABurstDoesNotWait) {
+  Harness harness(3);
+  const int leader = harness.Elect();
+  for (const int member : {leader, harness.Follower()}) {
+    const ConnectionId many = harness.Open(member);
+    const ConnectionId one = harness.Open(member);
+    WriteMany(harness, many);
+    harness.Settle();
+    const int64_t tag = harness.Write(one, 1, CreateOf("/one"));
+    harness.Settle();
+    EXPECT_TRUE(harness.HasReply(one, tag));
+  }
+}
+
+// The link to the leader is slow, and loses nothing.
+TEST(Forwarding, ABacklogWaitsAtTheFollowerAndIsSentOnce) {
+  Harness harness(3);
+  const int leader = harness.Elect();
+  const ConnectionId client = harness.Open(harness.Follower());
+  harness.hold_peer = IsForward;
+  for (int64_t id = 1; id <= 6; ++id) {
+    harness.Write(client, id,
+                  CreateOf("/s", std::string(600'000, 'x'),
+                           tree::CreateMode::kPersistentSequential));
+  }
+  for (int round = 0; round < 3; ++round) {
+    harness.Advance(2'000);
+    EXPECT_EQ(harness.num_held(), 2u);
+    harness.Release();
+  }
+  EXPECT_EQ(harness.Replies(client).size(), 6u);
+  EXPECT_EQ(harness.member(leader).counters().duplicates, 0u);
+}
+
+TEST(Forwarding, AWriteIsResentWhenItsStreamWasLost) {
+  Harness harness(3);
+  harness.Elect();
+  const ConnectionId client = harness.Open(harness.Follower());
+  harness.drop_peer = IsForward;
+  const int64_t tag = harness.Write(client, 1, CreateOf("/a"));
+  harness.Settle();
+  harness.drop_peer = nullptr;
+  harness.Advance(kTickMs);
+  EXPECT_TRUE(harness.HasReply(client, tag));
 }
 
 TEST(Pace, AMemberKeepsAWriteBackForATickAtMost) {

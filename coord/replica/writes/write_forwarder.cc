@@ -7,7 +7,6 @@
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/roles.h"
 #include "coord/replica/error.h"
-#include "coord/replica/writes/request_size.h"
 #include "coord/tree/error.h"
 
 namespace quorate::replica {
@@ -39,11 +38,6 @@ void WriteForwarder::DropForwards() {
   num_forwarded_ = 0;
 }
 
-void WriteForwarder::SendGathered() {
-  StopWaiting();
-  pace_.Silence(NumWaiting() + NumInFlight());
-}
-
 size_t WriteForwarder::NumInFlight() const {
   if (!core_.IsLeader()) return writes_.num_under_way();
   const consensus::LogView& log = core_.log();
@@ -51,12 +45,20 @@ size_t WriteForwarder::NumInFlight() const {
   return static_cast<size_t>(log.RecordsAfter(core_.commit()));
 }
 
+// Acks share the stream with forwarded writes, so a backlog has to wait here.
+bool WriteForwarder::IsWindowFull() const {
+  return !core_.IsLeader() &&
+         writes_.bytes_under_way() > core_.options().max_inflight_bytes / 4;
+}
+
 bool WriteForwarder::IsTimeToSend() {
   const size_t waiting = NumWaiting();
-  if (waiting == 0) return false;
-  pace_.Observe(waiting, NumInFlight());
+  if (waiting == 0 || IsWindowFull()) return false;
+  const size_t in_flight = NumInFlight();
+  pace_.Observe(waiting, in_flight);
   // What a follower sends waits again at the leader: less company will do here.
-  return send_all_ || pace_.IsBatch(core_.IsLeader() ? waiting : 2 * waiting);
+  return send_all_ ||
+         pace_.IsBatch(core_.IsLeader() ? waiting : 2 * waiting, in_flight);
 }
 
 void WriteForwarder::Send(bool can_send, Proposer* proposer, int64_t now_ms,
@@ -87,13 +89,13 @@ void WriteForwarder::ForwardToLeader(int64_t now_ms) {
     bytes = 0;
   };
   forward.requests.reserve(std::min(writes_.num_unsent(), kForwardRequests));
-  while (const PendingWrites::Write* write = writes_.NextToSend(now_ms)) {
-    const size_t size = SizeOf(write->request);
-    if (bytes + size > kForwardBytes ||
+  while (writes_.HasUnsent() && !IsWindowFull()) {
+    const PendingWrites::Write* write = writes_.NextToSend(now_ms);
+    if (bytes + write->bytes > kForwardBytes ||
         forward.requests.size() >= kForwardRequests) {
       send();
     }
-    bytes += size;
+    bytes += write->bytes;
     forward.requests.push_back(write->request);
   }
   send();

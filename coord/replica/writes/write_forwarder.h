@@ -45,9 +45,6 @@ class WriteForwarder {
 
   // The next batch goes out however small it is.
   void StopWaiting() { send_all_ = NumWaiting() > 0; }
-  // The same, because no further requests are arriving.
-  void SendGathered();
-  bool IsUnderLoad() const { return pace_.IsCrowded(); }
   bool IsTimeToSend();
 
   // Sends a batch if it is time. `can_send`: the leader is known and ready.
@@ -59,6 +56,7 @@ class WriteForwarder {
  private:
   size_t NumWaiting() const { return writes_.num_unsent() + num_forwarded_; }
   size_t NumInFlight() const;
+  bool IsWindowFull() const;
   void ForwardToLeader(int64_t now_ms);
   void ProposeForwards(Proposer* proposer, int64_t wall_ms);
   void Propose(PeerEnvelope& envelope, Proposer* proposer, int64_t wall_ms);

@@ -128,6 +128,8 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   MemberId peer_ ABSL_GUARDED_BY(mutex_);  // of the last message
   bool has_fallen_back_ ABSL_GUARDED_BY(mutex_) = false;
   bool is_lost_ ABSL_GUARDED_BY(mutex_) = false;
+  // Messages may have been lost. The replica learns it once a write succeeds.
+  bool has_gap_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 // The stream is held by its link from the beginning until that lets go, and
@@ -235,6 +237,7 @@ bool Link::Keep(AnyEnvelope envelope) {
 void Link::DropOldest() {
   kept_bytes_ -= kept_.front().bytes;
   kept_.pop_front();
+  has_gap_ = true;
   context_->counts.peer_dropped.fetch_add(1);
 }
 
@@ -291,6 +294,7 @@ void Link::LetGo() {
   if (stream_ != nullptr && (ended_ || closed_)) {
     Stream* const stream = std::exchange(stream_, nullptr);
     ended_ = false;
+    has_gap_ = true;
     open_from_ = Clock::now() + kReopenAfter;
     stream->Cancel();
     stream->LetGo();
@@ -331,6 +335,11 @@ void Link::Written(bool ok) {
   if (ok) {
     context_->counts.peer_batches_out.fetch_add(1, std::memory_order_relaxed);
     absl::MutexLock lock(&mutex_);
+    if (std::exchange(has_gap_, false) && method_ == PeerMethod::kMessages) {
+      context_->inbox.Post([address = channel_.address()](replica::Replica& r) {
+        r.MessagesLost(address);
+      });
+    }
     if (is_lost_ && !written_) written_ = Clock::now();
     if (is_lost_ && Clock::now() - *written_ >= kBackAfter) {
       channel_.Ended(grpc::Status::OK);

@@ -110,6 +110,7 @@ class PeerStream final : public ServerCall,
       sender_ = sender.from_address;
       context_->inbox.Hold([sender](replica::Replica& replica) {
         replica.PeerReconnected(sender.ensemble, sender.from);
+        replica.MessagesLost(sender.from_address);
       });
     }
     if (Forward(*std::move(envelopes), bytes)) StartRead(&in_);
