@@ -6,7 +6,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <deque>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,7 +24,10 @@ namespace quorate::server {
 namespace {
 
 constexpr unsigned kThreads = 4;
-constexpr unsigned kMaxConnections = 256;
+constexpr size_t kMaxConnections = 256;
+// libmicrohttpd 0.9.75 deadlocks when it reaches its own limit, so that limit
+// is set beyond the number of file descriptors.
+constexpr unsigned kLibraryConnectionLimit = 1 << 30;
 constexpr unsigned kIdleTimeoutSeconds = 5;
 
 Remote RemoteOf(MHD_Connection* connection, bool uses_tls) {
@@ -83,7 +88,7 @@ class HttpServer::Daemon {
         MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_NO_LISTEN_SOCKET | MHD_USE_ITC;
     std::vector<MHD_OptionItem> options = {
         {MHD_OPTION_THREAD_POOL_SIZE, kThreads, nullptr},
-        {MHD_OPTION_CONNECTION_LIMIT, kMaxConnections, nullptr},
+        {MHD_OPTION_CONNECTION_LIMIT, kLibraryConnectionLimit, nullptr},
         {MHD_OPTION_CONNECTION_TIMEOUT, kIdleTimeoutSeconds, nullptr}};
     if (credentials_ != nullptr) {
       const auto add = [&options](MHD_OPTION option, const char* text) {
@@ -100,6 +105,7 @@ class HttpServer::Daemon {
     options.push_back({MHD_OPTION_END, 0, nullptr});
     daemon_ =
         MHD_start_daemon(flags, /*port=*/0, nullptr, nullptr, &OnRequest, this,
+                         MHD_OPTION_NOTIFY_CONNECTION, &OnConnection, this,
                          MHD_OPTION_ARRAY, options.data(), MHD_OPTION_END);
   }
   ~Daemon() {
@@ -123,6 +129,27 @@ class HttpServer::Daemon {
   }
 
  private:
+  // Beyond the limit, the oldest connection may send nothing more. It is still
+  // answered if its request has arrived, and is closed otherwise. So idle
+  // connections cannot keep a probe out.
+  static void OnConnection(void* daemon, MHD_Connection* connection, void**,
+                           MHD_ConnectionNotificationCode code) {
+    Daemon& self = *static_cast<Daemon*>(daemon);
+    const int socket =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)
+            ->connect_fd;
+    const std::lock_guard lock(self.mutex_);
+    // The library reports the end of a connection before it closes the socket.
+    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
+      std::erase(self.sockets_, socket);
+      return;
+    }
+    self.sockets_.push_back(socket);
+    if (self.sockets_.size() <= kMaxConnections) return;
+    shutdown(self.sockets_.front(), SHUT_RD);
+    self.sockets_.pop_front();
+  }
+
   // Answers as soon as the headers have arrived. The library then closes the
   // connection and reads no body.
   static MHD_Result OnRequest(void* daemon, MHD_Connection* connection,
@@ -153,6 +180,8 @@ class HttpServer::Daemon {
 
   const HttpServer& server_;
   const std::shared_ptr<const TlsCredentials> credentials_;
+  std::mutex mutex_;
+  std::deque<int> sockets_;  // oldest first; guarded by mutex_
   MHD_Daemon* daemon_ = nullptr;
 };
 

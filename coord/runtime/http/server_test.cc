@@ -1,8 +1,13 @@
 #include "coord/runtime/http/server.h"
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -85,6 +90,24 @@ TEST(HttpServerTest, AnswersWhatItHas) {
   const auto none = client.Get("/none");
   ASSERT_TRUE(none);
   EXPECT_EQ(none->status, 404);
+}
+
+int Connect(int port) {
+  const int connection = socket(AF_INET, SOCK_STREAM, 0);
+  const sockaddr_in address = {
+      AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+  EXPECT_EQ(connect(connection, reinterpret_cast<const sockaddr*>(&address),
+                    sizeof(address)),
+            0);
+  return connection;
+}
+
+TEST(HttpServerTest, AnswersAProbeAmongIdleConnections) {
+  const auto server = StartOn(0).value();
+  std::vector<int> idle(400);
+  for (int& connection : idle) connection = Connect(server->port());
+  EXPECT_EQ(StatusOf("http", server->port(), "/livez"), 200);
+  for (const int connection : idle) close(connection);
 }
 
 TEST(HttpServerTest, APortIsForOne) {
