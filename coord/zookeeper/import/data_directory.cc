@@ -54,15 +54,22 @@ class DirectoryReader {
     return absl::IsNotFound(files_.List(inner).status()) ? directory : inner;
   }
 
-  absl::StatusOr<Recovery> ReadNewestSnapshot(const std::string& directory) {
+  // A backup has no logs that could complete it.
+  absl::StatusOr<Recovery> ReadBackup(const std::string& path) {
+    ASSIGN_OR_RETURN(Recovery recovery, ReadSnapshot({Zxid(), path}));
+    recovery.applied = recovery.newest_seen;
+    report_.snapshot = path;
+    report_.warnings.emplace_back(
+        "a single snapshot lacks all later writes, and may hold only a part of "
+        "those made while it was taken; import the dataDir if you have it");
+    return recovery;
+  }
+
+  absl::StatusOr<Recovery> ReadNewestSnapshot(
+      const std::string& directory, const std::string& log_directory) {
     ASSIGN_OR_RETURN(const std::vector<NamedFile> snapshots,
                      List(directory, "snapshot."));
-    if (snapshots.empty()) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          directory,
-          " has no file snapshot.ZXID; pass the dataDir of zoo.cfg. ZooKeeper "
-          "3.4 writes its first snapshot when it is restarted"));
-    }
+    if (snapshots.empty()) return StartEmpty(directory, log_directory);
     Zxid unfinished;  // ZooKeeper had applied this txn
     for (size_t i = snapshots.size() - 1;; --i) {
       const NamedFile& snapshot = snapshots[i];
@@ -137,6 +144,29 @@ class DirectoryReader {
   }
 
  private:
+  // ZooKeeper 3.4 writes no snapshot before it has logged many txns.
+  absl::StatusOr<Recovery> StartEmpty(const std::string& directory,
+                                      const std::string& log_directory) {
+    ASSIGN_OR_RETURN(const std::vector<NamedFile> logs,
+                     List(log_directory, "log."));
+    // A standalone server begins in epoch 0, and an ensemble in epoch 1.
+    if (logs.empty() ||
+        (logs[0].zxid != Zxid(0, 1) && logs[0].zxid != Zxid(1, 1))) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          directory,
+          " has no file snapshot.ZXID, and no log begins with the server's "
+          "first txn; pass the dataDir of zoo.cfg"));
+    }
+    Recovery recovery;
+    StoredZnode empty;
+    empty.data = "";
+    empty.acl = std::make_shared<tree::Acl>(tree::OpenAcl());
+    for (const char* path : {"/", "/zookeeper", "/zookeeper/quota"})
+      recovery.database.Put(path, empty);
+    report_.snapshot = "none";
+    return recovery;
+  }
+
   // Returns the files named PREFIX, a zxid and perhaps a suffix, oldest first.
   absl::StatusOr<std::vector<NamedFile>> List(const std::string& directory,
                                               absl::string_view prefix) {
@@ -190,12 +220,24 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
                                          Report& report) {
   DirectoryReader reader(files, progress, report);
   const std::string data = reader.Resolve(directories.data);
-  const bool has_log_directory = !directories.log.empty();
-  ASSIGN_OR_RETURN(const consensus::Epoch epoch, reader.ReadEpoch(data));
-  ASSIGN_OR_RETURN(Recovery recovery, reader.ReadNewestSnapshot(data));
-  RETURN_IF_ERROR(reader.ReplayLogs(
-      has_log_directory ? reader.Resolve(directories.log) : data,
-      /*must_exist=*/!has_log_directory, recovery));
+  const std::string logs =
+      directories.log.empty() ? data : reader.Resolve(directories.log);
+  consensus::Epoch epoch = 0;
+  Recovery recovery;
+  if (!files.List(directories.data).ok() &&
+      files.Open(directories.data, storage::OpenMode::kRead).ok()) {
+    if (!directories.log.empty()) {
+      return absl::FailedPreconditionError(absl::StrCat(
+          "--log-dir needs a dataDir; found the file ", directories.data));
+    }
+    ASSIGN_OR_RETURN(recovery, reader.ReadBackup(directories.data));
+  } else {
+    ASSIGN_OR_RETURN(epoch, reader.ReadEpoch(data));
+    ASSIGN_OR_RETURN(recovery, reader.ReadNewestSnapshot(data, logs));
+    RETURN_IF_ERROR(reader.ReplayLogs(
+        logs, /*must_exist=*/directories.log.empty() || logs != data,
+        recovery));
+  }
   CompareDigest(recovery, report);
   report.last_zxid = recovery.applied;
   // Clients may have seen an epoch that has no txn. Quorate reserves epoch 0,

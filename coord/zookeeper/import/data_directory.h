@@ -14,7 +14,7 @@ namespace quorate::zookeeper::importer {
 
 // Each may name the directory of zoo.cfg or its subdirectory version-2.
 struct Directories {
-  std::string data;      // dataDir
+  std::string data;      // dataDir, or a single snapshot file
   std::string log = {};  // dataLogDir; empty: the same
 };
 

@@ -294,5 +294,16 @@ TEST_F(ImportTest, MissingLogsAreAnError) {
   EXPECT_THAT(ErrorOf({}), HasSubstr("has no file snapshot"));
 }
 
+TEST_F(ImportTest, ReplaysLogsWithoutASnapshotOnlyFromTheFirstTxn) {
+  for (const int64_t first : {int64_t{1}, int64_t{0x1'0000'0001}}) {
+    Import({{absl::StrCat("log.", absl::Hex(first)),
+             EncodeLog(first, three_creates_)}});
+    EXPECT_EQ(report().txns, 3);
+    EXPECT_NE(tree().Find("/c"), nullptr);
+  }
+  EXPECT_THAT(ErrorOf({{"log.2", EncodeLog(2, three_creates_)}}),
+              HasSubstr("no log begins with the server's first txn"));
+}
+
 }  // namespace
 }  // namespace quorate::zookeeper::importer

@@ -123,7 +123,7 @@ void AddImportVerb(Verb& group, Context& context) {
                "convert the files of a stopped ZooKeeper server into a saved "
                "snapshot, with data, ACLs, Stats, quotas and sessions")
       .Positional("DATA_DIR", &options->directories.data,
-                  "ZooKeeper's dataDir; it is only read")
+                  "ZooKeeper's dataDir, or one snapshot file; it is only read")
       .Positional("FILE", &options->file, "the file to create")
       .Option("--log-dir", &options->directories.log, "DIR",
               "ZooKeeper's dataLogDir (default: DATA_DIR)")
