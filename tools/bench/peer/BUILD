@@ -9,6 +9,7 @@ folder_library(
         ":etcd_proto",
         "//coord/base",
         "//coord/runtime",
+        "//coord/zookeeper/protocol",
         "//tools/bench",
     ],
 )

@@ -1,6 +1,4 @@
-// ZooKeeperWire: the bytes of ZooKeeper's client protocol, as far as the load
-// generator speaks it: big-endian numbers, and strings and buffers behind their
-// length; every message behind its own.
+// The messages of ZooKeeper's client protocol that the load generator uses.
 
 #ifndef QUORATE_TOOLS_BENCH_PEER_ZOOKEEPER_WIRE_H_
 #define QUORATE_TOOLS_BENCH_PEER_ZOOKEEPER_WIRE_H_
@@ -12,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/string_view.h"
+#include "coord/zookeeper/protocol/jute.h"
 
 namespace quorate::tools::zookeeper {
 
@@ -74,12 +73,9 @@ class Writer {
   void Begin(int32_t xid, Type type);
   void End();
   void Empty(int32_t xid, Type type);
-  void Bool(bool value) { out_.push_back(value ? '\1' : '\0'); }
-  void Int(int32_t value);
-  void Long(int64_t value);
-  void Text(absl::string_view value);
 
   std::string& out_;
+  quorate::zookeeper::JuteWriter jute_{out_};
   size_t begin_ = 0;  // of the message's length
 };
 
