@@ -74,8 +74,7 @@ void TimeChart::Heading(absl::string_view text) {
 }
 
 void TimeChart::StackedBars(const std::vector<Bar>& bars, int64_t bar_ms,
-                            double height) {
-  int64_t highest = 1;
+                            double height, int64_t highest) {
   for (const Bar& bar : bars) {
     int64_t total = 0;
     for (const Segment& segment : bar.segments) total += segment.count;

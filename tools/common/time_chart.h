@@ -47,7 +47,9 @@ class TimeChart {
 
   // Each of these is a whole row.
   void Heading(absl::string_view text);
-  void StackedBars(const std::vector<Bar>& bars, int64_t bar_ms, double height);
+  // The scale reaches at least `highest`.
+  void StackedBars(const std::vector<Bar>& bars, int64_t bar_ms, double height,
+                   int64_t highest = 1);
 
   // Adds the time axis and returns the <svg> element.
   std::string Finish(absl::string_view description);

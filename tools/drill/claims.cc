@@ -220,7 +220,9 @@ Evidence NewcomersWait(const Record& record) {
   const int waiting = roles["joining"] + roles["learner"];
   std::vector<std::string> seen;
   for (const auto& [role, count] : roles) {
-    if (count > 0) seen.push_back(absl::StrCat(role, " ", count, " times"));
+    if (count > 0)
+      seen.push_back(absl::StrCat(count, " of ", views,
+                                  " status checks showed the role ", role));
   }
   return {views > 0 && waiting == views,
           seen.empty() ? "no new member answered" : absl::StrJoin(seen, ", ")};

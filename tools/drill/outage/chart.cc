@@ -132,10 +132,16 @@ void DrawRefusals(const ActFacts& act, TimeChart& chart) {
   chart.Advance();
 }
 
-void DrawWrites(const ActFacts& act, double width, TimeChart& chart) {
-  const int64_t bar_ms =
-      AxisStep(act.end_ms - act.begin_ms,
-               static_cast<int64_t>(width / kNarrowestBar), 100);
+void DrawWrites(const ActFacts& act, const ActFacts& beside, double width,
+                TimeChart& chart) {
+  const int64_t bar_ms = AxisStep(
+      std::max(act.end_ms - act.begin_ms, beside.end_ms - beside.begin_ms),
+      static_cast<int64_t>(width / kNarrowestBar), 100);
+  int64_t highest = 1;
+  for (const WriteBucket& bucket :
+       BucketsOf(beside.writes, beside.begin_ms, beside.end_ms, bar_ms)) {
+    highest = std::max(highest, bucket.sums.sent());
+  }
   std::vector<TimeChart::Bar> bars;
   for (const WriteBucket& bucket :
        BucketsOf(act.writes, act.begin_ms, act.end_ms, bar_ms)) {
@@ -151,7 +157,7 @@ void DrawWrites(const ActFacts& act, double width, TimeChart& chart) {
   }
   chart.Heading(
       absl::StrCat("Writes sent per ", AsSeconds(bar_ms), ", by outcome"));
-  chart.StackedBars(bars, bar_ms, kBarsHeight);
+  chart.StackedBars(bars, bar_ms, kBarsHeight, highest);
 }
 
 void DrawMarks(const ActFacts& act, TimeChart& chart) {
@@ -172,7 +178,8 @@ void DrawMarks(const ActFacts& act, TimeChart& chart) {
 
 }  // namespace
 
-std::string ActChart(const ActFacts& act, double width) {
+std::string ActChart(const ActFacts& act, double width,
+                     const ActFacts* beside) {
   TimeChart chart(act.begin_ms, act.end_ms, width);
   chart.Advance(kMarksHeight);
   chart.Heading("Members of the ensemble");
@@ -190,7 +197,7 @@ std::string ActChart(const ActFacts& act, double width) {
   DrawLanes(
       act.brokers, [=](int64_t id) { return split && id != controller; },
       chart);
-  DrawWrites(act, width, chart);
+  DrawWrites(act, beside == nullptr ? act : *beside, width, chart);
   DrawMarks(act, chart);
   return chart.Finish(act.title);
 }

@@ -10,8 +10,10 @@
 namespace quorate::tools {
 
 // From top to bottom: the numbered moments of the act, a lane for each member
-// and broker, the refused membership changes, and the writes by outcome.
-std::string ActChart(const ActFacts& act, double width);
+// and broker, the refused membership changes, and the writes by outcome. Its
+// writes have the same scale as those of `beside`, if that is given.
+std::string ActChart(const ActFacts& act, double width,
+                     const ActFacts* beside = nullptr);
 
 // The legend and the style sheet, which are the same for all acts.
 std::string ChartLegend();

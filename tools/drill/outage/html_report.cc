@@ -107,7 +107,7 @@ std::string Title(const ActFacts& act) {
 }
 
 // The title, the headline figures and the chart of an act, at half width.
-std::string Overview(const ActFacts& act) {
+std::string Overview(const ActFacts& act, const ActFacts& beside) {
   int leaders = 0;
   for (const Round& round : act.record.rounds) {
     leaders = std::max(leaders, SplitOf(round) ? 2 : TookWrites(round) ? 1 : 0);
@@ -124,7 +124,7 @@ std::string Overview(const ActFacts& act) {
            controllers == 1 ? "controller" : "controllers"),
       Tile(Percent(sums.failed_at_first_share()), "of writes failed at first"),
       Tile(Grouped(sums.dead_lettered), "dead-lettered"), "</div>\n",
-      ActChart(act, kHalfWidth));
+      ActChart(act, kHalfWidth, &beside));
 }
 
 std::string Totals(const OutageFacts& facts) {
@@ -169,9 +169,9 @@ std::string CausesTable(const ActFacts& act) {
   std::vector<std::string> words;
   for (const auto& [cause, count] : causes) {
     words.push_back(
-        absl::StrCat("<code>", Escape(cause), "</code> ", Grouped(count)));
+        absl::StrCat(Grouped(count), " with <code>", Escape(cause), "</code>"));
   }
-  return Element("p", absl::StrCat("Last error of each failed write: ",
+  return Element("p", absl::StrCat("Writes that failed, by their last error: ",
                                    absl::StrJoin(words, ", "), "."));
 }
 
@@ -196,9 +196,8 @@ std::string Results(const ActFacts& act) {
 
 std::string Comparison(const ActFacts& left, const ActFacts& right) {
   return absl::StrCat("<div class=\"acts\">",
-                      Pair(Overview(left), Overview(right)), ChartLegend(),
-                      "</div>\n<hr>", Pair(Narrative(left), Narrative(right)),
-                      Pair(Results(left), Results(right)));
+                      Pair(Overview(left, right), Overview(right, left)),
+                      ChartLegend(), "</div>\n");
 }
 
 std::string ActSection(const ActFacts& act) {
@@ -308,11 +307,8 @@ std::string RefusalsTable(const OutageFacts& facts) {
 std::string HtmlReport(const OutageFacts& facts) {
   std::string body = kIntroduction + VerdictOf(facts);
   const std::vector<ActFacts>& acts = facts.acts;
-  if (acts.size() == 3) {
-    body += Comparison(acts[0], acts[2]) + ActSection(acts[1]);
-  } else {  // The drill stopped early.
-    for (const ActFacts& act : acts) body += ActSection(act);
-  }
+  if (acts.size() == 3) body += Comparison(acts[0], acts[2]);
+  for (const ActFacts& act : acts) body += ActSection(act);
   absl::StrAppend(&body, RefusalsTable(facts), CountsTable(facts),
                   RunDetails(facts));
   return Page("Quorate: the outage", kStyle + ChartStyle(), body);
