@@ -29,3 +29,15 @@ script_test(
     ],
     tags = ["exclusive"],
 )
+
+script_test(
+    name = "planted_bug_test",
+    size = "medium",
+    arguments = [
+        ":faults",
+        "//tests/faults/broken:coordd_broken",
+        "//coord/server:coordd",
+        "//broker/server:brokerd",
+        "//tests/faults/preload:libfaulty.so",
+    ],
+)

@@ -1,13 +1,8 @@
 #include "tests/faults/checkers/json_lines.h"
 
 #include <string>
-#include <type_traits>
 
-#include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
-#include "absl/strings/string_view.h"
 #include "coord/client/types.h"
 #include "nlohmann/json.hpp"
 #include "tests/faults/checkers/broker_log.h"
@@ -21,6 +16,7 @@
 #include "tests/faults/checkers/never_back.h"
 #include "tests/faults/checkers/registers.h"
 #include "tests/faults/checkers/sequential_names.h"
+#include "tests/faults/checkers/watched_reads.h"
 #include "tests/faults/checkers/watches.h"
 
 // The fields by their names, and enums by the words for their values.
@@ -71,6 +67,7 @@ FIELDS(Unrest, from, to)
 FIELDS(LockHold, call, lock, token, held)
 FIELDS(LockUse, lock, number, token, accepted)
 FIELDS(WatchedChange, call, path, type, zxid)
+FIELDS(WatchedRead, call, session, version, events)
 FIELDS(WatchSet, call, watch, path, kind)
 FIELDS(WatchNews, watch, is_answer, type, path, zxid)
 
@@ -158,43 +155,7 @@ std::string ToJson(const History& history) {
   return text;
 }
 
-template <typename History>
-absl::StatusOr<History> FromJson(absl::string_view text) {
-  History history;
-  int number = 0;
-  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
-    ++number;
-    if (line.empty()) continue;
-    const auto error = [&](absl::string_view what) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("line ", number, ": ", what));
-    };
-    const nlohmann::json json = nlohmann::json::parse(
-        line.begin(), line.end(), nullptr, /*allow_exceptions=*/false);
-    if (!json.is_object() || json.size() != 1) {
-      return error("expected one object with one field");
-    }
-    const std::string& name = json.begin().key();
-    bool found = false;
-    try {
-      ForEachList(history, [&](const char* list_name, auto& list) {
-        if (name != list_name) return;
-        using List = std::remove_reference_t<decltype(list)>;
-        found = true;
-        list.push_back(
-            json.begin().value().template get<typename List::value_type>());
-      });
-    } catch (const nlohmann::json::exception& exception) {
-      return error(exception.what());
-    }
-    if (!found) return error(absl::StrCat("no list of this history: ", name));
-  }
-  return history;
-}
-
-#define HISTORY(History)                       \
-  template std::string ToJson(const History&); \
-  template absl::StatusOr<History> FromJson(absl::string_view);
+#define HISTORY(History) template std::string ToJson(const History&);
 
 HISTORY(RegisterHistory)
 HISTORY(MultiHistory)
@@ -202,6 +163,7 @@ HISTORY(SequentialHistory)
 HISTORY(EphemeralHistory)
 HISTORY(LockHistory)
 HISTORY(WatchHistory)
+HISTORY(WatchedReadHistory)
 HISTORY(SeenHistory)
 HISTORY(BrokerHistory)
 HISTORY(EffectHistory)

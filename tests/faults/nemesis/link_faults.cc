@@ -179,6 +179,14 @@ absl::StatusOr<Begun> Narrow(Stage& stage, SeededRandom& random) {
                             rate / 1'000, " KB/s"));
 }
 
+absl::StatusOr<Begun> NarrowForClients(Stage& stage, SeededRandom& random) {
+  const int64_t rate = random.Between(200, 2'000) * 1'000;
+  return Begin(
+      stage, Between({kClients}, stage.site.Members()),
+      {.bytes_per_second = rate},
+      absl::StrCat("the clients' links carry ", rate / 1'000, " KB/s"));
+}
+
 absl::StatusOr<Begun> Resets(Stage& stage, SeededRandom& random) {
   const auto again = [&stage, own = std::make_shared<SeededRandom>(
                                   random.Next())]() -> absl::Status {
@@ -253,6 +261,8 @@ std::vector<Fault> LinkFaults() {
            false, Lossy},
           {OnLinks("narrow-links", 3'000, 8'000),
            "the links of one member carry little", false, Narrow},
+          {OnLinks("narrow-client-links", 3'000, 8'000),
+           "the clients' links carry little", false, NarrowForClients},
           {OnLinks("resets", 2'000, 6'000),
            "connections are reset in the middle of a frame", false, Resets},
           {OnLinks("stale-names", 2'000, 6'000),

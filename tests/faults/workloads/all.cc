@@ -31,7 +31,16 @@ const std::vector<WorkloadKind>& AllWorkloads() {
        MakeZooKeeperRegisters},
       {"zookeeper-sequential",
        "pipelined creates of ZooKeeper's C client, in session order", false,
-       MakeZooKeeperSequentialNames}};
+       MakeZooKeeperSequentialNames},
+      {"zookeeper-multi", "multis of ZooKeeper's C client", false,
+       MakeZooKeeperMultis},
+      {"zookeeper-ephemerals", "ephemerals of ZooKeeper's C client", false,
+       MakeZooKeeperEphemerals},
+      {"zookeeper-watches",
+       "ZooKeeper's C client is notified before it reads a change", false,
+       MakeZooKeeperWatches},
+      {"zookeeper-herd", "a hundred such clients, and a znode of 200 kB", false,
+       MakeZooKeeperHerd}};
   return *all;
 }
 

@@ -24,6 +24,10 @@ std::unique_ptr<Workload> MakeGroups(Setting setting);
 std::unique_ptr<Workload> MakeProcessing(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperRegisters(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperSequentialNames(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperMultis(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperEphemerals(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperWatches(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperHerd(Setting setting);
 
 struct WorkloadKind {
   std::string name = {};  // as on the command line

@@ -35,6 +35,7 @@
 #include "tests/faults/workloads/holder.h"
 #include "tests/faults/workloads/session_workload.h"
 #include "tests/faults/workloads/workload.h"
+#include "tests/faults/workloads/zookeeper_session.h"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/certificate_files.h"
@@ -52,14 +53,18 @@ constexpr Micros kBound = 5'000'000;
 
 class Ephemerals final : public SessionWorkload<EphemeralHistory> {
  public:
-  explicit Ephemerals(Setting given)
-      : SessionWorkload(std::move(given), 2, 10) {}
+  // With `uses_zookeeper`, the holders are ZooKeeper's C client.
+  Ephemerals(Setting given, bool uses_zookeeper)
+      : SessionWorkload(std::move(given), 2, 10),
+        uses_zookeeper_(uses_zookeeper) {}
 
   void Start() override {
     for (int i = 0; i < kHolders; ++i) {
       const auto random = std::make_shared<SeededRandom>(
           setting().seed + 1'000 + static_cast<uint64_t>(i));
-      holders_.Add(1, [this, random] { LiveAndDie(*random); });
+      holders_.Add(1, [this, random] {
+        uses_zookeeper_ ? HoldByZooKeeper(*random) : LiveAndDie(*random);
+      });
     }
     SessionWorkload::Start();
   }
@@ -112,6 +117,36 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
     Append(std::move(tale.operations), told_.operations);
   }
 
+  // The holder's writes prove for how long its session was open.
+  void HoldByZooKeeper(SeededRandom& random) {
+    ZooKeeperSession client;
+    while (!client.Connect(setting().site, tally_)) {
+      if (holders_.Wait(50)) return;
+    }
+    EphemeralSession session = {
+        .id = client.id(),
+        .timeout = Micros{ZooKeeperSession::kTimeoutMs} * 1'000};
+    EphemeralOperation create = {.call = Call::By(NewClient(), Now()),
+                                 .action = EphemeralAction::kCreate,
+                                 .path = PathOf(++last_),
+                                 .session = session.id};
+    create.call.End(client.CreateEphemeral(create.path).outcome, Now());
+    for (int64_t turns = random.Between(7, 30); turns > 0; --turns) {
+      if (holders_.Wait(200)) break;
+      if (!client.Connect(setting().site, tally_)) continue;
+      if (client.id() != session.id) break;
+      const Micros called = Now();
+      if (client.SetAll({{root(), ""}}, /*fails=*/false).outcome ==
+          Outcome::kOk)
+        session.alive = called;
+    }
+    client.Close();
+    session.silent = Now();
+    const std::lock_guard<std::mutex> lock(mutex_);
+    told_.sessions.push_back(session);
+    told_.operations.push_back(std::move(create));
+  }
+
   absl::Status Look(client::Session& session, EphemeralOperation& look) {
     const absl::StatusOr<client::Stat> stat = session.Exists(look.path);
     if (stat.ok()) look.session = stat->ephemeral_owner;
@@ -149,6 +184,7 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
     return absl::OkStatus();
   }
 
+  const bool uses_zookeeper_;
   Clients holders_;
   std::atomic<int64_t> last_ = 0;  // znode
   std::mutex mutex_;
@@ -158,7 +194,11 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
 }  // namespace
 
 std::unique_ptr<Workload> MakeEphemerals(Setting setting) {
-  return absl::make_unique<Ephemerals>(std::move(setting));
+  return absl::make_unique<Ephemerals>(std::move(setting), false);
+}
+
+std::unique_ptr<Workload> MakeZooKeeperEphemerals(Setting setting) {
+  return absl::make_unique<Ephemerals>(std::move(setting), true);
 }
 
 }  // namespace quorate::faults

@@ -23,6 +23,7 @@
 #include "tests/faults/workloads/clock.h"
 #include "tests/faults/workloads/session_workload.h"
 #include "tests/faults/workloads/workload.h"
+#include "tests/faults/workloads/zookeeper_session.h"
 
 namespace quorate::faults {
 namespace {
@@ -67,9 +68,12 @@ absl::Status Write(client::Session& session, const MultiOperation& operation,
   return session.Write(std::move(multi)).status();
 }
 
-class Multis final : public SessionWorkload<MultiHistory> {
+class Multis final : public SessionWorkload<MultiHistory, ZooKeeperSession> {
  public:
-  explicit Multis(Setting given) : SessionWorkload(std::move(given), 3, 8) {}
+  // With `uses_zookeeper`, the writes come from ZooKeeper's C client.
+  Multis(Setting given, bool uses_zookeeper)
+      : SessionWorkload(std::move(given), 3, 8),
+        uses_zookeeper_(uses_zookeeper) {}
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
     return CheckMultis(records_);
@@ -108,6 +112,15 @@ class Multis final : public SessionWorkload<MultiHistory> {
       operation.values[PathOf(group, i)] = operation.writes ? value : "";
     }
     operation.call = Call::By(client.number, Now());
+    if (uses_zookeeper_ && operation.writes) {
+      if (!client.memory.Connect(setting().site, tally_)) return;
+      const ZooKeeperReply reply =
+          client.memory.SetAll(operation.values, spoiled);
+      End(client, operation.call, reply.outcome);
+      if (spoiled || reply.answer != RegisterAnswer::kDone)
+        operation.call.outcome = Outcome::kFailed;
+      return client.records.operations.push_back(std::move(operation));
+    }
     const absl::Status status = operation.writes
                                     ? Write(session, operation, spoiled)
                                     : Read(session, operation);
@@ -139,12 +152,18 @@ class Multis final : public SessionWorkload<MultiHistory> {
     }
     return absl::OkStatus();
   }
+
+  const bool uses_zookeeper_;
 };
 
 }  // namespace
 
 std::unique_ptr<Workload> MakeMultis(Setting setting) {
-  return absl::make_unique<Multis>(std::move(setting));
+  return absl::make_unique<Multis>(std::move(setting), false);
+}
+
+std::unique_ptr<Workload> MakeZooKeeperMultis(Setting setting) {
+  return absl::make_unique<Multis>(std::move(setting), true);
 }
 
 }  // namespace quorate::faults

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_join.h"
 #include "tests/faults/checkers/call.h"
@@ -22,11 +23,12 @@
 namespace quorate::faults {
 namespace {
 
-// The same timeouts as those of Workload::Options().
-constexpr int kSessionTimeoutMs = 6'000;
+// The same timeout as that of Workload::Options().
 constexpr Micros kCallTimeoutUs = 10'000'000;
 
-using Promise = std::promise<ZooKeeperReply>;
+struct Promise : std::promise<ZooKeeperReply> {
+  const std::atomic<int64_t>* events = nullptr;
+};
 
 // Fulfils and deletes the promise that Send() has given to the C client.
 void OnData(int code, const char* data, int size, const Stat* stat,
@@ -46,6 +48,7 @@ void OnData(int code, const char* data, int size, const Stat* stat,
   }
   const std::unique_ptr<Promise> promise(
       static_cast<Promise*>(const_cast<void*>(context)));
+  if (promise->events != nullptr) reply.events = *promise->events;
   promise->set_value(std::move(reply));
 }
 
@@ -60,6 +63,12 @@ void OnPath(int code, const char* path, const void* context) {
   OnData(code, text.data(), static_cast<int>(text.size()), nullptr, context);
 }
 
+// The C client runs this and the functions above in order, on one thread.
+void OnEvent(zhandle_t* /*handle*/, int type, int /*state*/,
+             const char* /*path*/, void* events) {
+  if (type != ZOO_SESSION_EVENT) ++*static_cast<std::atomic<int64_t>*>(events);
+}
+
 // Calls an asynchronous function of the C client.
 template <typename Function, typename... Arguments>
 ZooKeeperSession::Pending Send(Function function, Arguments... arguments) {
@@ -72,7 +81,7 @@ ZooKeeperSession::Pending Send(Function function, Arguments... arguments) {
 
 }  // namespace
 
-void ZooKeeperSession::Close::operator()(zhandle_t* handle) const {
+void ZooKeeperSession::Closer::operator()(zhandle_t* handle) const {
   zookeeper_close(handle);
 }
 
@@ -82,7 +91,7 @@ bool ZooKeeperSession::Connect(const Site& site, Tally& tally) {
       Now() > give_up_at_) {
     handle_.reset(zookeeper_init2(
         absl::StrJoin(site.ZooKeeperEndpoints(), ",").c_str(),
-        /*fn=*/nullptr, kSessionTimeoutMs, /*clientid=*/nullptr,
+        /*fn=*/nullptr, kTimeoutMs, /*clientid=*/nullptr,
         /*context=*/nullptr, /*flags=*/0, [](const char* /*log_line*/) {}));
     member_.reset();
     give_up_at_ = Now() + kCallTimeoutUs;
@@ -133,6 +142,35 @@ ZooKeeperSession::Pending ZooKeeperSession::CreateSequential(
     const std::string& path) {
   return Send(zoo_acreate, handle_.get(), path.c_str(), "", 0,
               &ZOO_OPEN_ACL_UNSAFE, ZOO_PERSISTENT_SEQUENTIAL, OnPath);
+}
+
+ZooKeeperReply ZooKeeperSession::CreateEphemeral(const std::string& path) {
+  return Await(Send(zoo_acreate, handle_.get(), path.c_str(), "", 0,
+                    &ZOO_OPEN_ACL_UNSAFE, ZOO_EPHEMERAL, OnPath));
+}
+
+ZooKeeperReply ZooKeeperSession::ReadAndWatch(const std::string& path) {
+  return Await(Send([&](Promise* promise) {
+    promise->events = events_.get();
+    return zoo_awget(handle_.get(), path.c_str(), OnEvent, events_.get(),
+                     OnData, promise);
+  }));
+}
+
+ZooKeeperReply ZooKeeperSession::SetAll(
+    const std::map<std::string, std::string>& values, bool fails) {
+  std::vector<zoo_op_t> ops;
+  for (const auto& [path, value] : values) {
+    zoo_set_op_init(&ops.emplace_back(), path.c_str(), value.data(),
+                    static_cast<int>(value.size()), -1, nullptr);
+  }
+  if (fails) {
+    zoo_check_op_init(&ops.emplace_back(), values.begin()->first.c_str(),
+                      1 << 30);
+  }
+  std::vector<zoo_op_result_t> results(ops.size());
+  return Await(Send(zoo_amulti, handle_.get(), static_cast<int>(ops.size()),
+                    ops.data(), results.data(), OnDone));
 }
 
 ZooKeeperReply ZooKeeperSession::Await(Pending pending) {
