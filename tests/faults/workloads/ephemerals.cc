@@ -130,7 +130,8 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
                                  .action = EphemeralAction::kCreate,
                                  .path = PathOf(++last_),
                                  .session = session.id};
-    create.call.End(client.CreateEphemeral(create.path).outcome, Now());
+    const Outcome outcome = client.CreateEphemeral(create.path).outcome;
+    create.call.End(outcome, Now());
     for (int64_t turns = random.Between(7, 30); turns > 0; --turns) {
       if (holders_.Wait(200)) break;
       if (!client.Connect(setting().site, tally_)) continue;
