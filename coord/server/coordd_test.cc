@@ -20,9 +20,8 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
-#include "coord/server/testing/coordd_process.h"
+#include "coord/server/testing/test_server.h"
 #include "gtest/gtest.h"
-#include "httplib.h"
 #include "proto/coord/v1/admin.grpc.pb.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "proto/coord/v1/coord.grpc.pb.h"
@@ -34,33 +33,17 @@ namespace {
 constexpr absl::Duration kPatience = absl::Seconds(30);
 
 // One member and how to reach it. Its process may come and go.
-class TestMember {
+class TestMember : public TestServer {
  public:
   explicit TestMember(int id, std::string listen_host = "127.0.0.1")
-      : id_(id),
-        listen_host_(std::move(listen_host)),
-        directory_(FreshDirectory()),
-        port_(FreePort()),
-        http_port_(FreePort()) {}
+      : TestServer(kCoorddProgram, std::move(listen_host)), id_(id) {}
 
-  std::string address() const { return absl::StrCat("127.0.0.1:", port_); }
   std::string AsFounder() const { return absl::StrCat(id_, "=", address()); }
 
-  void Start(const std::vector<std::string>& more) {
-    std::vector<std::string> flags = {"--dir",
-                                      directory_,
-                                      "--id",
-                                      absl::StrCat(id_),
-                                      "--listen",
-                                      absl::StrCat(listen_host_, ":", port_),
-                                      "--advertise",
-                                      address(),
-                                      "--metrics",
-                                      absl::StrCat("127.0.0.1:", http_port_),
-                                      "--segment-bytes",
-                                      "4194304"};
-    flags.insert(flags.end(), more.begin(), more.end());
-    process = std::make_unique<CoorddProcess>(kCoorddProgram, flags);
+  void Start(std::vector<std::string> flags) {
+    flags.insert(flags.end(),
+                 {"--id", absl::StrCat(id_), "--segment-bytes=4194304"});
+    Serve(std::move(flags));
     // A connection of its own: an old one may not know yet that it is broken.
     grpc::ChannelArguments own;
     own.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
@@ -78,21 +61,11 @@ class TestMember {
                              sizeof(patience)) == 0);
     sockaddr_in address = {};
     address.sin_family = AF_INET;
-    address.sin_port = htons(static_cast<uint16_t>(port_));
+    address.sin_port = htons(static_cast<uint16_t>(port()));
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     QUORATE_CHECK(connect(connection, reinterpret_cast<sockaddr*>(&address),
                           sizeof(address)) == 0);
     return connection;
-  }
-  // The status code and the text; -1: no answer.
-  std::pair<int, std::string> Http(const std::string& path) const {
-    httplib::Client client("127.0.0.1", http_port_);
-    const auto answer = client.Get(path);
-    return answer ? std::pair(answer->status, answer->body)
-                  : std::pair(-1, std::string());
-  }
-  bool WaitUntilReady() const {
-    return Eventually([this] { return Http("/readyz").first == 200; });
   }
 
   grpc::Status Create(const std::string& path, const std::string& data) const {
@@ -147,8 +120,6 @@ class TestMember {
                : response.refusal().message();
   }
 
-  std::unique_ptr<CoorddProcess> process;
-
  private:
   static void Limit(grpc::ClientContext& context,
                     absl::Duration patience = kPatience) {
@@ -157,10 +128,6 @@ class TestMember {
   }
 
   const int id_;
-  const std::string listen_host_;
-  const std::string directory_;
-  const int port_;
-  const int http_port_;
   std::unique_ptr<coord::v1::Coord::Stub> coord_;
   std::unique_ptr<coord::v1::Admin::Stub> admin_;
 };
@@ -169,7 +136,7 @@ class OneMemberTest : public testing::Test {
  protected:
   void SetUp() override {
     Start();
-    ASSERT_TRUE(member_.WaitUntilReady()) << member_.process->Stderr();
+    ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
   }
   void Start(const std::vector<std::string>& more = {}) {
     std::vector<std::string> flags = {"--founders", member_.AsFounder()};
@@ -186,34 +153,34 @@ TEST_F(OneMemberTest, WritesReadsAndEndsInOrder) {
   EXPECT_EQ(member_.Get("/a"), "hello");
   EXPECT_EQ(member_.Status().role(), "leader");
 
-  member_.process->Kill(SIGTERM);
-  EXPECT_EQ(member_.process->Wait(), 0) << member_.process->Stderr();
-  EXPECT_TRUE(absl::StrContains(member_.process->LastLine(), "stopped"));
+  member_.process().Kill(SIGTERM);
+  EXPECT_EQ(member_.process().Wait(), 0) << member_.process().Stderr();
+  EXPECT_TRUE(absl::StrContains(member_.process().LastLine(), "stopped"));
 
   // All of it is there again, and the flags that founded it do no harm.
   Start();
-  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process->Stderr();
+  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
   EXPECT_EQ(member_.Get("/a"), "hello");
-  member_.process->Kill(SIGINT);
-  EXPECT_EQ(member_.process->Wait(), 0) << member_.process->Stderr();
+  member_.process().Kill(SIGINT);
+  EXPECT_EQ(member_.process().Wait(), 0) << member_.process().Stderr();
 }
 
 TEST_F(OneMemberTest, WhatWasAcknowledgedOutlivesAKill) {
   for (int i = 0; i < 20; ++i) {
     ASSERT_TRUE(member_.Create(absl::StrCat("/", i), absl::StrCat(i)).ok());
   }
-  member_.process->Kill(SIGKILL);
-  EXPECT_EQ(member_.process->Wait(), -SIGKILL);
+  member_.process().Kill(SIGKILL);
+  EXPECT_EQ(member_.process().Wait(), -SIGKILL);
   Start();
-  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process->Stderr();
+  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(member_.Get(absl::StrCat("/", i)), absl::StrCat(i));
   }
 }
 
 TEST_F(OneMemberTest, SnapshotsAreTakenAndLoadedAgain) {
-  member_.process->Kill(SIGTERM);
-  EXPECT_EQ(member_.process->Wait(), 0);
+  member_.process().Kill(SIGTERM);
+  EXPECT_EQ(member_.process().Wait(), 0);
   const std::vector<std::string> small = {"--snapshot-log-bytes", "65536",
                                           "--retained-log-bytes", "0"};
   Start(small);
@@ -222,12 +189,12 @@ TEST_F(OneMemberTest, SnapshotsAreTakenAndLoadedAgain) {
     const grpc::Status status = member_.Create(absl::StrCat("/", i), data);
     ASSERT_TRUE(status.ok()) << status.error_message();
   }
-  EXPECT_TRUE(member_.process->WaitFor("msg=\"snapshot taken\""))
-      << member_.process->Stderr();
-  member_.process->Kill(SIGKILL);
-  EXPECT_EQ(member_.process->Wait(), -SIGKILL);
+  EXPECT_TRUE(member_.process().WaitFor("msg=\"snapshot taken\""))
+      << member_.process().Stderr();
+  member_.process().Kill(SIGKILL);
+  EXPECT_EQ(member_.process().Wait(), -SIGKILL);
   Start(small);
-  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process->Stderr();
+  ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
   for (int i = 0; i < 20; ++i) {
     EXPECT_EQ(member_.Get(absl::StrCat("/", i)), data) << i;
   }
@@ -257,12 +224,12 @@ TEST_F(OneMemberTest, TellsOfItselfOverHttp) {
 
 TEST_F(OneMemberTest, APauseIsNoHarm) {
   ASSERT_TRUE(member_.Create("/a", "before").ok());
-  member_.process->Kill(SIGSTOP);
+  member_.process().Kill(SIGSTOP);
   // Until a client has waited in vain for longer than an election time-out. One
   // may still be answered before all threads stand still.
   while (member_.Get("/a", absl::Milliseconds(1500)) == "before") {
   }
-  member_.process->Kill(SIGCONT);
+  member_.process().Kill(SIGCONT);
   EXPECT_TRUE(member_.WaitUntilReady());
   EXPECT_TRUE(member_.Create("/b", "after").ok());
   EXPECT_EQ(member_.Get("/a"), "before");
@@ -277,7 +244,7 @@ bool IsClosed(int connection) {
 
 TEST_F(OneMemberTest, ConnectionsLeaveDescriptorsForFiles) {
   constexpr int kDescriptors = 100;
-  member_.process->LimitOpenFiles(kDescriptors);
+  member_.process().LimitOpenFiles(kDescriptors);
   std::vector<int> connections;
   for (int i = 0; i < kDescriptors; ++i) connections.push_back(member_.Dial());
   // gRPC says something to whom it has accepted.
@@ -298,7 +265,7 @@ class ThreeMembersTest : public testing::Test {
   std::string AllStderr() const {
     std::string all;
     for (const auto& member : members_) {
-      absl::StrAppend(&all, member->process->Stderr(), "\n");
+      absl::StrAppend(&all, member->process().Stderr(), "\n");
     }
     return all;
   }
@@ -341,11 +308,11 @@ TEST_F(ThreeMembersTest, ALeaderThatEndsHandsOver) {
   TestMember* leader = Leader();
   ASSERT_NE(leader, nullptr);
   ASSERT_TRUE(leader->Create("/a", "1").ok());
-  leader->process->Kill(SIGTERM);
-  EXPECT_EQ(leader->process->Wait(), 0) << leader->process->Stderr();
-  EXPECT_TRUE(absl::StrContains(leader->process->Stderr(),
+  leader->process().Kill(SIGTERM);
+  EXPECT_EQ(leader->process().Wait(), 0) << leader->process().Stderr();
+  EXPECT_TRUE(absl::StrContains(leader->process().Stderr(),
                                 "msg=\"handing leadership over\""))
-      << leader->process->Stderr();
+      << leader->process().Stderr();
   for (auto& member : members_) {
     if (member.get() == leader) continue;
     ASSERT_TRUE(member->WaitUntilReady()) << AllStderr();
@@ -364,25 +331,25 @@ TEST_F(ThreeMembersTest, AJoinerIsAdmittedAndStopsWhenItIsRemoved) {
   TestMember joiner(4);
   joiner.Start({"--join", absl::StrCat(members_[0]->address(), ",",
                                        members_[1]->address())});
-  ASSERT_TRUE(joiner.WaitUntilReady()) << joiner.process->Stderr();
+  ASSERT_TRUE(joiner.WaitUntilReady()) << joiner.process().Stderr();
   EXPECT_EQ(joiner.Status().role(), "learner");
   EXPECT_EQ(joiner.Get("/a"), "1");
   EXPECT_EQ(joiner.Status().ensemble_id(), leader->Status().ensemble_id());
 
   const std::string outcome = leader->Remove(4);
   EXPECT_EQ(outcome, "");
-  EXPECT_EQ(joiner.process->Wait(), 5) << joiner.process->Stderr();
-  EXPECT_TRUE(absl::StartsWith(joiner.process->LastLine(),
+  EXPECT_EQ(joiner.process().Wait(), 5) << joiner.process().Stderr();
+  EXPECT_TRUE(absl::StartsWith(joiner.process().LastLine(),
                                "coordd: stopped for good: "))
-      << joiner.process->Stderr();
-  EXPECT_TRUE(absl::StrContains(joiner.process->LastLine(), "removed"))
-      << joiner.process->LastLine();
+      << joiner.process().Stderr();
+  EXPECT_TRUE(absl::StrContains(joiner.process().LastLine(), "removed"))
+      << joiner.process().LastLine();
 }
 
 TEST_F(ThreeMembersTest, WithoutAQuorumNobodyIsReady) {
   TestMember& last = *members_[0];
-  members_[1]->process->Kill(SIGKILL);
-  members_[2]->process->Kill(SIGKILL);
+  members_[1]->process().Kill(SIGKILL);
+  members_[2]->process().Kill(SIGKILL);
   std::pair<int, std::string> answer;
   EXPECT_TRUE(Eventually([&] {
     answer = last.Http("/readyz");
@@ -390,8 +357,8 @@ TEST_F(ThreeMembersTest, WithoutAQuorumNobodyIsReady) {
   })) << answer.first;
   EXPECT_TRUE(absl::StrContains(answer.second, "no leader")) << answer.second;
   EXPECT_EQ(last.Http("/livez").first, 200);
-  last.process->Kill(SIGTERM);
-  EXPECT_EQ(last.process->Wait(), 0) << last.process->Stderr();
+  last.process().Kill(SIGTERM);
+  EXPECT_EQ(last.process().Wait(), 0) << last.process().Stderr();
 }
 
 }  // namespace

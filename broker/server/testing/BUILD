@@ -19,6 +19,5 @@ folder_library(
         "//proto/broker/v1:topics_grpc",
         "//proto/broker/v1:topics_proto",
         "@com_github_grpc_grpc//:grpc++",
-        "@com_github_yhirose_cpp_httplib//:httplib",
     ],
 )

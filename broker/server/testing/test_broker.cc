@@ -9,10 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
@@ -24,8 +22,6 @@
 #include "broker/record/record_batch.h"
 #include "coord/base/check.h"
 #include "coord/base/status_macros.h"
-#include "coord/server/testing/coordd_process.h"
-#include "httplib.h"
 #include "proto/broker/v1/broker.grpc.pb.h"
 #include "proto/broker/v1/broker.pb.h"
 #include "proto/broker/v1/control.grpc.pb.h"
@@ -88,63 +84,25 @@ std::string BrokerdProgram() {
 
 TestBroker::TestBroker(BrokerId id, std::vector<std::string> endpoints,
                        std::string program)
-    : id_(id),
-      endpoints_(std::move(endpoints)),
-      program_(std::move(program)),
-      directory_(server::FreshDirectory()),
-      port_(server::FreePort()),
-      http_port_(server::FreePort()) {}
-
-std::string TestBroker::address() const {
-  return absl::StrCat("127.0.0.1:", port_);
-}
+    : TestServer(std::move(program)),
+      id_(id),
+      endpoints_(std::move(endpoints)) {}
 
 int TestBroker::Format(const std::vector<std::string>& more) {
-  std::vector<std::string> flags = {"--format",
-                                    "--dir",
-                                    directory_,
-                                    "--id",
-                                    absl::StrCat(id_),
+  std::vector<std::string> flags = {"--format", "--id", absl::StrCat(id_),
                                     "--endpoints",
                                     absl::StrJoin(endpoints_, ",")};
   flags.insert(flags.end(), more.begin(), more.end());
-  process_ = absl::make_unique<server::CoorddProcess>(program_, flags);
-  return process_->Wait();
+  Run(std::move(flags));
+  return process().Wait();
 }
 
 void TestBroker::Start(const std::vector<std::string>& more) {
-  process_.reset();
-  std::vector<std::string> flags = {"--dir",
-                                    directory_,
-                                    "--listen",
-                                    address(),
-                                    "--metrics",
-                                    absl::StrCat("127.0.0.1:", http_port_),
-                                    "--endpoints",
-                                    absl::StrJoin(endpoints_, ","),
-                                    "--session-timeout-ms",
-                                    absl::StrCat(session_timeout_ms_)};
+  std::vector<std::string> flags = {
+      "--endpoints", absl::StrJoin(endpoints_, ","), "--session-timeout-ms",
+      absl::StrCat(session_timeout_ms_)};
   flags.insert(flags.end(), more.begin(), more.end());
-  process_ = absl::make_unique<server::CoorddProcess>(program_, flags);
-}
-
-bool TestBroker::WaitUntilReady() {
-  return Eventually([this] { return Metric("quorate_broker_ready") == 1; });
-}
-
-int64_t TestBroker::Metric(const std::string& name_and_labels) const {
-  httplib::Client client("127.0.0.1", http_port_);
-  client.set_read_timeout(1);
-  const auto answer = client.Get("/metrics");
-  if (!answer || answer->status != 200) return -1;
-  const std::string line = absl::StrCat("\n", name_and_labels, " ");
-  const size_t at = answer->body.find(line);
-  if (at == std::string::npos) return -1;
-  const size_t begin = at + line.size();
-  int64_t value = -1;
-  const std::string text =
-      answer->body.substr(begin, answer->body.find('\n', begin) - begin);
-  return absl::SimpleAtoi(text, &value) ? value : -1;
+  Serve(std::move(flags));
 }
 
 absl::StatusOr<TopicState> TestBroker::CreateTopic(const std::string& name,

@@ -5,7 +5,6 @@
 #define QUORATE_BROKER_SERVER_TESTING_TEST_BROKER_H_
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,7 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/image/cluster_image.h"
-#include "coord/server/testing/coordd_process.h"
+#include "coord/server/testing/test_server.h"
 
 namespace quorate::broker {
 
@@ -22,15 +21,12 @@ using server::Eventually;
 // Where brokerd is.
 std::string BrokerdProgram();
 
-class TestBroker {
+class TestBroker : public server::TestServer {
  public:
   TestBroker(BrokerId id, std::vector<std::string> endpoints,
              std::string program = BrokerdProgram());
 
   BrokerId id() const { return id_; }
-  const std::string& directory() const { return directory_; }
-  std::string address() const;
-  server::CoorddProcess& process() { return *process_; }
 
   // Runs brokerd --format to its end: its exit code.
   int Format(const std::vector<std::string>& more = {});
@@ -42,11 +38,6 @@ class TestBroker {
   }
   // Another one from the next start on; 2000 at first.
   void SetSessionTimeoutMs(int32_t ms) { session_timeout_ms_ = ms; }
-  void Kill() { process_.reset(); }
-  bool WaitUntilReady();
-
-  // Of its metrics page; -1: it does not answer, or has no such line.
-  int64_t Metric(const std::string& name_and_labels) const;
 
   // One call to this broker.
   absl::StatusOr<TopicState> CreateTopic(const std::string& name,
@@ -67,12 +58,7 @@ class TestBroker {
  private:
   const BrokerId id_;
   std::vector<std::string> endpoints_;
-  const std::string program_;
-  const std::string directory_;
-  const int port_;
-  const int http_port_;
   int32_t session_timeout_ms_ = 2'000;
-  std::unique_ptr<server::CoorddProcess> process_;
 };
 
 }  // namespace quorate::broker

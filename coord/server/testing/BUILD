@@ -7,5 +7,6 @@ folder_library(
     deps = [
         "//coord/base",
         "//tools/cluster:process",
+        "@com_github_yhirose_cpp_httplib//:httplib",
     ],
 )

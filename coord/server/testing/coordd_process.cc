@@ -68,11 +68,13 @@ bool Eventually(absl::FunctionRef<bool()> is_so) {
 }
 
 CoorddProcess::CoorddProcess(std::string program,
-                             std::vector<std::string> flags)
+                             std::vector<std::string> flags,
+                             std::vector<std::string> environment)
     : stdout_path_(Fresh("stdout")),
       stderr_path_(Fresh("stderr")),
       child_(tools::ChildProcess::Start({.executable = std::move(program),
                                          .arguments = std::move(flags),
+                                         .environment = std::move(environment),
                                          .log_path = stderr_path_,
                                          .output_path = stdout_path_})
                  .value()) {}

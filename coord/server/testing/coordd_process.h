@@ -30,7 +30,8 @@ bool Eventually(absl::FunctionRef<bool()> is_so);
 class CoorddProcess {
  public:
   // `program` is where coordd is, `flags` what it is given.
-  CoorddProcess(std::string program, std::vector<std::string> flags);
+  CoorddProcess(std::string program, std::vector<std::string> flags,
+                std::vector<std::string> environment = {});
 
   // Sends a signal.
   void Kill(int signal);
@@ -43,6 +44,7 @@ class CoorddProcess {
   // went by.
   bool WaitFor(const std::string& text);
 
+  tools::ProcessState state() { return child_->state(); }
   std::string Stdout() const;
   std::string Stderr() const;
   // The last line on stderr.

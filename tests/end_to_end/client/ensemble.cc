@@ -3,8 +3,6 @@
 #include <signal.h>
 
 #include <cstddef>
-#include <cstdlib>
-#include <fstream>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -21,81 +19,53 @@
 #include "tools/cluster/process.h"
 
 namespace quorate {
-namespace {
-
-constexpr int kFirstSignalCode = 128;
-
-std::string Variable(const char* name) {
-  const char* value = std::getenv(name);
-  QUORATE_CHECK(value != nullptr);
-  return value;
-}
-
-std::string Runfile(const std::string& path) {
-  return absl::StrCat(Variable("TEST_SRCDIR"), "/", Variable("TEST_WORKSPACE"),
-                      "/", path);
-}
-
-}  // namespace
 
 Ensemble::Ensemble(size_t members, EnsembleOptions options)
-    : options_(std::move(options)), processes_(members) {
-  std::string pattern = absl::StrCat(testing::TempDir(), "/ensemble-XXXXXX");
-  QUORATE_CHECK(mkdtemp(pattern.data()) != nullptr);
-  folder_ = pattern;
-  for (size_t i = 0; i < members; ++i) {
-    endpoints_.push_back(absl::StrCat("127.0.0.1:", server::FreePort()));
-  }
+    : options_(std::move(options)) {
+  for (size_t i = 0; i < members; ++i)
+    endpoints_.push_back(members_.emplace_back(options_.program).address());
   for (size_t i = 0; i < members; ++i) Start(i);
 }
 
 Ensemble::~Ensemble() {
-  for (size_t i = 0; i < processes_.size(); ++i) {
-    if (processes_[i] != nullptr) Kill(i);
+  for (size_t i = 0; i < size(); ++i) {
+    if (members_[i].is_started()) Kill(i);
   }
 }
 
-std::string Ensemble::Folder(size_t member) const {
-  return absl::StrCat(folder_, "/member", member + 1);
-}
-
 void Ensemble::Start(size_t member) {
-  QUORATE_CHECK(processes_[member] == nullptr);
+  QUORATE_CHECK(!members_[member].is_started());
   std::vector<std::string> founders;
   for (size_t i = 0; i < endpoints_.size(); ++i) {
     founders.push_back(absl::StrCat(i + 1, "=", endpoints_[i]));
   }
-  tools::StartOptions start = {
-      .executable = Runfile(options_.program),
-      .arguments = {absl::StrCat("--dir=", Folder(member)),
-                    absl::StrCat("--id=", member + 1),
-                    absl::StrCat("--listen=", endpoints_[member]),
-                    absl::StrCat("--founders=", absl::StrJoin(founders, ",")),
-                    "--segment-bytes=4194304"},
-      .log_path = absl::StrCat(Folder(member), ".log")};
-  if (options_.environment) {
-    start.environment = options_.environment(member, Folder(member));
-  }
-  processes_[member] = tools::ChildProcess::Start(std::move(start)).value();
+  members_[member].Serve(
+      {absl::StrCat("--id=", member + 1),
+       absl::StrCat("--founders=", absl::StrJoin(founders, ",")),
+       "--segment-bytes=4194304"},
+      options_.environment
+          ? options_.environment(member, members_[member].directory())
+          : std::vector<std::string>());
 }
 
 void Ensemble::Kill(size_t member) {
-  QUORATE_CHECK(processes_[member] != nullptr);
-  // It has not ended by itself before.
-  EXPECT_GT(processes_[member]->Kill().value(), kFirstSignalCode)
-      << "member " << member + 1 << " has exited";
-  processes_[member].reset();
+  // A negative result is the signal that a test has already killed it with.
+  server::CoorddProcess& process = members_[member].process();
+  if (process.state() == tools::ProcessState::kGone) {
+    EXPECT_LT(process.Wait(), 0) << "member " << member + 1 << " has exited";
+  }
+  members_[member].Kill();
 }
 
 void Ensemble::Pause(size_t member) {
-  QUORATE_CHECK(processes_[member]->Signal(SIGSTOP).ok());
-  QUORATE_CHECK(server::Eventually([&] {
-    return processes_[member]->state() == tools::ProcessState::kPaused;
-  }));
+  server::CoorddProcess& process = members_[member].process();
+  process.Kill(SIGSTOP);
+  QUORATE_CHECK(server::Eventually(
+      [&] { return process.state() == tools::ProcessState::kPaused; }));
 }
 
 void Ensemble::Resume(size_t member) {
-  QUORATE_CHECK(processes_[member]->Signal(SIGCONT).ok());
+  members_[member].process().Kill(SIGCONT);
 }
 
 client::SessionOptions Ensemble::Options() const {
@@ -127,9 +97,8 @@ std::unique_ptr<client::Session> Ensemble::Open(
       client::Session::Open(std::move(options));
   if (!session.ok()) {
     ADD_FAILURE() << session.status();
-    for (size_t i = 0; i < size(); ++i) {
-      std::ifstream log(absl::StrCat(Folder(i), ".log"));
-      std::cerr << Folder(i) << ":\n" << log.rdbuf() << "\n";
+    for (const server::TestServer& member : members_) {
+      if (member.is_started()) std::cerr << member.process().Stderr() << "\n";
     }
     QUORATE_CHECK(session.ok());
   }

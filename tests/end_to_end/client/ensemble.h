@@ -7,13 +7,14 @@
 #define QUORATE_TESTS_END_TO_END_CLIENT_ENSEMBLE_H_
 
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "coord/client/session.h"
-#include "tools/cluster/process.h"
+#include "coord/server/testing/test_server.h"
 
 namespace quorate {
 
@@ -37,7 +38,7 @@ class Ensemble {
   Ensemble(const Ensemble&) = delete;
   Ensemble& operator=(const Ensemble&) = delete;
 
-  size_t size() const { return processes_.size(); }
+  size_t size() const { return members_.size(); }
   const std::vector<std::string>& endpoints() const { return endpoints_; }
 
   // As a power failure of the process; by index, from 0.
@@ -57,13 +58,9 @@ class Ensemble {
   std::unique_ptr<client::Session> Open(client::SessionOptions options) const;
 
  private:
-  std::string Folder(size_t member) const;
-
   const EnsembleOptions options_;
-  std::string folder_;
   std::vector<std::string> endpoints_;
-  // nullptr: not running.
-  std::vector<std::unique_ptr<tools::ChildProcess>> processes_;
+  std::deque<server::TestServer> members_;
 };
 
 }  // namespace quorate
