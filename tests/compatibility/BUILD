@@ -1,6 +1,6 @@
 # What was released keeps working: programs, protos and stored data.
 
-load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
+load("//tools/build_rules:defs.bzl", "program", "test")
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
@@ -64,6 +64,34 @@ cc_binary(
     ],
 )
 
+genrule(
+    name = "installed_headers",
+    srcs = ["released/0.2.0/headers.txt"],
+    outs = ["installed_headers.inc"],
+    cmd = "sed 's/.*/#include \"&\"/' $< > $@",
+)
+
+cc_binary(
+    name = "tls_program",
+    testonly = True,
+    srcs = [
+        "installed_headers.inc",
+        "tls_program.cc",
+    ],
+    copts = [
+        "-O0",
+        "-U_FORTIFY_SOURCE",
+    ],
+    deps = [
+        "//broker/client",
+        "//broker/dlq",
+        "//broker/processor",
+        "//coord/client",
+        "//coord/client/recipes",
+        "//coord/credential",
+    ],
+)
+
 program(
     name = "adopt_copy",
     testonly = True,
@@ -76,23 +104,37 @@ program(
     ],
 )
 
-script_test(
-    name = "stored_data_test",
-    arguments = [
-        "//tools/quorate",
-        "//coord/server:coordd",
-        "//broker/server:brokerd",
-        ":adopt_copy",
-        ":user_program",
-    ],
-    data = [
-        "describe.sh",
-        "holds.py",
-        "released/data.tar.xz",
-        "released/described.json",
-        "//tests/end_to_end:cluster.sh",
-    ],
-)
+PROGRAMS = [
+    "//tools/quorate",
+    "//coord/server:coordd",
+    "//broker/server:brokerd",
+    ":adopt_copy",
+    ":user_program",
+]
+
+[
+    sh_test(
+        name = "stored_data_%s_test" % release,
+        size = "large",
+        srcs = ["stored_data_test.sh"],
+        args = ["$(rootpath %s)" % label for label in PROGRAMS] +
+               [
+                   release,
+                   "$(rootpath :tls_program)",
+               ],
+        data = PROGRAMS + glob(["released/%s/*" % release]) + [
+            "describe.sh",
+            "holds.py",
+            "zookeeper_session.py",
+            ":tls_program",
+            "//tests/end_to_end:cluster.sh",
+        ],
+    )
+    for release in [
+        "0.1.0",
+        "0.2.0",
+    ]
+]
 
 genrule(
     name = "current_protos",
@@ -109,10 +151,7 @@ test(
     name = "protos_test",
     size = "small",
     srcs = ["protos_test.cc"],
-    data = [
-        "released/protos.pb",
-        ":current_protos",
-    ],
+    data = glob(["released/*/protos.pb"]) + [":current_protos"],
     grpc = True,
     deps = ["@com_google_protobuf//:protobuf"],
 )

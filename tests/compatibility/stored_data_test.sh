@@ -1,6 +1,7 @@
 #!/bin/bash
-# The files that release 0.1.0 wrote open whole, and a user's program runs.
+# The files that a release wrote open whole, and a user's program runs.
 # Usage: stored_data_test.sh QUORATE COORDD BROKERD ADOPT_COPY USER_PROGRAM
+#                            RELEASE TLS_PROGRAM
 
 # shellcheck source=tests/end_to_end/cluster.sh
 source tests/end_to_end/cluster.sh
@@ -9,8 +10,9 @@ source tests/compatibility/describe.sh
 
 root=${PWD}
 here=${root}/tests/compatibility
+released=${here}/released/$6
 cd -- "${SCRATCH}"
-tar --extract --no-same-owner --file "${here}/released/data.tar.xz"
+tar --extract --no-same-owner --file "${released}/data.tar.xz"
 "${root}/$4" cluster/member-1/data
 # A broker refuses a copy too. Its owner file gets this directory's identity.
 data=cluster/broker-1/data
@@ -23,10 +25,10 @@ export QUORATE_DIR=cluster
 quorate cluster up --coordd "${QUORATE_COORDD}" --brokerd "${root}/$3"
 describe > described.json
 holds() { /usr/bin/python3 "${here}/holds.py" "$@"; }
-holds "${here}/released/described.json" described.json ||
+holds "${released}/described.json" described.json ||
   fail "stored data has changed"
 sed 's/"job 2"/"job two"/' described.json > changed.json
-if holds "${here}/released/described.json" changed.json > /dev/null; then
+if holds "${released}/described.json" changed.json > /dev/null; then
   fail "changed data was not noticed"
 fi
 expect 1 NoAuth get /app/secret
@@ -54,6 +56,28 @@ expect 0 "job 3" get /app/job-0000000003 --dir restored
 expect 0 "after the snapshot" get /app --pin-file pin
 if quorate get /app --dir restored --pin-file pin --timeout 2s; then
   fail "the pin file let another ensemble answer"
+fi
+
+if [[ "$6" != 0.1.0 ]]; then
+  # Data format 2, and a session whose password is stored as a hash.
+  /usr/bin/python3 "${here}/zookeeper_session.py" resume \
+    "$(quorate cluster connect-string)" session.json ||
+    fail "the ZooKeeper client's session or znodes are lost"
+
+  quorate import app.json --to /copy --auth digest:u:p
+  equal "$(sed 's|"/app|"/copy|' app.json)" \
+    "$(quorate export /copy --auth digest:u:p)" "the imported export file"
+
+  "${root}/$4" secure/member-1/data
+  quorate cert init secure/tls
+  quorate cert issue operator:local --ca secure/tls
+  quorate cluster up --dir secure --coordd "${QUORATE_COORDD}"
+  member=$(address_in secure 1)
+  equal "behind TLS" "$("${root}/$7" "${member}" \
+    secure/tls/{operator-local.pem,operator-local.key,ca.pem})" "a TLS client"
+  if quorate get /app --endpoints "${member}" --timeout 2s; then
+    fail "the ensemble has forgotten that it requires TLS"
+  fi
 fi
 
 report
