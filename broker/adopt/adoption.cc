@@ -207,7 +207,7 @@ absl::StatusOr<std::set<BrokerId>> SealIfComplete(client::Session& session,
   ASSIGN_OR_RETURN(const bool is_sealed, ledger.IsSealed());
   if (is_sealed) return std::set<BrokerId>();
   if (awaited.empty()) {
-    ASSIGN_OR_RETURN(const Cluster cluster, ReadTopics(session));
+    ASSIGN_OR_RETURN(const ClusterState cluster, ReadTopics(session));
     for (const auto& [name, topic] : cluster.image.topics) {
       for (const PartitionState& state : topic.partitions) {
         awaited.insert(state.replicas.begin(), state.replicas.end());
@@ -226,7 +226,7 @@ absl::StatusOr<std::set<BrokerId>> SealIfComplete(client::Session& session,
 absl::Status Decide(client::Session& session, Ledger& ledger,
                     AdoptionResult& result) {
   ASSIGN_OR_RETURN(const Inventories inventories, ledger.ReadInventories());
-  ASSIGN_OR_RETURN(const Cluster cluster, ReadTopics(session));
+  ASSIGN_OR_RETURN(const ClusterState cluster, ReadTopics(session));
   const auto& stored = cluster.image.topics;
   uint64_t max_producer_id = 0;
   for (const auto& [id, inventory] : inventories) {

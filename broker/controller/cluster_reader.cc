@@ -86,7 +86,7 @@ absl::StatusOr<TopicState> ReadTopic(
   return topic;
 }
 
-absl::Status ReadPartitions(client::Session& session, Cluster& cluster) {
+absl::Status ReadPartitions(client::Session& session, ClusterState& cluster) {
   std::vector<std::string> paths;
   std::vector<std::pair<PartitionState*, uint64_t*>> places;
   for (auto& [name, topic] : cluster.image.topics) {
@@ -114,7 +114,7 @@ absl::Status ReadPartitions(client::Session& session, Cluster& cluster) {
 
 }  // namespace
 
-absl::StatusOr<Cluster> ReadTopics(client::Session& session) {
+absl::StatusOr<ClusterState> ReadTopics(client::Session& session) {
   const absl::StatusOr<client::Children> names =
       session.GetChildren(kTopicsPath);
   if (!names.ok()) return names.status();
@@ -125,7 +125,7 @@ absl::StatusOr<Cluster> ReadTopics(client::Session& session) {
   }
   const auto answers = ReadAll(session, ops);
   if (!answers.ok()) return answers.status();
-  Cluster cluster;
+  ClusterState cluster;
   for (size_t i = 0; i < names->names.size(); ++i) {
     const std::string& name = names->names[i];
     absl::StatusOr<TopicState> topic =
@@ -138,7 +138,7 @@ absl::StatusOr<Cluster> ReadTopics(client::Session& session) {
 }
 
 absl::StatusOr<std::vector<std::string>> ReadEligible(client::Session& session,
-                                                      Cluster& cluster) {
+                                                      ClusterState& cluster) {
   ASSIGN_OR_RETURN(const client::Children children,
                    session.GetChildren(kEligiblePath));
   std::vector<std::string> paths;

@@ -19,12 +19,12 @@ namespace quorate::broker {
 // None of it is to be used then: a topic that is left out would be deleted.
 
 // All topics, with what the planner needs.
-absl::StatusOr<Cluster> ReadTopics(client::Session& session);
+absl::StatusOr<ClusterState> ReadTopics(client::Session& session);
 
 // Adds the eligible replicas to the topics that were read. Returns the paths of
 // the znodes that are outdated or damaged, which are to be deleted.
 absl::StatusOr<std::vector<std::string>> ReadEligible(client::Session& session,
-                                                      Cluster& cluster);
+                                                      ClusterState& cluster);
 
 struct RegisteredBrokers {
   std::map<BrokerId, BrokerInfo> brokers = {};

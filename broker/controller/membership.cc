@@ -57,26 +57,27 @@ bool IsForGood(const absl::Status& status) {
 
 }  // namespace
 
-Membership::Membership(MembershipOptions options, MembershipOutside outside)
+BrokerMembership::BrokerMembership(MembershipOptions options,
+                                   MembershipOutside outside)
     : options_(std::move(options)),
       outside_(std::move(outside)),
       mailbox_(kMaxRequests),
       pin_(options_.pin),
       former_session_(options_.session_timeout_ms) {}
 
-Membership::~Membership() { Stop(); }
+BrokerMembership::~BrokerMembership() { Stop(); }
 
-void Membership::Start() {
+void BrokerMembership::Start() {
   thread_ = std::thread([this] { Run(); });
 }
 
-void Membership::Stop() {
+void BrokerMembership::Stop() {
   stopping_.store(true);
   mailbox_.Post([] {});
   if (thread_.joinable()) thread_.join();
 }
 
-void Membership::RegisterAgain() {
+void BrokerMembership::RegisterAgain() {
   mailbox_.Post([this] {
     spent_epoch_ = broker_epoch_;
     is_registration_in_doubt_ = true;
@@ -85,7 +86,7 @@ void Membership::RegisterAgain() {
 
 // --- The thread ------------------------------------------------------------
 
-void Membership::Run() {
+void BrokerMembership::Run() {
   while (!stopping_.load() && !is_fatal_) {
     const std::unique_ptr<client::Session> session = OpenSession();
     if (session == nullptr) break;
@@ -101,18 +102,18 @@ void Membership::Run() {
   for (const Mailbox::Task& task : mailbox_.Close()) task();
 }
 
-void Membership::SetSession(client::Session* session) {
+void BrokerMembership::SetSession(client::Session* session) {
   const std::scoped_lock lock(session_mutex_);
   session_ = session;
 }
 
-bool Membership::is_connected() const {
+bool BrokerMembership::is_connected() const {
   const std::scoped_lock lock(session_mutex_);
   return session_ != nullptr &&
          session_->state() == client::SessionState::kConnected;
 }
 
-std::unique_ptr<client::Session> Membership::OpenSession() {
+std::unique_ptr<client::Session> BrokerMembership::OpenSession() {
   client::SessionOptions options;
   options.endpoints = options_.endpoints;
   for (const std::string& voter : voters_) {
@@ -148,7 +149,7 @@ std::unique_ptr<client::Session> Membership::OpenSession() {
   return nullptr;
 }
 
-void Membership::Live(client::Session& session) {
+void BrokerMembership::Live(client::Session& session) {
   is_registration_in_doubt_ = true;
   is_office_in_doubt_ = true;
   stand_at_ms_ = 0;
@@ -175,7 +176,7 @@ void Membership::Live(client::Session& session) {
   }
 }
 
-absl::Status Membership::Begin(client::Session& session) {
+absl::Status BrokerMembership::Begin(client::Session& session) {
   if (options_.is_unsafe) {
     if (absl::Status s = MakeMissingZnodes(session); !s.ok()) return s;
   }
@@ -197,7 +198,7 @@ absl::Status Membership::Begin(client::Session& session) {
       .status();
 }
 
-absl::Status Membership::RegisterNow(client::Session& session) {
+absl::Status BrokerMembership::RegisterNow(client::Session& session) {
   is_registration_in_doubt_ = false;
   const absl::StatusOr<uint64_t> broker_epoch =
       Register(session, options_.id, options_.registration, spent_epoch_);
@@ -218,7 +219,7 @@ absl::Status Membership::RegisterNow(client::Session& session) {
 
 // Another data directory has this id. If its broker is dead (as the one whose
 // directory this one replaces), its session ends soon, and that wakes us.
-bool Membership::AwaitsFormer(const absl::Status& status) {
+bool BrokerMembership::AwaitsFormer(const absl::Status& status) {
   if (!absl::IsAlreadyExists(status)) return false;
   is_registered_.store(false);
   // Who has served would go on meanwhile, in the other's place, and what it
@@ -232,7 +233,7 @@ bool Membership::AwaitsFormer(const absl::Status& status) {
   return former_session_.MayEnd(NowMs());
 }
 
-void Membership::Step(client::Session& session) {
+void BrokerMembership::Step(client::Session& session) {
   if (is_registration_in_doubt_) {
     const absl::Status status = RegisterNow(session);
     if (IsOver(session)) return;
@@ -270,11 +271,11 @@ void Membership::Step(client::Session& session) {
   if (!is_fatal_) RunTasks(wait_ms);
 }
 
-void Membership::RunTasks(int64_t wait_ms) {
+void BrokerMembership::RunTasks(int64_t wait_ms) {
   for (const Mailbox::Task& task : mailbox_.Take(wait_ms)) task();
 }
 
-void Membership::StandForElection(client::Session& session) {
+void BrokerMembership::StandForElection(client::Session& session) {
   const absl::StatusOr<std::optional<Leadership>> elected =
       Elect(session, options_.id);
   if (elected.ok()) {
@@ -290,8 +291,8 @@ void Membership::StandForElection(client::Session& session) {
   stand_at_ms_ = NowMs() + kRetryMs;
 }
 
-void Membership::BeginReign(client::Session& session,
-                            const Leadership& leadership) {
+void BrokerMembership::BeginReign(client::Session& session,
+                                  const Leadership& leadership) {
   // Set before the brokers are read: no change is missed.
   const absl::StatusOr<uint64_t> watch =
       session.AddWatch(kBrokersPath, client::WatchKind::kPersistent,
@@ -321,7 +322,7 @@ void Membership::BeginReign(client::Session& session,
   is_controller_.store(true);
 }
 
-void Membership::EndReign(client::Session& session) {
+void BrokerMembership::EndReign(client::Session& session) {
   is_controller_.store(false);
   under_replicated_.store(0);
   if (reign_ == nullptr) return;
@@ -329,7 +330,7 @@ void Membership::EndReign(client::Session& session) {
   (void)session.RemoveWatch(brokers_watch_);
 }
 
-void Membership::SavePin(const client::Session& session) {
+void BrokerMembership::SavePin(const client::Session& session) {
   save_pin_at_ms_ = NowMs() + kSavePinMs;
   const client::Pin pin = session.pin();
   if (options_.is_unsafe || pin.highest_zxid <= pin_.highest_zxid) return;
@@ -337,7 +338,7 @@ void Membership::SavePin(const client::Session& session) {
   outside_.on_pin(pin_);
 }
 
-void Membership::Warn(const char* what, const absl::Status& why) {
+void BrokerMembership::Warn(const char* what, const absl::Status& why) {
   // Not by the message: it may tell other numbers each time.
   const std::string kind = absl::StrCat(what, ": ", why.code());
   if (!trouble_.IsToBeTold(kind, NowMs())) return;
@@ -345,7 +346,7 @@ void Membership::Warn(const char* what, const absl::Status& why) {
                        {{"why", std::string(why.message())}});
 }
 
-void Membership::Fatal(const absl::Status& why) {
+void BrokerMembership::Fatal(const absl::Status& why) {
   if (is_fatal_) return;
   is_fatal_ = true;
   outside_.on_fatal(why);
@@ -353,7 +354,7 @@ void Membership::Fatal(const absl::Status& why) {
 
 // --- Requests --------------------------------------------------------------
 
-absl::Status Membership::NotController() const {
+absl::Status BrokerMembership::NotController() const {
   const std::string address = outside_.controller_address();
   // After its reign, a broker still has the image that names it.
   const bool is_own = address == options_.registration.address;
@@ -364,8 +365,8 @@ absl::Status Membership::NotController() const {
 }
 
 template <typename T>
-void Membership::Ask(Done<T> done,
-                     std::function<void(Reign&, const Done<T>&)> ask) {
+void BrokerMembership::Ask(Done<T> done,
+                           std::function<void(Reign&, const Done<T>&)> ask) {
   if (!is_controller_.load()) return done(NotController());
   const bool taken = mailbox_.PostRequest([this, done, ask = std::move(ask)] {
     if (reign_ == nullptr) return done(NotController());
@@ -378,49 +379,49 @@ void Membership::Ask(Done<T> done,
                          "too many requests wait for the controller"));
 }
 
-void Membership::AlterIsr(IsrRequest request, Done<PartitionState> done) {
+void BrokerMembership::AlterIsr(IsrRequest request, Done<PartitionState> done) {
   Ask<PartitionState>(std::move(done),
                       [request = std::move(request)](
                           Reign& reign, const Done<PartitionState>& answer) {
                         reign.AlterIsr(request, answer);
                       });
 }
-void Membership::CreateTopic(NewTopic topic, Done<TopicState> done) {
+void BrokerMembership::CreateTopic(NewTopic topic, Done<TopicState> done) {
   Ask<TopicState>(
       std::move(done),
       [topic = std::move(topic)](Reign& reign, const Done<TopicState>& answer) {
         reign.CreateTopic(topic, answer);
       });
 }
-void Membership::DeleteTopic(std::string name, uint64_t topic_id,
-                             Done<bool> done) {
+void BrokerMembership::DeleteTopic(std::string name, uint64_t topic_id,
+                                   Done<bool> done) {
   Ask<bool>(std::move(done), [name = std::move(name), topic_id](
                                  Reign& reign, const Done<bool>& answer) {
     reign.DeleteTopic(name, topic_id, answer);
   });
 }
-void Membership::ElectPreferred(Done<int32_t> done) {
+void BrokerMembership::ElectPreferred(Done<int32_t> done) {
   Ask<int32_t>(std::move(done), [](Reign& reign, const Done<int32_t>& answer) {
     reign.ElectPreferred(answer);
   });
 }
-void Membership::Reassign(std::string name, uint64_t topic_id,
-                          Reassignment wanted, Done<bool> done) {
+void BrokerMembership::Reassign(std::string name, uint64_t topic_id,
+                                Reassignment wanted, Done<bool> done) {
   Ask<bool>(std::move(done),
             [name = std::move(name), topic_id, wanted = std::move(wanted)](
                 Reign& reign, const Done<bool>& answer) {
               reign.Reassign(name, topic_id, wanted, answer);
             });
 }
-void Membership::Resign(BrokerId broker, uint64_t broker_epoch,
-                        Done<int32_t> done) {
+void BrokerMembership::Resign(BrokerId broker, uint64_t broker_epoch,
+                              Done<int32_t> done) {
   Ask<int32_t>(std::move(done), [broker, broker_epoch](
                                     Reign& reign, const Done<int32_t>& answer) {
     reign.Resign(broker, broker_epoch, answer);
   });
 }
 
-void Membership::NextProducerId(Done<uint64_t> done) {
+void BrokerMembership::NextProducerId(Done<uint64_t> done) {
   const bool taken =
       is_registered_.load() &&
       mailbox_.PostRequest([this, done] { done(TakeProducerId()); });
@@ -430,7 +431,7 @@ void Membership::NextProducerId(Done<uint64_t> done) {
   }
 }
 
-absl::StatusOr<uint64_t> Membership::TakeProducerId() {
+absl::StatusOr<uint64_t> BrokerMembership::TakeProducerId() {
   if (next_producer_id_ == end_of_producer_ids_) {
     if (absl::Status taken = TakeProducerIds(); !taken.ok()) {
       return BrokerError(ErrorKind::kNotReady,
@@ -440,7 +441,7 @@ absl::StatusOr<uint64_t> Membership::TakeProducerId() {
   return next_producer_id_++;
 }
 
-absl::Status Membership::TakeProducerIds() {
+absl::Status BrokerMembership::TakeProducerIds() {
   if (session_ == nullptr) {
     return absl::UnavailableError("no session with the ensemble");
   }

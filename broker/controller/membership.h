@@ -1,5 +1,5 @@
-// Membership: one broker's place in the cluster: its session, its registration,
-// its candidacy and, if it is elected, its reign.
+// BrokerMembership: one broker's place in the cluster: its session, its
+// registration, its candidacy and, if it is elected, its reign.
 //
 // When a session has expired, it opens another one, with the pin that the last
 // one had (rule 22), and registers again. A thread of its own does all of it,
@@ -69,13 +69,13 @@ struct MembershipOutside {
   std::function<std::string()> controller_address;
 };
 
-class Membership {
+class BrokerMembership {
  public:
-  Membership(MembershipOptions options, MembershipOutside outside);
+  BrokerMembership(MembershipOptions options, MembershipOutside outside);
   // As Stop().
-  ~Membership();
-  Membership(const Membership&) = delete;
-  Membership& operator=(const Membership&) = delete;
+  ~BrokerMembership();
+  BrokerMembership(const BrokerMembership&) = delete;
+  BrokerMembership& operator=(const BrokerMembership&) = delete;
 
   void Start();
   // Leaves: what it holds in the ensemble goes at once if a member can be

@@ -27,7 +27,7 @@ constexpr int64_t kDefaultSegmentBytes = 64 << 20;
 constexpr int32_t kDefaultMaxBatchBytes = 1 << 20;
 
 // 0: unlimited.
-int64_t MaxReplicas(const Cluster& cluster, BrokerId id) {
+int64_t MaxReplicas(const ClusterState& cluster, BrokerId id) {
   const auto report = cluster.reports.find(id);
   return report == cluster.reports.end() ? 0 : report->second.max_replicas;
 }
@@ -35,7 +35,7 @@ int64_t MaxReplicas(const Cluster& cluster, BrokerId id) {
 // What brokers have to do already.
 class Load {
  public:
-  explicit Load(const Cluster& cluster) : cluster_(cluster) {
+  explicit Load(const ClusterState& cluster) : cluster_(cluster) {
     for (const auto& [id, broker] : cluster.image.brokers) ids_.push_back(id);
     for (const auto& [name, topic] : cluster.image.topics) {
       for (const PartitionState& state : topic.partitions)
@@ -82,7 +82,7 @@ class Load {
     return best.value();
   }
 
-  const Cluster& cluster_;
+  const ClusterState& cluster_;
   std::vector<BrokerId> ids_;
   std::map<BrokerId, int> total_;
   std::map<BrokerId, int> leads_;
@@ -92,7 +92,7 @@ class Load {
 }  // namespace
 
 absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
-    const Cluster& cluster, int32_t partitions, int32_t replication_factor,
+    const ClusterState& cluster, int32_t partitions, int32_t replication_factor,
     int32_t min_insync_replicas) {
   const size_t brokers = cluster.image.brokers.size();
   const auto factor = static_cast<size_t>(std::max(replication_factor, 1));
@@ -134,7 +134,7 @@ absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
   return placed;
 }
 
-absl::Status CheckCapacity(const Cluster& cluster,
+absl::Status CheckCapacity(const ClusterState& cluster,
                            const std::map<BrokerId, int64_t>& added) {
   Load load(cluster);
   for (const auto& [id, count] : added) {

@@ -22,11 +22,11 @@ namespace quorate::broker {
 // for `replication_factor`, or too few can serve for `min_insync_replicas`.
 // Errors of CheckCapacity().
 absl::StatusOr<std::vector<PartitionState>> PlaceReplicas(
-    const Cluster& cluster, int32_t partitions, int32_t replication_factor,
+    const ClusterState& cluster, int32_t partitions, int32_t replication_factor,
     int32_t min_insync_replicas = 1);
 
 // BadRequest if `added` replicas would exceed a broker's limit on open files.
-absl::Status CheckCapacity(const Cluster& cluster,
+absl::Status CheckCapacity(const ClusterState& cluster,
                            const std::map<BrokerId, int64_t>& added);
 
 // Zeros in `config` replaced by the defaults for so many brokers, at least 1.

@@ -33,11 +33,11 @@ Ids Filter(Ids ids, const Keep& keep) {
   std::erase_if(ids, [&](BrokerId id) { return !keep(id); });
   return ids;
 }
-bool Resigns(const Cluster& cluster, BrokerId id) {
+bool Resigns(const ClusterState& cluster, BrokerId id) {
   return cluster.resigning.contains(id);
 }
 // Whether it has answered, and is of a version that knows eligible replicas.
-bool IsModern(const Cluster& cluster, BrokerId id) {
+bool IsModern(const ClusterState& cluster, BrokerId id) {
   const auto report = cluster.reports.find(id);
   return !cluster.unheard.contains(id) &&
          (report == cluster.reports.end() || !report->second.is_legacy);
@@ -46,7 +46,8 @@ bool IsModern(const Cluster& cluster, BrokerId id) {
 // One partition of a cluster, which must outlive it.
 class Partition {
  public:
-  Partition(const Cluster& cluster, const std::string& topic, int32_t number)
+  Partition(const ClusterState& cluster, const std::string& topic,
+            int32_t number)
       : cluster_(cluster),
         topic_(cluster.image.topics.at(topic)),
         number_(number),
@@ -193,7 +194,7 @@ class Partition {
     return next;
   }
 
-  const Cluster& cluster_;
+  const ClusterState& cluster_;
   const TopicState& topic_;
   const int32_t number_;
   const PartitionState& state_;
@@ -202,7 +203,7 @@ class Partition {
 
 // Collects the states that `decide` returns for the partitions.
 template <typename Decide>
-std::vector<PartitionChange> PlanEach(const Cluster& cluster,
+std::vector<PartitionChange> PlanEach(const ClusterState& cluster,
                                       const Decide& decide) {
   std::vector<PartitionChange> changes;
   for (const auto& [name, topic] : cluster.image.topics) {
@@ -214,7 +215,7 @@ std::vector<PartitionChange> PlanEach(const Cluster& cluster,
   return changes;
 }
 
-absl::Status CheckMove(const Cluster& cluster, const TopicState& topic,
+absl::Status CheckMove(const ClusterState& cluster, const TopicState& topic,
                        int32_t number, const Ids& wanted) {
   if (number < 0 || std::cmp_greater_equal(number, topic.partitions.size())) {
     return BrokerError(
@@ -260,7 +261,8 @@ absl::Status CheckMove(const Cluster& cluster, const TopicState& topic,
   return absl::OkStatus();
 }
 
-absl::Status CheckAsker(const Cluster& cluster, const IsrRequest& request) {
+absl::Status CheckAsker(const ClusterState& cluster,
+                        const IsrRequest& request) {
   const auto asker = cluster.image.brokers.find(request.broker);
   if (asker != cluster.image.brokers.end() &&
       asker->second.broker_epoch == request.broker_epoch) {
@@ -301,7 +303,8 @@ absl::StatusOr<std::vector<BrokerId>> InOrder(const PartitionState& state,
                    request.isr_broker_epochs.size(), " broker epochs"));
 }
 
-absl::Status CheckNewcomers(const Cluster& cluster, const Partition& partition,
+absl::Status CheckNewcomers(const ClusterState& cluster,
+                            const Partition& partition,
                             const IsrRequest& request) {
   const Ids live = partition.Live(partition.state().isr);
   for (size_t i = 0; i < request.isr.size(); ++i) {
@@ -339,12 +342,12 @@ absl::Status Stale(const PartitionState& state, const IsrRequest& request) {
 
 }  // namespace
 
-std::vector<PartitionChange> PlanLeaders(const Cluster& cluster) {
+std::vector<PartitionChange> PlanLeaders(const ClusterState& cluster) {
   return PlanEach(
       cluster, [](const Partition& partition) { return partition.Reassess(); });
 }
 
-std::vector<PartitionChange> PlanPreferred(const Cluster& cluster) {
+std::vector<PartitionChange> PlanPreferred(const ClusterState& cluster) {
   return PlanEach(
       cluster,
       [&](const Partition& partition) -> std::optional<PartitionState> {
@@ -359,7 +362,7 @@ std::vector<PartitionChange> PlanPreferred(const Cluster& cluster) {
       });
 }
 
-int32_t CountRemaining(const Cluster& cluster, BrokerId broker) {
+int32_t CountRemaining(const ClusterState& cluster, BrokerId broker) {
   const auto could_lead = [&](BrokerId id) {
     return id != broker && !Resigns(cluster, id) &&
            !cluster.unreachable.contains(id);
@@ -377,7 +380,7 @@ int32_t CountRemaining(const Cluster& cluster, BrokerId broker) {
 }
 
 absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
-    const Cluster& cluster, const std::string& topic, uint64_t topic_id,
+    const ClusterState& cluster, const std::string& topic, uint64_t topic_id,
     const Reassignment& wanted) {
   const auto found = cluster.image.topics.find(topic);
   if (found == cluster.image.topics.end() ||
@@ -416,7 +419,7 @@ absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
 }
 
 absl::StatusOr<std::optional<PartitionState>> DecideIsr(
-    const Cluster& cluster, const IsrRequest& request) {
+    const ClusterState& cluster, const IsrRequest& request) {
   if (absl::Status s = CheckAsker(cluster, request); !s.ok()) return s;
   const PartitionState* found =
       cluster.image.Find(request.topic, request.partition);

@@ -35,7 +35,7 @@
 namespace quorate::broker {
 
 // What it looks at.
-struct Cluster {
+struct ClusterState {
   ClusterImage image = {};            // of it: brokers and topics
   std::set<BrokerId> resigning = {};  // see Resignations
   // Of each partition of each topic: mzxid of its znode.
@@ -64,14 +64,14 @@ struct PartitionChange {
 
 // Everything that is to be changed now, brokers having come, gone or resigned.
 // Empty: nothing. Applied, it leaves nothing to be changed.
-std::vector<PartitionChange> PlanLeaders(const Cluster& cluster);
+std::vector<PartitionChange> PlanLeaders(const ClusterState& cluster);
 
 // Gives partitions back to their preferred leaders where those are live, in
 // sync and do not resign. REQUIRES: PlanLeaders() is empty.
-std::vector<PartitionChange> PlanPreferred(const Cluster& cluster);
+std::vector<PartitionChange> PlanPreferred(const ClusterState& cluster);
 
 // Partitions that `broker` leads and another could, now.
-int32_t CountRemaining(const Cluster& cluster, BrokerId broker);
+int32_t CountRemaining(const ClusterState& cluster, BrokerId broker);
 
 // The replicas that each of some partitions is to have.
 using Reassignment = std::map<int32_t, std::vector<BrokerId>>;
@@ -79,7 +79,7 @@ using Reassignment = std::map<int32_t, std::vector<BrokerId>>;
 // ones. PlanLeaders() finishes it. NoTopic, BadRequest, NotEnoughBrokers;
 // NotReady: a broker that it involves has not answered yet.
 absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
-    const Cluster& cluster, const std::string& topic, uint64_t topic_id,
+    const ClusterState& cluster, const std::string& topic, uint64_t topic_id,
     const Reassignment& wanted);
 
 // A leader asks for another ISR.
@@ -101,7 +101,7 @@ struct IsrRequest {
 // StaleBroker: the leader, or one that is to enter the ISR, is not registered,
 // or by another life, or cannot serve. NoTopic, StaleVersion, BadRequest.
 absl::StatusOr<std::optional<PartitionState>> DecideIsr(
-    const Cluster& cluster, const IsrRequest& request);
+    const ClusterState& cluster, const IsrRequest& request);
 
 }  // namespace quorate::broker
 

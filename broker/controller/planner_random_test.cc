@@ -177,7 +177,7 @@ class World {
   }
 
   void Settle() {
-    const Cluster before = cluster_;
+    const ClusterState before = cluster_;
     Apply(PlanLeaders(cluster_), "leaders");
     ASSERT_TRUE(PlanLeaders(cluster_).empty()) << "not settled by one plan";
     for (const auto& [name, topic] : cluster_.image.topics) {
@@ -199,7 +199,7 @@ class World {
   }
 
   SeededRandom& random_;
-  Cluster cluster_;
+  ClusterState cluster_;
   std::map<BrokerId, int> disks_;  // of each broker: how many it has lost
   uint64_t zxid_ = 100;
 };

@@ -19,9 +19,10 @@ namespace {
 std::string DirectoryOf(BrokerId id) { return "dir" + std::to_string(id); }
 
 // Brokers with lives of their own, and one topic "t".
-Cluster Make(const std::map<BrokerId, uint64_t>& brokers,
-             std::vector<PartitionState> partitions, uint64_t written = 1'000) {
-  Cluster cluster;
+ClusterState Make(const std::map<BrokerId, uint64_t>& brokers,
+                  std::vector<PartitionState> partitions,
+                  uint64_t written = 1'000) {
+  ClusterState cluster;
   for (const auto& [id, epoch] : brokers) {
     cluster.image.brokers[id] = {id, "host:1", epoch, DirectoryOf(id)};
   }
@@ -40,7 +41,7 @@ PartitionState State(std::vector<BrokerId> replicas, BrokerId leader,
 }
 
 // The one partition after what is planned; as it was if nothing is.
-PartitionState Planned(const Cluster& cluster) {
+PartitionState Planned(const ClusterState& cluster) {
   const std::vector<PartitionChange> changes = PlanLeaders(cluster);
   EXPECT_LE(changes.size(), 1);
   return changes.empty() ? cluster.image.topics.at("t").partitions[0]
@@ -48,7 +49,7 @@ PartitionState Planned(const Cluster& cluster) {
 }
 
 TEST(PlanLeaders, LeavesAHealthyPartitionAlone) {
-  const Cluster cluster =
+  const ClusterState cluster =
       Make({{1, 10}, {2, 11}, {3, 12}}, {State({2, 1, 3}, 1, {1, 3})});
   EXPECT_TRUE(PlanLeaders(cluster).empty());
 }
@@ -88,7 +89,7 @@ TEST(PlanLeaders, WithoutACleanOneNobodyLeads) {
 // Its disk was replaced: it would lead an empty log, and the others would have
 // to cut theirs.
 TEST(PlanLeaders, WithAnotherDirectoryABrokerIsNotInSync) {
-  Cluster cluster = Make({{1, 2'000}}, {State({1, 2, 3}, 1, {1, 2, 3})});
+  ClusterState cluster = Make({{1, 2'000}}, {State({1, 2, 3}, 1, {1, 2, 3})});
   cluster.image.brokers.at(1).directory = "another";
   const PartitionState none = Planned(cluster);
   EXPECT_EQ(none.leader, kNoBroker);
@@ -113,7 +114,7 @@ TEST(PlanLeaders, LearnsTheDirectoriesThatAnOlderVersionHasNotWritten) {
 }
 
 TEST(PlanLeaders, AResigningLeaderGivesWay) {
-  Cluster cluster =
+  ClusterState cluster =
       Make({{1, 10}, {2, 11}, {3, 12}}, {State({1, 2, 3}, 1, {1, 2, 3})});
   cluster.resigning = {1, 2};
   EXPECT_EQ(CountRemaining(cluster, 1), 1);
@@ -123,7 +124,7 @@ TEST(PlanLeaders, AResigningLeaderGivesWay) {
   cluster.image.topics["t"].partitions[0] = next;
   EXPECT_EQ(CountRemaining(cluster, 1), 0);
   // Alone, it leads on until it is gone.
-  Cluster alone = Make({{1, 10}}, {State({1, 2}, 1, {1})});
+  ClusterState alone = Make({{1, 10}}, {State({1, 2}, 1, {1})});
   alone.resigning = {1};
   EXPECT_TRUE(PlanLeaders(alone).empty());
   EXPECT_EQ(CountRemaining(alone, 1), 0);
@@ -206,7 +207,7 @@ class PartitionPlanTest : public testing::Test {
 
   const BrokerReport lost_ = {.lost_logs = {{77, 0}}};
   uint64_t zxid_ = 1'000;
-  Cluster cluster_ =
+  ClusterState cluster_ =
       Make({{1, 10}, {2, 11}, {3, 12}}, {State({1, 2, 3}, 1, {1, 2, 3})});
 };
 
@@ -311,7 +312,7 @@ TEST_F(PartitionPlanTest, RefusesMovesThatCannotWork) {
 }
 
 TEST(PlaceReplicas, GivesAnUnreachableBrokerNoLeadership) {
-  Cluster cluster = Make({{1, 10}, {2, 11}, {3, 12}}, {});
+  ClusterState cluster = Make({{1, 10}, {2, 11}, {3, 12}}, {});
   cluster.unreachable = {1};
   const auto placed = PlaceReplicas(cluster, 6, 3, 2);
   ASSERT_TRUE(placed.ok()) << placed.status();
@@ -325,7 +326,7 @@ TEST(PlaceReplicas, GivesAnUnreachableBrokerNoLeadership) {
 }
 
 TEST(PlaceReplicas, StaysWithinTheLimitsOnOpenFiles) {
-  Cluster cluster = Make({{1, 10}, {2, 11}}, {State({1}, 1, {1})});
+  ClusterState cluster = Make({{1, 10}, {2, 11}}, {State({1}, 1, {1})});
   cluster.reports = {{1, {.max_replicas = 2}}, {2, {.max_replicas = 5}}};
   EXPECT_TRUE(PlaceReplicas(cluster, 6, 1).ok());
   const absl::Status refused = PlaceReplicas(cluster, 7, 1).status();
@@ -334,7 +335,7 @@ TEST(PlaceReplicas, StaysWithinTheLimitsOnOpenFiles) {
 }
 
 TEST(PlanPreferred, GivesBackWhatCanBe) {
-  const Cluster cluster =
+  const ClusterState cluster =
       Make({{1, 10}, {2, 11}}, {State({1, 2}, 2, {1, 2}),    // given back
                                 State({1, 2}, 1, {1, 2}),    // is so
                                 State({1, 2}, 2, {2}),       // not in sync
@@ -344,20 +345,20 @@ TEST(PlanPreferred, GivesBackWhatCanBe) {
   EXPECT_EQ(changes[0].partition, 0);
   EXPECT_EQ(changes[0].state.leader, 1);
   EXPECT_EQ(changes[0].state.leader_epoch, 6);
-  Cluster resigning = cluster;
+  ClusterState resigning = cluster;
   resigning.resigning = {1};
   EXPECT_TRUE(PlanPreferred(resigning).empty());
 }
 
 TEST(PlaceReplicas, NeedsAsManyBrokers) {
-  const Cluster cluster = Make({{1, 10}, {2, 11}}, {});
+  const ClusterState cluster = Make({{1, 10}, {2, 11}}, {});
   EXPECT_TRUE(
       Is(PlaceReplicas(cluster, 1, 3).status(), ErrorKind::kNotEnoughBrokers));
   EXPECT_TRUE(PlaceReplicas(cluster, 1, 2).ok());
 }
 
 TEST(PlaceReplicas, EvenlyAndApart) {
-  const Cluster cluster =
+  const ClusterState cluster =
       Make({{1, 1}, {2, 1}, {3, 1}, {4, 1}, {5, 1}, {6, 1}}, {});
   const auto placed = PlaceReplicas(cluster, 60, 3);
   ASSERT_TRUE(placed.ok());
@@ -384,8 +385,9 @@ TEST(PlaceReplicas, EvenlyAndApart) {
 // What is there already counts, and who is about to stop gets nothing if the
 // others are enough.
 TEST(PlaceReplicas, LooksAtOtherTopics) {
-  Cluster cluster = Make({{1, 1}, {2, 1}, {3, 1}},
-                         {State({1, 2}, 1, {1, 2}), State({1, 2}, 1, {1, 2})});
+  ClusterState cluster =
+      Make({{1, 1}, {2, 1}, {3, 1}},
+           {State({1, 2}, 1, {1, 2}), State({1, 2}, 1, {1, 2})});
   auto placed = PlaceReplicas(cluster, 1, 1);
   ASSERT_TRUE(placed.ok());
   EXPECT_EQ((*placed)[0].leader, 3);
@@ -409,7 +411,7 @@ TEST(WithDefaults, FitTheCluster) {
 
 class DecideIsrTest : public testing::Test {
  protected:
-  Cluster cluster_ =
+  ClusterState cluster_ =
       Make({{1, 10}, {2, 11}, {3, 12}}, {State({1, 2, 3}, 1, {1, 2})});
   IsrRequest request_ = {.broker = 1,
                          .broker_epoch = 10,

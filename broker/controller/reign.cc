@@ -170,9 +170,9 @@ int64_t Reign::WaitMs() const {
 
 bool Reign::Load() {
   absl::StatusOr<RegisteredBrokers> brokers = ReadBrokers(session_);
-  absl::StatusOr<Cluster> topics =
+  absl::StatusOr<ClusterState> topics =
       brokers.ok() ? ReadTopics(session_)
-                   : absl::StatusOr<Cluster>(brokers.status());
+                   : absl::StatusOr<ClusterState>(brokers.status());
   const absl::StatusOr<client::Data> freed =
       topics.ok() ? session_.GetData(kTopicsPath)
                   : absl::StatusOr<client::Data>(topics.status());

@@ -169,7 +169,7 @@ class Reign {
   client::Session& session_;
   const ReignOutside outside_;
 
-  Cluster cluster_;
+  ClusterState cluster_;
   Resignations resignations_;
   bool is_over_ = false;
   bool has_stepped_down_ = false;

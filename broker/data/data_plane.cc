@@ -126,7 +126,7 @@ class DataPlaneImpl final : public DataPlane {
  private:
   using ReplicaPointer = std::shared_ptr<Replica>;
   using ReplicaMap = std::map<PartitionId, ReplicaPointer>;
-  using FetchSet = std::set<std::shared_ptr<FetchCall>>;
+  using FetchSet = std::set<std::shared_ptr<ServedFetch>>;
 
   // nullptr: `*why` tells.
   ReplicaPointer Find(const PartitionId& of, absl::Status* why) const;
@@ -475,7 +475,7 @@ void DataPlaneImpl::Produce(ProduceQuery query,
     done(std::move(reply));
     return;
   }
-  const auto call = std::make_shared<ProduceCall>(
+  const auto call = std::make_shared<ServedProduce>(
       tasks_, [this, done = std::move(done)](ProduceReply reply) {
         waiting_produces_.fetch_sub(1);
         for (const BatchReply& one : reply.results) disk_.Failed(one.status);
@@ -511,8 +511,8 @@ void DataPlaneImpl::Fetch(FetchQuery query,
   FetchSet& fetches =
       query.replica_id == kNoBroker ? consumer_fetches_ : follower_fetches_;
   // The call knows itself, to be forgotten when it has ended.
-  const auto self = std::make_shared<std::weak_ptr<FetchCall>>();
-  const auto call = std::make_shared<FetchCall>(
+  const auto self = std::make_shared<std::weak_ptr<ServedFetch>>();
+  const auto call = std::make_shared<ServedFetch>(
       std::move(query), rotation_.fetch_add(1), *options_.file_system, tasks_,
       [this](const PartitionId& of, absl::Status* why) {
         return Find(of, why);
@@ -627,7 +627,8 @@ void DataPlaneImpl::EndFetches() {
     fetches = consumer_fetches_;
     fetches.insert(follower_fetches_.begin(), follower_fetches_.end());
   }
-  for (const std::shared_ptr<FetchCall>& call : fetches) call->End(Stopping());
+  for (const std::shared_ptr<ServedFetch>& call : fetches)
+    call->End(Stopping());
 }
 
 void DataPlaneImpl::Stop() {

@@ -34,9 +34,9 @@ int64_t BytesOf(const FetchQuery& query) {
 
 }  // namespace
 
-FetchCall::FetchCall(FetchQuery query, uint64_t rotation,
-                     storage::FileSystem& files, Executor& tasks, Find find,
-                     Done done)
+ServedFetch::ServedFetch(FetchQuery query, uint64_t rotation,
+                         storage::FileSystem& files, Executor& tasks, Find find,
+                         Done done)
     : query_(std::move(query)),
       rotation_(rotation),
       files_(files),
@@ -45,9 +45,9 @@ FetchCall::FetchCall(FetchQuery query, uint64_t rotation,
       deadline_ms_(MonotonicMs() + query_.max_wait_ms),
       done_(std::move(done)) {}
 
-void FetchCall::Start() { Look(); }
+void ServedFetch::Start() { Look(); }
 
-void FetchCall::Wake() {
+void ServedFetch::Wake() {
   {
     const std::scoped_lock lock(mutex_);
     if (state_ != State::kWaiting) {
@@ -59,7 +59,7 @@ void FetchCall::Wake() {
   tasks_.Run([self = shared_from_this()] { self->Look(); });
 }
 
-void FetchCall::End(const absl::Status& status) {
+void ServedFetch::End(const absl::Status& status) {
   FetchReply reply;
   for (const PartitionQuery& asked : query_.partitions) {
     PartitionReply one;
@@ -70,7 +70,7 @@ void FetchCall::End(const absl::Status& status) {
   Finish(std::move(reply));
 }
 
-bool FetchCall::Finish(FetchReply reply) {
+bool ServedFetch::Finish(FetchReply reply) {
   Done done;
   {
     const std::scoped_lock lock(mutex_);
@@ -83,7 +83,7 @@ bool FetchCall::Finish(FetchReply reply) {
   return true;
 }
 
-void FetchCall::Look() {
+void ServedFetch::Look() {
   while (true) {
     {
       const std::scoped_lock lock(mutex_);
@@ -115,7 +115,7 @@ void FetchCall::Look() {
   }
 }
 
-void FetchCall::WatchAll() {
+void ServedFetch::WatchAll() {
   for (const PartitionQuery& asked : query_.partitions) {
     absl::Status why;
     if (const auto replica = find_(asked.of, &why)) {
@@ -124,7 +124,7 @@ void FetchCall::WatchAll() {
   }
 }
 
-FetchReply FetchCall::Read() {
+FetchReply ServedFetch::Read() {
   FetchReply reply;
   const size_t count = query_.partitions.size();
   reply.results.resize(count);
@@ -138,8 +138,8 @@ FetchReply FetchCall::Read() {
   return reply;
 }
 
-void FetchCall::ReadInto(const PartitionQuery& asked, int64_t left,
-                         PartitionReply* reply) {
+void ServedFetch::ReadInto(const PartitionQuery& asked, int64_t left,
+                           PartitionReply* reply) {
   absl::Status why;
   const std::shared_ptr<Replica> replica = find_(asked.of, &why);
   if (replica == nullptr) {

@@ -1,4 +1,4 @@
-// FetchCall: one fetch of a consumer or a follower, until it is answered.
+// ServedFetch: one fetch of a consumer or a follower, until it is answered.
 
 #ifndef QUORATE_BROKER_DATA_FETCH_CALL_H_
 #define QUORATE_BROKER_DATA_FETCH_CALL_H_
@@ -17,8 +17,8 @@
 namespace quorate::broker {
 
 // Thread-safe. Held by shared_ptr, by whoever may still wake or end it.
-class FetchCall : public Watcher,
-                  public std::enable_shared_from_this<FetchCall> {
+class ServedFetch : public Watcher,
+                    public std::enable_shared_from_this<ServedFetch> {
  public:
   // nullptr, and why: it is not here.
   using Find = std::function<std::shared_ptr<Replica>(const PartitionId&,
@@ -26,8 +26,8 @@ class FetchCall : public Watcher,
   using Done = std::function<void(FetchReply)>;
 
   // `find` and what is referred to must outlive it until it has ended.
-  FetchCall(FetchQuery query, uint64_t rotation, storage::FileSystem& files,
-            Executor& tasks, Find find, Done done);
+  ServedFetch(FetchQuery query, uint64_t rotation, storage::FileSystem& files,
+              Executor& tasks, Find find, Done done);
 
   // Answers, or waits: for news, and no longer than was asked for.
   void Start();

@@ -21,7 +21,7 @@ constexpr int64_t kDefaultTimeoutMs = 30'000;
 
 }  // namespace
 
-void ProduceCall::Start(ProduceQuery query, const Find& find) {
+void ServedProduce::Start(ProduceQuery query, const Find& find) {
   const size_t count = query.batches.size();
   {
     const std::scoped_lock lock(mutex_);
@@ -63,7 +63,7 @@ void ProduceCall::Start(ProduceQuery query, const Find& find) {
   Answer(count, {});
 }
 
-void ProduceCall::Answer(size_t at, BatchReply reply) {
+void ServedProduce::Answer(size_t at, BatchReply reply) {
   Done done;
   ProduceReply all;
   std::vector<std::pair<std::shared_ptr<Replica>, uint64_t>> asked;
@@ -79,7 +79,7 @@ void ProduceCall::Answer(size_t at, BatchReply reply) {
   done(std::move(all));
 }
 
-void ProduceCall::GiveUp() {
+void ServedProduce::GiveUp() {
   std::vector<std::pair<std::shared_ptr<Replica>, uint64_t>> asked;
   {
     const std::scoped_lock lock(mutex_);

@@ -1,4 +1,4 @@
-// ProduceCall: one produce request, until each of its batches is answered.
+// ServedProduce: one produce request, until each of its batches is answered.
 
 #ifndef QUORATE_BROKER_DATA_PRODUCE_CALL_H_
 #define QUORATE_BROKER_DATA_PRODUCE_CALL_H_
@@ -19,16 +19,16 @@
 namespace quorate::broker {
 
 // Thread-safe. Held by shared_ptr, by whoever may still answer.
-class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
+class ServedProduce : public std::enable_shared_from_this<ServedProduce> {
  public:
   using Find = std::function<std::shared_ptr<Replica>(const PartitionId&,
                                                       absl::Status*)>;
   using Done = std::function<void(ProduceReply)>;
 
-  ProduceCall(Executor& tasks, Done done)
+  ServedProduce(Executor& tasks, Done done)
       : tasks_(tasks), done_(std::move(done)) {}
 
-  // Hands the batches to their replicas. Call once. `find` as in FetchCall.
+  // Hands the batches to their replicas. Call once. `find` as in ServedFetch.
   void Start(ProduceQuery query, const Find& find);
 
  private:

@@ -32,7 +32,7 @@ class ControlService final : public CheckedService<v1::Control> {
  public:
   ControlService(CallGate& gate, EnsemblePin pin, BrokerId id,
                  ImageReceiver& receiver, const DataPlane& data,
-                 Membership& membership,
+                 BrokerMembership& membership,
                  std::function<void(const absl::Status&)> on_refused)
       : CheckedService(gate),
         pin_(std::move(pin)),
@@ -139,7 +139,7 @@ class ControlService final : public CheckedService<v1::Control> {
   const BrokerId id_;
   ImageReceiver& receiver_;
   const DataPlane& data_;
-  Membership& membership_;
+  BrokerMembership& membership_;
   const std::function<void(const absl::Status&)> on_refused_;
 };
 
@@ -147,7 +147,7 @@ class ControlService final : public CheckedService<v1::Control> {
 
 std::unique_ptr<grpc::Service> MakeControlService(
     CallGate& gate, EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
-    const DataPlane& data, Membership& membership,
+    const DataPlane& data, BrokerMembership& membership,
     std::function<void(const absl::Status&)> on_refused) {
   return absl::make_unique<ControlService>(gate, std::move(pin), id, receiver,
                                            data, membership,

@@ -25,7 +25,7 @@ class CallGate;
 // each command that was refused because of who gave it; on any thread.
 std::unique_ptr<grpc::Service> MakeControlService(
     CallGate& gate, EnsemblePin pin, BrokerId id, ImageReceiver& receiver,
-    const DataPlane& data, Membership& membership,
+    const DataPlane& data, BrokerMembership& membership,
     std::function<void(const absl::Status&)> on_refused);
 
 }  // namespace quorate::broker

@@ -44,7 +44,7 @@ absl::Status CheckCreate(const v1::CreateTopicRequest& request) {
 
 class TopicsService final : public CheckedService<v1::Topics> {
  public:
-  TopicsService(CallGate& gate, EnsemblePin pin, Membership& membership)
+  TopicsService(CallGate& gate, EnsemblePin pin, BrokerMembership& membership)
       : CheckedService(gate), pin_(std::move(pin)), membership_(membership) {
     CheckRequestsOf(&TopicsService::CreateTopic, &TopicsService::DeleteTopic,
                     &TopicsService::ElectPreferred, &TopicsService::Reassign);
@@ -129,14 +129,14 @@ class TopicsService final : public CheckedService<v1::Topics> {
 
  private:
   const EnsemblePin pin_;
-  Membership& membership_;
+  BrokerMembership& membership_;
 };
 
 }  // namespace
 
 std::unique_ptr<grpc::Service> MakeTopicsService(CallGate& gate,
                                                  EnsemblePin pin,
-                                                 Membership& membership) {
+                                                 BrokerMembership& membership) {
   return absl::make_unique<TopicsService>(gate, std::move(pin), membership);
 }
 

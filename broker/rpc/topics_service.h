@@ -19,7 +19,7 @@ class CallGate;
 // `membership` must outlive it.
 std::unique_ptr<grpc::Service> MakeTopicsService(CallGate& gate,
                                                  EnsemblePin pin,
-                                                 Membership& membership);
+                                                 BrokerMembership& membership);
 
 }  // namespace quorate::broker
 

@@ -88,14 +88,14 @@ int64_t MaxReplicas() {
 // The membership asks the ensemble.
 class EnsembleProducerIds final : public ProducerIds {
  public:
-  explicit EnsembleProducerIds(Membership& membership)
+  explicit EnsembleProducerIds(BrokerMembership& membership)
       : membership_(membership) {}
   void Next(std::function<void(absl::StatusOr<uint64_t>)> done) override {
     membership_.NextProducerId(std::move(done));
   }
 
  private:
-  Membership& membership_;
+  BrokerMembership& membership_;
 };
 
 class BrokerImpl final : public Broker {
@@ -150,7 +150,7 @@ class BrokerImpl final : public Broker {
   std::unique_ptr<DataPlane> data_;
   std::unique_ptr<ImageReceiver> receiver_;
   GroupCoordinator groups_;  // told by the membership
-  std::unique_ptr<Membership> membership_;
+  std::unique_ptr<BrokerMembership> membership_;
   std::unique_ptr<EnsembleProducerIds> producer_ids_;
   std::optional<TlsRequirement> tls_requirement_;
   std::unique_ptr<Server> server_;
@@ -186,7 +186,7 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
   if (absl::Status s = OpenData(on_stop); !s.ok()) {
     return {ExitCode::kDirectory, std::string(s.message())};
   }
-  membership_ = absl::make_unique<Membership>(
+  membership_ = absl::make_unique<BrokerMembership>(
       MembershipOptions{
           .id = owner.id,
           .registration = {settings_.advertised_address, owner.directory_id},

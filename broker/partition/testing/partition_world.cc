@@ -36,8 +36,8 @@ constexpr char kTopic[] = "t";
 constexpr uint64_t kTopicId = 1;
 constexpr char kDirectory[] = "dir";
 
-Cluster OnePartition() {
-  Cluster cluster;
+ClusterState OnePartition() {
+  ClusterState cluster;
   cluster.image.topics[kTopic] = {.topic_id = kTopicId,
                                   .config = {.replication_factor = kNodes,
                                              .min_insync_replicas = kMinInSync},

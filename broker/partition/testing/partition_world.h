@@ -156,7 +156,7 @@ class PartitionWorld {
   std::multimap<int64_t, std::function<void()>> events_;
   std::map<BrokerId, Node> nodes_;
   std::set<std::pair<BrokerId, BrokerId>> cut_links_;
-  Cluster cluster_;                  // the controller's
+  ClusterState cluster_;             // the controller's
   PartitionState& state_;            // in `cluster_`
   BrokerId recovering_ = kNoBroker;  // lost its log, and is not in sync again
   std::map<BrokerId, uint64_t> registered_;
