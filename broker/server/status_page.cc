@@ -55,22 +55,21 @@ Led CountLed(const ClusterImage& image, BrokerId id) {
 }
 
 void AddData(const StatusFacts& facts, Page& page) {
-  page.Gauge("quorate_broker_replicas_offline",
-             "This is the number of the broker's replicas whose logs are "
-             "damaged or missing.",
-             facts.offline_replicas);
+  page.Gauge(
+      "quorate_broker_replicas_offline",
+      "Number of the broker's replicas whose logs are damaged or missing.",
+      facts.offline_replicas);
   page.Counter("quorate_broker_records_in_total",
-               "This is the number of records appended for producers.",
+               "Number of records appended for producers.",
                facts.traffic.records_in);
-  page.Counter(
-      "quorate_broker_bytes_in_total",
-      "This is the size of the batches appended for producers, in bytes.",
-      facts.traffic.bytes_in);
+  page.Counter("quorate_broker_bytes_in_total",
+               "Size of the batches appended for producers, in bytes.",
+               facts.traffic.bytes_in);
   page.Counter("quorate_broker_records_out_total",
-               "This is the number of records sent to consumers.",
+               "Number of records sent to consumers.",
                facts.traffic.records_out);
   page.Counter("quorate_broker_bytes_out_total",
-               "This is the size of the batches sent to consumers, in bytes.",
+               "Size of the batches sent to consumers, in bytes.",
                facts.traffic.bytes_out);
 }
 
@@ -81,18 +80,17 @@ void AddProcess(const StatusFacts& facts, Page& page) {
                facts.certificate_expiry);
   const server::ProcessStats process = server::ReadProcessStats();
   page.Gauge("quorate_broker_resident_memory_bytes",
-             "This is the resident memory of the broker process, in bytes.",
+             "Resident memory of the broker process, in bytes.",
              process.resident_bytes);
   page.Gauge("process_resident_memory_bytes",
-             "This is the resident memory of the process, in bytes.",
+             "Resident memory of the process, in bytes.",
              process.resident_bytes);
   page.Counter("process_cpu_seconds_total",
-               "This is the CPU time that the process has used, in seconds.",
+               "CPU time that the process has used, in seconds.",
                absl::StrFormat("%.3f", process.cpu_seconds));
-  page.Gauge(
-      "process_open_fds",
-      "This is the number of file descriptors that the process has open.",
-      process.open_files);
+  page.Gauge("process_open_fds",
+             "Number of file descriptors that the process has open.",
+             process.open_files);
 }
 
 }  // namespace
@@ -118,30 +116,28 @@ std::string RenderReady(const StatusFacts& facts) {
 std::string RenderMetrics(const StatusFacts& facts) {
   Page page;
   page.Gauge("quorate_broker_unsafe",
-             "The value is 1 if the broker runs with --unsafe-no-ensemble-pin, "
-             "which can lose data, and 0 otherwise.",
+             "1 if the broker runs with --unsafe-no-ensemble-pin, which can "
+             "lose data, else 0.",
              facts.is_unsafe ? 1 : 0);
-  page.Gauge("quorate_broker_ready",
-             "The value is 1 if the broker is ready, and 0 otherwise.",
+  page.Gauge("quorate_broker_ready", "1 if the broker is ready, else 0.",
              WhatItWaitsFor(facts).empty() ? 1 : 0);
   page.Gauge("quorate_broker_registered",
-             "The value is 1 if the broker is registered, and 0 otherwise.",
+             "1 if the broker is registered, else 0.",
              facts.is_registered ? 1 : 0);
   page.Gauge("quorate_broker_is_controller",
-             "The value is 1 if the broker is the controller, and 0 otherwise.",
+             "1 if the broker is the controller, else 0.",
              facts.is_controller ? 1 : 0);
   page.Gauge("quorate_broker_disk_full",
-             "The value is 1 if the broker refuses writes because its disk is "
-             "full, and 0 otherwise.",
+             "1 if the broker refuses writes because its disk is full, else 0.",
              facts.is_disk_full ? 1 : 0);
   page.Counter("quorate_broker_elections_won_total",
-               "This is the number of controller elections won by the broker.",
+               "Number of controller elections won by the broker.",
                facts.elections_won);
   constexpr absl::string_view kRefused =
       "quorate_broker_refused_commands_total";
   page.Begin(kRefused,
-             "This is the number of controller commands that the broker has "
-             "refused, by error kind.",
+             "Number of controller commands that the broker has refused, by "
+             "error kind.",
              "counter");
   page.Line(absl::StrCat(kRefused, "{kind=\"StaleController\"}"),
             facts.stale_controller);
@@ -155,28 +151,27 @@ std::string RenderMetrics(const StatusFacts& facts) {
   const ClusterImage& image = facts.image == nullptr ? none : *facts.image;
   const Led led = CountLed(image, facts.id);
   page.Gauge("quorate_broker_partitions_led",
-             "This is the number of partitions that the broker leads.",
-             led.partitions);
+             "Number of partitions that the broker leads.", led.partitions);
   page.Gauge("quorate_broker_partitions_under_replicated",
-             "This is the number of partitions that the broker leads and that "
-             "have a replica out of sync.",
+             "Number of partitions that the broker leads and that have a "
+             "replica out of sync.",
              led.under_replicated);
   page.Gauge("quorate_broker_controller_epoch",
-             "This is the controller epoch of the broker's newest cluster "
-             "image, or 0 if it has none.",
+             "Controller epoch of the broker's newest cluster image, or 0 if "
+             "it has none.",
              static_cast<uint64_t>(image.controller.controller_epoch));
   page.Gauge("quorate_broker_controller_id",
-             "This is the id of the controller that sent the broker's newest "
-             "cluster image, or 0 if it has none.",
+             "Id of the controller that sent the broker's newest cluster "
+             "image, or 0 if it has none.",
              image.version == 0
                  ? 0
                  : static_cast<uint64_t>(image.controller.broker_id));
   page.Gauge("quorate_broker_image_version",
-             "This is the version of the broker's newest cluster image, "
-             "counted within its controller epoch.",
+             "Version of the broker's newest cluster image, counted within its "
+             "controller epoch.",
              image.version);
   page.Gauge("quorate_broker_brokers",
-             "This is the number of brokers in the newest cluster image.",
+             "Number of brokers in the newest cluster image.",
              image.brokers.size());
   AddData(facts, page);
   AddProcess(facts, page);

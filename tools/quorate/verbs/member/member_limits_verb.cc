@@ -51,19 +51,22 @@ struct Meaning {
 };
 
 constexpr Meaning kMeanings[] = {
-    {"stabilisation_ms", "how long a member must have been healthy (13, 14)"},
-    {"promotion_distance_ms", "minimum time between two promotions (14)"},
-    {"contact_ms", "a member silent for longer is out of contact (12 to 15)"},
-    {"dead_ms", "a member silent for longer is considered dead (17)"},
-    {"max_lag_records", "maximum lag of a learner, in records (12)"},
-    {"max_lag_bytes", "maximum lag of a learner, in bytes (12)"},
-    {"max_fsync_ms", "maximum fsync time of a learner (12)"},
-    {"max_learners", "maximum number of learners (16)"},
+    {"stabilisation_ms",
+     "how long a member must have been healthy (rules 13, 14)"},
+    {"promotion_distance_ms", "minimum time between two promotions (rule 14)"},
+    {"contact_ms",
+     "a member silent for longer is out of contact (rules 12 to 15)"},
+    {"dead_ms", "a member silent for longer is considered dead (rule 17)"},
+    {"max_lag_records", "maximum lag of a learner, in records (rule 12)"},
+    {"max_lag_bytes", "maximum lag of a learner, in bytes (rule 12)"},
+    {"max_fsync_ms", "maximum fsync time of a learner (rule 12)"},
+    {"max_learners", "maximum number of learners (rule 16)"},
     {"max_snapshot_transfers",
-     "maximum number of concurrent snapshot transfers (16)"},
-    {"min_voters", "no change may leave fewer voters than this (17)"},
+     "maximum number of concurrent snapshot transfers (rule 16)"},
+    {"min_voters", "no change may leave fewer voters than this (rule 17)"},
     {"auto_promote", "the leader promotes eligible learners automatically"},
-    {"auto_remove_dead", "the leader replaces dead voters by learners (17)"},
+    {"auto_remove_dead",
+     "the leader replaces dead voters by learners (rule 17)"},
     {"require_tls", "members and brokers refuse plaintext"},
 };
 
