@@ -1,8 +1,6 @@
 #include "coord/host/deliveries.h"
 
-#include <algorithm>
 #include <cstddef>
-#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -38,6 +36,7 @@ void Deliveries::Remove(replica::ConnectionId id) {
 
 void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
   std::vector<EventLoop::Task> flushes;
+  std::vector<EventLoop::Task> large;
   std::vector<EventLoop::Task> news;
   {
     absl::ReaderMutexLock lock(&mutex_);
@@ -50,6 +49,9 @@ void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
         case Receiver::Next::kFlush:
           flushes.push_back([receiver = it->second] { receiver->Flush(); });
           break;
+        case Receiver::Next::kFlushInTurn:
+          large.push_back([receiver = it->second] { receiver->Flush(); });
+          break;
         case Receiver::Next::kFlushIfIdle:
           news.push_back([receiver = it->second] { receiver->FlushIfIdle(); });
           break;
@@ -61,26 +63,9 @@ void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
   } else if (!flushes.empty()) {
     loop_.Add(std::move(flushes));
   }
+  if (!large.empty())
+    loop_.AddBulk(EventLoop::Bulk::kAnswers, std::move(large));
   loop_.AddBulk(EventLoop::Bulk::kNews, std::move(news));
-  if (HasTooMuch()) CutOffLargest();
-}
-
-// Little waits for a client that reads.
-void Deliveries::CutOffLargest() {
-  std::vector<std::pair<size_t, std::shared_ptr<Receiver>>> largest;
-  {
-    absl::ReaderMutexLock lock(&mutex_);
-    for (const auto& [id, receiver] : receivers_) {
-      const size_t bytes = receiver->UnsentBytes();
-      if (bytes <= max_unsent_bytes_ / receivers_.size()) continue;
-      largest.emplace_back(bytes, receiver);
-    }
-  }
-  std::sort(largest.begin(), largest.end(), std::greater<>());
-  for (const auto& [bytes, receiver] : largest) {
-    if (!HasTooMuch()) return;
-    receiver->CutOff();
-  }
 }
 
 void Deliveries::Close(const absl::Status& why) {

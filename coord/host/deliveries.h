@@ -4,7 +4,6 @@
 #define QUORATE_COORD_HOST_DELIVERIES_H_
 
 #include <atomic>
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <vector>
@@ -24,7 +23,12 @@ class Receiver {
  public:
   virtual ~Receiver() = default;
   // What must follow on the loop; the receiver counts on it.
-  enum class Next : uint8_t { kNothing, kFlush, kFlushIfIdle };
+  enum class Next : uint8_t {
+    kNothing,
+    kFlush,
+    kFlushInTurn,  // there is much to write, which must not delay heartbeats
+    kFlushIfIdle
+  };
 
   // Keeps a message. On the replica's thread: short.
   virtual Next Keep(replica::ServerMessage message) = 0;
@@ -35,18 +39,12 @@ class Receiver {
   virtual void FlushIfIdle() {}
   // The server shuts down.
   virtual void End(const absl::Status& why) = 0;
-  // What waits for the client to read it.
-  virtual size_t UnsentBytes() { return 0; }
-  // Its memory is needed: drops what waits, and ends.
-  virtual void CutOff() {}
 };
 
 // Thread-safe.
 class Deliveries : public DeliverySink {
  public:
-  // `max_unsent_bytes`: see ServerOptions::max_all_unsent_bytes.
-  Deliveries(EventLoop& loop, size_t max_unsent_bytes)
-      : loop_(loop), max_unsent_bytes_(max_unsent_bytes) {}
+  explicit Deliveries(EventLoop& loop) : loop_(loop) {}
 
   // Ids begin at 1 and are never used twice.
   replica::ConnectionId MintId() { return {next_id_.fetch_add(1)}; }
@@ -59,23 +57,11 @@ class Deliveries : public DeliverySink {
   void Deliver(std::vector<replica::Delivery> deliveries) override
       ABSL_LOCKS_EXCLUDED(mutex_);
 
-  // For a receiver, so much waits now instead of `before`.
-  void CountUnsent(size_t before, size_t now) {
-    unsent_bytes_.fetch_add(now - before, std::memory_order_relaxed);
-  }
-
   // Ends all connections, and takes no more.
   void Close(const absl::Status& why) ABSL_LOCKS_EXCLUDED(mutex_);
 
  private:
-  bool HasTooMuch() const {
-    return unsent_bytes_.load(std::memory_order_relaxed) > max_unsent_bytes_;
-  }
-  void CutOffLargest() ABSL_LOCKS_EXCLUDED(mutex_);
-
   EventLoop& loop_;
-  const size_t max_unsent_bytes_;
-  std::atomic<size_t> unsent_bytes_{0};
   std::atomic<uint64_t> next_id_{1};
   absl::Mutex mutex_;
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;

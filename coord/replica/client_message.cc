@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -72,7 +73,8 @@ struct ResultSize {
 size_t SizeOf(const ServerMessage& message) {
   const size_t base = sizeof(ServerMessage);
   if (const auto* reply = std::get_if<Reply>(&message)) {
-    return base + reply->status.message().size() +
+    const size_t shared = reply->shared ? reply->shared->bytes.size() : 0;
+    return base + shared + reply->status.message().size() +
            std::visit(ResultSize{}, reply->result);
   }
   if (const auto* event = std::get_if<WatchEvent>(&message)) {
@@ -82,6 +84,19 @@ size_t SizeOf(const ServerMessage& message) {
     return base + TextBytes(voters->addresses);
   }
   return base;
+}
+
+void Unshare(Reply& reply) {
+  const auto shared = std::exchange(reply.shared, nullptr);
+  if (shared == nullptr) return;
+  if (shared->is_data()) {
+    reply.result = tree::DataAnswer{shared->bytes, shared->stat};
+    return;
+  }
+  tree::ChildrenAnswer children = {{}, shared->stat};
+  shared->ForEachName(
+      [&](absl::string_view name) { children.names.emplace_back(name); });
+  reply.result = std::move(children);
 }
 
 }  // namespace quorate::replica

@@ -27,6 +27,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -37,6 +38,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/client_pin.h"
+#include "coord/replica/reads/shared_answer.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/event.h"
 #include "coord/tree/reads.h"
@@ -214,6 +216,8 @@ struct Reply {
   // By the kind of request; monostate if it failed. A multi that failed has a
   // TxnResult with the errors of its ops.
   Result result;
+  // Takes the place of `result` for large data and long lists of children.
+  std::shared_ptr<const SharedAnswer> shared = nullptr;
 };
 
 struct WatchEvent {
@@ -231,6 +235,9 @@ struct WatchEvent {
 // by another connection, member stopping. Nothing follows it.
 struct Goodbye {
   absl::Status status;  // OK: the client closed its session
+  // The client does not read, so drop what still waits for it. A call can get
+  // such a Goodbye after its reply.
+  bool is_too_slow = false;
 };
 
 using ServerMessage = std::variant<Welcome, Reply, WatchEvent, Goodbye, Voters>;
@@ -238,6 +245,12 @@ using ServerMessage = std::variant<Welcome, Reply, WatchEvent, Goodbye, Voters>;
 // What a message counts for in bounds of memory, in bytes: about what it takes
 // there and, encoded, on the wire.
 size_t SizeOf(const ServerMessage& message);
+
+// A front end need not report less than this to Replica::Sent().
+inline constexpr size_t kReportBytes = 32 << 10;
+
+// Turns a shared answer into an ordinary `result`, for code that inspects it.
+void Unshare(Reply& reply);
 
 struct Delivery {
   ConnectionId connection;

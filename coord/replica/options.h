@@ -30,18 +30,22 @@ struct Options {
 
   // Bounds of memory. Of one connection: requests and their bytes that are
   // unanswered; the bytes only while the member's are more than half used. Of
-  // the member: bytes of all requests that wait, bytes of what one output tells
-  // clients before reads are refused (and a 32nd of that before watches are
-  // resumed with a gap), connections, watches, and the bytes of past events
-  // that watches can be resumed from.
+  // the member: bytes of all requests that wait, connections, watches, and the
+  // bytes of past events that watches can be resumed from.
   uint32_t max_outstanding = 1'024;
   uint64_t max_outstanding_bytes = 8 << 20;
   uint64_t max_waiting_bytes = 256 << 20;
-  uint64_t max_told_bytes = 512 << 20;
   size_t max_connections = 50'000;
   size_t max_watches = 4'000'000;
   size_t max_watch_bytes = 512 << 20;  // one session may use three quarters
   size_t watch_history_bytes = 8 << 20;
+
+  // Requests wait while their client has this many bytes left to take, and
+  // large answers while all clients together have `max_unsent_bytes`.
+  uint64_t reply_window_bytes = 4 << 20;
+  uint64_t max_unsent_bytes = 256 << 20;
+  // Watch events cannot wait. A client that falls this far behind is closed.
+  uint64_t max_backlog_bytes = 64 << 20;
 
   // A follower repeats its report, and an unanswered AttachSession, this often.
   int64_t resend_ms = 500;

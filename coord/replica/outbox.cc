@@ -14,7 +14,9 @@ void Outbox::SendToClient(ConnectionId id, ServerMessage&& message) {
   } else if (std::holds_alternative<WatchEvent>(message)) {
     ++counters_.watch_events;
   }
-  client_bytes_ += SizeOf(message);
+  const size_t bytes = SizeOf(message);
+  client_bytes_ += bytes;
+  policy_.CountOutput(id, bytes);
   if (output_.deliveries.empty()) output_.deliveries.reserve(kManyDeliveries);
   output_.deliveries.push_back({id, std::move(message)});
 }

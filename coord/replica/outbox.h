@@ -12,6 +12,7 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/core.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/clients/connection_policy.h"
 #include "coord/replica/output.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
@@ -21,8 +22,12 @@ namespace quorate::replica {
 class Outbox {
  public:
   // `address` is this member's. The references must outlive the outbox.
-  Outbox(const consensus::Core& core, std::string address, Counters& counters)
-      : core_(core), address_(std::move(address)), counters_(counters) {}
+  Outbox(const consensus::Core& core, std::string address,
+         ConnectionPolicy& policy, Counters& counters)
+      : core_(core),
+        address_(std::move(address)),
+        policy_(policy),
+        counters_(counters) {}
 
   Output& output() { return output_; }
   const Output& output() const { return output_; }
@@ -32,18 +37,16 @@ class Outbox {
   void SendToClient(ConnectionId id, ServerMessage&& message);
   void SendToPeer(MemberId to, const std::string& address, PeerMessage message);
 
-  // The bytes for all clients: in total, and since the last EndTurn().
+  // The bytes for all clients, ever.
   uint64_t client_bytes() const { return client_bytes_; }
-  uint64_t client_bytes_in_turn() const { return client_bytes_ - before_turn_; }
-  void EndTurn() { before_turn_ = client_bytes_; }
 
  private:
   const consensus::Core& core_;
   const std::string address_;
+  ConnectionPolicy& policy_;
   Counters& counters_;
   Output output_;
   uint64_t client_bytes_ = 0;
-  uint64_t before_turn_ = 0;
 };
 
 }  // namespace quorate::replica

@@ -13,7 +13,7 @@
 //    sends it, on a thread that may wait for the disk; if it cannot, it drops
 //    the message.
 // 3. `deliveries` go to their connections, in order. To one that is gone they
-//    are dropped.
+//    are dropped. The driver reports what clients take with Replica::Sent().
 
 #ifndef QUORATE_COORD_REPLICA_OUTPUT_H_
 #define QUORATE_COORD_REPLICA_OUTPUT_H_

@@ -58,11 +58,11 @@ Replica::Impl::Impl(const Options& options, Recovered recovered, uint64_t seed)
       core_(options.core, std::move(recovered.durable), random_.Next()),
       logged_at_start_(core_.log().last()),
       state_(std::move(recovered.state)),
-      outbox_(core_, options.core.address, counters_),
+      outbox_(core_, options.core.address, policy_, counters_),
       watch_dispatcher_(options_, connections_, outbox_, state_->applied()),
       forwarder_(core_, outbox_, counters_),
       snapshots_(options_, core_, outbox_.output().jobs, counters_) {
-  RecallSessions();
+  handshakes_.RecallSessions();
   ObserveCore();
 }
 
@@ -89,15 +89,15 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   forwarder_.writes().Tick(now_ms_, options_.request_deadline_ms);
   // Whatever is under way, nobody waits for company longer than this.
   forwarder_.StopWaiting();
-  SendTouches();
+  keeper_.SendTouches();
   if (proposer_.has_value()) {
     counters_.sessions_expired += proposer_->Advance(elapsed_ms, wall_ms);
   }
   MeasureLag(elapsed_ms);
-  CloseIfImpaired();
-  TickDeadlines();
-  AdvanceConnecting();
-  CloseLeaderless();
+  queues_.CloseIfImpaired();
+  queues_.Tick(std::max<int64_t>(elapsed_ms, 0));
+  handshakes_.AdvanceConnecting();
+  keeper_.CloseIfCutOff();
   snapshots_.MakePiece();
   snapshots_.TakeIfDue(*state_, now_ms_);
   TellDigest();
@@ -161,9 +161,7 @@ void Replica::Impl::ObserveCore() {
   leader_commit_ = consensus::Zxid();
   refused_changes_.Clear();
   forwarder_.writes().SendAllAgain();
-  for (const ConnectionId id : connections_.Connecting()) {
-    connections_.Find(id)->asked_ms.reset();
-  }
+  handshakes_.OnNewLeader();
 }
 
 bool Replica::Impl::CanSend() const {
@@ -181,12 +179,16 @@ int64_t Replica::Impl::LeaderlessMs() const { return now_ms_ - led_ms_; }
 
 Output Replica::Impl::TakeOutput() {
   const bool applies_now = std::exchange(applies_next_, false);
+  // The line, the committed records and the next inputs each get a turn, so
+  // that none of them can starve the others.
+  if (!applies_now) queues_.ServeLine();
+  policy_.StartTurn();
   do {
     if (stop_reason_.ok()) {
       forwarder_.Send(CanSend(), proposer_.has_value() ? &*proposer_ : nullptr,
                       now_ms_, wall_ms_,
                       [this](const WriteKey& key, const Verdict& verdict) {
-                        OnVerdict(key, verdict);
+                        queues_.OnVerdict(key, verdict);
                       });
       if (const std::optional<uint64_t> token = reads_.TakeNew()) {
         core_.RequestRead(*token);
@@ -197,12 +199,11 @@ Output Replica::Impl::TakeOutput() {
     applies_next_ = !applies_now && OthersCanBegin();
     if (applies_next_) return outbox_.Take();
     ApplyCommitted();
-    AdvanceConnecting();
+    handshakes_.AdvanceConnecting();
   } while (stop_reason_.ok() &&
            (reads_.HasNew() || (CanSend() && forwarder_.IsTimeToSend())));
   watch_dispatcher_.EndTurn();
-  outbox_.EndTurn();
-  ++outputs_taken_;
+  policy_.StartTurn();
   return outbox_.Take();
 }
 
@@ -261,19 +262,7 @@ void Replica::Impl::Stop(const absl::Status& why) {
   stop_reason_ = why;
   core_.StorageFailed(std::string(why.message()));
   proposer_.reset();
-  const absl::Status goodbye = Error(ErrorKind::kStopped, why.message());
-  for (const ConnectionId id : connections_.All()) {
-    Connection& connection = *connections_.Find(id);
-    if (connection.is_call) {
-      const QueuedRequest& asked = connection.queue.front();
-      Reply reply = GiveUp(asked, goodbye);
-      reply.tag = asked.request.tag;
-      watch_dispatcher_.Send(id, std::move(reply));
-      Forget(connection);
-    } else {
-      Close(connection, goodbye);
-    }
-  }
+  queues_.CloseAll(Error(ErrorKind::kStopped, why.message()));
   reads_.Clear();
   forwarder_.DropForwards();
   ForgetCommitted();
@@ -314,17 +303,46 @@ void Replica::Impl::OnPeer(PeerEnvelope envelope) {
     }
     forwarder_.AddForward(std::move(envelope));
   } else if (const auto* refused = std::get_if<ForwardRefused>(&message)) {
-    OnForwardRefused(envelope, *refused);
+    queues_.OnForwardRefused(envelope, *refused);
   } else if (const auto* attach = std::get_if<AttachSession>(&message)) {
     OnAttachSession(envelope, *attach);
   } else if (const auto* attached = std::get_if<SessionAttached>(&message)) {
-    OnAttached(*attached);
+    handshakes_.OnAttached(*attached);
   } else if (const auto* touches = std::get_if<SessionTouches>(&message)) {
     OnTouches(envelope, *touches);
   } else if (const auto* told = std::get_if<StateDigest>(&message)) {
     if (envelope.from.id != core_.leader()) return;
     const auto divergence = digests_.Told(told->zxid, told->digest);
     if (divergence.has_value()) Diverged(*divergence);
+  }
+}
+
+void Replica::Impl::OnAttachSession(const PeerEnvelope& envelope,
+                                    const AttachSession& attach) {
+  SessionAttached answer;
+  if (proposer_.has_value()) {
+    answer = proposer_->Attach(attach);
+  } else {
+    answer.session = attach.session;
+    answer.attachment = attach.attachment;
+    answer.status = NotLeading();
+  }
+  outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                     std::move(answer));
+}
+
+void Replica::Impl::OnTouches(const PeerEnvelope& envelope,
+                              const SessionTouches& touches) {
+  if (!proposer_.has_value()) return;
+  if (touches.report.has_value()) {
+    proposer_->OnReport(envelope.from.id, *touches.report);
+  }
+  for (const SessionTouches::Touch& touch : touches.touches) {
+    if (proposer_->Touch(touch.session, touch.attachment, envelope.from.id)) {
+      continue;
+    }
+    outbox_.SendToPeer(envelope.from.id, envelope.from_address,
+                       Moved(touch.session, touch.attachment));
   }
 }
 
@@ -380,6 +398,27 @@ absl::string_view Replica::Impl::Impairment() const {
              : "it has fallen behind the leader";
 }
 
+// A leader without its files goes on answering, because its memory may hold the
+// last copy of the data. It hands over once the others commit without it.
+absl::Status Replica::Impl::CheckImpairment() const {
+  if (!lag_.is_behind() && (!files_missing_ || core_.IsLeader()))
+    return absl::OkStatus();
+  return Error(ErrorKind::kNotServing,
+               absl::StrCat("this member is not serving: ", Impairment(),
+                            "; use another member"));
+}
+
+void Replica::Impl::Disconnect(ConnectionId id) {
+  if (Connection* connection = connections_.Find(id))
+    queues_.Forget(*connection);
+  policy_.Remove(id);
+}
+
+void Replica::Impl::KeepAlive(ConnectionId id) {
+  if (Connection* connection = connections_.Find(id))
+    connections_.Touch(*connection);
+}
+
 // --- Replica ----------------------------------------------------------------
 
 Replica::Replica(const Options& options, Recovered recovered, uint64_t seed)
@@ -428,13 +467,19 @@ void Replica::SnapshotLoaded(
 }
 
 void Replica::LimitSessions(size_t max_sessions) {
-  impl_->LimitSessions(max_sessions);
+  impl_->handshakes().LimitSessions(max_sessions);
 }
 void Replica::Connect(ConnectionId connection, const Hello& hello) {
-  impl_->Connect(connection, hello);
+  impl_->handshakes().Connect(connection, hello);
 }
 void Replica::Submit(ConnectionId connection, ClientRequest request) {
-  impl_->Submit(connection, std::move(request));
+  impl_->queues().Submit(connection, std::move(request));
+}
+void Replica::Sent(ConnectionId connection, size_t bytes) {
+  impl_->policy().CountTaken(connection, bytes);
+}
+void Replica::KeepAlive(ConnectionId connection) {
+  impl_->KeepAlive(connection);
 }
 void Replica::Disconnect(ConnectionId connection) {
   impl_->Disconnect(connection);
@@ -442,7 +487,8 @@ void Replica::Disconnect(ConnectionId connection) {
 void Replica::SubmitCall(ConnectionId call, const consensus::ClientPin& pin,
                          std::vector<tree::Identity> identities,
                          ClientRequest request) {
-  impl_->Call(call, pin, std::move(identities), std::move(request));
+  impl_->handshakes().Call(call, pin, std::move(identities),
+                           std::move(request));
 }
 
 consensus::AdmissionDecision Replica::ChangeMembership(

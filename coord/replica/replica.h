@@ -119,6 +119,12 @@ class Replica {
   // Allowed at once after Connect(), without waiting for Welcome. Answered with
   // a Reply. After Goodbye, nothing is answered.
   void Submit(ConnectionId connection, ClientRequest request);
+  // The client has taken messages whose SizeOf() adds up to `bytes`. Report it
+  // at the latest when that reaches kReportBytes, or the connection is not
+  // served further. 0 reports progress within a message.
+  void Sent(ConnectionId connection, size_t bytes);
+  // The client has shown a sign of life other than a request.
+  void KeepAlive(ConnectionId connection);
   // The connection is gone. Its session lives on until it expires.
   void Disconnect(ConnectionId connection);
   // A request without a session: `call` is used for it alone and forgotten with
@@ -146,7 +152,7 @@ class Replica {
 
   Output TakeOutput();
   // Take another one soon, whether anything comes in or not: so much is to be
-  // applied, or so many sessions watch it, that it takes several.
+  // applied, read or sent to watchers that it takes several.
   bool HasMoreOutput() const;
   // Take the next one at once: the last held only what others can begin with
   // while this member applies what is committed.

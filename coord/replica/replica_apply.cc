@@ -15,14 +15,8 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
-#include "coord/replica/error.h"
-#include "coord/replica/reads/queries.h"
 #include "coord/replica/replica_impl.h"
 #include "coord/replica/sessions/password.h"
-#include "coord/replica/writes/write_reply.h"
-#include "coord/tree/acl.h"
-#include "coord/tree/error.h"
-#include "coord/tree/sessions.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/txn_codec.h"
 
@@ -55,13 +49,14 @@ void Replica::Impl::ApplyCommitted() {
     }
     if (!stop_reason_.ok()) return;
   }
-  for (const ConnectionId id : reads_.TakeReady(state_->applied())) Pump(id);
+  for (const ConnectionId id : reads_.TakeReady(state_->applied()))
+    queues_.Serve(id);
   snapshots_.TakeIfDue(*state_, now_ms_);
 }
 
 bool Replica::Impl::MayApplyNext() {
   if (to_apply_.empty()) return false;
-  if (watch_dispatcher_.MakeRoom()) return true;
+  if (!policy_.IsTurnOver() && watch_dispatcher_.MakeRoom()) return true;
   // What waits takes memory. A member that is so far behind goes on: its acks
   // come late then, and the leader sends less.
   return to_apply_bytes_ > options_.core.max_uncommitted_bytes;
@@ -84,7 +79,7 @@ absl::Status Replica::Impl::ApplyRecord(const consensus::Record& record) {
     const absl::Status status = state_->Skip(record.zxid);
     if (!status.ok()) return status;
     if (proposer_.has_value()) proposer_->OnApplied(record.zxid, nullptr);
-    if (record.CarriesConfiguration()) TellVoters();
+    if (record.CarriesConfiguration()) handshakes_.AnnounceVoters();
   }
   if (!DigestLog::IsMarked(record.zxid)) return absl::OkStatus();
   const auto divergence = digests_.Note(record.zxid, state_->digest());
@@ -94,113 +89,27 @@ absl::Status Replica::Impl::ApplyRecord(const consensus::Record& record) {
 
 absl::Status Replica::Impl::ApplyTxn(consensus::Zxid zxid,
                                      const tree::Txn& txn) {
-  AnswerBefore(zxid, txn);
+  queues_.AnswerBefore(zxid, txn);
   absl::StatusOr<tree::Applied> applied = state_->Apply(zxid, txn);
   if (!applied.ok()) return applied.status();
   ++counters_.txns;
   if (proposer_.has_value()) proposer_->OnApplied(zxid, &txn);
   watch_dispatcher_.Notify(applied->events);
-  TellAsker(zxid, txn, std::move(applied->result));
+  ReplyToClient(zxid, txn, std::move(applied->result));
   return absl::OkStatus();
 }
 
-// Every read in front of a write is answered from the state before it, which
-// holds all that was committed when the read came, as the write was proposed
-// later. That is not certain if a stray copy of the write may have been logged:
-// long before it was submitted again, or without that.
-void Replica::Impl::AnswerBefore(consensus::Zxid zxid, const tree::Txn& txn) {
-  if (txn.session.IsNone() || txn.request_id == 0) return;
-  Connection* connection = connections_.FindServing(txn.session);
-  if (connection == nullptr) return;
-  if (MayBeStray(*connection, zxid, txn.request_id)) {
-    size_t end = 0;
-    for (size_t i = 0; i < connection->taken_in; ++i) {
-      const QueuedRequest& queued = connection->queue[i];
-      const auto* write = std::get_if<WriteRequest>(&queued.request.body);
-      if (write != nullptr && write->request_id == txn.request_id &&
-          queued.answer == nullptr) {
-        end = i;
-      }
-    }
-    if (end == 0) return;  // nothing is in front of it
-    RefuseReads(*connection, end, true);
-  }
-  Pump(connection->id, txn.request_id);
-}
-
-// The leader that gave the connection its session takes no writes of earlier
-// connections, but the next one does not know them apart.
-bool Replica::Impl::MayBeStray(const Connection& connection,
-                               consensus::Zxid zxid, int64_t request_id) {
-  return request_id <= connection.refused_through ||
-         (request_id <= connection.resumed_through &&
-          zxid.epoch() > connection.serve_at.epoch());
-}
-
-void Replica::Impl::TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
-                              tree::TxnResult result) {
+void Replica::Impl::ReplyToClient(consensus::Zxid zxid, const tree::Txn& txn,
+                                  tree::TxnResult result) {
   if (const auto* create = std::get_if<tree::CreateSessionTxn>(&txn.body)) {
-    return OnSessionOpened(txn, HashOfStored(create->password));
+    handshakes_.OnSessionOpened(txn.session, HashOfStored(create->password));
+  } else if (const auto* move = std::get_if<tree::MoveSessionTxn>(&txn.body)) {
+    handshakes_.OnSessionMoved(txn.session, move->attachment);
+  } else if (std::holds_alternative<tree::CloseSessionTxn>(txn.body)) {
+    queues_.OnSessionClosed(zxid, txn, std::move(result));
+  } else {
+    queues_.OnWriteApplied(zxid, txn, std::move(result));
   }
-  if (std::holds_alternative<tree::CloseSessionTxn>(txn.body)) {
-    return OnSessionClosed(zxid, txn, std::move(result));
-  }
-  if (const auto* move = std::get_if<tree::MoveSessionTxn>(&txn.body)) {
-    return OnSessionMoved(txn.session, move->attachment);
-  }
-  if (txn.request_id == 0) return;
-  const ConnectionId asker =
-      forwarder_.writes().Take({txn.session, txn.request_id, ""});
-  if (!asker.IsNone()) ++counters_.writes;
-  if (txn.session.IsNone()) {
-    Connection* call = connections_.Find(asker);
-    if (call != nullptr) {
-      AnswerCall(*call, ReplyOf(zxid, std::move(result)));
-    }
-    return;
-  }
-  // Also if it was submitted again since it was sent.
-  Connection* connection = connections_.FindServing(txn.session);
-  if (connection == nullptr) return;
-  // Most often it is the next to be answered, and need not be looked up.
-  if (IsNext(*connection, txn.request_id) &&
-      !AnswerNext(*connection, ReplyOf(zxid, std::move(result)),
-                  outbox_.client_bytes())) {
-    return;
-  }
-  Pump(connection->id);
-}
-
-void Replica::Impl::OnSessionOpened(const tree::Txn& txn,
-                                    const std::string& password_hash) {
-  opened_.Add(password_hash, txn.session);
-  const ConnectionId asker =
-      forwarder_.writes().Take({tree::SessionId(), 0, password_hash});
-  Connection* connection = connections_.Find(asker);
-  if (connection == nullptr) return;
-  ++counters_.writes;
-  connection->session = txn.session;
-  WelcomeOrClose(*connection);
-}
-
-void Replica::Impl::OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
-                                    tree::TxnResult result) {
-  forwarder_.writes().Take({txn.session, txn.request_id, ""});
-  Connection* connection = connections_.FindServing(txn.session);
-  if (connection == nullptr) return;
-  const auto* asked =
-      connection->taken_in == 0
-          ? nullptr
-          : std::get_if<WriteRequest>(&connection->queue.front().request.body);
-  if (txn.request_id > 0 && asked != nullptr &&
-      asked->request_id == txn.request_id) {
-    ++counters_.writes;
-    Reply reply = ReplyOf(zxid, std::move(result));
-    reply.tag = connection->queue.front().request.tag;
-    watch_dispatcher_.Send(connection->id, std::move(reply));
-    return Close(*connection, absl::OkStatus());
-  }
-  Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
 }
 
 void Replica::Impl::Diverged(const Divergence& divergence) {
@@ -221,7 +130,7 @@ void Replica::Impl::BeginInstall(uint64_t batch,
   snapshots_.BeginInstall(batch, meta.zxid, now_ms_);
   ForgetCommitted();
   proposer_.reset();
-  CloseFencedConnections();
+  handshakes_.CloseFencedConnections();
 }
 
 // Once that is more than the snapshot that is being loaded, and than what a
@@ -273,131 +182,16 @@ void Replica::Impl::SnapshotLoaded(
 }
 
 void Replica::Impl::TakeState(std::unique_ptr<tree::StateMachine> state) {
-  SettleReadsBeforeLoad(*state);
+  queues_.SettleReadsBeforeLoad(*state);
   state_ = std::move(state);
   snapshots_.ResetApplied();
   watch_dispatcher_.ForgetHistory(state_->applied());
   digests_.Clear();
-  RecallSessions();
   ObserveCore();
-  TellVoters();
+  handshakes_.AnnounceVoters();
   watch_dispatcher_.NotifyGaps(state_->applied());
-  SettleWritesAfterLoad();
-  for (const ConnectionId id : connections_.All()) {
-    Connection* connection = connections_.Find(id);
-    if (connection == nullptr ||
-        connection->state != Connection::State::kServing) {
-      continue;
-    }
-    TakeInAll(*connection);
-    Pump(id);
-  }
-}
-
-// Where a session was opened by a txn that was never applied here, its client
-// must be found by its password all the same.
-void Replica::Impl::RecallSessions() {
-  const tree::SessionTable::Map& sessions = state_->sessions().sessions();
-  auto session = sessions.end();
-  for (size_t i = std::min(sessions.size(), kRecentSessions); i > 0; --i) {
-    --session;
-  }
-  for (; session != sessions.end(); ++session) {
-    opened_.Add(HashOfStored(session->second->password), session->first);
-  }
-}
-
-// A read in front of a write of its own connection that the new state contains
-// must not see it. At the head of the queue it can still be answered from the
-// old state, if that is new enough for it; else from neither.
-void Replica::Impl::SettleReadsBeforeLoad(const tree::StateMachine& next) {
-  for (const ConnectionId id : connections_.All()) {
-    Connection* connection = connections_.Find(id);
-    if (connection == nullptr || connection->is_call ||
-        connection->state != Connection::State::kServing) {
-      continue;
-    }
-    const tree::Session* then = next.sessions().Find(connection->session);
-    if (then == nullptr) continue;  // it is closed below
-    const auto contained_to = [&] {
-      for (size_t i = connection->queue.size(); i > 0; --i) {
-        const QueuedRequest& queued = connection->queue[i - 1];
-        const auto* write = std::get_if<WriteRequest>(&queued.request.body);
-        if (write != nullptr && queued.answer == nullptr &&
-            write->request_id <= then->last_request_id) {
-          return i - 1;
-        }
-      }
-      return size_t{0};
-    };
-    RefuseReads(*connection, contained_to(), true);
-    Pump(id);
-    connection = connections_.Find(id);
-    if (connection != nullptr) RefuseReads(*connection, contained_to(), false);
-  }
-}
-
-void Replica::Impl::RefuseReads(Connection& connection, size_t end,
-                                bool linearizable_only) {
-  for (size_t i = 0; i < end; ++i) {
-    QueuedRequest& queued = connection.queue[i];
-    const auto* read = std::get_if<ReadRequest>(&queued.request.body);
-    const bool waits = read != nullptr && IsLinearizable(*read) &&
-                       !reads_.IsReady(queued.read_token);
-    const bool shows = read != nullptr ||
-                       std::holds_alternative<AddWatch>(queued.request.body);
-    if (queued.answer != nullptr || !(linearizable_only ? waits : shows)) {
-      continue;
-    }
-    Reply& reply = queued.Answer(Reply());
-    reply.not_taken = true;
-    // A kind with which clients ask again here. That ends: only another write
-    // of theirs, or another snapshot, can overtake the read once more.
-    reply.status = Error(ErrorKind::kNoLeader,
-                         "the read was overtaken by a later write on the same "
-                         "connection; retry it");
-  }
-}
-
-// The txns of waiting writes may be among those that were never seen here. A
-// session remembers its results, and its password; of other writes nothing
-// tells what became of them.
-void Replica::Impl::SettleWritesAfterLoad() {
-  for (const ConnectionId id : connections_.All()) {
-    Connection* connection = connections_.Find(id);
-    if (connection != nullptr && !connection->is_call &&
-        connection->state == Connection::State::kServing &&
-        !state_->sessions().Has(connection->session)) {
-      Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
-    }
-  }
-  std::vector<tree::SessionId> opened;
-  for (const auto& [id, session] : state_->sessions().sessions()) {
-    const WriteKey key{tree::SessionId(), 0, HashOfStored(session->password)};
-    if (forwarder_.writes().Find(key) != nullptr) opened.push_back(id);
-  }
-  for (const tree::SessionId id : opened) {
-    tree::Txn txn;
-    txn.session = id;
-    OnSessionOpened(txn, HashOfStored(state_->sessions().Find(id)->password));
-  }
-  for (const WriteKey& key : forwarder_.writes().Keys()) {
-    const PendingWrites::Write* write = forwarder_.writes().Find(key);
-    if (!key.session.IsNone()) {
-      const tree::Session* session = state_->sessions().Find(key.session);
-      if (session == nullptr || key.request_id <= session->last_request_id) {
-        forwarder_.writes().Take(key);
-      }
-    } else if (key.password.empty() && write->was_sent) {
-      Connection* call = connections_.Find(forwarder_.writes().Take(key));
-      if (call == nullptr) continue;
-      Reply reply;
-      reply.status = Error(ErrorKind::kUnknownOutcome,
-                           "the member was brought up to date by a snapshot; "
-                           "the write may or may not be applied");
-      AnswerCall(*call, std::move(reply));
-    }
-  }
+  handshakes_.RecallSessions();
+  queues_.SettleWritesAfterLoad();
 }
 
 }  // namespace quorate::replica

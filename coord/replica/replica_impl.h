@@ -1,12 +1,11 @@
 // Replica::Impl: ties the parts of the replica together.
 //
-//   replica_connections.cc   a connection and its session, from Hello to
-//   Goodbye replica_requests.cc      requests: taking them in, answering them
-//   in order replica_apply.cc         applying committed records and loaded
-//   snapshots replica.cc               time, peers, outputs, stopping
+//   replica.cc         time, peers, outputs, stopping
+//   replica_apply.cc   applying committed records and loaded snapshots
 //
-// Watches, snapshots and the way of writes to the leader belong to
-// WatchDispatcher, SnapshotManager and WriteForwarder.
+// Connections belong to the classes of clients/. Watches, snapshots and the way
+// of writes to the leader belong to WatchDispatcher, SnapshotManager and
+// WriteForwarder.
 //
 // REPLICA.md tells how they work together.
 
@@ -16,7 +15,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,9 +30,14 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/membership/client_pin.h"
 #include "coord/consensus/output.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/clients/client_parts.h"
+#include "coord/replica/clients/connection_policy.h"
+#include "coord/replica/clients/handshakes.h"
+#include "coord/replica/clients/member_view.h"
+#include "coord/replica/clients/request_queues.h"
+#include "coord/replica/clients/session_keeper.h"
 #include "coord/replica/digest_log.h"
 #include "coord/replica/lag_timer.h"
 #include "coord/replica/options.h"
@@ -45,13 +48,11 @@
 #include "coord/replica/refused_changes.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/sessions/connections.h"
-#include "coord/replica/sessions/recent_sessions.h"
 #include "coord/replica/snapshots/snapshot_manager.h"
 #include "coord/replica/watches/watch_dispatcher.h"
 #include "coord/replica/writes/pending_writes.h"
 #include "coord/replica/writes/proposer.h"
 #include "coord/replica/writes/write_forwarder.h"
-#include "coord/tree/acl.h"
 #include "coord/tree/event.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
@@ -61,7 +62,7 @@
 
 namespace quorate::replica {
 
-class Replica::Impl {
+class Replica::Impl final : public MemberView {
  public:
   Impl(const Options& options, Recovered recovered, uint64_t seed);
 
@@ -72,7 +73,7 @@ class Replica::Impl {
   void ObserveCore();
   Output TakeOutput();
   bool HasMoreOutput() const {
-    return watch_dispatcher_.HasUnsentEvents() ||
+    return watch_dispatcher_.HasUnsentEvents() || policy_.HasLine() ||
            (!to_apply_.empty() && !snapshots_.IsInstalling());
   }
   bool AppliesNext() const { return applies_next_; }
@@ -87,16 +88,8 @@ class Replica::Impl {
   void SnapshotFailed(const absl::Status& status) {
     snapshots_.Failed(status, now_ms_);
   }
-
-  // replica_connections.cc
-  void Connect(ConnectionId id, const Hello& hello);
-  void Call(ConnectionId id, const consensus::ClientPin& pin,
-            std::vector<tree::Identity> identities, ClientRequest request);
   void Disconnect(ConnectionId id);
-  void LimitSessions(size_t max_sessions) { max_sessions_ = max_sessions; }
-
-  // replica_requests.cc
-  void Submit(ConnectionId id, ClientRequest request);
+  void KeepAlive(ConnectionId id);
 
   // replica_apply.cc
   void Written(uint64_t id);
@@ -105,17 +98,30 @@ class Replica::Impl {
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
 
   consensus::Core& core() { return core_; }
-  const consensus::Core& core() const { return core_; }
-  const tree::StateMachine& state() const { return *state_; }
   const tree::Watches& watches() const { return watch_dispatcher_.watches(); }
   const Connections& connections() const { return connections_; }
   SnapshotManager& snapshots() { return snapshots_; }
   WriteForwarder& forwarder() { return forwarder_; }
   RefusedChanges& refused_changes() { return refused_changes_; }
   const RefusedChanges& refused_changes() const { return refused_changes_; }
-  const absl::Status& stop_reason() const { return stop_reason_; }
-  bool disk_full() const { return disk_full_; }
+  ConnectionPolicy& policy() { return policy_; }
+  RequestQueues& queues() { return queues_; }
+  Handshakes& handshakes() { return handshakes_; }
   void SetDiskFull(bool full);
+
+  // As a MemberView.
+  int64_t now_ms() const override { return now_ms_; }
+  const consensus::Core& core() const override { return core_; }
+  const tree::StateMachine& state() const override { return *state_; }
+  Proposer* proposer() override { return proposer_ ? &*proposer_ : nullptr; }
+  const absl::Status& stop_reason() const override { return stop_reason_; }
+  bool disk_full() const override { return disk_full_; }
+  bool IsInstalling() const override { return snapshots_.IsInstalling(); }
+  absl::Status CheckImpairment() const override;
+  bool CanSend() const override;
+  bool CanAsk() const override;
+  int64_t LeaderlessMs() const override;
+  int64_t LeaderKnownMs() const override { return now_ms_ - leader_since_ms_; }
 
  private:
   // --- replica.cc
@@ -124,102 +130,13 @@ class Replica::Impl {
   bool OthersCanBegin() const;
   void Absorb(consensus::Output output);
   void SaveExclusion(const consensus::Output& output);
-  // Writes can be handed to the leader now: it is known, and this member has
-  // applied its NEWLEADER, and so all that earlier leaders have left.
-  bool CanSend() const;
-  // The leader, perhaps this member, can be asked about sessions.
-  bool CanAsk() const;
-  // For how long no leader has heard this member, as far as it knows.
-  int64_t LeaderlessMs() const;
-  static constexpr size_t kRecentSessions = 50'000;
   static constexpr size_t kRefusedChanges = 64;
   void TellDigest();
   void SendReport();
   bool IsAdmissible(EnsembleId ensemble, MemberKey peer) const;
-
-  // --- replica_connections.cc
-  // Returns why this member takes no new session or call, or OK.
-  absl::Status CheckNewClient() const;
-  // Returns NotServing if the member is impaired and its clients must move.
-  absl::Status CheckImpairment() const;
-  void CloseIfImpaired();
-  // Takes all connections that are not served as far as they get now.
-  void AdvanceConnecting();
-  void AdvanceOne(ConnectionId id);
-  void Advance(Connection& connection);
-  void LeavePin(Connection& connection);
-  // Ends a session's connection, or a call that has had no effect. The
-  // reference is void afterwards.
-  void Refuse(Connection& connection, const absl::Status& why);
-  void OpenSession(Connection& connection);
-  void AskForSession(Connection& connection);
-  void OnAttached(const SessionAttached& attached);
-  void OnSessionMoved(tree::SessionId session, uint64_t attachment);
-  void CloseFencedConnections();
-  void WelcomeOrClose(Connection& connection);
-  // The connection ends with a Goodbye; the reference is void afterwards.
-  void Close(Connection& connection, const absl::Status& status);
-  void Forget(Connection& connection);
-  // Heard of a client.
-  void Touch(Connection& connection);
-  void SendTouches();
-  // Where clients find the ensemble, while it changes, too.
-  Voters CurrentVoters() const;
-  void TellVoters();
-  // Clients that had better look for another member.
-  void CloseLeaderless();
   void OnAttachSession(const PeerEnvelope& envelope,
                        const AttachSession& attach);
   void OnTouches(const PeerEnvelope& envelope, const SessionTouches& touches);
-
-  // --- replica_requests.cc
-  void Enqueue(Connection& connection, ClientRequest request);
-  void TakeInAll(Connection& connection);
-  void TakeIn(Connection& connection, QueuedRequest& queued);
-  void TakeInIdentity(Connection& connection, QueuedRequest& queued,
-                      const tree::Identity& identity);
-  void TakeInWrite(Connection& connection, QueuedRequest& queued,
-                   WriteRequest& write);
-  void TakeInSessionWrite(Connection& connection, QueuedRequest& queued,
-                          WriteRequest& write);
-  // Why a write that is new cannot go to the leader; nothing: it can.
-  std::optional<Reply> RefuseNew(const Connection& connection,
-                                 const WriteRequest& write) const;
-  // Answers what can be answered at the head of the queue. With `before`: also
-  // the reads in front of that write of the session, which is about to be
-  // applied. The connection may be gone afterwards.
-  void Pump(ConnectionId id, std::optional<int64_t> before = std::nullopt);
-  std::optional<Reply> TryAnswer(Connection& connection, QueuedRequest& queued,
-                                 bool now);
-  std::optional<Reply> AnswerWrite(const Connection& connection,
-                                   const WriteRequest& write) const;
-  Reply AnswerRead(Connection& connection, const ReadRequest& read);
-  Reply AnswerAddWatch(Connection& connection, const AddWatch& add);
-  Reply AnswerRemoveWatch(Connection& connection, const RemoveWatch& remove);
-  Reply AnswerSetWatches(Connection& connection, const SetWatches& set);
-  Reply AnswerPing() const;
-  // The head of the queue is the session's write of this number, and waits.
-  bool IsNext(const Connection& connection, int64_t request_id) const;
-  // Answers the head of the queue; `told_before` is the outbox's client_bytes()
-  // before the answer was looked for. False: the connection is gone.
-  bool AnswerNext(Connection& connection, Reply&& reply, uint64_t told_before);
-  // An answer told the connection so many bytes. False: with all that it was
-  // answered since the last output, that is too much.
-  bool CountAnswer(Connection& connection, uint64_t bytes);
-  // What a call is told whose answer will not come: `why`, unless its write was
-  // sent. Then it may be logged, and is not to be sent again elsewhere.
-  Reply GiveUp(const QueuedRequest& asked, const absl::Status& why);
-  void TickDeadlines();
-  void OnVerdict(const WriteKey& key, const Verdict& verdict);
-  // The leader has not taken the write and never will because of what it was
-  // sent.
-  void OnRefused(const WriteKey& key, const absl::Status& why);
-  void RefuseSessionWrite(Connection& connection, int64_t request_id,
-                          const absl::Status& why);
-  void RetryWrites(Connection& connection, int64_t first_request_id);
-  void AnswerCall(Connection& connection, Reply reply);
-  void OnForwardRefused(const PeerEnvelope& envelope,
-                        const ForwardRefused& refused);
 
   // --- replica_apply.cc
   // Applies what is committed, up to a bound of work.
@@ -230,16 +147,8 @@ class Replica::Impl {
   bool MayApplyNext();
   absl::Status ApplyRecord(const consensus::Record& record);
   absl::Status ApplyTxn(consensus::Zxid zxid, const tree::Txn& txn);
-  // What the same connection has asked before this write must not see it.
-  void AnswerBefore(consensus::Zxid zxid, const tree::Txn& txn);
-  // The write may have been proposed before the connection submitted it.
-  static bool MayBeStray(const Connection& connection, consensus::Zxid zxid,
-                         int64_t request_id);
-  void TellAsker(consensus::Zxid zxid, const tree::Txn& txn,
-                 tree::TxnResult result);
-  void OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
-                       tree::TxnResult result);
-  void OnSessionOpened(const tree::Txn& txn, const std::string& password_hash);
+  void ReplyToClient(consensus::Zxid zxid, const tree::Txn& txn,
+                     tree::TxnResult result);
   void Diverged(const Divergence& divergence);
   // Where a divergence comes from, if the members are UNSAFE.
   std::string WhyDiverged() const;
@@ -251,13 +160,6 @@ class Replica::Impl {
   void BeginRollBack();
   // `state` takes the place of what was applied here.
   void TakeState(std::unique_ptr<tree::StateMachine> state);
-  void SettleReadsBeforeLoad(const tree::StateMachine& next);
-  // Of the first `end` requests, those not answered that show the state, or
-  // only the linearizable reads that wait for their confirmation.
-  void RefuseReads(Connection& connection, size_t end, bool linearizable_only);
-  // Notes the newest sessions of a state that was loaded in `opened_`.
-  void RecallSessions();
-  void SettleWritesAfterLoad();
 
   const Options options_;
   SeededRandom random_;
@@ -271,11 +173,10 @@ class Replica::Impl {
   bool files_missing_ = false;
   uint64_t withheld_write_ =
       0;  // the last batch written while they are missing
-  size_t max_sessions_ = std::numeric_limits<size_t>::max();
   absl::Status stop_reason_;
   Counters counters_;
+  ConnectionPolicy policy_{options_};
   Outbox outbox_;
-  uint64_t outputs_taken_ = 0;
 
   // Who leads, as it was seen last.
   std::pair<MemberId, consensus::Epoch> leader_;
@@ -289,8 +190,6 @@ class Replica::Impl {
   RefusedChanges refused_changes_{kRefusedChanges};
 
   Connections connections_;
-  std::vector<ConnectionId> touched_;
-  RecentSessions opened_{kRecentSessions};  // anywhere in the ensemble
   WatchDispatcher watch_dispatcher_;
   WriteForwarder forwarder_;
   ReadBatches reads_;
@@ -302,6 +201,13 @@ class Replica::Impl {
   uint64_t to_apply_bytes_ = 0;
   bool applies_next_ = false;  // the last output came before that
   SnapshotManager snapshots_;
+
+  const ClientParts parts_{options_,          *this,      connections_, policy_,
+                           watch_dispatcher_, forwarder_, outbox_,      random_,
+                           counters_};
+  RequestQueues queues_{parts_, reads_};
+  Handshakes handshakes_{parts_, queues_};
+  SessionKeeper keeper_{parts_, queues_};
 };
 
 }  // namespace quorate::replica

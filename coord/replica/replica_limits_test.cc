@@ -64,57 +64,6 @@ TEST(Limits, WhoSendsOnAlthoughRefusedIsSentAway) {
   EXPECT_EQ(ErrorKindOf(*harness.GoodbyeOf(client)), ErrorKind::kOverloaded);
 }
 
-// Local reads never wait, so one frame could ask a member for more than it has
-// memory.
-TEST(Limits, OfWhatIsAnsweredAtOnceAreKept) {
-  Harness harness(1);
-  const int leader = harness.Elect();
-  const ConnectionId greedy = harness.Open(leader);
-  const ConnectionId other = harness.Open(leader);
-  harness.Write(greedy, 1, CreateOf("/a", std::string(64 << 10, 'x')));
-  harness.Settle();
-  for (int i = 0; i < 2'000; ++i) harness.Read(greedy, GetData{"/a"}, true);
-  harness.Read(other, GetData{"/a"}, true);
-  const Output output = harness.member(leader).TakeOutput();
-  size_t bytes = 0;
-  for (const Delivery& delivery : output.deliveries) {
-    bytes += SizeOf(delivery.message);
-  }
-  EXPECT_GT(bytes, size_t{60} << 20);
-  EXPECT_LT(bytes, size_t{70} << 20);
-  ASSERT_GE(output.deliveries.size(), 2u);
-  EXPECT_EQ(output.deliveries.back().connection, other);
-  const auto* goodbye = std::get_if<Goodbye>(
-      &output.deliveries[output.deliveries.size() - 2].message);
-  ASSERT_NE(goodbye, nullptr);
-  EXPECT_EQ(ErrorKindOf(goodbye->status), ErrorKind::kOverloaded);
-}
-
-// Many clients, each within its own bound, can ask for as much together.
-TEST(Limits, OfWhatAllAreAnsweredAtOnceAreKept) {
-  Options options;
-  options.max_told_bytes = 1 << 20;
-  Harness harness(1, options);
-  const int leader = harness.Elect();
-  std::vector<ConnectionId> clients;
-  for (int i = 0; i < 6; ++i) clients.push_back(harness.Open(leader));
-  harness.Write(clients[0], 1, CreateOf("/a", std::string(400 << 10, 'x')));
-  harness.Settle();
-  for (const ConnectionId client : clients) {
-    harness.Read(client, GetData{"/a"}, true);
-  }
-  harness.Settle();
-  for (size_t i = 0; i < clients.size(); ++i) {
-    const Reply reply = harness.LastReply(clients[i]);
-    EXPECT_EQ(reply.status.ok(), i < 3) << i;
-    EXPECT_EQ(reply.not_taken, i >= 3) << i;
-  }
-  EXPECT_EQ(KindOf(harness.LastReply(clients.back())), ErrorKind::kOverloaded);
-  const int64_t again = harness.Read(clients.back(), GetData{"/a"}, true);
-  harness.Settle();
-  EXPECT_TRUE(harness.ReplyTo(clients.back(), again).status.ok());
-}
-
 TEST(Limits, OfBytesAreKept) {
   Options options;
   options.max_outstanding_bytes = 10'000;

@@ -18,9 +18,9 @@
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/ids_codec.h"
 #include "coord/rpc/codec/reply_codec.h"
 #include "coord/rpc/grpc_status.h"
+#include "coord/rpc/reply_buffer.h"
 #include "proto/coord/v1/coord.pb.h"
 
 namespace quorate::rpc {
@@ -94,10 +94,13 @@ void LoneCall::Submit(Call call) {
 Receiver::Next LoneCall::Keep(replica::ServerMessage message) {
   auto* reply = std::get_if<replica::Reply>(&message);
   absl::MutexLock lock(&mutex_);
+  // Its client does not read the reply.
+  if (std::holds_alternative<replica::Goodbye>(message) && !done_)
+    server_context().TryCancel();
   if (reply == nullptr || finished_ || reply_) return Next::kNothing;
-  CountUnsent(replica::SizeOf(message));
+  is_large_ = replica::SizeOf(message) >= replica::kReportBytes;
   reply_ = std::move(*reply);
-  return Next::kFlush;
+  return is_large_ ? Next::kFlushInTurn : Next::kFlush;
 }
 
 void LoneCall::Flush() {
@@ -112,14 +115,14 @@ void LoneCall::Flush() {
   }
   // Nobody else finishes the call from here on.
   const absl::Status status = reply.status;
-  v1::CallResponse response;
-  response.set_ensemble_id(EncodeEnsembleId(ensemble));
-  PutReply(std::move(reply), *response.mutable_reply());
   if (!status.ok()) {
-    return Finish(ToGrpcStatus(status, response.reply().write()));
+    v1::Reply failed;
+    PutReply(std::move(reply), failed);
+    return Finish(ToGrpcStatus(status, failed.write()));
   }
   grpc::ByteBuffer bytes;
-  const absl::Status fits = SerializeToBuffer(response, bytes);
+  const absl::Status fits =
+      EncodeCallResponse(ensemble, std::move(reply), bytes);
   if (!fits.ok()) return Finish(ToGrpcStatus(fits));
   StartWriteAndFinish(bytes, grpc::Status::OK);
 }
@@ -136,23 +139,6 @@ void LoneCall::End(const absl::Status& why) {
           : why));
 }
 
-size_t LoneCall::UnsentBytes() {
-  absl::MutexLock lock(&mutex_);
-  return unsent_bytes_;
-}
-
-void LoneCall::CutOff() {
-  absl::MutexLock lock(&mutex_);
-  if (done_) return;
-  CountUnsent(0);
-  server_context().TryCancel();
-}
-
-void LoneCall::CountUnsent(size_t bytes) {
-  context_->deliveries.CountUnsent(unsent_bytes_, bytes);
-  unsent_bytes_ = bytes;
-}
-
 void LoneCall::OnCancel() {
   End(absl::CancelledError("the caller has given up"));
   // A write that was not sent yet never will be.
@@ -166,7 +152,10 @@ void LoneCall::OnDone() {
   {
     absl::MutexLock lock(&mutex_);
     done_ = true;
-    CountUnsent(0);
+    if (is_large_) {
+      context_->inbox.Hold(
+          [id = id_](replica::Replica& replica) { replica.Disconnect(id); });
+    }
   }
   self_.reset();  // may be the last
 }

@@ -5,7 +5,6 @@
 
 #include <grpcpp/support/byte_buffer.h>
 
-#include <cstddef>
 #include <memory>
 #include <optional>
 
@@ -43,15 +42,11 @@ class LoneCall final : public OneRequestCall,
   Next Keep(replica::ServerMessage message) override;
   void Flush() override;
   void End(const absl::Status& why) override;
-  size_t UnsentBytes() override;
-  void CutOff() override;
 
  private:
   struct Work;
 
   void Submit(Call call);
-  // Tells the total of all clients what waits for this one.
-  void CountUnsent(size_t bytes) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const std::shared_ptr<Context> context_;
   const replica::ConnectionId id_;
@@ -62,7 +57,8 @@ class LoneCall final : public OneRequestCall,
   bool may_have_been_taken_ ABSL_GUARDED_BY(mutex_) = false;
   EnsembleId ensemble_ ABSL_GUARDED_BY(mutex_);
   std::optional<replica::Reply> reply_ ABSL_GUARDED_BY(mutex_);
-  size_t unsent_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  // The replica counts a large reply until it learns that the call is over.
+  bool is_large_ ABSL_GUARDED_BY(mutex_) = false;
   bool finished_ ABSL_GUARDED_BY(mutex_) = false;
   bool done_ ABSL_GUARDED_BY(mutex_) = false;
 };

@@ -59,7 +59,7 @@ class Context {
   OpenCalls open_calls;  // without a session
   // Reads, encodes and writes.
   Loop loop;
-  Deliveries deliveries{loop, options.max_all_unsent_bytes};
+  Deliveries deliveries{loop};
   LeaderProxy proxy{loop, gate.gatekeeper()};
   // Reads snapshots; one at a time is what a disk likes.
   Executor disk{1};

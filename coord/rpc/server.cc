@@ -49,6 +49,7 @@ class ServerImpl final : public Server {
         .address = context_->options.listen_address,
         .max_receive_bytes = static_cast<int>(
             std::min<size_t>(context_->options.max_message_bytes, INT_MAX)),
+        .closes_idle_connections = true,
         .gatekeeper = &context_->gate.gatekeeper()};
     std::unique_ptr<grpc::ServerCompletionQueue> queue;
     const auto add_services = [&](grpc::ServerBuilder& builder) {

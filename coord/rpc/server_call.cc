@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/rpc/call_gate.h"
 #include "coord/rpc/codec/identity.h"
+#include "coord/runtime/tls/access.h"
 
 namespace quorate::rpc {
 
@@ -22,6 +23,9 @@ void ServerCall::Parts::Ended(bool) {
 ServerCall::ServerCall(std::unique_ptr<Parts> parts)
     : parts_(std::move(parts)) {
   parts_->call = this;
+  // Anyone could keep a health check open for ever.
+  if (!AccessTo(parts_->method).IsOpen())
+    in_use_.emplace(parts_->remote.address);
 }
 
 void ServerCall::StartRead(grpc::ByteBuffer* message) {

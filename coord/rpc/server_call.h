@@ -22,6 +22,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/rpc/loop.h"
+#include "coord/runtime/idle_connections.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/tree/acl.h"
 
@@ -105,6 +106,7 @@ class ServerCall {
   void Release();
 
   const std::unique_ptr<Parts> parts_;
+  std::optional<ConnectionInUse> in_use_;
   Operation<&ServerCall::HandleRead> read_{*this};
   Operation<&ServerCall::HandleWrite> write_{*this};
   Operation<&ServerCall::HandleFinish> finish_{*this};

@@ -24,14 +24,6 @@ struct ServerOptions {
   // stream with ResourceExhausted. At least what the tree allows in one
   // request.
   size_t max_message_bytes = kMaxMessageBytes;
-  // Bytes that may wait to be written to one client, of which a single message
-  // counts for half at most; a client that does not read ends with a Goodbye
-  // (Overloaded).
-  size_t max_unsent_bytes = 64 << 20;
-  // The same of all clients together, 16 KiB of each not counted. Beyond it,
-  // those for whom the most waits end like that, but nobody for whom no more
-  // than an equal share of it does.
-  size_t max_all_unsent_bytes = 1 << 30;
   // A stream of a client that has not said hello after this time is ended.
   int64_t hello_timeout_ms = 10'000;
   // Another call whose request has not come after this time, or twice that at

@@ -20,8 +20,8 @@
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/error.h"
-#include "coord/rpc/codec/reply_codec.h"
 #include "coord/rpc/grpc_status.h"
+#include "coord/rpc/reply_buffer.h"
 #include "proto/coord/v1/coord.pb.h"
 
 namespace quorate::rpc {
@@ -34,12 +34,11 @@ namespace {
 // bounds the requests behind them; this bounds what it has not seen yet.
 constexpr size_t kMaxFramesInFlight = 64;
 constexpr size_t kMaxBytesInFlight = 4 << 20;
-// About how long a frame to a client becomes, unless one message is longer.
-constexpr size_t kFrameBytes = 1 << 20;
+// About how long a frame to a client becomes, unless one message is longer. A
+// client's progress is seen only when it has taken a whole frame.
+constexpr size_t kFrameBytes = 128 << 10;
 // For which a frame has room from the start: they are moved less.
 constexpr size_t kUsualMessages = 4;
-// All streams share the total of what waits: it is told in steps of so much.
-constexpr size_t kCountedBytes = 16 << 10;
 // Most requests in one frame: an empty one takes two bytes on the wire and a
 // hundred in memory.
 constexpr int kMaxFrameRequests = 65'536;
@@ -176,13 +175,13 @@ Receiver::Next SessionStream::Keep(replica::ServerMessage message) {
                        std::holds_alternative<replica::Voters>(message);
   const auto* goodbye = std::get_if<replica::Goodbye>(&message);
   if (goodbye != nullptr) BeginEnd(ToGrpcStatus(goodbye->status));
+  if (goodbye != nullptr && goodbye->is_too_slow) kept_.clear();
   Push(std::move(message));
-  if (goodbye == nullptr &&
-      kept_bytes_ + writing_bytes_ > context_->options.max_unsent_bytes) {
-    KeepOverloaded();
+  if (!is_news || ending_) {
+    if (!Claim()) return Next::kNothing;
+    return kept_.front().bytes >= kFrameBytes ? Next::kFlushInTurn
+                                              : Next::kFlush;
   }
-  CountUnsent();
-  if (!is_news || ending_) return Claim() ? Next::kFlush : Next::kNothing;
   if (writing_ || news_due_) return Next::kNothing;
   news_due_ = true;
   return Next::kFlushIfIdle;
@@ -197,47 +196,6 @@ void SessionStream::End(const absl::Status& why) {
     claimed = Claim();
   }
   if (claimed) Flush();
-}
-
-size_t SessionStream::UnsentBytes() {
-  absl::MutexLock lock(&mutex_);
-  return cut_off_ ? 0 : kept_bytes_ + writing_bytes_;
-}
-
-void SessionStream::CutOff() {
-  bool claimed = false;
-  {
-    absl::MutexLock lock(&mutex_);
-    if (done_ || cut_off_) return;
-    KeepOverloaded();
-    // What is being written may take a while. To count it until then would be
-    // the end of others, who could be kept.
-    cut_off_ = true;
-    CountUnsent();
-    // One long answer would stay until its client has had the time to read it.
-    if (writing_bytes_ > 2 * kFrameBytes) server_context().TryCancel();
-    claimed = Claim();
-  }
-  if (claimed) Flush();
-}
-
-void SessionStream::KeepOverloaded() {
-  const size_t unsent = kept_bytes_ + writing_bytes_;
-  kept_.clear();
-  kept_bytes_ = 0;
-  KeepGoodbye(
-      replica::Error(replica::ErrorKind::kOverloaded,
-                     absl::StrCat(unsent,
-                                  " bytes are waiting for this client, which "
-                                  "exceeds the limit; read replies faster")));
-}
-
-void SessionStream::CountUnsent() {
-  const size_t unsent = cut_off_ ? 0 : kept_bytes_ + writing_bytes_;
-  const size_t now = unsent - unsent % kCountedBytes;
-  if (now == counted_bytes_) return;
-  context_->deliveries.CountUnsent(counted_bytes_, now);
-  counted_bytes_ = now;
 }
 
 void SessionStream::KeepGoodbye(const absl::Status& why) {
@@ -264,21 +222,13 @@ bool SessionStream::Claim() {
   return true;
 }
 
-// One answer may be longer than the bound, and what stands beside it must not
-// be its client's end: that would only come again and ask again.
-size_t SessionStream::CostOf(const replica::ServerMessage& message) const {
-  return std::min(replica::SizeOf(message),
-                  context_->options.max_unsent_bytes / 2);
-}
-
 void SessionStream::Push(replica::ServerMessage message) {
   if (kept_.empty() || kept_.back().bytes >= kFrameBytes) {
     kept_.emplace_back().messages.reserve(kUsualMessages);
   }
-  const size_t bytes = CostOf(message);
+  const size_t bytes = replica::SizeOf(message);
   kept_.back().messages.push_back(std::move(message));
   kept_.back().bytes += bytes;
-  kept_bytes_ += bytes;
 }
 
 std::vector<replica::ServerMessage> SessionStream::TakeFrame() {
@@ -287,9 +237,7 @@ std::vector<replica::ServerMessage> SessionStream::TakeFrame() {
     frame = std::move(kept_.front());
     kept_.pop_front();
   }
-  kept_bytes_ -= frame.bytes;
   writing_bytes_ = frame.bytes;
-  CountUnsent();
   return std::move(frame.messages);
 }
 
@@ -299,10 +247,7 @@ void SessionStream::Flush() {
   grpc::Status status;
   {
     absl::MutexLock lock(&mutex_);
-    if (broken_) {
-      kept_.clear();
-      kept_bytes_ = 0;
-    }
+    if (broken_) kept_.clear();
     messages = TakeFrame();
     last = ending_ && kept_.empty();
     if (last) {
@@ -315,12 +260,7 @@ void SessionStream::Flush() {
       return;
     }
   }
-  google::protobuf::Arena arena;
-  auto* frame = google::protobuf::Arena::CreateMessage<v1::ServerFrame>(&arena);
-  for (replica::ServerMessage& message : messages) {
-    PutServerMessage(std::move(message), *frame->add_messages());
-  }
-  const absl::Status fits = SerializeToBuffer(*frame, out_);
+  const absl::Status fits = EncodeServerFrame(std::move(messages), out_);
   context_->counts.frames_out.fetch_add(1, std::memory_order_relaxed);
   if (last) {
     StartWriteAndFinish(out_, status);
@@ -341,12 +281,33 @@ void SessionStream::FlushIfIdle() {
 }
 
 void SessionStream::OnWriteDone(bool ok) {
-  if (!ok) {
+  out_.Clear();  // or an idle stream would keep its last frame
+  bool is_large = false;
+  {
     absl::MutexLock lock(&mutex_);
-    broken_ = true;
-    BeginEnd(grpc::Status(grpc::StatusCode::CANCELLED, "the stream broke"));
+    if (ok) {
+      is_large = CountWritten();
+    } else {
+      broken_ = true;
+      BeginEnd(grpc::Status(grpc::StatusCode::CANCELLED, "the stream broke"));
+    }
   }
-  Flush();
+  if (!is_large) return Flush();
+  context_->loop.AddBulk(EventLoop::Bulk::kAnswers,
+                         {[self = shared_from_this()] { self->Flush(); }});
+}
+
+bool SessionStream::CountWritten() {
+  const bool has_backlog = !kept_.empty() && kept_.front().bytes >= kFrameBytes;
+  unreported_bytes_ += writing_bytes_;
+  if (unreported_bytes_ < replica::kReportBytes) return has_backlog;
+  context_->inbox.Hold([id = id_, bytes = std::exchange(unreported_bytes_, 0),
+                        has_backlog](replica::Replica& replica) {
+    replica.Sent(id, bytes);
+    // Little output fits into the buffers of a client that hangs.
+    if (has_backlog) replica.KeepAlive(id);
+  });
+  return has_backlog;
 }
 
 void SessionStream::OnCancel() {
@@ -380,8 +341,6 @@ void SessionStream::OnDone() {
   {
     absl::MutexLock lock(&mutex_);
     done_ = true;
-    kept_bytes_ = writing_bytes_ = 0;
-    CountUnsent();
   }
   self_.reset();  // may be the last
 }

@@ -52,8 +52,6 @@ class SessionStream final : public ServerCall,
   void Flush() override;
   void FlushIfIdle() override;
   void End(const absl::Status& why) override;
-  size_t UnsentBytes() override;
-  void CutOff() override;
 
  private:
   // What one frame asks for.
@@ -80,10 +78,8 @@ class SessionStream final : public ServerCall,
   void BeginEnd(grpc::Status status) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void KeepGoodbye(const absl::Status& why)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // The same instead of all that is kept, which is too much.
-  void KeepOverloaded() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // Tells the total of all streams what waits here.
-  void CountUnsent() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // A frame has gone out. Returns whether the next one is large.
+  bool CountWritten() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // True: the caller has `writing_` now, and calls Flush().
   bool Claim() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Push(replica::ServerMessage message)
@@ -91,8 +87,6 @@ class SessionStream final : public ServerCall,
   // The oldest frame that is kept; empty: there is none.
   std::vector<replica::ServerMessage> TakeFrame()
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // What a message counts for in the bound of what may wait.
-  size_t CostOf(const replica::ServerMessage& message) const;
   // The time to say hello is over.
   void CheckGreeted() ABSL_LOCKS_EXCLUDED(mutex_);
   // Nobody reads: lets go.
@@ -114,13 +108,11 @@ class SessionStream final : public ServerCall,
   bool paused_ ABSL_GUARDED_BY(mutex_) = false;  // no read is under way
 
   std::deque<Frame> kept_ ABSL_GUARDED_BY(mutex_);
-  size_t kept_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t writing_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
-  size_t counted_bytes_ ABSL_GUARDED_BY(mutex_) = 0;  // of both, in the total
+  size_t unreported_bytes_ ABSL_GUARDED_BY(mutex_) = 0;  // written
   bool writing_ ABSL_GUARDED_BY(mutex_) = false;
   bool news_due_ ABSL_GUARDED_BY(mutex_) = false;  // FlushIfIdle() will come
 
-  bool cut_off_ ABSL_GUARDED_BY(mutex_) = false;  // what waits counts no more
   bool ending_ ABSL_GUARDED_BY(mutex_) = false;
   bool broken_ ABSL_GUARDED_BY(mutex_) = false;    // nothing gets through
   bool finished_ ABSL_GUARDED_BY(mutex_) = false;  // Finish() is (to be) called

@@ -1,5 +1,6 @@
 #include "coord/runtime/listener.h"
 
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -11,15 +12,18 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <climits>
 #include <cstring>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/runtime/idle_connections.h"
 #include "coord/runtime/posix_file_system.h"
 
 namespace quorate {
@@ -44,13 +48,30 @@ bool IsReservedForFiles(int descriptor) {
   return descriptor >= most - left / 8;
 }
 
+// Moves a connection from a reserved descriptor to that of an idle connection.
+// Returns the new descriptor, or closes the connection and returns -1.
+int DisplaceIdleConnection(int connection) {
+  constexpr auto kPause = std::chrono::microseconds(200);
+  constexpr int kMaxPauses = 500;
+  const absl::Cleanup close_old = [connection] { close(connection); };
+  if (!ShutDownIdleConnection()) return -1;
+  for (int i = 0; i < kMaxPauses; ++i) {
+    std::this_thread::sleep_for(kPause);
+    const int lowest = fcntl(connection, F_DUPFD_CLOEXEC, 0);
+    if (lowest < 0 || !IsReservedForFiles(lowest)) return lowest;
+    close(lowest);
+  }
+  return -1;
+}
+
 void Configure(int connection) {
   SetOption(connection, IPPROTO_TCP, TCP_NODELAY, 1);
   // Sessions have their own timeouts, so there is no hurry. Several probes fit
   // in, so that one lost probe does not end a connection.
   SetOption(connection, IPPROTO_TCP, TCP_KEEPIDLE, /*seconds*/ 10);
   SetOption(connection, IPPROTO_TCP, TCP_KEEPINTVL, /*seconds*/ 5);
-  SetOption(connection, IPPROTO_TCP, TCP_USER_TIMEOUT, /*milliseconds*/ 20'000);
+  SetOption(connection, IPPROTO_TCP, TCP_USER_TIMEOUT,
+            Listener::kUserTimeoutMs);
   SetOption(connection, SOL_SOCKET, SO_KEEPALIVE, 1);
 }
 
@@ -168,16 +189,16 @@ void Listener::Run(const Handler& handler) {
     bool failed = poll(polled.data(), polled.size(), -1) < 0;
     for (size_t i = 1; i < polled.size(); ++i) {
       if (polled[i].revents == 0) continue;
-      const int connection =
+      int connection =
           accept4(polled[i].fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
       if (connection < 0) {
         failed |= errno != EAGAIN && errno != ECONNABORTED;
       } else if (IsReservedForFiles(connection)) {
-        close(connection);
-      } else {
-        Configure(connection);
-        handler(connection);
+        connection = DisplaceIdleConnection(connection);
       }
+      if (connection < 0) continue;
+      Configure(connection);
+      handler(connection);
     }
     if (failed) (void)poll(&stop, 1, kPauseAfterErrorMs);
   }

@@ -4,7 +4,7 @@
 //
 // - Connections never take the last file descriptors. A client that is turned
 //   away tries another member, but a log that cannot open its next segment
-//   stops the member.
+//   stops the member. Idle connections make way first (idle_connections.h).
 // - A failed accept() is tried again. gRPC 1.51 would never listen again
 //   (https://github.com/grpc/grpc/pull/33656).
 // - The kernel detects clients that vanish without closing their connection.
@@ -29,6 +29,9 @@ class Listener {
  public:
   // Takes ownership of a non-blocking socket. Runs on the listener's thread.
   using Handler = std::function<void(int connection)>;
+
+  // The kernel ends a connection whose peer takes nothing for this long.
+  static constexpr int kUserTimeoutMs = 20'000;
 
   // Binds every address of the host that this machine has; the host "::" means
   // all interfaces, for IPv4 too. Returns Unavailable, with the reason.

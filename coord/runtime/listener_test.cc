@@ -2,6 +2,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/idle_connections.h"
 #include "coord/runtime/posix_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -78,6 +80,37 @@ TEST_F(ListenerTest, ClosesConnectionsThatWouldTakeTheLastDescriptors) {
   Start();
   char byte = 0;
   EXPECT_EQ(read(client, &byte, 1), 0);
+}
+
+TEST_F(ListenerTest, TheOldestIdleConnectionMakesWayForANewOne) {
+  std::vector<std::promise<int>> accepted(4);
+  listener_->Start([&accepted, count = 0](int connection) mutable {
+    AddClosableConnection(connection);
+    accepted[count++].set_value(connection);
+  });
+  const auto connect_and_accept = [&](size_t index) {
+    Connect();
+    return accepted[index].get_future().get();
+  };
+  const int busy = connect_and_accept(0);
+  sockaddr_in peer = {};
+  socklen_t size = sizeof(peer);
+  ASSERT_EQ(getpeername(busy, reinterpret_cast<sockaddr*>(&peer), &size), 0);
+  const ConnectionInUse in_use("127.0.0.1:" +
+                               std::to_string(ntohs(peer.sin_port)));
+  const int oldest = connect_and_accept(1);
+  const int newer = connect_and_accept(2);
+  while (open_.back() < kDescriptors - 20) open_.push_back(dup(busy));
+  Connect();
+  pollfd ended = {oldest, POLLIN, 0};
+  ASSERT_EQ(poll(&ended, 1, -1), 1);
+  close(oldest);
+  EXPECT_EQ(accepted[3].get_future().get(), oldest);
+  for (const int connection : {busy, newer, oldest}) {
+    EXPECT_EQ(send(connection, "x", 1, MSG_NOSIGNAL), 1);
+    open_.push_back(connection);
+  }
+  listener_.reset();
 }
 
 TEST_F(ListenerTest, FilesDoNotTakeTheLastDescriptorsFromConnections) {

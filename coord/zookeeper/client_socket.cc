@@ -1,26 +1,32 @@
 #include "coord/zookeeper/client_socket.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+
 #include <algorithm>
-#include <asio/write.hpp>
+#include <asio/post.hpp>
+#include <optional>
+#include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
+#include "coord/runtime/host_port.h"
+#include "coord/runtime/listener.h"
 #include "coord/runtime/monotonic_clock.h"
-#include "coord/zookeeper/tls_context.h"
 
 namespace quorate::zookeeper {
 namespace {
 
 using State = Connection::State;
+using Next = Stream::Next;
 
-// A buffer follows the size of the reads, so that idle clients cost little.
-constexpr size_t kMinReadBytes = 512;
-constexpr size_t kMaxReadBytes = size_t{256} << 10;
-constexpr size_t kMaxIdleBufferBytes = size_t{64} << 10;
-// A client's requests are not read while more than this waits to be sent to it.
-constexpr size_t kPauseUnsentBytes = size_t{1} << 20;
-// Watch events come unasked, so pausing does not bound them.
-constexpr size_t kMaxUnsentBytes = size_t{64} << 20;
+// Less output than this is written at once, ahead of the large ones.
+constexpr size_t kLargeOutputBytes = size_t{64} << 10;
+// Well below the shortest session timeout.
+constexpr auto kProgressPeriod = std::chrono::milliseconds(200);
+// With this much unread, a client may be unable to send its pings.
+constexpr size_t kFullWindowBytes = size_t{32} << 10;
 
 // Without the "%eth0" of a link-local address, which ACLs cannot name.
 std::string IpOf(const asio::ip::tcp::endpoint& peer) {
@@ -28,126 +34,230 @@ std::string IpOf(const asio::ip::tcp::endpoint& peer) {
   return text.substr(0, text.find('%'));
 }
 
+bool HasHungUp(int socket) {
+  pollfd polled = {socket, POLLRDHUP, 0};
+  return poll(&polled, 1, 0) > 0;
+}
+
 }  // namespace
+
+std::string ToString(const asio::ip::tcp::endpoint& peer) {
+  return server::HostPort{peer.address().to_string(), peer.port()}.ToString();
+}
 
 ClientSocket::ClientSocket(Owner& owner, replica::ConnectionId id,
                            asio::ip::tcp::socket socket,
-                           const asio::ip::tcp::endpoint& peer)
+                           asio::ip::tcp::endpoint peer, SSL_CTX* tls)
     : owner_(owner),
       id_(id),
-      peer_(peer),
+      peer_(std::move(peer)),
+      accepted_ms_(MonotonicMs()),
       socket_(std::move(socket)),
+      stream_(socket_.native_handle(), tls),
       timeout_(socket_.get_executor()),
-      connection_(id, IpOf(peer), owner.context) {}
+      progress_check_(socket_.get_executor()),
+      connection_(id, IpOf(peer_), owner.context) {}
 
-void ClientSocket::Start(asio::ssl::context* tls) {
+void ClientSocket::Start() {
   StartTimeout();
-  if (tls == nullptr) return Read();
-  tls_ = std::make_unique<decltype(tls_)::element_type>(socket_, *tls);
-  tls_->async_handshake(
-      asio::ssl::stream_base::server,
-      [self = shared_from_this()](const asio::error_code& error) {
-        self->OnHandshake(error);
+  uses_tls() ? Handshake() : Advance();
+}
+
+void ClientSocket::Await(Next next, void (ClientSocket::*then)()) {
+  socket_.async_wait(
+      next == Next::kAwaitOutput ? asio::socket_base::wait_write
+                                 : asio::socket_base::wait_read,
+      [self = shared_from_this(), then](const asio::error_code& error) {
+        if (error) return self->Abort(absl::OkStatus());
+        if (self->is_open_) ((*self).*then)();
       });
 }
 
-void ClientSocket::OnHandshake(const asio::error_code& error) {
-  if (!socket_.is_open()) return;
-  SSL& ssl = *tls_->native_handle();
-  absl::StatusOr<std::string> chain = ChainOf(ssl);
-  if (error) {
-    const int64_t verified = SSL_get_verify_result(&ssl);
-    chain = absl::UnauthenticatedError(absl::StrCat(
-        "the TLS handshake failed: ",
-        verified == X509_V_OK ? error.message()
-                              : X509_verify_cert_error_string(verified)));
-  }
-  owner_.OnHandshake(*this, chain) ? Read() : Abort(absl::OkStatus());
+void ClientSocket::Handshake() {
+  is_on_handshake_thread_ = true;
+  owner_.RunOnHandshakeThread([this, self = shared_from_this(),
+                               home = socket_.get_executor()]() mutable {
+    Next next = Next::kClose;
+    std::optional<std::string> subject;
+    if (is_open_) {
+      absl::StatusOr<std::string> chain;
+      next = stream_.Handshake(chain);
+      if (next == Next::kProceed || next == Next::kClose)
+        subject = owner_.Admit(*this, chain);
+    }
+    // The last reference must go on the port's thread.
+    asio::post(home, [self = std::move(self), next, subject] {
+      self->OnHandshakeStep(next, subject);
+    });
+  });
+}
+
+void ClientSocket::OnHandshakeStep(Next next,
+                                   const std::optional<std::string>& subject) {
+  is_on_handshake_thread_ = false;
+  if (!is_open_) return;
+  if (next == Next::kAwaitInput || next == Next::kAwaitOutput)
+    return Await(next, &ClientSocket::Handshake);
+  if (!subject) return Abort(absl::OkStatus());
+  connection_.AddCertificate(*subject);
+  Advance();
 }
 
 void ClientSocket::Advance() {
-  if (!socket_.is_open()) return;
-  Write();
-  // A read is started only when all whole frames have been parsed.
-  if (!is_reading_ && unsent_bytes_ <= kPauseUnsentBytes) {
-    Parse();
-    Write();
-    if (!connection_.is_stalled()) Read();
+  if (!is_open_) return;
+  if (connection_.is_stalled()) Parse("");
+  if (writer_ == Writer::kIdle &&
+      connection_.output().size() >= kLargeOutputBytes) {
+    writer_ = Writer::kAwaitsTurn;
+    owner_.OnLargeOutput(*this);
+  }
+  if (writer_ == Writer::kIdle) Write();
+  if (!is_open_) return;
+  if (!is_reading_ && !has_eof_ && !connection_.is_stalled()) {
+    is_reading_ = true;
+    Await(Next::kAwaitInput, &ClientSocket::Read);
   }
   const State state = connection_.state();
+  if (state == State::kServing && !in_use_) OnSessionStarted();
   if (state == State::kWord && !std::exchange(has_asked_word_, true))
     owner_.OnWord(*this);
   if (state >= State::kDraining && !std::exchange(is_closing_, true))
     StartTimeout();
-  if (state != State::kClosed || unsent_bytes_ > 0) return;
-  if (has_eof_) return Abort(absl::OkStatus());
-  // Closing with unread input would reset the connection, and the client could
-  // lose our last bytes. So the client closes first.
-  asio::error_code ignored;
-  socket_.shutdown(asio::socket_base::shutdown_send, ignored);
-}
-
-void ClientSocket::Parse() {
-  input_begin_ += connection_.Read(
-      {input_.data() + input_begin_, input_end_ - input_begin_});
-  if (connection_.is_stalled() && owner_.context.IsFull())
-    owner_.OnPortFull(*this);
+  if (state == State::kClosed) return FinishClosing();
+  if (writer_ == Writer::kAwaitsSocket || has_taken_bytes_ || has_received_ ||
+      connection_.is_stalled()) {
+    StartProgressCheck();
+  }
 }
 
 void ClientSocket::Read() {
-  if (has_eof_) return;
-  const size_t kept = input_end_ - input_begin_;
-  if (input_begin_ > 0)
-    std::copy_n(input_.data() + input_begin_, kept, input_.data());
-  input_begin_ = 0;
-  input_end_ = kept;
-  input_.resize(kept +
-                std::clamp(2 * read_bytes_, kMinReadBytes, kMaxReadBytes));
-  if (input_.capacity() > std::max(kMaxIdleBufferBytes, 4 * input_.size()))
+  owner_.context.now_us = MonotonicUs();
+  Next next = Next::kProceed;
+  for (size_t total = 0; total < kTurnBytes && !connection_.is_stalled();) {
+    // Only a frame that has reserved memory is read in large pieces.
+    const size_t reserved = connection_.reserved_bytes();
+    const size_t size = std::clamp(reserved - std::min(reserved, input_.size()),
+                                   Stream::kRecordBytes, kTurnBytes);
+    const Stream::Result read = stream_.Read({owner_.read_buffer.data(), size});
+    next = read.next;
+    Parse({owner_.read_buffer.data(), read.bytes});
+    total += read.bytes;
+    if (read.bytes < (uses_tls() ? Stream::kRecordBytes : size)) break;
+  }
+  // Whole requests keep the session alive by themselves.
+  has_received_ |= !input_.empty();
+  unread_bytes_ = 0;
+  is_reading_ = next == Next::kAwaitOutput;
+  if (is_reading_) Await(next, &ClientSocket::Read);
+  has_eof_ = next == Next::kClose;
+  if (has_eof_) connection_.EndOfInput();
+  Advance();
+}
+
+void ClientSocket::Parse(absl::string_view bytes) {
+  if (input_.empty()) {
+    bytes.remove_prefix(connection_.Read(bytes));
+    input_.append(bytes.data(), bytes.size());
+  } else {
+    input_.append(bytes.data(), bytes.size());
+    input_.erase(0, connection_.Read(input_));
+  }
+  if (const size_t reserved = connection_.reserved_bytes(); reserved > 0) {
+    input_.reserve(reserved + Stream::kRecordBytes);
+  } else if (input_.capacity() > 4 * input_.size()) {
     input_.shrink_to_fit();
-  is_reading_ = true;
-  auto done = [this, self = shared_from_this()](const asio::error_code& error,
-                                                size_t bytes) {
-    is_reading_ = false;
-    read_bytes_ = bytes;
-    input_end_ += bytes;
-    owner_.context.now_us = MonotonicUs();
-    has_eof_ = static_cast<bool>(error);
-    if (has_eof_) connection_.EndOfInput();
-    Advance();
-  };
-  const auto room = asio::buffer(input_) + kept;
-  tls_ ? tls_->async_read_some(room, std::move(done))
-       : socket_.async_read_some(room, std::move(done));
+  }
 }
 
-void ClientSocket::Write() {
-  CountUnsent();
-  if (!writing_.empty() || connection_.output().empty()) return;
-  writing_.swap(connection_.output());
-  auto done = [this, self = shared_from_this()](const asio::error_code& error,
-                                                size_t) {
-    writing_.clear();
-    if (writing_.capacity() > kMaxIdleBufferBytes) writing_.shrink_to_fit();
-    error ? Abort(absl::OkStatus()) : Advance();
-  };
-  tls_ ? asio::async_write(*tls_, asio::buffer(writing_), std::move(done))
-       : asio::async_write(socket_, asio::buffer(writing_), std::move(done));
+size_t ClientSocket::Write() {
+  size_t total = 0;
+  while (total < kTurnBytes && !connection_.output().empty()) {
+    const Stream::Result written = stream_.Write(connection_.output().Front());
+    if (written.next == Next::kClose) {
+      Abort(absl::OkStatus());
+      break;
+    }
+    total += written.bytes;
+    connection_.OnSent(written.bytes);
+    // Until the socket is full, it takes bytes for a dead client too.
+    has_taken_bytes_ |= is_blocked_ && written.bytes > 0;
+    is_blocked_ = written.next != Next::kProceed;
+    if (!is_blocked_) continue;
+    if (std::exchange(writer_, Writer::kAwaitsSocket) == Writer::kIdle)
+      Await(written.next, &ClientSocket::OnWritable);
+    break;
+  }
+  return total;
 }
 
-void ClientSocket::CountUnsent() {
-  const size_t unsent =
-      socket_.is_open() ? writing_.size() + connection_.output().size() : 0;
-  owner_.unsent_bytes += unsent - std::exchange(unsent_bytes_, unsent);
-  if (connection_.output().size() <= kMaxUnsentBytes || writing_.empty())
-    return;
-  connection_.output().clear();
-  connection_.Close(absl::ResourceExhaustedError(
-      absl::StrCat("the client has not read ", unsent, " bytes")));
+void ClientSocket::OnWritable() {
+  writer_ = Writer::kIdle;
+  Advance();
+}
+
+size_t ClientSocket::WriteInTurn() {
+  writer_ = Writer::kIdle;
+  const size_t bytes = Write();
+  Advance();
+  return bytes;
+}
+
+void ClientSocket::OnSessionStarted() {
+  in_use_.emplace(ToString(peer_));
+  // The kernel must not give up on a client before its session does.
+  const int timeout_ms = connection_.session_timeout_ms();
+  if (timeout_ms <= Listener::kUserTimeoutMs) return;
+  (void)setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT,
+                   &timeout_ms, sizeof(timeout_ms));
+}
+
+void ClientSocket::FinishClosing() {
+  asio::error_code ignored;
+  const bool is_sent = connection_.output().empty();
+  // While it reads old replies, the client would count on its session. A reset
+  // also drops what the kernel holds.
+  if (!connection_.close_reason().ok() &&
+      (!is_sent || stream_.UnsentBytes() > 0)) {
+    socket_.set_option(asio::socket_base::linger(true, 0), ignored);
+    return Abort(absl::OkStatus());
+  }
+  if (!is_sent) return;
+  if (has_eof_) return Abort(absl::OkStatus());
+  // Closing with unread input would reset the connection, and the client could
+  // lose our last bytes. So the client closes first.
+  socket_.shutdown(asio::socket_base::shutdown_send, ignored);
+}
+
+void ClientSocket::StartProgressCheck() {
+  if (std::exchange(is_checking_, true)) return;
+  progress_check_.expires_after(kProgressPeriod);
+  progress_check_.async_wait(
+      [self = shared_from_this()](const asio::error_code& error) {
+        if (!error && self->is_open_) self->CheckProgress();
+      });
+}
+
+// While the connection is congested in either direction, the client's pings may
+// not reach the replica. This looks for other signs of life.
+void ClientSocket::CheckProgress() {
+  // The kernel reports capacity only once a third of its buffer is free.
+  if (writer_ == Writer::kAwaitsSocket) Write();
+  if (!is_open_) return;
+  bool is_alive = std::exchange(has_received_, false);
+  if (connection_.is_stalled()) {
+    const size_t unread = stream_.UnreadBytes();
+    const bool is_held_up = !is_blocked_ && unread >= kFullWindowBytes &&
+                            !HasHungUp(socket_.native_handle());
+    is_alive |= unread > std::exchange(unread_bytes_, unread) || is_held_up;
+  }
+  const bool has_taken_bytes = std::exchange(has_taken_bytes_, false);
+  if (is_alive || has_taken_bytes) connection_.KeepAlive(has_taken_bytes);
+  is_checking_ = false;
+  Advance();
 }
 
 void ClientSocket::AnswerWord(const std::string& text) {
-  connection_.output() = text;
+  connection_.output().tail() += text;
   connection_.Close(absl::OkStatus());
   Advance();
 }
@@ -159,8 +269,11 @@ void ClientSocket::StartTimeout() {
   timeout_.async_wait(
       [this, self = shared_from_this()](const asio::error_code& error) {
         const State state = connection_.state();
-        if (error || state == State::kOpening || state == State::kServing)
+        if (error || !is_open_ || state == State::kOpening ||
+            state == State::kServing)
           return;
+        // Then it is the client that waits.
+        if (is_on_handshake_thread_) return StartTimeout();
         Abort(state == State::kNew
                   ? absl::DeadlineExceededError("the client sent no handshake")
                   : absl::OkStatus());
@@ -168,13 +281,15 @@ void ClientSocket::StartTimeout() {
 }
 
 void ClientSocket::Abort(const absl::Status& reason) {
-  if (!socket_.is_open()) return;
+  if (!is_open_.exchange(false)) return;
   const auto self = shared_from_this();
   connection_.Close(reason);
-  asio::error_code ignored;
-  socket_.close(ignored);
+  connection_.output() = OutputQueue();
+  // Otherwise the destructor closes it, once that thread has let go.
+  if (asio::error_code ignored; !is_on_handshake_thread_)
+    socket_.close(ignored);
   timeout_.cancel();
-  CountUnsent();
+  progress_check_.cancel();
   owner_.OnClosed(*this);
 }
 

@@ -1,89 +1,124 @@
 // ClientSocket: moves bytes between one socket and its Connection.
 //
 // Lives on the port's thread, for as long as its owner or a pending operation
-// holds it.
+// holds it. Only the steps of a TLS handshake run on another thread.
 
 #ifndef QUORATE_COORD_ZOOKEEPER_CLIENT_SOCKET_H_
 #define QUORATE_COORD_ZOOKEEPER_CLIENT_SOCKET_H_
 
 #include <asio/ip/tcp.hpp>
-#include <asio/ssl.hpp>
 #include <asio/steady_timer.hpp>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "coord/runtime/idle_connections.h"
 #include "coord/zookeeper/protocol/connection.h"
+#include "coord/zookeeper/stream.h"
 
 namespace quorate::zookeeper {
 
+std::string ToString(const asio::ip::tcp::endpoint& peer);
+
 class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
  public:
+  // About the most that a client reads or writes before others get a turn.
+  static constexpr size_t kTurnBytes = size_t{256} << 10;
+
   class Owner {
    public:
     virtual ~Owner() = default;
+    virtual void RunOnHandshakeThread(std::function<void()> step) = 0;
     // Takes the client's certificates, or why the TLS handshake has failed.
-    // Returns whether the client may proceed.
-    virtual bool OnHandshake(ClientSocket& client,
-                             const absl::StatusOr<std::string>& chain) = 0;
+    // Returns its subject if it may proceed. Runs on the handshake thread.
+    virtual std::optional<std::string> Admit(
+        const ClientSocket& client,
+        const absl::StatusOr<std::string>& chain) = 0;
     // The client has sent a four-letter word, and waits for AnswerWord().
     virtual void OnWord(ClientSocket& client) = 0;
-    // The port is full. The client waits for Advance().
-    virtual void OnPortFull(ClientSocket& client) = 0;
+    // The client has much to be sent, and waits for WriteInTurn().
+    virtual void OnLargeOutput(ClientSocket& client) = 0;
     virtual void OnClosed(ClientSocket& client) = 0;
 
     ConnectionContext context;
     std::chrono::milliseconds idle_timeout = {};
-    size_t unsent_bytes = 0;  // of all clients
+    // All clients read into this, so that an idle one needs no buffer.
+    std::vector<char> read_buffer = std::vector<char>(kTurnBytes);
   };
 
-  ClientSocket(Owner& owner, replica::ConnectionId id,
-               asio::ip::tcp::socket socket,
-               const asio::ip::tcp::endpoint& peer);
-
   // Without `tls`, the client speaks in plaintext.
-  void Start(asio::ssl::context* tls);
+  ClientSocket(Owner& owner, replica::ConnectionId id,
+               asio::ip::tcp::socket socket, asio::ip::tcp::endpoint peer,
+               SSL_CTX* tls);
+
+  void Start();
   // Does whatever has become possible: parsing, writing, reading, closing. Call
   // it after a change to connection().
   void Advance();
+  // Returns how many bytes it has written.
+  size_t WriteInTurn();
   void AnswerWord(const std::string& text);
   // Closes the socket at once.
   void Abort(const absl::Status& reason);
 
-  bool uses_tls() const { return tls_ != nullptr; }
+  bool uses_tls() const { return stream_.uses_tls(); }
   replica::ConnectionId id() const { return id_; }
   const asio::ip::tcp::endpoint& peer() const { return peer_; }
+  int64_t accepted_ms() const { return accepted_ms_; }
   Connection& connection() { return connection_; }
-  size_t unsent_bytes() const { return unsent_bytes_; }
 
  private:
-  void OnHandshake(const asio::error_code& error);
-  void Parse();
+  // Calls `then` when the socket is ready for `next`.
+  void Await(Stream::Next next, void (ClientSocket::*then)());
+  void Handshake();
+  void OnHandshakeStep(Stream::Next next,
+                       const std::optional<std::string>& subject);
   void Read();
-  void Write();
-  void CountUnsent();
+  // Parses what is left of earlier reads, followed by `bytes`.
+  void Parse(absl::string_view bytes);
+  size_t Write();
+  void OnWritable();
+  void OnSessionStarted();
+  void FinishClosing();
+  void StartProgressCheck();
+  void CheckProgress();
   void StartTimeout();
 
   Owner& owner_;
   const replica::ConnectionId id_;
   const asio::ip::tcp::endpoint peer_;
+  const int64_t accepted_ms_;
   asio::ip::tcp::socket socket_;
-  std::unique_ptr<asio::ssl::stream<asio::ip::tcp::socket&>> tls_;
+  Stream stream_;
   asio::steady_timer timeout_;
+  asio::steady_timer progress_check_;
   Connection connection_;
 
-  std::vector<char> input_;
-  size_t input_begin_ = 0;  // the bytes in between are not parsed yet
-  size_t input_end_ = 0;
-  size_t read_bytes_ = 0;  // by the last read
+  std::atomic<bool> is_open_ = true;  // the handshake thread reads it too
+  bool is_on_handshake_thread_ = false;
+
+  std::string input_;  // not parsed yet
   bool is_reading_ = false;
   bool has_eof_ = false;
 
-  std::string writing_;  // empty unless a write is in flight
-  size_t unsent_bytes_ = 0;
+  enum class Writer : uint8_t { kIdle, kAwaitsSocket, kAwaitsTurn };
+  Writer writer_ = Writer::kIdle;
+  bool is_blocked_ = false;  // the last write filled the socket
+
+  // Since the last CheckProgress(), or at that time.
+  bool has_received_ = false;
+  bool has_taken_bytes_ = false;
+  size_t unread_bytes_ = 0;
+  bool is_checking_ = false;
+
+  std::optional<ConnectionInUse> in_use_;  // once it has a session
   bool has_asked_word_ = false;
   bool is_closing_ = false;
 };

@@ -8,6 +8,8 @@
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
+#include <deque>
+#include <functional>
 #include <future>
 #include <map>
 #include <set>
@@ -19,6 +21,8 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/credential/digest.h"
+#include "coord/runtime/executor.h"
+#include "coord/runtime/idle_connections.h"
 #include "coord/runtime/listener.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/process_stats.h"
@@ -36,17 +40,15 @@ namespace {
 using asio::ip::tcp;
 using replica::ConnectionId;
 
-// Above this total, the clients that have the most to read are disconnected.
-constexpr size_t kMaxUnsentBytes = size_t{256} << 20;
+// How much of the large outputs is written before the sockets are polled again.
+constexpr size_t kMaxBytesInRound = size_t{1} << 20;
+// After this time without a handshake, a connection yields its address's place.
+constexpr int64_t kYieldPlaceMs = 1'000;
 // How many socket events are handled before their requests go to the replica.
 constexpr int kMaxEventsInRound = 256;
 // How many turns of the replica this thread may run itself after a round.
 constexpr int kMaxReplicaTurns = 4;
 constexpr int64_t kLogPeriodUs = 1'000'000;
-
-std::string ToString(const tcp::endpoint& peer) {
-  return server::HostPort{peer.address().to_string(), peer.port()}.ToString();
-}
 
 // The health check stays open in plaintext. A word ends its connection.
 bool AsksIfOk(int socket) {
@@ -72,6 +74,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     thread_ = std::thread([this] { Run(); });
     const auto accept = [this](bool uses_tls) -> Listener::Handler {
       return [this, uses_tls](int socket) {
+        AddClosableConnection(socket);
         asio::post(io_, [this, socket, uses_tls] { Accept(socket, uses_tls); });
       };
     };
@@ -115,20 +118,29 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       io_.stop();
     });
     thread_.join();
+    if (handshakes_) handshakes_->Stop();
   }
 
  private:
   void Run() {
     const auto keep_running = asio::make_work_guard(io_);
-    while (io_.run_one() > 0) {
+    while (!io_.stopped()) {
+      if (large_outputs_.empty()) io_.run_one();
       for (int i = 1; i < kMaxEventsInRound && io_.poll_one() > 0; ++i) {
       }
-      while (!waiting_.empty() && !context.IsFull()) {
-        if (const auto client =
-                Find(waiting_.extract(waiting_.begin()).value()))
-          client->Advance();
-      }
+      WriteLargeOutputs();
+      while (const std::optional<ConnectionId> id = context.NextWaiting())
+        Find(*id)->Advance();
       PassInputsOn();
+    }
+  }
+
+  void WriteLargeOutputs() {
+    for (size_t bytes = 0;
+         bytes < kMaxBytesInRound && !large_outputs_.empty();) {
+      const std::shared_ptr<ClientSocket> client = Find(large_outputs_.front());
+      large_outputs_.pop_front();
+      if (client != nullptr) bytes += client->WriteInTurn();
     }
   }
 
@@ -158,22 +170,41 @@ class AsioPort final : public Port, private ClientSocket::Owner {
         !uses_tls && !AsksIfOk(descriptor) &&
         !gatekeeper_.Admit(kZooKeeperSession, remote).ok())
       return;
-    size_t& count = per_address_[peer.address()];
-    if (count > 0 && count == options_.max_connections_per_address) {
+    if (!MakePlaceFor(peer.address())) {
       ++context.stats.refused_connections;
       return Log(
           peer,
           absl::ResourceExhaustedError(absl::StrCat(
-              "this address already has ", count,
+              "this address already has ", options_.max_connections_per_address,
               " connections; see --zookeeper-max-connections-per-address")));
     }
-    ++count;
     ++context.stats.connections;
     const ConnectionId id = {next_id_++};
+    per_address_[peer.address()].insert(id);
     Owner& owner = *this;
-    clients_[id] =
-        std::make_shared<ClientSocket>(owner, id, std::move(socket), peer);
-    clients_[id]->Start(uses_tls ? &TlsContext() : nullptr);
+    const auto client = std::make_shared<ClientSocket>(
+        owner, id, std::move(socket), peer,
+        uses_tls ? TlsContext().native_handle() : nullptr);
+    clients_[id] = client;
+    client->Start();
+  }
+
+  // Returns whether the address may have another connection.
+  bool MakePlaceFor(const asio::ip::address& address) {
+    const auto found = per_address_.find(address);
+    if (found == per_address_.end() ||
+        found->second.size() != options_.max_connections_per_address)
+      return true;
+    for (const ConnectionId id : found->second) {
+      const std::shared_ptr<ClientSocket> client = Find(id);
+      if (client->connection().state() != Connection::State::kNew ||
+          MonotonicMs() - client->accepted_ms() < kYieldPlaceMs)
+        continue;
+      client->Abort(absl::DeadlineExceededError(
+          "the client sent no handshake, and another needs its place"));
+      return true;
+    }
+    return false;
   }
 
   asio::ssl::context& TlsContext() {
@@ -183,17 +214,22 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return *tls_;
   }
 
-  bool OnHandshake(ClientSocket& client,
-                   const absl::StatusOr<std::string>& chain) override {
+  void RunOnHandshakeThread(std::function<void()> step) override {
+    if (!handshakes_) handshakes_.emplace(1);
+    handshakes_->Run(std::move(step));
+  }
+
+  std::optional<std::string> Admit(
+      const ClientSocket& client,
+      const absl::StatusOr<std::string>& chain) override {
     Remote remote = {ToString(client.peer()), /*uses_tls=*/true,
                      chain.value_or("")};
     const absl::Status admitted =
         chain.ok()
             ? gatekeeper_.Admit(kZooKeeperSession, remote)
             : gatekeeper_.Deny(kZooKeeperSession, remote, chain.status());
-    if (!admitted.ok() || !remote.principal) return false;
-    client.connection().AddCertificate(remote.principal->subject);
-    return true;
+    if (!admitted.ok() || !remote.principal) return std::nullopt;
+    return remote.principal->subject;
   }
 
   std::shared_ptr<ClientSocket> Find(ConnectionId id) const {
@@ -213,18 +249,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       changed.back()->connection().Deliver(delivery.message);
     }
     for (const auto& client : changed) client->Advance();
-    while (unsent_bytes > kMaxUnsentBytes) {
-      const auto unsent = [](const auto& entry) {
-        return entry.second->unsent_bytes();
-      };
-      std::ranges::max_element(clients_, {}, unsent)
-          ->second->Abort(
-              absl::ResourceExhaustedError("the client reads too slowly"));
-    }
   }
 
-  void OnPortFull(ClientSocket& client) override {
-    waiting_.insert(client.id());
+  void OnLargeOutput(ClientSocket& client) override {
+    large_outputs_.push_back(client.id());
   }
 
   void OnWord(ClientSocket& client) override {
@@ -267,10 +295,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
 
   void OnClosed(ClientSocket& client) override {
     Log(client.peer(), client.connection().close_reason());
-    const auto count = per_address_.find(client.peer().address());
-    if (--count->second == 0) per_address_.erase(count);
+    const auto ids = per_address_.find(client.peer().address());
+    ids->second.erase(client.id());
+    if (ids->second.empty()) per_address_.erase(ids);
     --context.stats.connections;
-    waiting_.erase(client.id());
     clients_.erase(client.id());
   }
 
@@ -296,11 +324,12 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   // Used only on `thread_`.
   uint64_t next_id_ = kFirstConnectionId;
   absl::flat_hash_map<ConnectionId, std::shared_ptr<ClientSocket>> clients_;
-  std::map<asio::ip::address, size_t> per_address_;
-  std::set<ConnectionId> waiting_;  // for the port to be no longer full
+  std::map<asio::ip::address, std::set<ConnectionId>> per_address_;
+  std::deque<ConnectionId> large_outputs_;             // wait for their turn
   std::shared_ptr<const TlsCredentials> credentials_;  // of `tls_`
   std::optional<asio::ssl::context> tls_;
   server::RateLimiter log_limiter_{kLogPeriodUs};
+  std::optional<Executor> handshakes_;  // from the first TLS client on
 
   std::unique_ptr<Listener> listener_;
   std::thread thread_;

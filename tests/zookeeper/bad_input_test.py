@@ -9,6 +9,7 @@ import socket
 import struct
 import sys
 import tempfile
+import time
 import unittest
 import urllib.request
 from pathlib import Path
@@ -100,6 +101,21 @@ class BadInputTest(unittest.TestCase):
         replies = [self.bystander.get_async("/large") for _ in range(200)]
         for reply in replies:
             self.assertEqual(len(reply.get(timeout=TIMEOUT_S)[0]), 1_000_000)
+
+    def test_a_slow_reader_keeps_its_session(self):
+        # Its requests fill the pipeline, so the member reads no ping either.
+        brief = frame(struct.pack(">iqiq", 0, 0, 2000, 0) + frame(bytes(16)))
+        with self.connect(brief + GET_LARGE * 200).makefile("rb") as replies:
+            self.assertEqual(len(replies.read(40)), 40)
+            for quarter in range(4 * 200):
+                time.sleep(0.1 if quarter < 32 else 0)
+                self.assertEqual(len(replies.read(250_023)), 250_023)
+
+    def test_silent_connections_make_way_for_a_probe(self):
+        silent = [self.connect() for _ in range(MAX_CONNECTIONS - 1)]
+        time.sleep(1.5)
+        self.assertEqual(self.connect(b"ruok").recv(4), b"imok")
+        self.assertEqual(silent[0].recv(1), b"")
 
     def test_connections_per_address_are_limited(self):
         for _ in range(MAX_CONNECTIONS - 1):

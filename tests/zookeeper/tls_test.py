@@ -73,7 +73,8 @@ class TlsTest(unittest.TestCase):
         kafka.create("/own", data, acl=[make_acl("auth", "", all=True)])
         self.assertEqual(kafka.get_acls("/own")[0],
                          [make_acl("x509", "CN=kafka", all=True)])
-        self.assertEqual(kafka.get("/own")[0], data)
+        for reply in [kafka.get_async("/own") for _ in range(40)]:
+            self.assertEqual(reply.get(timeout=TIMEOUT_S)[0], data)
         self.assertRaises(NoAuthError, other.get, "/own")
 
     def test_only_ruok_needs_no_certificate(self):

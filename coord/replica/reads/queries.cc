@@ -1,5 +1,6 @@
 #include "coord/replica/reads/queries.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <variant>
@@ -18,14 +19,20 @@
 namespace quorate::replica {
 namespace {
 
+using Kind = tree::ReadOp::Kind;
+
+// What one entry of a list is expected to take, where that is not known.
+constexpr size_t kEntryBytes = 128;
+
 class Answerer {
  public:
   Answerer(const tree::StateMachine& state,
-           absl::Span<const tree::Identity> identities, tree::SessionId session)
-      : reads_(state, identities), session_(session) {}
+           absl::Span<const tree::Identity> identities, tree::SessionId session,
+           AnswerCache& cache)
+      : reads_(state, identities), session_(session), cache_(cache) {}
 
   Answer operator()(const GetData& get) const {
-    Answer answer = From(reads_.GetData(get.path));
+    Answer answer = FromNode(Kind::kGetData, get.path);
     if (get.watch && answer.status.ok()) {
       answer.watch = {get.path, tree::WatchKind::kData};
     }
@@ -42,7 +49,7 @@ class Answerer {
     return answer;
   }
   Answer operator()(const GetChildren& get) const {
-    Answer answer = From(reads_.GetChildren(get.path));
+    Answer answer = FromNode(Kind::kGetChildren, get.path);
     if (get.watch && answer.status.ok()) {
       answer.watch = {get.path, tree::WatchKind::kChild};
     }
@@ -69,16 +76,54 @@ class Answerer {
     return {absl::OkStatus(), *std::move(found), {}};
   }
 
+  Answer FromNode(Kind kind, const std::string& path) const {
+    const auto node = reads_.FindFor(tree::kRead, path);
+    if (!node.ok()) return {node.status(), {}, {}};
+    if (auto shared = cache_.Get(kind, path, **node))
+      return {absl::OkStatus(), {}, {}, std::move(shared)};
+    return kind == Kind::kGetData ? From(reads_.GetData(path))
+                                  : From(reads_.GetChildren(path));
+  }
+
   const tree::Reads reads_;
   const tree::SessionId session_;
+  AnswerCache& cache_;
 };
 
 }  // namespace
 
 Answer AnswerQuery(const tree::StateMachine& state,
                    absl::Span<const tree::Identity> identities,
-                   tree::SessionId session, const Query& query) {
-  return std::visit(Answerer(state, identities, session), query);
+                   tree::SessionId session, const Query& query,
+                   AnswerCache& cache) {
+  return std::visit(Answerer(state, identities, session, cache), query);
+}
+
+size_t ExpectedAnswerBytes(const tree::StateMachine& state,
+                           tree::SessionId session, const Query& query) {
+  const tree::Tree& tree = state.tree();
+  const auto bytes_of = [&tree](Kind kind, const std::string& path) {
+    const tree::Znode* node = tree.Find(path);
+    return node != nullptr ? SharedAnswer::SizeFor(kind, *node) : 0;
+  };
+  if (const auto* get = std::get_if<GetData>(&query))
+    return bytes_of(Kind::kGetData, get->path);
+  if (const auto* get = std::get_if<GetChildren>(&query))
+    return bytes_of(Kind::kGetChildren, get->path);
+  if (const auto* get = std::get_if<GetAcl>(&query)) {
+    const tree::Znode* node = tree.Find(get->path);
+    return node != nullptr ? tree.AclOf(*node)->size() * kEntryBytes : 0;
+  }
+  if (std::holds_alternative<GetEphemerals>(query)) {
+    const tree::Tree::PathSet* paths = tree.EphemeralsOf(session);
+    return paths != nullptr ? paths->size() * kEntryBytes : 0;
+  }
+  size_t bytes = 0;
+  if (const auto* multi = std::get_if<MultiRead>(&query)) {
+    for (const tree::ReadOp& op : multi->ops)
+      bytes += kEntryBytes + bytes_of(op.kind, op.path);
+  }
+  return std::min(bytes, tree::kMaxMultiReadBytes);
 }
 
 bool IsLinearizable(const ReadRequest& read) {

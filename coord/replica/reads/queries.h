@@ -1,15 +1,18 @@
 // Queries: the answer to a client's read from the applied state, and the watch
-// that it leaves. Pure functions.
+// that it leaves.
 
 #ifndef QUORATE_COORD_REPLICA_READS_QUERIES_H_
 #define QUORATE_COORD_REPLICA_READS_QUERIES_H_
 
+#include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/reads/answer_cache.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
@@ -26,13 +29,19 @@ struct Answer {
     tree::WatchKind kind;
   };
   std::optional<Watch> watch;
+  std::shared_ptr<const SharedAnswer> shared = nullptr;  // see Reply
 };
 
 // For a requester with `identities`, whose session (none: without) owns what
 // GetEphemerals names.
 Answer AnswerQuery(const tree::StateMachine& state,
                    absl::Span<const tree::Identity> identities,
-                   tree::SessionId session, const Query& query);
+                   tree::SessionId session, const Query& query,
+                   AnswerCache& cache);
+
+// Returns about how large that answer would be, without making it.
+size_t ExpectedAnswerBytes(const tree::StateMachine& state,
+                           tree::SessionId session, const Query& query);
 
 // Local ones are not, but for Sync.
 bool IsLinearizable(const ReadRequest& read);

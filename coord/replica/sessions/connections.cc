@@ -90,6 +90,23 @@ void Connections::Pop(Connection& connection) {
   if (connection.queue.empty()) busy_.erase(connection.id);
 }
 
+void Connections::Touch(Connection& connection) {
+  if (connection.touched || connection.is_call ||
+      connection.state != Connection::State::kServing) {
+    return;
+  }
+  connection.touched = true;
+  touches_.push_back({connection.session, connection.attachment});
+}
+
+std::vector<SessionTouches::Touch> Connections::TakeTouches() {
+  for (const SessionTouches::Touch& touch : touches_) {
+    if (Connection* connection = FindAttachment(touch.attachment))
+      connection->touched = false;
+  }
+  return std::exchange(touches_, {});
+}
+
 std::vector<ConnectionId> Connections::Connecting() const {
   return {connecting_.begin(), connecting_.end()};
 }

@@ -24,6 +24,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/client_pin.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/peer_message.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/session_id.h"
 
@@ -38,7 +39,9 @@ struct QueuedRequest {
   int64_t random_id = 0;    // of a write without a session
   // Known; waits for those before it alone. nullptr, as most often: not known.
   std::unique_ptr<Reply> answer;
-  bool had_no_room = false;  // counted in Connection::refused
+  bool had_no_room = false;              // counted in Connection::refused
+  bool is_reserved = false;              // see ConnectionPolicy::Reserve()
+  std::optional<size_t> expected_bytes;  // of the answer, if it was measured
 
   Reply& Answer(Reply reply) {
     answer = std::make_unique<Reply>(std::move(reply));
@@ -86,9 +89,6 @@ struct Connection {
   // 0: there was none.
   int64_t resumed_through = 0;
   bool touched = false;  // since the last tick
-  // Bytes that it was answered in the output of this number.
-  uint64_t answered_bytes = 0;
-  uint64_t answered_in = 0;
 };
 
 class Connections {
@@ -112,6 +112,10 @@ class Connections {
   void Push(Connection& connection, QueuedRequest request);
   void Pop(Connection& connection);
 
+  // Notes a sign of life of a session's client. It outlasts the connection.
+  void Touch(Connection& connection);
+  std::vector<SessionTouches::Touch> TakeTouches();
+
   // By id. Those that are not served yet; those with a queue; all.
   std::vector<ConnectionId> Connecting() const;
   std::vector<ConnectionId> Busy() const;
@@ -130,6 +134,7 @@ class Connections {
   absl::flat_hash_map<uint64_t, Connection*> attachments_;
   absl::btree_set<ConnectionId> connecting_;
   absl::flat_hash_set<ConnectionId> busy_;
+  std::vector<SessionTouches::Touch> touches_;
   size_t queued_ = 0;
   uint64_t queued_bytes_ = 0;
 };

@@ -137,8 +137,9 @@ TEST(Sessions, LeaveAMemberThatIsNotHeardBeforeTheyExpire) {
     ASSERT_EQ(GoodbyeKind(harness, client), ErrorKind::kNoLeader);
     EXPECT_EQ(ErrorKindOf(harness.LastReply(client).status),
               ErrorKind::kNoLeader);
-    EXPECT_FALSE(harness.member(follower).IsServing());
     EXPECT_TRUE(harness.WelcomeOf(harness.Resume(leader, client)).has_value());
+    harness.Advance(1'000);
+    EXPECT_FALSE(harness.member(follower).IsServing());
   }
 }
 
@@ -451,7 +452,7 @@ TEST(Members, WithoutALeaderSendTheirClientsAway) {
   Harness harness(3);
   harness.Elect();
   const int follower = harness.Follower();
-  const ConnectionId client = harness.Open(follower, 4'000);
+  const ConnectionId client = harness.Open(follower, 6'000);
   harness.Isolate(follower);
   harness.Advance(1'600);
   const int64_t ping = harness.Submit(client, replica::Ping());

@@ -179,6 +179,11 @@ bool Harness::Work(int id) {
   for (Delivery& delivery : output.deliveries) {
     const auto client = clients_.find(delivery.connection);
     if (client == clients_.end()) continue;
+    if (std::optional<size_t>& unread = client->second.unread_bytes) {
+      *unread += SizeOf(delivery.message);
+    } else {
+      node.replica->Sent(delivery.connection, SizeOf(delivery.message));
+    }
     client->second.messages.push_back(std::move(delivery.message));
   }
   return DoJobs(id) || busy;
@@ -362,6 +367,16 @@ void Harness::Disconnect(ConnectionId connection) {
   if (IsUp(id)) member(id).Disconnect(connection);
 }
 
+void Harness::StopReading(ConnectionId connection) {
+  clients_.at(connection).unread_bytes = 0;
+}
+
+void Harness::ResumeReading(ConnectionId connection) {
+  Client& client = clients_.at(connection);
+  member(client.member).Sent(connection, client.unread_bytes.value_or(0));
+  client.unread_bytes.reset();
+}
+
 const std::vector<ServerMessage>& Harness::Messages(
     ConnectionId connection) const {
   return clients_.at(connection).messages;
@@ -378,7 +393,7 @@ std::vector<Reply> Harness::Replies(ConnectionId connection) const {
   std::vector<Reply> replies;
   for (const ServerMessage& message : Messages(connection)) {
     if (const auto* reply = std::get_if<Reply>(&message)) {
-      replies.push_back(*reply);
+      Unshare(replies.emplace_back(*reply));
     }
   }
   return replies;

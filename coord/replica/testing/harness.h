@@ -119,10 +119,14 @@ class Harness {
   ConnectionId Call(int id, decltype(ClientRequest::body) body,
                     std::vector<tree::Identity> identities = {});
   void Disconnect(ConnectionId connection);
+  // The member sees the client take no bytes, until ResumeReading().
+  void StopReading(ConnectionId connection);
+  void ResumeReading(ConnectionId connection);
 
   // What the connection was told, in order.
   const std::vector<ServerMessage>& Messages(ConnectionId connection) const;
   std::optional<Welcome> WelcomeOf(ConnectionId connection) const;
+  // In these, shared answers are ordinary results.
   std::vector<Reply> Replies(ConnectionId connection) const;
   // CHECKs that there is one.
   Reply ReplyTo(ConnectionId connection, int64_t tag) const;
@@ -149,6 +153,7 @@ class Harness {
     int member = 0;
     std::string password;
     std::vector<ServerMessage> messages;
+    std::optional<size_t> unread_bytes = std::nullopt;  // while it is stopped
   };
   using Wire = std::variant<consensus::Envelope, PeerEnvelope>;
 

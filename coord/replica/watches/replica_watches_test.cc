@@ -308,30 +308,8 @@ TEST_F(WatchesOfThree, AreResumedWithoutAGap) {
   EXPECT_EQ(EventsOf(harness, again).size(), 8u);  // told once of one event
 }
 
-// Else one output could tell thousands of all that is remembered.
-TEST(Watches, AreResumedWithAGapBeyondABound) {
-  Options options;
-  options.max_told_bytes = 64 << 10;
-  Harness harness(1, options);
-  const int leader = harness.Elect();
-  const ConnectionId writer = harness.Open(leader);
-  const ConnectionId first = harness.Open(leader);
-  const ConnectionId second = harness.Open(leader);
-  const consensus::Zxid seen = harness.member(leader).state().applied();
-  for (int i = 0; i < 50; ++i) {
-    harness.Write(writer, i + 1, CreateOf(absl::StrCat("/a", i)));
-  }
-  harness.Settle();
-  harness.Submit(first, AddWatch{"/", WatchKind::kRecursive, seen});
-  harness.Submit(second, AddWatch{"/", WatchKind::kRecursive, seen});
-  harness.Settle();
-  EXPECT_EQ(harness.Events(first).size(), 50u);
-  EXPECT_EQ(EventsOf(harness, second), (Strings{"gap0 /"}));
-}
-
-// Nor could one look through all of it for thousands, though it tells them
-// nothing.
-TEST(Watches, AreResumedWithAGapOnceTooMuchWasLookedThrough) {
+// One output must not look through the whole history for thousands of watches.
+TEST(Watches, AreResumedOverSeveralOutputsWithoutAGap) {
   Harness harness(1);
   const int leader = harness.Elect();
   const ConnectionId writer = harness.Open(leader);
@@ -350,13 +328,12 @@ TEST(Watches, AreResumedWithAGapOnceTooMuchWasLookedThrough) {
   harness.Submit(client, resumed);
   harness.Settle();
   EXPECT_TRUE(harness.Events(client).empty());
-  for (int i = 0; i < 100; ++i) harness.Submit(client, resumed);
+  for (int i = 0; i < 20; ++i) harness.Submit(client, resumed);
+  const size_t at_once = harness.member(leader).TakeOutput().deliveries.size();
+  EXPECT_LT(at_once, 15u);
   harness.Settle();
-  EXPECT_FALSE(harness.Events(client).empty());
-  EXPECT_LT(harness.Events(client).size(), 100u);
-  for (const WatchEvent& event : harness.Events(client)) {
-    EXPECT_TRUE(event.gap);
-  }
+  EXPECT_TRUE(harness.Events(client).empty());
+  EXPECT_EQ(harness.Replies(client).size() + at_once, 21u);
 }
 
 TEST(Watches, SayWhenTheMemberDoesNotRememberSoFar) {

@@ -15,9 +15,9 @@ namespace {
 
 // How many watchers one turn notifies: a few milliseconds of work.
 constexpr size_t kMaxNotifiedInTurn = 10'000;
-// Most past events that are looked at in one output, for watches that are
-// resumed: some 50 ms' work, during which no heartbeat goes out.
-constexpr uint64_t kMaxLookedAt = 1'000'000;
+// The work of looking at one past event, and of restoring one watch.
+constexpr uint64_t kEventWork = 50;
+constexpr uint64_t kWatchWork = 500;
 
 }  // namespace
 
@@ -41,9 +41,13 @@ absl::Status WatchDispatcher::CheckCapacity() const {
                             watches_.bytes(), " bytes; use another member"));
 }
 
-absl::Status WatchDispatcher::CheckShare(tree::SessionId session) const {
+absl::Status WatchDispatcher::CheckShare(tree::SessionId session,
+                                         bool is_restored) const {
   const size_t max_bytes = options_.max_watch_bytes / 4 * 3;
-  if (watches_.BytesOf(session) < max_bytes) return absl::OkStatus();
+  // The last watch that was granted may have crossed the limit, and all must be
+  // restored in any order.
+  const size_t slack = is_restored ? 4 * tree::kMaxPathBytes : 0;
+  if (watches_.BytesOf(session) < max_bytes + slack) return absl::OkStatus();
   return Error(ErrorKind::kBadRequest,
                absl::StrCat("the watches of a session may take ", max_bytes,
                             " bytes; remove some, or use a recursive watch"));
@@ -55,14 +59,7 @@ void WatchDispatcher::Add(const Connection& connection, const AddWatch& add,
       add.kind == tree::WatchKind::kData || add.kind == tree::WatchKind::kChild;
   bool leave = true;
   if (add.resume_after.has_value()) {
-    // After a member has gone, thousands may resume at once. Beyond a bound
-    // they are to look again.
-    const bool is_too_much =
-        outbox_.client_bytes_in_turn() > options_.max_told_bytes / 32 ||
-        history_.looked_at() - looked_before_turn_ > kMaxLookedAt;
-    const auto missed =
-        is_too_much ? std::nullopt
-                    : history_.After(*add.resume_after, add.path, add.kind);
+    const auto missed = history_.After(*add.resume_after, add.path, add.kind);
     if (!missed.has_value()) {
       WatchEvent gap;
       gap.path = add.path;
@@ -95,6 +92,7 @@ void WatchDispatcher::Restore(const Connection& connection,
   using tree::WatchKind;
   const tree::Tree& tree = state.tree();
   const auto add = [&](const std::string& path, WatchKind kind) {
+    ++restored_;
     if (path.size() > tree::kMaxPathBytes) return;
     watches_.Add(connection.session, path, kind);
   };
@@ -139,6 +137,10 @@ void WatchDispatcher::Restore(const Connection& connection,
 void WatchDispatcher::RemoveSession(tree::SessionId session) {
   watches_.RemoveSession(session);
   fan_out_.TakeOf(session, [](tree::SessionId, const tree::WatchFiring&) {});
+}
+
+uint64_t WatchDispatcher::work() const {
+  return history_.looked_at() * kEventWork + restored_ * kWatchWork;
 }
 
 void WatchDispatcher::Notify(const tree::TreeEvents& events) {
@@ -209,7 +211,6 @@ bool WatchDispatcher::MakeRoom() {
 void WatchDispatcher::EndTurn() {
   NotifySome();
   notified_in_turn_ = 0;
-  looked_before_turn_ = history_.looked_at();
 }
 
 void WatchDispatcher::NotifyWatcher(tree::SessionId session,

@@ -36,7 +36,8 @@ class WatchDispatcher {
   // Returns an error if this member may hold no further watch.
   absl::Status CheckCapacity() const;
   // Returns BadRequest if the session's own watches have reached its limit.
-  absl::Status CheckShare(tree::SessionId session) const;
+  absl::Status CheckShare(tree::SessionId session,
+                          bool is_restored = false) const;
   // Sets a watch. For one that is resumed, first sends the events that it has
   // missed, or a gap if they are not known.
   void Add(const Connection& connection, const AddWatch& add,
@@ -45,6 +46,8 @@ class WatchDispatcher {
   void Restore(const Connection& connection, const SetWatches& set,
                const tree::StateMachine& state);
   void RemoveSession(tree::SessionId session);
+  // The work of all Add() and Restore() calls, as ConnectionPolicy counts it.
+  uint64_t work() const;
 
   // Notifies the watchers of one txn's events.
   void Notify(const tree::TreeEvents& events);
@@ -73,7 +76,7 @@ class WatchDispatcher {
   FanOut fan_out_;
   size_t notified_in_turn_ = 0;
   WatchHistory history_;
-  uint64_t looked_before_turn_ = 0;  // at events of the history
+  uint64_t restored_ = 0;  // watches
 };
 
 }  // namespace quorate::replica

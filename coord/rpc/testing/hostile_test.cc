@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server_options.h"
 #include "coord/rpc/testing/call_end.h"
@@ -30,7 +32,6 @@ namespace v1 = coord::v1;
 ServerOptions SmallOptions() {
   ServerOptions options;
   options.max_message_bytes = 1 << 20;
-  options.max_unsent_bytes = 4 << 20;
   return options;
 }
 
@@ -166,18 +167,49 @@ TEST_F(HostileTest, AMessageThatIsTooLong) {
   });
 }
 
-TEST_F(HostileTest, AClientThatDoesNotRead) {
+// Returns a frame that asks for far more than the streams' windows hold.
+v1::ClientFrame ManyReads() {
+  v1::ClientFrame frame;
+  for (int i = 0; i < 100; ++i) *frame.add_requests() = GetDataRequest(i, "/a");
+  return frame;
+}
+
+TEST_F(HostileTest, AClientThatReadsLateGetsEverything) {
   TestStream stream(member_.address());
   stream.Open();
   const std::string data(512 << 10, 'x');
   EXPECT_FALSE(stream.Do(CreateRequest(1, 1, "/a", data)).has_error());
-  // Asks for far more than fits into the streams' windows and our bound.
-  v1::ClientFrame frame;
-  for (int i = 0; i < 200; ++i) *frame.add_requests() = GetDataRequest(i, "/a");
-  ASSERT_TRUE(stream.Send(frame));
+  ASSERT_TRUE(stream.Send(ManyReads()));
   member_.Await([](replica::Replica& replica) {
-    return replica.counters().connections == 0;
+    const replica::Counters counters = replica.counters();
+    return counters.reads_linearizable > 0 && counters.waiting_requests > 0;
   });
+  for (int i = 0; i < 100; ++i) {
+    const std::optional<v1::ServerMessage> next = stream.Next();
+    ASSERT_TRUE(next && next->has_reply());
+    ASSERT_TRUE(next->reply().data().data() == data);
+  }
+}
+
+TEST_F(HostileTest, AClientThatDoesNotRead) {
+  TestStream writer(member_.address());
+  writer.Open();
+  const std::string data(512 << 10, 'x');
+  EXPECT_FALSE(writer.Do(CreateRequest(1, 1, "/a", data)).has_error());
+  TestStream stream(member_.address());
+  v1::ClientFrame hello = TestStream::Hello();
+  hello.mutable_hello()->set_timeout_ms(1'000);
+  ASSERT_TRUE(stream.Send(hello));
+  ASSERT_TRUE(stream.Next());
+  ASSERT_TRUE(stream.Send(ManyReads()));
+  v1::ClientFrame ping;
+  ping.add_requests()->mutable_ping();
+  const std::function<bool(replica::Replica&)> is_connected =
+      [](replica::Replica& replica) {
+        return replica.counters().connections == 2;
+      };
+  while (member_.Ask(is_connected) && stream.Send(ping))
+    absl::SleepFor(absl::Milliseconds(50));
   // Reading at last, it finds what was written before, and why it ended.
   std::optional<v1::ServerMessage> last;
   for (auto next = stream.Next(); next; next = stream.Next()) last = next;
@@ -186,111 +218,23 @@ TEST_F(HostileTest, AClientThatDoesNotRead) {
   EXPECT_EQ(stream.End().status.code(), absl::StatusCode::kResourceExhausted);
 }
 
-// Each client within its own bound, many could take all memory together. One is
-// modest here, and has written half a MiB that others ask for.
-class UnreadAnswersTest : public ::testing::Test {
- protected:
-  UnreadAnswersTest() {
-    member_.Found({{1, member_.address()}});
-    member_.AwaitServing();
-    modest_.Open();
-    EXPECT_FALSE(modest_.Do(CreateRequest(1, 1, "/a", data_)).has_error());
-  }
-
-  static ServerOptions Options() {
-    ServerOptions options;
-    options.max_all_unsent_bytes = 4 << 20;
-    return options;
-  }
-
-  const std::string data_ = std::string(512 << 10, 'x');
-  TestMember member_{1, Options()};
-  TestStream modest_{member_.address()};
-};
-
-TEST_F(UnreadAnswersTest, AreNotKeptBeyondWhatAllMayTake) {
-  v1::ClientFrame frame;
-  *frame.add_requests() = GetDataRequest(2, "/a");
-  ASSERT_TRUE(modest_.Send(frame));
-  TestStream greedy(member_.address());
-  greedy.Open();
-  for (int i = 3; i < 100; ++i) {
-    *frame.add_requests() = GetDataRequest(i, "/a");
-  }
-  ASSERT_TRUE(greedy.Send(frame));
-  member_.Await([](replica::Replica& replica) {
-    return replica.counters().connections == 1;
-  });
-  std::optional<v1::ServerMessage> last;
-  for (auto next = greedy.Next(); next; next = greedy.Next()) last = next;
-  ASSERT_TRUE(last && last->has_goodbye());
-  EXPECT_EQ(last->goodbye().error().kind(), "Overloaded");
-  last = modest_.Next();
-  ASSERT_TRUE(last && last->has_reply());
-  EXPECT_EQ(last->reply().data().data(), data_);
-  EXPECT_FALSE(modest_.Do(GetDataRequest(3, "/a")).has_error());
-}
-
-// Calls have no stream on which they could be told why.
-TEST_F(UnreadAnswersTest, AreNotKeptIfTheyHaveNoSessionEither) {
-  v1::CallRequest request;
-  request.set_api_version(1);
-  *request.mutable_request() = GetDataRequest(0, "/a");
-  std::vector<std::unique_ptr<TestStream>> calls;
-  for (int i = 0; i < 10; ++i) {
-    calls.push_back(std::make_unique<TestStream>(
-        member_.address(), "/quorate.coord.v1.Coord/Call"));
-    calls.back()->SendBytes(request.SerializeAsString());
-    calls.back()->HalfClose();
-  }
-  member_.Await([](replica::Replica& replica) {
-    return replica.counters().reads_linearizable == 10;
-  });
-  // Its answer comes behind theirs.
-  EXPECT_TRUE(modest_.Do(GetDataRequest(2, "/missing")).has_error());
-  size_t answered = 0;
-  for (const auto& call : calls) {
-    if (call->NextBytes()) ++answered;
-  }
-  EXPECT_GT(answered, 0u);
-  EXPECT_LT(answered, calls.size());
-}
-
-// A long answer stays until it has gone: that must not cost others their
-// connections.
-TEST(ClientsThatDoNotReadTest, AreSentAwayOnlyUntilAllFit) {
-  ServerOptions options;
-  options.max_all_unsent_bytes = 14 << 20;
-  TestMember member(1, options);
-  member.Found({{1, member.address()}});
+TEST(ScarceMemoryTest, LargeCallsAreAnsweredOneAfterAnother) {
+  replica::Options options;
+  options.max_unsent_bytes = 1;
+  TestMember member(1);
+  member.Found({{1, member.address()}}, options);
   member.AwaitServing();
-  TestStream writer(member.address());
-  writer.Open();
   const std::string data(512 << 10, 'x');
-  EXPECT_FALSE(writer.Do(CreateRequest(1, 1, "/a", data)).has_error());
-  // 15 MiB. To end the first is enough.
-  std::vector<std::unique_ptr<TestStream>> clients;
-  for (const int half_mebibytes : {16, 14}) {
-    v1::ClientFrame frame;
-    v1::Request& request = *frame.add_requests();
-    request.set_tag(2);
-    v1::MultiRead* read = request.mutable_read()->mutable_multi_read();
-    for (int i = 0; i < half_mebibytes; ++i) {
-      read->add_ops()->mutable_get_data()->set_path("/a");
-    }
-    clients.push_back(std::make_unique<TestStream>(member.address()));
-    clients.back()->Open();
-    ASSERT_TRUE(clients.back()->Send(frame));
-    member.Await([&clients](replica::Replica& replica) {
-      return replica.counters().reads_linearizable == clients.size();
-    });
+  v1::CallRequest call;
+  call.set_api_version(1);
+  *call.mutable_request() = CreateRequest(1, 0, "/a", data);
+  v1::CallResponse response;
+  ASSERT_TRUE(Call(member.address(), call, &response).status.ok());
+  *call.mutable_request() = GetDataRequest(0, "/a");
+  for (int i = 0; i < 3; ++i) {
+    ASSERT_TRUE(Call(member.address(), call, &response).status.ok());
+    EXPECT_TRUE(response.reply().data().data() == data);
   }
-  uint64_t left = 0;
-  member.Await([&left](replica::Replica& replica) {
-    left = replica.counters().connections;
-    return left < 3;
-  });
-  EXPECT_EQ(left, 2u);
 }
 
 // Else its client would come again, ask again, and be sent away again.

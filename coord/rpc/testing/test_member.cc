@@ -163,7 +163,7 @@ void TestMember::Run(const replica::Options& options) {
 void TestMember::CarryOut(replica::Replica& replica) {
   for (;;) {
     replica::Output output = replica.TakeOutput();
-    if (output.IsEmpty()) return;
+    if (output.IsEmpty() && !replica.HasMoreOutput()) return;
     for (replica::Job& job : output.jobs) DoJob(replica, job);
     server_->peers().Send(std::move(output.consensus_messages));
     server_->peers().Send(std::move(output.peer_messages));

@@ -1,8 +1,13 @@
 #include "coord/runtime/grpc/server.h"
 
+#include <fcntl.h>
+#include <poll.h>
+#include <unistd.h>
+
 #include <chrono>
 #include <climits>
 #include <cstddef>
+#include <thread>
 #include <utility>
 
 #include "absl/memory/memory.h"
@@ -10,6 +15,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/grpc/credentials.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/idle_connections.h"
 #include "google/protobuf/stubs/logging.h"
 #include "grpc/grpc.h"
 #include "grpcpp/resource_quota.h"
@@ -60,12 +66,29 @@ std::unique_ptr<Acceptor> AddAcceptor(
       std::move(credentials));
 }
 
-Listener::Handler HandlerFor(Acceptor* acceptor) {
-  if (acceptor == nullptr) return nullptr;
-  return [acceptor](int socket) {
+Listener::Handler HandlerFor(Acceptor* acceptor, bool is_closable) {
+  return [acceptor, is_closable](int socket) {
+    if (is_closable) AddClosableConnection(socket);
     Acceptor::NewConnectionParameters connection;
     connection.fd = socket;
     acceptor->HandleNewConnection(&connection);
+  };
+}
+
+// gRPC runs TLS handshakes on the thread that also reads heartbeats, in the
+// order in which sockets become readable. So it gets the next connection only
+// when it has read this one's first bytes; the others wait in the kernel.
+Listener::Handler OneAtATime(Listener::Handler handler) {
+  return [handler = std::move(handler)](int socket) {
+    constexpr auto kPause = std::chrono::microseconds(200);
+    constexpr int kMaxPauses = 250;
+    pollfd copy = {fcntl(socket, F_DUPFD_CLOEXEC, 0), POLLIN | POLLRDHUP, 0};
+    handler(socket);
+    if (copy.fd < 0) return;
+    for (int i = 0;
+         i < kMaxPauses && poll(&copy, 1, 0) > 0 && copy.revents == POLLIN; ++i)
+      std::this_thread::sleep_for(kPause);
+    close(copy.fd);
   };
 }
 
@@ -97,8 +120,11 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   started->server_ = builder.BuildAndStart();
   // Without a port of its own, only a mistake in the services can fail.
   QUORATE_CHECK(started->server_ != nullptr);
-  started->listener_->Start(HandlerFor(started->plaintext_.get()),
-                            HandlerFor(started->tls_.get()));
+  const bool is_closable = options.closes_idle_connections;
+  started->listener_->Start(
+      HandlerFor(started->plaintext_.get(), is_closable),
+      started->tls_ ? OneAtATime(HandlerFor(started->tls_.get(), is_closable))
+                    : nullptr);
   return started;
 }
 

@@ -29,6 +29,9 @@ struct GrpcServerOptions {
   // bandwidth with pings, two for each ping of an idle session. Without it, a
   // message above 64 KiB takes one more round trip.
   bool grow_windows = false;
+  // Lists connections in idle_connections.h. The services must mark those that
+  // are in use.
+  bool closes_idle_connections = false;
   // If it has a certificate, the port also serves TLS. The services must have
   // it judge every call.
   const Gatekeeper* gatekeeper = nullptr;  // required

@@ -16,10 +16,12 @@ namespace {
 constexpr size_t kLengthBytes = 4;
 // No client's handshake is longer, and a stranger should not cost more.
 constexpr size_t kMaxHandshakeBytes = 1024;
-// The size of an answer is not known in advance, so only few reads may be in
-// flight. They take no more than one turn of the replica.
-constexpr size_t kMaxPendingReads = 16;
+// Enough to keep a pipeline full, and a small part of a turn of the replica.
+constexpr size_t kMaxPendingReads = 128;
+// A frame of this size is processed even when the port is full.
 constexpr size_t kSmallFrameBytes = 1024;
+// A larger frame is received only once memory is reserved for it.
+constexpr size_t kUnreservedFrameBytes = size_t{16} << 10;
 constexpr size_t kMaxPendingBytes = size_t{4} << 20;
 
 // Each frame can add this many requests: two identities and the request itself.
@@ -32,6 +34,10 @@ void ReplicaInput::MoveInto(replica::Replica& replica) {
     replica.Submit(connection, std::move(*request));
   } else if (const auto* hello = std::get_if<replica::Hello>(&input)) {
     replica.Connect(connection, *hello);
+  } else if (const auto* sent = std::get_if<Sent>(&input)) {
+    replica.Sent(connection, sent->bytes);
+  } else if (std::holds_alternative<KeepAlive>(input)) {
+    replica.KeepAlive(connection);
   } else {
     replica.Disconnect(connection);
   }
@@ -59,9 +65,12 @@ size_t Connection::Read(absl::string_view input) {
                           " bytes; found a length of ", length));
       continue;
     }
-    if (rest.size() < kLengthBytes + size) break;
-    is_stalled_ = !is_new && !HasCapacity(size);
+    const bool is_whole = rest.size() >= kLengthBytes + size;
+    is_stalled_ = !is_new && !MayTake(size, is_whole);
     if (is_stalled_) break;
+    StopWaiting();
+    if (!is_whole) break;
+    ReleaseReservation();
     ++received_;
     ++context_.stats.received;
     const absl::string_view frame = rest.substr(kLengthBytes, size);
@@ -71,15 +80,42 @@ size_t Connection::Read(absl::string_view input) {
   return input.size() - rest.size();
 }
 
-bool Connection::HasCapacity(size_t frame_bytes) const {
+bool Connection::MayTake(size_t frame_bytes, bool is_whole) {
+  if (reserved_bytes_ > 0) return true;
+  if (!is_whole && frame_bytes <= kUnreservedFrameBytes) return true;
+  // Where a reply is due, that is the time to try again.
   if (state_ != State::kServing) return false;
-  // A client that asks for little is served, and keeps its session, while
-  // others fill the port.
-  if (pending_.empty())
-    return frame_bytes <= kSmallFrameBytes || !context_.IsFull();
-  return !context_.IsFull() &&
-         pending_.size() + kMaxRequestsPerFrame <= max_pending_ &&
-         pending_reads_ < kMaxPendingReads && pending_bytes_ < kMaxPendingBytes;
+  if (!pending_.empty() &&
+      (pending_.size() + kMaxRequestsPerFrame > max_pending_ ||
+       pending_reads_ >= kMaxPendingReads ||
+       pending_bytes_ >= kMaxPendingBytes)) {
+    return false;
+  }
+  if (is_whole && !context_.IsFull()) return true;
+  // A client that asks for little is served while others fill the port.
+  if (frame_bytes <= kSmallFrameBytes) return pending_.empty();
+  return Reserve(frame_bytes);
+}
+
+// A frame gets all of its memory at once, so that frames which have half
+// arrived cannot block each other.
+bool Connection::Reserve(size_t frame_bytes) {
+  if (ticket_ == 0) {
+    ticket_ = ++context_.last_ticket;
+    context_.waiting[ticket_] = id_;
+  }
+  if (context_.NextWaiting() != id_) return false;
+  reserved_bytes_ = kLengthBytes + frame_bytes;
+  context_.arriving_bytes += reserved_bytes_;
+  return true;
+}
+
+void Connection::ReleaseReservation() {
+  context_.arriving_bytes -= std::exchange(reserved_bytes_, 0);
+}
+
+void Connection::StopWaiting() {
+  if (ticket_ != 0) context_.waiting.erase(std::exchange(ticket_, 0));
 }
 
 void Connection::ReadHandshake(absl::string_view frame) {
@@ -172,18 +208,33 @@ void Connection::Deliver(const replica::ServerMessage& message) {
     // After a reconnect, clients compare their watches or read everything
     // again.
     if (event->gap) return Close(absl::DataLossError("watch events were lost"));
-    EncodeEvent(*event, output_);
+    EncodeEvent(*event, output_.tail());
     CountSent();
   } else if (const auto* welcome = std::get_if<replica::Welcome>(&message)) {
     state_ = State::kServing;
     last_zxid_ = welcome->zxid;
+    session_timeout_ms_ = welcome->timeout_ms;
     max_pending_ = welcome->max_outstanding;
     EncodeHandshakeReply(welcome->timeout_ms, welcome->session, password_,
-                         has_read_only_, output_);
+                         has_read_only_, output_.tail());
     CountSent();
   } else if (const auto* goodbye = std::get_if<replica::Goodbye>(&message)) {
     OnGoodbye(goodbye->status);
   }
+  output_.EndMessage(replica::SizeOf(message));
+  OnSent(0);  // Some messages add no bytes.
+}
+
+void Connection::OnSent(size_t bytes) {
+  output_.Consume(bytes);
+  if (output_.consumed_cost() < replica::kReportBytes) return;
+  context_.inputs.push_back(
+      {id_, ReplicaInput::Sent{std::exchange(output_.consumed_cost(), 0)}});
+}
+
+void Connection::KeepAlive(bool has_taken_bytes) {
+  context_.inputs.push_back({id_, ReplicaInput::KeepAlive()});
+  if (has_taken_bytes) context_.inputs.push_back({id_, ReplicaInput::Sent{0}});
 }
 
 void Connection::OnReply(const replica::Reply& reply) {
@@ -217,7 +268,7 @@ void Connection::OnGoodbye(const absl::Status& status) {
 
 void Connection::AnswerExpired() {
   EncodeHandshakeReply(0, {}, std::string(replica::kPasswordBytes, '\0'),
-                       has_read_only_, output_);
+                       has_read_only_, output_.tail());
   CountSent();
   Close(absl::OkStatus());
 }
@@ -233,6 +284,7 @@ void Connection::Reject(absl::string_view reason) {
 }
 
 void Connection::Drain(const absl::Status& reason) {
+  StopWaiting();
   state_ = State::kDraining;
   close_reason_.Update(reason);
 }
@@ -241,6 +293,8 @@ void Connection::Close(const absl::Status& reason) {
   if (state_ == State::kClosed) return;
   if (state_ >= State::kOpening) context_.inputs.push_back({id_, {}});
   while (!pending_.empty()) PopPending();
+  StopWaiting();
+  ReleaseReservation();
   state_ = State::kClosed;
   is_stalled_ = false;
   close_reason_.Update(reason);

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -25,6 +26,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/replica.h"
 #include "coord/zookeeper/protocol/login.h"
+#include "coord/zookeeper/protocol/output_queue.h"
 #include "coord/zookeeper/protocol/requests.h"
 #include "coord/zookeeper/protocol/stats.h"
 
@@ -32,9 +34,15 @@ namespace quorate::zookeeper {
 
 struct ReplicaInput {
   struct Disconnect {};
+  struct KeepAlive {};
+  struct Sent {
+    size_t bytes;
+  };
 
   replica::ConnectionId connection;
-  std::variant<Disconnect, replica::Hello, replica::ClientRequest> input;
+  std::variant<Disconnect, replica::Hello, replica::ClientRequest, KeepAlive,
+               Sent>
+      input;
 
   void MoveInto(replica::Replica& replica);
 };
@@ -43,9 +51,19 @@ struct ReplicaInput {
 struct ConnectionContext {
   // The port is full while all unanswered requests together take more memory.
   static constexpr size_t kMaxOutstandingBytes = size_t{64} << 20;
+  // The same for large frames that have begun to arrive.
+  static constexpr size_t kMaxArrivingBytes = size_t{128} << 20;
 
   bool IsFull() const {
     return stats.outstanding_bytes >= kMaxOutstandingBytes;
+  }
+  bool HasCapacity() const {
+    return !IsFull() && arriving_bytes < kMaxArrivingBytes;
+  }
+  // Returns a connection that has waited for capacity, and can Read() now.
+  std::optional<replica::ConnectionId> NextWaiting() const {
+    if (waiting.empty() || !HasCapacity()) return std::nullopt;
+    return waiting.begin()->second;
   }
 
   LoginOptions login;
@@ -53,6 +71,9 @@ struct ConnectionContext {
   int64_t now_us = 0;
   std::vector<ReplicaInput> inputs;  // for the port to pass on, in order
   Stats stats;
+  size_t arriving_bytes = 0;
+  std::map<uint64_t, replica::ConnectionId> waiting;  // by ticket
+  uint64_t last_ticket = 0;
 };
 
 class Connection {
@@ -78,8 +99,11 @@ class Connection {
   // Processes the whole frames at the start of `input` for as long as there is
   // capacity, and returns how many bytes it has used.
   size_t Read(absl::string_view input);
-  // Whether the last Read() has left a whole frame for lack of capacity.
+  // Whether the last Read() has left a frame for lack of capacity. Receive no
+  // more until another Read() gets past it.
   bool is_stalled() const { return is_stalled_; }
+  // The size of the large frame that is arriving, or 0.
+  size_t reserved_bytes() const { return reserved_bytes_; }
   // The client has closed its side. Requests that were read are still executed.
   void EndOfInput();
 
@@ -92,12 +116,16 @@ class Connection {
   // `reason` is OK if there is nothing to report to an operator.
   void Close(const absl::Status& reason);
 
-  // The caller takes what it sends out of this string.
-  std::string& output() { return output_; }
+  // The caller reports what it sends of this with OnSent().
+  OutputQueue& output() { return output_; }
+  void OnSent(size_t bytes);
+  // The client has shown a sign of life other than a request.
+  void KeepAlive(bool has_taken_bytes);
 
   State state() const { return state_; }
   const absl::Status& close_reason() const { return close_reason_; }
   const std::string& word() const { return word_; }
+  int32_t session_timeout_ms() const { return session_timeout_ms_; }
   size_t outstanding() const { return pending_.size(); }
   uint64_t received() const { return received_; }
   uint64_t sent() const { return sent_; }
@@ -111,7 +139,11 @@ class Connection {
     int64_t received_us = 0;
   };
 
-  bool HasCapacity(size_t frame_bytes) const;
+  // Returns whether a frame may be processed, or else received further.
+  bool MayTake(size_t frame_bytes, bool is_whole);
+  bool Reserve(size_t frame_bytes);
+  void ReleaseReservation();
+  void StopWaiting();
   void ReadHandshake(absl::string_view frame);
   void ReadRequest(absl::string_view frame);
   RequestBody Decode(JuteReader& in, ReplyForm& form);
@@ -131,7 +163,10 @@ class Connection {
 
   State state_ = State::kNew;
   bool is_stalled_ = false;
+  size_t reserved_bytes_ = 0;
+  uint64_t ticket_ = 0;  // in `context_.waiting`, or 0
   bool has_read_only_ = false;
+  int32_t session_timeout_ms_ = 0;
   std::string password_;
   std::string word_;
   absl::Status close_reason_;
@@ -143,7 +178,7 @@ class Connection {
 
   // For replies that have no zxid, because some clients would keep a zero.
   consensus::Zxid last_zxid_;
-  std::string output_;
+  OutputQueue output_;
   uint64_t received_ = 0;
   uint64_t sent_ = 0;
 };

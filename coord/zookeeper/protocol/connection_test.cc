@@ -163,6 +163,64 @@ TEST_F(ConnectionTest, ALongPipelineIsHeldBackAndAnsweredInOrder) {
   EXPECT_EQ(client.context.stats.outstanding_bytes, 0);
 }
 
+TEST_F(ConnectionTest, SharedAnswersAreEncodedLikeOthers) {
+  const std::string data(100'000, 'd');
+  const std::string first(3'000, 'a');
+  const std::string second(3'000, 'b');
+  Ask(Frame(1, Opcode::kSetData).String("/").String(data).Int(-1));
+  Ask(Create("/" + first));
+  Ask(Create("/" + second));
+  const auto read = [](Opcode opcode) {
+    return Frame(2, opcode).String("/").Bool(false).Bytes();
+  };
+  const std::vector<Answer> answers = Answers(
+      client.Send(read(Opcode::kExists) + read(Opcode::kGetData) +
+                  read(Opcode::kGetChildren) + read(Opcode::kGetChildren2)));
+  ASSERT_EQ(answers.size(), 4);
+  const std::string& stat = answers[0].body;
+  const std::string names =
+      Frame().Int(3).String(first).String(second).String("zookeeper").body();
+  EXPECT_TRUE(answers[1].body == Frame().String(data).body() + stat);
+  EXPECT_TRUE(answers[2].body == names);
+  EXPECT_TRUE(answers[3].body == names + stat);
+}
+
+TEST_F(ConnectionTest, ReadsGoOnAsRepliesAreSent) {
+  Ask(Frame(1, Opcode::kSetData)
+          .String("/")
+          .String(std::string(500'000, 'd'))
+          .Int(-1));
+  std::string reads;
+  for (int xid = 0; xid < 20; ++xid)
+    reads += Frame(xid, Opcode::kGetData).String("/").Bool(false).Bytes();
+  size_t answered = Answers(client.Send(reads)).size();
+  EXPECT_LT(answered, 10);
+  for (int i = 0; i < 2; ++i) answered += Answers(client.Send("")).size();
+  EXPECT_EQ(answered, 20);
+}
+
+TEST_F(ConnectionTest, ALargeFrameArrivesOnlyWhenMemoryIsReservedForIt) {
+  const std::string frame = Frame(1, Opcode::kSetData)
+                                .String("/")
+                                .String(std::string(100'000, 'd'))
+                                .Int(-1)
+                                .Bytes();
+  client.context.arriving_bytes = ConnectionContext::kMaxArrivingBytes;
+  EXPECT_EQ(Ask(Create("/small")).error, 0);
+  client.Send(frame.substr(0, 100));
+  EXPECT_TRUE(client.connection.is_stalled());
+  EXPECT_FALSE(client.context.NextWaiting().has_value());
+  client.context.arriving_bytes = 0;
+  EXPECT_TRUE(client.context.NextWaiting().has_value());
+  client.Send("");
+  EXPECT_EQ(client.context.arriving_bytes, frame.size());
+  EXPECT_EQ(Answers(client.Send(frame.substr(100))).at(0).error, 0);
+  EXPECT_EQ(client.context.arriving_bytes, 0);
+  client.Send(frame.substr(0, 100));
+  client.connection.EndOfInput();
+  EXPECT_EQ(client.context.arriving_bytes, 0);
+}
+
 TEST_F(ConnectionTest, BadArgumentsAndCutBodiesGetErrorsAndTheSessionGoesOn) {
   EXPECT_EQ(Ask(Create("/\xff")).error, -8);
   EXPECT_EQ(

@@ -157,6 +157,24 @@ struct BodyWriter {
   }
 };
 
+void EncodeSharedReply(const ReplyForm& form, consensus::Zxid zxid,
+                       const replica::Reply& reply, OutputQueue& out) {
+  constexpr size_t kHeadBytes = 20;
+  constexpr size_t kStatBytes = 68;
+  const replica::SharedAnswer& answer = *reply.shared;
+  const bool has_stat =
+      answer.is_data() || form.opcode == Opcode::kGetChildren2;
+  JuteWriter tail(out.tail());
+  tail.Count(kHeadBytes + answer.bytes.size() + (has_stat ? kStatBytes : 0));
+  tail.Int(form.xid);
+  WriteZxid(zxid, tail);
+  tail.Int(0);  // no error
+  tail.Int(answer.is_data() ? answer.stat.data_length
+                            : answer.stat.num_children);
+  out.Append(reply.shared);
+  if (has_stat) WriteStat(answer.stat, tail);
+}
+
 }  // namespace
 
 void EncodeHandshakeReply(int32_t timeout_ms, tree::SessionId session,
@@ -171,14 +189,16 @@ void EncodeHandshakeReply(int32_t timeout_ms, tree::SessionId session,
 }
 
 void EncodeReply(const ReplyForm& form, consensus::Zxid zxid,
-                 const replica::Reply& reply, std::string& out) {
+                 const replica::Reply& reply, OutputQueue& out) {
+  if (reply.shared != nullptr && form.error == 0)
+    return EncodeSharedReply(form, zxid, reply, out);
   // A failed multi has a result, and reports its errors there.
   const bool has_result = !std::holds_alternative<std::monostate>(reply.result);
   const int32_t error =
       form.error != 0 || has_result ? form.error : ErrorOf(reply.status);
   const bool is_login =
       form.opcode == Opcode::kAuth || form.opcode == Opcode::kSasl;
-  FrameWriter frame(out);
+  FrameWriter frame(out.tail());
   frame.Int(form.xid);
   WriteZxid(is_login ? consensus::Zxid() : zxid, frame);
   frame.Int(error);

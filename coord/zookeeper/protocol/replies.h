@@ -9,6 +9,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/replica/client_message.h"
+#include "coord/zookeeper/protocol/output_queue.h"
 #include "coord/zookeeper/protocol/requests.h"
 
 namespace quorate::zookeeper {
@@ -21,7 +22,7 @@ void EncodeHandshakeReply(int32_t timeout_ms, tree::SessionId session,
 
 // REQUIRES: `reply` answers the request that `form` was decoded from.
 void EncodeReply(const ReplyForm& form, consensus::Zxid zxid,
-                 const replica::Reply& reply, std::string& out);
+                 const replica::Reply& reply, OutputQueue& out);
 
 void EncodeEvent(const replica::WatchEvent& event, std::string& out);
 

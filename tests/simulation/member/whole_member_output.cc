@@ -34,6 +34,11 @@ void WholeMember::Drain() {
   replica::Replica& replica = *process_->replica;
   replica::Output output = replica.TakeOutput();
   Observe();
+  for (replica::Delivery& delivery : output.deliveries) {
+    replica.Sent(delivery.connection, replica::SizeOf(delivery.message));
+    if (auto* reply = std::get_if<replica::Reply>(&delivery.message))
+      replica::Unshare(*reply);
+  }
   if (replica.HasMoreOutput()) ScheduleDrain(0);
   if (!output.IsEmpty()) WorkThrough(std::move(output));
 }

@@ -67,7 +67,14 @@ class TestConnection {
     do {
       input_.erase(0, connection.Read(input_));
     } while (RunReplica());
-    return std::exchange(connection.output(), {});
+    std::string received;
+    while (!connection.output().empty()) {
+      const size_t before = received.size();
+      for (const absl::string_view piece : connection.output().Front())
+        received.append(piece.data(), piece.size());
+      connection.OnSent(received.size() - before);
+    }
+    return received;
   }
 
   replica::Harness& harness() { return harness_; }
@@ -87,6 +94,7 @@ class TestConnection {
     for (ReplicaInput& each : std::exchange(context.inputs, {})) {
       if (const auto* hello = std::get_if<replica::Hello>(&each.input)) {
         id_ = harness_.Connect(1, *hello);
+        harness_.StopReading(id_);  // The connection reports what is sent.
       } else {
         each.connection = id_;
         each.MoveInto(harness_.member(1));
