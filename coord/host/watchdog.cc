@@ -52,6 +52,7 @@ void Watchdog::Check() {
     replica.LimitSessions(max_sessions);
     WarnOfRefusals(replica.counters().sessions_refused, max_sessions);
   });
+  unused_memory_.Check(MonotonicMs());
   thread_.After(kPeriodMs, [this] { Check(); });
 }
 

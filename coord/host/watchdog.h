@@ -1,6 +1,7 @@
 // Watchdog: checks twice a second what can change under a running member
 // without causing an error: that its files are still in place, and its limit on
-// open files. It passes both to the replica.
+// open files. It passes both to the replica. Its thread also returns unused
+// memory to the system.
 
 #ifndef QUORATE_COORD_HOST_WATCHDOG_H_
 #define QUORATE_COORD_HOST_WATCHDOG_H_
@@ -11,6 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "coord/host/host.h"
+#include "coord/host/unused_memory.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/logger.h"
@@ -44,6 +46,7 @@ class Watchdog {
   Logger& logger_;
   const absl::StatusOr<uint64_t> state_inode_;
   bool were_missing_ = false;  // at the last check
+  UnusedMemory unused_memory_;
 
   // Used on the replica's thread.
   uint64_t refusals_logged_ = 0;
