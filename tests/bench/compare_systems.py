@@ -40,7 +40,7 @@ def most_connections():
     return min(descriptors, MEMBERS * (last - first + 1)) * 9 // 10
 
 
-def free_ports(count):
+def free_ports(count: int) -> list[int]:
     sockets = [socket.socket() for _ in range(count)]
     for each in sockets:
         each.bind(("127.0.0.1", 0))
