@@ -73,7 +73,7 @@ absl::Status CheckOwned(client::Session& session) {
         "--auth-file, or first restrict the znode to the brokers: quorate "
         "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
-        " auth::cdrwa,world:anyone:r; see docs/operations.md for the next "
+        " auth::cdrwa,world:anyone:r; see docs/broker.md for the next "
         "steps"));
   }
   return absl::OkStatus();
@@ -115,7 +115,7 @@ absl::Status MissingZnodeError(absl::string_view path,
       ". If this cluster is new, create them: brokerd --format --bootstrap. If "
       "it is not, they were deleted, and cannot be recreated safely: epochs "
       "would restart and no longer fence old leaders. Start a new cluster with "
-      "empty directories; see docs/operations.md for how to protect the "
+      "empty directories; see docs/broker.md for how to protect the "
       "znodes"));
 }
 

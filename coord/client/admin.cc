@@ -77,6 +77,12 @@ class GrpcAdminClient final : public AdminClient {
                                    &v1::Admin::Stub::Status);
   }
 
+  absl::Status Init(const std::string& endpoint,
+                    const v1::InitRequest& request) override {
+    return One<v1::InitResponse>(endpoint, request, &v1::Admin::Stub::Init)
+        .status();
+  }
+
   absl::StatusOr<v1::MembersResponse> Members() override;
 
   absl::StatusOr<v1::ChangeMembershipResponse> ChangeMembership(

@@ -72,6 +72,13 @@ class AdminClient {
   virtual const std::vector<std::string>& endpoints() const = 0;
   // AdminOptions::pin, raised by every answer to Call()s.
   virtual Pin pin() const = 0;
+
+  // Orders the founder at `endpoint` to found its ensemble; see admin.proto.
+  // It is not pure, so that earlier implementations of this class compile.
+  virtual absl::Status Init(const std::string& /*endpoint*/,
+                            const coord::v1::InitRequest& /*request*/) {
+    return absl::UnimplementedError("this client cannot order a founding");
+  }
 };
 
 }  // namespace quorate::client

@@ -17,6 +17,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/log/durable_state.h"
@@ -26,6 +27,7 @@
 #include "coord/consensus/membership/founder.h"
 #include "coord/consensus/membership/joiner.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/roles.h"
@@ -81,6 +83,7 @@ Core::Core(Options options, DurableState recovered, uint64_t seed)
       persists_(EndOf(recovered), recovered.hard_state.accepted_epoch),
       timeout_(options_.election_ms),
       next_read_batch_(random_.Next()) {
+  Founder::FoundOrJoin(hard_state_.member, options_);
   if (!options_.static_members.empty()) BelieveListOrStop();
   if (!IsStopped()) RecoverOrStop(recovered);
   if (!IsStopped()) StartRole();
@@ -137,14 +140,17 @@ void Core::StartRole() {
                  {}});
   }
   if (!hard_state_.refusal.empty()) {
-    return Stop({Rule::kIncarnation, hard_state_.refusal, {}, {}});
+    const Rule rule = IsGivingWay(hard_state_.refusal)
+                          ? Rule::kUnanimousBootstrap
+                          : Rule::kIncarnation;
+    return Stop({rule, hard_state_.refusal, {}, {}});
   }
   if (Founder::MintedInVain(*this)) {
     hard_state_.ensemble = EnsembleId();
     return StartFounding();
   }
   if (!hard_state_.ensemble.IsNone()) return StartAsMember();
-  if (options_.manifest.has_value() == !options_.seeds.empty()) {
+  if (!options_.manifest.has_value() && options_.seeds.empty()) {
     return Stop({Rule::kNoSelfStart,
                  "the disk is empty: give either a manifest to found an "
                  "ensemble or seeds to join one",
@@ -173,6 +179,10 @@ void Core::StartAsMember() {
 }
 
 void Core::Step(const Envelope& envelope) {
+  if (!IsStopped() && !envelope.ensemble.IsNone() &&
+      envelope.ensemble != hard_state_.ensemble) {
+    OnCallFromOutside(envelope);
+  }
   if (IsStopped() || !Admissible(envelope)) return;
   if (envelope.from.id == gone_leader_) gone_leader_ = MemberId();
   if (timeout_.Heard(envelope.from.id, now_ms_))
@@ -180,15 +190,50 @@ void Core::Step(const Envelope& envelope) {
   Dispatch(envelope);
 }
 
+// Whatever the message says, it shows that the sender's ensemble exists.
+void Core::OnCallFromOutside(const Envelope& envelope) {
+  if (auto* founding = std::get_if<Founding>(&role_)) {
+    Founder(*this, *this, founding).OnCall(envelope);
+  } else if (auto* joining = std::get_if<Joining>(&role_)) {
+    Joiner(*this, *this, *joining).OnCall(envelope);
+  } else if (std::optional<Refusal> why = CheckSeniority(*this, envelope)) {
+    hard_state_.refusal = why->reason;
+    SaveHardState();
+    Stop(*std::move(why));
+  }
+}
+
+std::optional<Refusal> Core::OrderFounding(bool skip_listening) {
+  if (auto* founding = std::get_if<Founding>(&role_)) {
+    return Founder(*this, *this, founding).Order(skip_listening);
+  }
+  if (IsStopped()) return *stop_reason();
+  if (!hard_state_.ensemble.IsNone()) return std::nullopt;
+  return Refusal{Rule::kNoSelfStart,
+                 absl::StrCat("member ", ToString(hard_state_.member),
+                              " is joining an existing ensemble, and founds "
+                              "none; see `quorate status`"),
+                 {},
+                 {}};
+}
+
 bool Core::Admissible(const Envelope& envelope) {
   const Message& message = envelope.message;
+  // A founder must learn of an ensemble, whichever member it expects here.
+  if (std::holds_alternative<FoundingConfirm>(message) &&
+      envelope.ensemble.IsNone() && !hard_state_.ensemble.IsNone() &&
+      envelope.to != hard_state_.member) {
+    return true;
+  }
   if (!envelope.to.IsNone() && envelope.to != hard_state_.member) {
     Count(Rule::kNoResurrection, envelope.from.id,  // an address used again
           absl::StrCat("member ", ToString(envelope.from.id),
                        " expects this address, ", options_.address,
                        ", to belong to member ", ToString(envelope.to),
                        "; it belongs to member ", ToString(hard_state_.member),
-                       ": correct the list of one of them"));
+                       IsSameLineage(envelope.to, hard_state_.member)
+                           ? ": run `quorate member replace` with the old id"
+                           : ": correct the list of one of them"));
     return false;
   }
   if (hard_state_.ensemble.IsNone()) {

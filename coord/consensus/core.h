@@ -116,6 +116,11 @@ class Core final : private BootstrapActions {
   // dropped; nullptr for any other. Valid until the next input.
   const AdmissionDecision* UnconfirmedDecision(uint64_t change_id) const;
 
+  // An operator orders the founding. The order expires after a few election
+  // timeouts unless it is repeated. On a member of an ensemble it does nothing.
+  // Refused if this member is no founder, or has heard of an ensemble.
+  std::optional<Refusal> OrderFounding(bool skip_listening);
+
   // Hands leadership to `target`, or to the voter that is furthest if none.
   // FailedPrecondition: not the leader. InvalidArgument: no such other voter.
   absl::Status TransferLeadership(MemberId target);
@@ -182,6 +187,7 @@ class Core final : private BootstrapActions {
   void StartRole();
   void StartAsMember();
   bool Admissible(const Envelope& envelope);
+  void OnCallFromOutside(const Envelope& envelope);
   bool AdmissibleSender(const Envelope& envelope);
   void RefuseOtherEnsemble(const Envelope& envelope);
   void Dispatch(const Envelope& envelope);

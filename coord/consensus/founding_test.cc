@@ -9,7 +9,9 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
@@ -162,11 +164,72 @@ TEST(FoundingTest, AWipedFounderIsToldThatItIsAnother) {
   Play({&one, &two}, 3000, one);
   ASSERT_FALSE(one.hard_state().ensemble.IsNone());
   Core wiped = Founder(2, ManifestOf(2), /*incarnation=*/9);
-  const Event told =
-      Play({&one, &wiped}, 2000, wiped).Last(EventKind::kRefusedByPeer);
-  EXPECT_EQ(told.rule, Rule::kIncarnation) << told.reason;
-  EXPECT_EQ(told.number, 1u) << "no waiting helps";
-  EXPECT_EQ(wiped.RoleName(), "founding");
+  Play({&one, &wiped}, 2000, wiped);
+  ASSERT_TRUE(wiped.IsStopped());
+  EXPECT_TRUE(NeedsNewId(*wiped.stop_reason()));
+}
+
+// The only founder, which would need no other member to found.
+Core LoneFounder(std::vector<std::string> seeds = {}) {
+  Options options = OptionsOf(1);
+  options.manifest = ManifestOf(1);
+  options.seeds = std::move(seeds);
+  options.listen_ms = 1000;
+  options.fresh_ensemble_id = FoundingId(5, /*wall_ms=*/2000);
+  return Core(options, EmptyDisk(1), 1);
+}
+
+TEST(FoundingTest, APauseDoesNotCountAsListening) {
+  Core one = LoneFounder();
+  one.Tick(60'000);
+  EXPECT_EQ(one.WaitsFor(), "listening for an existing ensemble");
+  Play({&one}, 1000, one);
+  EXPECT_FALSE(one.hard_state().ensemble.IsNone());
+}
+
+TEST(FoundingTest, AnEnsembleThatCallsAnyIdForbidsFounding) {
+  Core one = LoneFounder();
+  one.Step(From(2, 9, kEnsemble, Heartbeat{}));
+  const Event told = Play({&one}, 10'000, one).Last(EventKind::kFoundingWaits);
+  EXPECT_EQ(one.RoleName(), "founding");
+  for (const std::string& part :
+       {ToString(kEnsemble), "--join " + AddressOf(2)}) {
+    EXPECT_NE(told.reason.find(part), std::string::npos) << told.reason;
+  }
+  EXPECT_TRUE(one.OrderFounding(/*skip_listening=*/true).has_value());
+}
+
+TEST(FoundingTest, ASeedIsAskedBeforeTheDiskHasSynced) {
+  Core one = LoneFounder({AddressOf(2)});
+  one.Tick(0);
+  const Output output = one.TakeOutput();
+  ASSERT_EQ(output.messages.size(), 1u);
+  EXPECT_EQ(output.messages[0].to_address, AddressOf(2));
+}
+
+TEST(FoundingTest, OnlyAnOlderEnsembleThatListsTheAddressStopsAMember) {
+  const EnsembleId older = FoundingId(6, 1000);
+  Envelope misdirected = From(2, 1, older, Heartbeat{});
+  misdirected.to_address = "outdated-name:1";
+  Core one = LoneFounder();
+  Play({&one}, 3000, one);
+  ASSERT_TRUE(one.IsLeader());
+  for (const Envelope& harmless :
+       {misdirected, From(2, 1, FoundingId(6, 3000), Heartbeat{}),
+        From(2, 1, older, JoinRequest{})}) {
+    one.Step(harmless);
+    EXPECT_TRUE(one.IsLeader()) << Describe(harmless);
+  }
+
+  Envelope call = From(2, 1, older, PreVote{});
+  call.to = MemberId{18'446'744'073'709'551'615u};
+  call.to_address = AliasOf(call.to_address);
+  one.Step(call);
+  ASSERT_TRUE(one.IsStopped());
+  const Output output = one.TakeOutput();
+  ASSERT_TRUE(output.hard_state.has_value());
+  EXPECT_TRUE(IsGivingWay(output.hard_state->refusal));
+  EXPECT_LE(output.hard_state->refusal.size(), kMaxRefusalBytes);
 }
 
 // A host of one ensemble was given to the other: each is told why the other one

@@ -60,6 +60,10 @@ enum class Guard {
   kSnapshotChunkOrder,
   kAckWithinMatch,
   kTransferCaughtUp,
+  kAskBeforeFounding,
+  kListenBeforeFounding,
+  kAwaitOrder,
+  kGiveWay,
   kCount,
 };
 

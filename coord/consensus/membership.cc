@@ -23,6 +23,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/message.h"
@@ -421,6 +422,13 @@ void Core::OnJoinRequest(const Envelope& envelope) {
 void Core::AdmitJoiner(const Envelope& envelope) {
   JoinReply reply;
   reply.incarnation = envelope.from.incarnation;
+  if (auto lost = RefuseLostDisk(configuration(), envelope);
+      lost && history_.Newest().zxid <= commit_ &&
+      On(Guard::kRule4Incarnation)) {
+    reply.refusal = *std::move(lost);
+    Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
+    return Send(envelope, std::move(reply));
+  }
   const Member* known = configuration().Find(envelope.from.id);
   if (known != nullptr) {
     if (known->incarnation != envelope.from.incarnation &&
@@ -456,6 +464,7 @@ void Core::AdmitJoiner(const Envelope& envelope) {
   change.expected_version = configuration().version();
   change.add_learners.push_back({envelope.from.id, envelope.from.incarnation,
                                  envelope.from_address, false, false});
+  DisplaceSilentMember(*Facts(), change);
   const AdmissionDecision decision = ChangeMembership(change);
   if (decision.outcome == Outcome::kRefused) {
     reply.refusal = decision.refusal;

@@ -141,6 +141,7 @@ struct FoundingConfirm {
   uint64_t manifest_hash = 0;
   // Of the receiver, as the sender has heard it last; none: not yet.
   Incarnation heard = {};
+  bool ordered = false;  // an operator has just ordered the founding
 };
 // The ensemble named in the envelope has been founded from this manifest.
 struct Founded {

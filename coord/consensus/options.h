@@ -40,18 +40,24 @@ absl::Status ValidateManifest(const Manifest& manifest);
 struct Options {
   std::string address;  // where this member's peers reach it
 
-  // For a member with an empty disk, exactly one of these; both are ignored
+  // For a member with an empty disk, at least one of these. A founder asks the
+  // seeds whether an ensemble exists; any other member joins. Both are ignored
   // once it belongs to an ensemble, except that a manifest other than the one
   // the ensemble was founded from is an error.
   std::optional<Manifest> manifest;  // bootstrap order
   std::vector<std::string> seeds;    // addresses to ask for admission (rule 2)
+  // How long a founder listens for an existing ensemble before it confirms. It
+  // must exceed the time that members take to dial a voter again.
+  int64_t listen_ms = 0;
+  // A founder confirms only after Core::OrderFounding() at one of the founders.
+  bool await_order = false;
 
   // UNSAFE, to show the outage: if not empty, the member believes this list
   // and nothing else (static_membership.h). Ascending by id; with neither
   // manifest nor seeds.
   std::vector<Manifest::Founder> static_members;
 
-  // 128 random bits drawn by the program from the system's entropy; used only
+  // Drawn by the program (FoundingId() in membership/seniority.h); used only
   // if this member happens to be the one that mints (rules 1 and 3).
   EnsembleId fresh_ensemble_id;
 

@@ -66,7 +66,7 @@ enum class EventKind : uint8_t {
   kFreshEpoch,       // number: epoch that the leader moves from
   kElectionTimeout,  // number: ms; peer: the suspect, or none if it shrank
   kRefusedByPeer,    // rule, peer, reason: a peer has refused something of us
-  kFoundingWaits,    // reason: which founders have not confirmed yet
+  kFoundingWaits,    // reason; number: 1 if this founder itself holds back
   kStopped,          // rule, reason
 };
 struct Event {

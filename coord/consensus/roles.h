@@ -45,6 +45,15 @@ struct Founding {
   MemberId vetoed_by;
   // When it tells next whom it waits for; 0: not drawn yet.
   int64_t tell_at_ms = 0;
+  int64_t ticked_ms = 0;
+  int64_t listened_ms = 0;
+  // Members of existing ensembles that it has heard, by address.
+  std::map<std::string, EnsembleId> witnesses;
+  // Until when an operator's order counts. Only the founder that the operator
+  // has called passes it on.
+  int64_t ordered_until_ms = 0;
+  int64_t relay_order_until_ms = 0;
+  bool confirms = false;  // as of the last tick
 };
 
 struct Follower {

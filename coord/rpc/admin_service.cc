@@ -19,6 +19,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/replica/error.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/admin_codec.h"
@@ -198,6 +199,16 @@ void AddSnapshots(Service& service, const std::shared_ptr<Context>& context) {
 }
 
 void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
+  Add<v1::InitRequest, v1::InitResponse>(
+      service, context, "Init",
+      [](const v1::InitRequest& request,
+         replica::Replica& replica) -> absl::StatusOr<v1::InitResponse> {
+        auto& core = const_cast<consensus::Core&>(replica.core());
+        if (const auto refusal = core.OrderFounding(request.skip_listening())) {
+          return replica::RefusalError(*refusal);
+        }
+        return v1::InitResponse();
+      });
   Add<v1::MembersRequest, v1::MembersResponse>(
       service, context, "Members",
       [](const v1::MembersRequest&, replica::Replica& replica) {

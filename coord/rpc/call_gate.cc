@@ -65,7 +65,8 @@ bool CallGate::HasTlsCallFromMember(uint64_t id) const {
   const absl::MutexLock lock(&mutex_);
   return std::ranges::any_of(open_, [id](const ServerCall::Parts* call) {
     const auto& principal = call->remote.principal;
-    return principal && principal->role == Role::kMember && principal->id == id;
+    return principal && principal->role == Role::kMember &&
+           principal->MayHaveId(id);
   });
 }
 

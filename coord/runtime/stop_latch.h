@@ -28,6 +28,12 @@ class StopLatch {
     changed_.notify_all();
   }
 
+  // Call it before another member is started in the same process.
+  void ForgetStop() {
+    const std::scoped_lock lock(mutex_);
+    stop_reason_ = absl::OkStatus();
+  }
+
   // Waits for either. OK: it was a signal; else why the member has stopped.
   absl::Status Wait() {
     std::unique_lock lock(mutex_);

@@ -9,15 +9,19 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/recovery.h"
+#include "coord/replica/successor.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/random_bits.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
+#include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"
 
 namespace quorate::server {
@@ -65,7 +69,8 @@ absl::Status CheckMayFormat(storage::FileSystem& files,
 }
 
 absl::Status CheckId(const Settings& settings, MemberId found) {
-  if (settings.id.IsNone() || settings.id == found) return absl::OkStatus();
+  if (settings.id.IsNone() || IsSameLineage(settings.id, found))
+    return absl::OkStatus();
   return Refuse(absl::StrCat(
       settings.directory, ": expected the directory of member ",
       ToString(settings.id), " (--id); found that of member ", ToString(found),
@@ -119,6 +124,23 @@ std::string ReplaceCommands(const Settings& settings) {
                       settings.listen_address, " --join HOST:PORT,...");
 }
 
+absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,
+                       Logger& logger) {
+  ASSIGN_OR_RETURN(const storage::HardStateSlot old,
+                   storage::ReadHardState(files, settings.directory));
+  RETURN_IF_ERROR(CheckId(settings, old.member.id));
+  const MemberKey successor = {SuccessorId(old.member.id, RandomBits()),
+                               Incarnation{RandomBits()}};
+  ASSIGN_OR_RETURN(const std::string aside,
+                   replica::FormatSuccessor(files, settings.directory,
+                                            successor, settings.log));
+  logger.Log(LogLevel::kWarn, "joining under a new id",
+             {{"member", successor.id.value},
+              {"old_member", old.member.id.value},
+              {"old_data", aside.empty() ? "none" : aside}});
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
@@ -126,6 +148,10 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
                                             Logger& logger) {
   const std::string& directory = settings.directory;
   if (absl::Status s = files.CreateDirectory(directory); !s.ok()) return s;
+  if (settings.needs_new_id ||
+      replica::AwaitsSuccessor(files, directory, settings.rejoin)) {
+    RETURN_IF_ERROR(TakeNewId(files, settings, logger));
+  }
   absl::StatusOr<OpenedStorage> opened =
       MemberStorage::Open(files, directory, settings.log);
   if (storage::StorageErrorOf(opened.status()).kind ==

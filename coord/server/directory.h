@@ -15,11 +15,12 @@
 
 namespace quorate::server {
 
-// Opens settings.directory, having made and formatted it if need be. Every
-// error says what was expected, what was found, and what to do: those of
-// MemberStorage, and FailedPrecondition for another member's directory, for one
-// that holds other files, and for an unused one without --founders, --join
-// or --unsafe-static-membership.
+// Opens settings.directory, having made and formatted it if need be, also
+// for the successor of a member that cannot keep its id. Every error says what
+// was expected, what was found, and what to do: those of MemberStorage, and
+// FailedPrecondition for another member's directory, for one that holds other
+// files, and for an unused one without --founders, --join or
+// --unsafe-static-membership.
 absl::StatusOr<storage::OpenedStorage> OpenDirectory(storage::FileSystem& files,
                                                      const Settings& settings,
                                                      Logger& logger);

@@ -174,7 +174,9 @@ void EventLog::WriteRefusal(const Event& event) {
                    {"more", *left_out}});
       return;
     case EventKind::kFoundingWaits:
-      logger_.Log(LogLevel::kWarn, "waiting for other founders",
+      logger_.Log(LogLevel::kWarn,
+                  event.number == 0 ? "waiting for other founders"
+                                    : "not founding an ensemble",
                   {{"why", why}});
       return;
     case EventKind::kAutoWaits:

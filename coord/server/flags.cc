@@ -30,7 +30,8 @@ constexpr const char* kAbout =
 
 A member keeps its data in one directory and serves clients, operators and other
 members on one port. To create an ensemble, start every founding member with the
-same --founders. To add a member later, start it with --join.)";
+same --founders and --await-init, and run `quorate init` once. To add a member
+later, start it with --join.)";
 
 constexpr const char* kFooter =
     R"(Examples:
@@ -39,7 +40,7 @@ constexpr const char* kFooter =
       --founders 1=127.0.0.1:7400
   The first of three founders:
     coordd --dir /var/lib/coordd --id 1 --listen 0.0.0.0:7400 \
-      --advertise a.example:7400 --metrics 127.0.0.1:7401 \
+      --advertise a.example:7400 --metrics 127.0.0.1:7401 --await-init \
       --founders 1=a.example:7400,2=b.example:7400,3=c.example:7400
   A fourth member, which joins the ensemble:
     coordd --dir /var/lib/coordd --id 4 --listen 0.0.0.0:7400 \
@@ -94,9 +95,18 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "Create an ensemble of these members, including this one. Give "
               "every founder the same list. On later starts the list has no "
               "effect, but a different list is rejected.")
+      .Flag("--await-init", &raw.settings.replica.core.await_order,
+            "With --founders: create the ensemble only on `quorate init`, so "
+            "that founders with wiped disks never create a second one.",
+            /*negatable=*/true)
       .Option("--join", &raw.join, "HOST:PORT,...",
               "Ask these members to admit this one to their ensemble. Has no "
-              "effect once it is admitted, or on a member in --founders.")
+              "effect once it is admitted. A member in --founders only asks "
+              "them whether an ensemble exists.")
+      .Flag("--rejoin", &raw.settings.rejoin,
+            "If this member was removed, move its data to a subdirectory and "
+            "join again under a new id, instead of exiting.",
+            /*negatable=*/true)
       .Option("--limit", &raw.limits, "NAME=VALUE ...",
               "With --founders: set a limit of the membership rules. Give "
               "every founder the same limits. Defaults: " +
@@ -111,6 +121,7 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
           "ensemble. Required on every start; ids are 1 to 999.")
       .Needs("--limit", "--founders")
       .Excludes("--unsafe-static-membership", "--founders")
+      .Excludes("--unsafe-static-membership", "--rejoin")
       .Excludes("--unsafe-static-membership", "--join");
 }
 
@@ -225,6 +236,12 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
     return ReadStaticMembers(raw, replica.core);
   }
   if (!raw.founders.empty()) RETURN_IF_ERROR(ReadManifest(raw, replica.core));
+  const auto& manifest = replica.core.manifest;
+  if (settings.rejoin && raw.join.empty() &&
+      (!manifest || manifest->founders.size() == 1)) {
+    return FlagError("--rejoin",
+                     "expected other members to ask; name some with --join");
+  }
   if (raw.join.empty()) return absl::OkStatus();
   absl::StatusOr<std::vector<std::string>> seeds = ParseSeeds(raw.join);
   if (!seeds.ok()) return FlagError("--join", seeds.status().message());

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "coord/consensus/membership/founder.h"
 #include "coord/consensus/options.h"
 #include "coord/runtime/logger.h"
 #include "coord/server/founders.h"
@@ -72,9 +73,9 @@ TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
     const bool founds = core.address == "b:1";
     const MemberId id = ChooseMemberId(core, 5);
     EXPECT_EQ(id.value, founds ? 2u : 1'000'005u);
-    FoundOrJoin(id, core);
+    consensus::Founder::FoundOrJoin(id, core);
     EXPECT_EQ(core.manifest.has_value(), founds);
-    EXPECT_EQ(core.seeds.empty(), founds);
+    EXPECT_EQ(core.seeds.size(), 2u) << "a founder asks them too";
   }
 }
 
@@ -169,6 +170,7 @@ TEST(FlagsTest, EveryErrorIsOneLineThatNamesTheFlag) {
         "--unsafe-static-membership=1=a:1"},
        "--founders"},
       {{"--dir=d", "--limit=contact_ms=300"}, "--founders"},
+      {{"--dir=d", "--listen=a:1", "--founders=1=a:1", "--rejoin"}, "--join"},
       {{"--dir=d", "--listen=a:1", "--founders=1=b:1"}, "--founders"},
       {{"--dir=d", "--id=2", "--listen=a:1", "--founders=1=a:1"}, "--founders"},
       {{"--dir=d", "--listen=a:1", "--founders=1=a:1", "--limit=bad=1"},

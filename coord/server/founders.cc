@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <future>
 #include <limits>
 #include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -20,6 +22,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/options.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/resolve.h"
 #include "coord/runtime/units.h"
 
 namespace quorate::server {
@@ -105,12 +108,29 @@ MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits) {
   return MemberId{kLowest + random_bits % (9 * kLowest)};
 }
 
-void FoundOrJoin(MemberId id, consensus::Options& core) {
-  if (!core.manifest || core.seeds.empty()) return;
-  if (std::ranges::count(core.manifest->founders, id, &Founder::id) > 0) {
-    core.seeds.clear();
-  } else {
-    core.manifest.reset();
+void PrepareFounding(MemberId id, consensus::Options& core) {
+  if (std::ranges::count(core.manifest->founders, id, &Founder::id) == 0)
+    return;
+  // Members without a leader call their voters within two election timeouts.
+  // Between machines, a failed connection and a name each take up to a second
+  // to be tried again.
+  const absl::StatusOr<HostPort> own = ParseHostPort(core.address);
+  const int64_t redial_ms = own.ok() && own->IsLoopback() ? 200 : 2'000;
+  core.listen_ms = 2 * core.election_ms + redial_ms;
+
+  std::set<std::string> names(core.seeds.begin(), core.seeds.end());
+  for (const Founder& founder : core.manifest->founders) {
+    names.insert(founder.address);
+  }
+  names.erase(core.address);
+  std::vector<std::future<std::vector<std::string>>> lookups;
+  lookups.reserve(names.size());
+  for (const std::string& name : names) {
+    lookups.push_back(std::async(std::launch::async, EachServerOf, name));
+  }
+  for (auto& lookup : lookups) {
+    const std::vector<std::string> addresses = lookup.get();
+    core.seeds.insert(core.seeds.end(), addresses.begin(), addresses.end());
   }
 }
 

@@ -20,6 +20,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/output.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
@@ -144,9 +145,13 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
 
   replica::Options options = settings_.replica;
-  FoundOrJoin(member_id, options.core);
-  options.core.fresh_ensemble_id = EnsembleId{RandomBits(), RandomBits()};
+  options.core.fresh_ensemble_id =
+      consensus::FoundingId(RandomBits(), absl::ToUnixMillis(absl::Now()));
   const auto& founded = recovered->durable.hard_state;
+  if (options.core.manifest && !recovered->durable.snapshot &&
+      recovered->durable.log.empty()) {
+    PrepareFounding(member_id, options.core);
+  }
   // The TLS flags choose require_tls at the founding, and may change later.
   if (auto& manifest = options.core.manifest;
       manifest && !founded.ensemble.IsNone() &&
@@ -163,7 +168,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   advice_facts_ =
       FactsForAdvice(settings_, replica->core().key().id, addresses);
   // What it finds here contradicts what it is told, or it was removed.
-  if (absl::Status why = replica->stop_reason(); !why.ok()) {
+  if (absl::Status why = replica->stop_reason(); !why.ok() && !GaveWay(why)) {
     return absl::FailedPreconditionError(
         absl::StrCat(settings_.directory, ": ", WithAdvice(why).message()));
   }
@@ -294,8 +299,7 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
           event.number == 0) {
         continue;
       }
-      on_stop(WithAdvice(
-          replica::RefusalError({event.rule, event.reason, {}, {}})));
+      on_stop(replica::RefusalError({event.rule, event.reason, {}, {}}));
     }
   };
   outlets.serving = [this](bool serving) {
@@ -314,8 +318,13 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
   outlets.joining = [this] {
     events_.WriteJoining(settings_.replica.core.seeds);
   };
-  outlets.stopped = [this, on_stop = std::move(on_stop)](
-                        const absl::Status& why) { on_stop(WithAdvice(why)); };
+  outlets.stopped = [this,
+                     on_stop = std::move(on_stop)](const absl::Status& why) {
+    if (!GaveWay(why)) return on_stop(why);
+    // The process stays, so that its metrics raise the alert.
+    logger_.Log(LogLevel::kError, "gave way to an older ensemble",
+                {{"why", std::string(WithAdvice(why).message())}});
+  };
   replica_->Start(std::move(outlets));
 }
 

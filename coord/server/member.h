@@ -61,13 +61,14 @@ class Member : private rpc::DeliverySink {
   // three seconds at most, unless the disk stands still. After Start(), once.
   void Shutdown();
 
+  // Returns `why` with the command that helps, if one does.
+  absl::Status WithAdvice(const absl::Status& why) const;
+
  private:
   absl::Status StartHttp();
   absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
   void WarnOfStaticMembership(const consensus::Core& core);
   void WarnOfAddress(const consensus::Core& core);
-  // `why` with the command that helps, if one does.
-  absl::Status WithAdvice(const absl::Status& why) const;
   absl::Status CheckTls(const consensus::Core& core);
   // Call it whenever the configuration may have changed.
   void FollowRequireTls(const consensus::Core& core);

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -18,6 +19,7 @@
 #include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
 #include "coord/server/settings.h"
+#include "coord/server/stop_advice.h"
 #include "coord/version/version.h"
 
 namespace quorate::server {
@@ -27,6 +29,43 @@ namespace {
 constexpr absl::Duration kAfterStop = absl::Seconds(1);
 // Some supervisors signal a process and then its group: that is one signal.
 constexpr int64_t kInsistenceUs = 1'000'000;
+
+// Runs one member until a signal comes or it stops. Returns nothing if it needs
+// a new id.
+std::optional<Ended> RunMember(const Settings& settings, Logger& logger,
+                               StopLatch& latch,
+                               std::atomic<bool>& is_running) {
+  Member member(settings, logger);
+  const Member::Failure failure =
+      member.Start([&](const absl::Status& why) { latch.Stopped(why); });
+  if (failure.code != ExitCode::kOk) return Ended{failure.code, failure.why};
+  is_running.store(true);
+  // Ready means loaded and listening. Serving needs other members, which the
+  // operator may start only after this start has finished.
+  sd_notify(/*unset_environment=*/0, "READY=1");
+
+  const absl::Status stop = latch.Wait();
+  if (ContinuesUnderNewId(stop, settings)) {
+    member.Shutdown();
+    return std::nullopt;
+  }
+  const absl::Status why = member.WithAdvice(stop);
+  sd_notify(/*unset_environment=*/0, "STOPPING=1");
+  if (!why.ok()) {
+    logger.Log(LogLevel::kError, "stopped for good",
+               {{"why", std::string(why.message())}});
+    latch.WaitForSignal(kAfterStop);
+  } else {
+    logger.Log(LogLevel::kInfo, "shutting down");
+  }
+  member.Shutdown();
+  if (!why.ok()) {
+    return Ended{ExitCode::kStopped,
+                 absl::StrCat("stopped for good: ", why.message())};
+  }
+  logger.Log(LogLevel::kInfo, "stopped");
+  return Ended{};
+}
 
 }  // namespace
 
@@ -51,31 +90,12 @@ Ended Run(const Settings& settings) {
               {"commit", SourceCommit()},
               {"directory", settings.directory}});
 
-  Member member(settings, logger);
-  const Member::Failure failure =
-      member.Start([&](const absl::Status& why) { latch.Stopped(why); });
-  if (failure.code != ExitCode::kOk) return {failure.code, failure.why};
-  is_running.store(true);
-  // Ready means loaded and listening. Serving needs other members, which the
-  // operator may start only after this start has finished.
-  sd_notify(/*unset_environment=*/0, "READY=1");
-
-  const absl::Status why = latch.Wait();
-  sd_notify(/*unset_environment=*/0, "STOPPING=1");
-  if (!why.ok()) {
-    logger.Log(LogLevel::kError, "stopped for good",
-               {{"why", std::string(why.message())}});
-    latch.WaitForSignal(kAfterStop);
-  } else {
-    logger.Log(LogLevel::kInfo, "shutting down");
+  for (Settings current = settings;; current.needs_new_id = true) {
+    if (auto ended = RunMember(current, logger, latch, is_running)) {
+      return *ended;
+    }
+    latch.ForgetStop();
   }
-  member.Shutdown();
-  if (!why.ok()) {
-    return {ExitCode::kStopped,
-            absl::StrCat("stopped for good: ", why.message())};
-  }
-  logger.Log(LogLevel::kInfo, "stopped");
-  return {};
 }
 
 }  // namespace quorate::server

@@ -20,7 +20,10 @@ namespace quorate::server {
 
 struct Settings {
   std::string directory;
-  MemberId id;  // none: whatever the directory says
+  MemberId id;          // none: whatever the directory says
+  bool rejoin = false;  // a removed member joins again under a new id
+  // Not a flag: the member in the directory has just stopped for its id.
+  bool needs_new_id = false;
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
   std::optional<zookeeper::PortOptions> zookeeper;

@@ -8,7 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
@@ -70,12 +72,31 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
                           "member list --endpoints ",
                           peers, ")");
     case Rule::kUnanimousBootstrap:
+      if (GaveWay(why)) {
+        return absl::StrCat(
+            "stop this member, move the contents of ", facts.directory,
+            " elsewhere, and start it again; it then joins the older ensemble "
+            "(to read or keep what the second ensemble had: quorate rescue)");
+      }
       return absl::StrCat(
           "if this list of founders is correct and all founders use it: rm -r ",
           facts.directory, " and start again");
     default:
       return "";
   }
+}
+
+bool ContinuesUnderNewId(const absl::Status& why, const Settings& settings) {
+  const std::optional<consensus::Refusal> refusal = replica::RefusalOf(why);
+  if (!refusal) return false;
+  const bool was_removed = refusal->rule == Rule::kOrderlyExit ||
+                           refusal->rule == Rule::kNoResurrection;
+  return consensus::NeedsNewId(*refusal) || (was_removed && settings.rejoin);
+}
+
+bool GaveWay(const absl::Status& why) {
+  const std::optional<consensus::Refusal> refusal = replica::RefusalOf(why);
+  return refusal && consensus::IsGivingWay(refusal->reason);
 }
 
 }  // namespace quorate::server

@@ -29,6 +29,12 @@ AdviceFacts FactsForAdvice(const Settings& settings, MemberId member,
 // "" if `why` is no refusal by a rule for which a command helps.
 std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts);
 
+// Whether a member that has stopped for `why` joins again under a new id.
+bool ContinuesUnderNewId(const absl::Status& why, const Settings& settings);
+
+// Whether `why` says that the member gave way to an older ensemble.
+bool GaveWay(const absl::Status& why);
+
 }  // namespace quorate::server
 
 #endif  // QUORATE_COORD_SERVER_STOP_ADVICE_H_

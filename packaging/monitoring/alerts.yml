@@ -70,6 +70,15 @@ groups:
           summary: "A foreign or wiped member keeps contacting {{ $labels.job }}."
           description: Find its address in the log, and stop it.
 
+      # A member that stops for any other reason exits within seconds.
+      - alert: QuorateSecondEnsemble
+        expr: quorate_role{role="stopped"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} served a second ensemble, and has given way to the older one."
+          description: Its log names both. The writes that it accepted exist only in its data directory.
+
       - alert: QuorateSlowFsync
         expr: histogram_quantile(0.99, rate(quorate_fsync_seconds_bucket[5m])) > 0.2
         for: 10m

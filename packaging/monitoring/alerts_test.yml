@@ -213,6 +213,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'quorate_role{job="quorate",instance="a",role="stopped"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="b",role="stopped"}', values: 0x40}
+      - {series: 'quorate_role{job="quorate",instance="b",role="leader"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: QuorateSecondEnsemble, eval_time: 0m}
+      - alertname: QuorateSecondEnsemble
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, role: stopped, severity: critical}
+            exp_annotations:
+              summary: a served a second ensemble, and has given way to the older one.
+              description: Its log names both. The writes that it accepted exist only in its data directory.
+
+  - interval: 1m
+    input_series:
       - {series: 'quorate_broker_is_controller{job="quorate",instance="a"}', values: 1x40}
       - {series: 'quorate_broker_is_controller{job="quorate",instance="b"}', values: 1x40}
       - {series: 'quorate_broker_is_controller{job="other",instance="a"}', values: 1x40}

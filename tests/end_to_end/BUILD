@@ -49,6 +49,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "move": BROKERD,
         "names": [],
         "produce_consume": BROKERD,
+        "reprovision": [],
         "rescue": [],
         "resize": [":steady_writer"],
         "shell": [],

@@ -87,17 +87,14 @@ ends "a copy of the directory" 3 "this is a copy" \
   "is lost for good: quorate member remove ${id}" "coordd --dir EMPTY_DIR --id NEW_ID" \
   -- "${FLAGS[@]}"
 
-# --- A wiped disk under the old id -----------------------------------------------
-rm -r "${data}"
-ends "a wiped disk of a founder" 5 "rule 4 (incarnation)" \
-  "member ${id} was admitted with data directory" \
-  "is lost for good: quorate member remove ${id} --endpoints" -- "${FLAGS[@]}"
-rm -r "${data}"
-expect 5 "rule 4 (incarnation)" cluster restart "${id}"
+# --- A wiped disk under the old id, at another address -----------------------------
+# At its own address it would return under a new id: see reprovision_test.sh.
 rm -r "${data}"
 ends "a wiped disk that joins" 5 "rule 4 (incarnation)" \
+  "member ${id} was admitted with data directory" \
   "is lost for good: quorate member remove ${id} --endpoints" \
-  -- --dir "${data}" --id "${id}" --listen "${FLAGS[5]}" --join "${a1},${a2},${a3}"
+  -- --dir "${data}" --id "${id}" --listen "127.0.0.1:$(free_port)" \
+  --join "${a1},${a2},${a3}"
 rm -r "${data}"
 
 # --- A member that was removed while it was down -----------------------------------
@@ -146,9 +143,12 @@ ends "another list than it was founded from" 3 "rule 6 (one truth)" \
 stranger=$(followers | head --lines=1)
 address=$(address_in "${dir}" "${stranger}")
 quorate cluster kill "${stranger}" > /dev/null
-"${QUORATE_COORDD}" --dir "${SCRATCH}/other" --id "${stranger}" \
-  --listen "${address}" --founders "${stranger}=${address}" "${SEGMENTS[@]}" \
-  2> "${SCRATCH}/other.log" &
+# A restored ensemble never gives way to another.
+quorate snapshot save "${SCRATCH}/saved" > /dev/null
+quorate snapshot restore "${SCRATCH}/saved" "${SCRATCH}/other" \
+  --id "${stranger}" --address "${address}" > /dev/null
+"${QUORATE_COORDD}" --dir "${SCRATCH}/other" --listen "${address}" \
+  "${SEGMENTS[@]}" 2> "${SCRATCH}/other.log" &
 pid=$!
 await_text "${SCRATCH}/other.log" 'msg="refused a message" rule=1'
 await_text "${SCRATCH}/other.log" "correct the address list"

@@ -66,8 +66,9 @@ expect 3 "is founding its own ensemble" member add "${address}"
 # --- 4: a wiped disk is another member -----------------------------------------
 quorate cluster kill 4 > /dev/null
 rm -r "${dir}/member-4/data"
+free_address # At its own it would return under a new id.
 start_coordd wiped --dir "${dir}/member-4/data" --id 4 \
-  --listen "$(address_of 4)" --join "$(address_of 1),$(address_of 2)"
+  --listen "${address}" --join "$(address_of 1),$(address_of 2)"
 leader=$(quorate member list --json | sed 's/.*"leader_id":\([0-9]*\).*/\1/')
 await_text "${dir}/member-${leader}/log" 'rule=4 name="incarnation"'
 await_text "${log}" "rule 4 (incarnation)"

@@ -126,14 +126,29 @@ absl::Status Founder(Stage& stage, Arguments& arguments, std::string&) {
   if (arguments.Take("at")) {
     stage.SetAddress(name, arguments.Word("an address"));
   }
+  MemberSpec spec;
+  if (arguments.Take("seed")) {
+    spec.seeds = {stage.AddressOf(arguments.Word("a name"))};
+  }
   arguments.Expect("of");
   const auto founders = Names(arguments);
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   const auto manifest = stage.ManifestOf(founders);
   if (!manifest.ok()) return manifest.status();
-  MemberSpec spec;
   spec.manifest = *manifest;
   return AddAndStart(stage, name, std::move(spec));
+}
+
+absl::Status Init(Stage& stage, Arguments& arguments, std::string& out) {
+  const int member = arguments.Member();
+  if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  if (!stage.cluster().IsUp(member)) {
+    return absl::FailedPreconditionError("it is down");
+  }
+  if (const auto refusal = stage.cluster().member(member).OrderFounding()) {
+    absl::StrAppend(&out, "refused: ", consensus::Describe(*refusal), "\n");
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Join(Stage& stage, Arguments& arguments, std::string&) {
@@ -204,7 +219,8 @@ constexpr Command kCommands[] = {
     {"settings", "NAME=NUMBER...", Settings},
     {"ensemble", "COUNT", Ensemble},
     {"address", "NAME ADDRESS", Address},
-    {"founder", "NAME [at ADDRESS] of NAME...", Founder},
+    {"founder", "NAME [at ADDRESS] [seed NAME] of NAME...", Founder},
+    {"init", "MEMBER", Init},
     {"join", "NAME [at ADDRESS] seeds NAME...", Join},
     {"start", "MEMBER", Start},
     {"restart", "MEMBER [at ADDRESS] [seeds NAME... | founders NAME...]",

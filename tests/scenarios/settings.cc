@@ -34,6 +34,8 @@ bool SetOption(const std::string& name, int64_t value,
   if (name == "heartbeat_ms") return Set(value, core.heartbeat_ms);
   if (name == "election_ms") return Set(value, core.election_ms);
   if (name == "disk_stall_ms") return Set(value, core.disk_stall_ms);
+  if (name == "listen_ms") return Set(value, core.listen_ms);
+  if (name == "await_order") return Set(value, core.await_order);
   if (name == "max_batch_bytes") return Set(value, core.max_batch_bytes);
   if (name == "max_inflight_bytes") return Set(value, core.max_inflight_bytes);
   if (name == "max_uncommitted_bytes") {

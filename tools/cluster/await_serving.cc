@@ -51,6 +51,7 @@ class Look {
     if (admin_ == nullptr) {
       RETURN_IF_ERROR(Connect());
     }
+    if (!cluster_.file().founded) OrderFounding();
     for (const uint64_t id : ids_) {
       const std::string address = AddressOf(id);
       const absl::StatusOr<coord::v1::StatusResponse> status =
@@ -79,6 +80,20 @@ class Look {
   }
 
  private:
+  // The ports of a new cluster were free, so its founders need not listen for
+  // an ensemble. An older coordd lacks the call, and founds without it.
+  void OrderFounding() {
+    coord::v1::InitRequest order;
+    order.set_skip_listening(true);
+    for (const uint64_t id : ids_) {
+      const auto status = admin_->Status(AddressOf(id));
+      if (status.ok() && status->role() == "founding" &&
+          IsItself(cluster_, id, *status)) {
+        admin_->Init(AddressOf(id), order).IgnoreError();
+      }
+    }
+  }
+
   std::string AddressOf(uint64_t id) const {
     for (const ClusterMember& member : cluster_.file().members) {
       if (member.id == id) return member.address;

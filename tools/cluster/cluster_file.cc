@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/json.h"
@@ -128,6 +129,10 @@ std::vector<MemberData> ReadData(const std::string& directory,
     const auto state = storage::ReadHardState(*files, data);
     const auto here = files->DirectoryIdentity(data);
     if (!state.ok() || !here.ok()) continue;
+    const MemberId found = state->member.id;
+    if (found.value != member.id && IsSameLineage(found, {member.id})) {
+      member.successor_id = found.value;
+    }
     all.push_back(
         {&member, *state, !storage::IsSameFile(state->directory, *here)});
   }
@@ -165,6 +170,13 @@ ClusterMember* ClusterFile::Find(uint64_t id) {
     if (member.id == id) return &member;
   }
   return nullptr;
+}
+
+uint64_t ClusterFile::IdInEnsemble(uint64_t id) const {
+  for (const ClusterMember& member : members) {
+    if (member.id == id && member.successor_id != 0) return member.successor_id;
+  }
+  return id;
 }
 
 ClusterBroker* ClusterFile::FindBroker(int32_t id) {

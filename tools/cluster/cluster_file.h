@@ -47,6 +47,9 @@ struct ClusterMember {
   std::string zookeeper = {};
   // False if the member was last started with a coordd that lacks this port.
   bool zookeeper_open = false;
+  // The id that it has taken after losing its data; 0 if it has taken none.
+  // It is read from the data directory, and not saved.
+  uint64_t successor_id = 0;
 
   // Returns `zookeeper` if the member opens that port, otherwise "".
   std::string ZooKeeperAddress() const {
@@ -81,6 +84,8 @@ struct ClusterFile {
   // cluster does if its directory has a CA.
   TlsFiles tls = {};
 
+  // Returns the id under which the ensemble knows member `id` of the cluster.
+  uint64_t IdInEnsemble(uint64_t id) const;
   ClusterMember* Find(uint64_t id);       // nullptr: no such member
   ClusterBroker* FindBroker(int32_t id);  // nullptr: no such broker
   // Those that are not retired, by id.

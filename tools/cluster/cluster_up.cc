@@ -68,7 +68,7 @@ absl::Status RetireRemoved(LocalCluster& cluster,
   const absl::StatusOr<coord::v1::MembersResponse> members = ensemble.Look();
   if (!members.ok()) return why;
   for (const uint64_t id : resigned) {
-    if (!WasRemoved(*members, id)) return why;
+    if (!WasRemoved(*members, cluster.file().IdInEnsemble(id))) return why;
     RETURN_IF_ERROR(cluster.Retire(id));
   }
   return absl::OkStatus();

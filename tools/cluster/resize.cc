@@ -65,9 +65,10 @@ std::vector<uint64_t> Spare(const LocalCluster& cluster,
                             uint64_t except) {
   std::vector<uint64_t> spare;
   for (const uint64_t id : cluster.Ids()) {
-    const DeclaredMember* member = Find(present, id);
+    const uint64_t own = cluster.file().IdInEnsemble(id);
+    const DeclaredMember* member = Find(present, own);
     const bool free = member == nullptr || (to_vote && !member->voter);
-    if (free && id != except && !WasRemoved(members, id)) spare.push_back(id);
+    if (free && own != except && !WasRemoved(members, own)) spare.push_back(id);
   }
   return spare;
 }
@@ -81,11 +82,12 @@ absl::Status StartAndDeclare(const ClusterContext& context,
     RETURN_IF_ERROR(
         StartMember(context.console, cluster, id, WaitFor::kAnswers));
   }
-  Leave(declaration, id);
+  const uint64_t own = cluster.file().IdInEnsemble(id);
+  Leave(declaration, own);
   for (const ClusterMember& member : cluster.file().members) {
     if (member.id != id) continue;
     declaration.members.push_back(
-        {.id = id, .address = member.address, .voter = voter});
+        {.id = own, .address = member.address, .voter = voter});
   }
   return absl::OkStatus();
 }
@@ -117,7 +119,7 @@ absl::Status Settle(const ClusterContext& context,
                    Look(context, cluster.file(), options));
   const Progress progress(context.console, "stopping the removed members");
   for (const uint64_t id : cluster.Ids()) {
-    if (!WasRemoved(members, id)) continue;
+    if (!WasRemoved(members, cluster.file().IdInEnsemble(id))) continue;
     status = cluster.Retire(id);
     if (!status.ok()) return status;
   }

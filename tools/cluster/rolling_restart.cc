@@ -15,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error_detail.h"
 #include "coord/runtime/json.h"
@@ -118,15 +119,17 @@ class RollingRestart {
 
   // Restarts one more, or prepares for it.
   absl::Status TakeNext(const MembersResponse& members) {
-    // One that was removed has nothing to come back to.
-    std::erase_if(remaining_,
-                  [&](uint64_t id) { return WasRemoved(members, id); });
-    if (remaining_.empty()) return absl::OkStatus();
     ASSIGN_OR_RETURN(const ClusterFile file, LoadCluster(context_.directory));
+    // One that was removed has nothing to come back to.
+    std::erase_if(remaining_, [&](uint64_t id) {
+      return WasRemoved(members, file.IdInEnsemble(id));
+    });
+    if (remaining_.empty()) return absl::OkStatus();
     // Who is down comes first of all: while it is, others may not be spared.
     const auto rank = [&](uint64_t id) {
       if (!Runs(file, id)) return 0;
-      return id == members.leader_id() ? 3 : Votes(members, id) ? 2 : 1;
+      const uint64_t own = file.IdInEnsemble(id);
+      return own == members.leader_id() ? 3 : Votes(members, own) ? 2 : 1;
     };
     const uint64_t next = *std::min_element(
         remaining_.begin(), remaining_.end(), [&](uint64_t a, uint64_t b) {
@@ -134,10 +137,9 @@ class RollingRestart {
         });
     const absl::Time deadline = absl::Now() + options_.wait;
     Progress progress(context_.console, absl::StrCat("member ", next));
-    if (next == members.leader_id()) {
-      return HandOver(next, deadline, progress);
-    }
-    return Restart(next, Find(members, next), deadline, progress);
+    const uint64_t own = file.IdInEnsemble(next);
+    if (own == members.leader_id()) return HandOver(own, deadline, progress);
+    return Restart(next, Find(members, own), deadline, progress);
   }
 
   // So that the next look finds another leader.
@@ -180,7 +182,7 @@ class RollingRestart {
     if (member && Runs(file, id)) {
       progress.Update(
           absl::StrCat("waiting until member ", id, " may be stopped"));
-      RETURN_IF_ERROR(AwaitSafe(id, deadline));
+      RETURN_IF_ERROR(AwaitSafe(member->id(), deadline));
     }
     progress.Update(absl::StrCat("restarting member ", id));
     const bool serves = member.has_value();
@@ -201,7 +203,7 @@ class RollingRestart {
     progress.Update(
         absl::StrCat("waiting until member ", id, " has caught up"));
     if (serves) {
-      RETURN_IF_ERROR(AwaitCaughtUp(id, absl::Now() + options_.wait));
+      RETURN_IF_ERROR(AwaitCaughtUp(member->id(), absl::Now() + options_.wait));
     }
     std::erase(remaining_, id);
     done_.push_back(id);
@@ -235,7 +237,7 @@ class RollingRestart {
       if (absl::Now() >= deadline) {
         return TimeoutError(absl::StrCat(
             "member ", id, " was started but did not catch up in time; see ",
-            MemberLogPath(context_.directory, id)));
+            MemberLogPath(context_.directory, id % kLineages)));
       }
       absl::SleepFor(kPause);
     }

@@ -8,13 +8,15 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
 namespace {
 
 // The learner that has been fit for the longest time, or else an unfit one;
-// none: there is no learner.
-MemberId BestLearner(const AdmissionFacts& facts) {
+// none: there is no learner. One that stands in for a lost voter is kept for a
+// replacement.
+MemberId BestLearner(const AdmissionFacts& facts, bool replaces) {
   const auto fit_since_ms = [](const MemberFacts& member) {
     return member.proven_since_ms.value_or(std::numeric_limits<int64_t>::max());
   };
@@ -22,6 +24,7 @@ MemberId BestLearner(const AdmissionFacts& facts) {
   for (const MemberFacts& member : facts.members) {
     const Member* known = facts.configuration->Find(member.key);
     if (known == nullptr || !known->IsLearner()) continue;
+    if (!replaces && StandsInForVoter(*facts.configuration, *known)) continue;
     if (best == nullptr || fit_since_ms(member) < fit_since_ms(*best)) {
       best = &member;
     }
@@ -48,8 +51,8 @@ MemberId DeadVoter(const AdmissionFacts& facts) {
 std::optional<MembershipChange> ChooseAutomaticChange(
     const AdmissionFacts& facts, uint64_t change_id) {
   const Limits& limits = facts.configuration->limits();
-  const MemberId learner = BestLearner(facts);
   const MemberId dead = limits.auto_remove_dead ? DeadVoter(facts) : MemberId();
+  const MemberId learner = BestLearner(facts, /*replaces=*/!dead.IsNone());
   if (dead.IsNone() && (!limits.auto_promote || learner.IsNone())) {
     return std::nullopt;
   }

@@ -65,6 +65,8 @@ struct MembershipChange {
   std::optional<AddressUpdate> update;
   // The leader's own idea (autopilot.h): rule 17 asks more of it.
   bool automatic = false;
+  // The silent member whose address the new learner takes (lost_disk.h).
+  MemberId displaced = {};
 
   bool ChangesVoters(const class Configuration& configuration) const;
 };

@@ -17,6 +17,7 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
 namespace {
@@ -230,6 +231,7 @@ absl::Status Configuration::CheckIdentities(
                              " with another data directory; "
                              "give the newcomer an id that was never used"));
     }
+    if (!change.displaced.IsNone()) continue;
     absl::Status is_free = CheckAddressIsFree(member.address, *this);
     if (!is_free.ok()) return is_free;
   }
@@ -264,6 +266,10 @@ absl::StatusOr<Configuration> Configuration::Enter(
     if (Contains(change.remove, member.id)) member.voter = false;
     if (change.update.has_value() && change.update->id == member.id) {
       member.address = change.update->address;
+    }
+    while (member.id == change.displaced &&
+           FindAddress(member.address) != nullptr) {
+      member.address = AliasOf(member.address);
     }
   }
   for (Member member : change.add_learners) {

@@ -1,18 +1,23 @@
 #include "coord/consensus/membership/founder.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/lineage.h"
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/options.h"
@@ -34,6 +39,41 @@ constexpr int64_t kTellHeartbeats = 30;
 // A confirmation that was not repeated for so many election time-outs does not
 // count any more. In that time it is sent at least six times.
 constexpr int64_t kConfirmedElections = 4;
+constexpr size_t kMaxWitnesses = 16;
+
+bool HasListened(const Core& core, const Founding& founding) {
+  return founding.listened_ms >= core.options().listen_ms ||
+         !On(Guard::kListenBeforeFounding);
+}
+
+bool LacksOrder(const Core& core, const Founding& founding) {
+  return core.options().await_order && On(Guard::kAwaitOrder) &&
+         core.now_ms() >= founding.ordered_until_ms;
+}
+
+bool MayConfirm(const Core& core, const Founding& founding) {
+  return founding.witnesses.empty() && HasListened(core, founding) &&
+         !LacksOrder(core, founding);
+}
+
+// Until when an order counts. It expires like a confirmation, so that no order
+// that was given up founds an ensemble later.
+int64_t OrderDeadline(const Core& core) {
+  return core.now_ms() + kConfirmedElections * core.options().election_ms;
+}
+
+// REQUIRES: there is a witness.
+std::string DescribeExisting(const Founding& founding) {
+  const auto& [address, ensemble] = *founding.witnesses.begin();
+  return absl::StrCat(
+      "ensemble ", ToString(ensemble), " exists already, with a member at ",
+      address,
+      ", so this member founds none; to join it, start with an empty "
+      "directory, an unused id and --join ",
+      address,
+      "; to found another, first stop that ensemble or remove this address "
+      "from it and from the flags, then restart this member");
+}
 
 // "2 at host2:1, 3 at host3:1"; empty: all have confirmed the same list.
 std::string MissingFounders(const Core& core, const Founding& founding) {
@@ -47,6 +87,21 @@ std::string MissingFounders(const Core& core, const Founding& founding) {
 }
 
 }  // namespace
+
+void Founder::FoundOrJoin(MemberId id, Options& options) {
+  if (!options.manifest || FindFounder(*options.manifest, id) != nullptr)
+    return;
+  const auto& founders = options.manifest->founders;
+  const auto is_predecessor = [id](const Manifest::Founder& founder) {
+    return IsSameLineage(founder.id, id);
+  };
+  if (std::ranges::any_of(founders, is_predecessor)) {
+    for (const Manifest::Founder& founder : founders) {
+      options.seeds.push_back(founder.address);
+    }
+  }
+  if (!options.seeds.empty()) options.manifest.reset();
+}
 
 std::optional<Refusal> Founder::CheckManifest(const Core& core) {
   const Manifest& manifest = *core.options().manifest;
@@ -92,10 +147,13 @@ bool Founder::MintedInVain(const Core& core) {
 }
 
 std::string Founder::WaitsFor(const Core& core, const Founding& founding) {
+  if (!founding.witnesses.empty()) return DescribeExisting(founding);
   if (founding.veto.rule != Rule::kNone) {
     return absl::StrCat("founder ", ToString(founding.vetoed_by),
                         " objects: ", founding.veto.reason);
   }
+  if (LacksOrder(core, founding)) return "waiting for `quorate init`";
+  if (!HasListened(core, founding)) return "listening for an existing ensemble";
   const std::string missing = MissingFounders(core, founding);
   return missing.empty() ? "waiting for the ensemble to be founded"
                          : absl::StrCat("waiting for founders ", missing);
@@ -109,16 +167,71 @@ void Founder::Tick() {
            core_.now_ms() - entry.second.heard_ms >
                kConfirmedElections * core_.options().election_ms;
   });
-  if (core_.now_ms() < founding.send_at_ms) return;
+  // A process that was paused has not listened meanwhile.
+  founding.listened_ms += std::min(core_.now_ms() - founding.ticked_ms,
+                                   core_.options().heartbeat_ms);
+  founding.ticked_ms = core_.now_ms();
+  const bool confirms = MayConfirm(core_, founding);
+  if (std::exchange(founding.confirms, confirms) == confirms &&
+      core_.now_ms() < founding.send_at_ms) {
+    return;
+  }
   founding.send_at_ms = core_.now_ms() + 2 * core_.options().heartbeat_ms;
   for (const Manifest::Founder& founder : core_.options().manifest->founders) {
     if (founder.id == core_.hard_state().member) continue;
-    actions_.SendDurably(founder.id, founder.address,
-                         FoundingConfirm{core_.hard_state().manifest_hash,
-                                         founding.heard[founder.id]});
+    // Without the receiver's incarnation, it is only a question.
+    actions_.SendDurably(
+        founder.id, founder.address,
+        FoundingConfirm{core_.hard_state().manifest_hash,
+                        confirms ? founding.heard[founder.id] : Incarnation(),
+                        core_.now_ms() < founding.relay_order_until_ms});
   }
+  AskOthers(founding);
   ReportMissing(founding);
   FoundIfUnanimous(founding);
+}
+
+// Any member of an ensemble answers, with Founded or with a veto.
+void Founder::AskOthers(const Founding& founding) {
+  std::set<std::string> addresses;
+  if (On(Guard::kAskBeforeFounding)) {
+    addresses.insert(core_.options().seeds.begin(),
+                     core_.options().seeds.end());
+  }
+  for (const auto& [address, ensemble] : founding.witnesses) {
+    addresses.insert(address);
+  }
+  for (const Manifest::Founder& founder : core_.options().manifest->founders) {
+    addresses.erase(founder.address);
+  }
+  for (const std::string& address : addresses) {
+    // It promises nothing, and a slow disk must not delay it.
+    actions_.SendTo(MemberId(), address,
+                    FoundingConfirm{core_.hard_state().manifest_hash});
+  }
+}
+
+std::optional<Refusal> Founder::Order(bool skip_listening) {
+  Founding& founding = *founding_;
+  if (!founding.witnesses.empty()) {
+    return Refusal{
+        Rule::kUnanimousBootstrap, DescribeExisting(founding), {}, {}};
+  }
+  founding.ordered_until_ms = OrderDeadline(core_);
+  founding.relay_order_until_ms = founding.ordered_until_ms;
+  if (skip_listening) founding.listened_ms = core_.options().listen_ms;
+  Tick();
+  return std::nullopt;
+}
+
+// The caller's ensemble may have just been founded with this member. Then the
+// answer to the next question is Founded.
+void Founder::OnCall(const Envelope& envelope) {
+  const bool is_answer = std::holds_alternative<FoundingVeto>(envelope.message);
+  if ((is_answer || On(Guard::kListenBeforeFounding)) &&
+      founding_->witnesses.size() < kMaxWitnesses) {
+    founding_->witnesses[envelope.from_address] = envelope.ensemble;
+  }
 }
 
 // Tells now and then whom it still waits for.
@@ -128,6 +241,11 @@ void Founder::ReportMissing(Founding& founding) {
   if (!is_first && core_.now_ms() < founding.tell_at_ms) return;
   founding.tell_at_ms = core_.now_ms() + pause_ms;
   if (is_first) return;
+  if (!founding.witnesses.empty() || LacksOrder(core_, founding)) {
+    return actions_.Emit({EventKind::kFoundingWaits, MemberId(),
+                          Rule::kUnanimousBootstrap, /*number=*/1, Zxid(),
+                          WaitsFor(core_, founding)});
+  }
   const std::string missing = MissingFounders(core_, founding);
   if (missing.empty()) return;
   actions_.Emit(
@@ -146,7 +264,8 @@ void Founder::FoundIfUnanimous(const Founding& founding) {
   const size_t needed = On(Guard::kRule3UnanimousBootstrap)
                             ? manifest.founders.size()
                             : MajorityOf(manifest.founders.size());
-  if (founding.confirmed.size() < needed) return;
+  if (founding.confirmed.size() < needed || !MayConfirm(core_, founding))
+    return;
   if (core_.options().fresh_ensemble_id.IsNone() ||
       core_.options().fresh_ensemble_id == kUnsafeEnsemble) {
     return actions_.Stop(
@@ -173,6 +292,8 @@ void Founder::FoundIfUnanimous(const Founding& founding) {
 
 void Founder::OnConfirm(const Envelope& envelope,
                         const FoundingConfirm& confirm) {
+  // A question to any member of an ensemble (AskOthers).
+  if (envelope.to.IsNone() && core_.hard_state().ensemble.IsNone()) return;
   auto veto = [&](Rule rule, std::string reason) {
     actions_.Count(rule, envelope.from.id, reason);
     actions_.SendTo(
@@ -202,14 +323,18 @@ void Founder::OnConfirm(const Envelope& envelope,
     }
     if (founding->vetoed_by == envelope.from.id) founding->veto = {};
     founding->heard[envelope.from.id] = envelope.from.incarnation;
+    // Nothing is founded without this founder, whatever its address had before.
+    founding->witnesses.erase(envelope.from_address);
     // It may be for a disk that was here before, and very late: its sender may
     // belong to an ensemble by now. Or it is the first from a new disk: then
     // what the sender confirmed with the one before counts no more.
     if (confirm.heard != core_.hard_state().incarnation) {
       founding->confirmed.erase(envelope.from.id);
-      founding->send_at_ms = core_.now_ms();  // so that it hears of this one
+      // Let the sender hear of this disk soon.
+      if (founding->confirms) founding->send_at_ms = core_.now_ms();
       return;
     }
+    if (confirm.ordered) founding->ordered_until_ms = OrderDeadline(core_);
     founding->confirmed[envelope.from.id] = {envelope.from.incarnation,
                                              core_.now_ms()};
     return FoundIfUnanimous(*founding);
@@ -238,6 +363,12 @@ void Founder::AnswerLateFounder(
         envelope.from.id, envelope.from_address,
         Founded{confirm.manifest_hash, envelope.from.incarnation,
                 first.zxid == kFoundingZxid ? first.configuration : nullptr});
+  }
+  if (auto lost = RefuseLostDisk(core_.configuration(), envelope)) {
+    actions_.Count(lost->rule, envelope.from.id, lost->reason);
+    return actions_.SendTo(
+        envelope.from.id, envelope.from_address,
+        FoundingVeto{confirm.manifest_hash, *std::move(lost)});
   }
   const Member* known = core_.configuration().Find(envelope.from.id);
   if (same && known != nullptr) {
@@ -276,6 +407,7 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
       veto.manifest_hash != core_.hard_state().manifest_hash) {
     return;
   }
+  if (NeedsNewId(veto.refusal)) return actions_.Stop(veto.refusal);
   // Its disk may have been wiped since it confirmed.
   founding->confirmed.erase(envelope.from.id);
   founding->veto = veto.refusal;

@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "coord/base/lineage.h"
 #include "coord/base/unsafe_ensemble.h"
+#include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
 
@@ -15,7 +18,19 @@ void Joiner::Tick() {
   const std::string address = joining_.redirect.empty()
                                   ? actions_.NextAddress()
                                   : std::exchange(joining_.redirect, "");
-  actions_.SendTo(MemberId(), address, JoinRequest{});
+  if (!address.empty()) actions_.SendTo(MemberId(), address, JoinRequest{});
+}
+
+// After the loss of a disk, the flags may name no member that is still there.
+// But the ensemble keeps calling the member that this machine used to be.
+void Joiner::OnCall(const Envelope& envelope) {
+  const Options& options = core_.options();
+  const MemberId self = core_.hard_state().member;
+  if (envelope.to.IsNone() || envelope.to == self) return;
+  if (IsSameLineage(envelope.to, self) ||
+      options.seeds == std::vector{options.address}) {
+    joining_.redirect = envelope.from_address;
+  }
 }
 
 void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
@@ -29,6 +44,7 @@ void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
         {EventKind::kAdmitted, envelope.from.id, Rule::kNone, 0, Zxid()});
     return;
   }
+  if (NeedsNewId(reply.refusal)) return actions_.Stop(reply.refusal);
   if (reply.refusal.rule != Rule::kNone) {
     actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id,
                    reply.refusal.rule, IsFinal(reply.refusal), Zxid(),

@@ -17,6 +17,8 @@ class Joiner {
       : core_(core), actions_(actions), joining_(joining) {}
 
   void Tick();
+  // A member of an ensemble has sent any message to this address.
+  void OnCall(const Envelope& envelope);
   void OnReply(const Envelope& envelope, const JoinReply& reply);
 
  private:

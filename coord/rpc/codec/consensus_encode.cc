@@ -158,6 +158,7 @@ struct Putter {
     v1::FoundingConfirm& out = *proto.mutable_founding_confirm();
     out.set_manifest_hash(m.manifest_hash);
     out.set_heard(m.heard.value);
+    out.set_ordered(m.ordered);
   }
   void operator()(const consensus::Founded& m) {
     v1::Founded& out = *proto.mutable_founded();

@@ -208,6 +208,7 @@ void PutSender(const BatchSender& sender, v1::PeerBatch& batch) {
 }
 
 absl::Status PutEnvelope(const AnyEnvelope& envelope, v1::PeerBatch& batch) {
+  if (batch.messages().empty()) batch.set_to_address(DestinationOf(envelope));
   v1::PeerMessage& proto = *batch.add_messages();
   absl::Status put;
   if (const auto* from_core = std::get_if<consensus::Envelope>(&envelope)) {
@@ -226,6 +227,13 @@ absl::StatusOr<std::vector<AnyEnvelope>> TakeBatch(
     v1::PeerBatch& batch, absl::string_view to_address) {
   const absl::StatusOr<BatchSender> sender = TakeSender(batch);
   if (!sender.ok()) return sender.status();
+  if (batch.to_address().size() > consensus::kMaxAddressBytes) {
+    return MalformedError(
+        absl::StrCat("an address has at most ", consensus::kMaxAddressBytes,
+                     " bytes; found ", batch.to_address().size()));
+  }
+  // Releases before 0.3.0 do not say what they have dialled.
+  if (!batch.to_address().empty()) to_address = batch.to_address();
   std::vector<AnyEnvelope> envelopes;
   envelopes.reserve(static_cast<size_t>(batch.messages_size()));
   for (v1::PeerMessage& proto : *batch.mutable_messages()) {

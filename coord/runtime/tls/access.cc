@@ -34,6 +34,7 @@ constexpr Access kTable[] = {
     {"/quorate.coord.v1.Admin/Members", kAnyRole},
     {"/quorate.coord.v1.Admin/CanStop", kAnyRole},
     {"/quorate.coord.v1.Admin/ChangeState", kAnyRole},
+    {"/quorate.coord.v1.Admin/Init", kOperator},
     {"/quorate.coord.v1.Admin/ChangeMembership", kOperator},
     {"/quorate.coord.v1.Admin/TransferLeadership", kOperator},
     {"/quorate.coord.v1.Admin/TakeSnapshot", kOperator},

@@ -38,7 +38,7 @@ absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,
 absl::Status CheckOwnCertificate(const TlsSource* source, uint64_t id) {
   if (source == nullptr) return absl::OkStatus();
   const Principal own = source->current()->principal();
-  if (own.id == id) return absl::OkStatus();
+  if (own.MayHaveId(id)) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(
       "--tls-cert: expected the certificate of ", RoleName(own.role), ":", id,
       "; found that of ", own.ToString()));

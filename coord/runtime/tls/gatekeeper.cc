@@ -71,7 +71,7 @@ absl::Status Gatekeeper::CheckClaim(absl::string_view method,
                                     uint64_t id) {
   if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
   if (remote.principal && remote.principal->role == role &&
-      remote.principal->id == id)
+      remote.principal->MayHaveId(id))
     return absl::OkStatus();
   return Deny(method, remote,
               absl::PermissionDeniedError(absl::StrCat(

@@ -10,8 +10,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
+#include "coord/base/lineage.h"
 
 namespace quorate {
+
+bool Principal::MayHaveId(uint64_t claimed) const {
+  return role == Role::kMember ? IsSameLineage({id}, {claimed}) : id == claimed;
+}
 
 absl::string_view RoleName(Role role) {
   constexpr absl::string_view kNames[] = {"client", "operator", "broker",

@@ -41,6 +41,10 @@ constexpr const char* kSteps[] = {
     "snapshot chunk order",
     "ack within match",
     "transfer caught up",
+    "ask before founding",
+    "listen before founding",
+    "await order",
+    "give way",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

@@ -124,7 +124,7 @@ class LivenessPhase {
   void Await() {
     const Micros end = cluster_.now() + scene_.options.liveness_bound;
     // The ensemble may only be founded now.
-    cluster_.RunUntil(
+    scene_.OrderUntil(
         [&] { return cluster_.ledger().Length(scene_.ensemble()) > 0; },
         scene_.options.liveness_bound);
     const absl::Status status =

@@ -17,6 +17,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/seniority.h"
 
 namespace quorate::simulation {
 namespace {
@@ -84,7 +85,9 @@ absl::Status SimMember::Start() {
   options_.address = spec_.address;
   options_.manifest = spec_.manifest;
   options_.seeds = spec_.seeds;
-  options_.fresh_ensemble_id = {world_.random.Next() | 1, world_.random.Next()};
+  options_.fresh_ensemble_id =
+      consensus::FoundingId(world_.random.Next() ^ world_.random.Next(),
+                            world_.queue.now() / kMillisecond);
 
   ++life_;
   ticked_at_ = period_began_ = world_.queue.now();
@@ -344,6 +347,15 @@ absl::Status SimMember::Transfer(MemberId target) {
                     });
   Drain();
   return status;
+}
+
+std::optional<consensus::Refusal> SimMember::OrderFounding() {
+  world_.trace.Line(TraceKind::kOperator, index_, {},
+                    [] { return std::string("orders the founding"); });
+  world_.AskChecks(index_, [&](Check& check) { check.OnOrder(View()); });
+  auto refusal = core_->OrderFounding(/*skip_listening=*/false);
+  Drain();
+  return refusal;
 }
 
 void SimMember::SetDiskFull(bool full) {

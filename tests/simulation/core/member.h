@@ -59,7 +59,7 @@ struct DriverOptions {
 struct MemberSpec {
   MemberId id = {};
   std::string address = {};
-  // As in consensus::Options: for an empty disk, exactly one of these.
+  // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
 };
@@ -107,6 +107,7 @@ class SimMember {
   consensus::AdmissionDecision Change(
       const consensus::MembershipChange& change);
   absl::Status Transfer(MemberId target);
+  std::optional<consensus::Refusal> OrderFounding();
 
   // --- What is known of it ---------------------------------------------------
   int index() const { return index_; }

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/message.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/trace.h"
@@ -77,7 +78,7 @@ void Network::StopListening(const std::string& address, int member) {
 }
 
 int Network::Listener(const std::string& address) const {
-  const auto found = listeners_.find(address);
+  const auto found = listeners_.find(consensus::WithoutAlias(address));
   return found == listeners_.end() ? -1 : found->second;
 }
 

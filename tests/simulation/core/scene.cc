@@ -2,10 +2,13 @@
 
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::simulation {
 
@@ -87,6 +90,34 @@ void Scene::Wipe(int index) {
   } else {
     its.wrong_options = false;
     cluster.member(index).spec() = std::move(joiner);
+  }
+}
+
+bool Scene::RenewIfLost(int index) {
+  const consensus::Refusal* why =
+      cluster.IsUp(index) ? cluster.core(index).stop_reason() : nullptr;
+  if (why == nullptr || !consensus::NeedsNewId(*why)) return false;
+  cluster.Wipe(index);
+  plan(index).wrong_options = false;
+  MemberId& id = cluster.member(index).spec().id;
+  id = SuccessorId(id, random().Next());
+  static_cast<void>(cluster.Start(index));
+  return true;
+}
+
+void Scene::OrderFounding() {
+  if (!options.cluster.core.await_order) return;
+  const int founder = Pick([&](int i) {
+    return cluster.IsUp(i) && !cluster.member(i).paused() &&
+           std::holds_alternative<consensus::Founding>(cluster.core(i).role());
+  });
+  if (founder >= 0) cluster.member(founder).OrderFounding();
+}
+
+void Scene::OrderUntil(absl::FunctionRef<bool()> done, Micros limit) {
+  const Micros end = cluster.now() + limit;
+  while (cluster.now() < end && !cluster.RunUntil(done, 100 * kMillisecond)) {
+    OrderFounding();
   }
 }
 

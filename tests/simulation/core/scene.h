@@ -68,6 +68,13 @@ class Scene {
   // Empties the disk; it will come back under its old id: as a joiner, or, if
   // it was a founder, perhaps with its old bootstrap order for a while.
   void Wipe(int index);
+  // If the member has stopped for a lost disk, restarts it under a new id as
+  // coordd does, and returns true.
+  bool RenewIfLost(int index);
+  // Runs `quorate init` against one of the founders that are waiting.
+  void OrderFounding();
+  // As Cluster::RunUntil(), while an operator repeats that order.
+  void OrderUntil(absl::FunctionRef<bool()> done, Micros limit);
   // Members that are not retired.
   int InService();
 

@@ -38,6 +38,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddAclVerbs(line, context);
   AddQuotaVerbs(line, context);
   AddSessionVerbs(line, context);
+  AddInitVerb(line, context);
   AddStatusVerb(line, context);
   AddHealthVerb(line, context);
   AddMemberVerbs(line, context);

@@ -20,6 +20,7 @@ void AddLockVerbs(CommandLine& line, Context& context);
 void AddAclVerbs(CommandLine& line, Context& context);
 void AddQuotaVerbs(CommandLine& line, Context& context);
 void AddSessionVerbs(CommandLine& line, Context& context);
+void AddInitVerb(CommandLine& line, Context& context);
 void AddStatusVerb(CommandLine& line, Context& context);
 void AddHealthVerb(CommandLine& line, Context& context);
 void AddMemberVerbs(CommandLine& line, Context& context);

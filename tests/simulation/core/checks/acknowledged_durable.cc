@@ -53,6 +53,8 @@ void AcknowledgedDurable::CheckMessage(const MemberView& member,
   } else if (const auto* confirm =
                  std::get_if<consensus::FoundingConfirm>(&message)) {
     const auto& durable = disks_[member.index].hard_state;
+    // Without an addressee it only asks whether an ensemble exists.
+    if (envelope.to.IsNone()) return;
     if (durable.manifest_hash == confirm->manifest_hash) return;
     Report(absl::StrCat(ToString(member.core->key()),
                         " confirms a manifest that is not on its disk"));

@@ -22,6 +22,7 @@
 #include "tests/simulation/core/checks/nothing_goes_back.h"
 #include "tests/simulation/core/checks/one_committing_leader.h"
 #include "tests/simulation/core/checks/one_leader_an_epoch.h"
+#include "tests/simulation/core/checks/one_serving_ensemble.h"
 #include "tests/simulation/core/checks/one_vote.h"
 #include "tests/simulation/core/checks/pre_vote_first.h"
 #include "tests/simulation/core/checks/snapshot_whole.h"
@@ -53,7 +54,7 @@ std::vector<std::unique_ptr<Check>> AllChecks() {
       // Membership.
       ConfigurationChain, EffectiveConfiguration, AdmissionPace,
       ExpectedVersion, AdmittedBeforeService, UnanimousFounding,
-      ForeignEnsemble>();
+      ForeignEnsemble, OneServingEnsemble>();
 }
 
 }  // namespace quorate::simulation

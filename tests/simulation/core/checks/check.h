@@ -58,6 +58,8 @@ class Check {
   virtual void OnChange(const MemberView& /*member*/,
                         const consensus::MembershipChange& /*change*/,
                         const consensus::AdmissionDecision& /*decision*/) {}
+  // Core::OrderFounding() is about to be called.
+  virtual void OnOrder(const MemberView& /*member*/) {}
   // A member stepped and gave `output`, which is not persisted or sent yet.
   virtual void OnOutput(const MemberView& /*member*/,
                         const consensus::Output& /*output*/) {}

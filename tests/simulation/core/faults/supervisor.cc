@@ -22,9 +22,11 @@ class Supervisor : public Actor {
   explicit Supervisor(Scene& scene) : scene_(scene) {}
 
   void Step() override {
+    if (OneIn(20)) scene_.OrderFounding();
     for (int i = 0; i < scene_.cluster.size(); ++i) {
       Scene::Plan& plan = scene_.plan(i);
       if (plan.retired || plan.left_running) continue;
+      if (scene_.RenewIfLost(i)) continue;
       if (!scene_.cluster.IsUp(i)) {
         AwaitStart(i);
       } else if (plan.wrong_options) {

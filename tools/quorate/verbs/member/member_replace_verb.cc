@@ -8,9 +8,11 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
@@ -59,6 +61,48 @@ absl::StatusOr<NewMember> FindNewcomer(client::AdminClient& admin,
         "it as a learner, or pass its address: --by HOST:PORT"));
   }
   return AskNewcomer(admin, by);
+}
+
+// Returns the id of the member that has joined from the address of `old_id`, or
+// 0 if none has.
+uint64_t StandInFor(const MembersResponse& all, uint64_t old_id) {
+  const MemberInfo* old = FindMember(all, old_id);
+  for (const MemberInfo& member : all.members()) {
+    if (old != nullptr && member.id() != old_id &&
+        member.address() == consensus::WithoutAlias(old->address())) {
+      return member.id();
+    }
+  }
+  return 0;
+}
+
+// Waits while an empty member at the address of `old_id` is joining. Returns
+// the members, among which one stands in for `old_id`.
+absl::StatusOr<MembersResponse> AwaitStandIn(Context& context, uint64_t old_id,
+                                             absl::Time deadline) {
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(2)));
+  const Progress progress(context.console(), "waiting for the machine to join");
+  while (true) {
+    ASSIGN_OR_RETURN(MembersResponse all, admin->Members());
+    if (StandInFor(all, old_id) != 0) return all;
+    const MemberInfo* old = FindMember(all, old_id);
+    if (old == nullptr) break;
+    const auto there = probe->Status(old->address());
+    if (!there.ok() || there->incarnation() == old->incarnation()) break;
+    if (absl::Now() >= deadline) {
+      return TimeoutError(absl::StrCat(
+          "the member at ", old->address(), " has not joined yet; its role is ",
+          there->role(), ": ", there->waits_for()));
+    }
+    absl::SleepFor(absl::Milliseconds(200));
+  }
+  return UsageError(absl::StrCat(
+      "--by is required, because no empty member runs at the address of a "
+      "member ",
+      old_id,
+      ": give the id of a learner, or HOST:PORT of a running member that is "
+      "waiting to join"));
 }
 
 // Makes a learner of it, unless it is a member: it may have joined by itself.
@@ -116,7 +160,12 @@ absl::Status RunReplace(Context& context, ReplaceOptions options) {
   ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
   if (!options.change.retry_for) options.change.retry_for = kDefaultRetry;
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  ASSIGN_OR_RETURN(const MembersResponse all, admin->Members());
+  ASSIGN_OR_RETURN(const MembersResponse all,
+                   options.by.empty()
+                       ? AwaitStandIn(context, old_id,
+                                      absl::Now() + *options.change.retry_for)
+                       : admin->Members());
+  if (options.by.empty()) options.by = absl::StrCat(StandInFor(all, old_id));
   ASSIGN_OR_RETURN(const NewMember newcomer,
                    FindNewcomer(*admin, all, options.by));
 
@@ -157,18 +206,13 @@ void AddMemberReplaceVerb(Verb& group, Context& context) {
                   "the member to remove permanently")
       .Option("--by", &options->by, "ID|HOST:PORT",
               "the replacement: a learner's id, or the address of a running "
-              "member that is waiting to join");
+              "member that is waiting to join (default: the learner that has "
+              "joined from the address of ID)");
   AddChangeOptions(verb, options->change);
-  verb.Example("quorate member replace 2 --by 4")
+  verb.Example("quorate member replace 2")
+      .Example("quorate member replace 2 --by 4")
       .Example("quorate member replace 2 --by 127.0.0.1:7004 --retry-for 10m")
-      .Does([options, &context]() -> absl::Status {
-        if (options->by.empty()) {
-          return UsageError(
-              "--by is required: the id of a learner, or HOST:PORT of a "
-              "running member that is waiting to join");
-        }
-        return RunReplace(context, *options);
-      });
+      .Does([options, &context] { return RunReplace(context, *options); });
 }
 
 }  // namespace quorate::tools

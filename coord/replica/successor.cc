@@ -1,0 +1,83 @@
+#include "coord/replica/successor.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
+#include "coord/replica/record_codec.h"
+#include "coord/replica/recovery.h"
+#include "coord/storage/file_names.h"
+#include "coord/storage/hard_state_file.h"
+
+namespace quorate::replica {
+namespace {
+
+using storage::JoinPath;
+
+bool IsSegment(const std::string& name) {
+  return storage::ParseSegmentName(name).has_value();
+}
+
+// Moves the file to the directory `aside`, or deletes it if that is empty.
+absl::Status ClearAway(storage::FileSystem& files, absl::string_view directory,
+                       absl::string_view name, const std::string& aside) {
+  const std::string path = JoinPath(directory, name);
+  if (aside.empty()) {
+    RETURN_IF_ERROR(files.Remove(path));
+  } else {
+    RETURN_IF_ERROR(files.Rename(path, JoinPath(aside, name)));
+    RETURN_IF_ERROR(files.SyncDirectory(aside));
+  }
+  return files.SyncDirectory(directory);
+}
+
+absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
+                                   absl::string_view directory) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<storage::FileLock> lock,
+                   files.Lock(JoinPath(directory, storage::kLockName)));
+  ASSIGN_OR_RETURN(const storage::HardStateSlot slot,
+                   storage::ReadHardState(files, directory));
+  std::string aside;
+  if (!slot.state.ensemble.IsNone()) {
+    aside = JoinPath(directory,
+                     absl::StrCat("removed-", ToString(slot.member.id), "-",
+                                  ToString(slot.member.incarnation)));
+    RETURN_IF_ERROR(files.CreateDirectory(aside));
+  }
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
+  for (const std::string& name : names) {
+    if (name == storage::kLockName || name == storage::kStateName) continue;
+    // An empty member has only a log; any other file is not ours to delete.
+    if (aside.empty() && !IsSegment(name)) continue;
+    RETURN_IF_ERROR(ClearAway(files, directory, name, aside));
+  }
+  // The hard state goes last, because it shows that the work must continue.
+  RETURN_IF_ERROR(ClearAway(files, directory, storage::kStateName, aside));
+  return aside;
+}
+
+}  // namespace
+
+bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
+                     bool rejoin) {
+  const auto slot = storage::ReadHardState(files, directory);
+  if (!slot.ok()) return false;
+  const auto state = DecodeHardState(slot->state.ensemble, slot->state.bytes);
+  if (!state.ok()) return false;
+  if (!state->ensemble.IsNone()) return rejoin && state->removed;
+  const auto names = files.List(directory);
+  return names.ok() && std::ranges::none_of(*names, IsSegment);
+}
+
+absl::StatusOr<std::string> FormatSuccessor(
+    storage::FileSystem& files, absl::string_view directory,
+    MemberKey successor, const storage::LogOptions& options) {
+  ASSIGN_OR_RETURN(std::string aside, Vacate(files, directory));
+  RETURN_IF_ERROR(FormatMember(files, directory, successor, options));
+  return aside;
+}
+
+}  // namespace quorate::replica

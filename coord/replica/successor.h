@@ -1,0 +1,35 @@
+// Successor: gives a data directory to a new member, after its own member was
+// removed or could not keep its id.
+
+#ifndef QUORATE_COORD_REPLICA_SUCCESSOR_H_
+#define QUORATE_COORD_REPLICA_SUCCESSOR_H_
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/string_view.h"
+#include "coord/base/ids.h"
+#include "coord/runtime/file_system.h"
+#include "coord/storage/write_ahead_log.h"
+
+namespace quorate::replica {
+
+// Whether FormatSuccessor() is due: a crash has interrupted it, or `rejoin` is
+// set and the member knows that it was removed. False if the hard state cannot
+// be read.
+bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
+                     bool rejoin);
+
+// Formats `directory`, which must not be open, for `successor`. The files of a
+// member that belonged to an ensemble are first moved to a subdirectory, whose
+// path is returned; otherwise the result is empty. After a crash, the directory
+// has its old hard state, or none, or the new one.
+absl::StatusOr<std::string> FormatSuccessor(storage::FileSystem& files,
+                                            absl::string_view directory,
+                                            MemberKey successor,
+                                            const storage::LogOptions& options);
+
+}  // namespace quorate::replica
+
+#endif  // QUORATE_COORD_REPLICA_SUCCESSOR_H_
