@@ -45,8 +45,9 @@ void AddDrillCommands(Verb& parent,
       .Example("quorate drill outage --out report")
       .Example("quorate drill outage --input /etc/services --seed 7");
   add("split-brain",
-      "Add four members to an ensemble of three on ten schedules: first with "
-      "static member lists, which split the ensemble and lose acknowledged "
+      "Add four members to an ensemble of three on eleven schedules: first "
+      "with static member lists, which split the ensemble and lose "
+      "acknowledged "
       "writes, then with the membership rules, which prevent both.")
       .Option("--schedule", &options->schedules, "NAME,...",
               absl::StrCat("schedules to run, in this order (default: all): ",

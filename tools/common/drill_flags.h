@@ -16,7 +16,7 @@ namespace quorate::tools {
 
 inline constexpr char kScheduleNames[] =
     "quick, quick-epoch, unreachable, rolling, rolling-epoch, one-follower, "
-    "old-down, slow, dynamic-unreachable, old-first";
+    "old-down, slow, dynamic-unreachable, old-first, reprovisioned";
 
 // An empty value means that the flag was not given.
 struct DrillOptions {

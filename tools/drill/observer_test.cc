@@ -40,6 +40,7 @@ class FakeStage final : public Stage {
     tree_of.erase(id);
     return absl::OkStatus();
   }
+  absl::Status Wipe(uint64_t) override { return absl::OkStatus(); }
   std::optional<std::string> Ended(uint64_t) override { return std::nullopt; }
   std::vector<uint64_t> Running() const override {
     std::vector<uint64_t> ids;

@@ -1,8 +1,10 @@
 #include "tools/drill/processes.h"
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -54,6 +56,14 @@ absl::Status Processes::Run(uint64_t id, const std::string& program,
   ASSIGN_OR_RETURN(const StartOptions options,
                    OptionsOf(id, program, arguments));
   return ChildProcess::Run(options, kRunTimeout);
+}
+
+absl::Status Processes::Wipe(uint64_t id) const {
+  ASSIGN_OR_RETURN(const std::string home, Home(id));
+  std::error_code error;
+  std::filesystem::remove_all(home + "/data", error);
+  return error ? SystemError("cannot empty " + home, error.value())
+               : absl::OkStatus();
 }
 
 absl::Status Processes::Stop(uint64_t id) {

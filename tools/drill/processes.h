@@ -37,6 +37,8 @@ class Processes {
                    const std::vector<std::string>& arguments) const;
   // Asks it to end, and after a while kills it. Nothing to do if it has ended.
   absl::Status Stop(uint64_t id);
+  // Deletes the folder "data" in its directory.
+  absl::Status Wipe(uint64_t id) const;
   // The last line of the log of one that has ended by itself.
   std::optional<std::string> Ended(uint64_t id) const;
   // Started and not stopped.

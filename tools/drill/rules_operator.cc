@@ -16,6 +16,7 @@
 #include "absl/strings/strip.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -183,8 +184,13 @@ absl::StatusOr<std::optional<Refusal>> RulesOperator::Promote(
 absl::Status RulesOperator::GrowToSeven(absl::Time deadline,
                                         std::vector<Ask>& asks) {
   Declaration declaration;
+  ASSIGN_OR_RETURN(const auto client, Client());
   for (uint64_t id = 1; id <= kAllMembers; ++id) {
-    declaration.members.push_back({.id = id, .address = addresses_[id - 1]});
+    const std::string& address = addresses_[id - 1];
+    // A member that was wiped has taken a new id.
+    const auto status = client->Status(address);
+    declaration.members.push_back(
+        {.id = status.ok() ? status->member_id() : id, .address = address});
   }
   EnsembleContact ensemble(
       {.endpoints = addresses_, .timeout_ms = kCallTimeoutMs});

@@ -239,6 +239,22 @@ absl::Status Runner::Do(const StartOld&) {
                                    : absl::OkStatus();
 }
 
+absl::Status Runner::Do(const Reprovision&) {
+  if (stage_.admin() != nullptr) RETURN_IF_ERROR(Grow());
+  phase_ = Phase::kDuring;
+  RETURN_IF_ERROR(AwaitServing(stage_.Running()));
+  for (const uint64_t id : plan_.old) {
+    RETURN_IF_ERROR(stage_.Stop(id));
+    RETURN_IF_ERROR(stage_.Wipe(id));
+  }
+  RETURN_IF_ERROR(AwaitServing(plan_.newcomers));
+  for (const uint64_t id : plan_.old) {
+    RETURN_IF_ERROR(stage_.Start(id, ListOf::kThree));
+  }
+  timeline_.Say("members 1 2 3 wiped, and started with their list of three");
+  return absl::OkStatus();
+}
+
 absl::Status Runner::Do(const Watch& step) {
   const Picture picture =
       mode_ == Mode::kZooKeeper ? step.zookeeper : step.lists;
@@ -369,6 +385,7 @@ absl::Status Runner::Grow() {
     return members.ok();
   };
   RETURN_IF_ERROR(patience_.Until(is_listed, kLongest, "the member list"));
+  record_.voters.clear();
   for (const Operator::Member& member : *members) {
     if (member.voter) record_.voters.push_back(member.id);
   }

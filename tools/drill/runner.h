@@ -55,6 +55,7 @@ class Runner {
   absl::Status Do(const RestartOld& step);
   absl::Status Do(const StopOld& step);
   absl::Status Do(const StartOld& step);
+  absl::Status Do(const Reprovision& step);
   absl::Status Do(const Watch& step);
 
   // The old members in the order of the plan, the leader last.

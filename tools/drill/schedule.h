@@ -54,6 +54,9 @@ struct RestartOld {};
 struct StopOld {};
 // All of them, with the list of seven.
 struct StartOld {};
+// Once all seven vote, the old members are wiped and started with their first
+// list, of three.
+struct Reprovision {};
 // Rounds of looks and writes. With lists: until kWatchRounds of them have shown
 // the picture. With rules: kRulesWatchRounds of them.
 struct Watch {
@@ -61,7 +64,7 @@ struct Watch {
   Picture zookeeper = Picture::kTwoLeaders;
 };
 using Step = std::variant<Elections, StartNewcomers, RestartFollower,
-                          RestartOld, StopOld, StartOld, Watch>;
+                          RestartOld, StopOld, StartOld, Reprovision, Watch>;
 
 struct Schedule {
   std::string name = {};

@@ -63,6 +63,8 @@ class Stage {
   virtual absl::Status Start(uint64_t id, ListOf list) = 0;
   // Stops a member as an operator does. Local: it does not end.
   virtual absl::Status Stop(uint64_t id) = 0;
+  // Empties the data directory of a member that is stopped.
+  virtual absl::Status Wipe(uint64_t id) = 0;
   // The last words of a member that was started and has ended by itself since.
   virtual std::optional<std::string> Ended(uint64_t id) = 0;
   // Started and not stopped, ascending.

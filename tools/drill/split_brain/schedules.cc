@@ -140,14 +140,27 @@ Schedule OldFirst() {
       .rules = KeptWithRestarts()};
 }
 
+Schedule Reprovisioned() {
+  return {.name = "reprovisioned",
+          .story =
+              "after the growth to seven, the old members are wiped and "
+              "started with their first list",
+          .steps = {StopOld{}, StartOld{}, StartNewcomers{.await_first = true},
+                    Reprovision{}, Watch{}},
+          .lists = Quick().lists,
+          .zookeeper = Quick().zookeeper,
+          .rules = {Claim::kOneLeader, Claim::kWritesGoOn, Claim::kNothingLost,
+                    Claim::kGrown}};
+}
+
 }  // namespace
 
 const std::vector<Schedule>& AllSchedules() {
-  static const auto* all =
-      new std::vector<Schedule>{Quick(),   QuickEpoch(),   Unreachable(),
-                                Rolling(), RollingEpoch(), OneFollower(),
-                                OldDown(), Slow(),         DynamicUnreachable(),
-                                OldFirst()};
+  static const auto* all = new std::vector<Schedule>{
+      Quick(),    QuickEpoch(),   Unreachable(),
+      Rolling(),  RollingEpoch(), OneFollower(),
+      OldDown(),  Slow(),         DynamicUnreachable(),
+      OldFirst(), Reprovisioned()};
   return *all;
 }
 

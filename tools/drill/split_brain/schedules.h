@@ -1,4 +1,4 @@
-// The ten schedules of the split-brain drill.
+// The schedules of the split-brain drill.
 
 #ifndef QUORATE_TOOLS_DRILL_SPLIT_BRAIN_SCHEDULES_H_
 #define QUORATE_TOOLS_DRILL_SPLIT_BRAIN_SCHEDULES_H_

@@ -19,7 +19,7 @@
 namespace quorate::tools {
 namespace {
 
-TEST(ScheduleTest, ThereAreTen) {
+TEST(ScheduleTest, ThereAreEleven) {
   std::set<std::string> names;
   for (const Schedule& schedule : AllSchedules()) {
     EXPECT_TRUE(names.insert(schedule.name).second) << schedule.name;
@@ -28,7 +28,7 @@ TEST(ScheduleTest, ThereAreTen) {
       EXPECT_FALSE(schedule.ClaimsOf(mode).empty()) << schedule.name;
     }
   }
-  EXPECT_EQ(names.size(), 10u);
+  EXPECT_EQ(names.size(), 11u);
 }
 
 TEST(ScheduleTest, HelpListsAllOfThem) {
@@ -41,8 +41,14 @@ TEST(ScheduleTest, HelpListsAllOfThem) {
 // With the rules nothing is ever lost, and the growth succeeds.
 TEST(ScheduleTest, RulesPromiseTheSameEverywhere) {
   for (const Schedule& schedule : AllSchedules()) {
-    for (const Claim claim : {Claim::kNoSecondLeader, Claim::kNewcomersWait,
-                              Claim::kNothingLost, Claim::kGrown}) {
+    std::vector<Claim> claims = {Claim::kNothingLost, Claim::kGrown};
+    if (schedule.name == "reprovisioned") {
+      claims.push_back(Claim::kOneLeader);  // the new members vote by then
+    } else {
+      claims.push_back(Claim::kNoSecondLeader);
+      claims.push_back(Claim::kNewcomersWait);
+    }
+    for (const Claim claim : claims) {
       EXPECT_EQ(std::count(schedule.rules.begin(), schedule.rules.end(), claim),
                 1)
           << schedule.name << " " << Judge(claim, Record()).name;

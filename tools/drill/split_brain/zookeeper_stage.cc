@@ -102,6 +102,7 @@ class ZooKeeperStage final : public Stage {
 
   absl::Status Start(uint64_t id, ListOf list) override;
   absl::Status Stop(uint64_t id) override { return processes_.Stop(id); }
+  absl::Status Wipe(uint64_t id) override { return processes_.Wipe(id); }
   std::optional<std::string> Ended(uint64_t id) override {
     return processes_.Ended(id);
   }
