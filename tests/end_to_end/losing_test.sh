@@ -132,6 +132,7 @@ ends "a founders' list without this member" 2 "--founders" \
   --founders "1=127.0.0.1:${port}" "${SEGMENTS[@]}" 2> "${SCRATCH}/alone.log" &
 pid=$!
 await_text "${SCRATCH}/alone.log" 'msg="serving"'
+quorate snapshot save "${SCRATCH}/saved" --endpoints "127.0.0.1:${port}" > /dev/null
 kill "${pid}"
 await_exit "${pid}"
 ends "another list than it was founded from" 3 "rule 6 (one truth)" \
@@ -144,7 +145,6 @@ stranger=$(followers | head --lines=1)
 address=$(address_in "${dir}" "${stranger}")
 quorate cluster kill "${stranger}" > /dev/null
 # A restored ensemble never gives way to another.
-quorate snapshot save "${SCRATCH}/saved" > /dev/null
 quorate snapshot restore "${SCRATCH}/saved" "${SCRATCH}/other" \
   --id "${stranger}" --address "${address}" > /dev/null
 "${QUORATE_COORDD}" --dir "${SCRATCH}/other" --listen "${address}" \
