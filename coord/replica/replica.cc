@@ -510,6 +510,10 @@ consensus::AdmissionDecision Replica::PlanMembership(
 absl::Status Replica::TransferLeadership(MemberId target) {
   return impl_->core().TransferLeadership(target);
 }
+absl::Status Replica::OrderFounding(bool skip_listening) {
+  const auto refusal = impl_->core().OrderFounding(skip_listening);
+  return refusal ? RefusalError(*refusal) : absl::OkStatus();
+}
 absl::Status Replica::TakeSnapshot() { return impl_->TakeSnapshot(); }
 
 void Replica::BeginSave(consensus::Zxid snapshot) {

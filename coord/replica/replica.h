@@ -142,6 +142,7 @@ class Replica {
   // not made since: that decision. Else nullptr. Valid until the next call.
   const consensus::AdmissionDecision* RefusedChange(uint64_t change_id) const;
   absl::Status TransferLeadership(MemberId target);
+  absl::Status OrderFounding(bool skip_listening);
   // Begins a snapshot now. FailedPrecondition: one is under way, or there is
   // nothing new since the last.
   absl::Status TakeSnapshot();

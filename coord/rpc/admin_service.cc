@@ -19,7 +19,6 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/replica/error.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/admin_codec.h"
@@ -203,10 +202,7 @@ void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
       service, context, "Init",
       [](const v1::InitRequest& request,
          replica::Replica& replica) -> absl::StatusOr<v1::InitResponse> {
-        auto& core = const_cast<consensus::Core&>(replica.core());
-        if (const auto refusal = core.OrderFounding(request.skip_listening())) {
-          return replica::RefusalError(*refusal);
-        }
+        RETURN_IF_ERROR(replica.OrderFounding(request.skip_listening()));
         return v1::InitResponse();
       });
   Add<v1::MembersRequest, v1::MembersResponse>(
