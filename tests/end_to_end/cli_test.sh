@@ -111,7 +111,6 @@ expect 2 "at least 1" member transfer 0
 expect 2 "expected the id" member can-stop none --endpoints "${NOBODY}"
 expect 2 "hexadecimal" member change-state xyz --endpoints "${NOBODY}"
 expect 2 "hexadecimal" member remove 1 --change-id 0 --endpoints "${NOBODY}"
-expect 2 "by is required" member replace 1 --endpoints "${NOBODY}"
 expect 2 "there is no limit" member limits --set a=1 --endpoints "${NOBODY}"
 expect 2 "NUMBER" member limits --set dead_ms=x --endpoints "${NOBODY}"
 expect 2 "true or false" member limits --set auto_promote=2 \

@@ -75,4 +75,9 @@ serves 13
 expect 0 /a create /a --endpoints all:7400
 expect 0 "" watch /a --for 1s --endpoints all:7400
 
+# An empty founder asks each address of that name, and founds nothing.
+start_coordd stray --listen 127.0.0.20:7400 --founders 9=127.0.0.20:7400 \
+  --join all:7400
+await 0 "exists already" status --endpoints 127.0.0.20:7400
+
 report

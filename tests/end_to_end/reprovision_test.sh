@@ -70,6 +70,7 @@ await 0 "precious" get /config --endpoints "${others}"
 found --await-init
 await_text m1.log "joining under a new id"
 await 0 "precious" get /config --endpoints "${first}"
+expect 2 "by is required" member replace 2
 expect 0 "removed {1}" member replace 1
 successor=$(id_at 1)
 stop 1
