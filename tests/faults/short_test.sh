@@ -35,6 +35,7 @@ run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
 run 5 zookeeper-registers,zookeeper-sequential kill,pause,leader-alone,resets
 run 6 registers,membership new-address
 run 7 registers,never-back stale-names
+run 9 registers,membership reprovision
 run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
 # A client that never connects would violate nothing.
 for workload in zookeeper-registers zookeeper-sequential; do

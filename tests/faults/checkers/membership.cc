@@ -85,6 +85,12 @@ class LeaderChecker {
       if (!leader.call.ok()) continue;
       epochs[{leader.ensemble, leader.epoch}].push_back(static_cast<int>(i));
     }
+    // The map is sorted by ensemble.
+    if (!epochs.empty() &&
+        epochs.begin()->first.first != epochs.rbegin()->first.first) {
+      return Two("two ensembles had leaders", epochs.begin()->second.front(),
+                 epochs.rbegin()->second.front());
+    }
     for (auto& [epoch, indices] : epochs) {
       Verdict verdict = CheckEpoch(indices);
       if (!verdict.ok()) return verdict;

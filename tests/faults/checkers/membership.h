@@ -3,7 +3,7 @@
 //
 // REPORTED:
 //   - two members that lead in one epoch;
-//   - two ensembles that acknowledge writes;
+//   - two ensembles that have leaders, or acknowledge writes;
 //   - one zxid for two writes, or a write whose zxid is below that of a write
 //     acknowledged before it began: two leaders committed side by side;
 //   - a leader of a later epoch without a change that was done before;

@@ -53,6 +53,13 @@ class MembershipTest : public testing::Test {
   Micros now_ = 0;
 };
 
+TEST_F(MembershipTest, RejectsALeaderOfASecondEnsemble) {
+  Lead(2, 4, 5, {1, 2, 3});
+  ASSERT_TRUE(Check().ok());
+  Lead(1, 1, 1, {1}).ensemble = "second";
+  EXPECT_FALSE(Check().ok());
+}
+
 TEST_F(MembershipTest, AcceptsOneChangeAfterTheOther) {
   Lead(1, 1, 1, {1, 2, 3});
   Lead(1, 1, 2, {1, 2, 4}, {1, 2, 3});

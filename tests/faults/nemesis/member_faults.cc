@@ -1,6 +1,7 @@
 // Faults of the membership: members whose data is gone or damaged, and
 // newcomers in a hurry. The steward puts things right behind them.
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -8,8 +9,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/status_macros.h"
+#include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/nemesis/schedule.h"
@@ -47,6 +50,53 @@ absl::StatusOr<Begun> WipeDisk(Stage& stage, SeededRandom& random) {
       .end = [&stage, node = *victim] {
         return stage.site.Stop(node, kStopTimeout);
       }};
+}
+
+absl::Status SetBorder(Stage& stage, const std::vector<Node>& inside,
+                       const LinkState& state) {
+  for (const Node outer : stage.site.Members()) {
+    if (std::ranges::count(inside, outer) > 0) continue;
+    for (const Node inner : inside) {
+      RETURN_IF_ERROR(stage.site.links().Set(inner, outer, state));
+      RETURN_IF_ERROR(stage.site.links().Set(outer, inner, state));
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Leaves no unsynced write that a later power cut would undo on another disk.
+absl::Status SwitchOff(Stage& stage, Node node, uint64_t seed) {
+  RETURN_IF_ERROR(stage.site.Kill(node));
+  return stage.site.ControlOf(node).LoseUnsynced(seed).status();
+}
+
+// The disks return in the end, so the run can go on even if all were taken.
+absl::StatusOr<Begun> Reprovision(Stage& stage, SeededRandom& random) {
+  std::vector<Node> victims =
+      Stage::Shuffled(stage.Mortals(stage.Members()), random);
+  if (!stage.steward.IsWhole() || victims.empty()) {
+    return absl::FailedPreconditionError("the ensemble is not whole");
+  }
+  victims.resize(1 + random.Below(victims.size()));
+  for (const Node victim : victims) {
+    RETURN_IF_ERROR(SwitchOff(stage, victim, random.Next()));
+    RETURN_IF_ERROR(stage.site.TakeDiskOut(victim));
+  }
+  const bool is_cut = random.Below(2) == 0;
+  if (is_cut) RETURN_IF_ERROR(SetBorder(stage, victims, {.cut = true}));
+  RETURN_IF_ERROR(stage.Start(victims));
+  return Begun{.what = absl::StrCat("members ", absl::StrJoin(victims, " "),
+                                    " start with their flags on empty disks",
+                                    is_cut ? ", cut off from the others" : ""),
+               .end = [&stage, victims, is_cut] {
+                 for (const Node victim : victims) {
+                   RETURN_IF_ERROR(SwitchOff(stage, victim, /*seed=*/1));
+                   RETURN_IF_ERROR(stage.site.PutDiskBack(victim));
+                 }
+                 if (is_cut) RETURN_IF_ERROR(SetBorder(stage, victims, {}));
+                 stage.steward.Reconcile();
+                 return stage.Start(victims);
+               }};
 }
 
 absl::StatusOr<Begun> Damage(Stage& stage, SeededRandom& random) {
@@ -122,6 +172,10 @@ std::vector<Fault> MemberFaults() {
   return {{Of("wiped-disk", 2'000, 5'000),
            "a member starts on an empty disk, is refused and replaced", false,
            WipeDisk},
+          {Of("reprovision", 5'000, 8'000),
+           "any members start on empty disks, perhaps cut off, and later get "
+           "their own back",
+           false, Reprovision},
           {Of("damage", 3'000, 5'000),
            "bits flip, or a file is cut, in log or snapshots of a stopped "
            "member",

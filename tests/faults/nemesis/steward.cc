@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/base/lineage.h"
 #include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tests/faults/checkers/call.h"
@@ -28,6 +29,9 @@ using coord::v1::MembersResponse;
 
 constexpr int64_t kPatienceMs = 1'500;
 constexpr absl::Duration kToStop = absl::Seconds(10);
+
+// Otherwise it is the id that a node has taken after it was wiped.
+bool IsNode(uint64_t id) { return id < kLineages; }
 
 // Of a leader that there is, or was.
 uint32_t NewestEpoch(const Site& site) {
@@ -101,7 +105,7 @@ void Steward::Step() {
                             all.status().message());
   } else if (!all->from_leader() || all->joint()) {
     trouble_ = all->joint() ? "a joint configuration" : "no leader";
-  } else if (!UpdateAddress(*admin, *all)) {
+  } else if (!RemoveSuccessor(*admin, *all) && !UpdateAddress(*admin, *all)) {
     Propose(*admin, *all);
   }
 }
@@ -127,6 +131,18 @@ bool Steward::IsChanging(client::AdminClient& admin) {
     change_.reset();
   }
   return change_.has_value();
+}
+
+bool Steward::RemoveSuccessor(client::AdminClient& admin,
+                              const MembersResponse& all) {
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    if (IsNode(member.id())) continue;
+    ChangeMembershipRequest request;
+    request.add_remove(member.id());
+    Change(admin, std::move(request));
+    return true;
+  }
+  return false;
 }
 
 bool Steward::UpdateAddress(client::AdminClient& admin,
@@ -158,7 +174,7 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
         .push_back(node);
   }
   for (const uint64_t id : all.removed()) {
-    removed_.insert(static_cast<Node>(id));
+    if (IsNode(id)) removed_.insert(static_cast<Node>(id));
   }
   const std::vector<Node> mine = Members();
   const bool arriving = std::any_of(mine.begin(), mine.end(), [&](Node node) {
@@ -203,7 +219,7 @@ void Steward::Change(client::AdminClient& admin,
                      ChangeMembershipRequest request) {
   request.set_change_id(random_.Next() | 1);
   for (const uint64_t id : request.remove()) {
-    leaving_.insert(static_cast<Node>(id));
+    if (IsNode(id)) leaving_.insert(static_cast<Node>(id));
   }
   const absl::StatusOr<ChangeMembershipResponse> answer =
       admin.ChangeMembership(request);

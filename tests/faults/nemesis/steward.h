@@ -47,6 +47,9 @@ class Steward {
   // Gives it a new address. Later steps update the ensemble's configuration.
   // REQUIRES: IsWhole().
   absl::Status Readdress(Node member);
+  // Members have their disks again. Later steps remove the learners that have
+  // joined in their places, and update the addresses.
+  void Reconcile() { whole_ = false; }
   // It is never asked to go.
   void Spare(Node member) { spared_ = member; }
   // So many newcomers at once; later as many others have to go.
@@ -68,6 +71,9 @@ class Steward {
  private:
   // True: a change is still under way.
   bool IsChanging(client::AdminClient& admin);
+  // True: a learner has joined from an empty disk that is gone again.
+  bool RemoveSuccessor(client::AdminClient& admin,
+                       const coord::v1::MembersResponse& all);
   // True: a member's address in the configuration is out of date.
   bool UpdateAddress(client::AdminClient& admin,
                      const coord::v1::MembersResponse& all);

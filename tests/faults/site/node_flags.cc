@@ -13,6 +13,7 @@ namespace quorate::faults {
 std::vector<std::string> FounderFlags(const std::string& founders) {
   return {"--founders",
           founders,
+          "--await-init",
           "--limit=stabilisation_ms=1000",
           "--limit=promotion_distance_ms=1000",
           "--limit=contact_ms=1000",

@@ -38,6 +38,7 @@ using tools::LocalError;
 constexpr absl::Duration kFormatPatience = absl::Seconds(60);
 constexpr absl::Duration kPause = absl::Milliseconds(2);
 constexpr int kFirstSignalCode = 128;
+constexpr char kDiskOut[] = "/disk-out";
 
 std::string CommonName(Node node) {
   return IsBroker(node) ? absl::StrCat("broker:", node - kFirstBroker)
@@ -163,6 +164,7 @@ absl::Status Site::FormatBroker(Node node) {
 absl::Status Site::Open(absl::Duration patience) {
   absl::Status status;
   for (const Node member : Members()) status.Update(Start(member));
+  if (status.ok()) status = OrderFounding(patience);
   if (status.ok()) status = AwaitServing(Members(), patience);
   for (const Node broker : Brokers()) {
     if (status.ok()) status = FormatBroker(broker);
@@ -255,6 +257,21 @@ absl::Status Site::Wipe(Node node) {
   QUORATE_CHECK(state == NodeState::kStopped || state == NodeState::kEnded);
   std::error_code error;
   fs::remove_all(DataDirectoryOf(node), error);
+  if (!error) return absl::OkStatus();
+  return LocalError(absl::StrCat(NameOf(node), ": ", error.message()));
+}
+
+absl::Status Site::TakeDiskOut(Node node) {
+  std::error_code error;
+  fs::rename(DataDirectoryOf(node), HomeOf(node) + kDiskOut, error);
+  if (!error) return absl::OkStatus();
+  return LocalError(absl::StrCat(NameOf(node), ": ", error.message()));
+}
+
+absl::Status Site::PutDiskBack(Node node) {
+  RETURN_IF_ERROR(Wipe(node));
+  std::error_code error;
+  fs::rename(HomeOf(node) + kDiskOut, DataDirectoryOf(node), error);
   if (!error) return absl::OkStatus();
   return LocalError(absl::StrCat(NameOf(node), ": ", error.message()));
 }

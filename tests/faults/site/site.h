@@ -93,6 +93,9 @@ class Site {
   absl::Status Readdress(Node member);
   // Its disk is empty. REQUIRES: it does not run.
   absl::Status Wipe(Node node);
+  // Gives it an empty disk, and later its own again. REQUIRES: it does not run.
+  absl::Status TakeDiskOut(Node node);
+  absl::Status PutDiskBack(Node node);
   // It will never be started again, and is no longer among Members().
   // REQUIRES: it does not run.
   void Forget(Node member);
@@ -152,6 +155,7 @@ class Site {
   // Its process, of which nobody is surprised any more if it is gone.
   std::shared_ptr<tools::ChildProcess> Release(Node node);
   absl::Status CheckServing(Node node) const;
+  absl::Status OrderFounding(absl::Duration patience) const;
 
   std::string HomeOf(Node node) const;
   std::vector<Node> NodesBetween(Node first, Node last) const;

@@ -14,6 +14,7 @@
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/image/cluster_image.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/types.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -187,6 +188,26 @@ absl::Status Site::CheckServing(Node node) const {
     return absl::UnavailableError("it knows no controller");
   }
   return absl::OkStatus();
+}
+
+absl::Status Site::OrderFounding(absl::Duration patience) const {
+  const absl::Time deadline = absl::Now() + patience;
+  coord::v1::InitRequest order;
+  order.set_skip_listening(true);
+  while (absl::Now() < deadline) {
+    for (const Node member : Members()) {
+      // AwaitServing() reports why it has ended.
+      if (EndOf(member).has_value()) return absl::OkStatus();
+      const std::string address = DirectAddressOf(member);
+      ASSIGN_OR_RETURN(const auto client, ClientOf(address, ClientTls()));
+      client->Init(address, order).IgnoreError();
+      const auto status = client->Status(address);
+      if (status.ok() && !status->ensemble_id().empty())
+        return absl::OkStatus();
+    }
+    absl::SleepFor(kPause);
+  }
+  return tools::TimeoutError("the founders have not founded the ensemble");
 }
 
 absl::Status Site::AwaitServing(const std::vector<Node>& nodes,
