@@ -8,6 +8,7 @@
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/liveness.h"
+#include "tests/simulation/core/reprovisioning.h"
 #include "tests/simulation/core/scene.h"
 #include "tests/simulation/core/workload.h"
 
@@ -24,7 +25,7 @@ constexpr Micros kCalmBeginning = 20 * kSecond;
 void RunSafetyPhase(Scene& scene) {
   Cluster& cluster = scene.cluster;
   if (!scene.options.faults_from_start) {
-    cluster.RunUntil([&] { return cluster.Leader() >= 0; }, kCalmBeginning);
+    scene.OrderUntil([&] { return cluster.Leader() >= 0; }, kCalmBeginning);
   }
   std::vector<std::unique_ptr<Actor>> actors = MakeAllFaults(scene);
   actors.push_back(MakeWorkload(scene));
@@ -41,9 +42,14 @@ SeedResult RunSeed(const SwarmOptions& options, Trace::Sink sink) {
   Cluster cluster(options.cluster);
   cluster.SetTrace(std::move(sink));
   cluster.AddFounders(options.founders, options.limits);
+  std::vector<MemberSpec> first_flags;
+  for (int i = 0; i < cluster.size(); ++i) {
+    first_flags.push_back(cluster.member(i).spec());
+  }
   Scene scene(cluster, options);
   RunSafetyPhase(scene);
   if (cluster.violations().empty()) RunLivenessPhase(scene);
+  if (cluster.violations().empty()) RunReprovisioning(scene, first_flags);
 
   SeedResult result;
   result.fingerprint = cluster.fingerprint();

@@ -115,6 +115,9 @@ void Statistics::Add(const Statistics& other) {
     messages_refused[i] += other.messages_refused[i];
   }
   for (size_t i = 0; i < faults.size(); ++i) faults[i] += other.faults[i];
+  for (const auto& [outcome, count] : other.reprovisioned) {
+    reprovisioned[outcome] += count;
+  }
 }
 
 std::string Statistics::Describe(double real_seconds, int jobs) const {
@@ -147,6 +150,9 @@ std::string Statistics::Describe(double real_seconds, int jobs) const {
   for (size_t i = 0; i < kFaultKinds; ++i) {
     absl::StrAppendFormat(&text, "    %-30s %12d\n",
                           FaultName(static_cast<FaultKind>(i)), faults[i]);
+  }
+  for (const auto& [outcome, count] : reprovisioned) {
+    absl::StrAppendFormat(&text, "  %-32s %12d\n", outcome, count);
   }
   return text;
 }

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "coord/consensus/membership/rule.h"
@@ -78,6 +79,7 @@ struct Statistics {
   std::array<uint64_t, consensus::kRuleCount> messages_refused = {};
 
   std::array<uint64_t, kFaultKinds> faults = {};
+  std::map<std::string, uint64_t> reprovisioned;  // machines, by outcome
 
   void CountFault(FaultKind kind) { ++faults[static_cast<size_t>(kind)]; }
   void Add(const Statistics& other);

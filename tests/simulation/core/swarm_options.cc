@@ -116,6 +116,8 @@ SwarmOptions DrawSwarmOptions(uint64_t seed) {
   options.reads_per_second = static_cast<uint32_t>(random.Between(0, 20));
   options.largest_payload =
       static_cast<uint64_t>(Sometimes(random, 20, 2'000, 100));
+  options.cluster.core.listen_ms = 2 * options.cluster.core.election_ms + 200;
+  options.cluster.core.await_order = random.Below(3) == 0;
   return options;
 }
 

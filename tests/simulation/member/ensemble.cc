@@ -9,7 +9,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/replica.h"
 
@@ -101,7 +103,20 @@ void Ensemble::Revive(int index) {
   world_.scheduler.After(200 * kMillisecond, [this, index] { Revive(index); });
 }
 
+void Ensemble::OrderFounding() {
+  if (!options_.member.replica.core.await_order) return;
+  for (const std::unique_ptr<WholeMember>& each : members_) {
+    if (!each->active() || each->replica().core().RoleName() != "founding") {
+      continue;
+    }
+    return each->Feed([](replica::Replica& replica) {
+      replica.OrderFounding(/*skip_listening=*/false).IgnoreError();
+    });
+  }
+}
+
 void Ensemble::Supervise() {
+  if (world_.history.log.empty()) OrderFounding();
   for (int index = 0; index < size(); ++index) {
     WholeMember& which = member(index);
     if (which.destroyed() || down_on_purpose_[static_cast<size_t>(index)]) {
@@ -110,6 +125,14 @@ void Ensemble::Supervise() {
     if (which.running() &&
         (which.paused() || which.replica().stop_reason().ok() ||
          WasRemoved(index))) {
+      continue;
+    }
+    const consensus::Refusal* why =
+        which.running() ? which.replica().core().stop_reason() : nullptr;
+    if (why != nullptr && consensus::IsGivingWay(why->reason)) continue;
+    if (why != nullptr && consensus::NeedsNewId(*why)) {
+      const absl::Status status = which.TakeNewId();
+      if (!status.ok()) world_.Report("recovery", status.ToString());
       continue;
     }
     if (which.running() && !which.storage_failed()) {

@@ -44,8 +44,10 @@ class Ensemble final : private WireEnds {
   // Starts a member that is down; again and again until it runs.
   void Revive(int index);
   // Restarts members whose process has died or stopped for a reason that a
-  // restart cures.
+  // restart cures, or a new id.
   void Supervise();
+  // Runs `quorate init` against the first founder that is waiting.
+  void OrderFounding();
 
   // -1: none, or more than one that believe to lead in different epochs: the
   // one of the highest epoch.

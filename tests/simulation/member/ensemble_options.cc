@@ -177,6 +177,9 @@ EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
   options.max_downtime = random.Between(500, 5'000) * kMillisecond;
   options.max_fault_duration = random.Between(500, 5'000) * kMillisecond;
   options.faulty_phase = random.Between(8, 25) * kSecond;
+  consensus::Options& core = options.member.replica.core;
+  core.listen_ms = 2 * core.election_ms + 200;
+  core.await_order = random.Below(3) == 0;
   DrawZooKeeperClients(options);
   return options;
 }

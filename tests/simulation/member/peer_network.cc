@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/message.h"
 #include "coord/replica/peer_message.h"
 #include "tests/simulation/common/trace.h"
@@ -72,7 +73,8 @@ void PeerNetwork::HealCuts() {
 }
 
 void PeerNetwork::Send(int from, PeerPayload payload) {
-  const auto found = addresses_.find(AddressOf(payload));
+  const auto found =
+      addresses_.find(consensus::WithoutAlias(AddressOf(payload)));
   if (found == addresses_.end()) return;
   const int to = found->second;
   bool lost =

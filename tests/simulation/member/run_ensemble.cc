@@ -15,6 +15,7 @@
 #include "tests/simulation/member/checks/final_state.h"
 #include "tests/simulation/member/ensemble.h"
 #include "tests/simulation/member/nemesis.h"
+#include "tests/simulation/member/reprovisioning.h"
 
 namespace quorate::simulation {
 namespace {
@@ -35,6 +36,9 @@ class Run {
     nemesis_.Begin();
     const bool clean = Advance(options_.faulty_phase);
     if (clean && Settle() && BeCalm()) Judge();
+    if (world_.violations.empty() && ensemble_.Leader() >= 0) {
+      RunReprovisioning(ensemble_);
+    }
     return Finish();
   }
 

@@ -11,11 +11,16 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/seniority.h"
 #include "coord/replica/output.h"
 #include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
+#include "coord/replica/successor.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/member_storage.h"
 #include "tests/simulation/common/trace.h"
@@ -94,7 +99,8 @@ absl::Status WholeMember::Start() {
   options.core.address = spec_.address;
   options.core.manifest = spec_.manifest;
   options.core.seeds = spec_.seeds;
-  options.core.fresh_ensemble_id = {world_.random.Next(), world_.random.Next()};
+  options.core.fresh_ensemble_id = consensus::FoundingId(
+      world_.random.Next(), kEpochMs + world_.now() / kMillisecond);
   world_.trace.Line(TraceKind::kDisk, index_, {life_},
                     [] { return std::string("starts"); });
   process_ = std::make_shared<Process>();
@@ -128,6 +134,29 @@ void WholeMember::Crash(CrashLoss loss) {
 void WholeMember::Destroy() {
   Crash(CrashLoss::kEverything);
   destroyed_ = true;
+}
+
+void WholeMember::Wipe(EnsembleId ensemble) {
+  Crash(CrashLoss::kEverything);
+  destroyed_ = false;
+  observed_ = ensemble;
+  disk_.Crash(CrashLoss::kEverything);  // clears its faults
+  for (const std::string& name :
+       disk_.List(kDirectory).value_or(std::vector<std::string>())) {
+    QUORATE_CHECK(disk_.Remove(storage::JoinPath(kDirectory, name)).ok());
+  }
+  QUORATE_CHECK(disk_.SyncDirectory(kDirectory).ok());
+}
+
+absl::Status WholeMember::TakeNewId() {
+  const MemberKey successor = {
+      SuccessorId(replica().core().key().id, world_.random.Next()),
+      Incarnation{world_.random.Next() | 1}};
+  Crash(CrashLoss::kNothing);
+  RETURN_IF_ERROR(
+      replica::FormatSuccessor(disk_, kDirectory, successor, options_.log)
+          .status());
+  return Start();
 }
 
 void WholeMember::Resume() {
@@ -233,6 +262,7 @@ void WholeMember::Feed(absl::FunctionRef<void(replica::Replica&)> input) {
 void WholeMember::Observe() {
   const replica::Replica& replica = *process_->replica;
   const consensus::Core& core = replica.core();
+  if (!observed_.IsNone() && core.hard_state().ensemble != observed_) return;
   ledger_.Observe(index_, core.commit(), core.log(), replica.state());
 }
 

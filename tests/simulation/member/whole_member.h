@@ -42,7 +42,7 @@ namespace quorate::simulation {
 struct WholeMemberSpec {
   MemberId id = {};
   std::string address = {};
-  // As in consensus::Options: for an empty disk, exactly one of these.
+  // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
 };
@@ -79,6 +79,11 @@ class WholeMember final : private DiskListener {
   void SetClockDrift(int64_t ppm) { drift_ppm_ = ppm; }
   // The disk is gone for ever, and the member with it.
   void Destroy();
+  // The machine gets an empty disk, and is down. What it does from now on is
+  // not part of the history, unless it is admitted to `ensemble`.
+  void Wipe(EnsembleId ensemble);
+  // Restarts it under a new id, as coordd does after the loss of a disk.
+  absl::Status TakeNewId();
 
   void Receive(const PeerPayload& payload);
   void LosePeer(const std::string& address);
@@ -153,6 +158,7 @@ class WholeMember final : private DiskListener {
   int64_t drift_ppm_ = 0;
   int64_t wall_offset_ms_ = 0;
   bool destroyed_ = false;
+  EnsembleId observed_;  // once wiped, the only ensemble that the ledger sees
 
   // The process; all of this is lost when it ends.
   std::shared_ptr<Process> process_;
