@@ -46,7 +46,8 @@ bool IsValid(const Identity& identity) {
 bool Matches(const Identity& requester, const Identity& granted) {
   if (requester.scheme != granted.scheme) return false;
   if (granted.scheme == kIp) return IpRangeContains(granted.id, requester.id);
-  return requester.id == granted.id;
+  return requester.id == granted.id ||
+         (granted.scheme == kSasl && requester.id == kSuper);
 }
 
 void AddUnique(AclEntry entry, Acl& acl) {

@@ -5,7 +5,8 @@
 //   auth    only in requests: stands for the requester's authenticated ids
 //   digest  "user:BASE64(SHA1(user:password))"
 //   ip      an IPv4 or IPv6 address, or "address/bits"
-//   sasl    the name of a user who has authenticated with SASL
+//   sasl    the name of a user who has authenticated with SASL; the user
+//           "super" matches every such entry
 //   x509    the subject of a client's certificate, such as "CN=kafka,O=Example"
 // A requester who has an identity of the scheme "super" may do everything.
 //

@@ -144,6 +144,7 @@ ErrorCode PlainModel::Do(const Request& request, const CreateRequest& create) {
   }
   const auto size = static_cast<int64_t>(create.data.size());
   if (OverQuota(path, 1, size)) return ErrorCode::kQuotaExceeded;
+  if (!MayLimit(request, path)) return ErrorCode::kNoAuth;
 
   Node& node = nodes_[path];
   node.data = create.data;
@@ -200,6 +201,7 @@ ErrorCode PlainModel::Do(const Request& request, const SetDataRequest& set) {
   if (set.version != -1 && set.version != node.stat.version) {
     return ErrorCode::kBadVersion;
   }
+  if (!MayLimit(request, set.path)) return ErrorCode::kNoAuth;
   node.data = set.data;
   ++node.stat.version;
   node.stat.mzxid = zxid_;
@@ -352,6 +354,24 @@ bool PlainModel::Allows(const Request& request, const std::string& path,
     }
   }
   return false;
+}
+
+// All limits of these tests are hard ones.
+bool PlainModel::MayLimit(const Request& request,
+                          const std::string& path) const {
+  const std::string prefix = "/zookeeper/quota";
+  if (!path.starts_with(prefix) || !path.ends_with("/zookeeper_limits"))
+    return true;
+  std::string of = Parent(path).substr(prefix.size());
+  if (of.empty()) return true;
+  if (!Has(of)) {
+    while (!Has(of)) of = Parent(of);
+    return Allows(request, of, 4 | 16);
+  }
+  return std::ranges::all_of(nodes_, [&](const auto& node) {
+    return !(node.first + "/").starts_with(of + "/") ||
+           Allows(request, node.first, 2 | 16);
+  });
 }
 
 bool PlainModel::OverQuota(const std::string& path, int64_t count,

@@ -432,6 +432,22 @@ TEST_F(OutstandingTest, EnforcesQuotas) {
   EXPECT_TRUE(member_.Ask(multi).status.ok());
 }
 
+TEST_F(OutstandingTest, AHardQuotaNeedsRightsOnAllThatItCovers) {
+  const Identity owner = {"digest", "ann:hash"};
+  member_.Create("/open");
+  member_.Ask(WithAcl("/open/own", {{31, owner}}));
+  for (const std::string path : {"/open", "/open/own", "/open/own/new"}) {
+    member_.Create("/zookeeper/quota" + path);
+    const std::string limits = QuotaLimitsPath(path);
+    EXPECT_EQ(member_.Create(limits, "countHardLimit=0").error(),
+              ErrorCode::kNoAuth);
+    EXPECT_TRUE(member_.Create(limits, "count=0").status.ok());
+    const SetDataRequest harden = {limits, "byteHardLimit=0"};
+    EXPECT_EQ(member_.Ask(harden).error(), ErrorCode::kNoAuth);
+    EXPECT_TRUE(member_.Ask(harden, {owner}).status.ok());
+  }
+}
+
 TEST_F(OutstandingTest, ReportsSoftQuotas) {
   member_.Create("/q");
   member_.Create("/zookeeper/quota/q");

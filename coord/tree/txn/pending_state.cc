@@ -83,6 +83,22 @@ std::vector<std::string> PendingState::Subtree(absl::string_view path,
   return paths;
 }
 
+bool PendingState::HoldsForAcls(
+    absl::string_view path, absl::FunctionRef<bool(const Acl&)> holds) const {
+  for (const auto& [each, entry] : entries_) {
+    if (entry.node && IsAtOrBelow(each, path) && !holds(*entry.node->acl))
+      return false;
+  }
+  const Tree& tree = state_.tree();
+  const Znode* node = tree.Find(path);
+  for (uint32_t left = node ? node->descendants() + 1 : 0; left > 0; --left) {
+    if (!holds(*tree.AclOf(*node)) && !entries_.contains(node->Path()))
+      return false;
+    node = Tree::Next(*node);
+  }
+  return true;
+}
+
 bool PendingState::MayHaveQuotas() const {
   return state_.tree().has_quotas() || quotas_ > 0;
 }

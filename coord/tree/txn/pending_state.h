@@ -21,6 +21,7 @@
 #include "absl/container/btree_set.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/node_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "absl/strings/string_view.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/path.h"
@@ -57,6 +58,9 @@ class PendingState {
   std::vector<std::string> EphemeralsOf(SessionId session) const;
   // `path` and what is below, sorted; only the first `max` and one more.
   std::vector<std::string> Subtree(absl::string_view path, size_t max) const;
+  // Whether `holds` is true of the ACL of each znode at or below `path`.
+  bool HoldsForAcls(absl::string_view path,
+                    absl::FunctionRef<bool(const Acl&)> holds) const;
   // False: no request can meet a quota.
   bool MayHaveQuotas() const;
   QuotaUsage UsageOf(absl::string_view path) const;

@@ -303,12 +303,30 @@ absl::Status RequestChecker::CheckPermission(const PendingNode& node,
 
 absl::Status RequestChecker::CheckLimitsData(absl::string_view path,
                                              absl::string_view data) const {
-  if (PathOfQuotaLimits(path).empty() || ParseQuotaLimits(data)) {
-    return absl::OkStatus();
+  absl::string_view target = PathOfQuotaLimits(path);
+  if (target.empty()) return absl::OkStatus();
+  const std::optional<QuotaLimits> limits = ParseQuotaLimits(data);
+  if (!limits) {
+    return Error(ErrorCode::kBadArguments, path,
+                 "the limits of a quota are such as "
+                 "\"count=5,bytes=100=;byteHardLimit=200\"");
   }
-  return Error(ErrorCode::kBadArguments, path,
-               "the limits of a quota are such as "
-               "\"count=5,bytes=100=;byteHardLimit=200\"");
+  if (limits->count_hard < 0 && limits->bytes_hard < 0) return absl::OkStatus();
+  // A hard limit stops writes, so it needs rights on all that it covers.
+  const auto may_write = [this](const Acl& acl) {
+    return Permits(acl, kWrite | kAdmin, request_.identities);
+  };
+  if (pending_.Find(target)) {
+    if (pending_.HoldsForAcls(target, may_write)) return absl::OkStatus();
+  } else {
+    while (!pending_.Find(target)) target = ParentPath(target);
+    if (Permits(*pending_.Find(target)->acl, kCreate | kAdmin,
+                request_.identities))
+      return absl::OkStatus();
+  }
+  return Error(
+      ErrorCode::kNoAuth, target,
+      "a hard quota needs the permission to write every znode that it covers");
 }
 
 absl::Status RequestChecker::CheckQuotas(absl::string_view path,
