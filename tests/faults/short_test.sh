@@ -32,12 +32,14 @@ run 1 registers,multi,sequential,watches,never-back,membership \
 run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
 run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
 run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
-run 5 zookeeper-registers,zookeeper-sequential kill,pause,leader-alone,resets
+zookeeper=(zookeeper-{registers,sequential,multi,ephemerals,watches,herd})
+run 5 "$(IFS=, && echo "${zookeeper[*]}")" \
+  kill,pause,leader-alone,resets,narrow-client-links
 run 6 registers,membership new-address
 run 7 registers,never-back stale-names
 run 9 registers,membership reprovision
 run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
 # A client that never connects would violate nothing.
-for workload in zookeeper-registers zookeeper-sequential; do
+for workload in "${zookeeper[@]}"; do
   grep --quiet "\"${workload}\":{\"answered\":[1-9]" -- "${TEST_TMPDIR}/5.json"
 done
