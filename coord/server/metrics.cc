@@ -104,52 +104,47 @@ void AddMember(const ReplicaFacts& facts, Page& page) {
               {"version", Release()}});
   for (const char* role : {"joining", "founding", "learner", "follower",
                            "candidate", "leader", "stopped"}) {
-    page.Gauge("quorate_role",
-               "The value is 1 for the current role of this member, and 0 for "
-               "the other roles.",
-               facts.role == role ? 1 : 0, {{"role", role}});
+    page.Gauge(
+        "quorate_role",
+        "1 for the current role of this member, and 0 for the other roles.",
+        facts.role == role ? 1 : 0, {{"role", role}});
   }
-  page.Gauge("quorate_serving",
-             "The value is 1 if this member serves clients, and 0 otherwise.",
+  page.Gauge("quorate_serving", "1 if this member serves clients, else 0.",
              facts.serving ? 1 : 0);
   page.Gauge("quorate_unsafe_static_membership",
-             "The value is 1 if this member runs with "
-             "--unsafe-static-membership, which is UNSAFE, and 0 otherwise.",
+             "1 if this member runs with --unsafe-static-membership, which is "
+             "UNSAFE, else 0.",
              facts.unsafe ? 1 : 0);
   page.Gauge("quorate_leader_id",
-             "This is the member id of the leader, or 0 if no leader is known.",
+             "Member id of the leader, or 0 if no leader is known.",
              facts.leader.value);
-  page.Gauge("quorate_epoch",
-             "This is the newest epoch that this member has accepted.",
+  page.Gauge("quorate_epoch", "Newest epoch that this member has accepted.",
              facts.epoch);
   page.Gauge("quorate_election_timeout_seconds",
              "The current election timeout. It exceeds --election-ms after "
              "members that seemed to have failed were only slow.",
              static_cast<double>(facts.election_timeout_ms) / 1000);
   page.Gauge("quorate_configuration_version",
-             "This is the version of this member's newest configuration.",
+             "Version of this member's newest configuration.",
              facts.configuration_version);
+  page.Gauge("quorate_configuration_joint",
+             "1 if the newest configuration is joint, else 0.",
+             facts.joint ? 1 : 0);
+  page.Gauge("quorate_members",
+             "Number of members in the newest configuration, by kind.",
+             facts.voters, {{"kind", "voter"}});
+  page.Gauge("quorate_members",
+             "Number of members in the newest configuration, by kind.",
+             facts.learners, {{"kind", "learner"}});
   page.Gauge(
-      "quorate_configuration_joint",
-      "The value is 1 if the newest configuration is joint, and 0 otherwise.",
-      facts.joint ? 1 : 0);
-  page.Gauge(
-      "quorate_members",
-      "This is the number of members in the newest configuration, by kind.",
-      facts.voters, {{"kind", "voter"}});
-  page.Gauge(
-      "quorate_members",
-      "This is the number of members in the newest configuration, by kind.",
-      facts.learners, {{"kind", "learner"}});
-  page.Gauge("quorate_disk_full",
-             "The value is 1 if this member refuses writes because its disk is "
-             "full, and 0 otherwise.",
-             facts.disk_full ? 1 : 0);
+      "quorate_disk_full",
+      "1 if this member refuses writes because its disk is full, else 0.",
+      facts.disk_full ? 1 : 0);
   for (size_t rule = 1; rule < facts.refusals.size(); ++rule) {
     page.Counter(
         "quorate_refusals_total",
-        "This is the number of messages and membership changes that this "
-        "member has refused, by rule.",
+        "Number of messages and membership changes that this member has "
+        "refused, by rule.",
         facts.refusals[rule],
         {{"rule", std::to_string(rule)},
          {"name", std::string(RuleName(static_cast<consensus::Rule>(rule)))}});
@@ -178,77 +173,67 @@ void AddPositions(const ReplicaFacts& facts, Page& page) {
                     {"applied", facts.applied},
                     {"snapshot", facts.snapshot}};
   for (const auto& position : kPositions) {
-    page.Gauge(
-        "quorate_zxid_epoch",
-        "This is the epoch of the zxid at each position in this member's log.",
-        position.zxid.epoch(), {{"position", position.name}});
+    page.Gauge("quorate_zxid_epoch",
+               "Epoch of the zxid at each position in this member's log.",
+               position.zxid.epoch(), {{"position", position.name}});
   }
   for (const auto& position : kPositions) {
     page.Gauge("quorate_zxid_counter",
-               "This is the counter of the zxid at each position in this "
-               "member's log.",
+               "Counter of the zxid at each position in this member's log.",
                position.zxid.counter(), {{"position", position.name}});
   }
 }
 
 void AddCounters(const replica::Counters& counters, Page& page) {
-  page.Counter(
-      "quorate_txns_applied_total",
-      "This is the number of transactions that this member has applied.",
-      counters.txns);
+  page.Counter("quorate_txns_applied_total",
+               "Number of transactions that this member has applied.",
+               counters.txns);
   page.Counter("quorate_writes_total",
-               "This is the number of transactions that this member has "
-               "applied for its own clients.",
+               "Number of transactions that this member has applied for its "
+               "own clients.",
                counters.writes);
-  page.Counter(
-      "quorate_reads_total",
-      "This is the number of reads that this member has answered, by kind.",
-      counters.reads_linearizable, {{"kind", "linearizable"}});
-  page.Counter(
-      "quorate_reads_total",
-      "This is the number of reads that this member has answered, by kind.",
-      counters.reads_local, {{"kind", "local"}});
+  page.Counter("quorate_reads_total",
+               "Number of reads that this member has answered, by kind.",
+               counters.reads_linearizable, {{"kind", "linearizable"}});
+  page.Counter("quorate_reads_total",
+               "Number of reads that this member has answered, by kind.",
+               counters.reads_local, {{"kind", "local"}});
   page.Counter("quorate_watch_events_total",
-               "This is the number of watch events that this member has sent.",
+               "Number of watch events that this member has sent.",
                counters.watch_events);
-  page.Counter("quorate_not_taken_total",
-               "This is the number of requests that this member has asked "
-               "clients to send again.",
-               counters.not_taken);
   page.Counter(
-      "quorate_duplicates_total",
-      "This is the number of writes that were recognised as duplicates.",
-      counters.duplicates);
+      "quorate_not_taken_total",
+      "Number of requests that this member has asked clients to send again.",
+      counters.not_taken);
+  page.Counter("quorate_duplicates_total",
+               "Number of writes that were recognised as duplicates.",
+               counters.duplicates);
   page.Counter("quorate_sessions_expired_total",
-               "This is the number of sessions that this member has expired as "
-               "the leader.",
+               "Number of sessions that this member has expired as the leader.",
                counters.sessions_expired);
   page.Counter("quorate_snapshots_total",
-               "This is the number of snapshots at this member, by outcome.",
+               "Number of snapshots at this member, by outcome.",
                counters.snapshots_taken, {{"what", "taken"}});
   page.Counter("quorate_snapshots_total",
-               "This is the number of snapshots at this member, by outcome.",
+               "Number of snapshots at this member, by outcome.",
                counters.snapshots_installed, {{"what", "installed"}});
   page.Counter("quorate_snapshots_total",
-               "This is the number of snapshots at this member, by outcome.",
+               "Number of snapshots at this member, by outcome.",
                counters.snapshots_failed, {{"what", "failed"}});
   page.Gauge("quorate_connections",
-             "This is the number of client connections to this member.",
+             "Number of client connections to this member.",
              counters.connections);
-  page.Gauge("quorate_sessions",
-             "This is the number of open sessions in the ensemble.",
+  page.Gauge("quorate_sessions", "Number of open sessions in the ensemble.",
              counters.sessions);
-  page.Gauge("quorate_watches",
-             "This is the number of watches set at this member.",
+  page.Gauge("quorate_watches", "Number of watches set at this member.",
              counters.watches);
-  page.Gauge("quorate_znodes", "This is the number of znodes in the tree.",
+  page.Gauge("quorate_znodes", "Number of znodes in the tree.",
              counters.znodes);
   page.Gauge("quorate_waiting_requests",
-             "This is the number of client requests that this member has not "
-             "answered yet.",
+             "Number of client requests that this member has not answered yet.",
              counters.waiting_requests);
   page.Gauge("quorate_waiting_bytes",
-             "This is the size of the unanswered client requests, in bytes.",
+             "Size of the unanswered client requests, in bytes.",
              counters.waiting_bytes);
 }
 
@@ -268,10 +253,9 @@ void AddEvents(const EventLog& events, Page& page) {
                 {"sync_trunc", EventKind::kSyncTrunc},
                 {"sync_snapshot", EventKind::kSyncSnapshot}};
   for (const auto& kind : kKinds) {
-    page.Counter(
-        "quorate_consensus_events_total",
-        "This is the number of consensus events at this member, by event.",
-        events.count(kind.kind), {{"event", kind.name}});
+    page.Counter("quorate_consensus_events_total",
+                 "Number of consensus events at this member, by event.",
+                 events.count(kind.kind), {{"event", kind.name}});
   }
 }
 
@@ -286,58 +270,52 @@ void AddTimings(const Timings& timings, Page& page) {
                  {"quorum", &timings.quorum_us}};
   for (const auto& stage : kStages) {
     page.Add("quorate_stage_seconds",
-             "This is the time spent in each stage, in seconds. The stages are "
-             "queue (a task waits for the replica thread), turn (one iteration "
-             "of that thread), apply (the part of a turn that applies and "
-             "answers committed transactions), log (a batch becomes durable) "
-             "and quorum (the leader's proposals are committed).",
+             "Time spent in each stage, in seconds. The stages are queue (a "
+             "task waits for the replica thread), turn (one iteration of that "
+             "thread), apply (the part of a turn that applies and answers "
+             "committed transactions), log (a batch becomes durable) and "
+             "quorum (the leader's proposals are committed).",
              *stage.histogram, kSecondsPerUs, {{"stage", stage.stage}});
   }
   page.Add("quorate_fsync_seconds",
-           "This is the time to write and sync a group of batches to the log, "
-           "in seconds.",
+           "Time to write and sync a group of batches to the log, in seconds.",
            timings.fsync_us, kSecondsPerUs);
   page.Add("quorate_group_batches",
-           "This is the number of batches that one sync made durable.",
+           "Number of batches that one sync made durable.",
            timings.group_batches, 1);
-  page.Add(
-      "quorate_turn_works",
-      "This is the number of tasks in one iteration of the replica thread.",
-      timings.turn_works, 1);
-  page.Add(
-      "quorate_snapshot_seconds",
-      "This is the time that this member needs to take a snapshot, in seconds.",
-      timings.snapshot_us, kSecondsPerUs);
+  page.Add("quorate_turn_works",
+           "Number of tasks in one iteration of the replica thread.",
+           timings.turn_works, 1);
+  page.Add("quorate_snapshot_seconds",
+           "Time that this member needs to take a snapshot, in seconds.",
+           timings.snapshot_us, kSecondsPerUs);
 }
 
 void AddServer(const rpc::ServerStats& stats, Page& page) {
   page.Counter("quorate_frames_total",
-               "This is the number of frames on client streams, by direction.",
+               "Number of frames on client streams, by direction.",
                stats.frames_in, {{"direction", "in"}});
   page.Counter("quorate_frames_total",
-               "This is the number of frames on client streams, by direction.",
+               "Number of frames on client streams, by direction.",
                stats.frames_out, {{"direction", "out"}});
-  page.Gauge("quorate_streams", "This is the number of open client streams.",
+  page.Gauge("quorate_streams", "Number of open client streams.",
              stats.sessions_open);
   page.Counter("quorate_calls_total",
-               "This is the number of client calls made without a session.",
-               stats.calls);
+               "Number of client calls made without a session.", stats.calls);
+  page.Counter("quorate_malformed_total",
+               "Number of malformed messages that this member has received.",
+               stats.malformed);
   page.Counter(
-      "quorate_malformed_total",
-      "This is the number of malformed messages that this member has received.",
-      stats.malformed);
-  page.Counter("quorate_peer_batches_total",
-               "This is the number of message batches exchanged with other "
-               "members, by direction.",
-               stats.peer_batches_in, {{"direction", "in"}});
-  page.Counter("quorate_peer_batches_total",
-               "This is the number of message batches exchanged with other "
-               "members, by direction.",
-               stats.peer_batches_out, {{"direction", "out"}});
+      "quorate_peer_batches_total",
+      "Number of message batches exchanged with other members, by direction.",
+      stats.peer_batches_in, {{"direction", "in"}});
   page.Counter(
-      "quorate_peer_dropped_total",
-      "This is the number of messages to other members that could not be sent.",
-      stats.peer_dropped);
+      "quorate_peer_batches_total",
+      "Number of message batches exchanged with other members, by direction.",
+      stats.peer_batches_out, {{"direction", "out"}});
+  page.Counter("quorate_peer_dropped_total",
+               "Number of messages to other members that could not be sent.",
+               stats.peer_dropped);
 }
 
 void AddZooKeeper(const zookeeper::Stats& stats, Page& page) {
@@ -365,8 +343,8 @@ void AddZooKeeper(const zookeeper::Stats& stats, Page& page) {
 std::string RenderMetrics(const MetricsInput& input) {
   Page page;
   page.Gauge("quorate_up",
-             "The value is 1 if the replica thread responds, and 0 otherwise. "
-             "While it is 0, many other metrics are missing.",
+             "1 if the replica thread responds, else 0. While it is 0, many "
+             "other metrics are missing.",
              input.replica ? 1 : 0);
   if (input.replica) {
     AddMember(*input.replica, page);
@@ -391,20 +369,18 @@ std::string RenderMetrics(const MetricsInput& input) {
   }
   if (input.disk_free_bytes) {
     page.Gauge("quorate_disk_free_bytes",
-               "This is the free space on the file system of the data "
-               "directory, in bytes.",
+               "Free space on the file system of the data directory, in bytes.",
                *input.disk_free_bytes);
   }
   page.Gauge("process_resident_memory_bytes",
-             "This is the resident memory of the process, in bytes.",
+             "Resident memory of the process, in bytes.",
              input.process.resident_bytes);
   page.Counter("process_cpu_seconds_total",
-               "This is the CPU time that the process has used, in seconds.",
+               "CPU time that the process has used, in seconds.",
                input.process.cpu_seconds);
-  page.Gauge(
-      "process_open_fds",
-      "This is the number of file descriptors that the process has open.",
-      input.process.open_files);
+  page.Gauge("process_open_fds",
+             "Number of file descriptors that the process has open.",
+             input.process.open_files);
   return page.Render();
 }
 

@@ -69,8 +69,9 @@ class Look {
             absl::StrCat("member ", id, " is ", status->waits_for()));
       }
       if (what_ == WaitFor::kServing && !status->serving()) {
-        return absl::UnavailableError(absl::StrCat(
-            "member ", id, " is ", status->role(), " and not serving yet"));
+        return absl::UnavailableError(
+            absl::StrCat("member ", id, " has the role ", status->role(),
+                         " and does not serve yet"));
       }
     }
     if (what_ != WaitFor::kServing) return absl::OkStatus();

@@ -67,7 +67,7 @@ std::optional<Refusal> CheckPromotionDistance(const AdmissionCase& c) {
   refusal.reason = absl::StrCat(
       "the last promotion, or the start of this leader's epoch, was ",
       passed_ms, " ms ago, at least ", c.limits.promotion_distance_ms,
-      " must pass; ask again later");
+      " ms must pass; ask again later");
   refusal.numbers = {{"since_promotion_ms", passed_ms},
                      {"promotion_distance_ms", c.limits.promotion_distance_ms}};
   refusal.retry_after_ms = c.limits.promotion_distance_ms - passed_ms;
@@ -318,7 +318,7 @@ std::optional<Refusal> CheckStability(const AdmissionCase& c) {
     answer->reason = absl::StrCat(
         "learner ", ToString(id), " has been fit for ", proven_ms,
         " ms under this leader, at least ", c.limits.stabilisation_ms,
-        " without a gap are needed; ask again later");
+        " ms without a gap are needed; ask again later");
     answer->numbers = {{"member", static_cast<int64_t>(id.value)},
                        {"proven_for_ms", proven_ms},
                        {"stabilisation_ms", c.limits.stabilisation_ms}};
@@ -464,7 +464,7 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
                                 ", and the last automatic removal, or the "
                                 "start of this leader's epoch, was ",
                                 passed_ms, " ms ago, at least ",
-                                c.limits.stabilisation_ms, " must pass");
+                                c.limits.stabilisation_ms, " ms must pass");
   refusal.retry_after_ms = remaining_ms;
   return refusal;
 }
