@@ -50,10 +50,8 @@ absl::string_view InPlainWords(absl::string_view message) {
   if (absl::StrContains(message, "Connection refused")) {
     return "cannot connect: nothing listens on this port (Connection refused)";
   }
-  if (absl::StrContains(message, "certificate verify failed")) {
-    return "TLS failed: the server's certificate has expired, or is not signed "
-           "by a CA in --tls-ca";
-  }
+  if (const size_t at = message.find("TLS failed: "); at != message.npos)
+    return message.substr(at);
   if (absl::StrContains(message, "wrong version number")) {
     return "TLS failed: the server has no certificate; omit the --tls flags, "
            "or give it one";

@@ -7,8 +7,10 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "coord/consensus/options.h"
+#include "coord/tree/acl.h"
 
 namespace quorate::replica {
 
@@ -64,6 +66,8 @@ struct Options {
   // Checks the id of a "super" identity that another member forwards, which
   // holds the client's credential. If unset, no such identity is accepted.
   std::function<bool(const std::string& proof)> proves_super;
+  // A client with one of these identities bypasses all ACLs.
+  std::vector<tree::Identity> super_users = {};
 };
 
 }  // namespace quorate::replica

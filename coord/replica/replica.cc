@@ -38,13 +38,26 @@ constexpr int64_t kTellDigestMs = 1'000;
 // Fewer records are applied sooner than a message is sent.
 constexpr size_t kMuchToApply = 16;
 
+bool HasSuperUser(const Options& options,
+                  absl::Span<const tree::Identity> identities) {
+  return std::ranges::find_first_of(identities, options.super_users) !=
+         identities.end();
+}
+
+void GrantSuper(const Options& options,
+                std::vector<tree::Identity>& identities) {
+  if (HasSuperUser(options, identities)) identities.push_back({"super", ""});
+}
+
 // Another member's word is not enough to bypass all ACLs.
 void DropUnprovenSuper(const Options& options, tree::Identities& identities) {
   const auto is_unproven = [&options](const tree::Identity& identity) {
     return identity.scheme == "super" &&
            !(options.proves_super && options.proves_super(identity.id));
   };
-  if (std::none_of(identities.begin(), identities.end(), is_unproven)) return;
+  if (std::none_of(identities.begin(), identities.end(), is_unproven) ||
+      HasSuperUser(options, identities))
+    return;
   std::vector<tree::Identity> proven(identities.begin(), identities.end());
   std::erase_if(proven, is_unproven);
   identities = std::move(proven);
@@ -470,7 +483,9 @@ void Replica::LimitSessions(size_t max_sessions) {
   impl_->handshakes().LimitSessions(max_sessions);
 }
 void Replica::Connect(ConnectionId connection, const Hello& hello) {
-  impl_->handshakes().Connect(connection, hello);
+  Hello granted = hello;
+  GrantSuper(impl_->options(), granted.identities);
+  impl_->handshakes().Connect(connection, granted);
 }
 void Replica::Submit(ConnectionId connection, ClientRequest request) {
   impl_->queues().Submit(connection, std::move(request));
@@ -487,6 +502,7 @@ void Replica::Disconnect(ConnectionId connection) {
 void Replica::SubmitCall(ConnectionId call, const consensus::ClientPin& pin,
                          std::vector<tree::Identity> identities,
                          ClientRequest request) {
+  GrantSuper(impl_->options(), identities);
   impl_->handshakes().Call(call, pin, std::move(identities),
                            std::move(request));
 }

@@ -123,6 +123,8 @@ class Replica::Impl final : public MemberView {
   int64_t LeaderlessMs() const override;
   int64_t LeaderKnownMs() const override { return now_ms_ - leader_since_ms_; }
 
+  const Options& options() const { return options_; }
+
  private:
   // --- replica.cc
   void LeaveLeadership();

@@ -54,8 +54,10 @@ std::vector<tree::Identity> ServerCall::ProvedIdentities() const {
   std::vector<tree::Identity> identities;
   if (auto address = AddressIdentity(parts_->context.peer()))
     identities.push_back(*std::move(address));
-  if (const auto& principal = parts_->remote.principal)
-    identities.push_back({"x509", principal->subject});
+  if (const auto& principal = parts_->remote.principal) {
+    for (const std::string& id : principal->acl_ids)
+      identities.push_back({"x509", id});
+  }
   return identities;
 }
 

@@ -108,7 +108,7 @@ void LogRecovered(const storage::RecoveredState& state, Logger& logger) {
                {{"bytes", state.cut_bytes}});
   }
   for (const std::string& name : state.removed_files) {
-    logger.Log(LogLevel::kInfo, "removed an incomplete file left by a crash",
+    logger.Log(LogLevel::kInfo, "removed a temporary file of the previous run",
                {{"file", name}});
   }
 }
@@ -159,7 +159,9 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
     if (absl::Status s = CheckMayFormat(files, settings); !s.ok()) return s;
     const bool is_unsafe = !settings.replica.core.static_members.empty();
     MemberId id = settings.id;
-    if (settings.tls != nullptr) id = {settings.tls->current()->principal().id};
+    if (settings.tls != nullptr &&
+        !settings.tls->current()->principal().has_any_id)
+      id = {settings.tls->current()->principal().id};
     const MemberKey member = {
         id.IsNone() ? ChooseMemberId(settings.replica.core, RandomBits()) : id,
         is_unsafe ? kUnsafeIncarnation : Incarnation{RandomBits()}};

@@ -230,6 +230,8 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   ASSIGN_OR_RETURN(replica.core.address,
                    line.AdvertisedAddress(settings.listen_address));
   ASSIGN_OR_RETURN(settings.metrics_address, line.MetricsAddress());
+  raw.tls.own_host =
+      ParseHostPort(replica.core.address).value_or(HostPort()).host;
   ASSIGN_OR_RETURN(settings.tls,
                    OpenServerTls(raw.tls, Role::kMember, settings.id.value));
   if (!raw.static_members.empty()) {

@@ -63,6 +63,24 @@ bool RequiresTls(const consensus::Core& core, bool has_tls) {
              : configuration.limits().require_tls;
 }
 
+// Of the members, and of the founders and seeds that the flags name.
+std::vector<std::string> MemberHosts(const consensus::Core& core,
+                                     const consensus::Options& flags) {
+  std::vector<std::string> addresses = flags.seeds;
+  if (flags.manifest) {
+    for (const auto& founder : flags.manifest->founders)
+      addresses.push_back(founder.address);
+  }
+  for (const consensus::Member& member : core.configuration().members())
+    addresses.push_back(member.address);
+  std::vector<std::string> hosts;
+  for (const std::string& address : addresses) {
+    if (const auto parsed = ParseHostPort(address); parsed.ok())
+      hosts.push_back(parsed->host);
+  }
+  return hosts;
+}
+
 }  // namespace
 
 Member::Member(const Settings& settings, Logger& logger)
@@ -211,6 +229,7 @@ absl::Status Member::CheckTls(const consensus::Core& core) {
   RETURN_IF_ERROR(
       CheckOwnCertificate(settings_.tls.get(), core.key().id.value));
   gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()));
+  gatekeeper_.SetMemberHosts(MemberHosts(core, settings_.replica.core));
   if (gatekeeper_.requires_tls() && !gatekeeper_.has_tls()) {
     return absl::InvalidArgumentError(
         "the ensemble requires TLS; give --tls-cert, --tls-key and --tls-ca");
@@ -291,6 +310,8 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
     events_.Write(events);
     replica_->Post([this, events](replica::Replica& replica) {
       page_.history().Add(events, replica.core());
+      gatekeeper_.SetMemberHosts(
+          MemberHosts(replica.core(), settings_.replica.core));
       FollowRequireTls(replica.core());
     });
     for (const consensus::Event& event : events) {

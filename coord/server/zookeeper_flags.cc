@@ -2,13 +2,14 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
 #include "coord/credential/digest.h"
-#include "coord/runtime/text_file.h"
 #include "coord/zookeeper/protocol/login.h"
 
 namespace quorate::server {
@@ -18,7 +19,12 @@ constexpr char kListen[] = "--zookeeper-listen";
 constexpr char kAdvertise[] = "--zookeeper-advertise";
 constexpr char kSuperDigest[] = "--zookeeper-super-digest";
 constexpr char kSaslUsers[] = "--zookeeper-sasl-users";
-constexpr size_t kMaxUsersFileBytes = size_t{1} << 20;
+constexpr char kTls[] = "--zookeeper-tls";
+constexpr char kSecureListen[] = "--zookeeper-secure-listen";
+constexpr char kSuperUsers[] = "--super-users";
+constexpr char kRequireLogin[] = "--zookeeper-require-login";
+constexpr char kKeytab[] = "--zookeeper-keytab";
+constexpr char kPrincipal[] = "--zookeeper-principal";
 
 absl::Status CheckDigest(absl::string_view digest) {
   constexpr size_t kSha1Bytes = 20;
@@ -35,14 +41,49 @@ absl::Status CheckDigest(absl::string_view digest) {
                    "USER:PASSWORD | openssl sha1 -binary | base64");
 }
 
-absl::StatusOr<zookeeper::SaslUsers> ReadUsers(const std::string& path) {
-  const absl::StatusOr<std::string> text =
-      ReadTextFile(path, kMaxUsersFileBytes);
-  if (!text.ok()) return FlagError(kSaslUsers, text.status().message());
-  absl::StatusOr<zookeeper::SaslUsers> users = zookeeper::ParseSaslUsers(*text);
-  if (users.ok()) return users;
-  return FlagError(kSaslUsers,
-                   absl::StrCat(path, ": ", users.status().message()));
+bool IsLoginScheme(absl::string_view scheme) {
+  return scheme == "sasl" || scheme == "x509" || scheme == "digest";
+}
+
+// Semicolons separate them, because a subject has commas.
+absl::StatusOr<std::vector<tree::Identity>> ParseSuperUsers(
+    absl::string_view text) {
+  std::vector<tree::Identity> users;
+  for (const absl::string_view each :
+       absl::StrSplit(text, ';', absl::SkipWhitespace())) {
+    const std::pair<std::string, std::string> parts = absl::StrSplit(
+        absl::StripAsciiWhitespace(each), absl::MaxSplits(':', 1));
+    if (!IsLoginScheme(parts.first) || parts.second.empty()) {
+      return FlagError(
+          kSuperUsers,
+          absl::StrCat(
+              "expected sasl:USER, x509:SUBJECT or digest:USER:HASH; entry ",
+              users.size() + 1, " is none of these"));
+    }
+    users.push_back({parts.first, parts.second});
+  }
+  return users;
+}
+
+void AddKerberosFlags(ServerFlags& line, zookeeper::KerberosOptions& options) {
+  line.flags()
+      .Option(
+          kKeytab, &options.keytab, "FILE",
+          "Accept Kerberos logins (SASL GSSAPI) with the key in this keytab.")
+      .Option(
+          kPrincipal, &options.principal, "NAME",
+          "The principal of that key, such as zookeeper/a.example@EXAMPLE.ORG.")
+      .Flag("--zookeeper-remove-host-from-principal", &options.removes_host,
+            "Name Kerberos clients without their host, like "
+            "kerberos.removeHostFromPrincipal.",
+            /*negatable=*/true)
+      .Flag("--zookeeper-remove-realm-from-principal", &options.removes_realm,
+            "Name Kerberos clients without their realm, like "
+            "kerberos.removeRealmFromPrincipal. Other realms are then refused.",
+            /*negatable=*/true)
+      .Needs(kKeytab, kListen)
+      .Needs(kKeytab, kPrincipal)
+      .Needs(kPrincipal, kKeytab);
 }
 
 }  // namespace
@@ -58,15 +99,35 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
           "--zookeeper-listen, with the host of --advertise instead of a "
           "wildcard.")
       .Option(
-          kSuperDigest, &options_.super_digest, "USER:HASH",
+          kSuperDigest, &options_.login.super_digest, "USER:HASH",
           "The digest identity that bypasses all ACLs on the ZooKeeper port, "
           "like ZooKeeper's superDigest. Give it to every member, because the "
           "leader checks it too.")
-      .Option(kSaslUsers, &sasl_users_file_, "FILE",
+      .Option(kSaslUsers, &options_.sasl.users_file, "FILE",
               "Accept SASL DIGEST-MD5 from the users in FILE: one "
-              "user:password per line.")
+              "user:password per line. It is read again when it changes.")
+      .Option(kSuperUsers, &super_users_, "IDS",
+              "Identities that bypass all ACLs on both ports, like superUser: "
+              "'sasl:admin;x509:CN=admin'. Give them to every member.")
+      .Option(kRequireLogin, &required_, "SCHEME,...",
+              "Close clients that have not logged in by each of these (sasl, "
+              "x509, digest), like sessionRequireClientSASLAuth.")
+      .Option(kTls, Choice{&tls_, {"off", "on", "mutual"}}, "MODE",
+              "What the ZooKeeper port demands: off (nothing), on (TLS) or "
+              "mutual (TLS and a certificate). The default is mutual while the "
+              "ensemble requires TLS.")
+      .Option(kSecureListen, &secure_listen_, "HOST:PORT",
+              "A TLS port, like secureClientPort. --zookeeper-tls then applies "
+              "to it, and --zookeeper-listen takes plaintext.")
+      .Option("--zookeeper-ensemble-names", &ensemble_names_, "NAME,...",
+              "What clients may give to the scheme ensemble beside the "
+              "ensemble's id, like ensembleAuthName.")
       .Needs(kAdvertise, kListen)
-      .Needs(kSaslUsers, kListen);
+      .Needs(kSaslUsers, kListen)
+      .Needs(kRequireLogin, kListen)
+      .Needs(kTls, kListen)
+      .Needs(kSecureListen, kListen);
+  AddKerberosFlags(line, kerberos_);
   line.AddNumber(
       "--zookeeper-max-connections-per-address",
       {&options_.max_connections_per_address, 0, 1'000'000},
@@ -74,9 +135,62 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
       "maxClientCnxns. 0 means no limit.");
 }
 
+absl::Status ZooKeeperFlags::ReadTls(const Settings& settings) {
+  using enum zookeeper::TlsMode;
+  options_.tls = tls_.empty()    ? kAsEnsemble
+                 : tls_ == "off" ? kOff
+                 : tls_ == "on"  ? kOn
+                                 : kMutual;
+  if (settings.tls == nullptr &&
+      (options_.tls > kOff || !secure_listen_.empty())) {
+    return FlagError(secure_listen_.empty() ? kTls : kSecureListen,
+                     "needs --tls-cert, --tls-key and --tls-ca");
+  }
+  if (secure_listen_.empty()) return absl::OkStatus();
+  if (options_.tls == kOff)
+    return FlagError(
+        kTls, "expected on or mutual for --zookeeper-secure-listen; found off");
+  const absl::StatusOr<HostPort> address = ParseHostPort(secure_listen_);
+  if (!address.ok())
+    return FlagError(kSecureListen, address.status().message());
+  options_.secure_address = *address;
+  options_.secure_tls =
+      std::exchange(options_.tls, kOff) == kOn ? kOn : kMutual;
+  return absl::OkStatus();
+}
+
+absl::Status ZooKeeperFlags::ReadLogins() {
+  zookeeper::SaslOptions& sasl = options_.sasl;
+  if (!sasl.users_file.empty()) {
+    absl::StatusOr<zookeeper::SaslUsers> users =
+        zookeeper::ReadSaslUsers(sasl.users_file);
+    if (!users.ok()) return FlagError(kSaslUsers, users.status().message());
+    sasl.users = *std::move(users);
+  }
+  if (!kerberos_.keytab.empty()) {
+    const auto kerberos = zookeeper::Kerberos::Open(kerberos_);
+    if (!kerberos.ok()) return FlagError(kKeytab, kerberos.status().message());
+    sasl.kerberos = *kerberos;
+  }
+  options_.login.ensemble_names = SplitList(ensemble_names_);
+  options_.login.required_schemes = SplitList(required_);
+  for (const std::string& scheme : options_.login.required_schemes) {
+    if (!IsLoginScheme(scheme))
+      return FlagError(kRequireLogin,
+                       "expected sasl, x509 or digest; found " + scheme);
+    if (scheme == "sasl" && sasl.users.empty() && sasl.kerberos == nullptr)
+      return FlagError(
+          kRequireLogin,
+          "sasl needs --zookeeper-sasl-users or --zookeeper-keytab");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ZooKeeperFlags::Finish(Settings& settings) {
-  RETURN_IF_ERROR(CheckDigest(options_.super_digest));
-  settings.replica.proves_super = [digest = options_.super_digest](
+  ASSIGN_OR_RETURN(settings.replica.super_users, ParseSuperUsers(super_users_));
+  options_.login.super_users = settings.replica.super_users;
+  RETURN_IF_ERROR(CheckDigest(options_.login.super_digest));
+  settings.replica.proves_super = [digest = options_.login.super_digest](
                                       const std::string& proof) {
     return zookeeper::ProvesSuper({&UncheckedDigestId, digest, nullptr}, proof);
   };
@@ -104,9 +218,8 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   options_.min_session_ms = settings.replica.min_session_ms;
   options_.max_session_ms = settings.replica.max_session_ms;
 
-  if (!sasl_users_file_.empty()) {
-    ASSIGN_OR_RETURN(options_.sasl_users, ReadUsers(sasl_users_file_));
-  }
+  RETURN_IF_ERROR(ReadTls(settings));
+  RETURN_IF_ERROR(ReadLogins());
   settings.zookeeper = std::move(options_);
   return absl::OkStatus();
 }

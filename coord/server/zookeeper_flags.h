@@ -21,9 +21,17 @@ class ZooKeeperFlags {
   absl::Status Finish(Settings& settings);
 
  private:
+  absl::Status ReadTls(const Settings& settings);
+  absl::Status ReadLogins();
+
   std::string listen_;
   std::string advertise_;
-  std::string sasl_users_file_;
+  std::string tls_;
+  std::string secure_listen_;
+  std::string super_users_;
+  std::string required_;
+  std::string ensemble_names_;
+  zookeeper::KerberosOptions kerberos_;
   zookeeper::PortOptions options_;
 };
 

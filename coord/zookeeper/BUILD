@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "zookeeper",
@@ -12,6 +12,16 @@ folder_library(
         "//coord/zookeeper/protocol",
         "@com_github_chriskohlhoff_asio//:asio",
         "@com_github_cyrusimap_cyrus_sasl//:sasl2",
+        "@krb5//:gssapi",
         "@openssl//:ssl",
+    ],
+)
+
+folder_tests(
+    deps = [
+        ":zookeeper",
+        "//coord/replica/testing",
+        "//coord/runtime/tls/testing",
+        "//coord/zookeeper/protocol/testing",
     ],
 )

@@ -58,9 +58,9 @@ ClientSocket::ClientSocket(Owner& owner, replica::ConnectionId id,
       progress_check_(socket_.get_executor()),
       connection_(id, IpOf(peer_), owner.context) {}
 
-void ClientSocket::Start() {
+void ClientSocket::Start(const Admission& plaintext) {
   StartTimeout();
-  uses_tls() ? Handshake() : Advance();
+  uses_tls() ? Handshake() : Begin(plaintext);
 }
 
 void ClientSocket::Await(Next next, void (ClientSocket::*then)()) {
@@ -78,28 +78,36 @@ void ClientSocket::Handshake() {
   owner_.RunOnHandshakeThread([this, self = shared_from_this(),
                                home = socket_.get_executor()]() mutable {
     Next next = Next::kClose;
-    std::optional<std::string> subject;
+    Admission admission;
     if (is_open_) {
       absl::StatusOr<std::string> chain;
       next = stream_.Handshake(chain);
       if (next == Next::kProceed || next == Next::kClose)
-        subject = owner_.Admit(*this, chain);
+        admission = owner_.Admit(*this, chain);
     }
     // The last reference must go on the port's thread.
-    asio::post(home, [self = std::move(self), next, subject] {
-      self->OnHandshakeStep(next, subject);
+    asio::post(home, [self = std::move(self), next, admission] {
+      self->OnHandshakeStep(next, admission);
     });
   });
 }
 
-void ClientSocket::OnHandshakeStep(Next next,
-                                   const std::optional<std::string>& subject) {
+void ClientSocket::OnHandshakeStep(Next next, const Admission& admission) {
   is_on_handshake_thread_ = false;
   if (!is_open_) return;
   if (next == Next::kAwaitInput || next == Next::kAwaitOutput)
     return Await(next, &ClientSocket::Handshake);
-  if (!subject) return Abort(absl::OkStatus());
-  connection_.AddCertificate(*subject);
+  next == Next::kClose ? Abort(absl::OkStatus()) : Begin(admission);
+}
+
+void ClientSocket::Begin(const Admission& admission) {
+  remote_ = admission.remote;
+  remote_.chain.clear();
+  connection_.Refuse(admission.verdict);
+  if (remote_.principal) {
+    for (const std::string& id : remote_.principal->acl_ids)
+      connection_.AddCertificate(id);
+  }
   Advance();
 }
 
@@ -222,10 +230,10 @@ void ClientSocket::FinishClosing() {
     return Abort(absl::OkStatus());
   }
   if (!is_sent) return;
-  if (has_eof_) return Abort(absl::OkStatus());
   // Closing with unread input would reset the connection, and the client could
   // lose our last bytes. So the client closes first.
-  socket_.shutdown(asio::socket_base::shutdown_send, ignored);
+  stream_.EndOutput();
+  if (has_eof_) Abort(absl::OkStatus());
 }
 
 void ClientSocket::StartProgressCheck() {

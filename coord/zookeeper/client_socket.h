@@ -20,12 +20,19 @@
 
 #include "absl/status/statusor.h"
 #include "coord/runtime/idle_connections.h"
+#include "coord/runtime/tls/gatekeeper.h"
 #include "coord/zookeeper/protocol/connection.h"
 #include "coord/zookeeper/stream.h"
 
 namespace quorate::zookeeper {
 
 std::string ToString(const asio::ip::tcp::endpoint& peer);
+
+// Who a client is, and whether it may use the port.
+struct Admission {
+  Remote remote;
+  absl::Status verdict;
+};
 
 class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
  public:
@@ -37,10 +44,9 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
     virtual ~Owner() = default;
     virtual void RunOnHandshakeThread(std::function<void()> step) = 0;
     // Takes the client's certificates, or why the TLS handshake has failed.
-    // Returns its subject if it may proceed. Runs on the handshake thread.
-    virtual std::optional<std::string> Admit(
-        const ClientSocket& client,
-        const absl::StatusOr<std::string>& chain) = 0;
+    // Runs on the handshake thread.
+    virtual Admission Admit(const ClientSocket& client,
+                            const absl::StatusOr<std::string>& chain) = 0;
     // The client has sent a four-letter word, and waits for AnswerWord().
     virtual void OnWord(ClientSocket& client) = 0;
     // The client has much to be sent, and waits for WriteInTurn().
@@ -58,7 +64,8 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
                asio::ip::tcp::socket socket, asio::ip::tcp::endpoint peer,
                SSL_CTX* tls);
 
-  void Start();
+  // `plaintext` is what holds for a client without TLS.
+  void Start(const Admission& plaintext);
   // Does whatever has become possible: parsing, writing, reading, closing. Call
   // it after a change to connection().
   void Advance();
@@ -71,6 +78,7 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   bool uses_tls() const { return stream_.uses_tls(); }
   replica::ConnectionId id() const { return id_; }
   const asio::ip::tcp::endpoint& peer() const { return peer_; }
+  const Remote& remote() const { return remote_; }
   int64_t accepted_ms() const { return accepted_ms_; }
   Connection& connection() { return connection_; }
 
@@ -78,8 +86,8 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   // Calls `then` when the socket is ready for `next`.
   void Await(Stream::Next next, void (ClientSocket::*then)());
   void Handshake();
-  void OnHandshakeStep(Stream::Next next,
-                       const std::optional<std::string>& subject);
+  void OnHandshakeStep(Stream::Next next, const Admission& admission);
+  void Begin(const Admission& admission);
   void Read();
   // Parses what is left of earlier reads, followed by `bytes`.
   void Parse(absl::string_view bytes);
@@ -100,6 +108,7 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   asio::steady_timer timeout_;
   asio::steady_timer progress_check_;
   Connection connection_;
+  Remote remote_;
 
   std::atomic<bool> is_open_ = true;  // the handshake thread reads it too
   bool is_on_handshake_thread_ = false;

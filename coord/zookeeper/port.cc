@@ -50,36 +50,25 @@ constexpr int kMaxEventsInRound = 256;
 constexpr int kMaxReplicaTurns = 4;
 constexpr int64_t kLogPeriodUs = 1'000'000;
 
-// The health check stays open in plaintext. A word ends its connection.
-bool AsksIfOk(int socket) {
-  char word[4];
-  return recv(socket, word, sizeof(word), MSG_PEEK) == sizeof(word) &&
-         absl::string_view(word, sizeof(word)) == "ruok";
-}
-
 class AsioPort final : public Port, private ClientSocket::Owner {
  public:
   AsioPort(const PortOptions& options, LoginOptions login,
-           std::unique_ptr<Listener> listener, rpc::ReplicaHost& host,
+           std::unique_ptr<Listener> listener,
+           std::unique_ptr<Listener> secure_listener, rpc::ReplicaHost& host,
            Gatekeeper& gatekeeper, server::Logger& logger)
       : options_(options),
         port_(listener->port()),
         host_(host),
         gatekeeper_(gatekeeper),
         logger_(logger),
-        listener_(std::move(listener)) {
+        listener_(std::move(listener)),
+        secure_listener_(std::move(secure_listener)) {
     context.login = std::move(login);
     context.random_bits = &server::RandomBits;
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
     thread_ = std::thread([this] { Run(); });
-    const auto accept = [this](bool uses_tls) -> Listener::Handler {
-      return [this, uses_tls](int socket) {
-        AddClosableConnection(socket);
-        asio::post(io_, [this, socket, uses_tls] { Accept(socket, uses_tls); });
-      };
-    };
-    listener_->Start(accept(false),
-                     gatekeeper.has_tls() ? accept(true) : nullptr);
+    Listen(*listener_, options.tls);
+    if (secure_listener_) Listen(*secure_listener_, options.secure_tls);
   }
 
   ~AsioPort() override { AsioPort::Shutdown(); }
@@ -100,6 +89,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   }
 
   void EndPlaintextConnections() override {
+    if (options_.tls != TlsMode::kAsEnsemble) return;
     asio::post(io_, [this] {
       for (const auto& [id, client] : decltype(clients_)(clients_)) {
         if (!client->uses_tls())
@@ -112,6 +102,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   void Shutdown() override {
     if (!thread_.joinable()) return;
     listener_.reset();
+    secure_listener_.reset();
     asio::post(io_, [this] {
       while (!clients_.empty())
         clients_.begin()->second->Abort(absl::OkStatus());
@@ -122,6 +113,19 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   }
 
  private:
+  void Listen(Listener& listener, TlsMode mode) {
+    const auto accept = [this, mode](bool uses_tls) -> Listener::Handler {
+      return [this, mode, uses_tls](int socket) {
+        AddClosableConnection(socket);
+        asio::post(io_, [this, mode, uses_tls, socket] {
+          Accept(socket, mode, uses_tls);
+        });
+      };
+    };
+    listener.Start(accept(false),
+                   gatekeeper_.has_tls() ? accept(true) : nullptr);
+  }
+
   void Run() {
     const auto keep_running = asio::make_work_guard(io_);
     while (!io_.stopped()) {
@@ -155,7 +159,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     host_.RunQueued(kMaxReplicaTurns);
   }
 
-  void Accept(int descriptor, bool uses_tls) {
+  void Accept(int descriptor, TlsMode mode, bool uses_tls) {
     tcp::endpoint peer;
     auto size = static_cast<socklen_t>(peer.capacity());
     tcp::socket socket(io_);
@@ -166,10 +170,6 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       close(descriptor);
       return;
     }
-    if (Remote remote = {ToString(peer)};
-        !uses_tls && !AsksIfOk(descriptor) &&
-        !gatekeeper_.Admit(kZooKeeperSession, remote).ok())
-      return;
     if (!MakePlaceFor(peer.address())) {
       ++context.stats.refused_connections;
       return Log(
@@ -186,7 +186,13 @@ class AsioPort final : public Port, private ClientSocket::Owner {
         owner, id, std::move(socket), peer,
         uses_tls ? TlsContext().native_handle() : nullptr);
     clients_[id] = client;
-    client->Start();
+    Admission plaintext = {{ToString(peer)}, absl::OkStatus()};
+    if (mode == TlsMode::kAsEnsemble ? gatekeeper_.requires_tls()
+                                     : mode != TlsMode::kOff) {
+      plaintext.verdict = absl::UnauthenticatedError(
+          "expected TLS on this port; found a connection without TLS");
+    }
+    client->Start(plaintext);
   }
 
   // Returns whether the address may have another connection.
@@ -219,17 +225,19 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     handshakes_->Run(std::move(step));
   }
 
-  std::optional<std::string> Admit(
-      const ClientSocket& client,
-      const absl::StatusOr<std::string>& chain) override {
+  Admission Admit(const ClientSocket& client,
+                  const absl::StatusOr<std::string>& chain) override {
     Remote remote = {ToString(client.peer()), /*uses_tls=*/true,
                      chain.value_or("")};
-    const absl::Status admitted =
-        chain.ok()
-            ? gatekeeper_.Admit(kZooKeeperSession, remote)
-            : gatekeeper_.Deny(kZooKeeperSession, remote, chain.status());
-    if (!admitted.ok() || !remote.principal) return std::nullopt;
-    return remote.principal->subject;
+    absl::Status verdict;
+    if (!chain.ok()) {
+      verdict = gatekeeper_.Deny(kZooKeeperSession, remote, chain.status());
+    } else if (!chain->empty() ||
+               (options_.secure_address ? options_.secure_tls : options_.tls) !=
+                   TlsMode::kOn) {
+      verdict = gatekeeper_.Judge(kZooKeeperSession, remote);
+    }
+    return {std::move(remote), std::move(verdict)};
   }
 
   std::shared_ptr<ClientSocket> Find(ConnectionId id) const {
@@ -294,7 +302,13 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   }
 
   void OnClosed(ClientSocket& client) override {
-    Log(client.peer(), client.connection().close_reason());
+    const absl::Status& reason = client.connection().close_reason();
+    if (!reason.ok() && reason == client.connection().refusal()) {
+      gatekeeper_.Deny(kZooKeeperSession, client.remote(), reason)
+          .IgnoreError();
+    } else {
+      Log(client.peer(), reason);
+    }
     const auto ids = per_address_.find(client.peer().address());
     ids->second.erase(client.id());
     if (ids->second.empty()) per_address_.erase(ids);
@@ -332,6 +346,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   std::optional<Executor> handshakes_;  // from the first TLS client on
 
   std::unique_ptr<Listener> listener_;
+  std::unique_ptr<Listener> secure_listener_;
   std::thread thread_;
 };
 
@@ -341,14 +356,20 @@ absl::StatusOr<std::unique_ptr<Port>> Port::Start(const PortOptions& options,
                                                   rpc::ReplicaHost& host,
                                                   Gatekeeper& gatekeeper,
                                                   server::Logger& logger) {
-  LoginOptions login = {&UncheckedDigestId, options.super_digest, nullptr};
-  if (!options.sasl_users.empty()) {
-    ASSIGN_OR_RETURN(login.start_sasl, MakeSaslServer(options.sasl_users));
+  LoginOptions login = options.login;
+  login.digest = &UncheckedDigestId;
+  if (!options.sasl.users_file.empty() || options.sasl.kerberos != nullptr) {
+    ASSIGN_OR_RETURN(login.start_sasl, MakeSaslServer(options.sasl, logger));
+  }
+  std::unique_ptr<Listener> secure_listener;
+  if (options.secure_address) {
+    ASSIGN_OR_RETURN(secure_listener, Listener::Open(*options.secure_address));
   }
   ASSIGN_OR_RETURN(std::unique_ptr<Listener> listener,
                    Listener::Open(options.address));
   return std::make_unique<AsioPort>(
-      options, std::move(login), std::move(listener), host, gatekeeper, logger);
+      options, std::move(login), std::move(listener),
+      std::move(secure_listener), host, gatekeeper, logger);
 }
 
 }  // namespace quorate::zookeeper

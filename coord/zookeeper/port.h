@@ -24,10 +24,17 @@
 
 namespace quorate::zookeeper {
 
+// What a port demands of its clients.
+enum class TlsMode : uint8_t { kAsEnsemble, kOff, kOn, kMutual };
+
 struct PortOptions {
   server::HostPort address;
-  std::string super_digest;                   // empty: there is no super user
-  SaslUsers sasl_users;                       // empty: SASL is refused
+  TlsMode tls = TlsMode::kAsEnsemble;
+  // A second port, for TLS only.
+  std::optional<server::HostPort> secure_address = {};
+  TlsMode secure_tls = TlsMode::kMutual;
+  LoginOptions login = {};  // without its functions
+  SaslOptions sasl = {};
   uint64_t max_connections_per_address = 60;  // 0: no limit
   // The replica's bounds, which the word "conf" reports.
   int32_t min_session_ms = 0;

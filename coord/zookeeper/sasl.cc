@@ -5,15 +5,14 @@
 
 #include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "coord/base/status_macros.h"
 
 namespace quorate::zookeeper {
 namespace {
 
-constexpr char kMechanism[] = "DIGEST-MD5";
+constexpr char kDigestMd5[] = "DIGEST-MD5";
+constexpr char kGssapi[] = "GSSAPI";
 // ZooKeeper's clients hash these two names into their response.
 constexpr char kService[] = "zookeeper";
 constexpr char kServerName[] = "zk-sasl-md5";
@@ -51,7 +50,7 @@ int GetOption(void* users, const char* plugin, const char* option,
   *value = nullptr;
   if (plugin == nullptr) {
     if (name == "auxprop_plugin") *value = plugin_name;
-    if (name == "mech_list") *value = kMechanism;
+    if (name == "mech_list") *value = "DIGEST-MD5 GSSAPI";
   } else if (users != nullptr && plugin == absl::string_view(plugin_name)) {
     const SaslUsers& table = *static_cast<SaslUsers*>(users);
     const auto user = table.find(option);
@@ -86,41 +85,54 @@ int InitLibrary() {
                            : sasl_auxprop_add_plugin(plugin_name, &InitPlugin);
 }
 
+// The client's principal decides, not the name that it asks to act as.
+int IgnoreAuthorizationId() { return SASL_OK; }
+
+// A client that speaks first uses GSSAPI. In DIGEST-MD5 the server does, so the
+// client's first token is empty.
 class CyrusExchange final : public SaslExchange {
  public:
-  explicit CyrusExchange(std::shared_ptr<SaslUsers> users)
-      : users_(std::move(users)),
-        callbacks_{Callback(SASL_CB_GETOPT, &GetOption, users_.get()),
-                   {SASL_CB_LIST_END, nullptr, nullptr}} {}
+  // Either may be null.
+  CyrusExchange(std::shared_ptr<SaslUsers> users,
+                std::shared_ptr<const Kerberos> kerberos)
+      : users_(std::move(users)), kerberos_(std::move(kerberos)) {}
   ~CyrusExchange() override { sasl_dispose(&connection_); }
 
   CyrusExchange(const CyrusExchange&) = delete;
   CyrusExchange& operator=(const CyrusExchange&) = delete;
 
   absl::StatusOr<Challenge> Step(absl::string_view token) override {
+    const bool is_first = connection_ == nullptr;
+    if (is_first) RETURN_IF_ERROR(Open(/*uses_kerberos=*/!token.empty()));
     const char* out = nullptr;
     unsigned size = 0;
-    // The server speaks first in this mechanism, so the first token is empty.
-    const int result = connection_ == nullptr
-                           ? Start(&out, &size)
-                           : sasl_server_step(connection_, token.data(),
-                                              token.size(), &out, &size);
-    if (result != SASL_OK && result != SASL_CONTINUE) {
-      return absl::UnauthenticatedError(
-          absl::StrCat("SASL ", kMechanism,
-                       " failed: ", sasl_errstring(result, nullptr, nullptr)));
-    }
+    const int result =
+        is_first ? sasl_server_start(connection_, mechanism_,
+                                     token.empty() ? nullptr : token.data(),
+                                     token.size(), &out, &size)
+                 : sasl_server_step(connection_, token.data(), token.size(),
+                                    &out, &size);
+    if (result != SASL_OK && result != SASL_CONTINUE) return Failure(result);
     Challenge challenge = {std::string(absl::string_view(out, size)), {}};
-    const void* user = nullptr;
-    if (result == SASL_OK &&
-        sasl_getprop(connection_, SASL_AUTHUSER, &user) == SASL_OK) {
-      challenge.user = static_cast<const char*>(user);
+    if (result == SASL_OK) {
+      ASSIGN_OR_RETURN(challenge.user, User());
     }
     return challenge;
   }
 
  private:
-  int Start(const char** out, unsigned* size) {
+  bool UsesKerberos() const { return mechanism_ == kGssapi; }
+
+  absl::Status Open(bool uses_kerberos) {
+    mechanism_ = uses_kerberos ? kGssapi : kDigestMd5;
+    if (uses_kerberos ? kerberos_ == nullptr : users_ == nullptr) {
+      return absl::UnauthenticatedError(absl::StrCat(
+          "the client uses SASL ", mechanism_, ", but this member has no ",
+          uses_kerberos ? "--zookeeper-keytab" : "--zookeeper-sasl-users"));
+    }
+    callbacks_[0] = uses_kerberos
+                        ? Callback(SASL_CB_PROXY_POLICY, &IgnoreAuthorizationId)
+                        : Callback(SASL_CB_GETOPT, &GetOption, users_.get());
     int result =
         sasl_server_new(kService, kServerName, nullptr, nullptr, nullptr,
                         callbacks_, SASL_SUCCESS_DATA, &connection_);
@@ -128,61 +140,66 @@ class CyrusExchange final : public SaslExchange {
     const sasl_security_properties_t no_layer = {};
     if (result == SASL_OK)
       result = sasl_setprop(connection_, SASL_SEC_PROPS, &no_layer);
-    if (result != SASL_OK) return result;
-    return sasl_server_start(connection_, kMechanism, nullptr, 0, out, size);
+    if (result == SASL_OK && uses_kerberos)
+      result =
+          sasl_setprop(connection_, SASL_GSS_CREDS, kerberos_->credential());
+    return result == SASL_OK ? absl::OkStatus() : Failure(result);
+  }
+
+  absl::StatusOr<std::string> User() {
+    const void* value = nullptr;
+    const int result = sasl_getprop(connection_, SASL_AUTHUSER, &value);
+    if (result != SASL_OK) return Failure(result);
+    const std::string name = static_cast<const char*>(value);
+    return UsesKerberos() ? kerberos_->UserOf(name) : name;
+  }
+
+  absl::Status Failure(int result) const {
+    // The details of DIGEST-MD5 would repeat what the client has typed.
+    return absl::UnauthenticatedError(
+        absl::StrCat("SASL ", mechanism_, " failed: ",
+                     UsesKerberos() && connection_ != nullptr
+                         ? sasl_errdetail(connection_)
+                         : sasl_errstring(result, nullptr, nullptr)));
   }
 
   const std::shared_ptr<SaslUsers> users_;
-  const sasl_callback_t callbacks_[2];
+  const std::shared_ptr<const Kerberos> kerberos_;
+  const char* mechanism_ = nullptr;
+  sasl_callback_t callbacks_[2] = {{SASL_CB_LIST_END, nullptr, nullptr},
+                                   {SASL_CB_LIST_END, nullptr, nullptr}};
   sasl_conn_t* connection_ = nullptr;
 };
 
-}  // namespace
-
-absl::StatusOr<SaslUsers> ParseSaslUsers(absl::string_view text) {
-  SaslUsers users;
-  int number = 0;
-  for (const absl::string_view line : absl::StrSplit(text, '\n')) {
-    ++number;
-    const absl::string_view stripped = absl::StripAsciiWhitespace(line);
-    if (stripped.empty() || stripped.front() == '#') continue;
-    const auto error = [number](absl::string_view reason) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("line ", number, ": ", reason));
-    };
-    const std::pair<absl::string_view, absl::string_view> entry =
-        absl::StrSplit(stripped, absl::MaxSplits(':', 1));
-    const auto& [user, password] = entry;
-    if (user.empty() || password.empty() || absl::StrContains(line, '\0') ||
-        !IsText(line)) {
-      return error("expected user:password, in UTF-8");
-    }
-    if (absl::ascii_isspace(user.back()) ||
-        absl::ascii_isspace(password.front())) {
-      return error("expected user:password; found a space beside the colon");
-    }
-    if (!users.emplace(user, password).second)
-      return error("this user is listed twice");
+absl::Status CheckMechanism(absl::string_view mechanism,
+                            absl::string_view package) {
+  static const int initialized = InitLibrary();
+  for (const char** each = initialized == SASL_OK ? sasl_global_listmech()
+                                                  : nullptr;
+       each != nullptr && *each != nullptr; ++each) {
+    if (mechanism == *each) return absl::OkStatus();
   }
-  if (users.empty()) {
-    return absl::InvalidArgumentError(
-        "expected lines of user:password; found none");
-  }
-  return users;
+  return absl::FailedPreconditionError(
+      absl::StrCat("Cyrus SASL does not offer ", mechanism,
+                   "; install the package ", package));
 }
 
+}  // namespace
+
 absl::StatusOr<std::function<std::unique_ptr<SaslExchange>()>> MakeSaslServer(
-    SaslUsers users) {
-  static const int initialized = InitLibrary();
-  const auto start = [table = std::make_shared<SaslUsers>(std::move(users))] {
-    return std::make_unique<CyrusExchange>(table);
-  };
-  if (initialized != SASL_OK || !start()->Step("").ok()) {
-    return absl::FailedPreconditionError(
-        "Cyrus SASL does not offer DIGEST-MD5; install the package "
-        "libsasl2-modules");
+    const SaslOptions& options, server::Logger& logger) {
+  std::shared_ptr<SaslUsersFile> file;
+  if (!options.users_file.empty()) {
+    RETURN_IF_ERROR(CheckMechanism(kDigestMd5, "libsasl2-modules"));
+    file = std::make_shared<SaslUsersFile>(options.users_file, options.users,
+                                           logger);
   }
-  return start;
+  if (options.kerberos != nullptr)
+    RETURN_IF_ERROR(CheckMechanism(kGssapi, "libsasl2-modules-gssapi-mit"));
+  return [file, kerberos = options.kerberos] {
+    return std::make_unique<CyrusExchange>(file ? file->users() : nullptr,
+                                           kerberos);
+  };
 }
 
 }  // namespace quorate::zookeeper

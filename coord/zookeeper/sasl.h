@@ -1,30 +1,30 @@
-// SASL DIGEST-MD5 as ZooKeeper's clients speak it, by Cyrus SASL.
+// SASL DIGEST-MD5 and GSSAPI as ZooKeeper's clients speak it, by Cyrus SASL.
 
 #ifndef QUORATE_COORD_ZOOKEEPER_SASL_H_
 #define QUORATE_COORD_ZOOKEEPER_SASL_H_
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "absl/strings/string_view.h"
+#include "coord/runtime/logger.h"
+#include "coord/zookeeper/kerberos.h"
 #include "coord/zookeeper/protocol/login.h"
+#include "coord/zookeeper/sasl_users.h"
 
 namespace quorate::zookeeper {
 
-// Passwords by user name.
-using SaslUsers = std::map<std::string, std::string, std::less<>>;
-
-// Parses lines of "user:password", blank lines and comments that start with
-// "#". An error names the line, but never repeats it.
-absl::StatusOr<SaslUsers> ParseSaslUsers(absl::string_view text);
+struct SaslOptions {
+  std::string users_file;                    // empty: DIGEST-MD5 is refused
+  SaslUsers users;                           // of that file, at the start
+  std::shared_ptr<const Kerberos> kerberos;  // null: GSSAPI is refused
+};
 
 // Returns a function that starts an exchange with one client, or an error if
-// the system's library lacks the mechanism. Use all exchanges on one thread.
+// the system's library lacks a mechanism. Use all exchanges on one thread.
 absl::StatusOr<std::function<std::unique_ptr<SaslExchange>()>> MakeSaslServer(
-    SaslUsers users);
+    const SaslOptions& options, server::Logger& logger);
 
 }  // namespace quorate::zookeeper
 

@@ -47,10 +47,7 @@ Stream::Next Stream::Handshake(absl::StatusOr<std::string>& chain) {
   const Next next = TlsResult(SSL_accept(ssl_.get())).next;
   if (next == Next::kProceed) chain = ChainOf(*ssl_);
   if (next != Next::kClose) return next;
-  const int64_t verified = SSL_get_verify_result(ssl_.get());
-  const char* reason = verified == X509_V_OK
-                           ? ERR_reason_error_string(ERR_get_error())
-                           : X509_verify_cert_error_string(verified);
+  const char* reason = ERR_reason_error_string(ERR_get_error());
   chain = absl::UnauthenticatedError(
       absl::StrCat("the TLS handshake failed: ",
                    reason != nullptr ? reason : "the connection was closed"));
@@ -89,6 +86,11 @@ Stream::Result Stream::Write(absl::Span<const absl::string_view> pieces) {
                                      Next::kAwaitOutput);
   const bool is_full = result.bytes > 0 && result.bytes < size;
   return is_full ? Result{result.bytes, Next::kAwaitOutput} : result;
+}
+
+void Stream::EndOutput() {
+  if (uses_tls()) SSL_shutdown(ssl_.get());
+  shutdown(socket_, SHUT_WR);
 }
 
 size_t Stream::UnreadBytes() const { return QueuedBytes(socket_, SIOCINQ); }

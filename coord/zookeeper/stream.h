@@ -44,6 +44,9 @@ class Stream {
   // Bytes that were not written must be offered again.
   Result Write(absl::Span<const absl::string_view> pieces);
 
+  // Ends TLS with close_notify, without which clients suspect a truncation.
+  void EndOutput();
+
   // What the kernel holds for this socket.
   size_t UnreadBytes() const;
   size_t UnsentBytes() const;

@@ -17,8 +17,10 @@ asio::ssl::context MakeTlsContext(const TlsCredentials& own) {
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(native, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_num_tickets(native, 0);
-  SSL_CTX_set_verify(native, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
-                     nullptr);
+  // The handshake only proves that the client holds the key of what it shows.
+  // The gatekeeper judges it afterwards, so that anyone can ask "ruok".
+  SSL_CTX_set_verify(native, SSL_VERIFY_PEER,
+                     [](int, X509_STORE_CTX*) { return 1; });
   // The files were checked. Should one fail here, so does every handshake.
   asio::error_code ignored;
   context.use_certificate_chain(asio::buffer(own.pem().cert), ignored);
@@ -29,8 +31,11 @@ asio::ssl::context MakeTlsContext(const TlsCredentials& own) {
 }
 
 std::string ChainOf(SSL& connection) {
-  const STACK_OF(X509)* const chain = SSL_get0_verified_chain(&connection);
-  std::string pem;
+  X509* const proved = SSL_get0_peer_certificate(&connection);
+  if (proved == nullptr) return "";
+  // On a server, this chain holds only the other certificates.
+  const STACK_OF(X509)* const chain = SSL_get_peer_cert_chain(&connection);
+  std::string pem = openssl::ToPem(*proved);
   for (int i = 0; i < sk_X509_num(chain); ++i)
     pem += openssl::ToPem(*sk_X509_value(chain, i));
   return pem;

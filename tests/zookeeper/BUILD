@@ -33,6 +33,7 @@ PROGRAMS = [
             "JavaClients.java",
         ],
         "import_test": [],
+        "logins_test": [],
         "tls_test": [],
     }.items()
 ]

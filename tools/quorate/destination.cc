@@ -68,6 +68,7 @@ void Destination::ReadVariables() {
   tls_variables = {Variable("QUORATE_TLS_CERT").value_or(""),
                    Variable("QUORATE_TLS_KEY").value_or(""),
                    Variable("QUORATE_TLS_CA").value_or("")};
+  tls_variables.roles = Variable("QUORATE_TLS_ROLES").value_or("");
 }
 
 std::string Destination::ClusterOfMembers() const {
@@ -140,7 +141,8 @@ TlsFiles Destination::Tls() const {
                 .value_or(ClusterFile())
                 .tls;
   }
-  for (const auto file : {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca}) {
+  for (const auto file :
+       {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca, &TlsFiles::roles}) {
     if (!(tls.*file).empty()) files.*file = tls.*file;
   }
   return files;

@@ -105,6 +105,7 @@ class PeerStream final : public ServerCall,
     const absl::Status is_sender = context_->gate.gatekeeper().CheckClaim(
         parts().method, parts().remote, Role::kMember, batch->from_id());
     if (!is_sender.ok()) return End(is_sender);
+    parts().claimed_member.store(batch->from_id(), std::memory_order_relaxed);
     if (!sender_.has_value() && !envelopes->empty()) {
       const BatchSender sender = SenderOf(envelopes->front());
       sender_ = sender.from_address;

@@ -22,27 +22,31 @@ namespace {
 
 namespace tls = grpc::experimental;
 
-// Runs after gRPC has verified the chain.
-class RoleVerifier final : public tls::ExternalCertificateVerifier {
+// It replaces gRPC's own verification, which trusts only root CAs.
+class ServerVerifier final : public tls::ExternalCertificateVerifier {
  public:
-  explicit RoleVerifier(Role role) : role_(role) {}
+  ServerVerifier(std::shared_ptr<const TlsCredentials> own, Role role)
+      : own_(std::move(own)), role_(role) {}
 
   bool Verify(tls::TlsCustomVerificationCheckRequest* request,
               std::function<void(grpc::Status)>,
               grpc::Status* verdict) override {
-    const grpc::string_ref pem = request->peer_cert();
-    const Principal found = NamedIn({pem.data(), pem.size()});
-    if (found.role != role_) {
-      *verdict = {
-          grpc::StatusCode::UNAUTHENTICATED,
-          absl::StrCat("expected the certificate of a ", RoleName(role_),
-                       "; found that of ", found.ToString())};
+    const auto text = [](grpc::string_ref value) {
+      return std::string(value.begin(), value.end());
+    };
+    const absl::Status checked = own_->CheckPeer(
+        text(request->peer_cert()) + text(request->peer_cert_full_chain()),
+        role_, text(request->target_name()));
+    if (!checked.ok()) {
+      *verdict = {grpc::StatusCode::UNAUTHENTICATED,
+                  absl::StrCat("TLS failed: ", checked.message())};
     }
     return true;  // decided already
   }
   void Cancel(tls::TlsCustomVerificationCheckRequest*) override {}
 
  private:
+  const std::shared_ptr<const TlsCredentials> own_;
   const Role role_;
 };
 
@@ -102,7 +106,9 @@ std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(
     const TlsCredentials& own, Role server) {
   tls::TlsChannelCredentialsOptions options;
   options.set_certificate_verifier(
-      tls::ExternalCertificateVerifier::Create<RoleVerifier>(server));
+      tls::ExternalCertificateVerifier::Create<ServerVerifier>(
+          own.shared_from_this(), server));
+  options.set_verify_server_certs(false);
   options.set_check_call_host(false);
   options.set_certificate_provider(
       std::make_shared<tls::StaticDataCertificateProvider>(

@@ -15,7 +15,8 @@
 namespace quorate {
 
 // Accepts a server whose certificate the CA has signed for the role `server`.
-// Host names are not compared, so tunnels and changed addresses work.
+// Only the rule member=host compares host names, so otherwise tunnels and
+// changed addresses work.
 std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(
     const TlsCredentials& own, Role server);
 

@@ -5,8 +5,6 @@
 #include <mutex>
 #include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "coord/runtime/monotonic_clock.h"
 
 namespace quorate {
@@ -51,14 +49,27 @@ std::shared_ptr<grpc::Channel> PeerChannel::Make() {
 bool PeerChannel::Ended(const grpc::Status& status) {
   const std::scoped_lock lock(mutex_);
   if (status.ok()) {
-    successor_ = nullptr;
+    successor_ = plaintext_probe_ = nullptr;
     return false;
   }
   has_failed_ = true;
-  if (!may_fall_back_) return false;
-  // gRPC has no code for it.
-  prefers_plaintext_ = absl::StrContains(
-      absl::AsciiStrToLower(status.error_message()), "handshake");
+  if (!may_fall_back_ ||
+      channel_->GetState(false) != GRPC_CHANNEL_TRANSIENT_FAILURE)
+    return false;
+  if (plaintext_probe_ == nullptr) {
+    plaintext_probe_ = MakeGrpcChannel(address_, kind_, nullptr);
+    is_reachable_ = false;
+  }
+  const bool was_reachable = std::exchange(
+      is_reachable_, plaintext_probe_->GetState(/*try_to_connect=*/true) ==
+                         GRPC_CHANNEL_READY);
+  prefers_plaintext_ = was_reachable && is_reachable_;
+  if (prefers_plaintext_) {
+    plaintext_probe_ = nullptr;
+  } else if (is_reachable_) {
+    channel_ =
+        Make();  // The last attempt may have come before the server's start.
+  }
   return prefers_plaintext_;
 }
 

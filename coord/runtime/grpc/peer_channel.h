@@ -7,8 +7,8 @@
 // to reach a known address.
 //
 // A server with a certificate uses TLS. Until TLS is required, it falls back to
-// plaintext when a handshake fails, as the other may have no certificate yet.
-// Thread-safe.
+// plaintext if TLS fails while plaintext connects, as the other may have no
+// certificate yet. Thread-safe.
 
 #ifndef QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
 #define QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
@@ -54,6 +54,8 @@ class PeerChannel {
   std::shared_ptr<grpc::Channel> channel_;
   std::shared_ptr<grpc::Channel> successor_;
   std::shared_ptr<const TlsCredentials> credentials_;  // of both
+  std::shared_ptr<grpc::Channel> plaintext_probe_;
+  bool is_reachable_ = false;  // by that probe
   int64_t made_ms_ = 0;
   bool has_failed_ = false;
   bool may_fall_back_ = false;

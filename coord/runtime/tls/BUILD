@@ -6,7 +6,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/runtime",
-        "@openssl//:crypto",
+        "@openssl//:ssl",
     ],
 )
 

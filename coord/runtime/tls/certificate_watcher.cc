@@ -51,7 +51,8 @@ absl::Status CertificateWatcher::Reload() {
   if (changed == nullptr) return absl::OkStatus();
   const Principal self = source_->current()->principal();
   RETURN_IF_ERROR(changed->CheckServer(self.role));
-  if (changed->principal().id != self.id) {
+  if (changed->principal().id != self.id && !changed->principal().has_any_id &&
+      !self.has_any_id) {
     return absl::InvalidArgumentError(
         absl::StrCat("expected a certificate for ", self.ToString(),
                      "; found one for ", changed->principal().ToString()));

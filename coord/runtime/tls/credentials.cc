@@ -1,6 +1,7 @@
 #include "coord/runtime/tls/credentials.h"
 
 #include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
 
@@ -17,6 +18,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
@@ -24,6 +26,7 @@
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/text_file.h"
 #include "coord/runtime/tls/openssl.h"
+#include "coord/runtime/tls/subject.h"
 
 namespace quorate {
 namespace {
@@ -32,32 +35,17 @@ using openssl::Certificate;
 using Certificates = std::vector<Certificate>;
 
 constexpr size_t kMaxFileBytes = 1 << 20;
-constexpr size_t kMaxSubjectBytes = 1024;  // the longest id in an ACL
 constexpr size_t kMaxRemembered = 1024;
+constexpr size_t kMaxIntermediates = 32;
 constexpr int64_t kRefreshMs = 1'000;
 
 void FreeStack(STACK_OF(X509) * stack) { sk_X509_free(stack); }
-
-Principal NamedBy(X509& certificate) {
-  const X509_NAME* subject = X509_get_subject_name(&certificate);
-  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-  std::string name;
-  // A CA may have checked only one of several common names.
-  if (at >= 0 && X509_NAME_get_index_by_NID(subject, NID_commonName, at) < 0) {
-    unsigned char* text = nullptr;
-    const int size = ASN1_STRING_to_UTF8(
-        &text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-    if (size > 0) name.assign(text, text + size);
-    OPENSSL_free(text);
-  }
-  return Principal::Named(name, openssl::ToString(*subject));
-}
 
 absl::Time ExpiryOf(X509& certificate) {
   return openssl::ToTime(*X509_get0_notAfter(&certificate));
 }
 
-std::string Explain(X509_STORE_CTX& context, X509& leaf) {
+std::string Explain(X509_STORE_CTX& context, X509& leaf, int purpose) {
   const int error = X509_STORE_CTX_get_error(&context);
   X509* const culprit = X509_STORE_CTX_get_current_cert(&context);
   switch (error) {
@@ -73,8 +61,10 @@ std::string Explain(X509_STORE_CTX& context, X509& leaf) {
              "or broker also serverAuth";
     default:
       return absl::StrCat(
-          "expected a signature by a CA in the server's --tls-ca; found the "
-          "issuer \"",
+          purpose == X509_PURPOSE_SSL_SERVER
+              ? "it is not signed by a CA in --tls-ca"
+              : "expected a signature by a CA in the server's --tls-ca",
+          "; found the issuer \"",
           absl::CHexEscape(
               openssl::ToString(*X509_get_issuer_name(&leaf)).substr(0, 128)),
           "\" (", X509_verify_cert_error_string(error), ")");
@@ -92,8 +82,8 @@ absl::StatusOr<Certificates> CertificatesIn(const std::string& pem,
       absl::StrContains(pem, "BEGIN CERTIFICATE-") ? "a damaged one"
       : absl::StrContains(pem, "PRIVATE KEY")
           ? "a private key"
-          : "none (`openssl x509` converts DER, `openssl pkcs12` a Java "
-            "keystore)"));
+          : "none (`openssl x509` converts DER and `openssl pkcs12` PKCS 12, "
+            "into which `keytool -importkeystore` converts JKS)"));
 }
 
 absl::Status CheckKey(const std::string& pem, X509& certificate,
@@ -111,6 +101,31 @@ absl::Status CheckKey(const std::string& pem, X509& certificate,
   ERR_clear_error();
   return absl::InvalidArgumentError(absl::StrCat(
       names.key, " is not the key of the first certificate in ", names.cert));
+}
+
+// The system's security level may forbid a key or a signature that verifies.
+absl::Status CheckServable(absl::string_view pem) {
+  const openssl::Owned<SSL_CTX, SSL_CTX_free> context(
+      SSL_CTX_new(TLS_server_method()));
+  for (const Certificate& each : openssl::ParseCertificates(pem)) {
+    if (SSL_CTX_use_certificate(context.get(), each.get()) == 1) continue;
+    const char* const reason = ERR_reason_error_string(ERR_peek_last_error());
+    ERR_clear_error();
+    return absl::InvalidArgumentError(
+        absl::StrCat("OpenSSL refuses to serve this certificate (",
+                     absl::NullSafeStringView(reason),
+                     "); issue one with a stronger key or signature"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckRole(const Principal& found, Role role) {
+  if (found.role == role) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat(
+      "expected a certificate with the common name ", RoleName(role),
+      ":ID, or one that --tls-roles gives this role; found one for ",
+      found.ToString(), " with the names ",
+      absl::CHexEscape(absl::StrJoin(found.names, ", ").substr(0, 256))));
 }
 
 }  // namespace
@@ -133,7 +148,10 @@ absl::StatusOr<std::shared_ptr<const TlsCredentials>> TlsCredentials::Parse(
   made->trusted_.reset(X509_STORE_new());
   for (const Certificate& authority : authorities)
     X509_STORE_add_cert(made->trusted_.get(), authority.get());
-  made->principal_ = NamedBy(leaf);
+  // An intermediate CA can be the anchor of trust.
+  X509_STORE_set_flags(made->trusted_.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  ASSIGN_OR_RETURN(made->roles_, RoleMap::Parse(names.roles));
+  made->principal_ = made->roles_.Apply(NamedBy(leaf), {names.own_host});
   made->issued_ = openssl::ToTime(*X509_get0_notBefore(&leaf));
   const absl::StatusOr<Verified> verified =
       made->Verify(made->pem_.cert, X509_PURPOSE_SSL_CLIENT);
@@ -163,7 +181,7 @@ absl::StatusOr<TlsCredentials::Verified> TlsCredentials::Verify(
   if (!is_valid) {
     return absl::UnauthenticatedError(
         absl::StrCat("the certificate of ", verified.principal.ToString(),
-                     " is not accepted: ", Explain(*context, leaf)));
+                     " is not accepted: ", Explain(*context, leaf, purpose)));
   }
   if (verified.principal.subject.size() > kMaxSubjectBytes) {
     return absl::UnauthenticatedError(
@@ -171,34 +189,51 @@ absl::StatusOr<TlsCredentials::Verified> TlsCredentials::Verify(
                      " bytes; found ", verified.principal.subject.size()));
   }
   const STACK_OF(X509)* const path = X509_STORE_CTX_get0_chain(context.get());
-  for (int i = 0; i < sk_X509_num(path); ++i)
-    verified.expiry =
-        std::min(verified.expiry, ExpiryOf(*sk_X509_value(path, i)));
+  const std::scoped_lock lock(mutex_);
+  for (int i = 0; i < sk_X509_num(path); ++i) {
+    X509& each = *sk_X509_value(path, i);
+    verified.expiry = std::min(verified.expiry, ExpiryOf(each));
+    if (i > 0 && i + 1 < sk_X509_num(path) &&
+        intermediates_.size() < kMaxIntermediates)
+      intermediates_.insert(openssl::ToPem(each));
+  }
   return verified;
 }
 
 absl::StatusOr<Principal> TlsCredentials::Identify(
-    absl::string_view chain) const {
+    absl::string_view chain, absl::Span<const std::string> member_hosts) const {
+  std::string completed;
   {
     const std::scoped_lock lock(mutex_);
     const auto known = verified_.find(chain);
     if (known != verified_.end() && absl::Now() < known->second.expiry)
-      return known->second.principal;
+      return roles_.Apply(known->second.principal, member_hosts);
+    if (!chain.empty())
+      completed = absl::StrCat(chain, absl::StrJoin(intermediates_, ""));
   }
-  ASSIGN_OR_RETURN(Verified verified, Verify(chain, X509_PURPOSE_SSL_CLIENT));
+  absl::StatusOr<Verified> verified = Verify(chain, X509_PURPOSE_SSL_CLIENT);
+  if (!verified.ok() && completed.size() > chain.size() &&
+      openssl::ParseCertificates(chain).size() == 1)
+    verified = Verify(completed, X509_PURPOSE_SSL_CLIENT);
+  RETURN_IF_ERROR(verified.status());
   const std::scoped_lock lock(mutex_);
   if (verified_.size() >= kMaxRemembered) verified_.erase(verified_.begin());
-  verified_[chain] = verified;
-  return std::move(verified.principal);
+  verified_[chain] = *verified;
+  return roles_.Apply(verified->principal, member_hosts);
+}
+
+absl::Status TlsCredentials::CheckPeer(absl::string_view chain, Role role,
+                                       const std::string& host) const {
+  ASSIGN_OR_RETURN(const Verified verified,
+                   Verify(chain, X509_PURPOSE_SSL_SERVER));
+  std::vector<std::string> member_hosts;
+  if (role == Role::kMember) member_hosts = {host};
+  return CheckRole(roles_.Apply(verified.principal, member_hosts), role);
 }
 
 absl::Status TlsCredentials::CheckServer(Role role) const {
-  if (principal_.role != role) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "expected a certificate with the common name ", RoleName(role),
-        ":ID; found one for ", principal_.ToString(),
-        "; see `quorate cert issue --help`"));
-  }
+  RETURN_IF_ERROR(CheckRole(principal_, role));
+  RETURN_IF_ERROR(CheckServable(pem_.cert));
   RETURN_IF_ERROR(Verify(pem_.cert, X509_PURPOSE_SSL_SERVER).status());
   return Verify(pem_.cert, X509_PURPOSE_SSL_CLIENT).status();
 }

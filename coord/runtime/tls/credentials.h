@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -16,9 +17,11 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/time.h"
+#include "absl/types/span.h"
 #include "coord/runtime/tls/files.h"
 #include "coord/runtime/tls/openssl.h"
 #include "coord/runtime/tls/principal.h"
+#include "coord/runtime/tls/role_map.h"
 
 namespace quorate {
 
@@ -31,7 +34,7 @@ struct TlsPem {
   bool operator==(const TlsPem&) const = default;
 };
 
-class TlsCredentials {
+class TlsCredentials : public std::enable_shared_from_this<TlsCredentials> {
  public:
   // Returns InvalidArgument, naming the file, if one is not what it should be.
   static absl::StatusOr<std::shared_ptr<const TlsCredentials>> Parse(
@@ -39,8 +42,14 @@ class TlsCredentials {
 
   // Returns whom the first certificate of `chain` names, if the CA vouches for
   // it now; otherwise Unauthenticated, with the reason. That the caller holds
-  // its key is for the handshake to prove.
-  absl::StatusOr<Principal> Identify(absl::string_view chain) const;
+  // its key is for the handshake to prove. See RoleMap for `member_hosts`.
+  absl::StatusOr<Principal> Identify(
+      absl::string_view chain,
+      absl::Span<const std::string> member_hosts = {}) const;
+  // For a client: whether the CA vouches that `chain` is that of a server in
+  // this role at `host`.
+  absl::Status CheckPeer(absl::string_view chain, Role role,
+                         const std::string& host) const;
   // Whether the other servers would accept these credentials as a server's.
   absl::Status CheckServer(Role role) const;
 
@@ -62,12 +71,16 @@ class TlsCredentials {
 
   const TlsPem pem_;
   openssl::Owned<X509_STORE, X509_STORE_free> trusted_;
+  RoleMap roles_;
   Principal principal_;
   absl::Time issued_;
   absl::Time expiry_;
   // Every call is identified, and a signature takes far longer than a call.
   mutable std::mutex mutex_;
   mutable absl::flat_hash_map<std::string, Verified> verified_;
+  // Those of valid chains. A resumed TLS session shows only its first
+  // certificate.
+  mutable std::set<std::string> intermediates_;
 };
 
 class TlsSource {

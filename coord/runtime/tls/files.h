@@ -17,6 +17,9 @@ struct TlsFiles {
   std::string ca = {};  // one or more certificates to trust
   // Set in a server, whose clients must use only files that it has checked.
   std::shared_ptr<TlsSource> source = nullptr;
+  // As --tls-roles, for servers whose common name has no role.
+  std::string roles = {};
+  std::string own_host = {};  // of a member, for the rule member=host
 
   bool empty() const { return cert.empty() && key.empty() && ca.empty(); }
   bool operator==(const TlsFiles&) const = default;

@@ -18,7 +18,12 @@ void AddTlsFlags(Verb& verb, TlsFiles& files) {
               "The private key of --tls-cert (PEM).")
       .Option("--tls-ca", &files.ca, "FILE",
               "The certificate authorities to trust (PEM). All three files are "
-              "read again when they change.");
+              "read again when they change.")
+      .Option(
+          "--tls-roles", &files.roles, "RULES",
+          "Roles for certificates whose common name has none, such as "
+          "'member=DNS:*.q.example;operator=CN:alice'. Names are CN, DNS, IP "
+          "or URI. member=host accepts the hosts of members' addresses.");
 }
 
 absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,

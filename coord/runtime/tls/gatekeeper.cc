@@ -46,24 +46,37 @@ Gatekeeper::Gatekeeper(std::shared_ptr<TlsSource> source,
   if (source != nullptr) watcher_.emplace(std::move(source), logger);
 }
 
-absl::Status Gatekeeper::Admit(absl::string_view method, Remote& remote) {
-  if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
+void Gatekeeper::SetMemberHosts(std::vector<std::string> hosts) {
+  const std::scoped_lock lock(mutex_);
+  member_hosts_ = std::make_shared<std::vector<std::string>>(std::move(hosts));
+}
+
+absl::Status Gatekeeper::Judge(absl::string_view method, Remote& remote) {
   const Access access = AccessTo(method);
-  if (access.IsOpen()) return absl::OkStatus();
   if (remote.chain.empty()) {
-    return Deny(method, remote,
-                absl::UnauthenticatedError(Needs(
-                    access, absl::StrCat(
-                                remote.uses_tls ? "no certificate"
-                                                : "a connection without TLS",
-                                "; give --tls-cert, --tls-key and --tls-ca"))));
+    if (access.IsOpen()) return absl::OkStatus();
+    return absl::UnauthenticatedError(Needs(
+        access, absl::StrCat(remote.uses_tls ? "no certificate"
+                                             : "a connection without TLS",
+                             "; give --tls-cert, --tls-key and --tls-ca")));
   }
-  absl::StatusOr<Principal> principal = credentials()->Identify(remote.chain);
-  if (!principal.ok()) return Deny(method, remote, principal.status());
+  std::unique_lock lock(mutex_);
+  const auto hosts = member_hosts_;
+  lock.unlock();
+  // Also for an open method, so that the caller can resume its TLS session.
+  absl::StatusOr<Principal> principal =
+      credentials()->Identify(remote.chain, *hosts);
+  if (access.IsOpen()) return absl::OkStatus();
+  if (!principal.ok()) return principal.status();
   remote.principal = *std::move(principal);
   if (access.Allows(remote.principal->role)) return absl::OkStatus();
-  return Deny(method, remote,
-              absl::PermissionDeniedError(Needs(access, Who(remote))));
+  return absl::PermissionDeniedError(Needs(access, Who(remote)));
+}
+
+absl::Status Gatekeeper::Admit(absl::string_view method, Remote& remote) {
+  if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
+  const absl::Status verdict = Judge(method, remote);
+  return verdict.ok() ? verdict : Deny(method, remote, verdict);
 }
 
 absl::Status Gatekeeper::CheckClaim(absl::string_view method,

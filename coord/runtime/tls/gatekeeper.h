@@ -50,6 +50,11 @@ class Gatekeeper {
     return requires_tls_.exchange(required) != required;
   }
 
+  // For the rule member=host.
+  void SetMemberHosts(std::vector<std::string> hosts);
+
+  // Holds a caller to the table, also if TLS is not required. Audits nothing.
+  absl::Status Judge(absl::string_view method, Remote& remote);
   // These three audit the denial that they return, which is Unauthenticated or
   // PermissionDenied.
   absl::Status Admit(absl::string_view method, Remote& remote);
@@ -73,6 +78,8 @@ class Gatekeeper {
   std::optional<CertificateWatcher> watcher_;
   std::atomic<bool> requires_tls_ = false;
   std::mutex mutex_;
+  std::shared_ptr<const std::vector<std::string>> member_hosts_ =
+      std::make_shared<std::vector<std::string>>();       // guarded by mutex_
   server::RateLimiter denials_{/*period_us=*/1'000'000};  // guarded by mutex_
 };
 

@@ -15,6 +15,7 @@
 namespace quorate {
 
 bool Principal::MayHaveId(uint64_t claimed) const {
+  if (has_any_id) return true;
   return role == Role::kMember ? IsSameLineage({id}, {claimed}) : id == claimed;
 }
 

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/strings/string_view.h"
 
@@ -32,8 +33,11 @@ struct Principal {
   Role role = Role::kClient;
   uint64_t id = 0;  // of a member or broker
   std::string name;
-  // As in RFC 2253, such as "CN=kafka,O=Example": the id in an x509 ACL.
-  std::string subject;
+  std::string subject;  // as OpenSSL prints it, such as "CN=kafka,O=Example"
+  bool has_any_id = false;  // by a rule of RoleMap without an id
+  // Such as "CN:kafka", "DNS:a.example", "IP:10.0.0.1" and "URI:spiffe://a/b".
+  std::vector<std::string> names = {};
+  std::vector<std::string> acl_ids = {};  // what it matches in x509 ACLs
 };
 
 }  // namespace quorate

@@ -51,6 +51,10 @@ size_t Connection::Read(absl::string_view input) {
       return input.size();
     const bool is_new = state_ == State::kNew;
     const absl::string_view head = rest.substr(0, kLengthBytes);
+    if (is_new && !refusal_.ok() && head != "ruok") {
+      Close(refusal_);
+      continue;
+    }
     if (is_new && std::all_of(head.begin(), head.end(), absl::ascii_islower)) {
       state_ = State::kWord;
       word_ = std::string(head);
@@ -144,6 +148,7 @@ void Connection::ReadRequest(absl::string_view frame) {
   ReplyForm form = {.xid = in.Int(), .opcode = static_cast<Opcode>(in.Int())};
   if (!in.ok()) return Reject("a request has no header");
   RequestBody body = Decode(in, form);
+  if (state_ == State::kClosed) return;
   if (!in.ok()) {
     ++context_.stats.malformed;
     form.error = static_cast<int32_t>(tree::ErrorCode::kMarshallingError);
@@ -169,8 +174,22 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
   }
   ++context_.stats.requests[known - std::begin(kRequestOpcodes)];
   absl::Status login;
-  if (form.opcode == Opcode::kAuth) login = login_.Auth(in);
-  if (form.opcode == Opcode::kSasl) login = login_.Sasl(in, form);
+  if (form.opcode == Opcode::kAuth) {
+    login = login_.Auth(in, ensemble_);
+  } else if (form.opcode == Opcode::kSasl) {
+    login = login_.Sasl(in, form);
+  } else if (form.opcode != Opcode::kPing &&
+             form.opcode != Opcode::kCloseSession) {
+    if (const absl::Status missing = login_.CheckRequired(); !missing.ok()) {
+      form.error = kSessionClosedRequireAuth;
+      Drain(missing);
+      return replica::Ping();
+    }
+  }
+  if (absl::IsFailedPrecondition(login)) {
+    Close(login);
+    return replica::Ping();
+  }
   if (form.opcode == Opcode::kWhoAmI) login_.WhoAmI(form);
   if (form.opcode == Opcode::kReconfig) login_.Reconfig(in, form);
   if (!login.ok()) form.error = kAuthFailed;
@@ -212,6 +231,7 @@ void Connection::Deliver(const replica::ServerMessage& message) {
     CountSent();
   } else if (const auto* welcome = std::get_if<replica::Welcome>(&message)) {
     state_ = State::kServing;
+    ensemble_ = welcome->ensemble;
     last_zxid_ = welcome->zxid;
     session_timeout_ms_ = welcome->timeout_ms;
     max_pending_ = welcome->max_outstanding;

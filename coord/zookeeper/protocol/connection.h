@@ -112,6 +112,10 @@ class Connection {
     login_.AddCertificate(subject);
   }
 
+  // Likewise. The client is closed with `reason` unless it only asks "ruok".
+  void Refuse(const absl::Status& reason) { refusal_ = reason; }
+  const absl::Status& refusal() const { return refusal_; }
+
   void Deliver(const replica::ServerMessage& message);
   // `reason` is OK if there is nothing to report to an operator.
   void Close(const absl::Status& reason);
@@ -170,6 +174,8 @@ class Connection {
   std::string password_;
   std::string word_;
   absl::Status close_reason_;
+  absl::Status refusal_;
+  EnsembleId ensemble_;
 
   std::deque<Pending> pending_;
   size_t max_pending_ = 0;

@@ -39,6 +39,42 @@ TEST(HandshakeTest, TheReplyHasAReadOnlyByteOnlyIfTheRequestHad) {
             4 + 37);
 }
 
+TEST(LoginTest, AClientThatNamesAnotherEnsembleIsClosedWithoutAnAnswer) {
+  TestConnection client;
+  client.context.login.ensemble_names = {"east"};
+  client.Send(HandshakeFrame().Bytes());
+  const auto name = [](const std::string& ensemble) {
+    return Frame(-4, Opcode::kAuth)
+        .Int(0)
+        .String("ensemble")
+        .String(ensemble)
+        .Bytes();
+  };
+  const EnsembleId id = client.harness().member(1).core().hard_state().ensemble;
+  for (const std::string& own : {std::string("east"), ToString(id)})
+    EXPECT_EQ(Answers(client.Send(name(own))).at(0).error, 0);
+  EXPECT_EQ(client.Send(name("west") + Create("/a").Bytes()), "");
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST(LoginTest, ARequiredLoginComesBeforeAnyRequest) {
+  TestConnection client;
+  client.context.login.required_schemes = {"digest"};
+  client.Send(HandshakeFrame().Bytes());
+  EXPECT_EQ(Answers(client.Send(Create("/a").Bytes())).at(0).error,
+            kSessionClosedRequireAuth);
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+}
+
+TEST(LoginTest, ARefusedSaslLoginCarriesANullToken) {
+  TestConnection client;
+  client.Send(HandshakeFrame().Bytes());
+  const Answer answer =
+      Answers(client.Send(Frame(1, Opcode::kSasl).String("").Bytes())).at(0);
+  EXPECT_EQ(answer.error, kAuthFailed);
+  EXPECT_EQ(answer.body, Frame().Int(-1).body());
+}
+
 TEST(HandshakeTest, AnUnknownSessionHasExpired) {
   TestConnection client;
   EXPECT_EQ(

@@ -25,18 +25,28 @@ bool ProvesSuper(const LoginOptions& options, absl::string_view proof) {
   return id.ok() && *id == options.super_digest;
 }
 
-absl::Status Login::Auth(JuteReader& in) {
+absl::Status Login::Auth(JuteReader& in, EnsembleId ensemble) {
   in.Int();  // an unused type
   const absl::string_view scheme = in.String();
   const absl::string_view secret = in.String();
   if (!in.ok() || scheme == "ip") return absl::OkStatus();
+  if (scheme == "ensemble") {
+    if (secret.empty() || secret == ToString(ensemble) ||
+        std::ranges::count(options_.ensemble_names, std::string(secret)) > 0)
+      return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        absl::StrCat("the client wants the ensemble \"",
+                     absl::CHexEscape(secret.substr(0, 64)), "\"; this is ",
+                     ToString(ensemble), " (see --zookeeper-ensemble-names)"));
+  }
   // The TLS handshake has already added this identity.
   if (scheme == "x509" && identities_.size() > 1 &&
       identities_[1].scheme == scheme)
     return absl::OkStatus();
   if (scheme != "digest") {
     return absl::UnauthenticatedError(
-        "expected the authentication scheme digest, ip, or x509 over TLS");
+        "expected the authentication scheme digest, ensemble, ip, or x509 over "
+        "TLS");
   }
   ASSIGN_OR_RETURN(std::string id, options_.digest(secret));
   if (id == options_.super_digest) {
@@ -49,14 +59,29 @@ absl::Status Login::Sasl(JuteReader& in, ReplyForm& form) {
   const absl::string_view token = in.String();
   if (!options_.start_sasl) {
     return absl::UnauthenticatedError(
-        "the client uses SASL, but this member has no --zookeeper-sasl-users");
+        "the client uses SASL, but this member has neither "
+        "--zookeeper-sasl-users nor --zookeeper-keytab");
   }
   if (sasl_ == nullptr) sasl_ = options_.start_sasl();
   ASSIGN_OR_RETURN(const SaslExchange::Challenge challenge, sasl_->Step(token));
-  JuteWriter(form.body).String(challenge.token);
+  JuteWriter out(form.body);
+  // The Java client takes a null token for the end of a Kerberos login.
+  challenge.user&& challenge.token.empty() ? out.Null()
+                                           : out.String(challenge.token);
   if (!challenge.user) return absl::OkStatus();
   sasl_.reset();
   return Add({"sasl", *challenge.user});
+}
+
+absl::Status Login::CheckRequired() const {
+  for (const std::string& scheme : options_.required_schemes) {
+    if (std::ranges::count(identities_, scheme, &tree::Identity::scheme) > 0)
+      continue;
+    return absl::UnauthenticatedError(
+        absl::StrCat("the client has not logged in by ", scheme,
+                     ", as --zookeeper-require-login demands"));
+  }
+  return absl::OkStatus();
 }
 
 void Login::WhoAmI(ReplyForm& form) const {
@@ -99,8 +124,9 @@ absl::Status Login::Add(tree::Identity identity) {
     return absl::UnauthenticatedError(absl::StrCat(
         "a connection may have at most ", kMaxIdentities, " identities"));
   }
+  const bool is_super = std::ranges::count(options_.super_users, identity) > 0;
   identities_.push_back(std::move(identity));
-  return absl::OkStatus();
+  return is_super ? Add({"super", ""}) : absl::OkStatus();
 }
 
 }  // namespace quorate::zookeeper

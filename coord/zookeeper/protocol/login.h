@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/ids.h"
 #include "coord/tree/acl.h"
 #include "coord/zookeeper/protocol/jute.h"
 #include "coord/zookeeper/protocol/requests.h"
@@ -36,8 +37,13 @@ struct LoginOptions {
   std::function<absl::StatusOr<std::string>(absl::string_view)> digest;
   // The id that bypasses all ACLs; empty if there is none.
   std::string super_digest;
-  // Unset if no SASL users are configured.
+  // Unset if SASL is refused.
   std::function<std::unique_ptr<SaslExchange>()> start_sasl;
+  // A client needs an identity of each of these schemes.
+  std::vector<std::string> required_schemes = {};
+  std::vector<tree::Identity> super_users = {};  // as in replica::Options
+  // What the scheme "ensemble" accepts beside the ensemble's id.
+  std::vector<std::string> ensemble_names = {};
 };
 
 // The id of a "super" identity is the client's credential in Base64, so that
@@ -58,9 +64,13 @@ class Login {
   }
 
   // Each takes the body of a request. On an error the client gets AuthFailed
-  // and its connection is closed.
-  absl::Status Auth(JuteReader& in);
+  // and its connection is closed. FailedPrecondition means that it has named
+  // another ensemble; it gets no answer, so that it tries its next address.
+  absl::Status Auth(JuteReader& in, EnsembleId ensemble);
   absl::Status Sasl(JuteReader& in, ReplyForm& form);
+
+  // Returns an error unless the client has logged in as required.
+  absl::Status CheckRequired() const;
 
   void WhoAmI(ReplyForm& form) const;
   // Always refuses, because membership changes only through admission.

@@ -80,6 +80,7 @@ inline constexpr NamedOpcode kRequestOpcodes[] = {
 
 // Error codes in addition to those of coord/tree/error.h.
 inline constexpr int32_t kAuthFailed = -115;
+inline constexpr int32_t kSessionClosedRequireAuth = -124;
 inline constexpr int32_t kReconfigDisabled = -123;
 
 // ZooKeeper's default for jute.maxbuffer.

@@ -203,6 +203,8 @@ void EncodeReply(const ReplyForm& form, consensus::Zxid zxid,
   WriteZxid(is_login ? consensus::Zxid() : zxid, frame);
   frame.Int(error);
   if (error == 0) std::visit(BodyWriter{form, frame}, reply.result);
+  // The Java client reads a token whatever the error is.
+  if (error != 0 && form.opcode == Opcode::kSasl) frame.Null();
 }
 
 void EncodeEvent(const replica::WatchEvent& event, std::string& out) {
