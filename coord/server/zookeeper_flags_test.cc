@@ -1,5 +1,6 @@
 #include "coord/server/zookeeper_flags.h"
 
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -51,11 +52,15 @@ TEST(ZooKeeperFlagsTest, OnlyThePasswordProvesSuperToALeaderWithoutAPort) {
 }
 
 TEST(ZooKeeperFlagsTest, TheUsersFileIsReadOrRefusedByLine) {
-  EXPECT_EQ(*zookeeper::ParseSaslUsers("# users\n\nkafka:a:#b \n"),
+  const auto read = [](const char* text) {
+    const std::string path = testing::TempDir() + "/users";
+    std::ofstream(path) << text;
+    return zookeeper::ReadSaslUsers(path);
+  };
+  EXPECT_EQ(*read("# users\n\nkafka:a:#b \n"),
             (zookeeper::SaslUsers{{"kafka", "a:#b"}}));
   for (const char* text : {"a:b\nc", "a:b\nc:", "a:b\na:c", "a:b\nc : d"}) {
-    EXPECT_THAT(zookeeper::ParseSaslUsers(text).status().ToString(),
-                HasSubstr("line 2"));
+    EXPECT_THAT(read(text).status().ToString(), HasSubstr("line 2"));
   }
 }
 
