@@ -14,7 +14,7 @@ namespace {
 
 class Machines {
  public:
-  Machines(Ensemble& ensemble, EnsembleId id) : ensemble_(ensemble), id_(id) {}
+  explicit Machines(Ensemble& ensemble) : ensemble_(ensemble) {}
 
   int size() const { return ensemble_.size(); }
   int founders() const { return ensemble_.options().founders; }
@@ -24,7 +24,7 @@ class Machines {
   }
 
   bool Wipe(int index) {
-    ensemble_.member(index).Wipe(id_);
+    ensemble_.member(index).Wipe();
     ensemble_.Revive(index);
     return true;
   }
@@ -51,7 +51,6 @@ class Machines {
 
  private:
   Ensemble& ensemble_;
-  const EnsembleId id_;
 };
 
 }  // namespace
@@ -63,7 +62,11 @@ void RunReprovisioning(Ensemble& ensemble) {
       ensemble.wire().Cut(static_cast<int>(client), member);
     }
   }
-  Machines machines(ensemble, id);
+  // A joiner that still waits may be admitted by a second ensemble, too.
+  for (int member = 0; member < ensemble.size(); ++member) {
+    ensemble.member(member).ObserveOnly(id);
+  }
+  Machines machines(ensemble);
   EnsembleWorld& world = ensemble.world();
   const std::string wrong = Reprovisioning(machines, world.random, id).Run();
   if (!wrong.empty()) world.Report("one_serving_ensemble", wrong);

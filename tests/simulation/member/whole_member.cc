@@ -136,10 +136,9 @@ void WholeMember::Destroy() {
   destroyed_ = true;
 }
 
-void WholeMember::Wipe(EnsembleId ensemble) {
+void WholeMember::Wipe() {
   Crash(CrashLoss::kEverything);
   destroyed_ = false;
-  observed_ = ensemble;
   disk_.Crash(CrashLoss::kEverything);  // clears its faults
   for (const std::string& name :
        disk_.List(kDirectory).value_or(std::vector<std::string>())) {

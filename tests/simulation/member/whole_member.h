@@ -79,9 +79,10 @@ class WholeMember final : private DiskListener {
   void SetClockDrift(int64_t ppm) { drift_ppm_ = ppm; }
   // The disk is gone for ever, and the member with it.
   void Destroy();
-  // The machine gets an empty disk, and is down. What it does from now on is
-  // not part of the history, unless it is admitted to `ensemble`.
-  void Wipe(EnsembleId ensemble);
+  // The machine gets an empty disk, and is down.
+  void Wipe();
+  // What it does in another ensemble is not part of the history.
+  void ObserveOnly(EnsembleId ensemble) { observed_ = ensemble; }
   // Restarts it under a new id, as coordd does after the loss of a disk.
   absl::Status TakeNewId();
 
@@ -158,7 +159,7 @@ class WholeMember final : private DiskListener {
   int64_t drift_ppm_ = 0;
   int64_t wall_offset_ms_ = 0;
   bool destroyed_ = false;
-  EnsembleId observed_;  // once wiped, the only ensemble that the ledger sees
+  EnsembleId observed_;  // if set, the only ensemble that the ledger sees
 
   // The process; all of this is lost when it ends.
   std::shared_ptr<Process> process_;

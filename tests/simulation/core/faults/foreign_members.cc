@@ -99,7 +99,9 @@ class ForeignMembers : public Actor {
     for (const int index : foreign_) scene_.cluster.Stop(index);
     // One more comes up at a place where it does not belong.
     const int victim = scene_.PickVictim();
-    if (victim >= 0 && scene_.random().Below(2) == 0) {
+    // Earlier, a founder would rightly join that ensemble instead of founding.
+    if (victim >= 0 && scene_.random().Below(2) == 0 &&
+        !scene_.ensemble().IsNone()) {
       scene_.cluster.Crash(victim);
       const int index = foreign_.back();
       MemberSpec spec = scene_.cluster.member(index).spec();
