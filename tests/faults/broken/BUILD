@@ -19,6 +19,7 @@ program(
     linkopts = [
         "-Wl,--wrap=_ZN7quorate4tree11Outstanding7PrepareENS_9consensus4ZxidERKNS0_7RequestE",
         "-Wl,--wrap=_ZN7quorate7replica11ReadBatches4JoinENS0_12ConnectionIdE",
+        "-Wl,--wrap=_ZN7quorate4tree7Watches4FireEN4absl7debian34SpanIKNS0_9TreeEventEEE",
         "-Wl,--wrap=_ZN7quorate7replica8Proposer4TakeERNS0_16ForwardedRequestEl",
         "-Wl,--wrap=_ZN7quorate7storage13MemberStorage4SyncEv",
         "-Wl,--wrap=_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",

@@ -114,6 +114,9 @@ TEST(Broken, LostWatches) {
   EXPECT_LT(ToldOverReconnects("lost-watches"), 300u);
   EXPECT_EQ(ToldOverReconnects(""), 300u);
 }
+TEST(Broken, SilentChanges) {
+  EXPECT_LT(ToldOverReconnects("silent-changes"), 300u);
+}
 
 // How many znodes one creation makes while the disk is so slow that the member
 // asks its leader again.
@@ -135,8 +138,11 @@ size_t MadeByOne(const std::string& breakage) {
     return variables;
   };
   Ensemble ensemble(1, options);
-  const std::unique_ptr<Session> session = ensemble.Open();
-  (*control)->SetSyncDelay(absl::Milliseconds(1'500));
+  client::SessionOptions patient = ensemble.Options();
+  patient.timeout_ms = 60'000;
+  const std::unique_ptr<Session> session = ensemble.Open(patient);
+  // Without a reported loss, a member resends only after ten seconds.
+  (*control)->SetSyncDelay(absl::Seconds(11));
   const auto created = session->Write(
       Create{.path = "/once-", .mode = CreateMode::kPersistentSequential});
   EXPECT_TRUE(created.ok()) << created.status();

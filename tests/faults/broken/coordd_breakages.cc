@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "absl/types/span.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/client_message.h"
@@ -42,13 +43,15 @@ enum : int {
   kOldReads,
   kLastingEphemerals,
   kOneStepChanges,
+  kSilentChanges,
 };
 
-const int chosen = ChosenBreakage({"stale-reads", "early-acks", "lost-watches",
-                                   "double-writes", "no-fencing", "old-reads",
-                                   "lasting-ephemerals", "one-step-changes"});
+const int chosen = ChosenBreakage(
+    {"stale-reads", "early-acks", "lost-watches", "double-writes", "no-fencing",
+     "old-reads", "lasting-ephemerals", "one-step-changes", "silent-changes"});
 
 using MissedEvents = std::optional<std::vector<tree::TreeEvent>>;
+using Firings = std::vector<tree::WatchFiring>;
 using MaybeConfiguration = absl::StatusOr<consensus::Configuration>;
 
 }  // namespace
@@ -80,6 +83,10 @@ QUORATE_REPLACE(
     "_ZNK7quorate9consensus13Configuration5EnterERKNS0_16MembershipChangeE",
     MaybeConfiguration, RealEnter, BrokenEnter, const consensus::Configuration*,
     const consensus::MembershipChange&);
+QUORATE_REPLACE(
+    "_ZN7quorate4tree7Watches4FireEN4absl7debian34SpanIKNS0_9TreeEventEEE",
+    Firings, RealFire, BrokenFire, tree::Watches*,
+    absl::Span<const tree::TreeEvent>);
 
 // Linearizable reads are answered at once, from whatever this member has.
 uint64_t BrokenJoin(replica::ReadBatches* reads, replica::ConnectionId id) {
@@ -175,6 +182,14 @@ MaybeConfiguration BrokenEnter(const consensus::Configuration* present,
   parts.version = next->version();
   parts.changes.back().version = next->version();
   return consensus::Configuration::FromParts(std::move(parts));
+}
+
+// A change uses up its watches, but nobody is notified.
+Firings BrokenFire(tree::Watches* watches,
+                   absl::Span<const tree::TreeEvent> events) {
+  Firings firings = RealFire(watches, events);
+  if (chosen == kSilentChanges) firings.clear();
+  return firings;
 }
 
 }  // namespace quorate::faults
