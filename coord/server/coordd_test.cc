@@ -238,6 +238,7 @@ TEST_F(OneMemberTest, APauseIsNoHarm) {
 // Waits until the member has said something, or has closed the connection.
 bool IsClosed(int connection) {
   char byte = 0;
+  errno = 0;
   const ssize_t got = read(connection, &byte, 1);
   return got == 0 || (got < 0 && errno == ECONNRESET);
 }
@@ -247,9 +248,9 @@ TEST_F(OneMemberTest, ConnectionsLeaveDescriptorsForFiles) {
   member_.process().LimitOpenFiles(kDescriptors);
   std::vector<int> connections;
   for (int i = 0; i < kDescriptors; ++i) connections.push_back(member_.Dial());
-  // gRPC says something to whom it has accepted.
-  EXPECT_FALSE(IsClosed(connections.front()));
-  EXPECT_TRUE(IsClosed(connections.back()));
+  // gRPC greets the newest connection, for which the oldest idle one makes way.
+  EXPECT_FALSE(IsClosed(connections.back()));
+  while (!IsClosed(connections.front())) ASSERT_NE(errno, EAGAIN);
   for (const int connection : connections) close(connection);
   EXPECT_TRUE(member_.Create("/a", "still served").ok());
 }

@@ -47,6 +47,8 @@ std::vector<std::string> Seeds() {
 void TestInput(absl::string_view input) {
   coord::v1::PeerBatch batch;
   if (!batch.ParseFromString(std::string(input))) return;
+  const std::string destination =
+      batch.to_address().empty() ? kAddress : batch.to_address();
   const absl::StatusOr<std::vector<rpc::AnyEnvelope>> envelopes =
       rpc::TakeBatch(batch, kAddress);
   if (!envelopes.ok()) {
@@ -60,7 +62,7 @@ void TestInput(absl::string_view input) {
   if (envelopes->empty()) return;
   size_t sizes = 0;
   for (const rpc::AnyEnvelope& envelope : *envelopes) {
-    QUORATE_CHECK(rpc::DestinationOf(envelope) == kAddress);
+    QUORATE_CHECK(rpc::DestinationOf(envelope) == destination);
     sizes += rpc::SizeOf(envelope);
   }
   // What bounds of memory count is of the order of what came.

@@ -159,12 +159,12 @@ TEST_F(TlsTest, AClientChecksTheServersRoleAndAuthority) {
   const char* const health = "/grpc.health.v1.Health/Check";
   EXPECT_THAT(Invoke(Connect(member, own, ChannelKind::kBrokerClient), health)
                   .error_message(),
-              HasSubstr("expected the certificate of a broker"));
+              HasSubstr("expected a certificate with the common name broker"));
   const TestAuthority other;
   EXPECT_THAT(
       Invoke(Connect(member, {own.cert, own.key, other.Issue("b").ca}), health)
           .error_message(),
-      HasSubstr("certificate verify failed"));
+      HasSubstr("not signed by a CA in --tls-ca"));
 }
 
 TEST_F(TlsTest, RequiringTlsEndsOpenPlaintextStreams) {

@@ -249,8 +249,8 @@ class Maker {
         return consensus::ReadReply{
             .epoch = U32(), .batch = U64(), .zxid = AnyZxid()};
       case 16:
-        return consensus::FoundingConfirm{.manifest_hash = U64(),
-                                          .heard = {U64()}};
+        return consensus::FoundingConfirm{
+            .manifest_hash = U64(), .heard = {U64()}, .ordered = true};
       case 17:
         return consensus::Founded{.manifest_hash = U64(),
                                   .incarnation = {U64()},
