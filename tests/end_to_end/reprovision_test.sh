@@ -44,6 +44,7 @@ expect 0 "exists already" init --endpoints "${first}"
 quorate create /config precious --endpoints "${first}" > /dev/null
 for id in 2 3; do
   start "${id}" --join "${QUORATE_ENDPOINTS}" --rejoin
+  await_text "m${id}.log" "admitted to the ensemble"
   expect 0 "done" member promote "${id}" --retry-for 60s
 done
 

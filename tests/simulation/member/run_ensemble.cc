@@ -117,6 +117,12 @@ class Run {
   bool BeCalm() {
     world_.history.calm_since = world_.now();
     if (!Advance(kCalm)) return false;
+    // A joiner that was admitted meanwhile has the same bound as the others.
+    const Micros bound = world_.history.calm_since + options_.liveness_bound;
+    while (world_.now() < bound && !HaveAllApplied() &&
+           !MembersWaitFor().empty()) {
+      if (!Advance(kStep)) return false;
+    }
     const Micros end = world_.now() + kSecond;
     while (!HaveAllApplied()) {
       if (world_.now() >= end) {
