@@ -130,7 +130,7 @@ TEST_F(PortTest, ServesClientsWhileOthersBreakOff) {
     for (int i = 0; i < 3; ++i) {
       Client impatient(port_->port(), uses_tls);
       impatient.Send(HandshakeFrame().Bytes() + get.Bytes() + get.Bytes());
-      impatient.Read(i * 100);
+      impatient.Read(static_cast<size_t>(i) * 100);
       Client(port_->port(), /*uses_tls=*/false).Send("\x16\x03\x01garbage");
       Client prober(port_->port(), uses_tls);
       prober.Send("ruok");

@@ -31,7 +31,7 @@ class ServerVerifier final : public tls::ExternalCertificateVerifier {
   bool Verify(tls::TlsCustomVerificationCheckRequest* request,
               std::function<void(grpc::Status)>,
               grpc::Status* verdict) override {
-    const auto text = [](grpc::string_ref value) {
+    const auto text = [](const grpc::string_ref& value) {
       return std::string(value.begin(), value.end());
     };
     const absl::Status checked = own_->CheckPeer(
