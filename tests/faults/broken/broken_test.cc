@@ -88,7 +88,7 @@ TEST(Broken, EarlyAcks) {
 }
 
 // How many of 300 creations a watcher is told of whose connection breaks often.
-size_t ToldOverReconnects(const std::string& breakage) {
+size_t ToldOverReconnects(const std::string& breakage, bool reconnects = true) {
   Ensemble ensemble(1, Broken(breakage));
   const std::unique_ptr<Session> writer = ensemble.Open();
   const std::unique_ptr<Session> watcher = ensemble.Open();
@@ -102,7 +102,7 @@ size_t ToldOverReconnects(const std::string& breakage) {
                              })
                   .ok());
   for (int i = 0; i < 300; ++i) {
-    if (i % 5 == 0) watcher->BreakConnection();
+    if (reconnects && i % 5 == 0) watcher->BreakConnection();
     EXPECT_TRUE(writer->Write(Create{.path = absl::StrCat("/n", i)}).ok());
   }
   // Behind the events.
@@ -114,8 +114,10 @@ TEST(Broken, LostWatches) {
   EXPECT_LT(ToldOverReconnects("lost-watches"), 300u);
   EXPECT_EQ(ToldOverReconnects(""), 300u);
 }
+// A reconnect would replay the events from the history.
 TEST(Broken, SilentChanges) {
-  EXPECT_LT(ToldOverReconnects("silent-changes"), 300u);
+  EXPECT_EQ(ToldOverReconnects("silent-changes", /*reconnects=*/false), 0u);
+  EXPECT_EQ(ToldOverReconnects("", /*reconnects=*/false), 300u);
 }
 
 // How many znodes one creation makes while the disk is so slow that the member
