@@ -1,6 +1,7 @@
 // Each breakage does what its name says, and without one the same program is
 // sound.
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -88,7 +89,7 @@ TEST(Broken, EarlyAcks) {
 }
 
 // How many of 300 creations a watcher is told of whose connection breaks often.
-size_t ToldOverReconnects(const std::string& breakage, bool reconnects = true) {
+size_t ToldOverReconnects(const std::string& breakage) {
   Ensemble ensemble(1, Broken(breakage));
   const std::unique_ptr<Session> writer = ensemble.Open();
   const std::unique_ptr<Session> watcher = ensemble.Open();
@@ -102,7 +103,7 @@ size_t ToldOverReconnects(const std::string& breakage, bool reconnects = true) {
                              })
                   .ok());
   for (int i = 0; i < 300; ++i) {
-    if (reconnects && i % 5 == 0) watcher->BreakConnection();
+    if (i % 5 == 0) watcher->BreakConnection();
     EXPECT_TRUE(writer->Write(Create{.path = absl::StrCat("/n", i)}).ok());
   }
   // Behind the events.
@@ -114,10 +115,24 @@ TEST(Broken, LostWatches) {
   EXPECT_LT(ToldOverReconnects("lost-watches"), 300u);
   EXPECT_EQ(ToldOverReconnects(""), 300u);
 }
-// A reconnect would replay the events from the history.
+
+// Whether a watcher is notified when the data of a znode changes.
+bool NotifiesOfChange(const std::string& breakage) {
+  Ensemble ensemble(1, Broken(breakage));
+  std::atomic<bool> notified = false;
+  const std::unique_ptr<Session> session = ensemble.Open();
+  EXPECT_TRUE(session->Write(Create{.path = "/a"}).ok());
+  EXPECT_TRUE(session
+                  ->AddWatch("/a", client::WatchKind::kRecursive,
+                             [&](const client::Event&) { notified = true; })
+                  .ok());
+  EXPECT_TRUE(session->Write(client::SetData{.path = "/a", .data = "1"}).ok());
+  EXPECT_TRUE(session->Exists("/a").ok());  // behind the event
+  return notified;
+}
 TEST(Broken, SilentChanges) {
-  EXPECT_EQ(ToldOverReconnects("silent-changes", /*reconnects=*/false), 0u);
-  EXPECT_EQ(ToldOverReconnects("", /*reconnects=*/false), 300u);
+  EXPECT_FALSE(NotifiesOfChange("silent-changes"));
+  EXPECT_TRUE(NotifiesOfChange(""));
 }
 
 // How many znodes one creation makes while the disk is so slow that the member

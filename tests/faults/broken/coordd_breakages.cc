@@ -184,11 +184,15 @@ MaybeConfiguration BrokenEnter(const consensus::Configuration* present,
   return consensus::Configuration::FromParts(std::move(parts));
 }
 
-// A change uses up its watches, but nobody is notified.
+// A change of data uses up its watches, but nobody is notified. Brokers need
+// the other events in order to start.
 Firings BrokenFire(tree::Watches* watches,
                    absl::Span<const tree::TreeEvent> events) {
   Firings firings = RealFire(watches, events);
-  if (chosen == kSilentChanges) firings.clear();
+  std::erase_if(firings, [](const tree::WatchFiring& firing) {
+    return chosen == kSilentChanges &&
+           firing.event.type == tree::EventType::kDataChanged;
+  });
   return firings;
 }
 
