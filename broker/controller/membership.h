@@ -1,5 +1,5 @@
 // BrokerMembership: one broker's place in the cluster: its session, its
-// registration, its candidacy and, if it is elected, its reign.
+// registration, its candidacy and, if it is elected, its term as controller.
 //
 // When a session has expired, it opens another one, with the pin that the last
 // one had (rule 22), and registers again. A thread of its own does all of it,

@@ -30,7 +30,7 @@ class SilentAddressTest : public testing::Test {
                              &port);
     builder.RegisterService(&service_);
     server_ = builder.BuildAndStart();
-    // gRPC's notation for a list of addresses stands in for a name server.
+    // gRPC's notation for a list of addresses replaces a name server.
     name_ =
         absl::StrCat("ipv4:127.0.0.1:", silent_->port(), ",127.0.0.1:", port);
   }

@@ -45,7 +45,7 @@ class ServerCall {
     CallGate& gate;
     absl::string_view method;
     Remote remote;
-    // Who a peer says that it is; several members may share a certificate.
+    // The id that a peer claims; several members may share a certificate.
     mutable std::atomic<uint64_t> claimed_member = 0;
     bool is_audited = false;
     ServerCall* call = nullptr;

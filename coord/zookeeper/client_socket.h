@@ -28,7 +28,7 @@ namespace quorate::zookeeper {
 
 std::string ToString(const asio::ip::tcp::endpoint& peer);
 
-// Who a client is, and whether it may use the port.
+// A client's identity, and whether it may use the port.
 struct Admission {
   Remote remote;
   absl::Status verdict;

@@ -14,8 +14,8 @@ namespace quorate::consensus {
 namespace {
 
 // The learner that has been fit for the longest time, or else an unfit one;
-// none: there is no learner. One that stands in for a lost voter is kept for a
-// replacement.
+// none: there is no learner. A learner at a lost voter's address is kept for
+// that voter's replacement.
 MemberId BestLearner(const AdmissionFacts& facts, bool replaces) {
   const auto fit_since_ms = [](const MemberFacts& member) {
     return member.proven_since_ms.value_or(std::numeric_limits<int64_t>::max());

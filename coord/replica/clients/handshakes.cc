@@ -112,7 +112,7 @@ void Handshakes::AdvanceConnecting() {
   for (const ConnectionId id : connections_.Connecting()) AdvanceOne(id);
 }
 
-// One that has got nowhere for too long is told to look elsewhere.
+// A client whose handshake takes too long is told to try another member.
 void Handshakes::AdvanceOne(ConnectionId id) {
   Connection* connection = connections_.Find(id);
   if (connection == nullptr) return;

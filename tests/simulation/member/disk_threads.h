@@ -1,5 +1,5 @@
 // DiskThreads: runs the real LogWorker and SnapshotWorker of one process on a
-// simulated disk. It stands in for the threads of coord/host/disk/disk.h, and
+// simulated disk. It replaces the threads of coord/host/disk/disk.h, and
 // adds only their timing. The power may go at any call of the disk.
 
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_DISK_THREADS_H_

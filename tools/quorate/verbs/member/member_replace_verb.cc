@@ -77,7 +77,7 @@ uint64_t StandInFor(const MembersResponse& all, uint64_t old_id) {
 }
 
 // Waits while an empty member at the address of `old_id` is joining. Returns
-// the members, among which one stands in for `old_id`.
+// the members, one of which is to replace `old_id`.
 absl::StatusOr<MembersResponse> AwaitStandIn(Context& context, uint64_t old_id,
                                              absl::Time deadline) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
