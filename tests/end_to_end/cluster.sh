@@ -201,3 +201,15 @@ report() {
     exit 1
   fi
 }
+
+# pause PID...: SIGSTOP takes effect only when a thread is next scheduled, and
+# until then the others still read messages. So this waits for all of them.
+pause() {
+  local pid
+  kill -STOP "$@"
+  for pid; do
+    while grep -qs '^State:\s*[RSD]' "/proc/${pid}"/task/*/status; do
+      sleep 0.005
+    done
+  done
+}

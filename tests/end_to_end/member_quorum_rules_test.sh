@@ -35,18 +35,6 @@ look() {
 }
 look
 
-# pause PID...: SIGSTOP takes effect only when a thread is next scheduled, and
-# until then the others still read messages. So this waits for all of them.
-pause() {
-  local pid
-  kill -STOP "$@"
-  for pid; do
-    while grep -qs '^State:\s*[RSD]' "/proc/${pid}"/task/*/status; do
-      sleep 0.005
-    done
-  done
-}
-
 # --- 15: the voters heard from must be a quorum --------------------------------
 pause "${pids[0]}"
 await 4 "rule 15 (live quorum)*number:  others_fit = 1" \

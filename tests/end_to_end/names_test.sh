@@ -49,7 +49,7 @@ for host in 11 12 13; do serves "${host}"; done
 
 # While no name resolves, the last addresses are used.
 names
-kill -STOP "${pid[3]}"
+pause "${pid[3]}"
 sleep 6 # The others give up their connections to it.
 kill -CONT "${pid[3]}"
 serves 11
@@ -70,7 +70,7 @@ grep --quiet 'cannot reach a peer" member=3' m1.log m2.log ||
   fail "no member has logged the loss of member 3"
 
 # One name for all members, of which the first hangs.
-kill -STOP "${pid[1]}"
+pause "${pid[1]}"
 serves 13
 expect 0 /a create /a --endpoints all:7400
 expect 0 "" watch /a --for 1s --endpoints all:7400

@@ -51,7 +51,7 @@ done
 echo "a founder that is cut off founds again, and gives way"
 stop 1
 rm --recursive m1
-kill -STOP "${pid[2]}" "${pid[3]}"
+pause "${pid[2]}" "${pid[3]}"
 found
 await 0 "/astray" create /astray --endpoints "${first}"
 kill -CONT "${pid[2]}" "${pid[3]}"
