@@ -85,9 +85,6 @@ sh_test(
         "//docs:zookeeper.md",
         "//packaging:make_debs",
     ],
-    # On a busy machine the client sometimes cannot write after the way back.
-    # Until the cause is known, this runs only when it is named.
-    tags = ["manual"],
 )
 
 script_test(

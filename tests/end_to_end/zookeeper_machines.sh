@@ -31,6 +31,8 @@ import logging, time
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 logging.disable(logging.CRITICAL)
+def is_quorate(client):
+    return b":0:participant" in client.get("/zookeeper/config")[0]
 client = KazooClient("a.example,b.example,c.example", timeout=40,
                      connection_retry={"max_tries": -1, "max_delay": 0.1})
 client.start(120)
@@ -41,7 +43,7 @@ while len(systems) < 3:
     assert time.monotonic() < deadline, "the client did not see both moves"
     try:
         written.add(client.create("/n-", sequence=True)[1:])
-        on_quorate = b":0:participant" in client.get("/zookeeper/config")[0]
+        on_quorate = is_quorate(client)
     except KazooException:
         continue
     if systems[-1:] != [on_quorate]:
@@ -50,6 +52,10 @@ while len(systems) < 3:
     time.sleep(0.002)
 assert written <= set(client.get_children("/")), "writes were lost"
 assert client.client_id == session and client.exists("/holder")
+for host in "abc":
+    other = KazooClient(host + ".example")
+    other.start(120)
+    assert not is_quorate(other), host + " announces Quorate's members"
 END
 }
 
@@ -76,6 +82,5 @@ prepare() {
 }
 
 verify() {
-  wait "${client_pid}"
-  cat client.log
+  wait "${client_pid}" || { tail client.log ./*.example/log && return 1; }
 }

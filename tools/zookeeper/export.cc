@@ -24,6 +24,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/tree/acl.h"
+#include "coord/tree/path.h"
 #include "coord/tree/tree.h"
 #include "coord/zookeeper/import/convert.h"
 #include "coord/zookeeper/import/input_file.h"
@@ -74,8 +75,15 @@ void EncodeAcls(const tree::Tree& tree, JuteWriter& out) {
 }
 
 void EncodeZnode(const tree::Znode& node, JuteWriter& out) {
-  out.String(node.parent() == nullptr ? "" : node.Path());
-  node.null_data() ? out.Null() : out.String(node.data());
+  const std::string path = node.parent() == nullptr ? "" : node.Path();
+  out.String(path);
+  if (path == tree::kConfigPath) {
+    // A server prefers this data to its own configuration, and would announce
+    // Quorate's members to its clients.
+    out.String("");
+  } else {
+    node.null_data() ? out.Null() : out.String(node.data());
+  }
   out.Long(AclKey(node));
   out.Long(static_cast<int64_t>(node.czxid().value()));
   out.Long(static_cast<int64_t>(node.mzxid().value()));

@@ -13,6 +13,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "coord/tree/format.h"
 #include "coord/tree/node_kind.h"
+#include "coord/tree/path.h"
 #include "coord/zookeeper/import/convert.h"
 #include "coord/zookeeper/import/data_directory.h"
 #include "gmock/gmock.h"
@@ -128,6 +129,23 @@ TEST(ExportTest, NamesTheSessionsThatExpireAndWhatZooKeeperNeeds) {
   EXPECT_EQ(*ReadFile(directory + "/version-2/currentEpoch", 9), "1007");
   EXPECT_THAT(ExportToZooKeeper(state, directory, GoOn).status().message(),
               ::testing::HasSubstr("expected no files in"));
+}
+
+TEST(ExportTest, LeavesOutQuoratesMembers) {
+  auto tree = std::make_unique<tree::Tree>();
+  tree->SetData(tree::kConfigPath, "server.1=a:2888:0:participant", 1, {1, 1},
+                0);
+  const tree::StateMachine state({1, 1}, std::move(tree), {},
+                                 tree::kNewestFormat);
+  const std::string directory = FreshDirectory("members");
+  ASSERT_TRUE(ExportToZooKeeper(state, directory, GoOn).ok());
+  importer::Report report;
+  auto database = importer::RecoverDatabase(
+      *storage::MakePosixFileSystem(), {directory, directory}, GoOn, report);
+  ASSERT_TRUE(database.ok()) << database.status();
+  const importer::StoredZnode* config = database->Find(tree::kConfigPath);
+  ASSERT_NE(config, nullptr);
+  EXPECT_EQ(config->data, "");
 }
 
 TEST(ExportTest, AnInterruptionLeavesNothing) {
