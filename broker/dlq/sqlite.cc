@@ -243,8 +243,7 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
   absl::Status status = Execute("BEGIN IMMEDIATE");
   if (!status.ok()) return status;
   // Where an error has ended it, each statement would be one of its own.
-  sqlite3_commit_hook(
-      handle_, [](void*) { return 1; }, nullptr);
+  sqlite3_commit_hook(handle_, [](void*) { return 1; }, nullptr);
   status = body();
   sqlite3_commit_hook(handle_, nullptr, nullptr);
   if (status.ok()) status = Execute("COMMIT");

@@ -281,9 +281,8 @@ TEST_F(RunTest, ATopicThatIsMadeAgainIsReadFromItsBeginning) {
   make_and_fill("former", 10);
   std::future<absl::Status> run =
       std::async(std::launch::async, [this] { return Run(30); });
-  EXPECT_TRUE(cluster_.WaitUntil([this] {
-    return cluster_.CommittedOffset("g", {"t", 0}) == 10;
-  }));
+  EXPECT_TRUE(cluster_.WaitUntil(
+      [this] { return cluster_.CommittedOffset("g", {"t", 0}) == 10; }));
   cluster_.RemoveTopic("t");
   make_and_fill("new", 20);
   // The real coordinator sees by itself that there is another topic.

@@ -87,8 +87,8 @@ void Loop::Stop() {
   decltype(bulk_) dropped_bulk;
   {
     absl::MutexLock lock(&mutex_);
-    mutex_.Await(absl::Condition(
-        +[](int* uses) { return *uses == 0; }, &uses_));
+    mutex_.Await(
+        absl::Condition(+[](int* uses) { return *uses == 0; }, &uses_));
     dropped.swap(tasks_);
     dropped_bulk.swap(bulk_);
     if (stopping_) return;

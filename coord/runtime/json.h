@@ -56,7 +56,8 @@ class Json {
   Json(absl::string_view text);
   Json(std::string text);
   template <typename T>
-  requires std::is_arithmetic_v<T> Json(T number) : Json() {
+    requires std::is_arithmetic_v<T>
+  Json(T number) : Json() {
     if constexpr (std::same_as<T, bool>) {
       Set(Type::kBoolean, number);
     } else if constexpr (std::is_integral_v<T>) {

@@ -21,7 +21,8 @@ using consensus::AdmissionFacts;
 using consensus::MemberFacts;
 
 // The voters in contact beyond a majority, on one side of a configuration.
-int64_t SpareVoters(const AdmissionFacts& seen, bool consensus::Member::*side) {
+int64_t SpareVoters(const AdmissionFacts& seen,
+                    bool consensus::Member::* side) {
   size_t voters = 0;
   int64_t in_contact = 0;
   for (const MemberFacts& member : seen.members) {

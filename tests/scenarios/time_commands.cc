@@ -124,8 +124,7 @@ absl::Status AwaitDone(Stage& stage, Arguments& arguments, std::string& out) {
 absl::Status Await(Stage& stage, Arguments& arguments, std::string& out) {
   if (arguments.Take("done")) return AwaitDone(stage, arguments, out);
   if (arguments.Take("any-leader")) {
-    return Wait(
-        stage, arguments, [&] { return stage.Leader() >= 0; }, out);
+    return Wait(stage, arguments, [&] { return stage.Leader() >= 0; }, out);
   }
   if (arguments.Take("promotable")) {
     const int member = arguments.Member();

@@ -179,18 +179,10 @@ TEST(ConfigurationTest, IncompleteRequestIsRefused) {
        }},
       {"nothing to do", [](auto&) {}},
       {"nothing to do", [](auto& m) { m.limits = Limits(); }},
+      {"id is named twice", [](auto& m) { m.promote = Ids({4, 4}); }},
+      {"id is named twice", [](auto& m) { m.remove = Ids({1, 1}); }},
       {"id is named twice",
-       [](auto& m) {
-         m.promote = Ids({4, 4});
-       }},
-      {"id is named twice",
-       [](auto& m) {
-         m.remove = Ids({1, 1});
-       }},
-      {"id is named twice",
-       [](auto& m) {
-         m.add_learners = MakeMembers({6, 6});
-       }},
+       [](auto& m) { m.add_learners = MakeMembers({6, 6}); }},
       {"id is named twice",
        [](auto& m) {
          m.promote = Ids({4});
@@ -243,10 +235,7 @@ TEST(ConfigurationTest, RequestThatDoesNotFitTheMembersIsRefused) {
          m.limits = Limits();
          m.limits->dead_ms = 1;
        }},
-      {"leave no voter",
-       [](auto& m) {
-         m.remove = Ids({1, 2, 3});
-       }},
+      {"leave no voter", [](auto& m) { m.remove = Ids({1, 2, 3}); }},
       {"address host:2 is in use by member 2",
        [](auto& m) {
          m.add_learners = MakeMembers({6});
@@ -406,12 +395,8 @@ TEST(ConfigurationTest, BrokenPartsAreRefused) {
           p.members.push_back(MakeMember(id));
         }
       },
-      [](Parts& p) {
-        p.removed = Ids({9, 8});
-      },
-      [](Parts& p) {
-        p.removed = Ids({9, 9});
-      },
+      [](Parts& p) { p.removed = Ids({9, 8}); },
+      [](Parts& p) { p.removed = Ids({9, 9}); },
       [](Parts& p) { p.removed = Ids({0}); },
       [](Parts& p) { p.removed = Ids({2}); },
       [](Parts& p) { p.limits.contact_ms = 0; },

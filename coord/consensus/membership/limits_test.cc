@@ -22,7 +22,7 @@ Limits Base() {
 // Expects `field` to take exactly the values from `low` to `high`, and the
 // error to name it, its range and what was found.
 template <typename T>
-void ExpectRange(T Limits::*field, const std::string& name, T low, T high) {
+void ExpectRange(T Limits::* field, const std::string& name, T low, T high) {
   for (T value : {low, high}) {
     Limits limits = Base();
     limits.*field = value;

@@ -25,10 +25,8 @@ Gatekeeper without_tls(nullptr, logger);
 absl::StatusOr<std::unique_ptr<HttpServer>> StartOn(
     int port, Gatekeeper& gatekeeper = without_tls) {
   HttpServer::Handlers handlers;
-  handlers["/good"] = handlers["/livez"] =
-      handlers["/api/x"] = [](const HttpQuery&) {
-        return HttpAnswer{200, "yes\n"};
-      };
+  handlers["/good"] = handlers["/livez"] = handlers["/api/x"] =
+      [](const HttpQuery&) { return HttpAnswer{200, "yes\n"}; };
   handlers["/bad"] = [](const HttpQuery&) {
     return HttpAnswer{503, "because\n"};
   };

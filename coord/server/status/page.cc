@@ -188,9 +188,8 @@ HttpAnswer DescribeZnode(const tree::Tree& tree, HttpQuery query) {
 
 HttpServer::Handlers StatusPage::Handlers() {
   const auto file = [](const char* text, const char* type) {
-    return [text, type](const HttpQuery&) {
-      return HttpAnswer{200, text, type};
-    };
+    return
+        [text, type](const HttpQuery&) { return HttpAnswer{200, text, type}; };
   };
   return {
       {"/", file(kHtml, "text/html; charset=utf-8")},

@@ -36,7 +36,7 @@ std::optional<Inversion> FindInversion(std::vector<NumberedCall> calls,
 template <typename Operation, typename Value>
 std::vector<std::pair<int, int>> PairWithHighestBefore(
     const std::vector<Operation>& operations, std::vector<int> indices,
-    Value Operation::*value) {
+    Value Operation::* value) {
   const auto of = [&](int i) -> const Operation& {
     return operations[static_cast<size_t>(i)];
   };

@@ -89,7 +89,7 @@ void DrawTimes(const RoundFacts& round, TimeChart& chart) {
     chart.GridLine(y_of(us), name);
     us *= 10;
   }
-  const auto curve = [&](absl::string_view style, int64_t Second::*value) {
+  const auto curve = [&](absl::string_view style, int64_t Second::* value) {
     std::string points;
     for (const Second& second : round.seconds) {
       if (second.*value == 0) continue;

@@ -161,7 +161,7 @@ class Site {
   std::vector<Node> NodesBetween(Node first, Node last) const;
   Links::Place PlaceOf(Node node) const;
   std::vector<std::string> MemberAddresses(
-      std::string Links::Place::*address) const;
+      std::string Links::Place::* address) const;
   std::shared_ptr<tools::ChildProcess> ProcessOf(Node node) const;
 
   const SiteOptions options_;

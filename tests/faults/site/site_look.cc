@@ -100,7 +100,7 @@ std::vector<std::string> Site::ZooKeeperEndpoints() const {
 }
 
 std::vector<std::string> Site::MemberAddresses(
-    std::string Links::Place::*address) const {
+    std::string Links::Place::* address) const {
   std::vector<std::string> endpoints;
   for (const Node member : Members()) {
     if (StateOf(member) != NodeState::kEnded) {

@@ -11,7 +11,7 @@
 namespace quorate::simulation {
 namespace {
 
-constexpr uint64_t Statistics::*kCounters[] = {
+constexpr uint64_t Statistics::* kCounters[] = {
     &Statistics::seeds,
     &Statistics::repeated_seeds,
     &Statistics::simulated_us,
