@@ -14,7 +14,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
+#include <iterator>
 
 #include "tests/faults/preload/control_block.h"
 #include "tests/faults/preload/library/next.h"

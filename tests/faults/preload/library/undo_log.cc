@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstring>
+#include <iterator>
 
 #include "tests/faults/preload/library/next.h"
 #include "tests/faults/preload/library/settings.h"
