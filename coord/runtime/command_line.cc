@@ -44,11 +44,11 @@ namespace {
       name, absl::StrCat("expected ", expected, ", found \"", found, "\""));
 }
 
-// CLI11 drops the word "++" and takes "[a,b]" apart. A zero byte at the end
-// hides such words from it.
+// CLI11 drops the word "++" and takes "[a,b]" apart, and its release 2.4 adds a
+// second value to "{}". A zero byte at the end hides such words from it.
 std::string Shield(const std::string& word) {
-  const bool is_special =
-      word == "++" || word.ends_with(']') || word.ends_with('\0');
+  const bool is_special = word == "++" || word.ends_with(']') ||
+                          word.ends_with("{}") || word.ends_with('\0');
   return is_special ? word + '\0' : word;
 }
 std::string Unshield(const std::string& word) {

@@ -153,6 +153,10 @@ TEST_F(CommandLineTest, NamesForCompletion) {
 TEST_F(CommandLineTest, WordsThatCli11InterpretsAreData) {
   ASSERT_TRUE(line_.Parse({"put", "/a", "++"}).ok());
   EXPECT_EQ(data_, "++");
+  ASSERT_TRUE(line_.Parse({"put", "%%", "{}", "--tag={}"}).ok());
+  EXPECT_EQ(path_, "%%");
+  EXPECT_EQ(data_, "{}");
+  EXPECT_THAT(tags_, ElementsAre("{}"));
   ASSERT_TRUE(line_.Parse({"group", "list", "--", "[a,b]", "[]", "--x="}).ok());
   EXPECT_THAT(names_, ElementsAre("[a,b]", "[]", "--x="));
 }
