@@ -19,13 +19,19 @@ program(
     linkopts = [
         "-Wl,--wrap=_ZN7quorate4tree11Outstanding7PrepareENS_9consensus4ZxidERKNS0_7RequestE",
         "-Wl,--wrap=_ZN7quorate7replica11ReadBatches4JoinENS0_12ConnectionIdE",
-        "-Wl,--wrap=_ZN7quorate4tree7Watches4FireEN4absl7debian34SpanIKNS0_9TreeEventEEE",
         "-Wl,--wrap=_ZN7quorate7replica8Proposer4TakeERNS0_16ForwardedRequestEl",
         "-Wl,--wrap=_ZN7quorate7storage13MemberStorage4SyncEv",
         "-Wl,--wrap=_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",
-        "-Wl,--wrap=_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewEb",
-        "-Wl,--wrap=_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidEN4absl7debian311string_viewENS_4tree9WatchKindE",
         "-Wl,--wrap=_ZNK7quorate9consensus13Configuration5EnterERKNS0_16MembershipChangeE",
+    ] + [
+        "-Wl,--wrap=" + name % namespace
+        for name in [
+            "_ZN7quorate4tree7Watches4FireEN4absl7%s4SpanIKNS0_9TreeEventEEE",
+            "_ZNK7quorate4tree5Reads6ExistsEN4absl7%s11string_viewEb",
+            "_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidEN4absl7%s11string_viewENS_4tree9WatchKindE",
+        ]
+        # Abseil's inline namespace in Debian 12 and 13.
+        for namespace in ["debian3", "debian7"]
     ],
     deps = [
         ":broken",

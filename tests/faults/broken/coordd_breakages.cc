@@ -62,8 +62,8 @@ QUORATE_REPLACE("_ZN7quorate7replica11ReadBatches4JoinENS0_12ConnectionIdE",
 QUORATE_REPLACE("_ZN7quorate7storage13MemberStorage4SyncEv", absl::Status,
                 RealSync, BrokenSync, storage::MemberStorage*);
 QUORATE_REPLACE(
-    "_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidEN4"
-    "absl7debian311string_viewENS_4tree9WatchKindE",
+    "_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidE" QUORATE_ABSL
+    "11string_viewENS_4tree9WatchKindE",
     MissedEvents, RealAfter, BrokenAfter, replica::WatchHistory*,
     consensus::Zxid, absl::string_view, tree::WatchKind);
 QUORATE_REPLACE("_ZN7quorate7replica8Proposer4TakeERNS0_16ForwardedRequestEl",
@@ -73,7 +73,8 @@ QUORATE_REPLACE(
     "_ZN7quorate4tree11Outstanding7PrepareENS_9consensus4ZxidERKNS0_7RequestE",
     tree::Prepared, RealPrepare, BrokenPrepare, tree::Outstanding*,
     consensus::Zxid, const tree::Request&);
-QUORATE_REPLACE("_ZNK7quorate4tree5Reads6ExistsEN4absl7debian311string_viewEb",
+QUORATE_REPLACE("_ZNK7quorate4tree5Reads6ExistsE" QUORATE_ABSL
+                "11string_viewEb",
                 absl::StatusOr<tree::Stat>, RealExists, BrokenExists,
                 const tree::Reads*, absl::string_view, bool);
 QUORATE_REPLACE("_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",
@@ -83,10 +84,10 @@ QUORATE_REPLACE(
     "_ZNK7quorate9consensus13Configuration5EnterERKNS0_16MembershipChangeE",
     MaybeConfiguration, RealEnter, BrokenEnter, const consensus::Configuration*,
     const consensus::MembershipChange&);
-QUORATE_REPLACE(
-    "_ZN7quorate4tree7Watches4FireEN4absl7debian34SpanIKNS0_9TreeEventEEE",
-    Firings, RealFire, BrokenFire, tree::Watches*,
-    absl::Span<const tree::TreeEvent>);
+QUORATE_REPLACE("_ZN7quorate4tree7Watches4FireE" QUORATE_ABSL
+                "4SpanIKNS0_9TreeEventEEE",
+                Firings, RealFire, BrokenFire, tree::Watches*,
+                absl::Span<const tree::TreeEvent>);
 
 // Linearizable reads are answered at once, from whatever this member has.
 uint64_t BrokenJoin(replica::ReadBatches* reads, replica::ConnectionId id) {
