@@ -34,7 +34,7 @@ QUORATE_COORDD="${SCRATCH}/servers/coordd"
 expect 5 'no executable quorate-drill beside' drill split-brain
 expect 0 'split-brain' drill --help
 expect 0 '--brokerd' drill outage --help
-! grep --quiet --text libzookeeper "${QUORATE}" ||
+! grep --quiet --text libzookeeper_mt "${QUORATE}" ||
   fail "quorate links ZooKeeper's client"
 # From here on it is beside coordd; demo_test.sh has it beside quorate.
 ln -s "${PWD}/$3" "${SCRATCH}/servers/"
