@@ -44,6 +44,13 @@ class MoveTest(unittest.TestCase):
         client.start(TIMEOUT_S)
         return client
 
+    def convert(self, number):
+        subprocess.run(
+            [QUORATE, "zookeeper", "convert",
+             self.scratch / f"{number}/zoo.cfg",
+             "--dir", self.scratch / f"q{number}",
+             "--out", self.scratch / f"{number}.conf"], check=True)
+
     def start(self, number):
         member = self.members[number] = subprocess.Popen(
             [COORDD, "--config", self.scratch / f"{number}.conf",
@@ -89,14 +96,13 @@ class MoveTest(unittest.TestCase):
         client.retry(client.sync, "/")
         client.create("/holder", b"late", ephemeral=True)
         before, session = client.get("/holder"), client.client_id
-        for number in 1, 2, 3:
-            subprocess.run(
-                [QUORATE, "zookeeper", "convert",
-                 self.scratch / f"{number}/zoo.cfg",
-                 "--dir", self.scratch / f"q{number}",
-                 "--out", self.scratch / f"{number}.conf"], check=True)
+        self.convert(2)
         self.assertIn("stop this machine's ZooKeeper server first",
                       self.start(2).communicate(timeout=TIMEOUT_S)[1])
+        # That start has formatted the directory, which is one of the steps.
+        shutil.rmtree(self.scratch / "q2")
+        for number in 1, 2, 3:
+            self.convert(number)
         self.zookeeper.stop()
         client.stop()  # The servers are down, so the session stays open.
 
