@@ -8,7 +8,7 @@ import os
 import pathlib
 import sys
 
-import kazoo.client  # type: ignore[import]
+import kazoo.client  # type: ignore
 
 
 def leave(hosts: str, file: pathlib.Path) -> None:

@@ -36,7 +36,10 @@ void TestServer::Serve(std::vector<std::string> flags,
 }
 
 std::pair<int, std::string> TestServer::Http(const std::string& path) const {
-  const auto answer = httplib::Client("127.0.0.1", http_port_).Get(path);
+  httplib::Client client("127.0.0.1", http_port_);
+  // The server may be paused, and newer releases wait five minutes by default.
+  client.set_read_timeout(/*sec=*/5);
+  const auto answer = client.Get(path);
   if (!answer) return {-1, ""};
   return {answer->status, answer->body};
 }
