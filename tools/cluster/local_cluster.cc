@@ -172,6 +172,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Make(
     cluster.file_.members.push_back({.id = id});
   }
   std::vector<ClusterMember*> members;
+  members.reserve(cluster.file_.members.size());
   for (ClusterMember& member : cluster.file_.members) {
     members.push_back(&member);
   }
@@ -409,6 +410,7 @@ absl::Status LocalCluster::ChooseOtherPorts() {
   absl::Status status = DeleteData();
   if (!status.ok()) return status;
   std::vector<ClusterMember*> members;
+  members.reserve(file_.members.size());
   for (ClusterMember& member : file_.members) members.push_back(&member);
   ports_.clear();
   status = ChoosePorts(0, members);
@@ -489,6 +491,7 @@ absl::StatusOr<ClusterBroker*> LocalCluster::FindBroker(int32_t id) {
   ClusterBroker* broker = file_.FindBroker(id);
   if (broker != nullptr) return broker;
   std::vector<std::string> names;
+  names.reserve(file_.brokers.size());
   for (const ClusterBroker& other : file_.brokers) {
     names.push_back(BrokerName(other.id));
   }
@@ -639,6 +642,7 @@ std::optional<EndedMember> LocalCluster::FindEndedBroker(
 
 std::vector<int32_t> LocalCluster::BrokerIds() const {
   std::vector<int32_t> ids;
+  ids.reserve(file_.brokers.size());
   for (const ClusterBroker& broker : file_.brokers) ids.push_back(broker.id);
   return ids;
 }

@@ -84,6 +84,7 @@ std::optional<std::string> Processes::Ended(uint64_t id) const {
 
 std::vector<uint64_t> Processes::Ids() const {
   std::vector<uint64_t> ids;
+  ids.reserve(processes_.size());
   for (const auto& [id, process] : processes_) ids.push_back(id);
   return ids;
 }

@@ -103,6 +103,7 @@ std::string MemberRules(const Principal& own, Plan& plan) {
   // The rule "host" does not know a learner before it has joined.
   std::string by_host = "member=host";
   std::vector<std::string> by_common_name;
+  by_common_name.reserve(plan.voters.size() + plan.learners.size());
   for (const server::HostPort& voter : plan.voters)
     by_common_name.push_back("member=CN:" + voter.host);
   for (const server::HostPort& learner : plan.learners) {

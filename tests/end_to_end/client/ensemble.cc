@@ -36,6 +36,7 @@ Ensemble::~Ensemble() {
 void Ensemble::Start(size_t member) {
   QUORATE_CHECK(!members_[member].is_started());
   std::vector<std::string> founders;
+  founders.reserve(endpoints_.size());
   for (size_t i = 0; i < endpoints_.size(); ++i) {
     founders.push_back(absl::StrCat(i + 1, "=", endpoints_[i]));
   }
