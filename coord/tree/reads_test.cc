@@ -25,6 +25,10 @@ size_t g_allocated_bytes = 0;  // ever
   g_allocated_bytes += size;
   return memory;
 }
+// Without this, the address sanitizer's own would be paired with free().
+void* operator new(size_t size, const std::nothrow_t&) noexcept {
+  return operator new(size);
+}
 
 [[gnu::noinline]] void operator delete(void* memory) noexcept {
   std::free(memory);
