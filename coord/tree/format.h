@@ -20,7 +20,9 @@ inline constexpr uint32_t kZooKeeperFormat = 2;
 // Adds znodes for which IsLarge() holds. The first such znode raises the
 // format.
 inline constexpr uint32_t kLargeZnodesFormat = 3;
-inline constexpr uint32_t kNewestFormat = kLargeZnodesFormat;
+// Adds what release 0.4.0 is the first to read.
+inline constexpr uint32_t kFourthFormat = 4;
+inline constexpr uint32_t kNewestFormat = kFourthFormat;
 
 inline constexpr size_t kFirstFormatMultiOps = 4096;
 inline constexpr size_t kFirstFormatPathBytes = 4096;
