@@ -8,9 +8,8 @@
 #include "coord/base/check.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/membership/limits.h"
-#include "coord/consensus/progress.h"
 #include "coord/consensus/roles.h"
 
 namespace quorate::consensus {
@@ -41,7 +40,11 @@ void Core::TrimLog() {
   const uint64_t kept = options_.retained_log_bytes;
   // UNSAFE members go back to their snapshot, and on from there.
   if (!exceeds(kept) || IsUnsafe()) return;
-  if (!AwaitsSnapshot()) CompactLog(std::min(applied_, WantedAfter()));
+  if (const auto* leader = std::get_if<Leader>(&role_); leader == nullptr) {
+    CompactLog(applied_);
+  } else if (const LeaderView view(*this, *leader); !view.AwaitsSnapshot()) {
+    CompactLog(std::min(applied_, view.WantedAfter()));
+  }
   // The next snapshot may never come, if there is no room for it here.
   const uint64_t snapshot_bytes =
       snapshot_.has_value() ? snapshot_->size_bytes : 0;
@@ -49,23 +52,6 @@ void Core::TrimLog() {
       kept,
       kMostLog * std::max(options_.max_uncommitted_bytes, snapshot_bytes));
   if (exceeds(most)) ForgetLog(log_.CompactionPoint(applied_, most));
-}
-
-// Who is not dead (rule 17) gets what it lacks, however much that is: it may be
-// on its way from a snapshot, restart, or be slow to answer, and should not
-// need a snapshot for that. The next one bounds it.
-Zxid Core::WantedAfter() const {
-  Zxid wanted = log_.last();
-  const auto* leader = std::get_if<Leader>(&role_);
-  if (leader == nullptr) return wanted;
-  for (const auto& [id, peer] : leader->peers) {
-    const int64_t silent_ms =
-        now_ms_ - peer.last_heard_ms.value_or(leader->since_ms);
-    if (silent_ms <= configuration().limits().dead_ms) {
-      wanted = std::min(wanted, peer.match);
-    }
-  }
-  return wanted;
 }
 
 void Core::CompactLog(Zxid limit) {
@@ -82,27 +68,18 @@ void Core::ForgetLog(Zxid zxid) {
   history_.CompactTo(std::min(log_.base(), newest));
 }
 
-bool Core::AwaitsSnapshot() const {
-  const auto* leader = std::get_if<Leader>(&role_);
-  return leader != nullptr &&
-         std::any_of(
-             leader->peers.begin(), leader->peers.end(), [](const auto& entry) {
-               return entry.second.state == Progress::State::kSnapshotDue;
-             });
-}
-
-// A follower has to find in the log what comes behind the snapshot. An UNSAFE
-// one needs a snapshot of this very reign: that is above all that any follower
-// has, so that no follower's snapshots ever go back.
-bool Core::SnapshotIsFit() const {
-  if (!snapshot_.has_value()) return false;
-  return IsUnsafe() ? snapshot_->zxid >= std::get<Leader>(role_).newleader
-                    : log_.Contains(snapshot_->zxid);
-}
-
 bool Core::NeedsSnapshot() const {
-  return AwaitsSnapshot() && !SnapshotIsFit() &&
-         (!IsUnsafe() || applied_ >= std::get<Leader>(role_).newleader);
+  const auto* leader = std::get_if<Leader>(&role_);
+  if (leader == nullptr) return false;
+  const LeaderView view(*this, *leader);
+  return view.AwaitsSnapshot() && !view.SnapshotIsFit() &&
+         (!IsUnsafe() || applied_ >= leader->newleader);
+}
+
+std::set<Zxid> Core::SnapshotsInUse() const {
+  const auto* leader = std::get_if<Leader>(&role_);
+  if (leader == nullptr) return {};
+  return LeaderView(*this, *leader).SnapshotsInUse();
 }
 
 }  // namespace quorate::consensus

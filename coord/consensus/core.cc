@@ -20,14 +20,18 @@
 #include "coord/base/lineage.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/leader/join_handler.h"
+#include "coord/consensus/leader/leadership.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/persist_queue.h"
+#include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/founder.h"
 #include "coord/consensus/membership/joiner.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/membership/seniority.h"
+#include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/roles.h"
@@ -311,7 +315,7 @@ bool Core::AdmissibleSender(const Envelope& envelope) {
   const bool asks = std::holds_alternative<PreVote>(message) ||
                     std::holds_alternative<Vote>(message);
   if (asks && SettledAway(from.id) && On(Guard::kRule18OrderlyExit)) {
-    Refuse(envelope, WasRemovedRefusal(from.id));
+    Refuse(envelope, WasRemovedRefusal(configuration(), from.id));
     return false;
   }
   return true;
@@ -372,6 +376,11 @@ void Core::Dispatch(const Envelope& envelope) {
   const auto founder = [this] {
     return Founder(*this, *this, std::get_if<Founding>(&role_));
   };
+  const auto to_leader = [&](const auto& message) {
+    if (auto* leader = std::get_if<Leader>(&role_)) {
+      Leadership(*this, *this, *leader).Handle(envelope, message);
+    }
+  };
   std::visit(
       Overloaded{
           [&](const PreVote& m) { OnPreVote(envelope, m); },
@@ -380,15 +389,15 @@ void Core::Dispatch(const Envelope& envelope) {
           [&](const VoteReply& m) { OnVoteReply(envelope, m); },
           [&](const TransferNow& m) { OnTransferNow(envelope, m); },
           [&](const HistoryRequest& m) { OnHistoryRequest(envelope, m); },
-          [&](const HistoryReply& m) { OnHistoryReply(envelope, m); },
+          [&](const HistoryReply& m) { to_leader(m); },
           [&](const Proposals& m) { OnProposals(envelope, m); },
-          [&](const Ack& m) { OnAck(envelope, m); },
+          [&](const Ack& m) { to_leader(m); },
           [&](const Heartbeat& m) { OnHeartbeat(envelope, m); },
-          [&](const HeartbeatAck& m) { OnHeartbeatAck(envelope, m); },
-          [&](const StaleEpoch& m) { OnStaleEpoch(envelope, m); },
+          [&](const HeartbeatAck& m) { to_leader(m); },
+          [&](const StaleEpoch& m) { to_leader(m); },
           [&](const SnapshotChunk& m) { OnSnapshotChunk(envelope, m); },
-          [&](const SnapshotAck& m) { OnSnapshotAck(envelope, m); },
-          [&](const ReadRequest& m) { OnReadRequest(envelope, m); },
+          [&](const SnapshotAck& m) { to_leader(m); },
+          [&](const ReadRequest& m) { to_leader(m); },
           [&](const ReadReply& m) { OnReadReply(envelope, m); },
           [&](const FoundingConfirm& m) {
             founder().OnConfirm(envelope, m);
@@ -407,6 +416,62 @@ void Core::Dispatch(const Envelope& envelope) {
       envelope.message);
 }
 
+void Core::OnJoinRequest(const Envelope& envelope) {
+  const Incarnation incarnation = envelope.from.incarnation;
+  if (IsUnsafe()) {
+    Count(Rule::kEnsembleId, envelope.from.id, UnsafeEnsembleRefusal().reason);
+    return Send(envelope,
+                JoinReply{incarnation, false, "", UnsafeEnsembleRefusal()});
+  }
+  if (SettledAway(envelope.from.id) && !envelope.ensemble.IsNone()) {
+    return Refuse(envelope,
+                  WasRemovedRefusal(configuration(), envelope.from.id));
+  }
+  if (auto* leader = std::get_if<Leader>(&role_)) {
+    Send(envelope, JoinHandler(*this, *this, *leader).Answer(envelope));
+    return;
+  }
+  const auto* follower = std::get_if<Follower>(&role_);
+  if (follower == nullptr) return;
+  Send(envelope, JoinReply{incarnation, false, follower->leader_address, {}});
+}
+
+// What others refuse of us. Two refusals are final: we were removed, or our
+// data directory is not the one that was admitted.
+void Core::OnRefused(const Envelope& envelope, const Refused& refused) {
+  Emit({EventKind::kRefusedByPeer, envelope.from.id, refused.refusal.rule, 0,
+        Zxid(), refused.refusal.reason});
+  if (hard_state_.ensemble.IsNone() ||
+      envelope.ensemble != hard_state_.ensemble) {
+    return;
+  }
+  if (refused.refusal.rule == Rule::kOrderlyExit) {
+    hard_state_.removed = true;
+    SaveHardState();
+    Stop(refused.refusal);
+  } else if (refused.refusal.rule == Rule::kIncarnation &&
+             !Holds(refused.acknowledged)) {
+    // Only the leader that refused it knows what it had acknowledged: the next
+    // one would count its votes and acks again.
+    hard_state_.refusal = refused.refusal.reason.substr(0, kMaxRefusalBytes);
+    SaveHardState();
+    Stop(refused.refusal);
+  }
+}
+
+// Then the refusal meant another disk, which was here before; or it is late,
+// and another leader has brought what was missing.
+bool Core::Holds(Zxid acknowledged) const {
+  return !acknowledged.IsNone() &&
+         (acknowledged <= commit_ || log_.Contains(acknowledged));
+}
+
+void Core::ConfigurationChanged() {
+  if (auto* leader = std::get_if<Leader>(&role_)) {
+    Leadership(*this, *this, *leader).OnConfiguration();
+  }
+}
+
 void Core::Tick(int64_t elapsed_ms) {
   if (IsStopped()) return;
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
@@ -416,8 +481,8 @@ void Core::Tick(int64_t elapsed_ms) {
     Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
     Joiner(*this, *this, *joining).Tick();
-  } else if (IsLeader()) {
-    TickLeader();
+  } else if (auto* leader = std::get_if<Leader>(&role_)) {
+    Leadership(*this, *this, *leader).Tick();
   } else {
     if (auto* follower = std::get_if<Follower>(&role_)) TickReads(*follower);
     if (now_ms_ >= election_at_ms_) CampaignOrAsk();
@@ -432,7 +497,9 @@ void Core::Persisted(uint64_t persist_id) {
                           std::make_move_iterator(released.end()));
   if (std::holds_alternative<Follower>(role_)) SendAck();
   CountOwnVote();
-  AdvanceCommit();
+  if (auto* leader = std::get_if<Leader>(&role_)) {
+    Leadership(*this, *this, *leader).AdvanceCommit();
+  }
 }
 
 void Core::StorageFailed(const std::string& what) {
@@ -445,9 +512,8 @@ void Core::StorageFailed(const std::string& what) {
 }
 
 Output Core::TakeOutput() {
-  if (IsLeader()) {
-    StartReadRound();
-    Replicate();
+  if (auto* leader = std::get_if<Leader>(&role_)) {
+    Leadership(*this, *this, *leader).Flush();
   } else if (auto* follower = std::get_if<Follower>(&role_)) {
     ForwardReads(*follower);
   }
@@ -507,7 +573,7 @@ int64_t Core::FsyncMs() const {
 
 void Core::Stop(Refusal why) {
   BecomeFollower(MemberId(), "");  // answers whatever reads still wait
-  Count(why.rule, MemberId());
+  Count(why.rule, MemberId(), "");
   Emit({EventKind::kStopped, MemberId(), why.rule, 0, Zxid(), why.reason});
   role_ = Stopped{std::move(why)};
 }
@@ -546,6 +612,12 @@ void Core::Count(Rule rule, MemberId peer, const std::string& reason) {
   Emit({EventKind::kRefused, peer, rule, 0, Zxid(), reason});
 }
 
+void Core::CountRefusedChange(Rule rule) {
+  ++refusals_[static_cast<size_t>(rule)];
+  Emit({EventKind::kChangeRefused, MemberId(), rule, configuration().version(),
+        Zxid()});
+}
+
 void Core::AppendToLog(Record record) {
   const Zxid zxid = record.zxid;
   const ConfigurationPtr configuration = record.configuration;
@@ -577,7 +649,8 @@ void Core::TruncateLog(Zxid zxid) {
   ConfigurationChanged();
 }
 
-void Core::ResetLog(const SnapshotMeta& meta) {
+void Core::InstallSnapshot(const SnapshotMeta& meta) {
+  output_.install_snapshot = meta;
   log_.Reset(meta.zxid);
   persists_.LogReset();
   output_.append.clear();

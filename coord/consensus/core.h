@@ -18,6 +18,7 @@
 #ifndef QUORATE_COORD_CONSENSUS_CORE_H_
 #define QUORATE_COORD_CONSENSUS_CORE_H_
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -34,12 +35,12 @@
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/actions.h"
 #include "coord/consensus/election_timeout.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/admission.h"
-#include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/rule.h"
@@ -61,7 +62,7 @@ enum class ChangeState {
 };
 absl::string_view ChangeStateName(ChangeState state);
 
-class Core final : private BootstrapActions {
+class Core final : private CoreActions {
  public:
   // `recovered` is what the driver found on disk; for an empty disk its hard
   // state names only the member id and a freshly drawn incarnation, and must be
@@ -163,11 +164,15 @@ class Core final : private BootstrapActions {
   const Configuration& configuration() const {
     return *history_.Newest().configuration;
   }
+  // The configuration that counts (rule 10).
+  const Configuration& Effective() const;
   const std::optional<SnapshotMeta>& snapshot() const { return snapshot_; }
   Zxid commit() const { return commit_; }
   // Last record handed out in Output::committed.
   Zxid applied() const { return applied_; }
   Zxid durable() const { return persists_.durable(); }
+  int64_t fsync_ms() const { return fsync_ms_; }  // see ReportFsync()
+  bool IsDiskStalled() const;
   int64_t now_ms() const { return now_ms_; }
   // Options::election_ms, or more after false alarms (election_timeout.h).
   int64_t election_timeout_ms() const { return timeout_.ms(); }
@@ -182,6 +187,8 @@ class Core final : private BootstrapActions {
   std::optional<AdmissionFacts> Facts() const;
 
  private:
+  // A leader, founder and joiner have classes of their own; see actions.h.
+
   // core.cc: what is common to all roles.
   void RecoverOrStop(const DurableState& recovered);
   void StartRole();
@@ -191,33 +198,41 @@ class Core final : private BootstrapActions {
   bool AdmissibleSender(const Envelope& envelope);
   void RefuseOtherEnsemble(const Envelope& envelope);
   void Dispatch(const Envelope& envelope);
+  void OnJoinRequest(const Envelope& envelope);
+  void OnRefused(const Envelope& envelope, const Refused& refused);
+  bool Holds(Zxid acknowledged) const;
   void Stop(Refusal why) override;
   void Send(const Envelope& to, Message message);  // answers `to`
-  void SendTo(const Member& member, Message message);
   void SendTo(MemberId id, const std::string& address,
               Message message) override;
-  // Sends once the newest hard state is durable.
   void SendDurably(MemberId id, const std::string& address,
                    Message message) override;
   Envelope MakeEnvelope(MemberId id, const std::string& address,
                         Message message) const;
   void Refuse(const Envelope& envelope, Refusal refusal);
-  void Count(Rule rule, MemberId peer, const std::string& reason = "") override;
+  void Count(Rule rule, MemberId peer, const std::string& reason) override;
+  void CountRefusedChange(Rule rule) override;
+  void AnswerRead(ReadResult result) override {
+    output_.reads.push_back(result);
+  }
+  uint64_t DrawRandom() override { return random_.Next(); }
   void Emit(Event event) override { output_.events.push_back(event); }
   // What `hard_state_` says now is to be made durable.
   void SaveHardState() { output_.hard_state = hard_state_; }
   void AppendToLog(Record record) override;
   void TruncateLog(Zxid zxid);
-  void ResetLog(const SnapshotMeta& meta);
+  void Commit(Zxid zxid) override { commit_ = std::max(commit_, zxid); }
+  void StoreChunk(const SnapshotChunk& chunk) override {
+    output_.snapshot_chunks.push_back(chunk);
+  }
+  void InstallSnapshot(const SnapshotMeta& meta) override;
+  void ConfigurationChanged();
   void HandOutCommitted();
   void FinishPersist();
   void ProbeDisk();
-  bool IsDiskStalled() const;
   int64_t FsyncMs() const;
   // This output holds something that a message may have to wait for.
   bool PromisePending() const;
-  // The configuration that counts (rule 10).
-  const Configuration& Effective() const;
   bool MayCampaign() const;
   bool SettledAway(MemberId id) const;
   void StartFounding();
@@ -246,6 +261,9 @@ class Core final : private BootstrapActions {
   void CountOwnVote();
   void DecideCampaign();
   void SendToVoters(const Message& message);
+  void BecomeLeader();
+  void StepDown() override;
+  void MoveToFreshEpoch(Epoch above) override;
 
   // follower.cc: following a leader.
   void BecomeFollower(MemberId leader, const std::string& address);
@@ -262,67 +280,15 @@ class Core final : private BootstrapActions {
   void FollowCommit(Follower& follower, Zxid commit);
   Zxid AckZxid(const Follower& follower) const;
   void AskWhetherMember();
-
-  // leader.cc: leading.
-  void BecomeLeader();
-  void StepDown();
-  void TickLeader();
-  void SendHeartbeats();
-  void Replicate();
-  void ReplicateTo(Progress& peer);
-  void TickPeer(Progress& peer);
-  void AskHistory(Progress& peer);
-  void AskHistoryAgain(Progress& peer);
-  void Shun(Progress& peer, Zxid found);
-  void TellShunned(const Progress& peer);
-  void EndShunning(const Envelope& envelope, const HistoryReply& reply);
-  void OnHistoryReply(const Envelope& envelope, const HistoryReply& reply);
-  void OnAck(const Envelope& envelope, const Ack& ack);
-  void OnHeartbeatAck(const Envelope& envelope, const HeartbeatAck& ack);
-  void OnStaleEpoch(const Envelope& envelope, const StaleEpoch& stale);
-  Progress* PeerOf(const Envelope& envelope, Epoch answered);
-  void TakeAck(Progress& peer, Zxid acked);
-  void AdvanceCommit();
-  Zxid OwnAck() const;
-  int64_t QuorumSilenceMs() const;
-  bool HoldsQuorum() const { return QuorumSilenceMs() < timeout_.ms(); }
-  void ResolveDoubt();
-  void MoveToFreshEpoch(Epoch above);
-  void HandOver(MemberId target);
-  void TickTransfer(Leader& leader);
-  bool OthersCanElect(Zxid zxid) const;
-  bool Leaving() const;
-  MemberId FurthestVoter() const;
-  uint64_t UncommittedBytes() const;
-
-  // snapshot_transfer.cc: the leader's side of SNAP.
-  void StartSnapshot(Progress& peer);
-  void SendChunk(Progress& peer);
-  void TickSnapshot(Progress& peer);
-  bool IsInTheWay(const Progress& peer) const;
-  bool IsOutgrown(const Progress& peer) const;
-  void PassOnTransfer();
-  void OnSnapshotAck(const Envelope& envelope, const SnapshotAck& ack);
-  size_t TransfersUnderWay() const;
+  void ForwardReads(Follower& follower);
+  void OnReadReply(const Envelope& envelope, const ReadReply& reply);
+  void TickReads(Follower& follower);
+  void FailReads(const std::vector<uint64_t>& tokens);
 
   // compaction.cc: what is forgotten of the log.
   void TrimLog();
   void CompactLog(Zxid limit);
   void ForgetLog(Zxid zxid);
-  Zxid WantedAfter() const;     // of the log, by followers
-  bool AwaitsSnapshot() const;  // a follower does
-  bool SnapshotIsFit() const;
-
-  // reads.cc: linearizable reads.
-  void OnReadRequest(const Envelope& envelope, const ReadRequest& request);
-  void OnReadReply(const Envelope& envelope, const ReadReply& reply);
-  void LeadRead(MemberId from, uint64_t token);
-  void StartReadRound();
-  void ForwardReads(Follower& follower);
-  void TickReads(Follower& follower);
-  void FailReads(const std::vector<uint64_t>& tokens);
-  void ConfirmReads();
-  void AnswerRead(const ReadQueue::Read& read, bool ok);
 
   // unsafe.cc: static membership, to show the outage.
   void BelieveListOrStop();
@@ -333,26 +299,6 @@ class Core final : private BootstrapActions {
   Zxid TruncationFloor() const;
   HistoryReply HistoryAboveFloor(uint64_t ask) const;
   void RollBack();
-  void BelieveOwnHistory();
-
-  // membership.cc: changes of configuration.
-  void CountRefusedChange(const AdmissionDecision& decision);
-  std::optional<Refusal> MissingAnswers(const UnconfirmedChange& waiting) const;
-  void ResolveWaitingChange();
-  void AppendChange(const MembershipChange& change,
-                    const AdmissionDecision& decision);
-  void TickAutopilot(Leader& leader);
-  void ReportAutomaticWait(const MembershipChange& change, const Refusal& why);
-  void AppendConfiguration(Configuration next);
-  void ConfigurationChanged();
-  void MembershipCommitted();
-  void TellRemoved();
-  Refusal WasRemovedRefusal(MemberId id) const override;
-  Refusal OtherIncarnation(const Member& known) const override;
-  void OnJoinRequest(const Envelope& envelope);
-  void AdmitJoiner(const Envelope& envelope);
-  void OnRefused(const Envelope& envelope, const Refused& refused);
-  bool Holds(Zxid acknowledged) const;
 
   Options options_;
   SeededRandom random_;

@@ -13,6 +13,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/quorum.h"
@@ -46,7 +47,7 @@ void Core::AwaitElection() {
 void Core::AdaptTimeout() {
   int64_t silent_ms = 0;
   if (const auto* leader = std::get_if<Leader>(&role_)) {
-    silent_ms = QuorumSilenceMs();
+    silent_ms = LeaderView(*this, *leader).QuorumSilenceMs();
     for (const auto& [id, peer] : leader->peers) {
       const int64_t heard_ms = peer.last_heard_ms.value_or(leader->since_ms);
       if (std::min(silent_ms, now_ms_ - heard_ms) >= timeout_.ms() &&
@@ -234,7 +235,9 @@ bool Core::WouldVote(const Envelope& envelope, Epoch asked, Zxid last_zxid,
 // A leader that moves to a fresh epoch asks its own followers: that is no
 // disturbance, so only another candidate is turned away.
 bool Core::HearsALeaderOtherThan(MemberId candidate) const {
-  if (IsLeader()) return HoldsQuorum();
+  if (const auto* leader = std::get_if<Leader>(&role_)) {
+    return LeaderView(*this, *leader).HoldsQuorum();
+  }
   const auto* follower = std::get_if<Follower>(&role_);
   return follower != nullptr && !follower->leader.IsNone() &&
          follower->leader != candidate &&
@@ -285,6 +288,35 @@ void Core::OnTransferNow(const Envelope& envelope, const TransferNow& order) {
     return;
   }
   StartCampaign(false, NextEpoch(), order.epoch);
+}
+
+void Core::BecomeLeader() {
+  fruitless_elections_ = 0;
+  Leader leader;
+  leader.since_ms = now_ms_;
+  leader.ticked_ms = now_ms_;
+  leader.watching_since_ms = now_ms_;
+  leader.heartbeat_at_ms = now_ms_;
+  leader.newleader = Zxid(epoch(), 0);
+  role_ = std::move(leader);
+  Emit({EventKind::kBecameLeader, MemberId(), Rule::kNone, epoch(),
+        log_.last()});
+  ConfigurationChanged();
+  AppendToLog({Zxid(epoch(), 0), RecordKind::kNewLeader, nullptr, nullptr});
+}
+
+void Core::StepDown() {
+  BecomeFollower(MemberId(), "");
+  ResetElectionTimer();
+}
+
+// Elects this leader anew in a higher epoch: before the counter runs out, or to
+// take back a member that has accepted a higher epoch than this one's.
+void Core::MoveToFreshEpoch(Epoch above) {
+  Emit({EventKind::kFreshEpoch, MemberId(), Rule::kNone, epoch(), log_.last()});
+  StepDown();
+  if (!MayCampaign()) return;
+  StartCampaign(true, NextEpoch(above), 0);
 }
 
 }  // namespace quorate::consensus

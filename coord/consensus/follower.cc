@@ -7,20 +7,20 @@
 #include <variant>
 #include <vector>
 
-#include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/leader/read_confirmer.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
-#include "coord/consensus/read_queue.h"
 #include "coord/consensus/roles.h"
+#include "coord/consensus/snapshot_receiver.h"
 
 namespace quorate::consensus {
 
@@ -29,9 +29,7 @@ void Core::BecomeFollower(MemberId leader, const std::string& address) {
     FailReads(was->new_reads);
     for (const auto& [batch, reads] : was->reads) FailReads(reads.tokens);
   } else if (auto* led = std::get_if<Leader>(&role_)) {
-    for (const ReadQueue::Read& read : led->reads.TakeAll()) {
-      AnswerRead(read, false);
-    }
+    ReadConfirmer(*this, *this, *led).FailAll();
   }
   Follower follower;
   follower.leader = leader;
@@ -182,39 +180,7 @@ void Core::OnSnapshotChunk(const Envelope& envelope,
   // A piece of the next one would come before this installation; the leader
   // repeats it.
   if (output_.install_snapshot.has_value()) return;
-  auto& follower = std::get<Follower>(role_);
-  const SnapshotMeta& meta = chunk.meta;
-  auto answer = [&](uint64_t next_offset) {
-    SendDurably(envelope.from.id, envelope.from_address,
-                SnapshotAck{chunk.epoch, meta.zxid, next_offset});
-  };
-  // Late Proposals may have brought all that it holds, and more: installing it
-  // would drop what was acknowledged since.
-  if (meta.zxid <= commit_ || log_.Contains(meta.zxid)) {
-    return answer(meta.size_bytes);
-  }
-  if (chunk.offset == 0 && follower.snapshot != meta.zxid) {
-    follower.snapshot = meta.zxid;
-    follower.snapshot_offset = 0;
-  }
-  if (follower.snapshot != meta.zxid) return answer(0);
-  if (chunk.offset != follower.snapshot_offset &&
-      On(Guard::kSnapshotChunkOrder)) {
-    return answer(follower.snapshot_offset);
-  }
-  if (SizeOf(chunk.data) != chunk.length ||
-      chunk.length > meta.size_bytes - follower.snapshot_offset) {
-    return;  // malformed; asked for again
-  }
-  output_.snapshot_chunks.push_back(chunk);
-  follower.snapshot_offset += chunk.length;
-  if (follower.snapshot_offset == meta.size_bytes) {
-    output_.install_snapshot = meta;
-    follower.snapshot = Zxid();
-    follower.matched = meta.zxid;
-    ResetLog(meta);
-  }
-  answer(chunk.offset + chunk.length);
+  SnapshotReceiver(*this, *this, std::get<Follower>(role_)).OnChunk(chunk);
 }
 
 // A member without a vote that hears no leader may have been removed while it
@@ -222,6 +188,42 @@ void Core::OnSnapshotChunk(const Envelope& envelope,
 void Core::AskWhetherMember() {
   const std::string address = NextAddress();
   if (!address.empty()) SendTo(MemberId(), address, JoinRequest{});
+}
+
+void Core::FailReads(const std::vector<uint64_t>& tokens) {
+  for (uint64_t token : tokens) {
+    output_.reads.push_back({token, false, Zxid()});
+  }
+}
+
+void Core::ForwardReads(Follower& follower) {
+  if (follower.new_reads.empty()) return;
+  const uint64_t batch = next_read_batch_++;
+  follower.reads[batch] = {std::exchange(follower.new_reads, {}), now_ms_};
+  SendTo(follower.leader, follower.leader_address, ReadRequest{epoch(), batch});
+}
+
+void Core::TickReads(Follower& follower) {
+  while (!follower.reads.empty()) {
+    const auto oldest = follower.reads.begin();
+    if (now_ms_ - oldest->second.sent_ms < 2 * timeout_.ms()) return;
+    FailReads(oldest->second.tokens);
+    follower.reads.erase(oldest);
+  }
+}
+
+void Core::OnReadReply(const Envelope& envelope, const ReadReply& reply) {
+  auto* follower = std::get_if<Follower>(&role_);
+  if (follower == nullptr || reply.epoch != epoch() ||
+      follower->leader != envelope.from.id) {
+    return;
+  }
+  const auto found = follower->reads.find(reply.batch);
+  if (found == follower->reads.end()) return;
+  for (uint64_t token : found->second.tokens) {
+    output_.reads.push_back({token, true, reply.zxid});
+  }
+  follower->reads.erase(found);
 }
 
 }  // namespace quorate::consensus

@@ -111,11 +111,4 @@ void Core::RollBack() {
   output_.roll_back = true;
 }
 
-// A snapshot is of what is committed; but if all wait for one, nothing ever is.
-// As in ZooKeeper, the history of whoever was elected is taken for the truth.
-void Core::BelieveOwnHistory() {
-  const Zxid newleader = std::get<Leader>(role_).newleader;
-  if (durable() >= newleader) commit_ = std::max(commit_, newleader);
-}
-
 }  // namespace quorate::consensus

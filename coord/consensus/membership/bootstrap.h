@@ -4,37 +4,17 @@
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_BOOTSTRAP_H_
 
 #include <cstdint>
-#include <string>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
 
 namespace quorate::consensus {
 
-// Everything that they may have the core do; core.h describes each function.
-class BootstrapActions {
- public:
-  virtual void SendTo(MemberId id, const std::string& address,
-                      Message message) = 0;
-  virtual void SendDurably(MemberId id, const std::string& address,
-                           Message message) = 0;
-  virtual void Emit(Event event) = 0;
-  virtual void Count(Rule rule, MemberId peer, const std::string& reason) = 0;
-  virtual std::string NextAddress() = 0;
-  virtual Refusal WasRemovedRefusal(MemberId id) const = 0;
-  virtual Refusal OtherIncarnation(const Member& known) const = 0;
-  virtual void AppendToLog(Record record) = 0;
-  // These two end the role, and destroy its state.
-  virtual void EnterEnsemble(EnsembleId ensemble) = 0;
-  virtual void Stop(Refusal why) = 0;
-
- protected:
-  ~BootstrapActions() = default;
-};
+// The answer to a member that was removed.
+Refusal WasRemovedRefusal(const Configuration& configuration, MemberId id);
+// The answer to another data directory under the id of `known`.
+Refusal OtherIncarnation(const Member& known);
 
 // 1 if this data directory can never belong under its id, as that is another
 // directory's, or was removed: the number of the event that tells of it. A

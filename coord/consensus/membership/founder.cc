@@ -395,11 +395,12 @@ void Founder::AnswerLateFounder(
   }
   const Member* known = core_.configuration().Find(envelope.from.id);
   if (same && known != nullptr) {
-    return veto(Rule::kIncarnation, actions_.OtherIncarnation(*known).reason);
+    return veto(Rule::kIncarnation, OtherIncarnation(*known).reason);
   }
   if (same && core_.configuration().WasRemoved(envelope.from.id)) {
-    return veto(Rule::kNoResurrection,
-                actions_.WasRemovedRefusal(envelope.from.id).reason);
+    return veto(
+        Rule::kNoResurrection,
+        WasRemovedRefusal(core_.configuration(), envelope.from.id).reason);
   }
   veto(Rule::kUnanimousBootstrap,
        absl::StrCat("founder ", ToString(core_.hard_state().member),

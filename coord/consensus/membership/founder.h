@@ -13,6 +13,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/actions.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/rule.h"
@@ -34,7 +35,7 @@ class Founder {
   static std::string WaitsFor(const Core& core, const Founding& founding);
 
   // `founding` is null if the member has another role.
-  Founder(const Core& core, BootstrapActions& actions, Founding* founding)
+  Founder(const Core& core, CoreActions& actions, Founding* founding)
       : core_(core), actions_(actions), founding_(founding) {}
 
   // These three require that the role is Founding.
@@ -57,7 +58,7 @@ class Founder {
                          absl::FunctionRef<void(Rule, std::string)> veto);
 
   const Core& core_;
-  BootstrapActions& actions_;
+  CoreActions& actions_;
   Founding* const founding_;
 };
 

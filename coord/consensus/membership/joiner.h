@@ -3,6 +3,7 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_JOINER_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_JOINER_H_
 
+#include "coord/consensus/actions.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/message.h"
@@ -13,7 +14,7 @@ namespace quorate::consensus {
 // Made for one input. What it remembers is in the role Joining.
 class Joiner {
  public:
-  Joiner(const Core& core, BootstrapActions& actions, Joining& joining)
+  Joiner(const Core& core, CoreActions& actions, Joining& joining)
       : core_(core), actions_(actions), joining_(joining) {}
 
   void Tick();
@@ -23,7 +24,7 @@ class Joiner {
 
  private:
   const Core& core_;
-  BootstrapActions& actions_;
+  CoreActions& actions_;
   Joining& joining_;
 };
 

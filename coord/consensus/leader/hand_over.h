@@ -1,0 +1,38 @@
+// HandOver: transfers leadership to another voter (PROTOCOL.md, 4.7).
+
+#ifndef QUORATE_COORD_CONSENSUS_LEADER_HAND_OVER_H_
+#define QUORATE_COORD_CONSENSUS_LEADER_HAND_OVER_H_
+
+#include "absl/status/status.h"
+#include "coord/base/ids.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/actions.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/roles.h"
+
+namespace quorate::consensus {
+
+class HandOver {
+ public:
+  HandOver(const Core& core, CoreActions& actions, Leader& leader)
+      : core_(core), actions_(actions), leader_(leader) {}
+
+  // See Core::TransferLeadership().
+  absl::Status Request(MemberId target);
+  // Continues a transfer. Begins one if the leader was removed (rule 18), or if
+  // its disk has stalled and the others can do without it.
+  void Tick();
+
+ private:
+  void Begin(MemberId target);
+  bool OthersCanElect(Zxid zxid) const;
+  MemberId FurthestVoter() const;
+
+  const Core& core_;
+  CoreActions& actions_;
+  Leader& leader_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_LEADER_HAND_OVER_H_

@@ -1,0 +1,74 @@
+#include "coord/consensus/leader/join_handler.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "coord/consensus/guard.h"
+#include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/leader/reconfigurer.h"
+#include "coord/consensus/membership/bootstrap.h"
+#include "coord/consensus/membership/lost_disk.h"
+
+namespace quorate::consensus {
+
+JoinReply JoinHandler::Answer(const Envelope& envelope) {
+  JoinReply reply;
+  reply.incarnation = envelope.from.incarnation;
+  if (auto lost = RefuseLostDisk(core_.configuration(), envelope);
+      lost && core_.configurations().Newest().zxid <= core_.commit() &&
+      On(Guard::kRule4Incarnation)) {
+    reply.refusal = *std::move(lost);
+    actions_.Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
+    return reply;
+  }
+  const Member* known = core_.configuration().Find(envelope.from.id);
+  if (known != nullptr) {
+    if (known->incarnation != envelope.from.incarnation &&
+        On(Guard::kRule4Incarnation)) {
+      reply.refusal = OtherIncarnation(*known);
+      // The refusal is not final while the configuration may be truncated.
+      if (core_.configurations().Newest().zxid > core_.commit()) {
+        reply.refusal.retry_after_ms = core_.options().election_ms;
+      }
+      actions_.Count(reply.refusal.rule, envelope.from.id,
+                     reply.refusal.reason);
+    } else {
+      const Configuration& committed =
+          *core_.configurations().At(core_.commit()).configuration;
+      reply.admitted = committed.Find(known->Key()) != nullptr;
+    }
+    return reply;
+  }
+  if (core_.configuration().WasRemoved(envelope.from.id) &&
+      On(Guard::kRule5NoResurrection)) {
+    reply.refusal = {Rule::kNoResurrection,
+                     absl::StrCat("id ", ToString(envelope.from.id),
+                                  " was removed and is never admitted again; "
+                                  "join under an id that was never used"),
+                     {},
+                     {}};
+    if (core_.configurations().Newest().zxid > core_.commit()) {
+      reply.refusal.retry_after_ms = core_.options().election_ms;
+    }
+    actions_.Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
+    return reply;
+  }
+  MembershipChange change;
+  change.change_id = envelope.from.incarnation.value;
+  change.expected_version = core_.configuration().version();
+  change.add_learners.push_back({envelope.from.id, envelope.from.incarnation,
+                                 envelope.from_address, false, false});
+  DisplaceSilentMember(LeaderView(core_, leader_).Facts(), change);
+  const AdmissionDecision decision =
+      Reconfigurer(core_, actions_, leader_).Change(change);
+  if (decision.outcome == AdmissionDecision::Outcome::kRefused) {
+    reply.refusal = decision.refusal;
+  } else if (decision.outcome == AdmissionDecision::Outcome::kInvalid) {
+    reply.refusal = {
+        Rule::kNoSelfStart, std::string(decision.error.message()), {}, {}};
+  }
+  return reply;
+}
+
+}  // namespace quorate::consensus

@@ -1,0 +1,28 @@
+// JoinHandler: the leader's answer to a JoinRequest (PROTOCOL.md, 4.9).
+
+#ifndef QUORATE_COORD_CONSENSUS_LEADER_JOIN_HANDLER_H_
+#define QUORATE_COORD_CONSENSUS_LEADER_JOIN_HANDLER_H_
+
+#include "coord/consensus/actions.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/message.h"
+#include "coord/consensus/roles.h"
+
+namespace quorate::consensus {
+
+class JoinHandler {
+ public:
+  JoinHandler(const Core& core, CoreActions& actions, Leader& leader)
+      : core_(core), actions_(actions), leader_(leader) {}
+
+  JoinReply Answer(const Envelope& envelope);
+
+ private:
+  const Core& core_;
+  CoreActions& actions_;
+  Leader& leader_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_LEADER_JOIN_HANDLER_H_

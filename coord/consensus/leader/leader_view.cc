@@ -1,0 +1,174 @@
+#include "coord/consensus/leader/leader_view.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "coord/consensus/guard.h"
+#include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/rule.h"
+#include "coord/consensus/progress.h"
+
+namespace quorate::consensus {
+namespace {
+
+using Outcome = AdmissionDecision::Outcome;
+
+// The answer to `change` while another one, or the same, waits for its round.
+AdmissionDecision DecideBeside(const UnconfirmedChange& waiting,
+                               const MembershipChange& change,
+                               int64_t retry_after_ms) {
+  AdmissionDecision decision;
+  if (change.change_id == waiting.change.change_id) {
+    decision.outcome = Outcome::kAlreadyMade;
+    decision.version = waiting.decision.version;
+    return decision;
+  }
+  const uint64_t version = waiting.decision.next.version();
+  decision.outcome = Outcome::kRefused;
+  decision.refusal = {
+      Rule::kOneAtATime,
+      absl::StrCat("the change to configuration version ", version,
+                   " is waiting for answers from the members; ask again when "
+                   "it is finished"),
+      {{"version", static_cast<int64_t>(version)}, {"committed", 0}},
+      retry_after_ms};
+  return decision;
+}
+
+}  // namespace
+
+int64_t LeaderView::QuorumSilenceMs() const {
+  const uint64_t heard_ms = core_.Effective().QuorumNumber([&](MemberId id) {
+    if (id == core_.key().id) return static_cast<uint64_t>(core_.now_ms());
+    const auto peer = leader_.peers.find(id);
+    if (peer == leader_.peers.end()) return uint64_t{0};
+    return static_cast<uint64_t>(
+        peer->second.last_heard_ms.value_or(leader_.since_ms));
+  });
+  return core_.now_ms() - static_cast<int64_t>(heard_ms);
+}
+
+bool LeaderView::HoldsQuorum() const {
+  return QuorumSilenceMs() < core_.election_timeout_ms();
+}
+
+bool LeaderView::IsLeaving() const {
+  const ConfigurationHistory::Entry& newest = core_.configurations().Newest();
+  const bool committed = newest.zxid <= core_.commit();
+  return !newest.configuration->IsVoter(core_.key()) &&
+         (committed || !On(Guard::kRule18OrderlyExit));
+}
+
+AdmissionFacts LeaderView::Facts() const {
+  const ConfigurationHistory::Entry& newest = core_.configurations().Newest();
+  AdmissionFacts facts;
+  facts.configuration = newest.configuration;
+  facts.configuration_committed = newest.zxid <= core_.commit();
+  facts.own_epoch_committed = core_.commit() >= leader_.newleader;
+  facts.now_ms = core_.now_ms();
+  facts.leader = core_.key().id;
+  facts.leader_address = core_.options().address;
+  facts.leader_since_ms = leader_.since_ms;
+  facts.last_promotion_ms = leader_.last_promotion_ms;
+  facts.last_auto_removal_ms = leader_.last_auto_removal_ms;
+  facts.watching_since_ms = leader_.watching_since_ms;
+  for (const Member& member : newest.configuration->members()) {
+    if (member.id == core_.key().id) {
+      MemberFacts own;
+      own.key = core_.key();
+      own.last_heard_ms = core_.now_ms();
+      own.heard_since_ms = leader_.since_ms;
+      own.voter_since_ms = leader_.own_voter_since_ms;
+      own.fsync_ms = core_.fsync_ms();
+      facts.members.push_back(own);
+    } else {
+      facts.members.push_back(leader_.peers.at(member.id).Facts(core_.log()));
+    }
+  }
+  return facts;
+}
+
+AdmissionDecision LeaderView::PlanMembership(
+    const MembershipChange& change) const {
+  // An automatic change gives way to any other.
+  const auto& waiting = leader_.waiting_change;
+  if (waiting.has_value() && !waiting->change.automatic &&
+      On(Guard::kRule7OneAtATime) &&
+      !core_.configuration().VersionOfChange(change.change_id).has_value()) {
+    return DecideBeside(*waiting, change, core_.options().heartbeat_ms);
+  }
+  AdmissionDecision decision = DecideAdmission(change, Facts());
+  if (decision.outcome != Outcome::kAccepted || !IsLeaving()) return decision;
+  decision.outcome = Outcome::kRefused;
+  decision.refusal = {Rule::kOrderlyExit,
+                      absl::StrCat("leader ", ToString(core_.key().id),
+                                   " was removed and is handing over; ask "
+                                   "the next leader"),
+                      {},
+                      core_.options().election_ms};
+  return decision;
+}
+
+absl::Status LeaderView::CanPropose(uint64_t bytes) const {
+  const LogView& log = core_.log();
+  const Options& options = core_.options();
+  if (!leader_.transfer_to.IsNone() || IsLeaving()) {
+    return absl::UnavailableError(
+        "a leadership transfer is in progress; try again");
+  }
+  if (log.last().counter() >= options.last_counter) {
+    return absl::UnavailableError(
+        "the leader is about to start a new epoch; try again");
+  }
+  const uint64_t uncommitted = log.BytesAfter(
+      log.Contains(core_.commit()) ? core_.commit() : log.base());
+  if (uncommitted + bytes > options.max_uncommitted_bytes) {
+    return absl::ResourceExhaustedError(absl::StrCat(
+        uncommitted, " bytes are waiting for a quorum, and the limit is ",
+        options.max_uncommitted_bytes, "; try again later"));
+  }
+  return absl::OkStatus();
+}
+
+// A member that restarts, is slow or has just loaded a snapshot should not need
+// another snapshot for that. The next snapshot bounds what is kept for it.
+Zxid LeaderView::WantedAfter() const {
+  Zxid wanted = core_.log().last();
+  for (const auto& [id, peer] : leader_.peers) {
+    const int64_t silent_ms =
+        core_.now_ms() - peer.last_heard_ms.value_or(leader_.since_ms);
+    if (silent_ms <= core_.configuration().limits().dead_ms) {
+      wanted = std::min(wanted, peer.match);
+    }
+  }
+  return wanted;
+}
+
+bool LeaderView::AwaitsSnapshot() const {
+  return std::ranges::any_of(leader_.peers, [](const auto& entry) {
+    return entry.second.state == Progress::State::kSnapshotDue;
+  });
+}
+
+// The log must hold what follows the snapshot. An UNSAFE follower needs one of
+// this epoch, which is newer than any that it has.
+bool LeaderView::SnapshotIsFit() const {
+  if (!core_.snapshot().has_value()) return false;
+  return core_.IsUnsafe() ? core_.snapshot()->zxid >= leader_.newleader
+                          : core_.log().Contains(core_.snapshot()->zxid);
+}
+
+std::set<Zxid> LeaderView::SnapshotsInUse() const {
+  std::set<Zxid> in_use;
+  for (const auto& [id, peer] : leader_.peers) {
+    if (peer.state == Progress::State::kSnapshotting) {
+      in_use.insert(peer.snapshot.zxid);
+    }
+  }
+  return in_use;
+}
+
+}  // namespace quorate::consensus

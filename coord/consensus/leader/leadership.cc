@@ -1,0 +1,185 @@
+#include "coord/consensus/leader/leadership.h"
+
+#include <algorithm>
+
+#include "coord/consensus/guard.h"
+#include "coord/consensus/leader/broadcaster.h"
+#include "coord/consensus/leader/hand_over.h"
+#include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/leader/read_confirmer.h"
+#include "coord/consensus/leader/reconfigurer.h"
+#include "coord/consensus/leader/snapshot_sender.h"
+#include "coord/consensus/leader/synchroniser.h"
+
+namespace quorate::consensus {
+
+void Leadership::Tick() {
+  const LeaderView view(core_, leader_);
+  if (!view.HoldsQuorum() && On(Guard::kQuorumCheck)) {
+    actions_.StepDown();
+    return;
+  }
+  if (core_.log().last().counter() >= core_.options().last_counter) {
+    actions_.MoveToFreshEpoch(core_.epoch());
+    return;
+  }
+  if (view.QuorumSilenceMs() >= core_.options().election_ms) {
+    leader_.doubted_ms = core_.now_ms();
+  }
+  for (auto& [id, peer] : leader_.peers) TickPeer(peer);
+  if (core_.now_ms() >= leader_.heartbeat_at_ms) {
+    Use<Broadcaster>().SendHeartbeats();
+  }
+  Use<HandOver>().Tick();
+  Use<Reconfigurer>().ResolveWaitingChange();
+  Use<Reconfigurer>().TickAutopilot();
+}
+
+void Leadership::TickPeer(Progress& peer) {
+  peer.ObserveFitness(core_.log(), core_.configuration().limits(),
+                      core_.now_ms());
+  switch (peer.state) {
+    case Progress::State::kAsking:
+      Synchroniser(core_, actions_).AskHistoryAgain(peer);
+      break;
+    case Progress::State::kSnapshotDue:
+      Use<SnapshotSender>().Start(peer);
+      break;
+    case Progress::State::kSnapshotting:
+      Use<SnapshotSender>().Tick(peer);
+      break;
+    case Progress::State::kStreaming:
+    case Progress::State::kShunned:
+      break;
+  }
+}
+
+void Leadership::Flush() {
+  Use<ReadConfirmer>().StartRoundIfDue();
+  Use<Broadcaster>().SendRecords();
+}
+
+void Leadership::OnConfiguration() {
+  const Configuration& newest = core_.configuration();
+  std::erase_if(leader_.peers, [&](const auto& entry) {
+    return newest.Find(entry.second.key) == nullptr;
+  });
+  for (const Member& member : newest.members()) {
+    const bool votes = member.voter || member.outgoing_voter;
+    if (member.id == core_.key().id) {
+      if (!votes) leader_.own_voter_since_ms.reset();
+      if (votes && !leader_.own_voter_since_ms.has_value()) {
+        leader_.own_voter_since_ms = core_.now_ms();
+      }
+      continue;
+    }
+    const auto [entry, added] = leader_.peers.try_emplace(
+        member.id, member.Key(), member.address, core_.now_ms());
+    Progress& peer = entry->second;
+    peer.address = member.address;
+    if (!votes) peer.voter_since_ms.reset();
+    if (votes && !peer.voter_since_ms.has_value()) {
+      peer.voter_since_ms = core_.now_ms();
+    }
+    if (added) Synchroniser(core_, actions_).AskHistory(peer);
+  }
+  // The remaining members may be a quorum already, and a leader that is alone
+  // gets no more answers that would show it.
+  Use<ReadConfirmer>().Confirm();
+}
+
+void Leadership::AdvanceCommit() {
+  if (Use<Broadcaster>().AdvanceCommit()) Use<Reconfigurer>().OnCommit();
+}
+
+Progress* Leadership::PeerOf(const Envelope& envelope, Epoch answered) {
+  if (answered != core_.epoch()) return nullptr;
+  const auto found = leader_.peers.find(envelope.from.id);
+  if (found == leader_.peers.end()) return nullptr;
+  Progress& peer = found->second;
+  const bool same = peer.key.incarnation == envelope.from.incarnation;
+  if (!same && On(Guard::kRule4Incarnation)) return nullptr;
+  if (peer.state == Progress::State::kShunned) return nullptr;
+  peer.Heard(core_.now_ms(), core_.configuration().limits());
+  return &peer;
+}
+
+void Leadership::Handle(const Envelope& envelope, const HistoryReply& reply) {
+  const auto found = leader_.peers.find(envelope.from.id);
+  if (found != leader_.peers.end() && reply.epoch == core_.epoch()) {
+    Synchroniser::EndShunning(found->second, reply);
+  }
+  Progress* peer = PeerOf(envelope, reply.epoch);
+  if (peer != nullptr &&
+      Synchroniser(core_, actions_).OnHistoryReply(*peer, reply)) {
+    Use<SnapshotSender>().Start(*peer);
+  }
+}
+
+void Leadership::Handle(const Envelope& envelope, const Ack& ack) {
+  if (Progress* peer = PeerOf(envelope, ack.epoch)) TakeAck(*peer, ack.durable);
+}
+
+void Leadership::TakeAck(Progress& peer, Zxid acked) {
+  if (acked <= peer.match) return;
+  // Anything that is not in our log was acknowledged in error.
+  if (!core_.log().Contains(acked) && acked > core_.log().base()) return;
+  peer.match = acked;
+  peer.received = std::max(peer.received, acked);
+  AdvanceCommit();
+}
+
+void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
+  Progress* peer = PeerOf(envelope, ack.epoch);
+  if (peer == nullptr) return;
+  if (ack.sent_ms >= peer->answered_ms) {  // a late answer is out of date
+    peer->answered_ms = ack.sent_ms;
+    peer->fsync_ms = ack.fsync_ms;
+  }
+  peer->read_round = std::max(peer->read_round, ack.read_round);
+  if (peer->state == Progress::State::kStreaming &&
+      ack.sent_ms > peer->sent_ms && ack.received < peer->sent) {
+    // All that was sent before that heartbeat and is not there is lost.
+    Synchroniser(core_, actions_).AskHistory(*peer);
+  } else if (core_.log().Contains(ack.received)) {
+    peer->received = std::max(peer->received, ack.received);
+  }
+  ResolveDoubt();
+  Use<ReadConfirmer>().Confirm();
+  TakeAck(*peer, ack.durable);
+  Use<Reconfigurer>().ResolveWaitingChange();
+}
+
+// Answers that were queued while this process was paused prove nothing.
+void Leadership::ResolveDoubt() {
+  if (!leader_.doubted_ms.has_value()) return;
+  const bool is_confirmed = core_.Effective().HasQuorum([&](MemberId id) {
+    const auto peer = leader_.peers.find(id);
+    return peer == leader_.peers.end()
+               ? id == core_.key().id
+               : peer->second.answered_ms >= *leader_.doubted_ms;
+  });
+  if (is_confirmed) leader_.doubted_ms.reset();
+}
+
+void Leadership::Handle(const Envelope& envelope, const SnapshotAck& ack) {
+  if (Progress* peer = PeerOf(envelope, ack.epoch)) {
+    Use<SnapshotSender>().OnAck(*peer, ack);
+  }
+}
+
+void Leadership::Handle(const Envelope& envelope, const ReadRequest& request) {
+  if (PeerOf(envelope, request.epoch) == nullptr) return;
+  Use<ReadConfirmer>().Add(envelope.from.id, request.batch);
+}
+
+// A member that has accepted a higher epoch can never follow this one. Only a
+// member of the configuration can cause a fresh epoch (rule 19).
+void Leadership::Handle(const Envelope& envelope, const StaleEpoch& stale) {
+  if (stale.accepted_epoch <= core_.epoch()) return;
+  const bool is_member = PeerOf(envelope, stale.epoch) != nullptr;
+  if (!is_member && On(Guard::kRule19NoDisturbance)) return;
+  actions_.MoveToFreshEpoch(stale.accepted_epoch);
+}
+
+}  // namespace quorate::consensus

@@ -1,0 +1,42 @@
+// ReadConfirmer: the leader's side of linearizable reads (PROTOCOL.md, 4.5).
+
+#ifndef QUORATE_COORD_CONSENSUS_LEADER_READ_CONFIRMER_H_
+#define QUORATE_COORD_CONSENSUS_LEADER_READ_CONFIRMER_H_
+
+#include <cstdint>
+
+#include "coord/base/ids.h"
+#include "coord/consensus/actions.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/read_queue.h"
+#include "coord/consensus/roles.h"
+
+namespace quorate::consensus {
+
+class ReadConfirmer {
+ public:
+  ReadConfirmer(const Core& core, CoreActions& actions, Leader& leader)
+      : core_(core), actions_(actions), leader_(leader) {}
+
+  // `from` is the follower that has asked, or none for the leader itself.
+  void Add(MemberId from, uint64_t token);
+  // Starts a round if reads wait for one. One round is in flight at a time; if
+  // its answers are lost, the next one starts with the next heartbeat.
+  void StartRoundIfDue();
+  void StartRound();
+  // Answers the reads whose round a quorum has confirmed.
+  void Confirm();
+  // Fails the leader's own reads. Followers give up by themselves.
+  void FailAll();
+
+ private:
+  void Answer(const ReadQueue::Read& read);
+
+  const Core& core_;
+  CoreActions& actions_;
+  Leader& leader_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_LEADER_READ_CONFIRMER_H_

@@ -1,0 +1,147 @@
+#include "coord/consensus/leader/snapshot_sender.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "coord/consensus/guard.h"
+#include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/leader/synchroniser.h"
+#include "coord/consensus/output.h"
+
+namespace quorate::consensus {
+namespace {
+
+// The longest wait before a chunk is repeated.
+constexpr int64_t kMaxResendMs = 5'000;
+// A transfer that holds up others is abandoned if no chunk is answered for this
+// long. The follower's disk is then full or stalled.
+constexpr int64_t kStuckMs = 20'000;
+// The last chunk is answered once the follower has read the whole snapshot
+// back, at 10 MB/s or more.
+constexpr uint64_t kInstalledBytesPerMs = 10'000;
+// The log after a snapshot may grow to this multiple of its size while it is
+// sent. A slower follower could not keep up with the log either.
+constexpr uint64_t kMostLogPerSnapshot = 4;
+
+// On a slow link, a chunk is late rather than lost, and copies would hold up
+// the next one. So it may take twice as long as the last, and each copy doubles
+// the time.
+int64_t ResendMs(const Progress& peer, int64_t heartbeat_ms) {
+  const int64_t waited_ms = peer.asked_ms - peer.chunk_since_ms;
+  const int64_t due_ms = std::max(2 * peer.chunk_took_ms, waited_ms);
+  return std::max(4 * heartbeat_ms, std::min(due_ms, kMaxResendMs));
+}
+
+int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
+  const uint64_t size_bytes = peer.snapshot.size_bytes;
+  const bool is_last = size_bytes - peer.snapshot_offset <= chunk_bytes;
+  if (!is_last) return kStuckMs;
+  return kStuckMs + static_cast<int64_t>(size_bytes / kInstalledBytesPerMs);
+}
+
+}  // namespace
+
+void SnapshotSender::Start(Progress& peer) {
+  peer.state = Progress::State::kSnapshotDue;
+  const int64_t transfers =
+      std::ranges::count_if(leader_.peers, [](const auto& entry) {
+        return entry.second.state == Progress::State::kSnapshotting;
+      });
+  if (transfers >= core_.configuration().limits().max_snapshot_transfers &&
+      On(Guard::kRule16BoundedJoining)) {
+    return;
+  }
+  if (!LeaderView(core_, leader_).SnapshotIsFit()) {
+    // The driver takes one of what is committed. If all UNSAFE members wait for
+    // it, nothing ever is, so the elected history counts, as in ZooKeeper.
+    if (core_.IsUnsafe() && core_.durable() >= leader_.newleader) {
+      actions_.Commit(leader_.newleader);
+    }
+    return;
+  }
+  peer.state = Progress::State::kSnapshotting;
+  peer.snapshot = *core_.snapshot();
+  peer.snapshot_offset = 0;
+  peer.chunk_since_ms = core_.now_ms();
+  peer.chunk_took_ms = 0;
+  actions_.Emit({EventKind::kSyncSnapshot, peer.key.id, Rule::kNone, 0,
+                 peer.snapshot.zxid});
+  SendChunk(peer);
+}
+
+void SnapshotSender::SendChunk(Progress& peer) {
+  peer.asked_ms = core_.now_ms();
+  const uint64_t left = peer.snapshot.size_bytes - peer.snapshot_offset;
+  actions_.SendTo(
+      peer.key.id, peer.address,
+      SnapshotChunk{core_.epoch(), peer.snapshot, peer.snapshot_offset,
+                    std::min(left, core_.options().snapshot_chunk_bytes),
+                    nullptr});
+}
+
+void SnapshotSender::Tick(Progress& peer) {
+  const int64_t heard = peer.last_heard_ms.value_or(leader_.since_ms);
+  if (core_.now_ms() - heard >= core_.configuration().limits().dead_ms) {
+    Synchroniser(core_, actions_).AskHistory(peer);
+    return;
+  }
+  const int64_t stuck_ms = StuckMs(peer, core_.options().snapshot_chunk_bytes);
+  const bool is_stuck = core_.now_ms() - peer.chunk_since_ms >= stuck_ms;
+  if ((is_stuck && IsInTheWay(peer)) || IsOutgrown(peer)) {
+    Synchroniser(core_, actions_).AskHistory(peer);
+    StartLongestWaiting();
+    return;
+  }
+  if (core_.now_ms() - peer.asked_ms >=
+      ResendMs(peer, core_.options().heartbeat_ms)) {
+    SendChunk(peer);
+  }
+}
+
+// A newer snapshot would let the log be compacted, or others wait for the slot.
+// Otherwise a follower on a very slow link may take its time.
+bool SnapshotSender::IsInTheWay(const Progress& peer) const {
+  return core_.snapshot()->zxid > peer.snapshot.zxid ||
+         LeaderView(core_, leader_).AwaitsSnapshot();
+}
+
+// The log that the follower needs next is gone, or is too long although a newer
+// snapshot exists.
+bool SnapshotSender::IsOutgrown(const Progress& peer) const {
+  if (!core_.log().Contains(peer.snapshot.zxid)) return true;
+  const uint64_t most =
+      std::max(core_.options().max_uncommitted_bytes,
+               kMostLogPerSnapshot * peer.snapshot.size_bytes);
+  return core_.snapshot()->zxid > peer.snapshot.zxid &&
+         core_.log().BytesAfter(peer.snapshot.zxid) > most;
+}
+
+// Otherwise the follower that has just lost the slot might get it back.
+void SnapshotSender::StartLongestWaiting() {
+  Progress* next = nullptr;
+  for (auto& [id, peer] : leader_.peers) {
+    if (peer.state != Progress::State::kSnapshotDue) continue;
+    if (next == nullptr || peer.asked_ms < next->asked_ms) next = &peer;
+  }
+  if (next != nullptr) Start(*next);
+}
+
+void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
+  if (peer.state != Progress::State::kSnapshotting ||
+      ack.snapshot != peer.snapshot.zxid) {
+    return;
+  }
+  if (ack.next_offset >= peer.snapshot.size_bytes) {
+    Synchroniser(core_, actions_).AskHistory(peer);
+    return;
+  }
+  const bool is_ahead = ack.next_offset > peer.snapshot_offset;
+  const bool starts_again = ack.next_offset == 0 && peer.snapshot_offset > 0;
+  if (!is_ahead && !starts_again) return;
+  peer.snapshot_offset = ack.next_offset;
+  peer.chunk_took_ms = core_.now_ms() - peer.chunk_since_ms;
+  peer.chunk_since_ms = core_.now_ms();
+  SendChunk(peer);
+}
+
+}  // namespace quorate::consensus

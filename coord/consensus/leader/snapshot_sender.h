@@ -1,0 +1,42 @@
+// SnapshotSender: the leader's side of a snapshot transfer.
+//
+// One chunk is in flight for each follower, so that heartbeats and other
+// followers never wait behind a snapshot.
+
+#ifndef QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
+#define QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
+
+#include "coord/consensus/actions.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/message.h"
+#include "coord/consensus/progress.h"
+#include "coord/consensus/roles.h"
+
+namespace quorate::consensus {
+
+class SnapshotSender {
+ public:
+  SnapshotSender(const Core& core, CoreActions& actions, Leader& leader)
+      : core_(core), actions_(actions), leader_(leader) {}
+
+  // Starts a transfer, or lets the member wait for a free slot or a snapshot.
+  void Start(Progress& peer);
+  // Repeats a lost chunk. Frees the slot of a follower that is gone, is too
+  // slow, or makes no progress while others wait.
+  void Tick(Progress& peer);
+  void OnAck(Progress& peer, const SnapshotAck& ack);
+
+ private:
+  void SendChunk(Progress& peer);
+  bool IsInTheWay(const Progress& peer) const;
+  bool IsOutgrown(const Progress& peer) const;
+  void StartLongestWaiting();
+
+  const Core& core_;
+  CoreActions& actions_;
+  Leader& leader_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_

@@ -1,0 +1,49 @@
+#include "coord/consensus/snapshot_receiver.h"
+
+#include <cstdint>
+#include <optional>
+
+#include "coord/base/bytes.h"
+#include "coord/consensus/guard.h"
+#include "coord/consensus/log/durable_state.h"
+
+namespace quorate::consensus {
+
+void SnapshotReceiver::OnChunk(const SnapshotChunk& chunk) {
+  const std::optional<uint64_t> next_offset = Store(chunk);
+  if (!next_offset.has_value()) return;
+  actions_.SendDurably(follower_.leader, follower_.leader_address,
+                       SnapshotAck{chunk.epoch, chunk.meta.zxid, *next_offset});
+}
+
+std::optional<uint64_t> SnapshotReceiver::Store(const SnapshotChunk& chunk) {
+  const SnapshotMeta& meta = chunk.meta;
+  // Late Proposals may have brought all that the snapshot holds, and more.
+  // Installing it would drop what was acknowledged since.
+  if (meta.zxid <= core_.commit() || core_.log().Contains(meta.zxid)) {
+    return meta.size_bytes;
+  }
+  if (chunk.offset == 0 && follower_.snapshot != meta.zxid) {
+    follower_.snapshot = meta.zxid;
+    follower_.snapshot_offset = 0;
+  }
+  if (follower_.snapshot != meta.zxid) return 0;
+  if (chunk.offset != follower_.snapshot_offset &&
+      On(Guard::kSnapshotChunkOrder)) {
+    return follower_.snapshot_offset;
+  }
+  if (SizeOf(chunk.data) != chunk.length ||
+      chunk.length > meta.size_bytes - follower_.snapshot_offset) {
+    return std::nullopt;
+  }
+  actions_.StoreChunk(chunk);
+  follower_.snapshot_offset += chunk.length;
+  if (follower_.snapshot_offset == meta.size_bytes) {
+    follower_.snapshot = Zxid();
+    follower_.matched = meta.zxid;
+    actions_.InstallSnapshot(meta);
+  }
+  return chunk.offset + chunk.length;
+}
+
+}  // namespace quorate::consensus
