@@ -2,6 +2,13 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "client",
+    apart = [
+        [
+            "consumer.cc",
+            "consumer_driver.cc",
+            "producer_core.cc",
+        ],
+    ],
     aliases = [
         "admin",
         "circuit_breaker",

@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "controller",
+    alone = ["membership.cc"],
     deps = [
         "//broker/error",
         "//broker/image",

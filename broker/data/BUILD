@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "data",
@@ -22,16 +22,5 @@ folder_tests(
         ":data",
         "//broker/data/testing",
         "//coord/storage/testing",
-    ],
-)
-
-benchmarks(
-    deps = [
-        ":data",
-        "//broker/data/testing",
-        "//broker/image",
-        "//broker/record",
-        "//coord/base",
-        "//coord/runtime",
     ],
 )

@@ -2,6 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "dlq",
+    apart = [
+        [
+            "headers_codec.cc",
+            "letter_topic.cc",
+        ],
+    ],
     aliases = [
         "cut_letter",
         "letter_topic",

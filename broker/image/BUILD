@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "image",
+    alone = ["image_codec.cc"],
     aliases = [
         "cluster_image",
         "image_codec",

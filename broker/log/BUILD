@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "log",
+    alone = ["partition_log.cc"],
     deps = [
         "//broker/record",
         "//coord/base",

@@ -2,7 +2,10 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "partition",
-    wrapped = True,
+    alone = [
+        "partition_replica.cc",
+        "producer_table.cc",
+    ],
     deps = [
         "//broker/error",
         "//broker/image",

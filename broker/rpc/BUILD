@@ -2,6 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "rpc",
+    apart = [
+        [
+            "control_client.cc",
+            "ensemble_pin.cc",
+        ],
+    ],
     copts = ["-Wno-overloaded-virtual"],
     grpc = True,
     deps = [

@@ -18,6 +18,7 @@ library(
 
 folder_library(
     name = "server",
+    alone = ["hand_over.cc"],
     exclude = [
         "directory.cc",
         "directory.h",

@@ -1,9 +1,9 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests", "library", "test")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "test")
 
 folder_library(
     name = "consensus",
+    alone = glob(["**/*.cc"]),
     exclude = ["guard.*"],
-    wrapped = True,
     deps = [
         ":guard",
         "//coord/base",
@@ -80,13 +80,6 @@ folder_tests(
         ":consensus",
         "//coord/consensus/testing",
         "//tests/support",
-    ],
-)
-
-benchmarks(
-    deps = [
-        ":consensus",
-        "//coord/base",
     ],
 )
 

@@ -2,6 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "host",
+    apart = [
+        [
+            "disk/housekeeping_thread.cc",
+            "unused_memory.cc",
+        ],
+    ],
     deps = [
         "//coord/base",
         "//coord/consensus",

@@ -1,9 +1,8 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "replica",
-    alone = ["record_codec.cc"],
-    wrapped = True,
+    alone = glob(["**/*.cc"]),
     deps = [
         "//coord/base",
         "//coord/consensus",
@@ -21,13 +20,5 @@ folder_tests(
         "//coord/replica/testing",
         "//coord/storage/testing",
         "//tests/support",
-    ],
-)
-
-benchmarks(
-    deps = [
-        ":replica",
-        "//coord/replica/testing",
-        "//coord/tree",
     ],
 )

@@ -1,8 +1,17 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "rpc",
-    alone = ["grpc_status.cc"],
+    alone = [
+        "grpc_status.cc",
+        "snapshot_stream.cc",
+    ],
+    apart = [
+        [
+            "peer/peer_link.cc",
+            "peer/peer_service.cc",
+        ],
+    ],
     grpc = True,
     deps = [
         "//coord/base",
@@ -50,12 +59,4 @@ cc_library(
 folder_tests(
     grpc = True,
     deps = [":rpc"],
-)
-
-benchmarks(
-    grpc = True,
-    deps = [
-        "//coord/base",
-        "@com_github_grpc_grpc//:grpc++",
-    ],
 )

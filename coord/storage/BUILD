@@ -1,8 +1,13 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "storage",
-    wrapped = True,
+    alone = [
+        "hard_state_file.cc",
+        "log_format.cc",
+        "member_storage.cc",
+        "snapshot_format.cc",
+    ],
     deps = [
         "//coord/base",
         "//coord/runtime:file_system",
@@ -14,15 +19,6 @@ folder_tests(
         ":storage",
         "//coord/storage/testing",
         "//tests/support",
-    ],
-)
-
-benchmarks(
-    deps = [
-        ":storage",
-        "//coord/base",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
     ],
 )
 

@@ -1,8 +1,14 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "tree",
-    wrapped = True,
+    alone = [
+        "digest.cc",
+        "reads.cc",
+        "tree.cc",
+        "txn/outstanding.cc",
+        "watches.cc",
+    ],
     deps = [
         "//coord/base",
         "@com_github_cyan4973_xxhash//:xxhash",
@@ -16,12 +22,5 @@ folder_tests(
         ":tree",
         "//coord/tree/testing",
         "//tests/support",
-    ],
-)
-
-benchmarks(
-    deps = [
-        ":tree",
-        "//coord/base",
     ],
 )

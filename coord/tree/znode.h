@@ -2,7 +2,7 @@
 //
 // A znode, its name and its data are one allocation. What only few znodes have,
 // most of all children, is a second one, their Branch. Paths are not stored:
-// they follow from the parents. tree_benchmark.cc measures the size.
+// they follow from the parents.
 //
 // Only Tree creates, changes and frees znodes; others read them.
 

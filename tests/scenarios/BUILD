@@ -4,7 +4,7 @@ folder_library(
     name = "scenarios",
     testonly = True,
     exclude = ["scenario_main.cc"],
-    level = 1,
+    level = 0,
     deps = [
         "//coord/base",
         "//coord/consensus:consensus_mutable",

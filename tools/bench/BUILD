@@ -2,6 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "bench",
+    apart = [
+        [
+            "load.cc",
+            "net/grpc_connection.cc",
+        ],
+    ],
     deps = [
         "//coord/base",
         "//coord/client",

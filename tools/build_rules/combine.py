@@ -1,4 +1,4 @@
-"""Combines C++ source files into one translation unit.
+"""Combines C++ files into one translation unit, for tests and clang-tidy.
 
 Usage: combine.py OUTPUT SOURCE...
 

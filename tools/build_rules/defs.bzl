@@ -7,34 +7,51 @@ The C++ rules take these arguments, and those of the native rule:
   level: the optimisation level, 0, 1 or 2. Lower levels compile faster.
   grpc: whether to precompile the headers of gRPC and Protobuf too. This pays
     when many of the files include them.
-  alone: files that do not compile together with the others (combine.py).
-  wrapped: whether tests/faults/broken replaces functions of the library. The
-    linker can only do that between files that were compiled separately.
+  alone: files that are compiled by themselves, usually because a private name
+    is also used in another file of the folder.
+  apart: groups of such files. Each group is compiled together.
+
+The other files are compiled a dozen at a time, because they use the same
+headers and templates. A unit of the product is its files' unchanged text, one
+after the other. Only in test code does combine.py keep private names apart.
 """
 
 load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
 
 _FILES_PER_UNIT = 12
 
-def _units(name, srcs, alone):
+# The compiler sees what #include would give it. Included files would have to be
+# declared as headers, and then an edit would recompile every dependent library.
+_CONCATENATE = """for file in $(SRCS); do
+  echo "#line 1 \\"$$file\\""
+  cat "$$file"
+done > $@"""
+
+_COMBINE = str(Label("//tools/build_rules:combine.py"))
+
+def _units(name, srcs, alone, apart, is_test_code):
     """Returns `srcs` with the source files combined into few generated ones."""
-    files = [src for src in srcs if src.endswith(".cc") and src not in alone]
-    if len(files) < 2:
-        return srcs
-    count = (len(files) - 1) // _FILES_PER_UNIT + 1
-    units = ["%s_unit%d.cc" % (name, i) for i in range(count)]
-    script = str(Label("//tools/build_rules:combine.py"))
-    for i, unit in enumerate(units):
+    listed = alone + [file for group in apart for file in group]
+    files = [src for src in srcs if src.endswith(".cc") and src not in listed]
+    count = (len(files) + _FILES_PER_UNIT - 1) // _FILES_PER_UNIT
+    groups = apart + [
+        files[i * len(files) // count:(i + 1) * len(files) // count]
+        for i in range(count)
+    ]
+    groups = [group for group in groups if len(group) > 1]
+    units = ["%s_unit%d.cc" % (name, i) for i in range(len(groups))]
+    for unit, group in zip(units, groups):
         native.genrule(
             name = unit[:-len(".cc")],
-            srcs = files[i * len(files) // count:(i + 1) * len(files) // count],
+            srcs = group,
             outs = [unit],
-            cmd = "/usr/bin/python3 $(location %s) $@ $(SRCS)" % script,
+            cmd = "/usr/bin/python3 $(location %s) $@ $(SRCS)" % _COMBINE if is_test_code else _CONCATENATE,
             message = "Combining",
             tags = ["manual"],
-            tools = [script],
+            tools = [_COMBINE] if is_test_code else [],
         )
-    return units + [src for src in srcs if src not in files]
+    combined = [file for group in groups for file in group]
+    return units + [src for src in srcs if src not in combined]
 
 def _define(
         rule,
@@ -43,15 +60,17 @@ def _define(
         name,
         srcs = [],
         alone = [],
-        wrapped = False,
+        apart = [],
+        testonly = False,
         copts = [],
         deps = [],
         **kwargs):
     options = compile_options(header, level)
-    units = _units(name, srcs, alone)
+    units = _units(name, srcs, alone, apart, is_test_code = testonly)
     rule(
         name = name,
-        srcs = by_mode(srcs if wrapped else units, units, srcs),
+        testonly = testonly,
+        srcs = by_mode(units, units, srcs),
         copts = options.copts + copts,
         deps = deps + ["//third_party:abseil"] + options.deps,
         **kwargs
@@ -76,6 +95,7 @@ def test(name, level = 0, grpc = False, copts = [], deps = [], **kwargs):
         "rpc_test" if grpc else "test",
         level,
         name = name,
+        testonly = True,
         # With a precompiled header g++ 12 reports overruns in moved strings
         # where there are none (GCC bug 105651).
         copts = ["-Wno-array-bounds", "-Wno-restrict"] + copts,
@@ -88,12 +108,12 @@ def folder_library(name, exclude = [], aliases = [], **kwargs):
 
     Args:
       name: usually the folder's name.
-      exclude: files that belong to other targets. Tests, benchmarks and
-        main.cc are always left out.
+      exclude: files that belong to other targets. Tests and main.cc are always
+        left out.
       aliases: further labels that users' BUILD files may depend on.
       **kwargs: as for library().
     """
-    others = ["**/*_test.cc", "**/*_benchmark.cc", "main.cc"] + exclude
+    others = ["**/*_test.cc", "main.cc"] + exclude
     library(
         name = name,
         srcs = native.glob(["**/*.cc"], exclude = others),
@@ -129,17 +149,6 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
     srcs = native.glob(["**/*_test.cc"], exclude = others)
     if srcs:
         test(name = "test", srcs = srcs, **kwargs)
-
-def benchmarks(deps, **kwargs):
-    """One Google Benchmark program for each *_benchmark.cc of a folder."""
-    for file in native.glob(["**/*_benchmark.cc"]):
-        program(
-            name = file.rpartition("/")[2][:-len(".cc")],
-            testonly = True,
-            srcs = [file],
-            deps = deps + ["@com_github_google_benchmark//:benchmark_main"],
-            **kwargs
-        )
 
 def script_test(name, arguments, data = [], size = "large", **kwargs):
     """Runs NAME.sh with the paths of the labels in `arguments`."""

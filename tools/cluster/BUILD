@@ -2,7 +2,17 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library"
 
 folder_library(
     name = "cluster",
-    alone = ["cluster_commands.cc"],
+    alone = [
+        "cluster_brokers.cc",
+        "cluster_commands.cc",
+        "rolling_restart.cc",
+    ],
+    apart = [
+        [
+            "await_serving.cc",
+            "cluster_file.cc",
+        ],
+    ],
     exclude = [
         "port.*",
         "process.*",

@@ -2,6 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "common",
+    apart = [
+        [
+            "table.cc",
+            "terminal_filter.cc",
+        ],
+    ],
     level = 1,
     deps = [
         "//coord/base",

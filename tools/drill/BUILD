@@ -2,7 +2,10 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program"
 
 folder_library(
     name = "drill",
-    alone = ["rules_operator.cc"],
+    alone = [
+        "observer.cc",
+        "rules_operator.cc",
+    ],
     grpc = True,
     level = 1,
     deps = [

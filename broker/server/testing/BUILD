@@ -5,7 +5,7 @@ folder_library(
     testonly = True,
     data = ["//broker/server:brokerd"],
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//broker/error",
         "//broker/image",

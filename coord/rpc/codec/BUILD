@@ -1,7 +1,12 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "codec",
+    alone = [
+        "consensus_decode.cc",
+        "replica_codec.cc",
+        "request_codec.cc",
+    ],
     grpc = True,
     deps = [
         "//coord/base",
@@ -24,18 +29,5 @@ folder_tests(
     deps = [
         ":codec",
         "//coord/rpc/codec/testing",
-    ],
-)
-
-benchmarks(
-    grpc = True,
-    deps = [
-        ":codec",
-        "//coord/base",
-        "//coord/consensus",
-        "//coord/replica",
-        "//proto/coord/v1:coord_proto",
-        "//proto/coord/v1:peer_proto",
-        "@com_google_protobuf//:protobuf",
     ],
 )

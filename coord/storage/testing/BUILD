@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "benchmarks", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "testing",
@@ -24,14 +24,5 @@ folder_tests(
         ":testing",
         "//coord/offline",
         "//tests/support",
-    ],
-)
-
-benchmarks(
-    deps = [
-        "//coord/base",
-        "//coord/runtime",
-        "//coord/runtime:file_system",
-        "//coord/storage",
     ],
 )

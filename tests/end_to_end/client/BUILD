@@ -4,7 +4,7 @@ folder_library(
     name = "client",
     testonly = True,
     data = ["//coord/server:coordd"],
-    level = 1,
+    level = 0,
     deps = [
         "//coord/base",
         "//coord/client",

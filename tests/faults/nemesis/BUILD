@@ -4,7 +4,7 @@ folder_library(
     name = "nemesis",
     testonly = True,
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//broker/image",
         "//coord/base",

@@ -9,7 +9,7 @@ folder_library(
         "undo_format.h",
         "library/*",
     ],
-    level = 1,
+    level = 0,
     deps = [
         ":formats",
         "//coord/base",

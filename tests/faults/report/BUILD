@@ -3,7 +3,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 folder_library(
     name = "report",
     testonly = True,
-    level = 1,
+    level = 0,
     deps = [
         "//tests/faults/checkers",
         "//tests/faults/workloads",

@@ -4,7 +4,7 @@ folder_library(
     name = "run",
     testonly = True,
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//tests/faults/checkers",
         "//tests/faults/links",

@@ -4,7 +4,7 @@ folder_library(
     name = "workloads",
     testonly = True,
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//broker/client",
         "//broker/dlq",

@@ -4,7 +4,7 @@ folder_library(
     name = "testing",
     testonly = True,
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//coord/base",
         "//coord/consensus",

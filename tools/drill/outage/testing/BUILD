@@ -3,7 +3,7 @@ load("//tools/build_rules:defs.bzl", "folder_library")
 folder_library(
     name = "testing",
     testonly = True,
-    level = 1,
+    level = 0,
     deps = [
         "//tools/drill",
         "//tools/drill/outage",
