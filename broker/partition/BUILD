@@ -1,11 +1,16 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+# See coord/base/server_guard.h.
+GUARDED = [
+    "partition_replica.cc",
+    "producer_table.cc",
+]
+
+exports_files(GUARDED)
+
 folder_library(
     name = "partition",
-    alone = [
-        "partition_replica.cc",
-        "producer_table.cc",
-    ],
+    alone = GUARDED,
     deps = [
         "//broker/error",
         "//broker/image",

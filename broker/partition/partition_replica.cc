@@ -13,6 +13,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/log/epoch_table.h"
 #include "coord/base/check.h"
+#include "coord/base/server_guard.h"
 
 namespace quorate::broker {
 namespace {
@@ -115,6 +116,7 @@ absl::Status PartitionReplica::CheckProduce(bool by_all) const {
 
 void PartitionReplica::Await(uint64_t id, int64_t end_offset, bool by_all) {
   QUORATE_CHECK(role_ == Role::kLeader);
+  if (!On(ServerGuard::kAwaitReplicas)) by_all = false;
   waiting_[id] = {end_offset, by_all};
   if (!by_all) by_leader_end_ = std::max(by_leader_end_, end_offset);
   (by_all ? by_all_ : by_leader_).emplace(end_offset, id);

@@ -10,6 +10,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/record/gap.h"
 #include "broker/record/record_batch.h"
+#include "coord/base/server_guard.h"
 
 namespace quorate::broker {
 namespace {
@@ -32,6 +33,7 @@ bool MayFollow(const BatchHeader& header, int32_t next) {
 
 absl::StatusOr<std::optional<ProducerTable::Held>> ProducerTable::Check(
     const BatchHeader& header) const {
+  if (!On(ServerGuard::kDeduplicateBatches)) return std::nullopt;
   if (header.producer_id == 0) return std::nullopt;
   const auto found = producers_.find(header.producer_id);
   if (found == producers_.end() ||

@@ -1,5 +1,10 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "test")
 
+# See coord/base/server_guard.h.
+GUARDED = ["membership/configuration_change.cc"]
+
+exports_files(GUARDED)
+
 folder_library(
     name = "consensus",
     alone = glob(["**/*.cc"]),

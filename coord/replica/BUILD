@@ -1,5 +1,14 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+# See coord/base/server_guard.h.
+GUARDED = [
+    "reads/read_batches.cc",
+    "watches/watch_history.cc",
+    "writes/proposer.cc",
+]
+
+exports_files(GUARDED)
+
 folder_library(
     name = "replica",
     alone = glob(["**/*.cc"]),

@@ -1,11 +1,15 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+# See coord/base/server_guard.h.
+GUARDED = ["member_storage.cc"]
+
+exports_files(GUARDED)
+
 folder_library(
     name = "storage",
-    alone = [
+    alone = GUARDED + [
         "hard_state_file.cc",
         "log_format.cc",
-        "member_storage.cc",
         "snapshot_format.cc",
     ],
     deps = [

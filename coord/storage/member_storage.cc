@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
+#include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
@@ -267,6 +268,7 @@ absl::Status MemberStorage::DoWrite(const Batch& batch) {
 }
 
 absl::Status MemberStorage::Sync() {
+  if (!On(ServerGuard::kSyncLog)) return absl::OkStatus();
   absl::Status s = status();
   return s.ok() ? Note(DoSync()) : s;
 }

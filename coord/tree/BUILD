@@ -1,13 +1,20 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+# See coord/base/server_guard.h.
+GUARDED = [
+    "reads.cc",
+    "tree.cc",
+    "txn/request_checker.cc",
+    "watches.cc",
+]
+
+exports_files(GUARDED)
+
 folder_library(
     name = "tree",
-    alone = [
+    alone = GUARDED + [
         "digest.cc",
-        "reads.cc",
-        "tree.cc",
         "txn/outstanding.cc",
-        "watches.cc",
     ],
     deps = [
         "//coord/base",

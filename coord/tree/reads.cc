@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
+#include "coord/base/server_guard.h"
 #include "coord/tree/error.h"
 #include "coord/tree/tree.h"
 #include "coord/tree/znode.h"
@@ -40,6 +41,15 @@ ReadAnswer Answer(ReadOp::Kind kind, const absl::StatusOr<const Znode*>& node) {
   return ChildrenOf(**node);
 }
 
+Stat CurrentStat(const Znode& node) {
+  Stat stat = node.ToStat();
+  if (!On(ServerGuard::kShowCurrentStat)) {
+    stat.version = 0;
+    stat.mzxid = stat.czxid;
+  }
+  return stat;
+}
+
 }  // namespace
 
 absl::StatusOr<const Znode*> Reads::FindFor(uint32_t permissions,
@@ -64,11 +74,11 @@ absl::StatusOr<Stat> Reads::Exists(absl::string_view path,
     return Error(ErrorCode::kBadArguments, "", "a path has no null character");
   }
   if (const Znode* node = check_acl ? nullptr : state_.tree().Find(path)) {
-    return node->ToStat();
+    return CurrentStat(*node);
   }
   const auto node = FindFor(kRead, path);
   if (!node.ok()) return node.status();
-  return (*node)->ToStat();
+  return CurrentStat(**node);
 }
 
 absl::StatusOr<ChildrenAnswer> Reads::GetChildren(

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
+#include "coord/base/server_guard.h"
 #include "coord/tree/node_kind.h"
 
 namespace quorate::tree {
@@ -129,6 +130,7 @@ const Znode* Tree::FirstAfter(absl::string_view path) const {
 }
 
 const Tree::PathSet* Tree::EphemeralsOf(SessionId session) const {
+  if (!On(ServerGuard::kDeleteEphemerals)) return nullptr;
   const auto found = ephemerals_.find(session);
   return found == ephemerals_.end() ? nullptr : &found->second;
 }

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/server_guard.h"
 #include "coord/tree/error.h"
 #include "coord/tree/path.h"
 
@@ -155,6 +156,10 @@ std::vector<WatchFiring> Watches::Fire(absl::Span<const TreeEvent> events) {
   Visited visited;
   for (const TreeEvent& event : events) {
     if (by_path_.empty()) break;
+    if (event.type == EventType::kDataChanged &&
+        !On(ServerGuard::kNotifyOfData)) {
+      continue;
+    }
     if (num_fired > kMostFired) {
       FireGaps(event, visited, firings);
       continue;

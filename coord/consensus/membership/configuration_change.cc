@@ -14,6 +14,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/server_guard.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
@@ -249,7 +250,8 @@ absl::StatusOr<Configuration> Configuration::Enter(
   if (status.ok()) status = CheckIdentities(change);
   if (!status.ok()) return status;
 
-  const bool joint = change.ChangesVoters(*this);
+  const bool one_step = !On(ServerGuard::kJointConfiguration);
+  const bool joint = !one_step && change.ChangesVoters(*this);
   Parts next = parts_;
   next.version += 1;
   next.changes.push_back({change.change_id, next.version + (joint ? 1 : 0)});
@@ -258,7 +260,8 @@ absl::StatusOr<Configuration> Configuration::Enter(
   }
   if (change.limits.has_value()) next.limits = *change.limits;
   DropMembers(next, [&](const Member& member) {
-    return member.IsLearner() && Contains(change.remove, member.id);
+    return (member.IsLearner() || one_step) &&
+           Contains(change.remove, member.id);
   });
   for (Member& member : next.members) {
     if (joint) member.outgoing_voter = member.voter;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/output.h"
 #include "coord/replica/client_message.h"
@@ -14,6 +15,7 @@
 namespace quorate::replica {
 
 uint64_t ReadBatches::Join(ConnectionId connection) {
+  if (!On(ServerGuard::kConfirmReads)) return 0;
   if (open_.empty() || open_.back() != connection) open_.push_back(connection);
   return next_token_;
 }

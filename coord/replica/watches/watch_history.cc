@@ -11,6 +11,7 @@
 
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
+#include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/tree/digest.h"
 #include "coord/tree/event.h"
@@ -116,6 +117,9 @@ std::vector<tree::TreeEvent> WatchHistory::EventsOf(
 
 std::optional<std::vector<tree::TreeEvent>> WatchHistory::After(
     consensus::Zxid after, absl::string_view path, tree::WatchKind kind) {
+  if (!On(ServerGuard::kReplayMissedEvents)) {
+    return std::vector<tree::TreeEvent>();
+  }
   if (after < since_) return std::nullopt;
   std::vector<std::pair<const Block*, const Entry*>> found;
   const auto look_at = [&](const Block& block, const Entry& entry) {

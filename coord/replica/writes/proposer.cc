@@ -15,6 +15,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/roles.h"
@@ -121,6 +122,13 @@ Verdict Proposer::TakeOfSession(const ForwardedRequest& request) {
   switch (outstanding_.Classify(session, request.request_id)) {
     case tree::RequestState::kOutstanding:
     case tree::RequestState::kApplied:
+      if (!On(ServerGuard::kDeduplicateWrites) &&
+          !std::holds_alternative<tree::CloseSessionRequest>(request.body)) {
+        ForwardedRequest again = request;
+        again.session = tree::SessionId();
+        again.acked_through = 0;
+        OpenSession(again);
+      }
       return {Verdict::Kind::kComing, {}};
     case tree::RequestState::kGap:
       return Refused(

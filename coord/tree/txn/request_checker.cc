@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/server_guard.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/due_nodes.h"
 #include "coord/tree/error.h"
@@ -220,7 +221,9 @@ absl::StatusOr<CheckTxn> RequestChecker::operator()(const CheckRequest& check) {
       !status.ok()) {
     return status;
   }
-  const auto version = NextVersion(node->version, check.version, check.path);
+  const int32_t expected =
+      On(ServerGuard::kCheckVersionInMulti) ? check.version : kAnyVersion;
+  const auto version = NextVersion(node->version, expected, check.path);
   if (!version.ok()) return version.status();
   if (!check.czxid.IsNone() && check.czxid != node->czxid) {
     return Error(

@@ -1,64 +1,58 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
+# The real servers, except that the files with guards are compiled again. The
+# linker then has no need for their first objects, which is why those files are
+# `alone` in their libraries.
 
-folder_library(
-    name = "broken",
-    testonly = True,
-    exclude = [
-        "brokerd_breakages.cc",
-        "coordd_breakages.cc",
-    ],
-    level = 1,
-)
+load("//tools/build_rules:defs.bzl", "folder_tests", "program")
 
-# The objects of the real coordd, with some functions replaced by the linker.
 program(
     name = "coordd_broken",
     testonly = True,
-    srcs = ["coordd_breakages.cc"],
-    level = 1,
-    linkopts = [
-        "-Wl,--wrap=_ZN7quorate4tree11Outstanding7PrepareENS_9consensus4ZxidERKNS0_7RequestE",
-        "-Wl,--wrap=_ZN7quorate7replica11ReadBatches4JoinENS0_12ConnectionIdE",
-        "-Wl,--wrap=_ZN7quorate7replica8Proposer4TakeERNS0_16ForwardedRequestEl",
-        "-Wl,--wrap=_ZN7quorate7storage13MemberStorage4SyncEv",
-        "-Wl,--wrap=_ZNK7quorate4tree4Tree12EphemeralsOfB5cxx11ENS0_9SessionIdE",
-        "-Wl,--wrap=_ZNK7quorate9consensus13Configuration5EnterERKNS0_16MembershipChangeE",
-    ] + [
-        "-Wl,--wrap=" + name % namespace
-        for name in [
-            "_ZN7quorate4tree7Watches4FireEN4absl7%s4SpanIKNS0_9TreeEventEEE",
-            "_ZNK7quorate4tree5Reads6ExistsEN4absl7%s11string_viewEb",
-            "_ZN7quorate7replica12WatchHistory5AfterENS_9consensus4ZxidEN4absl7%s11string_viewENS_4tree9WatchKindE",
-        ]
-        # Abseil's inline namespace in Debian 12 and 13.
-        for namespace in ["debian3", "debian7"]
+    srcs = [
+        "planted_bugs.cc",
+        "//coord/consensus:membership/configuration_change.cc",
+        "//coord/replica:reads/read_batches.cc",
+        "//coord/replica:watches/watch_history.cc",
+        "//coord/replica:writes/proposer.cc",
+        "//coord/storage:member_storage.cc",
+        "//coord/tree:reads.cc",
+        "//coord/tree:tree.cc",
+        "//coord/tree:txn/request_checker.cc",
+        "//coord/tree:watches.cc",
     ],
+    level = 1,
+    local_defines = ["QUORATE_PLANTED_BUGS"],
     deps = [
-        ":broken",
         "//coord/base",
         "//coord/consensus",
         "//coord/replica",
+        "//coord/runtime:file_system",
         "//coord/server:main",
         "//coord/storage",
         "//coord/tree",
     ],
 )
 
-# The objects of the real brokerd, with some functions replaced by the linker.
 program(
     name = "brokerd_broken",
     testonly = True,
-    srcs = ["brokerd_breakages.cc"],
+    srcs = [
+        "planted_bugs.cc",
+        "//broker/partition:partition_replica.cc",
+        "//broker/partition:producer_table.cc",
+    ],
     level = 1,
-    linkopts = [
-        "-Wl,--wrap=_ZN7quorate6broker16PartitionReplica5AwaitEmlb",
-        "-Wl,--wrap=_ZNK7quorate6broker13ProducerTable5CheckERKNS0_11BatchHeaderE",
+    local_defines = [
+        "QUORATE_BROKER_BUGS",
+        "QUORATE_PLANTED_BUGS",
     ],
     deps = [
-        ":broken",
+        "//broker/error",
+        "//broker/image",
+        "//broker/log",
         "//broker/partition",
         "//broker/record",
         "//broker/server:main",
+        "//coord/base",
     ],
 )
 

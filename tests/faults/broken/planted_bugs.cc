@@ -1,0 +1,63 @@
+// Switches off the guard that the variable QUORATE_BROKEN names.
+
+#include <atomic>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+
+#include "coord/base/server_guard.h"
+
+namespace quorate {
+namespace {
+
+struct Bug {
+  const char* name;
+  ServerGuard guard;
+  // The guard is off for the first `calls_off` of every `period` calls.
+  unsigned calls_off = 1;
+  unsigned period = 1;
+};
+
+constexpr Bug kBugs[] = {
+#ifdef QUORATE_BROKER_BUGS
+    {"early-acks", ServerGuard::kAwaitReplicas},
+    {"double-messages", ServerGuard::kDeduplicateBatches},
+#else
+    {"stale-reads", ServerGuard::kConfirmReads},
+    {"early-acks", ServerGuard::kSyncLog, 49, 50},
+    {"lost-watches", ServerGuard::kReplayMissedEvents},
+    {"double-writes", ServerGuard::kDeduplicateWrites},
+    {"no-fencing", ServerGuard::kCheckVersionInMulti},
+    {"old-reads", ServerGuard::kShowCurrentStat, 1, 5},
+    {"lasting-ephemerals", ServerGuard::kDeleteEphemerals},
+    {"one-step-changes", ServerGuard::kJointConfiguration},
+    {"silent-changes", ServerGuard::kNotifyOfData},
+#endif
+};
+
+// Returns null if the variable is not set, and exits if it names no bug.
+const Bug* ChooseBug() {
+  const char* const wanted = std::getenv("QUORATE_BROKEN");
+  if (wanted == nullptr) return nullptr;
+  for (const Bug& bug : kBugs) {
+    if (std::strcmp(bug.name, wanted) != 0) continue;
+    std::fprintf(stderr, "BROKEN ON PURPOSE: %s\n", wanted);
+    return &bug;
+  }
+  std::fprintf(stderr, "QUORATE_BROKEN=%s: this program has only", wanted);
+  for (const Bug& bug : kBugs) std::fprintf(stderr, " %s", bug.name);
+  std::fputs("\n", stderr);
+  std::exit(2);
+}
+
+const Bug* const chosen_bug = ChooseBug();
+
+}  // namespace
+
+bool planted_bugs::On(ServerGuard guard) {
+  if (chosen_bug == nullptr || chosen_bug->guard != guard) return true;
+  static std::atomic<unsigned> calls = 0;
+  return calls++ % chosen_bug->period >= chosen_bug->calls_off;
+}
+
+}  // namespace quorate
