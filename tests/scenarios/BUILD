@@ -46,19 +46,16 @@ sh_binary(
     data = [":scenario_main"],
 )
 
-[
-    sh_test(
-        name = file[:-len(".txt")] + "_test",
-        size = "small",
-        srcs = ["play.sh"],
-        args = [
-            "$(rootpath :scenario_main)",
-            "$(rootpath %s)" % file,
-        ],
-        data = [
-            file,
-            ":scenario_main",
-        ],
-    )
-    for file in SCENARIOS
-]
+sh_test(
+    name = "scenarios_test",
+    size = "medium",
+    srcs = ["play.sh"],
+    args = [
+        "$(rootpath :scenario_main)",
+        "$(rootpaths :files)",
+    ],
+    data = [
+        ":files",
+        ":scenario_main",
+    ],
+)

@@ -1,3 +1,3 @@
 #!/bin/sh
-# A test: play.sh PLAYER FILE plays the scenario FILE.
-exec "$1" "$2"
+# Usage: play.sh PLAYER ARGUMENT...
+exec "$@"
