@@ -73,6 +73,14 @@ void Encode(const Acl& acl, v1::Acl& wire, InputCheck& check) {
   }
 }
 
+void Encode(const Restoration& restoration, v1::Restoration& wire) {
+  wire.set_version(restoration.version);
+  wire.set_aversion(restoration.aversion);
+  wire.set_sequence(restoration.sequence);
+  wire.set_null_data(restoration.null_data);
+  wire.set_counted_by_parent(restoration.counted_by_parent);
+}
+
 void Encode(const Create& op, v1::Create& wire, InputCheck& check) {
   wire.set_path(check.Text(op.path));
   wire.set_data(op.data);
@@ -80,6 +88,7 @@ void Encode(const Create& op, v1::Create& wire, InputCheck& check) {
   if (!op.acl.empty()) Encode(op.acl, *wire.mutable_acl(), check);
   wire.set_mode(check.Mode(op.mode));
   wire.set_ttl_ms(op.ttl_ms);
+  if (op.restoration) Encode(*op.restoration, *wire.mutable_restoration());
 }
 void Encode(const Delete& op, v1::Delete& wire, InputCheck& check) {
   wire.set_path(check.Text(op.path));
@@ -89,6 +98,7 @@ void Encode(const SetData& op, v1::SetData& wire, InputCheck& check) {
   wire.set_path(check.Text(op.path));
   wire.set_data(op.data);
   wire.set_version(op.version);
+  if (op.restoration) Encode(*op.restoration, *wire.mutable_restoration());
 }
 void Encode(const Check& op, v1::Check& wire, InputCheck& check) {
   wire.set_version(op.version);
@@ -203,7 +213,9 @@ Stat Decode(const v1::Stat& wire) {
 }
 
 Data Decode(const v1::Data& wire) {
-  return {.data = wire.data(), .stat = Decode(wire.stat())};
+  return {.data = wire.data(),
+          .stat = Decode(wire.stat()),
+          .null_data = wire.null_data()};
 }
 
 Children Decode(const v1::Children& wire) {

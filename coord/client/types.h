@@ -60,12 +60,24 @@ enum class CreateMode : int32_t {
 };
 
 // --- Writes ------------------------------------------------------------------
+// What a znode had when it was saved, for a write that brings it back. See the
+// message of this name in tree.proto.
+struct Restoration {
+  int32_t version = 0;
+  int32_t aversion = 0;
+  int32_t sequence = 0;  // the number of the next sequential child
+  bool null_data = false;
+  bool counted_by_parent = false;
+
+  bool operator==(const Restoration&) const = default;
+};
 struct Create {
   std::string path;
   std::string data = {};
   CreateMode mode = CreateMode::kPersistent;
   Acl acl = {};
   int64_t ttl_ms = 0;  // above 0 for the modes with TTL
+  std::optional<Restoration> restoration = std::nullopt;
 };
 struct Delete {
   std::string path;
@@ -78,6 +90,7 @@ struct SetData {
   std::string path;
   std::string data;
   int32_t version = kAnyVersion;
+  std::optional<Restoration> restoration = std::nullopt;
 };
 struct SetAcl {
   std::string path;
@@ -142,6 +155,7 @@ enum class Consistency {
 struct Data {
   std::string data;
   Stat stat;
+  bool null_data = false;  // a ZooKeeper client has stored null
 };
 struct Children {
   std::vector<std::string> names;  // sorted

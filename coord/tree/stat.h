@@ -27,6 +27,15 @@ struct Stat {
   bool operator==(const Stat&) const = default;
 };
 
+// The counters of a znode that its clients rely on.
+struct Counters {
+  int32_t version = 0;
+  int32_t aversion = 0;
+  int32_t creations = 0;  // of children; numbers the sequential ones
+
+  bool operator==(const Counters&) const = default;
+};
+
 }  // namespace quorate::tree
 
 #endif  // QUORATE_COORD_TREE_STAT_H_

@@ -1,6 +1,7 @@
 #include "coord/tree/state_machine.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -52,6 +53,11 @@ class StateMachine::Applier {
         tree_.Create(txn.path, txn.data, txn.acl, txn.ephemeral_owner, zxid_,
                      txn_.time_ms, txn.null_data);
     if (node == nullptr) return Diverged("create", txn.path);
+    if (txn.restored) {
+      RaiseFormat(kFourthFormat);
+      tree_.SetCounters(txn.path, *txn.restored);
+      if (txn.counted_by_parent) TakeBackCreation(*node->parent());
+    }
     if (IsLarge(txn.path, txn.data)) RaiseFormat(kLargeZnodesFormat);
     AddEvent(EventType::kCreated, txn.path, *node);
     AddEvent(EventType::kChildrenChanged, ParentPath(txn.path),
@@ -90,6 +96,10 @@ class StateMachine::Applier {
     const Znode* node = tree_.SetData(txn.path, txn.data, txn.version, zxid_,
                                       txn_.time_ms, txn.null_data);
     if (node == nullptr) return Diverged("set data", txn.path);
+    if (txn.restored) {
+      RaiseFormat(kFourthFormat);
+      tree_.SetCounters(txn.path, *txn.restored);
+    }
     if (IsLarge(txn.path, txn.data)) RaiseFormat(kLargeZnodesFormat);
     AddEvent(EventType::kDataChanged, txn.path, *node);
     return AnswerStat(txn.path, *node);
@@ -167,6 +177,12 @@ class StateMachine::Applier {
  private:
   void RaiseFormat(uint32_t format) {
     state_.format_ = std::max(state_.format_, format);
+  }
+
+  void TakeBackCreation(const Znode& parent) {
+    const auto creations = static_cast<uint32_t>(parent.creations()) - 1;
+    tree_.SetCounters(parent.Path(), {parent.version(), parent.aversion(),
+                                      static_cast<int32_t>(creations)});
   }
 
   bool Delete(absl::string_view path) {

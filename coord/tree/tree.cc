@@ -230,6 +230,22 @@ const Znode* Tree::SetAcl(absl::string_view path, const Acl& acl,
   return node;
 }
 
+const Znode* Tree::SetCounters(absl::string_view path,
+                               const Counters& counters) {
+  Znode* node = FindMutable(path);
+  if (node == nullptr) return nullptr;
+  Observe(path, *node);
+  node->version_ = counters.version;
+  if (counters.aversion != node->aversion() ||
+      counters.creations != node->creations()) {
+    Znode::Branch& branch = node->Grow();
+    branch.aversion = counters.aversion;
+    branch.creations = counters.creations;
+  }
+  Rehash(path, *node);
+  return node;
+}
+
 bool Tree::Restore(const NodeImage& image) {
   Znode* node = nullptr;
   if (IsReservedPath(image.path)) {

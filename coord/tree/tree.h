@@ -108,6 +108,7 @@ class Tree {
                        int32_t version, Zxid zxid, int64_t time_ms,
                        bool null_data = false);
   const Znode* SetAcl(absl::string_view path, const Acl& acl, int32_t version);
+  const Znode* SetCounters(absl::string_view path, const Counters& counters);
   // False if `path` does not exist, has children or is reserved.
   bool Delete(absl::string_view path, Zxid zxid);
 

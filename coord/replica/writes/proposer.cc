@@ -98,6 +98,7 @@ Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   request.max_bytes = core_.configuration().limits().max_znode_bytes;
   request.max_path_bytes = all_read_large_znodes_ ? tree::kMaxPathBytes
                                                   : tree::kFirstFormatPathBytes;
+  request.may_restore = all_read_fourth_format_;
   const absl::Status sense = CheckSense(request);
   if (!sense.ok()) return Refused(sense);
   if (!ready_) {
@@ -365,6 +366,8 @@ void Proposer::OnReport(MemberId member, const MemberReport& report) {
       core_.configuration().limits().max_znode_bytes !=
           consensus::kDefaultZnodeBytes ||
       std::max(state_.format(), CommonFormat()) >= tree::kLargeZnodesFormat;
+  all_read_fourth_format_ =
+      std::max(state_.format(), CommonFormat()) >= tree::kFourthFormat;
 }
 
 uint32_t Proposer::CommonFormat() const {

@@ -23,6 +23,7 @@ constexpr size_t kLengthBytes = 4;
 constexpr size_t kNumberBytes = 8;
 // What a sequence number adds to a path.
 constexpr size_t kSequenceBytes = 16;
+constexpr size_t kRestorationBytes = 16;
 
 class Sizer {
  public:
@@ -34,10 +35,12 @@ class Sizer {
 
   size_t operator()(const tree::CreateRequest& create) const {
     return PathBytes(create) + kSequenceBytes + kLengthBytes +
-           create.data.size() + AclBytes(create.acl) + kNumberBytes;
+           create.data.size() + AclBytes(create.acl) + kNumberBytes +
+           (create.restoration ? kRestorationBytes : 0);
   }
   size_t operator()(const tree::SetDataRequest& set) const {
-    return PathBytes(set) + kLengthBytes + set.data.size() + kNumberBytes;
+    return PathBytes(set) + kLengthBytes + set.data.size() + kNumberBytes +
+           (set.restoration ? kRestorationBytes : 0);
   }
   size_t operator()(const tree::SetAclRequest& set) const {
     return PathBytes(set) + AclBytes(set.acl) + kNumberBytes;

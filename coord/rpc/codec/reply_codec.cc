@@ -49,6 +49,7 @@ void Put(tree::TxnResult result, v1::WriteResult& proto) {
 
 void Put(tree::DataAnswer answer, v1::Data& proto) {
   proto.set_data(std::move(answer.data));
+  proto.set_null_data(answer.null_data);
   Put(answer.stat, *proto.mutable_stat());
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -51,6 +52,16 @@ int32_t VersionOf(const Proto& proto) {
   return proto.has_version() ? proto.version() : tree::kAnyVersion;
 }
 
+template <typename Proto>
+std::optional<tree::Restoration> RestorationOf(const Proto& write) {
+  if (!write.has_restoration()) return std::nullopt;
+  const v1::Restoration& proto = write.restoration();
+  return tree::Restoration{
+      .counters = {proto.version(), proto.aversion(), proto.sequence()},
+      .null_data = proto.null_data(),
+      .counted_by_parent = proto.counted_by_parent()};
+}
+
 absl::StatusOr<tree::CreateRequest> Take(v1::Create& proto) {
   const absl::StatusOr<tree::CreateMode> mode = TakeMode(proto.mode());
   if (!mode.ok()) return mode.status();
@@ -60,7 +71,8 @@ absl::StatusOr<tree::CreateRequest> Take(v1::Create& proto) {
       .acl = proto.has_acl() ? TakeAcl(*proto.mutable_acl()) : tree::OpenAcl(),
       .mode = *mode,
       .ttl_ms = proto.ttl_ms() == 0 ? -1 : proto.ttl_ms(),
-      .null_data = proto.null_data()};
+      .null_data = proto.null_data(),
+      .restoration = RestorationOf(proto)};
 }
 
 absl::StatusOr<tree::DeleteRequest> Take(v1::Delete& proto) {
@@ -76,7 +88,8 @@ absl::StatusOr<tree::SetDataRequest> Take(v1::SetData& proto) {
   return tree::SetDataRequest{.path = std::move(*proto.mutable_path()),
                               .data = std::move(*proto.mutable_data()),
                               .version = VersionOf(proto),
-                              .null_data = proto.null_data()};
+                              .null_data = proto.null_data(),
+                              .restoration = RestorationOf(proto)};
 }
 
 absl::StatusOr<tree::SetAclRequest> Take(v1::SetAcl& proto) {
@@ -174,6 +187,14 @@ absl::StatusOr<tree::RequestBody> TakeCommonBody(int op, Ops& ops,
 
 // --- To the wire -------------------------------------------------------------
 
+void Put(const tree::Restoration& restoration, v1::Restoration& proto) {
+  proto.set_version(restoration.counters.version);
+  proto.set_aversion(restoration.counters.aversion);
+  proto.set_sequence(restoration.counters.creations);
+  proto.set_null_data(restoration.null_data);
+  proto.set_counted_by_parent(restoration.counted_by_parent);
+}
+
 void Put(const tree::CreateRequest& request, v1::Create& proto) {
   proto.set_path(request.path);
   proto.set_data(request.data);
@@ -181,6 +202,9 @@ void Put(const tree::CreateRequest& request, v1::Create& proto) {
   PutAcl(request.acl, *proto.mutable_acl());
   proto.set_mode(static_cast<v1::CreateMode>(request.mode));
   proto.set_ttl_ms(request.ttl_ms < 0 ? 0 : request.ttl_ms);
+  if (request.restoration) {
+    Put(*request.restoration, *proto.mutable_restoration());
+  }
 }
 
 void Put(const tree::DeleteRequest& request, v1::Delete& proto) {
@@ -193,6 +217,9 @@ void Put(const tree::SetDataRequest& request, v1::SetData& proto) {
   proto.set_data(request.data);
   proto.set_null_data(request.null_data);
   proto.set_version(request.version);
+  if (request.restoration) {
+    Put(*request.restoration, *proto.mutable_restoration());
+  }
 }
 
 void Put(const tree::CheckRequest& request, v1::Check& proto) {

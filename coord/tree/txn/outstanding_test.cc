@@ -67,6 +67,80 @@ class OutstandingTest : public testing::Test {
   TestMember member_;
 };
 
+class RestorationTest : public testing::Test {
+ protected:
+  template <typename Write>
+  TestMember::Answer Restore(Write write, const Restoration& saved,
+                             bool may_restore = true) {
+    write.restoration = saved;
+    Request request;
+    request.body = std::move(write);
+    request.may_restore = may_restore;
+    return member_.Ask(std::move(request));
+  }
+  std::string NextItem() {
+    return member_.Create("/q/i", "", Mode::kPersistentSequential).path();
+  }
+
+  TestMember member_;
+};
+
+TEST_F(RestorationTest, ACreateStartsWithTheSavedCounters) {
+  const Stat stat = Restore(MakeCreate("/q"), {{7, 2, 15}, true}).stat();
+  EXPECT_EQ(stat.version, 7);
+  EXPECT_EQ(stat.aversion, 2);
+  EXPECT_TRUE(member_.state().tree().Find("/q")->null_data());
+  EXPECT_EQ(member_.state().format(), kFourthFormat);
+  Restore(MakeCreate("/q/i0000000014"),
+          {.counters = {}, .counted_by_parent = true});
+  EXPECT_EQ(NextItem(), "/q/i0000000015");
+}
+
+TEST_F(RestorationTest, IsIgnoredUntilEveryMemberCanReadIt) {
+  EXPECT_EQ(Restore(MakeCreate("/q"), {{7, 2, 15}, true}, false).stat().version,
+            0);
+  EXPECT_FALSE(member_.state().tree().Find("/q")->null_data());
+  EXPECT_EQ(member_.state().format(), kFirstFormat);
+}
+
+TEST_F(RestorationTest, CountersOnlyRise) {
+  member_.Create("/q");
+  Restore(MakeCreate("/q/a"), {.counters = {}, .counted_by_parent = true});
+  EXPECT_EQ(NextItem(), "/q/i0000000001");
+  EXPECT_EQ(Restore(SetDataRequest{"/q", ""}, {{7, 0, 15}}).stat().version, 7);
+  EXPECT_EQ(Restore(SetDataRequest{"/q", ""}, {{1, 0, 3}}).stat().version, 8);
+  EXPECT_EQ(NextItem(), "/q/i0000000015");
+}
+
+TEST_F(RestorationTest, RaisingCountersNeedsTheAdminPermission) {
+  member_.Ask(WithAcl("/q", World(kWrite)));
+  EXPECT_EQ(Restore(SetDataRequest{"/q", ""}, {{7, 0, 15}}).error(),
+            ErrorCode::kNoAuth);
+}
+
+TEST_F(RestorationTest, PendingWritesSeeTheCountersAndTxnsCarryThem) {
+  CreateRequest parent = MakeCreate("/q");
+  parent.restoration = Restoration{{7, 2, 15}};
+  CreateRequest child = MakeCreate("/q/a");
+  child.restoration = Restoration{.counters = {}, .counted_by_parent = true};
+  SetDataRequest set{"/q", "", 7};
+  set.restoration = Restoration{{9, 0, 0}};
+  Request request;
+  request.may_restore = true;
+  request.body =
+      MultiRequest{{parent, child, set,
+                    MakeCreate("/q/i", "", Mode::kPersistentSequential)}};
+  const Prepared prepared =
+      member_.outstanding().Prepare(member_.zxid().Next(), request);
+  ASSERT_TRUE(prepared.status.ok()) << prepared.status;
+  EXPECT_EQ(
+      std::get<CreateTxn>(std::get<MultiTxn>(prepared.txn.body).ops.back())
+          .path,
+      "/q/i0000000015");
+  const std::string bytes = EncodeTxn(prepared.txn);
+  EXPECT_TRUE(DecodeTxn(bytes).value() == prepared.txn);
+}
+
 TEST_F(OutstandingTest, CreatesAsZooKeeperDoes) {
   ExpectErrors({
       {"create", MakeCreate("/new"), ErrorCode::kOk},

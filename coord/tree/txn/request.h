@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -36,6 +37,15 @@ enum class CreateMode {
 
 inline constexpr int32_t kAnyVersion = -1;
 
+// What a znode had when it was saved. A create starts with these counters, and
+// a change of data raises the znode's to at least these.
+struct Restoration {
+  Counters counters;
+  bool null_data = false;
+  // Of a create: the parent's restored creations already include this znode.
+  bool counted_by_parent = false;
+};
+
 struct CreateRequest {
   std::string path;
   std::string data;
@@ -43,6 +53,7 @@ struct CreateRequest {
   CreateMode mode = CreateMode::kPersistent;
   int64_t ttl_ms = -1;     // more than 0 for the modes with TTL, else negative
   bool null_data = false;  // makes empty `data` null
+  std::optional<Restoration> restoration = std::nullopt;
 };
 
 struct DeleteRequest {
@@ -55,6 +66,7 @@ struct SetDataRequest {
   std::string data;
   int32_t version = kAnyVersion;
   bool null_data = false;  // as in CreateRequest
+  std::optional<Restoration> restoration = std::nullopt;
 };
 
 struct SetAclRequest {
@@ -121,6 +133,9 @@ struct Request {
   // the path of a new znode. More is BadArguments.
   size_t max_bytes = kFirstFormatDataBytes;
   size_t max_path_bytes = kFirstFormatPathBytes;
+  // Set by the leader if every member reads kFourthFormat. Otherwise a
+  // Restoration is ignored, as the members of earlier releases ignore it.
+  bool may_restore = false;
 };
 
 }  // namespace quorate::tree

@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/server_guard.h"
+#include "coord/base/status_macros.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/due_nodes.h"
 #include "coord/tree/error.h"
@@ -77,6 +78,37 @@ absl::Status CheckDeletable(absl::string_view path) {
   return absl::OkStatus();
 }
 
+// Returns the restoration of `write` if it is to be honoured, else nullptr.
+template <typename Write>
+const Restoration* RestorationOf(const Write& write, const Request& request) {
+  return request.may_restore && write.restoration ? &*write.restoration
+                                                  : nullptr;
+}
+
+void Restore(const Restoration& saved, const PendingNode& parent,
+             CreateTxn& txn) {
+  txn.restored = saved.counters;
+  // No client could expect this version, as it means "any".
+  if (saved.counters.version == kAnyVersion) txn.restored->version = 0;
+  txn.null_data |= saved.null_data && txn.data.empty();
+  // A parent never has more children than it has counted.
+  txn.counted_by_parent =
+      saved.counted_by_parent &&
+      static_cast<uint32_t>(parent.creations) > parent.num_children;
+}
+
+// Counters only rise, so that no version or sequential name is used twice.
+void Restore(const Restoration& saved, PendingNode& node, SetDataTxn& txn) {
+  if (saved.counters.version != kAnyVersion) {
+    node.version = std::max(node.version, saved.counters.version);
+  }
+  node.aversion = std::max(node.aversion, saved.counters.aversion);
+  node.creations = std::max(node.creations, saved.counters.creations);
+  txn.version = node.version;
+  txn.restored = Counters{node.version, node.aversion, node.creations};
+  txn.null_data |= saved.null_data && txn.data.empty();
+}
+
 }  // namespace
 
 absl::StatusOr<CreateTxn> RequestChecker::operator()(
@@ -135,6 +167,9 @@ absl::StatusOr<CreateTxn> RequestChecker::operator()(
   if (absl::Status status = CheckLimitsData(txn.path, txn.data); !status.ok()) {
     return status;
   }
+  if (const Restoration* saved = RestorationOf(create, request_)) {
+    Restore(*saved, *parent, txn);
+  }
   PutCreated(txn, *std::move(parent));
   return txn;
 }
@@ -171,6 +206,10 @@ absl::StatusOr<SetDataTxn> RequestChecker::operator()(
       !status.ok()) {
     return status;
   }
+  const Restoration* saved = RestorationOf(set, request_);
+  if (saved != nullptr) {
+    RETURN_IF_ERROR(CheckPermission(*node, kAdmin, set.path));
+  }
   const int64_t size = static_cast<int64_t>(set.data.size());
   if (absl::Status status = CheckQuotas(set.path, {0, size - node->data_bytes});
       !status.ok()) {
@@ -187,9 +226,11 @@ absl::StatusOr<SetDataTxn> RequestChecker::operator()(
   if (!PathOfQuotaLimits(set.path).empty()) {
     node->limits = ParseQuotaLimits(set.data);
   }
+  SetDataTxn txn{set.path, set.data, *version,
+                 set.null_data && set.data.empty()};
+  if (saved != nullptr) Restore(*saved, *node, txn);
   pending_.Put(set.path, *std::move(node));
-  return SetDataTxn{set.path, set.data, *version,
-                    set.null_data && set.data.empty()};
+  return txn;
 }
 
 absl::StatusOr<SetAclTxn> RequestChecker::operator()(const SetAclRequest& set) {
@@ -386,10 +427,15 @@ int64_t RequestChecker::OwnerFor(const CreateRequest& create) const {
 
 void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   ++parent.num_children;
-  parent.creations = Increment(parent.creations);
+  if (!txn.counted_by_parent) parent.creations = Increment(parent.creations);
   pending_.Put(ParentPath(txn.path), std::move(parent));
   PendingNode node;
   node.czxid = pending_.zxid();
+  if (txn.restored) {
+    node.version = txn.restored->version;
+    node.aversion = txn.restored->aversion;
+    node.creations = txn.restored->creations;
+  }
   node.ephemeral_owner = txn.ephemeral_owner;
   node.mtime_ms = request_.time_ms;
   node.data_bytes = static_cast<int64_t>(txn.data.size());

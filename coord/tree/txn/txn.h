@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -21,6 +22,7 @@
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
 #include "coord/tree/session_id.h"
+#include "coord/tree/stat.h"
 
 namespace quorate::tree {
 
@@ -39,6 +41,10 @@ struct CreateTxn {
   Acl acl;                      // resolved
   int64_t ephemeral_owner = 0;  // see node_kind.h
   bool null_data = false;
+  // Only if the znode is restored: its counters, and whether the creations of
+  // its parent stay as they are.
+  std::optional<Counters> restored = std::nullopt;
+  bool counted_by_parent = false;
   bool operator==(const CreateTxn&) const = default;
 };
 
@@ -64,6 +70,8 @@ struct SetDataTxn {
   absl::string_view data;  // not owned
   int32_t version = 0;     // the new one
   bool null_data = false;
+  // Only if the znode is restored: its new counters.
+  std::optional<Counters> restored = std::nullopt;
   bool operator==(const SetDataTxn&) const = default;
 };
 

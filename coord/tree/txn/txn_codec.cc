@@ -52,8 +52,15 @@ struct Kind<MoveSessionTxn> : std::integral_constant<uint8_t, 12> {};
 template <>
 struct Kind<RaiseFormatTxn> : std::integral_constant<uint8_t, 13> {};
 
+constexpr uint8_t kRestoringCreateKind = 14;
+constexpr uint8_t kRestoringSetKind = 15;
+
 template <typename... Bodies>
 uint8_t KindOnWire(const std::variant<Bodies...>& body) {
+  const auto* create = std::get_if<CreateTxn>(&body);
+  if (create != nullptr && create->restored) return kRestoringCreateKind;
+  const auto* set = std::get_if<SetDataTxn>(&body);
+  if (set != nullptr && set->restored) return kRestoringSetKind;
   return std::visit(
       [](const auto& each) -> uint8_t {
         return Kind<std::decay_t<decltype(each)>>::value;
@@ -70,6 +77,9 @@ class BodyWriter {
     writer_.Data(txn.data, txn.null_data);
     WriteAcl(txn.acl, writer_);
     writer_.I64(txn.ephemeral_owner);
+    if (!txn.restored) return;
+    WriteCounters(*txn.restored);
+    writer_.U8(txn.counted_by_parent ? 1 : 0);
   }
   void operator()(const DeleteTxn& txn) { writer_.String(txn.path); }
   void operator()(const DeleteContainerTxn& txn) { writer_.String(txn.path); }
@@ -78,6 +88,7 @@ class BodyWriter {
     writer_.String(txn.path);
     writer_.Data(txn.data, txn.null_data);
     writer_.I32(txn.version);
+    if (txn.restored) WriteCounters(*txn.restored);
   }
   void operator()(const SetAclTxn& txn) {
     writer_.String(txn.path);
@@ -110,6 +121,12 @@ class BodyWriter {
   }
 
  private:
+  void WriteCounters(const Counters& counters) {
+    writer_.I32(counters.version);
+    writer_.I32(counters.aversion);
+    writer_.I32(counters.creations);
+  }
+
   WireWriter& writer_;
 };
 
@@ -227,9 +244,28 @@ ErrorTxn ReadBody(WireReader& reader) {
   return txn;
 }
 
+Counters ReadCounters(WireReader& reader) {
+  return {reader.I32(), reader.I32(), reader.I32()};
+}
+
 // Reads into `body` if it can hold `kind`; false if not.
 template <typename... Bodies>
 bool ReadKind(uint8_t kind, WireReader& reader, std::variant<Bodies...>& body) {
+  if (kind == kRestoringCreateKind) {
+    CreateTxn txn = ReadBody<CreateTxn>(reader);
+    txn.restored = ReadCounters(reader);
+    const uint8_t is_counted = reader.U8();
+    if (is_counted > 1) reader.Fail();
+    txn.counted_by_parent = is_counted == 1;
+    body = std::move(txn);
+    return true;
+  }
+  if (kind == kRestoringSetKind) {
+    SetDataTxn txn = ReadBody<SetDataTxn>(reader);
+    txn.restored = ReadCounters(reader);
+    body = txn;
+    return true;
+  }
   return ((kind == Kind<Bodies>::value &&
            (body = ReadBody<Bodies>(reader), true)) ||
           ...);

@@ -10,13 +10,17 @@
 //     5 set data          path data version:i32
 //     6 set ACL           path acl version:i32
 //     7 check             path
-//     8 multi             count:u32, then for each op  kind:u8 (1 2 5 7) body
+//     8 multi             count:u32, then for each op  kind:u8 (1 2 5 7 14
+//                         15) body
 //     9 create session    timeout_ms:i32 password
 //    10 close session     (nothing)
 //    11 error             code:i32 path message count:u32, then for each op
 //                         code:i32
 //    12 move session      attachment:u64
 //    13 raise format      format:u32
+//    14 restoring create  as 1, then counters  counted_by_parent:u8 (0 or 1)
+//    15 restoring set     as 5, then counters
+//   counters = version:i32  aversion:i32  creations:i32
 //   path, data, password, message = length:u32 bytes
 //             (null data has the length 0xffffffff and no bytes)
 //   acl     = count:u32, then for each entry  permissions:u32 scheme id
