@@ -14,10 +14,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/bytes.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/storage/history.h"
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_reader.h"
 #include "coord/storage/log_replay.h"
@@ -50,6 +52,45 @@ SegmentReport ReadSegment(
   report.torn_bytes = reader->end().torn_sectors * kSectorBytes;
   report.sealed = reader->end().sealed;
   return report;
+}
+
+absl::Status ReadAllSegments(
+    FileSystem& files, absl::string_view directory,
+    absl::FunctionRef<void(const std::string&, uint64_t, const LogEntry&)>
+        visit,
+    absl::FunctionRef<void(const std::string&)> lost) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
+  absl::Status damage;
+  for (const std::string& listed : SegmentsWithHistory(names)) {
+    const uint64_t number = ParseSegmentName(OriginalName(listed)).value_or(0);
+    uint64_t read_bytes = 0;
+    for (std::string name = listed;;) {
+      const std::string path = JoinPath(directory, name);
+      const SegmentReport report =
+          ReadSegment(files, path, [&](uint64_t offset, const LogEntry& entry) {
+            if (offset >= read_bytes) visit(name, offset, entry);
+          });
+      if (report.status.ok() && report.sealed) break;
+      // The end of a log that is being written can look damaged, but moves on.
+      const bool is_damaged =
+          !report.status.ok() &&
+          ReadSegment(files, path, [](uint64_t, const LogEntry&) {}).frames <=
+              report.frames;
+      ASSIGN_OR_RETURN(const std::optional<std::string> now,
+                       FindSegment(files, directory, number));
+      if (now == name) {
+        if (is_damaged) damage.Update(report.status);
+        break;
+      }
+      if (!now || OriginalName(*now) != OriginalName(name)) {
+        lost(name);
+        break;
+      }
+      name = *now;
+      read_bytes = std::max(read_bytes, report.end_bytes);
+    }
+  }
+  return damage;
 }
 
 absl::StatusOr<LogReport> VerifyLog(FileSystem& files,

@@ -42,6 +42,17 @@ SegmentReport ReadSegment(
     FileSystem& files, absl::string_view path,
     absl::FunctionRef<void(uint64_t offset, const LogEntry& entry)> visit);
 
+// Reads the history (history.h) and the log, oldest first, also while a member
+// writes and compacts them. `lost` gets the name of a segment that the member
+// has removed before all of it was read. Goes on after damage, and returns the
+// first.
+absl::Status ReadAllSegments(
+    FileSystem& files, absl::string_view directory,
+    absl::FunctionRef<void(const std::string& name, uint64_t offset,
+                           const LogEntry& entry)>
+        visit,
+    absl::FunctionRef<void(const std::string& name)> lost);
+
 struct LogReport {
   std::vector<SegmentReport> segments;
   // Of the log as a whole, as recovery would find it; valid if status is OK.

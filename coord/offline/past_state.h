@@ -7,7 +7,9 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/zxid.h"
@@ -26,10 +28,23 @@ struct Cutoff {
   std::optional<int64_t> time_ms = std::nullopt;
 };
 
+// Where a cutoff lies, compared with what a directory holds.
+enum class Reach : uint8_t {
+  kWithin,
+  kBeforeStart,
+  kInGap,     // the member has no records of that time, or no snapshot for them
+  kAfterEnd,  // the member may lack records before the cutoff
+};
+
 struct PastState {
-  // nullptr if the directory does not reach back to the cutoff.
+  Reach reach = Reach::kWithin;
+  // nullptr unless the cutoff is within reach. A time after the end gives the
+  // newest state, because the ensemble may just have been idle.
   std::unique_ptr<tree::StateMachine> state;
   consensus::SnapshotMeta meta;  // of `state`, without the size
+  // The records of `state` up to here are known to be committed. A later leader
+  // may have replaced the others.
+  consensus::Zxid committed;
   // The oldest state that the directory can give, and the time of the first txn
   // after it.
   consensus::Zxid oldest;
@@ -40,11 +55,18 @@ struct PastState {
 // The txn points into `record`. InvalidArgument if the record holds none.
 absl::StatusOr<tree::Txn> TxnOf(const storage::LogRecord& record);
 
-// Holds the whole log in memory. Damage after the cutoff is ignored; other
-// errors are those of storage, or DataLoss if a txn cannot be applied.
+// Holds the records between the cutoff and the snapshot before it in memory.
+// Damage after the cutoff is ignored; other errors are those of storage, or
+// DataLoss if a txn cannot be applied.
 absl::StatusOr<PastState> RebuildState(storage::FileSystem& files,
                                        absl::string_view directory,
                                        const Cutoff& cutoff);
+
+// Returns the txns of the log and the history that `is_wanted` accepts, oldest
+// first, without those that were truncated.
+absl::StatusOr<std::vector<storage::LogRecord>> SelectTxns(
+    storage::FileSystem& files, absl::string_view directory,
+    absl::FunctionRef<bool(const tree::Txn&)> is_wanted);
 
 }  // namespace quorate::replica
 

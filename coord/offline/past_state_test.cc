@@ -3,14 +3,17 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "coord/base/bytes.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/offline/inspect.h"
 #include "coord/offline/saved_state.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/history.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/testing/fault_file_system.h"
@@ -25,34 +28,70 @@ namespace {
 
 using consensus::Zxid;
 
-constexpr int64_t kNowMs = 1'000'000'000;
+int64_t now_ms = 1'000'000'000;
 
 class PastStateTest : public testing::Test {
  protected:
   // Txn i, for i up to 45, creates /i at zxid 4:i and time 1000 i. After every
   // tenth, the member takes a snapshot and compacts its log.
-  void Fill(storage::HistoryLimits history) {
-    history.wall_ms = [] { return kNowMs; };
+  void Fill(storage::HistoryLimits history, bool is_alone = true) {
+    history.wall_ms = [] { return ++now_ms; };
     const storage::LogOptions log = {.segment_bytes = 4096, .history = history};
     const consensus::Member member = {
         .id = {1}, .incarnation = {1}, .address = "a:1", .voter = true};
+    std::vector<consensus::Member> members = {member};
+    if (!is_alone) {
+      members.push_back(
+          {.id = {2}, .incarnation = {2}, .address = "b:1", .voter = true});
+    }
     meta_.configuration = std::make_shared<const consensus::Configuration>(
-        consensus::Configuration::Found({1, 2}, {member}, {}));
+        consensus::Configuration::Found({1, 2}, members, {}));
     meta_.configuration_zxid = consensus::kFoundingZxid;
     ASSERT_TRUE(FormatMember(files_, "member", member.Key(), log).ok());
     storage_ =
         storage::MemberStorage::Open(files_, "member", log).value().storage;
     Append({consensus::kFoundingZxid, consensus::RecordKind::kFounding, nullptr,
             meta_.configuration});
-    for (uint32_t i = 1; i <= 45; ++i) {
-      tree::Txn txn;
-      txn.time_ms = int64_t{1000} * i;
-      txn.body = tree::CreateTxn{"/" + std::to_string(i), "", tree::OpenAcl()};
-      Append({Zxid(4, i), consensus::RecordKind::kTxn,
-              MakeBytes(EncodeTxn(txn)), nullptr});
-      ASSERT_TRUE(state_.Apply(Zxid(4, i), txn).ok());
-      if (i % 10 == 0) Compact();
+    for (uint32_t i = 1; i <= 45; ++i) Write(i);
+  }
+
+  static tree::Txn TxnNumber(uint32_t i) {
+    tree::Txn txn;
+    txn.time_ms = int64_t{1000} * i;
+    txn.body = tree::CreateTxn{"/" + std::to_string(i), "", tree::OpenAcl()};
+    return txn;
+  }
+
+  void Write(uint32_t i) {
+    Append({Zxid(4, i), consensus::RecordKind::kTxn,
+            MakeBytes(EncodeTxn(TxnNumber(i))), nullptr});
+    ASSERT_TRUE(state_.Apply(Zxid(4, i), TxnNumber(i)).ok());
+    if (i % 10 == 0) Compact();
+  }
+
+  // The member misses the txns from 46 to 60, and gets a snapshot instead.
+  void CatchUpBySnapshot() {
+    for (uint32_t i = 46; i <= 60; ++i) {
+      ASSERT_TRUE(state_.Apply(Zxid(4, i), TxnNumber(i)).ok());
     }
+    const std::string bytes = TakeSnapshot();
+    storage::Batch batch;
+    batch.snapshot_pieces = {{meta_.zxid, 0, MakeBytes(bytes)}};
+    storage::SnapshotInfo& info = batch.install_snapshot.emplace();
+    info.zxid = meta_.zxid;
+    info.size_bytes = bytes.size();
+    info.meta = EncodeSnapshotMeta(meta_);
+    ASSERT_TRUE(storage_->Write(batch).ok() && storage_->Sync().ok());
+    for (uint32_t i = 61; i <= 75; ++i) Write(i);
+  }
+
+  std::string TakeSnapshot() {
+    meta_.zxid = state_.applied();
+    tree::Snapshot snapshot(state_);
+    std::string bytes;
+    while (snapshot.Next(1 << 16, bytes)) {
+    }
+    return bytes;
   }
 
   void Append(const consensus::Record& record) {
@@ -62,11 +101,7 @@ class PastStateTest : public testing::Test {
   }
 
   void Compact() {
-    meta_.zxid = state_.applied();
-    tree::Snapshot snapshot(state_);
-    std::string bytes;
-    while (snapshot.Next(1 << 16, bytes)) {
-    }
+    const std::string bytes = TakeSnapshot();
     const auto writer = storage_->BeginSnapshot(meta_.zxid).value();
     ASSERT_TRUE(writer->Append(bytes).ok());
     ASSERT_TRUE(writer->Finish(EncodeSnapshotMeta(meta_)).ok());
@@ -108,14 +143,111 @@ TEST_F(PastStateTest, WithoutHistoryItReachesBackToTheNewestSnapshot) {
   EXPECT_EQ(past.oldest_time_ms, 41'000);
 }
 
-TEST_F(PastStateTest, HistoryIsBoundedInBytesAndTime) {
-  const storage::HistoryLimits limits = {3'600'000, 20'000};
-  Fill(limits);
+TEST_F(PastStateTest, HistoryIsBoundedInBytes) {
+  Fill({3'600'000, 20'000});
   EXPECT_GT(Rebuild({}).oldest, Zxid(4, 1));
   EXPECT_LT(Rebuild({}).oldest, Zxid(4, 40));
-  const int64_t later_ms = kNowMs + 2 * limits.keep_ms;
-  ASSERT_TRUE(TrimHistory(files_, "member", limits, later_ms).ok());
-  EXPECT_EQ(Rebuild({}).oldest, Zxid(4, 40));
+  EXPECT_TRUE(files_.Open("member/kept.tmp", storage::OpenMode::kRead).ok())
+      << "a trimmed segment is not reused";
+}
+
+TEST_F(PastStateTest, ThePreviousSnapshotOutlastsTheTimeLimit) {
+  Fill({.keep_ms = 3'600'000});
+  now_ms += 7'200'000;
+  ASSERT_TRUE(storage_->RemoveFiles({}).ok());
+  EXPECT_EQ(Rebuild({}).oldest, Zxid(4, 30));
+  EXPECT_NE(Rebuild({.zxid = Zxid(4, 31)}).state, nullptr);
+}
+
+TEST_F(PastStateTest, HistoryGivesWayToTheLogOnAFullDisk) {
+  Fill({.keep_ms = 3'600'000});
+  uint64_t used_bytes = 0;
+  const std::vector<std::string> names = files_.List("member").value();
+  for (const std::string& name : names)
+    used_bytes += files_.Content("member/" + name).size();
+  files_.SetCapacity(used_bytes);
+  int refusals = 0;
+  for (uint32_t i = 46; i <= 70 && refusals < 10;) {
+    storage::Batch batch;
+    batch.append = {ToLogRecord({Zxid(4, i), consensus::RecordKind::kTxn,
+                                 MakeBytes(EncodeTxn(TxnNumber(i))), nullptr})};
+    if (storage::IsDiskFull(storage_->Write(batch))) {
+      ++refusals;
+      continue;
+    }
+    ASSERT_TRUE(storage_->Sync().ok());
+    ++i;
+  }
+  EXPECT_GT(refusals, 0);
+  EXPECT_EQ(storage_->log_last(), Zxid(4, 70));
+}
+
+TEST_F(PastStateTest, HistorySurvivesASnapshotFromTheLeader) {
+  Fill({.keep_ms = 3'600'000});
+  CatchUpBySnapshot();
+  for (uint32_t i = 2; i <= 76; ++i) {
+    const PastState past = Rebuild({.zxid = Zxid(4, i)});
+    if (i > 46 && i <= 60) {
+      EXPECT_EQ(past.reach, Reach::kInGap) << i;
+      EXPECT_EQ(past.state, nullptr) << i;
+      continue;
+    }
+    ASSERT_NE(past.state, nullptr) << i;
+    EXPECT_EQ(past.state->tree().size(), tree::Tree().size() + i - 1);
+  }
+  EXPECT_NE(Rebuild({.time_ms = 20'000}).state, nullptr);
+  EXPECT_EQ(Rebuild({.time_ms = 50'000}).reach, Reach::kInGap);
+}
+
+TEST_F(PastStateTest, AZxidAfterTheEndIsRefusedAndATimeIsMarked) {
+  Fill({});
+  for (const Zxid zxid : {Zxid(4, 47), Zxid(5, 0)}) {
+    EXPECT_EQ(Rebuild({.zxid = zxid}).reach, Reach::kAfterEnd);
+    EXPECT_EQ(Rebuild({.zxid = zxid}).state, nullptr);
+  }
+  const PastState past = Rebuild({.time_ms = 99'000});
+  EXPECT_EQ(past.reach, Reach::kAfterEnd);
+  EXPECT_NE(past.state, nullptr);
+}
+
+TEST_F(PastStateTest, RecordsAfterTheSnapshotAreNotKnownToBeCommitted) {
+  Fill({.keep_ms = 3'600'000}, false);
+  EXPECT_EQ(Rebuild({}).committed, Zxid(4, 40));
+  EXPECT_EQ(Rebuild({.zxid = Zxid(4, 35)}).committed, Zxid(4, 34));
+}
+
+TEST_F(PastStateTest, AReaderFollowsSegmentsThatBecomeHistory) {
+  Fill({.keep_ms = 3'600'000});
+  for (uint32_t i = 46; i <= 49; ++i) Write(i);
+  std::vector<Zxid> read;
+  const absl::Status status = storage::ReadAllSegments(
+      files_, "member",
+      [&](const std::string&, uint64_t, const storage::LogEntry& entry) {
+        if (entry.type != storage::EntryType::kRecord) return;
+        if (read.empty()) {
+          for (uint32_t i = 50; i <= 70; ++i) Write(i);
+        }
+        read.push_back(entry.record.zxid);
+      },
+      [](const std::string& name) { ADD_FAILURE() << name; });
+  EXPECT_TRUE(status.ok()) << status;
+  ASSERT_GE(read.size(), 50u);
+  for (uint32_t i = 1; i < read.size(); ++i) EXPECT_EQ(read[i], Zxid(4, i));
+}
+
+TEST_F(PastStateTest, AReaderIsToldOfSegmentsThatWereRemoved) {
+  Fill({});
+  for (uint32_t i = 46; i <= 49; ++i) Write(i);
+  int lost = 0;
+  const absl::Status status = storage::ReadAllSegments(
+      files_, "member",
+      [&](const std::string&, uint64_t, const storage::LogEntry&) {
+        for (uint32_t i = 50; i <= 70 && state_.applied() < Zxid(4, 70); ++i)
+          Write(i);
+      },
+      [&](const std::string&) { ++lost; });
+  EXPECT_TRUE(status.ok()) << status;
+  EXPECT_GT(lost, 0);
 }
 
 TEST_F(PastStateTest, OnlyDamageBeforeTheCutoffIsAnError) {

@@ -166,14 +166,16 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
                  {&settings.log.segment_bytes, kMinSegmentBytes, 1 << 30},
                  "Size of each log file; a multiple of 512. One file is "
                  "allocated in advance.");
-  line.AddNumber(
-      "--history-ms", {&settings.log.history.keep_ms, 0, 366 * kMaxFlagMs},
-      "Keep old log files and snapshots for this long, such as 24h, so that "
-      "`quorate snapshot from-log` can go back that far. By default none are "
-      "kept.");
-  line.AddNumber(
-      "--history-bytes", {&settings.log.history.max_bytes, 0, kMaxBytes},
-      "Most disk space for those files; the oldest are removed first.");
+  settings.log.history.keep_ms = absl::ToInt64Milliseconds(absl::Hours(24));
+  line.AddNumber("--history-ms",
+                 {&settings.log.history.keep_ms, 0, 366 * kMaxFlagMs},
+                 "Keep old log files and snapshots for this long, so that "
+                 "`quorate undo` can go back that far. The previous snapshot "
+                 "and the log since stay longer. 0 keeps none.");
+  line.AddNumber("--history-bytes",
+                 {&settings.log.history.max_bytes, 0, kMaxBytes},
+                 "Most disk space for those files; the oldest are removed "
+                 "first. They also never take more space than is still free.");
 }
 
 absl::Status ReadManifest(const Raw& raw, consensus::Options& core) {

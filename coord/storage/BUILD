@@ -11,6 +11,7 @@ folder_library(
         "hard_state_file.cc",
         "log_format.cc",
         "snapshot_format.cc",
+        "snapshot_reader.cc",
     ],
     deps = [
         "//coord/base",

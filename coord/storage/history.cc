@@ -4,14 +4,18 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
 
 namespace quorate::storage {
@@ -43,28 +47,111 @@ std::vector<std::string> SegmentsWithHistory(std::vector<std::string> names) {
   return names;
 }
 
-absl::Status TrimHistory(FileSystem& files, absl::string_view directory,
-                         const HistoryLimits& limits, int64_t wall_ms) {
-  ASSIGN_OR_RETURN(std::vector<std::string> names, files.List(directory));
-  // The names sort by time. A file serves only for moments before it was given
-  // up, so its age says whether it is still needed.
-  std::ranges::reverse(names);
-  const std::string oldest =
-      HistoryName("", std::max<int64_t>(wall_ms - limits.keep_ms, 0));
-  uint64_t bytes = 0;
+absl::StatusOr<std::optional<std::string>> FindSegment(
+    FileSystem& files, absl::string_view directory, uint64_t number) {
+  std::optional<std::string> found;
+  // A listing can miss a file that is renamed meanwhile.
+  for (int listing = 0; listing < 2; ++listing) {
+    ASSIGN_OR_RETURN(const std::vector<std::string> names,
+                     files.List(directory));
+    found.reset();
+    for (const std::string& name : SegmentsWithHistory(names)) {
+      const std::optional<uint64_t> its = ParseSegmentName(OriginalName(name));
+      if (its < number) continue;
+      found = name;
+      if (its == number) return found;
+      break;
+    }
+  }
+  return found;
+}
+
+absl::Status History::Add(const std::string& path, int64_t wall_ms) {
+  const std::string name =
+      HistoryName(path.substr(path.rfind('/') + 1), wall_ms);
+  const absl::Status renamed = files_.Rename(path, JoinPath(directory_, name));
+  if (!renamed.ok() && !absl::IsNotFound(renamed)) return renamed;
+  RETURN_IF_ERROR(AsFinal(files_.SyncDirectory(directory_)));
+  const std::scoped_lock lock(mutex_);
+  is_listed_ = false;
+  return absl::OkStatus();
+}
+
+absl::Status History::ListOnce() {
+  if (is_listed_) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::vector<std::string> names,
+                   files_.List(directory_));
+  sizes_.clear();
+  bytes_ = 0;
   for (const std::string& name : names) {
     if (OriginalName(name) == name) continue;
-    const std::string path = JoinPath(directory, name);
-    if (limits.keep_ms > 0 && name >= oldest) {
-      ASSIGN_OR_RETURN(const std::unique_ptr<File> file,
-                       files.Open(path, OpenMode::kRead));
-      ASSIGN_OR_RETURN(const uint64_t size, file->Size());
-      bytes += size;
-      if (bytes <= limits.max_bytes) continue;
+    const absl::StatusOr<std::unique_ptr<File>> file =
+        files_.Open(JoinPath(directory_, name), OpenMode::kRead);
+    if (absl::IsNotFound(file.status())) continue;
+    RETURN_IF_ERROR(file.status());
+    ASSIGN_OR_RETURN(const uint64_t size, (*file)->Size());
+    sizes_[name] = size;
+    bytes_ += size;
+  }
+  is_listed_ = true;
+  return absl::OkStatus();
+}
+
+absl::Status History::RemoveOldest(SpareSegment* spare) {
+  const auto& [name, size] = *sizes_.begin();
+  const std::string path = JoinPath(directory_, name);
+  bool is_reused = false;
+  if (spare != nullptr) {
+    ASSIGN_OR_RETURN(
+        is_reused, spare->Keep(path, JoinPath(directory_, OriginalName(name))));
+  }
+  if (!is_reused) {
+    const absl::Status removed = files_.Remove(path);
+    if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
+  }
+  bytes_ -= size;
+  sizes_.erase(sizes_.begin());
+  return absl::OkStatus();
+}
+
+// A file serves only for moments before it was given up, so its age says
+// whether it is still needed.
+std::string History::OldestNameToKeep() const {
+  // Until a snapshot is given up, the log leads from the founding.
+  std::string previous_snapshot;
+  for (const auto& [name, size] : sizes_) {
+    if (ParseSnapshotName(OriginalName(name))) {
+      previous_snapshot = name.substr(0, kHistoryHeadBytes);
     }
-    RETURN_IF_ERROR(files.Remove(path));
+  }
+  return std::min(
+      previous_snapshot,
+      HistoryName("", std::max<int64_t>(NowMs() - limits_.keep_ms, 0)));
+}
+
+absl::Status History::Trim(SpareSegment& spare) {
+  const std::scoped_lock lock(mutex_);
+  RETURN_IF_ERROR(ListOnce());
+  if (sizes_.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const uint64_t free_bytes, files_.FreeBytes(directory_));
+  const uint64_t max_bytes =
+      std::min(limits_.max_bytes, free_bytes / 2 + bytes_ / 2);
+  const std::string oldest = OldestNameToKeep();
+  while (!sizes_.empty() &&
+         (!is_kept() || bytes_ > max_bytes || sizes_.begin()->first < oldest)) {
+    RETURN_IF_ERROR(RemoveOldest(&spare));
   }
   return absl::OkStatus();
+}
+
+bool History::Shrink() {
+  const std::scoped_lock lock(mutex_);
+  if (!ListOnce().ok()) return false;
+  const uint64_t before = bytes_;
+  while (bytes_ > before / 2) {
+    if (!RemoveOldest(nullptr).ok()) break;
+  }
+  return bytes_ < before;
 }
 
 }  // namespace quorate::storage

@@ -17,6 +17,7 @@
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
 #include "coord/base/server_guard.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
@@ -108,13 +109,16 @@ absl::StatusOr<OpenedStorage> MemberStorage::Open(FileSystem& files,
                                                   absl::string_view directory,
                                                   const LogOptions& options,
                                                   Copies copies) {
-  OpenedStorage opened;
-  opened.storage = absl::WrapUnique(new MemberStorage(files, directory));
-  absl::StatusOr<RecoveredState> state =
-      opened.storage->Recover(options, copies);
-  if (!state.ok()) return state.status();
-  opened.state = *std::move(state);
-  return opened;
+  while (true) {
+    auto storage =
+        absl::WrapUnique(new MemberStorage(files, directory, options.history));
+    absl::StatusOr<RecoveredState> state = storage->Recover(options, copies);
+    if (state.ok()) return OpenedStorage{std::move(storage), *std::move(state)};
+    const bool made_space =
+        IsDiskFull(state.status()) && storage->lock_ != nullptr &&
+        storage->history_.is_kept() && storage->history_.Shrink();
+    if (!made_space) return state.status();
+  }
 }
 
 absl::StatusOr<RecoveredState> MemberStorage::Recover(const LogOptions& options,
@@ -127,7 +131,6 @@ absl::StatusOr<RecoveredState> MemberStorage::Recover(const LogOptions& options,
                             "there is no such directory");
   }
   lock_ = *std::move(lock);
-  history_ = options.history;
   absl::StatusOr<std::unique_ptr<HardStateFile>> state =
       HardStateFile::Open(files_, directory_, copies);
   if (!state.ok()) {
@@ -205,6 +208,8 @@ absl::Status MemberStorage::RemoveTemporaries(
 
 absl::Status MemberStorage::Note(const absl::Status& status) {
   const StorageErrorKind kind = StorageErrorOf(status).kind;
+  // The caller tries again, and then finds the space.
+  if (IsDiskFull(status) && history_.is_kept()) history_.Shrink();
   if (!status.ok() && kind != StorageErrorKind::kDiskFull &&
       kind != StorageErrorKind::kMisuse) {
     const std::scoped_lock lock(mutex_);
@@ -371,27 +376,20 @@ absl::Status MemberStorage::RemoveFiles(absl::Span<const std::string> paths) {
 
 absl::Status MemberStorage::DoRemove(absl::Span<const std::string> paths) {
   to_remove_.insert(to_remove_.end(), paths.begin(), paths.end());
-  const bool keeps_history = history_.keep_ms > 0;
-  const int64_t wall_ms = keeps_history ? history_.wall_ms() : 0;
-  while (!to_remove_.empty()) {
+  const int64_t wall_ms = history_.NowMs();
+  for (; !to_remove_.empty(); to_remove_.pop_front()) {
     const std::string& path = to_remove_.front();
-    const absl::StatusOr<bool> kept =
-        keeps_history ? false : log_->spare().Keep(path);
-    if (!kept.ok()) return kept.status();
-    if (!*kept) {
-      const std::string history = JoinPath(
-          directory_, HistoryName(path.substr(path.rfind('/') + 1), wall_ms));
-      absl::Status s =
-          keeps_history ? files_.Rename(path, history) : files_.Remove(path);
-      if (!s.ok() && !absl::IsNotFound(s)) return s;
-      s = AsFinal(files_.SyncDirectory(directory_));
-      if (!s.ok()) return s;
+    if (history_.is_kept()) {
+      RETURN_IF_ERROR(history_.Add(path, wall_ms));
+      continue;
     }
-    to_remove_.pop_front();
+    ASSIGN_OR_RETURN(const bool is_reused, log_->spare().Keep(path));
+    if (is_reused) continue;
+    const absl::Status s = files_.Remove(path);
+    if (!s.ok() && !absl::IsNotFound(s)) return s;
+    RETURN_IF_ERROR(AsFinal(files_.SyncDirectory(directory_)));
   }
-  // An operator may delete history files at any time.
-  const absl::Status s = TrimHistory(files_, directory_, history_, wall_ms);
-  return absl::IsNotFound(s) ? absl::OkStatus() : s;
+  return history_.Trim(log_->spare());
 }
 
 absl::StatusOr<uint64_t> MemberStorage::FreeBytes() const {

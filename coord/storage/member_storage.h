@@ -40,6 +40,7 @@
 #include "coord/base/zxid.h"
 #include "coord/runtime/file_system.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/storage/history.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_store.h"
@@ -150,6 +151,10 @@ class MemberStorage {
   // in the order of the calls of Compact(). kDiskFull, as some file systems
   // need room for it: the next call begins with what is left.
   absl::Status RemoveFiles(absl::Span<const std::string> paths);
+  // Gives up part of the history, for a caller that found the disk full while
+  // it wrote a snapshot. The calls of this class do so by themselves.
+  // Thread-safe.
+  void ShrinkHistory() const { history_.Shrink(); }
 
   const HardState& hard_state() const { return state_->state(); }
   // The ensemble that the member was rescued from; none: it never was.
@@ -166,8 +171,11 @@ class MemberStorage {
   absl::Status status() const;
 
  private:
-  MemberStorage(FileSystem& files, absl::string_view directory)
-      : files_(files), directory_(directory) {}
+  MemberStorage(FileSystem& files, absl::string_view directory,
+                const HistoryLimits& history)
+      : files_(files),
+        directory_(directory),
+        history_(files, directory, history) {}
 
   absl::StatusOr<RecoveredState> Recover(const LogOptions& options,
                                          Copies copies);
@@ -185,11 +193,11 @@ class MemberStorage {
 
   FileSystem& files_;
   const std::string directory_;
+  mutable History history_;
   std::unique_ptr<FileLock> lock_;
   std::unique_ptr<HardStateFile> state_;
   std::unique_ptr<SnapshotStore> snapshots_;
   std::unique_ptr<WriteAheadLog> log_;
-  HistoryLimits history_;
   bool install_is_staged_ = false;
   std::deque<std::string> to_remove_;  // RemoveFiles()'s
   mutable std::mutex mutex_;

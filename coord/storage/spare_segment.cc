@@ -54,7 +54,12 @@ uint64_t SpareSegment::TakeOffer(const std::string& path) {
 }
 
 absl::StatusOr<bool> SpareSegment::Keep(const std::string& path) {
-  const uint64_t key = TakeOffer(path);
+  return Keep(path, path);
+}
+
+absl::StatusOr<bool> SpareSegment::Keep(const std::string& path,
+                                        const std::string& offered_as) {
+  const uint64_t key = TakeOffer(offered_as);
   const std::scoped_lock lock(mutex_);
   if (key == 0 || kept_ != nullptr) return false;
   absl::StatusOr<std::unique_ptr<File>> file =

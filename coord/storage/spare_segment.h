@@ -53,6 +53,9 @@ class SpareSegment {
   // False, with nothing done, if it was not offered, is not fit for that, or
   // one is kept already.
   absl::StatusOr<bool> Keep(const std::string& path);
+  // The same for a file that has been renamed since it was offered.
+  absl::StatusOr<bool> Keep(const std::string& path,
+                            const std::string& offered_as);
 
   // Prepares what is missing, and gives the file, still under path(), to
   // `use`, which renames it. The next Prepare() begins anew. `stale_key` is for

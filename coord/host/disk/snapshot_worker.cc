@@ -13,6 +13,7 @@
 #include "coord/host/timings.h"
 #include "coord/replica/output.h"
 #include "coord/replica/recovery.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_writer.h"
@@ -53,6 +54,7 @@ void SnapshotWorker::Begin(uint64_t turn, const replica::SnapshotBegin& begin) {
   absl::StatusOr<std::unique_ptr<storage::SnapshotWriter>> writer =
       storage_.BeginSnapshot(begin.zxid);
   if (!writer.ok()) {
+    if (storage::IsDiskFull(writer.status())) storage_.ShrinkHistory();
     report_.Failed(turn, writer.status());
     return;
   }
@@ -138,6 +140,7 @@ void SnapshotWorker::GiveUp(uint64_t turn, const absl::Status& why) {
   writer_->Discard().IgnoreError();
   writer_ = nullptr;
   report_.Failed(turn, why);
+  if (storage::IsDiskFull(why)) storage_.ShrinkHistory();
 }
 
 }  // namespace quorate::server
