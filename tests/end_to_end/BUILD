@@ -57,6 +57,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "subtree": [],
         "tls": BROKERD + [":steady_writer"],
         "tls_migration": BROKERD + [":steady_writer"],
+        "undo": [],
         "unsafe_static": [],
     }.items()
 ]

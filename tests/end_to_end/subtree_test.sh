@@ -37,7 +37,10 @@ quorate delete /app/box
 expect 1 "nothing was changed: /app exists" "${ann[@]}" import app.json
 expect 1 "NoNode" get /app/box
 INPUT=app.json expect 0 "1 created, 1 changed" "${ann[@]}" import --overwrite
-equal "$(< app.json)" "$(quorate "${ann[@]}" export /app)" "the restored tree"
+# The version of an overwritten znode goes on rising.
+equal "$(sed '/"path":"\/app",/s/"sequence"/"version":2,&/' app.json)" \
+  "$(quorate "${ann[@]}" export /app)" "the restored tree"
+quorate "${ann[@]}" export /app > app.json
 
 quorate export / --no-acl > all.json
 expect 0 "imported /all" import all.json --to /all
@@ -53,7 +56,8 @@ cat > acls.json << 'END'
 ]}
 END
 expect 0 "3 created" import acls.json
-equal "$(< acls.json)" "$(quorate export /k)" "the copy of the ACLs"
+equal "$(< acls.json)" "$(quorate export /k | sed 's/,"sequence":1//')" \
+  "the copy of the ACLs"
 data="${QUORATE_DIR}/member-1/data"
 equal $'world:anyone:r' \
   "$(quorate wal dump "${data}" --path /k | grep -o 'world:anyone:[a-z]*' |
@@ -72,6 +76,7 @@ equal "$(< app.json)" "$(quorate export /app --snapshot now.snap)" "the snapshot
 equal "$(quorate du --depth 3)" "$(quorate du --depth 3 --snapshot now.snap)" "du"
 expect 5 "already exists" snapshot from-log "${data}" now.snap
 expect 5 "reaches back only" snapshot from-log "${data}" x --before 2001-01-01T00:00:00Z
+expect 5 "ends at zxid" snapshot from-log "${data}" x --before 0x900000001
 expect 2 "with its zone" snapshot from-log "${data}" x --before yesterday
 expect 5 "data directory" snapshot from-log . x
 
@@ -84,6 +89,9 @@ expect 5 "data directory" snapshot from-log . x
 expect 0 "100005 created" import big.json --timeout 1m
 expect 0 '100005 *0 B *'/big$'\n''100003 *0 B *'/big/a$'\n''2 *0 B *'/big/a/1$'\n' \
   du /big --depth 2 --limit 1
+expect 0 "" put /big/b "more data than /big/a has"
+expect 0 '/big/b' du /big --limit 1
+expect 0 '/big/a' du /big --limit 1 --by-count
 expect 0 "left out: 100000" du /big/a --limit 1
 expect 0 '"path":"/big"' delete --recursive /big --json --timeout 1m
 expect 1 "NoNode" get /big

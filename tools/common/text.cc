@@ -72,6 +72,14 @@ std::string FormatZxid(client::Zxid zxid) {
 }
 
 std::optional<client::Zxid> ParseZxid(absl::string_view text) {
+  // ZooKeeper prints both halves as one hexadecimal number.
+  if (absl::ConsumePrefix(&text, "0x")) {
+    client::Zxid zxid = 0;
+    const bool is_hex = text.find_first_not_of("0123456789abcdefABCDEF") ==
+                        absl::string_view::npos;
+    if (!is_hex || !absl::SimpleHexAtoi(text, &zxid)) return std::nullopt;
+    return zxid;
+  }
   const std::pair<absl::string_view, absl::string_view> parts =
       absl::StrSplit(text, absl::MaxSplits(':', 1));
   uint32_t epoch = 0;

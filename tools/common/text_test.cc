@@ -19,8 +19,10 @@ using ::testing::Not;
 TEST(TextTest, Zxid) {
   EXPECT_EQ(FormatZxid(uint64_t{3} << 32 | 17), "3:17");
   EXPECT_EQ(ParseZxid("3:17"), uint64_t{3} << 32 | 17);
+  EXPECT_EQ(ParseZxid("0x300000011"), uint64_t{3} << 32 | 17);
   for (const char* bad : {"", "3", "3:", ":3", "a:1", "1:99999999999", "1:-1",
-                          "+1:1", " 1:1", "1: 1", "1:1\n", "1:2:3"}) {
+                          "+1:1", " 1:1", "1: 1", "1:1\n", "1:2:3", "0x",
+                          "0x-1", "0x0x1", "0x10000000000000000"}) {
     EXPECT_FALSE(ParseZxid(bad)) << bad;
   }
 }

@@ -60,6 +60,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddWatchVerb(line, context);
   AddExportVerb(line, context);
   AddImportVerb(line, context);
+  AddUndoVerb(line, context);
   AddLockVerbs(line, context);
   AddAclVerbs(line, context);
   AddQuotaVerbs(line, context);

@@ -18,6 +18,7 @@ void AddMultiVerb(CommandLine& line, Context& context);
 void AddWatchVerb(CommandLine& line, Context& context);
 void AddExportVerb(CommandLine& line, Context& context);
 void AddImportVerb(CommandLine& line, Context& context);
+void AddUndoVerb(CommandLine& line, Context& context);
 void AddLockVerbs(CommandLine& line, Context& context);
 void AddAclVerbs(CommandLine& line, Context& context);
 void AddQuotaVerbs(CommandLine& line, Context& context);

@@ -8,7 +8,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/offline/past_state.h"
@@ -25,6 +24,7 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/storage/past_tree.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -36,29 +36,6 @@ struct FromLogOptions {
   std::string before;
 };
 
-absl::StatusOr<replica::Cutoff> ParseCutoff(const std::string& text) {
-  if (text.empty()) return replica::Cutoff();
-  if (const std::optional<uint64_t> zxid = ParseZxid(text)) {
-    return replica::Cutoff{.zxid = consensus::Zxid::FromValue(*zxid)};
-  }
-  if (absl::Time time;
-      absl::ParseTime(absl::RFC3339_full, text, &time, nullptr)) {
-    return replica::Cutoff{.time_ms = absl::ToUnixMillis(time)};
-  }
-  return UsageError(absl::StrCat(
-      "--before: expected a zxid such as 3:17, or a time with its zone such as "
-      "2026-01-31T02:15:00Z; found \"",
-      Printable(text, 100), "\""));
-}
-
-std::string DescribeReach(const replica::PastState& past) {
-  return absl::StrCat(
-      past.oldest.IsNone() ? "the founding" : "zxid " + ToString(past.oldest),
-      past.oldest_time_ms
-          ? " (next txn at " + FormatTime(*past.oldest_time_ms) + ")"
-          : "");
-}
-
 void PrintPast(const Console& console, const std::string& file,
                const replica::PastState& past) {
   const std::string zxid = ToString(past.state->applied());
@@ -67,6 +44,7 @@ void PrintPast(const Console& console, const std::string& file,
                  {"zxid", zxid},
                  {"znodes", past.state->tree().size()},
                  {"oldest_zxid", ToString(past.oldest)},
+                 {"committed_zxid", ToString(past.committed)},
                  {"last_zxid", ToString(past.last)}};
     if (past.oldest_time_ms) json["oldest_time_ms"] = *past.oldest_time_ms;
     return console.Print(json);
@@ -85,18 +63,9 @@ absl::Status RunFromLog(const Console& console, const FromLogOptions& options) {
   }
   RETURN_IF_ERROR(CheckCanWrite(options.file));
   const auto files = storage::MakePosixFileSystem();
-  const absl::StatusOr<replica::PastState> past = WithProgress(
-      console, "replaying the log in " + options.directory,
-      [&] { return replica::RebuildState(*files, options.directory, cutoff); });
-  if (!past.ok()) return AsLocal(past.status());
-  if (past->state == nullptr) {
-    return WithHint(
-        LocalError(absl::StrCat("the log in ", options.directory,
-                                " reaches back only to ",
-                                DescribeReach(*past))),
-        "try another member's directory or a saved snapshot; coordd "
-        "--history-ms keeps the log longer");
-  }
+  const absl::StatusOr<replica::PastState> past =
+      LoadPastTree(console, options.directory, cutoff);
+  if (!past.ok()) return past.status();
   replica::SavedSnapshotInfo info;
   info.ensemble = past->meta.configuration->ensemble();
   info.meta = replica::EncodeSnapshotMeta(past->meta);
@@ -126,7 +95,8 @@ void AddFromLogVerb(Verb& group, Context& context) {
                   "the member may be running")
       .Positional("FILE", &options->file, "the file to create")
       .Option("--before", &options->before, "ZXID|TIME",
-              "leave out the txns from this zxid or RFC 3339 time on (default: "
+              "leave out the txns from this zxid (3:17 or 0x300000011) or RFC "
+              "3339 time on (default: "
               "apply the whole log)")
       .Example(
           "quorate snapshot from-log demo/member-1/data old.snap --before "

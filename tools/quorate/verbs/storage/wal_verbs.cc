@@ -63,9 +63,10 @@ absl::StatusOr<consensus::Zxid> ParseBound(const std::string& text,
   if (text.empty()) return consensus::Zxid::FromValue(otherwise);
   const std::optional<uint64_t> zxid = ParseZxid(text);
   if (!zxid) {
-    return UsageError(absl::StrCat(
-        option, ": expected a zxid such as 3:17 (epoch:counter), found \"",
-        Printable(text, 100), "\""));
+    return UsageError(absl::StrCat(option,
+                                   ": expected a zxid such as 3:17 "
+                                   "(epoch:counter) or 0x300000011, found \"",
+                                   Printable(text, 100), "\""));
   }
   return consensus::Zxid::FromValue(*zxid);
 }
@@ -95,8 +96,7 @@ absl::Status RunDump(Context& context, const DumpOptions& options) {
                    ParseBound(options.to, "--to", ~uint64_t{0}));
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
-  ASSIGN_OR_RETURN(const std::vector<std::string> names,
-                   ListMember(*files, options.directory));
+  RETURN_IF_ERROR(ListMember(*files, options.directory).status());
   if (!options.path.empty()) RETURN_IF_ERROR(CheckPath(options.path));
   const auto is_wanted = [&](const storage::LogEntry& entry) {
     // A truncation takes back records that were printed.
@@ -109,20 +109,16 @@ absl::Status RunDump(Context& context, const DumpOptions& options) {
     return txn.ok() && Changes(*txn, options.path);
   };
   const Console& console = context.console();
-  absl::Status damage;
-  for (const std::string& name : storage::SegmentsWithHistory(names)) {
-    const std::string path = storage::JoinPath(options.directory, name);
-    const storage::SegmentReport report = storage::ReadSegment(
-        *files, path, [&](uint64_t offset, const storage::LogEntry& entry) {
-          if (is_wanted(entry)) PrintEntry(console, name, offset, entry);
-        });
-    // The end of a log that is being written can look damaged, but moves on.
-    if (!report.status.ok() &&
-        storage::ReadSegment(*files, path, [](uint64_t, const auto&) {
-        }).frames <= report.frames) {
-      damage.Update(report.status);
-    }
-  }
+  const absl::Status damage = storage::ReadAllSegments(
+      *files, options.directory,
+      [&](const std::string& name, uint64_t offset,
+          const storage::LogEntry& entry) {
+        if (is_wanted(entry)) PrintEntry(console, name, offset, entry);
+      },
+      [&](const std::string& name) {
+        console.Warn("the member has removed " + name +
+                     " meanwhile, so its records may be missing here");
+      });
   console.out << std::flush;
   return AsLocal(damage);
 }

@@ -19,7 +19,6 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/command_line.h"
-#include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "coord/tree/tree.h"
 #include "tools/common/console.h"
@@ -39,17 +38,6 @@ struct ExportOptions {
   std::string snapshot;
   bool no_acl = false;
 };
-
-// Returns false for an ephemeral, which is not exported.
-bool SetKind(int64_t owner, client::Create& znode) {
-  if (tree::KindOf(owner) == tree::NodeKind::kContainer) {
-    znode.mode = client::CreateMode::kContainer;
-  } else if (tree::KindOf(owner) == tree::NodeKind::kTtl) {
-    znode.mode = client::CreateMode::kPersistentWithTtl;
-    znode.ttl_ms = tree::TtlMs(owner);
-  }
-  return tree::KindOf(owner) != tree::NodeKind::kEphemeral;
-}
 
 // Reads a subtree level by level.
 class Exporter {
@@ -91,6 +79,9 @@ class Exporter {
   absl::Status Take(client::ReadResult& result) {
     if (auto* data = std::get_if<client::Data>(&result)) {
       znode_.data = std::move(data->data);
+      znode_.restoration = client::Restoration{.version = data->stat.version,
+                                               .aversion = data->stat.aversion,
+                                               .null_data = data->null_data};
       skip_ = !SetKind(data->stat.ephemeral_owner, znode_);
       if (skip_) ++ephemerals_;
     } else if (const auto* acl = std::get_if<client::AclAndStat>(&result)) {
@@ -99,6 +90,9 @@ class Exporter {
       for (const std::string& name : children->names) {
         std::string child = tree::JoinPath(znode_.path, name);
         if (child != tree::kSystemPath) next_level_.push_back(std::move(child));
+      }
+      if (znode_.restoration) {
+        znode_.restoration->sequence = SequenceOf(children->stat);
       }
       subtree_.push_back(std::move(znode_));
     }
@@ -143,27 +137,9 @@ absl::StatusOr<Subtree> ReadSaved(const Console& console,
                                   size_t& ephemerals) {
   ASSIGN_OR_RETURN(const std::unique_ptr<tree::StateMachine> state,
                    LoadSavedTree(console, options.snapshot, options.path));
-  const tree::Tree& saved = state->tree();
-  Subtree subtree;
-  for (const tree::Znode* node = saved.Find(options.path); node != nullptr;
-       node = tree::Tree::Next(*node)) {
-    client::Create znode{node->Path(), std::string(node->data())};
-    if (!tree::IsAtOrBelow(znode.path, options.path)) break;
-    if (options.path == "/" &&
-        tree::IsAtOrBelow(znode.path, tree::kSystemPath)) {
-      continue;
-    }
-    if (!SetKind(node->ephemeral_owner(), znode)) {
-      ++ephemerals;
-      continue;
-    }
-    for (const tree::AclEntry& entry : *saved.AclOf(*node)) {
-      if (options.no_acl) break;
-      znode.acl.push_back({.permissions = entry.permissions,
-                           .scheme = entry.identity.scheme,
-                           .id = entry.identity.id});
-    }
-    subtree.push_back(std::move(znode));
+  Subtree subtree = SavedSubtree(state->tree(), options.path, ephemerals);
+  if (options.no_acl) {
+    for (client::Create& znode : subtree) znode.acl.clear();
   }
   return subtree;
 }
@@ -191,8 +167,8 @@ absl::Status Run(Context& context, const ExportOptions& options) {
 void AddExportVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ExportOptions>();
   line.AddVerb("export",
-               "print a subtree as JSON, without ephemeral znodes and "
-               "/zookeeper")
+               "print a subtree as JSON, with its ACLs and counters, but "
+               "without ephemeral znodes and /zookeeper")
       .Positional("PATH", &options->path, "the root of the subtree")
       .Flag("--no-acl", &options->no_acl, "leave out the ACLs")
       .Option("--snapshot", &options->snapshot, "FILE",

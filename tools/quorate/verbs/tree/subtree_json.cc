@@ -55,8 +55,39 @@ absl::Status ReadAclList(const Json& list, client::Acl& acl) {
   return absl::OkStatus();
 }
 
+struct CounterKey {
+  const char* key;
+  int32_t client::Restoration::* field;
+};
+constexpr CounterKey kCounterKeys[] = {
+    {"version", &client::Restoration::version},
+    {"acl_version", &client::Restoration::aversion},
+    {"sequence", &client::Restoration::sequence}};
+
+client::Restoration& SavedFacts(client::Create& znode) {
+  if (!znode.restoration) znode.restoration = client::Restoration();
+  return *znode.restoration;
+}
+
+absl::Status ReadCounter(const Json& value, int32_t& counter) {
+  counter = value.is_number_integer()
+                ? static_cast<int32_t>(value.get<int64_t>())
+                : 0;
+  // Counters wrap around, as ZooKeeper's do, so they can be negative.
+  if (value.dump() == absl::StrCat(counter)) return absl::OkStatus();
+  return Expected("a whole number of 32 bits", value);
+}
+
 absl::Status ReadField(const std::string& key, const Json& value,
                        client::Create& znode) {
+  for (const CounterKey& counter : kCounterKeys) {
+    if (key == counter.key)
+      return ReadCounter(value, SavedFacts(znode).*counter.field);
+  }
+  if (key == "data" && value.is_null()) {
+    SavedFacts(znode).null_data = true;
+    return absl::OkStatus();
+  }
   if (key == "container") {
     if (!value.is_boolean()) return Expected("true or false", value);
     if (value.get<bool>()) znode.mode = CreateMode::kContainer;
@@ -71,8 +102,9 @@ absl::Status ReadField(const std::string& key, const Json& value,
   }
   if (key != "path" && key != "acl" && key != "data" && key != "data_base64") {
     return UsageError(
-        "unknown key; expected path, data, data_base64, acl, container or "
-        "ttl_ms");
+        "unknown key; expected path, data, data_base64, acl, container, "
+        "ttl_ms, "
+        "version, acl_version or sequence");
   }
   if (key == "acl" && value.is_array()) return ReadAclList(value, znode.acl);
   if (!value.is_string()) return Expected("a string", value);
@@ -143,6 +175,13 @@ Json AclJson(const client::Acl& acl) {
   return entries;
 }
 
+int32_t SequenceOf(const client::Stat& stat) {
+  // cversion counts each child's creation, and each deletion.
+  return static_cast<int32_t>((static_cast<uint32_t>(stat.cversion) +
+                               static_cast<uint32_t>(stat.num_children)) /
+                              2);
+}
+
 void SortSubtree(Subtree& subtree) {
   std::ranges::sort(subtree, tree::PathLess(), &client::Create::path);
 }
@@ -152,9 +191,15 @@ std::string FormatSubtree(const Subtree& subtree, bool one_line) {
   for (const client::Create& znode : subtree) {
     Json json = {{"path", znode.path}};
     SetDataJson(znode.data, json);
+    const client::Restoration saved =
+        znode.restoration.value_or(client::Restoration());
+    if (saved.null_data) json["data"] = nullptr;
     if (!znode.acl.empty()) json["acl"] = AclToJson(znode.acl);
     if (znode.mode == CreateMode::kContainer) json["container"] = true;
     if (znode.ttl_ms != 0) json["ttl_ms"] = znode.ttl_ms;
+    for (const CounterKey& counter : kCounterKeys) {
+      if (saved.*counter.field != 0) json[counter.key] = saved.*counter.field;
+    }
     absl::StrAppend(&text, &znode == subtree.data() ? "" : ",",
                     one_line ? "" : "\n", json.dump());
   }

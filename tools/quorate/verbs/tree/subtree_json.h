@@ -1,9 +1,13 @@
 // The JSON document that export writes and import reads. Pure functions.
 //
 //   {"format": 1, "znodes": [
-//     {"path": "/app", "data": "text", "acl": "world:anyone:r"},
+//     {"path": "/app", "data": "text", "acl": "world:anyone:r",
+//      "version": 7, "acl_version": 1, "sequence": 2},
 //     {"path": "/app/jobs", "data_base64": "/w==", "container": true},
-//     {"path": "/app/lease", "data": "", "ttl_ms": 30000}]}
+//     {"path": "/app/lease", "data": null, "ttl_ms": 30000}]}
+//
+// "sequence" is the number of the next sequential child. A counter that is 0 is
+// left out.
 
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_JSON_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_TREE_SUBTREE_JSON_H_
@@ -21,6 +25,9 @@ namespace quorate::tools {
 // The requests that create a subtree: its root first, and each parent before
 // its children. An empty ACL is one that the document does not state.
 using Subtree = std::vector<client::Create>;
+
+// The number that the znode's next sequential child gets.
+int32_t SequenceOf(const client::Stat& stat);
 
 // An ACL as a list of {"scheme", "id", "permissions"}, which "acl" may also be.
 Json AclJson(const client::Acl& acl);

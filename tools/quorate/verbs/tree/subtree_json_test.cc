@@ -32,6 +32,20 @@ TEST(SubtreeJsonTest, WritesWhatItReadsWithParentsFirst) {
 )");
 }
 
+TEST(SubtreeJsonTest, CarriesCountersAndNullData) {
+  const std::string text = R"({"format":1,"znodes":[
+{"path":"/q","data":null,"version":-5,"acl_version":2,"sequence":15}
+]}
+)";
+  const Subtree subtree = ParseSubtree(text).value();
+  EXPECT_EQ(subtree[0].restoration, (client::Restoration{-5, 2, 15, true}));
+  EXPECT_EQ(FormatSubtree(subtree, false), text);
+  for (const std::string bad : {"4294967296", "1.5", "\"1\"", "null"}) {
+    EXPECT_THAT(ErrorOf(R"({"path": "/a", "sequence": )" + bad + "}"),
+                HasSubstr("a whole number of 32 bits"));
+  }
+}
+
 TEST(SubtreeJsonTest, RefusesWhatItWouldHaveToGuess) {
   EXPECT_THAT(ErrorOf(""), HasSubstr("at least one znode"));
   EXPECT_THAT(ErrorOf(R"({"path": "/a"}, {"path": "/a/b", "Data": ""})"),

@@ -1,0 +1,90 @@
+#!/bin/bash
+# A subtree that was deleted by mistake comes back as it was.
+# Usage: undo_test.sh QUORATE COORDD
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
+
+export QUORATE_DIR="${SCRATCH}/ensemble" HOME="${SCRATCH}"
+cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
+cd "${SCRATCH}"
+data="${QUORATE_DIR}/member-1/data"
+ann=(--auth digest:ann:secret)
+
+cat > app.json << 'END'
+{"format":1,"znodes":[
+{"path":"/app","data":null,"acl":"world:anyone:cdrwa","version":4,"sequence":9},
+{"path":"/app/locked","data":"","acl":"sasl:kafka:cdrwa,world:anyone:dr","acl_version":3,"sequence":1},
+{"path":"/app/locked/a","data":"x","acl":"world:anyone:r","version":1},
+{"path":"/app/queue","data":"","acl":"world:anyone:cdrwa","sequence":15},
+{"path":"/app/queue/item-0000000013","data":"job","acl":"world:anyone:cdrwa"},
+{"path":"/app/queue/item-0000000014","data":"job","acl":"world:anyone:cdrwa"}
+]}
+END
+expect 0 "6 created" import app.json
+equal "$(< app.json)" "$(quorate export /app)" "the imported tree"
+expect 5 "has no deletion of /app" undo /app "${data}"
+
+# Backups after the mistake destroy nothing.
+quorate snapshot save 0.snap > /dev/null
+quorate deleteall /app
+for i in 1 2 3; do
+  quorate put /traffic "${i}" > /dev/null
+  quorate snapshot save "${i}.snap" > /dev/null
+done
+expect 0 "create /app/queue*would restore /app*6 created" \
+  undo /app "${data}" --dry-run
+expect 1 "NoNode" get /app
+expect 0 "/app was deleted at*6 created" undo /app "${data}"
+equal "$(< app.json)" "$(quorate export /app)" "the tree after the undo"
+expect 0 "item-0000000015" create /app/queue/item- job --sequential
+
+# A second run does not bring back an item that has been consumed since.
+quorate delete /app/queue/item-0000000013
+expect 0 '"created":0,"changed":0' undo /app "${data}" --json
+
+# A client deletes znode by znode, and the application then starts afresh.
+quorate > /dev/null << 'END'
+delete /app/queue/item-0000000014
+delete /app/queue/item-0000000015
+delete /app/queue
+END
+quorate create /app/queue > /dev/null
+expect 0 "in 3 txns*2 created" undo /app/queue "${data}"
+expect 0 "item-0000000016" create /app/queue/item- job --sequential
+
+# One part of a deleted subtree returns with its ancestors.
+quorate deleteall /app
+expect 0 "3 created" undo /app/locked/a "${data}"
+equal "$(grep /app/locked app.json | tr -d ,)" \
+  "$(quorate export /app/locked | grep /app/locked | tr -d ,)" "the part"
+
+# A change is undone by its zxid, and only on request.
+quorate "${ann[@]}" create /secret good --acl auth::cdrwa > /dev/null
+quorate "${ann[@]}" set /secret bad > /dev/null
+zxid=$(quorate wal dump "${data}" --path /secret --json | tail --lines=1 |
+  json_field zxid)
+zxid=$(printf '0x%x' $((${zxid%:*} << 32 | ${zxid#*:})))
+undo=("${ann[@]}" undo /secret "${data}" --before "${zxid}")
+expect 1 "nothing was changed" "${undo[@]}"
+expect 0 "1 created" "${undo[@]}" --to /aside
+expect 0 "1 changed" "${undo[@]}" --overwrite
+expect 0 "good" "${ann[@]}" get /secret
+
+# An undo that was killed is finished by the same command, although it holds a
+# temporary right to a znode at that moment.
+{
+  echo '{"format": 1, "znodes": [{"path": "/big", "acl": "world:anyone:dr"}'
+  seq --format=',{"path": "/big/%.0f"}' 20000
+  echo ']}'
+} > big.json
+expect 0 "20001 created" import big.json --timeout 1m
+quorate export /big --timeout 1m > big.json
+quorate deleteall /big
+"${QUORATE}" undo /big "${data}" --timeout 1m > /dev/null &
+await 0 "" get /big
+kill -KILL $! 2> /dev/null || true
+wait $! 2> /dev/null || true
+expect 0 "restored /big" undo /big "${data}" --timeout 1m
+quorate export /big --timeout 1m | cmp - big.json || fail "/big differs"
+report
