@@ -1,4 +1,3 @@
-load("//tests/fuzz:fuzz.bzl", "fuzz_target")
 load("//tools/build_rules:defs.bzl", "library", "program", "script_test")
 
 config_setting(
@@ -9,8 +8,10 @@ config_setting(
 library(
     name = "fuzz",
     testonly = True,
+    srcs = ["fuzz.cc"],
     hdrs = ["fuzz.h"],
     level = 1,
+    deps = ["//coord/base"],
 )
 
 library(
@@ -66,244 +67,96 @@ script_test(
     arguments = [":broken_example"],
 )
 
-fuzz_target(
-    name = "acl",
-    runs = 3000,
-    deps = ["//coord/tree"],
-)
+SOURCES = glob(["*_fuzz.cc"])
 
-fuzz_target(
-    name = "broker_image",
+library(
+    name = "targets",
+    testonly = True,
+    srcs = SOURCES,
+    alwayslink = True,
     grpc = True,
-    deps = ["//broker/image"],
-)
-
-fuzz_target(
-    name = "broker_log",
-    runs = 2000,
+    level = 0,
     deps = [
+        ":fuzz",
+        "//broker/dlq",
+        "//broker/group",
+        "//broker/image",
         "//broker/log",
-        "//coord/storage/testing",
-    ],
-)
-
-fuzz_target(
-    name = "broker_znodes",
-    deps = ["//broker/image"],
-)
-
-fuzz_target(
-    name = "client_messages",
-    grpc = True,
-    runs = 10000,
-    deps = ["//coord/rpc/codec"],
-)
-
-fuzz_target(
-    name = "cluster_file",
-    deps = ["//tools/cluster"],
-)
-
-fuzz_target(
-    name = "command_line",
-    runs = 5000,
-    deps = ["//tools/common"],
-)
-
-fuzz_target(
-    name = "config_file",
-    deps = ["//coord/runtime"],
-)
-
-fuzz_target(
-    name = "damaged_directory",
-    runs = 1500,
-    deps = ["//coord/storage/testing"],
-)
-
-fuzz_target(
-    name = "dead_letter_headers",
-    deps = ["//broker/dlq"],
-)
-
-fuzz_target(
-    name = "declaration",
-    runs = 5000,
-    deps = ["//tools/provision"],
-)
-
-fuzz_target(
-    name = "error_detail",
-    grpc = True,
-    deps = [
-        "//coord/client",
-        "//coord/rpc/codec",
-    ],
-)
-
-fuzz_target(
-    name = "fencing_token",
-    deps = ["//coord/client"],
-)
-
-fuzz_target(
-    name = "file_names",
-    deps = ["//coord/storage"],
-)
-
-fuzz_target(
-    name = "founders",
-    deps = ["//coord/server"],
-)
-
-fuzz_target(
-    name = "group_record",
-    deps = ["//broker/group"],
-)
-
-fuzz_target(
-    name = "hard_state",
-    runs = 5000,
-    deps = ["//coord/storage/testing"],
-)
-
-fuzz_target(
-    name = "identity",
-    grpc = True,
-    deps = ["//coord/rpc/codec"],
-)
-
-fuzz_target(
-    name = "java_syntax",
-    deps = ["//tools/zookeeper"],
-)
-
-fuzz_target(
-    name = "log_segment",
-    runs = 1500,
-    deps = [
-        "//coord/offline",
-        "//coord/storage/testing",
-    ],
-)
-
-fuzz_target(
-    name = "membership_change",
-    grpc = True,
-    deps = [
-        "//coord/consensus/testing",
-        "//coord/rpc/codec",
-    ],
-)
-
-fuzz_target(
-    name = "multi_script",
-    runs = 1000,
-    deps = ["//tools/quorate/verbs"],
-)
-
-fuzz_target(
-    name = "outage_input",
-    deps = ["//tools/drill/outage"],
-)
-
-fuzz_target(
-    name = "path",
-    deps = ["//coord/tree"],
-)
-
-fuzz_target(
-    name = "peer_messages",
-    grpc = True,
-    runs = 10000,
-    deps = ["//coord/rpc/codec/testing"],
-)
-
-fuzz_target(
-    name = "produce_fetch",
-    grpc = True,
-    deps = ["//broker/rpc"],
-)
-
-fuzz_target(
-    name = "record_batch",
-    deps = ["//broker/record"],
-)
-
-fuzz_target(
-    name = "record",
-    grpc = True,
-    deps = ["//coord/rpc/codec/testing"],
-)
-
-fuzz_target(
-    name = "replies",
-    grpc = True,
-    deps = ["//coord/client"],
-)
-
-fuzz_target(
-    name = "saved_snapshot",
-    runs = 5000,
-    deps = [
-        "//coord/offline",
-        "//coord/storage/testing",
-    ],
-)
-
-fuzz_target(
-    name = "server_messages",
-    grpc = True,
-    runs = 10000,
-    deps = ["//coord/client/testing"],
-)
-
-fuzz_target(
-    name = "snapshot_file",
-    runs = 4000,
-    deps = ["//coord/storage/testing"],
-)
-
-fuzz_target(
-    name = "subtree_json",
-    runs = 5000,
-    deps = ["//tools/quorate/verbs"],
-)
-
-fuzz_target(
-    name = "tool_text",
-    grpc = True,
-    deps = ["//tools/quorate:context"],
-)
-
-fuzz_target(
-    name = "tree_snapshot",
-    runs = 3000,
-    deps = ["//coord/tree/testing"],
-)
-
-fuzz_target(
-    name = "txn",
-    runs = 3000,
-    deps = ["//coord/tree/testing"],
-)
-
-fuzz_target(
-    name = "words",
-    deps = ["//tools/common"],
-)
-
-fuzz_target(
-    name = "zookeeper_import",
-    runs = 10000,
-    deps = ["//coord/zookeeper/import/testing"],
-)
-
-fuzz_target(
-    name = "zookeeper_connection",
-    runs = 5000,
-    deps = [
+        "//broker/record",
+        "//broker/rpc",
         "//coord/base",
+        "//coord/client",
+        "//coord/client/testing",
+        "//coord/consensus/testing",
+        "//coord/offline",
+        "//coord/rpc/codec",
+        "//coord/rpc/codec/testing",
+        "//coord/runtime",
+        "//coord/server",
+        "//coord/storage",
+        "//coord/storage/testing",
+        "//coord/tree",
+        "//coord/tree/testing",
+        "//coord/zookeeper/import/testing",
         "//coord/zookeeper/protocol/testing",
+        "//tools/cluster",
+        "//tools/common",
+        "//tools/drill/outage",
+        "//tools/provision",
+        "//tools/quorate:context",
+        "//tools/quorate/verbs",
+        "//tools/zookeeper",
     ],
 )
+
+# All targets. With --config=fuzz this is a libFuzzer program.
+cc_binary(
+    name = "fuzzer",
+    testonly = True,
+    linkopts = select({
+        ":libfuzzer": ["-fsanitize=fuzzer"],
+        "//conditions:default": [],
+    }),
+    deps = [":targets"] + select({
+        ":libfuzzer": [":libfuzzer_seeds"],
+        "//conditions:default": [":replay_main"],
+    }),
+)
+
+# How many mutants a test runs, if 20,000 would take much more than a second.
+RUNS = {
+    "acl": 3000,
+    "broker_log": 2000,
+    "client_messages": 10000,
+    "command_line": 5000,
+    "damaged_directory": 1500,
+    "declaration": 5000,
+    "hard_state": 5000,
+    "log_segment": 1500,
+    "multi_script": 1000,
+    "peer_messages": 10000,
+    "saved_snapshot": 5000,
+    "server_messages": 10000,
+    "snapshot_file": 4000,
+    "subtree_json": 5000,
+    "tree_snapshot": 3000,
+    "txn": 3000,
+    "zookeeper_import": 10000,
+    "zookeeper_connection": 5000,
+}
+
+[
+    sh_test(
+        name = name + "_fuzz",
+        size = "small",
+        srcs = ["run.sh"],
+        args = [
+            "$(rootpath :fuzzer)",
+            name,
+            "--runs=%d" % RUNS.get(name, 20000),
+        ] + ["$(rootpath %s)" % file for file in found],
+        data = [":fuzzer"] + found,
+    )
+    for name in [source[:-len("_fuzz.cc")] for source in SOURCES]
+    for found in [glob(["regressions/%s/*" % name])]
+]

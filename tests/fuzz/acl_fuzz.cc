@@ -58,8 +58,6 @@ void CheckAcl(const Acl& acl) {
   }
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const std::vector<Acl> acls = {
       {},
@@ -88,4 +86,7 @@ void TestInput(absl::string_view bytes) {
   CheckAcl(acl);
 }
 
+const Target kTarget("acl", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

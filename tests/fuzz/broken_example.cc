@@ -9,6 +9,7 @@
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() { return {"ab", "abcdefgh"}; }
 
@@ -18,4 +19,7 @@ void TestInput(absl::string_view text) {
   QUORATE_CHECK(!is_lost);
 }
 
+const Target kTarget("broken_example", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -71,8 +71,6 @@ ClusterImage Example(int topics) {
   return image;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {Encode(Example(0)), Encode(Example(1)), Encode(Example(4))};
 }
@@ -93,4 +91,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(same.ok() && *same == *image);
 }
 
+const Target kTarget("broker_image", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

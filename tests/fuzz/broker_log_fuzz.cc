@@ -152,8 +152,6 @@ void PutWord(std::string* out, size_t word) {
   out->push_back(static_cast<char>(word));
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   for (const uint8_t flags : {0, 1, 3}) {
@@ -192,4 +190,7 @@ void TestInput(absl::string_view input) {
   GoOn(disk, *opened);
 }
 
+const Target kTarget("broker_log", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

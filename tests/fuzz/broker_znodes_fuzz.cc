@@ -87,8 +87,6 @@ void Eligible(absl::string_view data) {
   QUORATE_CHECK(again.ok() && *again == *parsed);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const broker::TopicConfig config = {.replication_factor = 3,
                                       .min_insync_replicas = 2,
@@ -123,4 +121,7 @@ void TestInput(absl::string_view input) {
   check(choices.rest());
 }
 
+const Target kTarget("broker_znodes", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

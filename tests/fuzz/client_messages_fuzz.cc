@@ -95,8 +95,6 @@ std::string Wire(const std::string& text) {
   return proto.SerializeAsString();
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   const std::string hello =
@@ -153,4 +151,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("client_messages", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -27,8 +27,6 @@ void CheckCluster(ClusterFile cluster) {
   QUORATE_CHECK(again.ok() && *again == cluster);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   ClusterFile cluster;
   cluster.coordd = "/usr/bin/coordd";
@@ -57,4 +55,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(tools::ExitCodeOf(cluster.status()) == tools::ExitCode::kLocal);
 }
 
+const Target kTarget("cluster_file", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -73,8 +73,6 @@ void CheckData(const std::vector<std::string>& words) {
   QUORATE_CHECK(many.names == std::vector<std::string>{words[0]});
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {
       "put\n/a\n--version\n-1\n--time=1.5\n--tag\nx\n--tag\ny\ntext\n"
@@ -96,4 +94,7 @@ void TestInput(absl::string_view input) {
   CheckData(words);
 }
 
+const Target kTarget("command_line", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -32,8 +32,6 @@ void CheckValue(const std::string& value) {
   }
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {"\xef\xbb\xbf# comment\r\ndir = \"disk#2\" ; comment\r\nfast\r\n",
           "[default]\rjoin = http://a:1/, [::1]:2,\r",
@@ -57,4 +55,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("config_file", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -272,8 +272,6 @@ void CheckRefusal(const absl::Status& status) {
   QUORATE_CHECK(absl::StartsWith(error.file, kDirectory));
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds = {""};
   for (char what = 0; what < 8; ++what) {
@@ -303,4 +301,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("damaged_directory", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

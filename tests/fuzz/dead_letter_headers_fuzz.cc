@@ -12,6 +12,7 @@
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() {
   return {broker::EncodeHeaders({}), broker::EncodeHeaders({{"", ""}}),
@@ -29,4 +30,7 @@ void TestInput(absl::string_view bytes) {
   }
 }
 
+const Target kTarget("dead_letter_headers", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -42,8 +42,6 @@ void CheckDeclaration(const Declaration& declaration) {
   QUORATE_CHECK(again.ok() && *again == declaration);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const Declaration declaration = {
       .ensemble_id = "0123456789abcdef",
@@ -73,4 +71,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(tools::IsUtf8(status.message()));
 }
 
+const Target kTarget("declaration", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -66,8 +66,6 @@ std::string Wire(const absl::Status& status) {
   return static_cast<char>(status.code()) + proto.SerializeAsString();
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   consensus::Refusal refusal;
   refusal.rule = consensus::Rule::kClientsRemember;
@@ -98,4 +96,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("error_detail", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

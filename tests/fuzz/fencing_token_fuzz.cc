@@ -38,8 +38,6 @@ void CheckOrder(const FencingToken& a, const FencingToken& b) {
   QUORATE_CHECK(!newer.ok() || !(*newer && *older));
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const std::string token = "00000000000000010000000000000002:3:4";
   const std::string later = "00000000000000010000000000000002:3:5";
@@ -60,4 +58,7 @@ void TestInput(absl::string_view input) {
   if (a.ok() && b.ok()) CheckOrder(*a, *b);
 }
 
+const Target kTarget("fencing_token", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

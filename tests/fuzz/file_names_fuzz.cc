@@ -10,6 +10,7 @@
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() {
   using consensus::Zxid;
@@ -39,4 +40,7 @@ void TestInput(absl::string_view name) {
   QUORATE_CHECK(kinds <= 1);
 }
 
+const Target kTarget("file_names", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -78,8 +78,6 @@ void CheckLimit(absl::string_view text) {
   QUORATE_CHECK(limits == consensus::Limits());
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   using std::string_literals::operator""s;
   return {"\0localhost:7400"s,
@@ -117,4 +115,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("founders", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

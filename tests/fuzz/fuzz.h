@@ -18,12 +18,24 @@
 
 namespace quorate::fuzz {
 
-// The target.
-void TestInput(absl::string_view input);
+// A target. Defining one at namespace scope adds it to the program.
+struct Target {
+  using SeedsFunction = std::vector<std::string>();
+  using TestFunction = void(absl::string_view input);
 
-// Inputs to begin with, made by the real encoders, so that they are never of
-// an old format. Each target has its own; the same in every run.
-std::vector<std::string> Seeds();
+  Target(const char* target_name, SeedsFunction* make_seeds,
+         TestFunction* test);
+
+  const char* name;
+  // Returns the inputs to begin with, the same in every run. The real encoders
+  // make them, so that they are never of an old format.
+  SeedsFunction* seeds;
+  TestFunction* test_input;
+};
+
+// Returns the target of this name. If there is none, prints the names that
+// exist and exits with 2.
+const Target& FindTarget(absl::string_view name);
 
 // Takes small numbers off the front of an input, for targets that want more
 // than the bytes to be decoded; 0 when nothing is left.

@@ -44,8 +44,6 @@ void Offsets(absl::string_view text) {
   QUORATE_CHECK(again.ok() && *again == *offsets);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const std::vector<std::string> offsets = {
       broker::EncodeOffsets({}),
@@ -66,4 +64,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("group_record", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

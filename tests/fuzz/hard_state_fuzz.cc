@@ -118,8 +118,6 @@ std::string SlotsOf(const FaultFileSystem& disk) {
          content.substr(kSlotDistance, kSectorBytes);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   FaultFileSystem disk(1);
   Format(disk);
@@ -168,4 +166,7 @@ void TestInput(absl::string_view input) {
   GoOn(disk, *slot);
 }
 
+const Target kTarget("hard_state", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -77,8 +77,6 @@ void CheckClean(Choices& choices) {
   QUORATE_CHECK(CleanUtf8(clean, max_bytes) == clean);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   using std::string_literals::operator""s;
   return {"\0ipv4:10.0.0.7:4321"s,
@@ -110,4 +108,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("identity", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -10,6 +10,7 @@
 #include "tools/zookeeper/java_syntax.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() {
   return {"# a\r\ndataDir : /z\\u00fc\\\n  k\nserver.1=[::1]\\:1:2;3\n",
@@ -30,4 +31,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(flags.ok() || absl::IsInvalidArgument(flags.status()));
 }
 
+const Target kTarget("java_syntax", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

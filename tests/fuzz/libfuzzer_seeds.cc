@@ -1,5 +1,6 @@
 // With libFuzzer, which brings its own main(): TARGET --seeds=FOLDER writes the
-// target's seeds there, a file each, and ends.
+// target's seeds there, a file each, and ends. The name under which the program
+// is called selects the target, because libFuzzer starts it again by that name.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,8 +22,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 namespace quorate::fuzz {
 namespace {
 
+const Target* chosen = nullptr;
+
 int WriteSeeds(absl::string_view folder) {
-  const std::vector<std::string> seeds = Seeds();
+  const std::vector<std::string> seeds = chosen->seeds();
   for (size_t i = 0; i < seeds.size(); ++i) {
     const std::string path = absl::StrCat(folder, "/seed-", i);
     std::ofstream file(path, std::ios::binary);
@@ -42,6 +45,9 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   // For as long as the process lives.
   static const auto* const silencer = new google::protobuf::LogSilencer();
   static_cast<void>(silencer);
+  const absl::string_view program = (*argv)[0];
+  quorate::fuzz::chosen =
+      &quorate::fuzz::FindTarget(program.substr(program.rfind('/') + 1));
   for (int i = 1; i < *argc; ++i) {
     absl::string_view word = (*argv)[i];
     if (absl::ConsumePrefix(&word, "--seeds=")) {
@@ -52,6 +58,7 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  quorate::fuzz::TestInput({reinterpret_cast<const char*>(data), size});
+  quorate::fuzz::chosen->test_input(
+      {reinterpret_cast<const char*>(data), size});
   return 0;
 }

@@ -228,8 +228,6 @@ std::string Life(int batches) {
   return bytes;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   for (const int batches : {0, 1, 3, 8, 16}) {
@@ -269,4 +267,7 @@ void TestInput(absl::string_view input) {
   GoOn(disk, *log);
 }
 
+const Target kTarget("log_segment", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

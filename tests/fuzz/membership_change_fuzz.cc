@@ -72,8 +72,6 @@ std::string Wire(const std::string& text) {
   return request.SerializeAsString();
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {Wire("change_id: 8 expected_version: 7 promote: 4"),
           Wire("change_id: 8 remove: 3"),
@@ -104,4 +102,7 @@ void TestInput(absl::string_view input) {
   CheckDecision(*change, *facts);
 }
 
+const Target kTarget("membership_change", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

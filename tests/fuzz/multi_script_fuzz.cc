@@ -34,8 +34,6 @@ void CheckOp(const client::MultiOp& op) {
   if (create != nullptr) QUORATE_CHECK(create->ttl_ms >= 0);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {"create /a data\nset /a 'more data' --version 0\n",
           "check /a --version 3\ndelete /a\n# a comment\n\n",
@@ -62,4 +60,7 @@ void TestInput(absl::string_view text) {
   for (const client::MultiOp& op : *ops) CheckOp(op);
 }
 
+const Target kTarget("multi_script", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -11,6 +11,7 @@
 #include "tools/drill/outage/input.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() {
   using std::string_literals::operator""s;
@@ -37,4 +38,7 @@ void TestInput(absl::string_view bytes) {
                 input->digest);
 }
 
+const Target kTarget("outage_input", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

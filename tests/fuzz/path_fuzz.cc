@@ -107,8 +107,6 @@ void CheckPair(string_view a, string_view b) {
   }
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   return {"/",
           "/a",
@@ -145,4 +143,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("path", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -31,8 +31,6 @@ std::string Encode(const std::vector<AnyEnvelope>& envelopes) {
   return bytes;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   SeededRandom random(1);
   std::vector<std::string> seeds;
@@ -78,4 +76,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(Encode(*same) == bytes);
 }
 
+const Target kTarget("peer_messages", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

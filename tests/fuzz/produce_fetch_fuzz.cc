@@ -119,8 +119,6 @@ std::string Batch() {
   return *batch;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   v1::ProduceRequest produce;
   produce.set_timeout_ms(1'000);
@@ -155,4 +153,7 @@ void TestInput(absl::string_view input) {
   check(choices.rest());
 }
 
+const Target kTarget("produce_fetch", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

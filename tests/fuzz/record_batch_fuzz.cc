@@ -63,8 +63,6 @@ void CheckRecords(absl::string_view batch, const BatchHeader& header,
   QUORATE_CHECK(same.ok() && *same == records);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const std::vector<std::vector<Record>> batches = {
       {{.timestamp_ms = 5, .value = "v"}},
@@ -111,4 +109,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("record_batch", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

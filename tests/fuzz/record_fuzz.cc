@@ -75,8 +75,6 @@ void LogRecord(uint8_t kind, absl::string_view bytes) {
   QUORATE_CHECK((again.payload ? *again.payload : "") == *record.payload);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   SeededRandom random(1);
   std::vector<std::string> seeds;
@@ -127,4 +125,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("record", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

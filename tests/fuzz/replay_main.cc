@@ -1,6 +1,6 @@
 // The short, deterministic run of a fuzz target, with any compiler:
 //
-//   TARGET [--runs=N] [--only=I] [FILE...]
+//   fuzzer TARGET [--runs=N] [--only=I] [FILE...]
 //
 // Runs the target's seeds, the files, then N mutants of all these (20000), or
 // only mutant number I. The mutants follow from a seed alone, which is printed
@@ -44,7 +44,7 @@ namespace {
 const std::string* current_input = nullptr;
 std::string current_name;
 std::string kept_path;
-std::string program;
+std::string command;  // the program and the name of the target
 
 void Print(absl::string_view text) {
   [[maybe_unused]] const ssize_t ignored =
@@ -63,7 +63,7 @@ void OnDeath(int signal) {
     Print("FOUND by ");
     Print(current_name);
     Print("; the input is kept. Again: ");
-    Print(program);
+    Print(command);
     Print(" --runs=0 ");
     Print(kept_path);
     Print("\n");
@@ -86,10 +86,11 @@ void CatchDeath() {
   }
 }
 
-void Run(const std::string& name, const std::string& input) {
+void Run(const Target& target, const std::string& name,
+         const std::string& input) {
   current_name = name;
   current_input = &input;
-  TestInput(input);
+  target.test_input(input);
   current_input = nullptr;
 }
 
@@ -102,8 +103,8 @@ std::string FolderToKeepIn() {
 }
 
 [[noreturn]] void BadUsage(absl::string_view what) {
-  Print(
-      absl::StrCat(what, "\nusage: TARGET [--runs=N] [--only=I] [FILE...]\n"));
+  Print(absl::StrCat(
+      what, "\nusage: fuzzer TARGET [--runs=N] [--only=I] [FILE...]\n"));
   std::exit(2);
 }
 
@@ -129,10 +130,11 @@ struct Arguments {
 };
 
 Arguments Parse(int argc, char** argv) {
+  if (argc < 2) BadUsage("expected the name of a target");
   Arguments arguments;
   const char* seed = std::getenv("QUORATE_SEED");
   if (seed != nullptr && *seed != '\0') arguments.seed = NumberIn(seed);
-  for (int i = 1; i < argc; ++i) {
+  for (int i = 2; i < argc; ++i) {
     absl::string_view word = argv[i];
     if (absl::ConsumePrefix(&word, "--runs=")) {
       arguments.runs = NumberIn(word);
@@ -148,21 +150,21 @@ Arguments Parse(int argc, char** argv) {
   return arguments;
 }
 
-void RunAll(const Arguments& arguments) {
-  std::vector<std::string> inputs = Seeds();
+void RunAll(const Target& target, const Arguments& arguments) {
+  std::vector<std::string> inputs = target.seeds();
   inputs.emplace_back();
   for (size_t i = 0; i < inputs.size(); ++i) {
-    Run(absl::StrCat("seed ", i), inputs[i]);
+    Run(target, absl::StrCat("seed ", i), inputs[i]);
   }
   for (const std::string& path : arguments.files) {
     inputs.push_back(ReadFile(path));
-    Run(path, inputs.back());
+    Run(target, path, inputs.back());
   }
   const uint64_t end = arguments.first + arguments.runs;
   for (uint64_t i = arguments.first; i < end; ++i) {
     // Each by itself, so that one can be made without those before it.
     SeededRandom random(arguments.seed * 0x9e3779b97f4a7c15 + i);
-    Run(absl::StrCat("mutant ", i), Mutate(inputs, random));
+    Run(target, absl::StrCat("mutant ", i), Mutate(inputs, random));
   }
   std::printf("%zu inputs and %llu mutants of them\n", inputs.size(),
               static_cast<unsigned long long>(arguments.runs));
@@ -177,10 +179,10 @@ int main(int argc, char** argv) {
   std::printf("[ SEED     ] QUORATE_SEED=%llu\n",
               static_cast<unsigned long long>(arguments.seed));
   std::fflush(stdout);
-  quorate::fuzz::program = argv[0];
+  quorate::fuzz::command = absl::StrCat(argv[0], " ", argv[1]);
   quorate::fuzz::kept_path =
       absl::StrCat(quorate::fuzz::FolderToKeepIn(), "/found-input");
   quorate::fuzz::CatchDeath();
-  quorate::fuzz::RunAll(arguments);
+  quorate::fuzz::RunAll(quorate::fuzz::FindTarget(argv[1]), arguments);
   return 0;
 }

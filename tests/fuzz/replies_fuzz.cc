@@ -71,8 +71,6 @@ std::string Wire(uint8_t kind, const std::string& text) {
   return static_cast<char>(kind) + reply.SerializeAsString();
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   const size_t kinds = Writes().size() + Reads().size();
@@ -110,4 +108,7 @@ void TestInput(absl::string_view input) {
   }
 }
 
+const Target kTarget("replies", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

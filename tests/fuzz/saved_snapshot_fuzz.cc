@@ -82,8 +82,6 @@ std::string Saved(FaultFileSystem& disk, absl::string_view path,
   return disk.Content(path);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   for (const size_t size : {0, 1, 100, 1000}) {
@@ -126,4 +124,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(Saved(disk, kCopyPath, (*reader)->info(), *content) == file);
 }
 
+const Target kTarget("saved_snapshot", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -136,8 +136,6 @@ std::string Wire(bool closes, const std::string& text) {
   return input;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const std::string set = "messages { reply { zxid: 6 } } ";
   const std::string event =
@@ -194,4 +192,7 @@ void TestInput(absl::string_view input) {
   CheckSession(std::move(messages), closes);
 }
 
+const Target kTarget("server_messages", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -123,8 +123,6 @@ std::string SnapshotOf(size_t content_bytes, const std::string& meta) {
   return disk.Content((*writer)->path());
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   std::vector<std::string> seeds;
   for (const size_t content_bytes : {0, 1, 300, 70'000}) {
@@ -164,4 +162,7 @@ void TestInput(absl::string_view input) {
                 storage::StorageErrorKind::kMisuse);
 }
 
+const Target kTarget("snapshot_file", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -12,12 +12,13 @@
 #include "tools/quorate/verbs/tree/subtree_json.h"
 
 namespace quorate::fuzz {
+namespace {
 
 std::vector<std::string> Seeds() {
   return {R"({"format":1,"znodes":[{"path":"/","data":"\u00e4"}]})",
           R"({"format":1,"znodes":[{"path":"/a/b","data_base64":"/w=="},
               {"path":"/a","acl":"world:anyone:r","container":true},
-              {"path":"/a/c","ttl_ms":5}]})"};
+              {"path":"/a/c","ttl_ms":5,"data":null,"sequence":9}]})"};
 }
 
 void TestInput(absl::string_view text) {
@@ -32,4 +33,7 @@ void TestInput(absl::string_view text) {
   QUORATE_CHECK(again.ok() && tools::FormatSubtree(*again, false) == written);
 }
 
+const Target kTarget("subtree_json", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

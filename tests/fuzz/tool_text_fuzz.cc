@@ -85,8 +85,6 @@ void CheckPathAndEndpoint(absl::string_view text) {
   if (!endpoint.ok()) CheckUsage(endpoint);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   using std::string_literals::operator""s;
   return {
@@ -119,4 +117,7 @@ void TestInput(absl::string_view input) {
   check(choices.rest());
 }
 
+const Target kTarget("tool_text", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

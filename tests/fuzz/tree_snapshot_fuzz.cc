@@ -74,8 +74,6 @@ void Fill(TestMember& member) {
   member.Create("/zookeeper/quota/a/zookeeper_stats");
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   TestMember empty;
   TestMember full;
@@ -109,4 +107,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(tree::SnapshotOf(**again) == canonical);
 }
 
+const Target kTarget("tree_snapshot", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

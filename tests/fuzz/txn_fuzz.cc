@@ -66,8 +66,6 @@ Txn Of(tree::TxnBody body, int64_t session = 100, int64_t request_id = 0) {
   return txn;
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   const tree::Acl open = tree::OpenAcl();
   const std::vector<std::vector<Txn>> lives = {
@@ -118,4 +116,7 @@ void TestInput(absl::string_view input) {
   if (counter > 0) CheckState(state);
 }
 
+const Target kTarget("txn", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -13,6 +13,7 @@
 #include "tools/common/words.h"
 
 namespace quorate::fuzz {
+namespace {
 std::vector<std::string> Seeds() {
   return {"create /a 'some data' --ephemeral",
           "set /a \"with \\\" and \\x0f and \\n\" # a comment",
@@ -34,4 +35,7 @@ void TestInput(absl::string_view line) {
   QUORATE_CHECK(bytes <= line.size());
 }
 
+const Target kTarget("words", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -9,6 +9,7 @@
 #include "tests/fuzz/fuzz.h"
 
 namespace quorate::fuzz {
+namespace {
 
 using zookeeper::Frame;
 using zookeeper::Opcode;
@@ -82,4 +83,7 @@ void TestInput(absl::string_view input) {
   QUORATE_CHECK(client.harness().member(1).stop_reason().ok());
 }
 
+const Target kTarget("zookeeper_connection", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

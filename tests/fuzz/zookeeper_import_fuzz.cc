@@ -59,8 +59,6 @@ std::string Input(uint8_t flags, const std::string& snapshot,
   return absl::StrCat(head, snapshot, log);
 }
 
-}  // namespace
-
 std::vector<std::string> Seeds() {
   using importer::Create;
   using importer::TxnType;
@@ -107,4 +105,7 @@ void TestInput(absl::string_view input) {
                 absl::IsFailedPrecondition(status));
 }
 
+const Target kTarget("zookeeper_import", Seeds, TestInput);
+
+}  // namespace
 }  // namespace quorate::fuzz

@@ -41,7 +41,7 @@ def combine(paths: list[str]) -> str:
     lines = list(dict.fromkeys(INCLUDE.findall("".join(texts))))
     for i, path in enumerate(paths):
         text, names = INCLUDE.sub("", texts[i]), []
-        if path.endswith("_test.cc"):
+        if path.endswith(("_test.cc", "_fuzz.cc")):
             # A test is entirely anonymous, so it can have its own namespace.
             text = ANONYMOUS.sub(
                 rf"namespace {{ namespace file_{i} {{\1}} }}", text)

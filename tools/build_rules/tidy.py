@@ -70,12 +70,9 @@ def main() -> int:
     # A header is checked with its source file, or else by itself.
     files = sorted(file for file in sys.argv[1:] if file not in headers
                    or file[:-1] + "cc" not in sys.argv)
-    # Every fuzz target defines the same functions.
-    units = [[file] for file in files if file.endswith("_fuzz.cc")]
-    files = [file for file in files if [file] not in units]
     count = -(-len(files) // FILES_PER_UNIT)
-    units[:0] = [files[i * len(files) // count:(i + 1) * len(files) // count]
-                 for i in range(count)]
+    units = [files[i * len(files) // count:(i + 1) * len(files) // count]
+             for i in range(count)]
     status = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         results = pool.map(lambda unit: tidy(unit, headers), units)

@@ -1,0 +1,3 @@
+#!/bin/sh
+# Usage: run.sh FUZZER TARGET ARGUMENT...
+exec "$@"
