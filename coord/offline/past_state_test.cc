@@ -147,6 +147,7 @@ TEST_F(PastStateTest, HistoryIsBoundedInBytes) {
   Fill({3'600'000, 20'000});
   EXPECT_GT(Rebuild({}).oldest, Zxid(4, 1));
   EXPECT_LT(Rebuild({}).oldest, Zxid(4, 40));
+  for (uint32_t i = 46; i <= 50; ++i) Write(i);
   EXPECT_TRUE(files_.Open("member/kept.tmp", storage::OpenMode::kRead).ok())
       << "a trimmed segment is not reused";
 }
