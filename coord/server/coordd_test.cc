@@ -204,6 +204,12 @@ TEST_F(OneMemberTest, TellsOfItselfOverHttp) {
   ASSERT_TRUE(member_.Create("/a", "hello").ok());
   EXPECT_EQ(member_.Http("/livez").first, 200);
   EXPECT_EQ(member_.Http("/none").first, 404);
+  EXPECT_EQ(member_.Http("/api/znode").first, 400);
+  EXPECT_TRUE(
+      absl::StrContains(member_.Http("/api/znode?path=/a").second, "hello"));
+  EXPECT_EQ(member_.Http("/commands/ruok").first, 200);
+  EXPECT_TRUE(
+      absl::StrContains(member_.Http("/commands/ruok").second, "\"ruok\""));
   const auto [code, text] = member_.Http("/metrics");
   EXPECT_EQ(code, 200);
   for (const char* line :

@@ -64,6 +64,34 @@ TEST(FlagsTest, AFounder) {
   EXPECT_TRUE(core.seeds.empty());
 }
 
+TEST(FlagsTest, HistoryIsKeptForADayUnlessToldOtherwise) {
+  EXPECT_EQ(Parse({"--dir=d"}).settings.value().log.history.keep_ms,
+            86'400'000);
+  const storage::HistoryLimits history =
+      Parse({"--dir=d", "--history-ms=0", "--history-bytes=4096"})
+          .settings.value()
+          .log.history;
+  EXPECT_EQ(history.keep_ms, 0);
+  EXPECT_EQ(history.max_bytes, 4096u);
+}
+
+TEST(FlagsTest, AFounderThatReplacesAZooKeeperServer) {
+  const ParsedFlags read = Parse(
+      {"--dir=d", "--listen=a:1", "--founders=1=a:1", "--from-zookeeper=data",
+       "--from-zookeeper-logs=logs", "--max-znode-bytes=4194304",
+       "--disk-stall-ms=700", "--zookeeper-listen=127.0.0.1:2181",
+       "--zookeeper-ensemble-names=east,west"});
+  ASSERT_TRUE(read.settings.has_value()) << read.text;
+  const Settings& settings = *read.settings;
+  EXPECT_EQ(settings.from_zookeeper.data, "data");
+  EXPECT_EQ(settings.from_zookeeper.log, "logs");
+  EXPECT_EQ(settings.replica.core.manifest.value().limits.max_znode_bytes,
+            4u << 20);
+  EXPECT_EQ(settings.replica.core.disk_stall_ms, 700);
+  EXPECT_EQ(settings.zookeeper.value().login.ensemble_names,
+            (std::vector<std::string>{"east", "west"}));
+}
+
 TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
   for (const char* listen : {"--listen=b:1", "--listen=c:1"}) {
     const ParsedFlags read =
