@@ -29,9 +29,30 @@ start() {
 stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 serves() { await 0 "" ls / --endpoints "127.0.0.$1:7400" --timeout 1s; }
 
-# How often members 1 and 2 have logged that they reach member 3 again.
-returns() {
-  cat m1.log m2.log | grep --count 'reached a peer again" member=3' || true
+# Prints the log of a member that keeps talking to member 3: the leader's, or
+# member 1's if member 3 leads.
+log_of_a_peer() {
+  local status
+  status=$(quorate status --json --endpoints 127.0.0.13:7400 || true)
+  if [[ "${status}" == *'"role":"leader"'* ]]; then
+    echo m2.log
+  else
+    echo m1.log
+  fi
+}
+
+# await_link lost|up: until that peer's last word on member 3 says so.
+await_link() {
+  local end=$((SECONDS + 120)) state
+  while ((SECONDS < end)); do
+    state=$(awk 'BEGIN { state = "up" }
+      /cannot reach a peer" member=3/ { state = "lost" }
+      /reached a peer again" member=3/ { state = "up" }
+      END { print state }' "$(log_of_a_peer)")
+    if [[ "${state}" == "$1" ]]; then return; fi
+    sleep 0.1
+  done
+  fail "the link to member 3 was never logged as $1"
 }
 
 names 11 12 13
@@ -48,26 +69,22 @@ names 12 13 11
 for host in 11 12 13; do serves "${host}"; done
 
 # While no name resolves, the last addresses are used.
+await_link up
 names
 pause "${pid[3]}"
-sleep 6 # The others give up their connections to it.
+await_link lost
 kill -CONT "${pid[3]}"
 serves 11
 
 # A name is missing, and returns with a new address.
+await_link up
 names 12 13
 stop 3
-sleep 3
-before=$(returns)
+await_link lost
 names 12 13 14
 start 3 14
 serves 14
-for ((end = SECONDS + 120; SECONDS < end && $(returns) == before; )); do
-  sleep 0.1
-done
-(($(returns) > before)) || fail "no member has logged the return of member 3"
-grep --quiet 'cannot reach a peer" member=3' m1.log m2.log ||
-  fail "no member has logged the loss of member 3"
+await_link up
 
 # One name for all members, of which the first hangs.
 pause "${pid[1]}"
