@@ -18,16 +18,29 @@ program(
     ],
 )
 
+PROGRAMS = [
+    ":faults",
+    "//coord/server:coordd",
+    "//broker/server:brokerd",
+    "//tests/faults/preload:libfaulty.so",
+]
+
 script_test(
     name = "short_test",
-    size = "large",
-    arguments = [
-        ":faults",
-        "//coord/server:coordd",
-        "//broker/server:brokerd",
-        "//tests/faults/preload:libfaulty.so",
-    ],
+    arguments = PROGRAMS,
     tags = ["exclusive"],
+)
+
+sh_test(
+    name = "more_rounds_test",
+    size = "large",
+    srcs = ["short_test.sh"],
+    args = ["$(rootpath %s)" % label for label in PROGRAMS] + ["--more"],
+    data = PROGRAMS,
+    tags = [
+        "exclusive",
+        "long",
+    ],
 )
 
 script_test(

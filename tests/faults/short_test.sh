@@ -2,7 +2,9 @@
 # A few short rounds with fixed seeds, over all workloads: does a run of faults
 # work from end to end, and is nothing violated?
 #
-# Usage: short_test.sh FAULTS COORDD BROKERD LIBFAULTY
+# Usage: short_test.sh FAULTS COORDD BROKERD LIBFAULTY [--more]
+#
+# It runs three rounds, or with --more the six others.
 
 set -euo pipefail
 
@@ -27,18 +29,22 @@ run() {
   grep --quiet '"answered":[1-9]' -- "${TEST_TMPDIR}/$1.json"
 }
 
+if [[ "${5:-}" == --more ]]; then
+  run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
+  run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
+  run 6 registers,membership new-address
+  run 7 registers,never-back stale-names
+  run 9 registers,membership reprovision
+  run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
+  exit
+fi
+
 run 1 registers,multi,sequential,watches,never-back,membership \
   leader-alone,kill,slow-disk
-run 2 registers,locks,ephemerals,membership power-cut,pause,clock-jump
 run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
-run 4 broker-log,groups damage-logs,remove-logs,rot-logs,lose-last-logs
 zookeeper=(zookeeper-{registers,sequential,multi,ephemerals,watches,herd})
 run 5 "$(IFS=, && echo "${zookeeper[*]}")" \
   kill,pause,leader-alone,resets,narrow-client-links
-run 6 registers,membership new-address
-run 7 registers,never-back stale-names
-run 9 registers,membership reprovision
-run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
 # A client that never connects would violate nothing.
 for workload in "${zookeeper[@]}"; do
   grep --quiet "\"${workload}\":{\"answered\":[1-9]" -- "${TEST_TMPDIR}/5.json"
