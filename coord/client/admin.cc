@@ -77,6 +77,11 @@ class GrpcAdminClient final : public AdminClient {
                                    &v1::Admin::Stub::Status);
   }
 
+  absl::StatusOr<v1::ResumeResponse> Resume(
+      const std::string& endpoint, const v1::ResumeRequest& request) override {
+    return One<v1::ResumeResponse>(endpoint, request, &v1::Admin::Stub::Resume);
+  }
+
   absl::Status Init(const std::string& endpoint,
                     const v1::InitRequest& request) override {
     return One<v1::InitResponse>(endpoint, request, &v1::Admin::Stub::Init)

@@ -85,6 +85,11 @@ class AdminClient {
       const coord::v1::DumpRequest& /*request*/) {
     return absl::UnimplementedError("this client cannot filter a dump");
   }
+  virtual absl::StatusOr<coord::v1::ResumeResponse> Resume(
+      const std::string& /*endpoint*/,
+      const coord::v1::ResumeRequest& /*request*/) {
+    return absl::UnimplementedError("this client cannot resume a member");
+  }
   virtual absl::Status EndSession(int64_t /*session_id*/) {
     return absl::UnimplementedError("this client cannot end a session");
   }

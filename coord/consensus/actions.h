@@ -48,6 +48,8 @@ class CoreActions {
   // Campaigns for an epoch above `above`.
   virtual void MoveToFreshEpoch(Epoch above) = 0;
   virtual void Stop(Refusal why) = 0;
+  // Stops, also at every later start, until an operator lifts that.
+  virtual void StopDurably(StopCause cause, const std::string& reason) = 0;
 
  protected:
   ~CoreActions() = default;

@@ -17,8 +17,8 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
-#include "coord/base/lineage.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/join_handler.h"
 #include "coord/consensus/leader/leadership.h"
@@ -29,8 +29,10 @@
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/founder.h"
 #include "coord/consensus/membership/joiner.h"
+#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
+#include "coord/consensus/membership/placement.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
@@ -40,6 +42,8 @@ namespace quorate::consensus {
 namespace {
 
 constexpr int64_t kDiskProbeMs = 2'000;
+// Long enough for a metrics scrape to see a single sighting.
+constexpr int64_t kConflictShownMs = 60'000;
 
 template <typename... Handlers>
 struct Overloaded : Handlers... {
@@ -68,12 +72,12 @@ bool IsFromNewcomers(const Message& message) {
          std::holds_alternative<JoinRequest>(message);
 }
 
-// Answers; refusing one of these could make two members refuse each other for
-// ever.
-bool IsFinalWord(const Message& message) {
-  return std::holds_alternative<Refused>(message) ||
-         std::holds_alternative<FoundingVeto>(message) ||
-         std::holds_alternative<JoinReply>(message);
+Refusal StoredRefusal(const HardState& state) {
+  const bool gave_way = state.stop_cause == StopCause::kGaveWay;
+  return {gave_way ? Rule::kUnanimousBootstrap : Rule::kIncarnation,
+          state.refusal,
+          {},
+          {}};
 }
 
 // After a founding from copies, only the member with the data can be elected.
@@ -96,7 +100,7 @@ Core::Core(Options options, DurableState recovered, uint64_t seed)
       persists_(EndOf(recovered), recovered.hard_state.accepted_epoch),
       timeout_(options_.election_ms),
       next_read_batch_(random_.Next()) {
-  Founder::FoundOrJoin(hard_state_.member, options_);
+  Founder::FoundOrJoin(hard_state_, options_);
   if (!options_.static_members.empty()) BelieveListOrStop();
   if (!IsStopped()) RecoverOrStop(recovered);
   if (!IsStopped()) StartRole();
@@ -112,10 +116,12 @@ void Core::RecoverOrStop(const DurableState& recovered) {
   }
   if (snapshot_.has_value()) {
     commit_ = applied_ = snapshot_->zxid;
+    epochs_ = snapshot_->epochs;
     if (On(Guard::kSnapshotConfiguration)) {
       history_.Reset(snapshot_->configuration_zxid, snapshot_->configuration);
     }
   }
+  const bool has_epochs = !epochs_.starts().empty();
   for (const Record& record : recovered.log) {
     if (!log_.Follows(record.zxid)) {
       return Stop({Rule::kBadStorage,
@@ -125,6 +131,7 @@ void Core::RecoverOrStop(const DurableState& recovered) {
                    {},
                    {}});
     }
+    if (!has_epochs || record.zxid > applied_) NoteEpoch(record);
     log_.Append(record);
     if (record.CarriesConfiguration() && record.zxid > applied_) {
       history_.Append(record.zxid, record.configuration);
@@ -136,6 +143,15 @@ void Core::RecoverOrStop(const DurableState& recovered) {
                               ToString(applied_), "; repair it from the peers"),
                  {},
                  {}});
+  }
+  commit_ = std::max(commit_, hard_state_.committed);
+  if (!log_.Contains(commit_)) {
+    Stop({Rule::kBadStorage,
+          absl::StrCat("the log ends at ", ToString(log_.last()),
+                       ", but this member had committed ", ToString(commit_),
+                       ": the disk has lost synced writes; replace the member"),
+          {},
+          {}});
   }
 }
 
@@ -153,10 +169,7 @@ void Core::StartRole() {
                  {}});
   }
   if (!hard_state_.refusal.empty()) {
-    const Rule rule = IsGivingWay(hard_state_.refusal)
-                          ? Rule::kUnanimousBootstrap
-                          : Rule::kIncarnation;
-    return Stop({rule, hard_state_.refusal, {}, {}});
+    return Stop(StoredRefusal(hard_state_));
   }
   if (Founder::MintedInVain(*this)) {
     hard_state_.ensemble = EnsembleId();
@@ -175,10 +188,11 @@ void Core::StartRole() {
 }
 
 void Core::StartAsMember() {
-  const bool other_manifest =
-      options_.manifest.has_value() &&
-      options_.manifest->Hash() != hard_state_.manifest_hash;
-  if (other_manifest && On(Guard::kRule6OneTruth)) {
+  // A successor starts with whatever flags its machine has.
+  if (Founder::HasFoundedFromManifest(*this)) {
+    hard_state_.fixed_manifest_hash = options_.manifest->FixedHash();
+  } else if (options_.manifest.has_value() &&
+             configuration().parent().IsNone() && On(Guard::kRule6OneTruth)) {
     return Stop({Rule::kOneTruth,
                  absl::StrCat("the data directory belongs to ensemble ",
                               ToString(hard_state_.ensemble),
@@ -192,28 +206,23 @@ void Core::StartAsMember() {
 }
 
 void Core::Step(const Envelope& envelope) {
-  if (!IsStopped() && !envelope.ensemble.IsNone() &&
-      envelope.ensemble != hard_state_.ensemble) {
-    OnCallFromOutside(envelope);
+  if (IsStopped()) {
+    ConflictHandler(*this, *this, conflicts_).AnswerWhileStopped(envelope);
+    return;
   }
-  if (IsStopped() || !Admissible(envelope)) return;
+  // Whatever the message says, it shows that the sender's ensemble exists.
+  if (!envelope.ensemble.IsNone()) {
+    if (auto* founding = std::get_if<Founding>(&role_)) {
+      Founder(*this, *this, founding).OnCall(envelope);
+    } else if (auto* joining = std::get_if<Joining>(&role_)) {
+      Joiner(*this, *this, *joining).OnCall(envelope);
+    }
+  }
+  if (!Admissible(envelope)) return;
   if (envelope.from.id == gone_leader_) gone_leader_ = MemberId();
   if (timeout_.Heard(envelope.from.id, now_ms_))
     ReportTimeout(envelope.from.id);
   Dispatch(envelope);
-}
-
-// Whatever the message says, it shows that the sender's ensemble exists.
-void Core::OnCallFromOutside(const Envelope& envelope) {
-  if (auto* founding = std::get_if<Founding>(&role_)) {
-    Founder(*this, *this, founding).OnCall(envelope);
-  } else if (auto* joining = std::get_if<Joining>(&role_)) {
-    Joiner(*this, *this, *joining).OnCall(envelope);
-  } else if (std::optional<Refusal> why = CheckSeniority(*this, envelope)) {
-    hard_state_.refusal = why->reason;
-    SaveHardState();
-    Stop(*std::move(why));
-  }
 }
 
 std::optional<Refusal> Core::OrderFounding(bool skip_listening) {
@@ -238,13 +247,20 @@ bool Core::Admissible(const Envelope& envelope) {
       envelope.to != hard_state_.member) {
     return true;
   }
+  const bool is_foreign = !hard_state_.ensemble.IsNone() &&
+                          envelope.ensemble != hard_state_.ensemble &&
+                          On(Guard::kRule1EnsembleId);
+  if (is_foreign && !(envelope.ensemble.IsNone() && IsFromNewcomers(message))) {
+    ConflictHandler(*this, *this, conflicts_).OnOtherEnsemble(envelope);
+    return false;
+  }
   if (!envelope.to.IsNone() && envelope.to != hard_state_.member) {
     Count(Rule::kNoResurrection, envelope.from.id,  // an address used again
           absl::StrCat("member ", ToString(envelope.from.id),
                        " expects this address, ", options_.address,
                        ", to belong to member ", ToString(envelope.to),
                        "; it belongs to member ", ToString(hard_state_.member),
-                       IsSameLineage(envelope.to, hard_state_.member)
+                       IsForSameMachine(envelope, hard_state_)
                            ? ": run `quorate member replace` with the old id"
                            : ": correct the list of one of them"));
     return false;
@@ -255,43 +271,9 @@ bool Core::Admissible(const Envelope& envelope) {
           "this member does not belong to an ensemble yet");
     return false;
   }
-  if (envelope.ensemble != hard_state_.ensemble &&
-      On(Guard::kRule1EnsembleId)) {
-    if (envelope.ensemble.IsNone() && IsFromNewcomers(message)) return true;
-    RefuseOtherEnsemble(envelope);
-    return false;
-  }
-  return AdmissibleSender(envelope);
-}
-
-void Core::RefuseOtherEnsemble(const Envelope& envelope) {
-  if (IsFinalWord(envelope.message)) {
-    Count(Rule::kEnsembleId, envelope.from.id,
-          "the sender does not belong to this ensemble");
-    // It changes nothing here, but whoever reads our log learns why.
-    if (const auto* refused = std::get_if<Refused>(&envelope.message)) {
-      Emit({EventKind::kRefusedByPeer, envelope.from.id, Rule::kEnsembleId, 0,
-            Zxid(), refused->refusal.reason});
-    }
-    return;
-  }
-  const bool left_behind = envelope.ensemble == configuration().parent() &&
-                           !envelope.ensemble.IsNone();
-  Refuse(envelope,
-         {Rule::kEnsembleId,
-          absl::StrCat(
-              "expected ensemble ", ToString(hard_state_.ensemble), ", found ",
-              ToString(envelope.ensemble),
-              left_behind
-                  ? absl::StrCat(
-                        ", from which it was rescued: member ",
-                        ToString(envelope.from.id),
-                        " can never come back; stop it, and let it join with "
-                        "an empty directory under a new id")
-                  : absl::StrCat("; correct the address list of member ",
-                                 ToString(envelope.from.id))),
-          {},
-          {}});
+  if (is_foreign) return true;  // a newcomer
+  return !Placement(*this, *this, conflicts_).OnMessage(envelope) &&
+         AdmissibleSender(envelope);
 }
 
 // A sender is judged by the committed configuration, as only that is for ever:
@@ -314,11 +296,17 @@ bool Core::AdmissibleSender(const Envelope& envelope) {
   }
   const bool asks = std::holds_alternative<PreVote>(message) ||
                     std::holds_alternative<Vote>(message);
-  if (asks && SettledAway(from.id) && On(Guard::kRule18OrderlyExit)) {
-    Refuse(envelope, WasRemovedRefusal(configuration(), from.id));
-    return false;
+  if (!SettledAway(from.id) || !On(Guard::kRule18OrderlyExit) ||
+      std::holds_alternative<JoinRequest>(message)) {
+    return true;
   }
-  return true;
+  // A removed leader still hands over. Otherwise nothing that a removed member
+  // says counts: it may have been started from an old image.
+  if (!asks && (from.id == leader() || !On(Guard::kIgnoreRemoved))) return true;
+  if (asks || std::holds_alternative<Heartbeat>(message)) {
+    Refuse(envelope, WasRemovedRefusal(configuration(), from.id));
+  }
+  return false;
 }
 
 void Core::StartFounding() {
@@ -326,6 +314,7 @@ void Core::StartFounding() {
     return Stop(*std::move(refusal));
   }
   hard_state_.manifest_hash = options_.manifest->Hash();
+  hard_state_.fixed_manifest_hash = options_.manifest->FixedHash();
   SaveHardState();
   Founding founding;
   founding.confirmed[hard_state_.member] = {hard_state_.incarnation, now_ms_,
@@ -405,7 +394,7 @@ void Core::Dispatch(const Envelope& envelope) {
           },
           [&](const Founded& m) { founder().OnFounded(envelope, m); },
           [&](const FoundingVeto& m) { founder().OnVeto(envelope, m); },
-          [&](const JoinRequest&) { OnJoinRequest(envelope); },
+          [&](const JoinRequest& m) { OnJoinRequest(envelope, m); },
           [&](const JoinReply& m) {
             if (auto* joining = std::get_if<Joining>(&role_)) {
               Joiner(*this, *this, *joining).OnReply(envelope, m);
@@ -416,7 +405,7 @@ void Core::Dispatch(const Envelope& envelope) {
       envelope.message);
 }
 
-void Core::OnJoinRequest(const Envelope& envelope) {
+void Core::OnJoinRequest(const Envelope& envelope, const JoinRequest& request) {
   const Incarnation incarnation = envelope.from.incarnation;
   if (IsUnsafe()) {
     Count(Rule::kEnsembleId, envelope.from.id, UnsafeEnsembleRefusal().reason);
@@ -428,7 +417,8 @@ void Core::OnJoinRequest(const Envelope& envelope) {
                   WasRemovedRefusal(configuration(), envelope.from.id));
   }
   if (auto* leader = std::get_if<Leader>(&role_)) {
-    Send(envelope, JoinHandler(*this, *this, *leader).Answer(envelope));
+    Send(envelope,
+         JoinHandler(*this, *this, *leader).Answer(envelope, request.profile));
     return;
   }
   const auto* follower = std::get_if<Follower>(&role_);
@@ -445,7 +435,9 @@ void Core::OnRefused(const Envelope& envelope, const Refused& refused) {
       envelope.ensemble != hard_state_.ensemble) {
     return;
   }
-  if (refused.refusal.rule == Rule::kOrderlyExit) {
+  if (refused.conflict != Conflict::kNone) {
+    ConflictHandler(*this, *this, conflicts_).OnNotice(envelope, refused);
+  } else if (refused.refusal.rule == Rule::kOrderlyExit) {
     hard_state_.removed = true;
     SaveHardState();
     Stop(refused.refusal);
@@ -453,9 +445,7 @@ void Core::OnRefused(const Envelope& envelope, const Refused& refused) {
              !Holds(refused.acknowledged)) {
     // Only the leader that refused it knows what it had acknowledged: the next
     // one would count its votes and acks again.
-    hard_state_.refusal = refused.refusal.reason.substr(0, kMaxRefusalBytes);
-    SaveHardState();
-    Stop(refused.refusal);
+    StopDurably(StopCause::kLostWrites, refused.refusal.reason);
   }
 }
 
@@ -477,6 +467,8 @@ void Core::Tick(int64_t elapsed_ms) {
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
   AdaptTimeout();
   ProbeDisk();
+  if (now_ms_ >= store_commit_at_ms_) StoreCommit();
+  Placement(*this, *this, conflicts_).Tick();
   if (auto* founding = std::get_if<Founding>(&role_)) {
     Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
@@ -530,15 +522,36 @@ void Core::HandOutCommitted() {
   if (!output_.committed.empty()) applied_ = output_.committed.back().zxid;
 }
 
+// A sync for each commit would double the cost of a write. So the commit point
+// is stored now and then, and no message waits for it.
+void Core::StoreCommit() {
+  const Zxid known = std::min(commit_, durable());
+  if (IsStopped() || known <= hard_state_.committed ||
+      history_.At(commit_).configuration->format() == 0) {
+    return;
+  }
+  store_commit_at_ms_ = now_ms_ + options_.election_ms;
+  hard_state_.format = kLifeCycleFormat;
+  if (!On(Guard::kStoreCommit)) return;
+  hard_state_.committed = known;
+  output_.hard_state = hard_state_;
+}
+
+void Core::SaveHardState() {
+  output_.hard_state = hard_state_;
+  has_promise_ = true;
+}
+
 bool Core::PromisePending() const {
-  return output_.hard_state.has_value() || !output_.snapshot_chunks.empty() ||
+  return has_promise_ || !output_.snapshot_chunks.empty() ||
          output_.install_snapshot.has_value();
 }
 
 void Core::FinishPersist() {
   const bool promise = PromisePending();
-  if (!promise && !output_.truncate_after.has_value() &&
-      output_.append.empty()) {
+  has_promise_ = false;
+  if (!promise && !output_.hard_state.has_value() &&
+      !output_.truncate_after.has_value() && output_.append.empty()) {
     QUORATE_CHECK(held_.empty());
     return;
   }
@@ -578,10 +591,33 @@ void Core::Stop(Refusal why) {
   role_ = Stopped{std::move(why)};
 }
 
+void Core::StopDurably(StopCause cause, const std::string& reason) {
+  StoreCommit();
+  hard_state_.stop_cause = cause;
+  hard_state_.refusal = reason.empty() ? "it was refused" : reason;
+  if (hard_state_.refusal.size() > kMaxRefusalBytes) {
+    hard_state_.refusal.resize(kMaxRefusalBytes);
+  }
+  SaveHardState();
+  Stop(StoredRefusal(hard_state_));
+}
+
 Envelope Core::MakeEnvelope(MemberId id, const std::string& address,
                             Message message) const {
-  return {hard_state_.ensemble, key(), options_.address, id, address,
-          std::move(message)};
+  Envelope envelope = {
+      hard_state_.ensemble, key(), options_.address, id, address,
+      std::move(message)};
+  if (const auto* leader = std::get_if<Leader>(&role_)) {
+    envelope.stamp = leader->stamp;
+  } else if (const auto* follower = std::get_if<Follower>(&role_)) {
+    envelope.stamp = follower->stamp;
+  }
+  const Member* to = configuration().Find(id);
+  if (to != nullptr && configuration().format() != 0) {
+    envelope.to_first_id = to->FirstId();
+    envelope.to_displaced = to->displaced;
+  }
+  return envelope;
 }
 
 void Core::Send(const Envelope& to, Message message) {
@@ -618,7 +654,18 @@ void Core::CountRefusedChange(Rule rule) {
         Zxid()});
 }
 
+// Call it before the record is appended.
+void Core::NoteEpoch(const Record& record) {
+  // UNSAFE histories may be rolled back, so they are not compared.
+  if (record.kind != RecordKind::kNewLeader || IsUnsafe() ||
+      record.zxid.epoch() == log_.last().epoch()) {
+    return;
+  }
+  epochs_.Append({record.zxid.epoch(), record.stamp, log_.last()});
+}
+
 void Core::AppendToLog(Record record) {
+  NoteEpoch(record);
   const Zxid zxid = record.zxid;
   const ConfigurationPtr configuration = record.configuration;
   output_.append.push_back(record);
@@ -634,6 +681,7 @@ void Core::TruncateLog(Zxid zxid) {
   if (zxid < commit_ && IsUnsafe()) RollBack();
   QUORATE_CHECK(zxid >= commit_);
   log_.TruncateAfter(zxid);
+  epochs_.TruncateAfter(zxid);
   persists_.LogTruncated(zxid);
   while (!output_.append.empty() && output_.append.back().zxid > zxid) {
     output_.append.pop_back();
@@ -656,6 +704,7 @@ void Core::InstallSnapshot(const SnapshotMeta& meta) {
   output_.append.clear();
   output_.truncate_after.reset();
   snapshot_ = meta;
+  epochs_ = meta.epochs;
   commit_ = applied_ = meta.zxid;
   if (!On(Guard::kSnapshotConfiguration)) return;
   history_.Reset(meta.configuration_zxid, meta.configuration);
@@ -669,6 +718,16 @@ ConfigurationHistory::Entry Core::ConfigurationAt(Zxid zxid) const {
   // A list is in no record, but a snapshot must name one.
   if (IsUnsafe()) entry.zxid = kFoundingZxid;
   return entry;
+}
+
+SnapshotMeta Core::DescribeSnapshot(Zxid zxid) const {
+  const ConfigurationHistory::Entry entry = ConfigurationAt(zxid);
+  SnapshotMeta meta = {zxid, entry.configuration, entry.zxid, 0};
+  if (entry.configuration->format() != 0) {
+    meta.epochs = epochs_;
+    meta.epochs.TruncateAfter(zxid);
+  }
+  return meta;
 }
 
 // Rule 10: the newest configuration counts, committed or not.
@@ -714,6 +773,28 @@ MemberId Core::leader() const {
   if (IsLeader()) return hard_state_.member;
   const auto* follower = std::get_if<Follower>(&role_);
   return follower != nullptr ? follower->leader : MemberId();
+}
+
+Profile Core::profile() const {
+  return {kLifeCycleFormat, FirstIdOf(hard_state_),
+          Founder::FoundersHash(*this)};
+}
+
+bool Core::IsStoppedInConflict() const {
+  return IsStopped() && !hard_state_.refusal.empty() &&
+         hard_state_.stop_cause != StopCause::kLostWrites;
+}
+
+std::string Core::DescribeConflict(Conflict conflict) const {
+  const bool gave_way = hard_state_.stop_cause == StopCause::kGaveWay;
+  if (IsStoppedInConflict()) {
+    return gave_way == (conflict == Conflict::kEnsemble) ? hard_state_.refusal
+                                                         : "";
+  }
+  const auto seen = conflicts_.sightings.find(conflict);
+  const bool is_recent = seen != conflicts_.sightings.end() &&
+                         now_ms_ - seen->second.at_ms <= kConflictShownMs;
+  return is_recent ? seen->second.what : "";
 }
 
 const Refusal* Core::stop_reason() const {

@@ -36,8 +36,10 @@
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/actions.h"
+#include "coord/consensus/conflicts.h"
 #include "coord/consensus/election_timeout.h"
 #include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/epoch_history.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/admission.h"
@@ -133,11 +135,17 @@ class Core final : private CoreActions {
   // The configuration to store with a snapshot at `zxid`, and its zxid.
   // REQUIRES: zxid <= applied(), and at or above log().base().
   ConfigurationHistory::Entry ConfigurationAt(Zxid zxid) const;
+  // The same with all else that a snapshot stores, except for its size.
+  SnapshotMeta DescribeSnapshot(Zxid zxid) const;
   // A follower waits for a snapshot, and there is none fit for it: the driver
   // takes one now.
   bool NeedsSnapshot() const;
   // Snapshots that chunks are being sent of: the driver keeps their files.
   std::set<Zxid> SnapshotsInUse() const;
+
+  // Lets the next output store the commit point. Tick() does that once in an
+  // election timeout; call it before an orderly shutdown.
+  void StoreCommit();
 
   Output TakeOutput();
 
@@ -156,10 +164,12 @@ class Core final : private CoreActions {
   MemberKey key() const {
     return {hard_state_.member, hard_state_.incarnation};
   }
+  Profile profile() const;
   const Options& options() const { return options_; }
   // It runs with static membership, to show the outage.
   bool IsUnsafe() const { return static_membership_.has_value(); }
   const LogView& log() const { return log_; }
+  const EpochHistory& epochs() const { return epochs_; }
   const ConfigurationHistory& configurations() const { return history_; }
   const Configuration& configuration() const {
     return *history_.Newest().configuration;
@@ -183,6 +193,12 @@ class Core final : private CoreActions {
   const std::array<uint64_t, kRuleCount>& refusals() const { return refusals_; }
   // Why it stopped; nullptr while it runs.
   const Refusal* stop_reason() const;
+  // It has stopped for StopCause::kGaveWay or kOtherHistory. It still answers
+  // messages then, so the driver keeps it running.
+  bool IsStoppedInConflict() const;
+  // What it has recently seen of such a conflict; empty if nothing.
+  std::string DescribeConflict(Conflict conflict) const;
+  const Conflicts& conflicts() const { return conflicts_; }
   // What a leader knows of its members; nothing on others.
   std::optional<AdmissionFacts> Facts() const;
 
@@ -194,14 +210,13 @@ class Core final : private CoreActions {
   void StartRole();
   void StartAsMember();
   bool Admissible(const Envelope& envelope);
-  void OnCallFromOutside(const Envelope& envelope);
   bool AdmissibleSender(const Envelope& envelope);
-  void RefuseOtherEnsemble(const Envelope& envelope);
   void Dispatch(const Envelope& envelope);
-  void OnJoinRequest(const Envelope& envelope);
+  void OnJoinRequest(const Envelope& envelope, const JoinRequest& request);
   void OnRefused(const Envelope& envelope, const Refused& refused);
   bool Holds(Zxid acknowledged) const;
   void Stop(Refusal why) override;
+  void StopDurably(StopCause cause, const std::string& reason) override;
   void Send(const Envelope& to, Message message);  // answers `to`
   void SendTo(MemberId id, const std::string& address,
               Message message) override;
@@ -218,7 +233,8 @@ class Core final : private CoreActions {
   uint64_t DrawRandom() override { return random_.Next(); }
   void Emit(Event event) override { output_.events.push_back(event); }
   // What `hard_state_` says now is to be made durable.
-  void SaveHardState() { output_.hard_state = hard_state_; }
+  void SaveHardState();
+  void NoteEpoch(const Record& record);
   void AppendToLog(Record record) override;
   void TruncateLog(Zxid zxid);
   void Commit(Zxid zxid) override { commit_ = std::max(commit_, zxid); }
@@ -255,7 +271,7 @@ class Core final : private CoreActions {
   void OnVoteReply(const Envelope& envelope, const VoteReply& reply);
   void OnTransferNow(const Envelope& envelope, const TransferNow& order);
   bool WouldVote(const Envelope& envelope, Epoch asked, Zxid last_zxid,
-                 Epoch transfer_of) const;
+                 const EpochHistory& epochs, Epoch transfer_of) const;
   bool HearsALeaderOtherThan(MemberId candidate) const;
   void NoteAnswer(const Envelope& envelope, Epoch accepted_epoch, bool granted);
   void CountOwnVote();
@@ -272,7 +288,10 @@ class Core final : private CoreActions {
   void OnHistoryRequest(const Envelope& envelope,
                         const HistoryRequest& request);
   void OnProposals(const Envelope& envelope, const Proposals& proposals);
-  bool AcceptRecords(const Proposals& proposals);
+  bool CompareHistory(const Envelope& envelope, Epoch sender_epoch,
+                      const EpochHistory& theirs);
+  enum class Fit { kFits, kGap, kContradicts };
+  Fit AcceptRecords(const Proposals& proposals);
   void OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat);
   void OnSnapshotChunk(const Envelope& envelope, const SnapshotChunk& chunk);
   void SendHistory(uint64_t ask);
@@ -305,11 +324,13 @@ class Core final : private CoreActions {
   HardState hard_state_;
   std::optional<SnapshotMeta> snapshot_;
   LogView log_;
+  EpochHistory epochs_;
   ConfigurationHistory history_;
   std::optional<StaticMembership> static_membership_;  // nothing: safe
   PersistQueue persists_;
   ElectionTimeout timeout_;
   Role role_;
+  Conflicts conflicts_;
 
   Zxid commit_;
   Zxid applied_;
@@ -319,6 +340,7 @@ class Core final : private CoreActions {
   MemberId gone_leader_;         // see PeerGone(); none once it is heard again
   int64_t fsync_ms_ = 0;
   int64_t last_persist_ms_ = 0;
+  int64_t store_commit_at_ms_ = 0;
   // Highest epoch that a voter was found to have accepted; a campaign aims
   // above it. Volatile: it only saves a round.
   Epoch epoch_floor_ = 0;
@@ -330,6 +352,7 @@ class Core final : private CoreActions {
   std::array<uint64_t, kRuleCount> refusals_ = {};
 
   Output output_;
+  bool has_promise_ = false;  // messages must wait for its hard state
   // Messages of this output that wait for its own hard state.
   std::vector<Envelope> held_;
 };

@@ -16,6 +16,7 @@
 #include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/log/persist_queue.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/placement.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/message.h"
@@ -84,7 +85,7 @@ void Core::PeerGone(const std::string& address) {
 }
 
 void Core::CampaignOrAsk() {
-  if (MayCampaign()) {
+  if (MayCampaign() && Placement(*this, *this, conflicts_).AllowsCampaign()) {
     const bool pre = On(Guard::kPreVote) && On(Guard::kRule19NoDisturbance);
     return StartCampaign(pre, NextEpoch(), 0);
   }
@@ -118,7 +119,7 @@ void Core::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
   ResetElectionTimer();
   if (pre) {
     std::get<Candidate>(role_).votes[hard_state_.member] = true;
-    SendToVoters(PreVote{aim, log_.last()});
+    SendToVoters(PreVote{aim, log_.last(), epochs_});
     return DecideCampaign();
   }
   AwaitElection();
@@ -126,7 +127,7 @@ void Core::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
   hard_state_.accepted_epoch = aim;
   hard_state_.voted_for = key();
   SaveHardState();
-  SendToVoters(Vote{aim, log_.last(), transfer_of});
+  SendToVoters(Vote{aim, log_.last(), transfer_of, epochs_});
   CountOwnVote();
 }
 
@@ -179,15 +180,17 @@ void Core::OnPreVote(const Envelope& envelope, const PreVote& request) {
   // A member that cannot win must not keep the others from winning.
   const bool insists =
       goes_first && now_ms_ - own->since_ms < options_.election_ms / 2;
-  const bool granted = !insists && request.epoch > epoch() &&
-                       WouldVote(envelope, request.epoch, request.last_zxid, 0);
+  const bool granted =
+      !insists && request.epoch > epoch() &&
+      WouldVote(envelope, request.epoch, request.last_zxid, request.epochs, 0);
   SendDurably(rival, envelope.from_address,
               PreVoteReply{request.epoch, granted, epoch()});
   if (own == nullptr) return;
   if (granted) return BecomeFollower(MemberId(), "");
   // The rival may have refused this member because it still had a leader.
   if (goes_first) {
-    SendDurably(rival, envelope.from_address, PreVote{own->epoch, log_.last()});
+    SendDurably(rival, envelope.from_address,
+                PreVote{own->epoch, log_.last(), epochs_});
   }
 }
 
@@ -199,7 +202,7 @@ bool Core::Outranks(const Candidate& own, MemberId rival,
 }
 
 void Core::OnVote(const Envelope& envelope, const Vote& request) {
-  if (!WouldVote(envelope, request.epoch, request.last_zxid,
+  if (!WouldVote(envelope, request.epoch, request.last_zxid, request.epochs,
                  request.transfer_of)) {
     return SendDurably(envelope.from.id, envelope.from_address,
                        VoteReply{request.epoch, false, epoch()});
@@ -216,12 +219,16 @@ void Core::OnVote(const Envelope& envelope, const Vote& request) {
 // The epoch of a refused candidate changes nothing here: only a vote given, or
 // a leader that was elected, moves this member to a higher epoch (rule 19).
 bool Core::WouldVote(const Envelope& envelope, Epoch asked, Zxid last_zxid,
-                     Epoch transfer_of) const {
+                     const EpochHistory& epochs, Epoch transfer_of) const {
   const bool again = asked == epoch() && hard_state_.voted_for == envelope.from;
   const bool free = asked > epoch() || again ||
                     (asked == epoch() && !On(Guard::kVoteOncePerEpoch));
   if (!free) return false;
   if (last_zxid < log_.last() && On(Guard::kHistoryRankInVote)) return false;
+  // After an epoch was used twice, a longer log may still be another history.
+  if (On(Guard::kHistoryInVote) && On(Guard::kHistoryRankInVote) &&
+      epochs.Lacks(commit_, epochs_))
+    return false;
   // Rule 20: a learner may have been promoted without knowing it yet, so it
   // grants its vote like everybody else; who counts it is the candidate's
   // configuration's business.
@@ -298,11 +305,16 @@ void Core::BecomeLeader() {
   leader.watching_since_ms = now_ms_;
   leader.heartbeat_at_ms = now_ms_;
   leader.newleader = Zxid(epoch(), 0);
+  const bool is_stamped =
+      configuration().format() != 0 && !IsUnsafe() && On(Guard::kStampEpochs);
+  const uint64_t stamp = is_stamped ? random_.Next() | 1 : 0;
+  leader.stamp = stamp;
   role_ = std::move(leader);
   Emit({EventKind::kBecameLeader, MemberId(), Rule::kNone, epoch(),
         log_.last()});
+  AppendToLog(
+      {Zxid(epoch(), 0), RecordKind::kNewLeader, nullptr, nullptr, stamp});
   ConfigurationChanged();
-  AppendToLog({Zxid(epoch(), 0), RecordKind::kNewLeader, nullptr, nullptr});
 }
 
 void Core::StepDown() {

@@ -7,9 +7,9 @@
 #include <variant>
 #include <vector>
 
-#include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/read_confirmer.h"
@@ -45,20 +45,32 @@ bool Core::FollowSender(const Envelope& envelope, Epoch sender_epoch) {
     Send(envelope, StaleEpoch{sender_epoch, epoch()});
     return false;
   }
+  ConflictHandler conflicts(*this, *this, conflicts_);
+  if (conflicts.RefuseIfDistrusted(envelope, sender_epoch)) return false;
   const auto* follower = std::get_if<Follower>(&role_);
   const bool known = follower != nullptr && sender_epoch == epoch() &&
-                     follower->leader == envelope.from.id;
+                     follower->leader == envelope.from.id &&
+                     follower->stamp == envelope.stamp;
   if (!known) {
-    // Two leaders of one epoch would break every promise made.
-    QUORATE_CHECK(sender_epoch != epoch() || !IsLeader());
-    QUORATE_CHECK(sender_epoch != epoch() || follower == nullptr ||
-                  follower->leader.IsNone());
+    if (sender_epoch == epoch() && !leader().IsNone() &&
+        (IsLeader() || leader() != envelope.from.id)) {
+      conflicts.OnSecondLeader(envelope);
+      return false;
+    }
+    // The stamp alone shows whether the records of this epoch are the sender's.
+    if (const EpochStart* own = epochs_.Find(sender_epoch);
+        own != nullptr && envelope.stamp != 0) {
+      EpochHistory theirs;
+      theirs.Append({sender_epoch, envelope.stamp, own->preceding});
+      if (!CompareHistory(envelope, sender_epoch, theirs)) return false;
+    }
     if (sender_epoch > epoch()) {
       hard_state_.accepted_epoch = sender_epoch;
       hard_state_.voted_for = MemberKey();
       SaveHardState();
     }
     BecomeFollower(envelope.from.id, envelope.from_address);
+    std::get<Follower>(role_).stamp = envelope.stamp;
   }
   std::get<Follower>(role_).heard_ms = now_ms_;
   fruitless_elections_ = 0;
@@ -67,8 +79,40 @@ bool Core::FollowSender(const Envelope& envelope, Epoch sender_epoch) {
   return true;
 }
 
+// Returns false if the leader's history lacks what is committed here. Otherwise
+// drops the records of epochs that were used twice, so that a zxid again means
+// the same record on both sides.
+bool Core::CompareHistory(const Envelope& envelope, Epoch sender_epoch,
+                          const EpochHistory& theirs) {
+  if (!On(Guard::kCompareHistories)) return true;
+  if (theirs.Lacks(commit_, epochs_)) {
+    ConflictHandler(*this, *this, conflicts_).Distrust(envelope, sender_epoch);
+    return false;
+  }
+  for (const EpochStart& own : epochs_.starts()) {
+    const EpochStart* same = theirs.Find(own.epoch);
+    if (own.preceding < commit_ || same == nullptr ||
+        same->stamp == own.stamp) {
+      continue;
+    }
+    const Zxid last_common = own.preceding;
+    StepDown();  // What it has matched so far is void.
+    TruncateLog(last_common);
+    break;
+  }
+  return true;
+}
+
 void Core::OnHistoryRequest(const Envelope& envelope,
                             const HistoryRequest& request) {
+  // A deposed leader may well lack what its successors have committed.
+  const bool is_current =
+      request.epoch > epoch() ||
+      (request.epoch == epoch() &&
+       (leader().IsNone() || (leader() == envelope.from.id && !IsLeader())));
+  if (is_current && !CompareHistory(envelope, request.epoch, request.epochs)) {
+    return;
+  }
   if (FollowSender(envelope, request.epoch)) SendHistory(request.ask);
 }
 
@@ -81,9 +125,21 @@ void Core::SendHistory(uint64_t ask) {
 }
 
 void Core::OnProposals(const Envelope& envelope, const Proposals& proposals) {
-  if (!FollowSender(envelope, proposals.epoch)) return;
+  const auto is_ahead = [&](const Record& record) {
+    return record.zxid.epoch() > proposals.epoch;
+  };
+  if (std::ranges::any_of(proposals.records, is_ahead) ||
+      !FollowSender(envelope, proposals.epoch)) {
+    return;
+  }
   const Zxid matched_before = std::get<Follower>(role_).matched;
-  if (!AcceptRecords(proposals)) return SendHistory(0);
+  const Fit fit = AcceptRecords(proposals);
+  if (fit == Fit::kGap) return SendHistory(0);
+  if (fit == Fit::kContradicts) {
+    ConflictHandler(*this, *this, conflicts_)
+        .Distrust(envelope, proposals.epoch);
+    return;
+  }
   auto& follower = std::get<Follower>(role_);
   FollowCommit(follower, proposals.commit);
   // What was appended just now is acknowledged when it is durable.
@@ -92,15 +148,15 @@ void Core::OnProposals(const Envelope& envelope, const Proposals& proposals) {
   if (news && AckZxid(follower) == follower.matched) SendAck();
 }
 
-// False if the records do not fit onto our history. Records that are here
-// already are skipped, so that late and repeated messages do no harm.
-bool Core::AcceptRecords(const Proposals& proposals) {
+// Records that are here already are skipped, so that late and repeated messages
+// do no harm.
+Core::Fit Core::AcceptRecords(const Proposals& proposals) {
   const std::vector<Record>& records = proposals.records;
   Zxid& matched = std::get<Follower>(role_).matched;
-  if (!records.empty() && records.back().zxid <= matched) return true;
+  if (!records.empty() && records.back().zxid <= matched) return Fit::kFits;
   Zxid at = proposals.preceding;
   if (!log_.Contains(at)) {
-    if (On(Guard::kPrecedingZxid)) return false;
+    if (On(Guard::kPrecedingZxid)) return Fit::kGap;
     at = log_.last();
   }
   for (const Record& record : records) {
@@ -112,11 +168,15 @@ bool Core::AcceptRecords(const Proposals& proposals) {
     if (here != nullptr) {
       // The leader's history differs: ours was never committed from here on.
       if (!On(Guard::kConflictTruncation)) break;
-      if (IsUnsafe() && at < std::max(matched, TruncationFloor())) return false;
-      QUORATE_CHECK(at >= matched);
+      if (IsUnsafe() && at < std::max(matched, TruncationFloor())) {
+        return Fit::kGap;
+      }
+      if (!IsUnsafe() && at < std::max(matched, commit_)) {
+        return Fit::kContradicts;
+      }
       TruncateLog(at);
     }
-    if (!log_.Follows(record.zxid)) return false;
+    if (!log_.Follows(record.zxid)) return Fit::kGap;
     AppendToLog(record);
     at = record.zxid;
   }
@@ -124,7 +184,7 @@ bool Core::AcceptRecords(const Proposals& proposals) {
     at = records.back().zxid;
   }
   matched = std::max(matched, at);
-  return true;
+  return Fit::kFits;
 }
 
 void Core::FollowCommit(Follower& follower, Zxid commit) {
@@ -163,9 +223,11 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
   auto& follower = std::get<Follower>(role_);
   follower.reached_ms =
       now_ms_ - std::clamp<int64_t>(heartbeat.missed_ms, 0, now_ms_);
+  follower.standing = heartbeat.standing;
   FollowCommit(follower, heartbeat.commit);
   HeartbeatAck ack = {epoch(),          heartbeat.read_round, heartbeat.sent_ms,
-                      follower.matched, AckZxid(follower),    FsyncMs()};
+                      follower.matched, AckZxid(follower),    FsyncMs(),
+                      profile()};
   // It promises the epoch alone, and must not wait for pieces of a snapshot:
   // without it the leader gives up.
   if (persists_.durable_epoch() >= epoch()) {
@@ -176,7 +238,11 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
 
 void Core::OnSnapshotChunk(const Envelope& envelope,
                            const SnapshotChunk& chunk) {
-  if (!FollowSender(envelope, chunk.epoch)) return;
+  const SnapshotMeta& meta = chunk.meta;
+  const bool is_sound = meta.configuration != nullptr &&
+                        meta.configuration_zxid <= meta.zxid &&
+                        meta.zxid.epoch() <= chunk.epoch;
+  if (!is_sound || !FollowSender(envelope, chunk.epoch)) return;
   // A piece of the next one would come before this installation; the leader
   // repeats it.
   if (output_.install_snapshot.has_value()) return;
@@ -187,7 +253,7 @@ void Core::OnSnapshotChunk(const Envelope& envelope,
 // was away; nobody would tell it unless it asks.
 void Core::AskWhetherMember() {
   const std::string address = NextAddress();
-  if (!address.empty()) SendTo(MemberId(), address, JoinRequest{});
+  if (!address.empty()) SendTo(MemberId(), address, JoinRequest{profile()});
 }
 
 void Core::FailReads(const std::vector<uint64_t>& tokens) {

@@ -10,8 +10,8 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
@@ -175,7 +175,6 @@ Core LoneFounder(std::vector<std::string> seeds = {}) {
   options.manifest = ManifestOf(1);
   options.seeds = std::move(seeds);
   options.listen_ms = 1000;
-  options.fresh_ensemble_id = FoundingId(5, /*wall_ms=*/2000);
   return Core(options, EmptyDisk(1), 1);
 }
 
@@ -205,31 +204,6 @@ TEST(FoundingTest, ASeedIsAskedBeforeTheDiskHasSynced) {
   const Output output = one.TakeOutput();
   ASSERT_EQ(output.messages.size(), 1u);
   EXPECT_EQ(output.messages[0].to_address, AddressOf(2));
-}
-
-TEST(FoundingTest, OnlyAnOlderEnsembleThatListsTheAddressStopsAMember) {
-  const EnsembleId older = FoundingId(6, 1000);
-  Envelope misdirected = From(2, 1, older, Heartbeat{});
-  misdirected.to_address = "outdated-name:1";
-  Core one = LoneFounder();
-  Play({&one}, 3000, one);
-  ASSERT_TRUE(one.IsLeader());
-  for (const Envelope& harmless :
-       {misdirected, From(2, 1, FoundingId(6, 3000), Heartbeat{}),
-        From(2, 1, older, JoinRequest{})}) {
-    one.Step(harmless);
-    EXPECT_TRUE(one.IsLeader()) << Describe(harmless);
-  }
-
-  Envelope call = From(2, 1, older, PreVote{});
-  call.to = MemberId{18'446'744'073'709'551'615u};
-  call.to_address = AliasOf(call.to_address);
-  one.Step(call);
-  ASSERT_TRUE(one.IsStopped());
-  const Output output = one.TakeOutput();
-  ASSERT_TRUE(output.hard_state.has_value());
-  EXPECT_TRUE(IsGivingWay(output.hard_state->refusal));
-  EXPECT_LE(output.hard_state->refusal.size(), kMaxRefusalBytes);
 }
 
 // A host of one ensemble was given to the other: each is told why the other one
@@ -303,17 +277,31 @@ TEST(FoundingTest, OnlyTheFirstFounderWithTheNewestCopyFounds) {
   EXPECT_EQ(newer.RoleName(), "founding");
 }
 
-TEST(FoundingTest, OnlyTheFlagsThatMayChangeAreRecalled) {
+TEST(FoundingTest, OnlyTheFlagsThatMayChangeAreIgnoredInAStoredHash) {
   Manifest then = ManifestOf(3);
   then.from_copies = then.limits.require_tls = true;
-  then.limits.max_znode_bytes = kMaxZnodeBytes;
+  const uint64_t of_release_0_3_0 =
+      then.Hash() ^ kMaxZnodeBytes ^ kDefaultZnodeBytes;
   Manifest now = ManifestOf(3);
   now.limits.max_znode_bytes = 4'000'000;
-  now.RecallFlags(then.Hash());
-  EXPECT_EQ(now.Hash(), then.Hash());
-  Manifest other = ManifestOf(2);
-  other.RecallFlags(then.Hash());
-  EXPECT_EQ(other.Hash(), ManifestOf(2).Hash());
+  EXPECT_TRUE(MatchesStoredHash(now, of_release_0_3_0));
+  EXPECT_EQ(now.FixedHash(), then.FixedHash());
+  now.limits.max_learners += 1;
+  EXPECT_FALSE(MatchesStoredHash(now, of_release_0_3_0));
+  EXPECT_NE(now.FixedHash(), then.FixedHash());
+  EXPECT_FALSE(MatchesStoredHash(ManifestOf(2), of_release_0_3_0));
+}
+
+TEST(FoundingTest, AFounderOfAnEarlierReleaseHoldsTheFormatBack) {
+  for (const uint32_t format : {0u, kLifeCycleFormat}) {
+    Core one = Founder(1, ManifestOf(2));
+    one.Step(From(2, 1, EnsembleId(),
+                  FoundingConfirm{.manifest_hash = ManifestOf(2).Hash(),
+                                  .heard = {7},
+                                  .profile = {format}}));
+    EXPECT_EQ(one.configuration().version(), 1u);
+    EXPECT_EQ(one.configuration().format(), format);
+  }
 }
 
 }  // namespace

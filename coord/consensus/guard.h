@@ -64,6 +64,17 @@ enum class Guard {
   kListenBeforeFounding,
   kAwaitOrder,
   kGiveWay,
+  kOnlyRelatedStop,
+  kOnlyQuorumStops,
+  kSuccessorWins,
+  kReferToWinner,
+  kStoreCommit,
+  kStampEpochs,
+  kCompareHistories,
+  kHistoryInVote,
+  kIgnoreRemoved,
+  kListedAddress,
+  kRemoveDeadLearners,
   kCount,
 };
 

@@ -115,6 +115,12 @@ struct Describer {
 
 }  // namespace
 
+bool IsFinalWord(const Message& message) {
+  return std::holds_alternative<Refused>(message) ||
+         std::holds_alternative<FoundingVeto>(message) ||
+         std::holds_alternative<JoinReply>(message);
+}
+
 std::string Describe(const Message& message) {
   return std::visit(Describer{}, message);
 }

@@ -16,6 +16,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/log/epoch_history.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/rule.h"
 
@@ -29,12 +30,32 @@ struct EpochRun {
   bool operator==(const EpochRun&) const = default;
 };
 
+// What relates the sender's ensemble to another one, and shows whether it has a
+// quorum (membership/relation.h). Release 0.3.0 leaves it empty.
+struct Standing {
+  uint64_t founders_hash = 0;  // 0 if unknown, or if the ensemble has a parent
+  uint64_t version = 0;        // of the configuration
+  std::vector<EnsembleId> replaced = {};  // see Configuration::replaced()
+  // The newest heartbeat that a quorum has answered, by its epoch and the
+  // leader's clock. The epoch is 0 if the sender knows of none.
+  Epoch quorum_epoch = 0;
+  int64_t quorum_ms = 0;
+};
+
+// What a member reports about itself. Release 0.3.0 reports zeros.
+struct Profile {
+  uint32_t newest_format = kLifeCycleFormat;  // of those that it can read
+  MemberId first_id = {};                     // see HardState::first_id
+  uint64_t founders_hash = 0;  // see Manifest::FoundersHash(); 0 if unknown
+};
+
 // --- Election ---------------------------------------------------------------
 
 // Would you vote for me? Changes nothing at the receiver.
 struct PreVote {
   Epoch epoch = 0;  // the one the sender would campaign in
   Zxid last_zxid;   // rank of the sender's history
+  EpochHistory epochs = {};
 };
 struct PreVoteReply {
   Epoch epoch = 0;  // as asked
@@ -46,6 +67,7 @@ struct Vote {
   Zxid last_zxid;
   // Set in a campaign that the leader of this epoch asked for; 0 otherwise.
   Epoch transfer_of = 0;
+  EpochHistory epochs = {};
 };
 struct VoteReply {
   Epoch epoch = 0;
@@ -63,6 +85,7 @@ struct TransferNow {
 struct HistoryRequest {
   Epoch epoch = 0;
   uint64_t ask = 0;  // leader's number, so that a late answer is not believed
+  EpochHistory epochs = {};
 };
 // Follower: this one. Also sent when Proposals do not fit.
 struct HistoryReply {
@@ -92,6 +115,7 @@ struct Heartbeat {
   // For how long the leader has missed the receiver's answers; 0 also from a
   // leader of an earlier version, which does not tell.
   int64_t missed_ms = 0;
+  Standing standing = {};
 };
 struct HeartbeatAck {
   Epoch epoch = 0;
@@ -100,6 +124,7 @@ struct HeartbeatAck {
   Zxid received;  // last record that matches the leader's, durable or not
   Zxid durable;   // as in Ack
   int64_t fsync_ms = 0;  // slowest fsync of late, as the follower's driver saw
+  Profile profile = {};
 };
 // Anyone to a leader of an epoch that is over for the sender.
 struct StaleEpoch {
@@ -143,6 +168,7 @@ struct FoundingConfirm {
   Incarnation heard = {};
   bool ordered = false;  // an operator has just ordered the founding
   Zxid copy = {};        // see Options::copy
+  Profile profile = {};
 };
 // The ensemble named in the envelope has been founded from this manifest.
 struct Founded {
@@ -156,10 +182,14 @@ struct Founded {
 struct FoundingVeto {
   uint64_t manifest_hash = 0;  // of the confirmation that is answered
   Refusal refusal;
+  // The sender's list, if its manifest differs; see DescribeFounders().
+  std::string founders = {};
 };
 // Asks a leader to be admitted as a learner; also how a learner that hears no
 // leader asks whether it still belongs.
-struct JoinRequest {};
+struct JoinRequest {
+  Profile profile = {};
+};
 struct JoinReply {
   Incarnation incarnation;  // of the joiner that is answered
   bool admitted = false;
@@ -168,12 +198,22 @@ struct JoinReply {
   // Set if refused; kNone with admitted == false: ask again.
   Refusal refusal;
 };
+enum class Conflict : uint8_t {
+  kNone = 0,
+  kEnsemble = 1,  // two related ensembles exist
+  kHistory = 2,   // two members have committed different histories
+};
 // A message was refused. Never answered, so two refusals cannot chase.
 struct Refused {
   Refusal refusal;
   // What the disk of a member that is shunned must hold: if it does, it is not
   // the one that was refused. None: not said.
   Zxid acknowledged;
+  Standing standing = {};  // only to a member of another ensemble
+  // Why the sender does not take part in its own ensemble.
+  Conflict conflict = Conflict::kNone;
+  // With kEnsemble: where it has last heard the ensemble that it gave way to.
+  std::string winner_address = {};
 };
 
 using Message =
@@ -191,7 +231,16 @@ struct Envelope {
   MemberId to;  // none: whoever listens at to_address
   std::string to_address;
   Message message;
+  // The stamp of the epoch that the sender leads or follows; may be 0.
+  uint64_t stamp = 0;
+  // What the sender's configuration says about `to`; see Member.
+  MemberId to_first_id = {};
+  bool to_displaced = false;
 };
+
+// Whether `message` is an answer that is never refused, because two members
+// could then refuse each other for ever.
+bool IsFinalWord(const Message& message);
 
 // "PreVote epoch=4 last=3:17", for traces and scenarios.
 std::string Describe(const Message& message);

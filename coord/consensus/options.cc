@@ -27,7 +27,7 @@ class Fnv1a {
     Add(uint64_t{text.size()});
     for (char c : text) AddByte(static_cast<uint8_t>(c));
   }
-  uint64_t hash() const { return hash_; }
+  uint64_t NotZero() const { return hash_ == 0 ? 1 : hash_; }
 
  private:
   void AddByte(uint8_t byte) {
@@ -38,7 +38,16 @@ class Fnv1a {
   uint64_t hash_ = 0xcbf29ce484222325;
 };
 
-// Manifest::Hash() adds max_znode_bytes itself.
+Fnv1a HashFounders(const Manifest& manifest) {
+  Fnv1a hash;
+  hash.Add(uint64_t{manifest.founders.size()});
+  for (const Manifest::Founder& founder : manifest.founders) {
+    hash.Add(founder.id.value);
+    hash.Add(founder.address);
+  }
+  return hash;
+}
+
 void AddLimits(const Limits& limits, Fnv1a& hash) {
   // Named one by one: a new limit does not compile until it is added here.
   const auto& [stabilisation_ms, promotion_distance_ms, contact_ms, dead_ms,
@@ -59,6 +68,8 @@ void AddLimits(const Limits& limits, Fnv1a& hash) {
     hash.Add(uint64_t{auto_promote} | uint64_t{auto_remove_dead} << 1 |
              uint64_t{require_tls} << 2);
   }
+  if (max_znode_bytes != kDefaultZnodeBytes)
+    hash.Add(uint64_t{max_znode_bytes});
 }
 
 absl::Status Bad(absl::string_view what) {
@@ -68,34 +79,21 @@ absl::Status Bad(absl::string_view what) {
 }  // namespace
 
 uint64_t Manifest::Hash() const {
-  Fnv1a hash;
-  hash.Add(uint64_t{founders.size()});
-  for (const Founder& founder : founders) {
-    hash.Add(founder.id.value);
-    hash.Add(founder.address);
-  }
+  Fnv1a hash = HashFounders(*this);
   AddLimits(limits, hash);
   if (from_copies) hash.Add("copies");
-  // The default size changes nothing, and RecallFlags() can recover any other.
-  const uint64_t all =
-      hash.hash() ^ limits.max_znode_bytes ^ kDefaultZnodeBytes;
-  return all == 0 ? 1 : all;
+  return hash.NotZero();
 }
 
-void Manifest::RecallFlags(uint64_t founded_hash) {
-  Manifest then = *this;
-  for (const bool require_tls : {false, true}) {
-    for (const bool copies : {false, true}) {
-      then.limits.require_tls = require_tls;
-      then.from_copies = copies;
-      then.limits.max_znode_bytes = 0;
-      const uint64_t size = then.Hash() ^ founded_hash;
-      if (size > kMaxZnodeBytes) continue;
-      then.limits.max_znode_bytes = static_cast<uint32_t>(size);
-      *this = then;
-      return;
-    }
-  }
+uint64_t Manifest::FixedHash() const {
+  Manifest fixed = *this;
+  fixed.from_copies = fixed.limits.require_tls = false;
+  fixed.limits.max_znode_bytes = kDefaultZnodeBytes;
+  return fixed.Hash();
+}
+
+uint64_t Manifest::FoundersHash() const {
+  return HashFounders(*this).NotZero();
 }
 
 std::string DescribeFounders(const Manifest& manifest) {

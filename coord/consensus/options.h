@@ -32,10 +32,11 @@ struct Manifest {
 
   // Hash over every field, never 0; equal manifests hash equally everywhere.
   uint64_t Hash() const;
-  // The flags behind require_tls, max_znode_bytes and from_copies may change
-  // after the founding. Sets these three as they were then, unless the manifest
-  // with `founded_hash` differs in more.
-  void RecallFlags(uint64_t founded_hash);
+  // The same without require_tls, max_znode_bytes and from_copies, whose flags
+  // may change after the founding.
+  uint64_t FixedHash() const;
+  // The same over the founders alone.
+  uint64_t FoundersHash() const;
 };
 
 // "1=host:port,2=host:port".
@@ -67,8 +68,8 @@ struct Options {
   // manifest nor seeds.
   std::vector<Manifest::Founder> static_members;
 
-  // Drawn by the program (FoundingId() in membership/seniority.h); used only
-  // if this member happens to be the one that mints (rules 1 and 3).
+  // Drawn at random by the program; used only if this member happens to be the
+  // one that mints (rules 1 and 3).
   EnsembleId fresh_ensemble_id;
 
   // Times in milliseconds. election_ms is the shortest election timeout

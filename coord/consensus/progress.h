@@ -17,6 +17,7 @@
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/message.h"
 
 namespace quorate::consensus {
 
@@ -52,6 +53,8 @@ struct Progress {
   int64_t chunk_took_ms = 0;     // until the last one was answered
 
   std::string shunned_for;  // kShunned: why
+
+  std::optional<Profile> profile;  // from its newest HeartbeatAck
 
   // Newest read round that it has answered.
   uint64_t read_round = 0;

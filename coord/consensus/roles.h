@@ -19,6 +19,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/message.h"
 #include "coord/consensus/progress.h"
 #include "coord/consensus/read_queue.h"
 
@@ -37,6 +38,7 @@ struct Founding {
     Incarnation incarnation;
     int64_t heard_ms = 0;  // when it last came
     Zxid copy = {};
+    uint32_t newest_format = kLifeCycleFormat;
   };
   int64_t send_at_ms = 0;
   std::map<MemberId, Confirmation> confirmed;  // self included
@@ -63,6 +65,8 @@ struct Founding {
 struct Follower {
   MemberId leader;  // none: no leader heard in this epoch
   std::string leader_address;
+  uint64_t stamp = 0;    // of the leader's epoch
+  Standing standing;     // from its newest heartbeat
   int64_t heard_ms = 0;  // when it was last heard; valid if there is a leader
   // Until when it heard this member, as its newest heartbeat tells; 0: it has
   // sent none.
@@ -104,6 +108,7 @@ struct UnconfirmedChange {
 struct Leader {
   int64_t since_ms = 0;
   Zxid newleader;
+  uint64_t stamp = 0;                  // see epoch_history.h
   std::map<MemberId, Progress> peers;  // every member but itself
   int64_t heartbeat_at_ms = 0;
   // When its quorum had last been silent for Options::election_ms. Unset once a

@@ -56,6 +56,12 @@ absl::StatusOr<SnapshotMeta> MetaOf(const RestorePlan& plan) {
   parts.ensemble = plan.ensemble;
   parts.parent = plan.parent;
   parts.version = 1;
+  parts.format = consensus::kLifeCycleFormat;
+  if (plan.original != nullptr)
+    parts.founders_hash = plan.original->founders_hash();
+  if (plan.TakesOver()) {
+    parts.replaced = plan.original->ReplacedBySuccessor();
+  }
   consensus::Member member;
   member.id = plan.member.id;
   member.incarnation = plan.member.incarnation;
@@ -187,6 +193,10 @@ absl::Status Fill(FileSystem& files, absl::string_view directory,
 }
 
 }  // namespace
+
+bool RestorePlan::TakesOver() const {
+  return original != nullptr && original->FindAddress(address) != nullptr;
+}
 
 absl::Status RestoreMember(FileSystem& files, absl::string_view directory,
                            const RestorePlan& plan,

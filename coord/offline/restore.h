@@ -38,6 +38,13 @@ struct RestorePlan {
   consensus::Zxid zxid;      // of the snapshot
   uint64_t size_bytes = 0;   // of its content
   storage::LogOptions log;
+  // The snapshot's configuration; may be null. See TakesOver().
+  consensus::ConfigurationPtr original = nullptr;
+
+  // Whether `address` is one of the original's. The restored ensemble then
+  // replaces it, and its members stop when they reach this one. Elsewhere, the
+  // restored ensemble is an unrelated copy.
+  bool TakesOver() const;
 };
 
 // A file of this name in a founder's directory lets it found an ensemble from

@@ -15,11 +15,14 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/storage/log_record.h"
 
 namespace quorate::replica {
@@ -45,8 +48,14 @@ constexpr uint8_t kAutomaticVersion = 2;
 constexpr uint8_t kLargeZnodesVersion = 3;
 // Of the hard state of a member that was refused.
 constexpr uint8_t kRefusedVersion = 2;
+// Of data format 4.
+constexpr uint8_t kLifeCycleVersion = 4;
+constexpr uint8_t kLifeCycleStateVersion = 3;
+constexpr uint8_t kEpochsVersion = 2;
+constexpr size_t kEpochBytes = 20;
 constexpr uint8_t kVoterBit = 1;
 constexpr uint8_t kOutgoingVoterBit = 2;
+constexpr uint8_t kDisplacedBit = 4;
 constexpr uint8_t kAutoPromoteBit = 1;
 constexpr uint8_t kAutoRemoveDeadBit = 2;
 constexpr uint8_t kRequireTlsBit = 4;
@@ -132,24 +141,28 @@ MemberKey ReadKey(Reader& reader) {
   return key;
 }
 
-void PutMember(std::string* out, const Member& member) {
+void PutMember(std::string* out, const Member& member, uint8_t version) {
   PutKey(out, member.Key());
   PutString(out, member.address);
   PutU8(out,
         static_cast<uint8_t>((member.voter ? kVoterBit : 0) |
-                             (member.outgoing_voter ? kOutgoingVoterBit : 0)));
+                             (member.outgoing_voter ? kOutgoingVoterBit : 0) |
+                             (member.displaced ? kDisplacedBit : 0)));
+  if (version >= kLifeCycleVersion) PutU64(out, member.first_id.value);
 }
 
-Member ReadMember(Reader& reader) {
+Member ReadMember(Reader& reader, uint8_t version) {
   Member member;
   const MemberKey key = ReadKey(reader);
   member.id = key.id;
   member.incarnation = key.incarnation;
   member.address = std::string(reader.String());
   const uint8_t flags = reader.U8();
-  if (flags > (kVoterBit | kOutgoingVoterBit)) reader.Fail();
+  if (flags > (kVoterBit | kOutgoingVoterBit | kDisplacedBit)) reader.Fail();
   member.voter = (flags & kVoterBit) != 0;
   member.outgoing_voter = (flags & kOutgoingVoterBit) != 0;
+  member.displaced = (flags & kDisplacedBit) != 0;
+  if (version >= kLifeCycleVersion) member.first_id.value = reader.U64();
   return member;
 }
 
@@ -174,11 +187,25 @@ uint8_t AutomaticBits(const Limits& limits) {
       (limits.require_tls ? kRequireTlsBit : 0));
 }
 
-// Returns the oldest version that can hold these limits.
-uint8_t VersionFor(const Limits& limits) {
+// Returns the oldest version that can hold the configuration.
+uint8_t VersionFor(const Configuration::Parts& parts) {
+  const Limits& limits = parts.limits;
+  if (parts.format != 0) return kLifeCycleVersion;
   if (limits.max_znode_bytes != consensus::kDefaultZnodeBytes)
     return kLargeZnodesVersion;
   return AutomaticBits(limits) == 0 ? kVersion : kAutomaticVersion;
+}
+
+// Before data format 4, only a fact that older versions cannot express needs
+// the new one.
+uint8_t VersionFor(const HardState& state) {
+  if (state.format != 0 ||
+      state.stop_cause != consensus::CauseOfStoredText(state.refusal) ||
+      !(state.first_id.IsNone() ||
+        IsSameLineage(state.first_id, state.member))) {
+    return kLifeCycleStateVersion;
+  }
+  return state.refusal.empty() ? kVersion : kRefusedVersion;
 }
 
 void ReadAutomatic(Reader& reader, Limits& limits) {
@@ -209,7 +236,7 @@ Limits ReadLimits(Reader& reader) {
 
 std::string EncodeConfiguration(const Configuration& configuration) {
   const Limits& limits = configuration.limits();
-  const uint8_t version = VersionFor(limits);
+  const uint8_t version = VersionFor(configuration.parts());
   std::string bytes;
   PutU8(&bytes, version);
   PutEnsemble(&bytes, configuration.ensemble());
@@ -217,7 +244,7 @@ std::string EncodeConfiguration(const Configuration& configuration) {
   PutU64(&bytes, configuration.version());
   PutU32(&bytes, static_cast<uint32_t>(configuration.members().size()));
   for (const Member& member : configuration.members()) {
-    PutMember(&bytes, member);
+    PutMember(&bytes, member, version);
   }
   PutU32(&bytes, static_cast<uint32_t>(configuration.removed().size()));
   for (const MemberId id : configuration.removed()) PutU64(&bytes, id.value);
@@ -229,12 +256,15 @@ std::string EncodeConfiguration(const Configuration& configuration) {
     PutU64(&bytes, change.change_id);
     PutU64(&bytes, change.version);
   }
+  if (version < kLifeCycleVersion) return bytes;
+  PutU64(&bytes, configuration.founders_hash());
+  PutU32(&bytes, static_cast<uint32_t>(configuration.replaced().size()));
+  for (const EnsembleId& id : configuration.replaced()) PutEnsemble(&bytes, id);
   return bytes;
 }
 
 absl::StatusOr<ConfigurationPtr> DecodeConfiguration(absl::string_view bytes) {
-  absl::Status known =
-      CheckVersion(bytes, "configuration", kLargeZnodesVersion);
+  absl::Status known = CheckVersion(bytes, "configuration", kLifeCycleVersion);
   if (!known.ok()) return known;
   const auto version = static_cast<uint8_t>(bytes[0]);
   Reader reader(bytes.substr(1));
@@ -243,7 +273,7 @@ absl::StatusOr<ConfigurationPtr> DecodeConfiguration(absl::string_view bytes) {
   parts.parent = ReadEnsemble(reader);
   parts.version = reader.U64();
   for (uint32_t left = reader.Count(21); left > 0; --left) {
-    parts.members.push_back(ReadMember(reader));
+    parts.members.push_back(ReadMember(reader, version));
   }
   for (uint32_t left = reader.Count(8); left > 0; --left) {
     parts.removed.push_back(MemberId{reader.U64()});
@@ -252,13 +282,20 @@ absl::StatusOr<ConfigurationPtr> DecodeConfiguration(absl::string_view bytes) {
   if (version >= kAutomaticVersion) ReadAutomatic(reader, parts.limits);
   if (version >= kLargeZnodesVersion)
     parts.limits.max_znode_bytes = reader.U32();
-  if (version != VersionFor(parts.limits)) reader.Fail();
   for (uint32_t left = reader.Count(16); left > 0; --left) {
     Configuration::FinishedChange change;
     change.change_id = reader.U64();
     change.version = reader.U64();
     parts.changes.push_back(change);
   }
+  if (version >= kLifeCycleVersion) {
+    parts.format = consensus::kLifeCycleFormat;
+    parts.founders_hash = reader.U64();
+    for (uint32_t left = reader.Count(16); left > 0; --left) {
+      parts.replaced.push_back(ReadEnsemble(reader));
+    }
+  }
+  if (version != VersionFor(parts)) reader.Fail();
   if (!reader.AtEnd()) return Malformed("configuration");
   absl::StatusOr<Configuration> made =
       Configuration::FromParts(std::move(parts));
@@ -266,6 +303,32 @@ absl::StatusOr<ConfigurationPtr> DecodeConfiguration(absl::string_view bytes) {
     return Malformed(absl::StrCat("configuration: ", made.status().message()));
   }
   return std::make_shared<const Configuration>(*std::move(made));
+}
+
+std::string EncodeEpochs(const consensus::EpochHistory& epochs) {
+  std::string bytes;
+  for (const consensus::EpochStart& start : epochs.starts()) {
+    PutU32(&bytes, start.epoch);
+    PutU64(&bytes, start.stamp);
+    PutU64(&bytes, start.preceding.value());
+  }
+  return bytes;
+}
+
+absl::StatusOr<consensus::EpochHistory> DecodeEpochs(absl::string_view bytes) {
+  if (bytes.size() > consensus::EpochHistory::kMaxEpochs * kEpochBytes) {
+    return Malformed("epochs: there are too many");
+  }
+  Reader reader(bytes);
+  std::vector<consensus::EpochStart> starts(bytes.size() / kEpochBytes);
+  for (consensus::EpochStart& start : starts) {
+    start.epoch = reader.U32();
+    start.stamp = reader.U64();
+    start.preceding = Zxid::FromValue(reader.U64());
+  }
+  auto epochs = consensus::EpochHistory::From(std::move(starts));
+  if (!reader.AtEnd() || !epochs.has_value()) return Malformed("epochs");
+  return *std::move(epochs);
 }
 
 storage::LogRecord ToLogRecord(const Record& record) {
@@ -276,6 +339,11 @@ storage::LogRecord ToLogRecord(const Record& record) {
       record.CarriesConfiguration()
           ? MakeBytes(EncodeConfiguration(*record.configuration))
           : record.payload;
+  if (record.stamp != 0) {
+    std::string stamp;
+    PutU64(&stamp, record.stamp);
+    log_record.payload = MakeBytes(std::move(stamp));
+  }
   return log_record;
 }
 
@@ -289,6 +357,11 @@ absl::StatusOr<Record> FromLogRecord(storage::LogRecord log_record) {
       record.payload = std::move(log_record.payload);
       return record;
     case RecordKind::kNewLeader:
+      if (SizeOf(log_record.payload) == sizeof(record.stamp)) {
+        record.stamp = Reader(*log_record.payload).U64();
+        if (record.stamp != 0) return record;
+      }
+      [[fallthrough]];
     case RecordKind::kBarrier:
       if (SizeOf(log_record.payload) == 0) return record;
       return Malformed(absl::StrCat("record of kind ", log_record.kind,
@@ -315,19 +388,27 @@ absl::StatusOr<Record> FromLogRecord(storage::LogRecord log_record) {
 
 std::string EncodeHardState(const HardState& state) {
   std::string bytes;
-  PutU8(&bytes, state.refusal.empty() ? kVersion : kRefusedVersion);
+  const uint8_t version = VersionFor(state);
+  PutU8(&bytes, version);
   PutKey(&bytes, {state.member, state.incarnation});
   PutU64(&bytes, state.manifest_hash);
   PutU8(&bytes, state.removed ? 1 : 0);
   PutU32(&bytes, state.accepted_epoch);
   PutKey(&bytes, state.voted_for);
-  if (!state.refusal.empty()) PutString(&bytes, state.refusal);
+  if (version >= kRefusedVersion) PutString(&bytes, state.refusal);
+  if (version < kLifeCycleStateVersion) return bytes;
+  PutU8(&bytes, static_cast<uint8_t>(state.stop_cause));
+  PutU8(&bytes, static_cast<uint8_t>(state.format));
+  PutU64(&bytes, state.first_id.value);
+  PutU64(&bytes, state.fixed_manifest_hash);
+  PutU64(&bytes, state.committed.value());
   return bytes;
 }
 
 absl::StatusOr<HardState> DecodeHardState(EnsembleId ensemble,
                                           absl::string_view bytes) {
-  absl::Status known = CheckVersion(bytes, "hard state", kRefusedVersion);
+  absl::Status known =
+      CheckVersion(bytes, "hard state", kLifeCycleStateVersion);
   if (!known.ok()) return known;
   Reader reader(bytes.substr(1));
   HardState state;
@@ -339,10 +420,20 @@ absl::StatusOr<HardState> DecodeHardState(EnsembleId ensemble,
   state.removed = reader.Bool();
   state.accepted_epoch = reader.U32();
   state.voted_for = ReadKey(reader);
-  if (static_cast<uint8_t>(bytes[0]) == kRefusedVersion) {
-    state.refusal = std::string(reader.String());
-    const size_t size = state.refusal.size();
-    if (size == 0 || size > consensus::kMaxRefusalBytes) reader.Fail();
+  const auto version = static_cast<uint8_t>(bytes[0]);
+  if (version >= kRefusedVersion) state.refusal = std::string(reader.String());
+  state.stop_cause = consensus::CauseOfStoredText(state.refusal);
+  if (version >= kLifeCycleStateVersion) {
+    state.stop_cause = static_cast<consensus::StopCause>(reader.U8());
+    state.format = reader.U8();
+    state.first_id.value = reader.U64();
+    state.fixed_manifest_hash = reader.U64();
+    state.committed = Zxid::FromValue(reader.U64());
+  }
+  if (state.refusal.size() > consensus::kMaxRefusalBytes ||
+      state.stop_cause > consensus::StopCause::kOtherHistory ||
+      version != VersionFor(state)) {
+    reader.Fail();
   }
   if (!reader.AtEnd()) return Malformed("hard state");
   return state;
@@ -351,21 +442,27 @@ absl::StatusOr<HardState> DecodeHardState(EnsembleId ensemble,
 std::string EncodeSnapshotMeta(const SnapshotMeta& meta) {
   QUORATE_CHECK(meta.configuration != nullptr);
   std::string bytes;
-  PutU8(&bytes, kVersion);
+  const bool has_epochs = !meta.epochs.starts().empty();
+  PutU8(&bytes, has_epochs ? kEpochsVersion : kVersion);
   PutU64(&bytes, meta.configuration_zxid.value());
   PutString(&bytes, EncodeConfiguration(*meta.configuration));
+  if (has_epochs) PutString(&bytes, EncodeEpochs(meta.epochs));
   return bytes;
 }
 
 absl::StatusOr<SnapshotMeta> DecodeSnapshotMeta(Zxid zxid, uint64_t size_bytes,
                                                 absl::string_view bytes) {
-  if (absl::Status s = CheckVersion(bytes, "snapshot meta"); !s.ok()) return s;
+  RETURN_IF_ERROR(CheckVersion(bytes, "snapshot meta", kEpochsVersion));
   Reader reader(bytes.substr(1));
   SnapshotMeta meta;
   meta.zxid = zxid;
   meta.size_bytes = size_bytes;
   meta.configuration_zxid = Zxid::FromValue(reader.U64());
   const absl::string_view configuration = reader.String();
+  if (static_cast<uint8_t>(bytes[0]) == kEpochsVersion) {
+    ASSIGN_OR_RETURN(meta.epochs, DecodeEpochs(reader.String()));
+    if (meta.epochs.starts().empty()) reader.Fail();
+  }
   if (!reader.AtEnd()) return Malformed("snapshot meta");
   absl::StatusOr<ConfigurationPtr> decoded = DecodeConfiguration(configuration);
   if (!decoded.ok()) return decoded.status();

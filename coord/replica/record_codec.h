@@ -14,6 +14,15 @@
 // if the member was refused for good: then the reason stands at the end. So
 // older programs read all that does not need it.
 //
+// Data format 4 (consensus::kLifeCycleFormat) adds one version of each:
+//   configuration 4: as 3; each member's flags have bit 4 for "displaced" and
+//     are followed by its first id; the hash of the founders and the replaced
+//     ensembles stand at the end.
+//   hard state 3: as 2, with a reason that may be empty; then the cause of the
+//     stop, the format, the first id, the fixed hash and the commit point.
+//   snapshot meta 2: as 1, and then the epochs.
+// A NEWLEADER record then has its stamp as its payload.
+//
 // All decoders take bytes from anywhere: InvalidArgument if they are malformed,
 // Unimplemented if a newer version wrote them; they allocate at most a small
 // multiple of the input.
@@ -38,6 +47,9 @@ namespace quorate::replica {
 std::string EncodeConfiguration(const consensus::Configuration& configuration);
 absl::StatusOr<consensus::ConfigurationPtr> DecodeConfiguration(
     absl::string_view bytes);
+
+std::string EncodeEpochs(const consensus::EpochHistory& epochs);
+absl::StatusOr<consensus::EpochHistory> DecodeEpochs(absl::string_view bytes);
 
 // Kind and payload of a record. A txn's payload is shared, not copied.
 // FromLogRecord() looks into a configuration, but not into a txn.

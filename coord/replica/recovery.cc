@@ -104,8 +104,10 @@ absl::StatusOr<Recovered> Load(const storage::MemberStorage& storage,
 
 absl::Status FormatMember(storage::FileSystem& files,
                           absl::string_view directory, MemberKey member,
-                          const storage::LogOptions& options) {
+                          const storage::LogOptions& options,
+                          MemberId first_id) {
   HardState state;
+  state.first_id = first_id;
   state.member = member.id;
   state.incarnation = member.incarnation;
   return storage::MemberStorage::Format(

@@ -35,7 +35,8 @@ using LoadProgress = std::function<void(uint64_t done, uint64_t all)>;
 // Errors as MemberStorage::Format().
 absl::Status FormatMember(storage::FileSystem& files,
                           absl::string_view directory, MemberKey member,
-                          const storage::LogOptions& options);
+                          const storage::LogOptions& options,
+                          MemberId first_id = {});
 
 // Decodes what `storage` recovered, and loads the newest snapshot. A rescue
 // that a crash has interrupted is completed, durably. DataLoss, naming what

@@ -539,6 +539,7 @@ absl::Status Replica::OrderFounding(bool skip_listening) {
   const auto refusal = impl_->core().OrderFounding(skip_listening);
   return refusal ? RefusalError(*refusal) : absl::OkStatus();
 }
+void Replica::StoreCommit() { impl_->core().StoreCommit(); }
 absl::Status Replica::EndSession(tree::SessionId session) {
   Proposer* const proposer = impl_->proposer();
   if (proposer == nullptr || !proposer->IsReady()) {

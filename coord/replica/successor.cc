@@ -67,16 +67,23 @@ bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
   if (!slot.ok()) return false;
   const auto state = DecodeHardState(slot->state.ensemble, slot->state.bytes);
   if (!state.ok()) return false;
-  if (!state->ensemble.IsNone()) return rejoin && state->removed;
+  if (!state->ensemble.IsNone()) {
+    const bool has_lost_writes =
+        !state->refusal.empty() &&
+        state->stop_cause == consensus::StopCause::kLostWrites;
+    return rejoin && (state->removed || has_lost_writes);
+  }
   const auto names = files.List(directory);
   return names.ok() && std::ranges::none_of(*names, IsSegment);
 }
 
-absl::StatusOr<std::string> FormatSuccessor(
-    storage::FileSystem& files, absl::string_view directory,
-    MemberKey successor, const storage::LogOptions& options) {
+absl::StatusOr<std::string> FormatSuccessor(storage::FileSystem& files,
+                                            absl::string_view directory,
+                                            MemberKey successor,
+                                            const storage::LogOptions& options,
+                                            MemberId first_id) {
   ASSIGN_OR_RETURN(std::string aside, Vacate(files, directory));
-  RETURN_IF_ERROR(FormatMember(files, directory, successor, options));
+  RETURN_IF_ERROR(FormatMember(files, directory, successor, options, first_id));
   return aside;
 }
 

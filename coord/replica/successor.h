@@ -16,8 +16,8 @@
 namespace quorate::replica {
 
 // Whether FormatSuccessor() is due: a crash has interrupted it, or `rejoin` is
-// set and the member knows that it was removed. False if the hard state cannot
-// be read.
+// set and the member knows that it was removed or has lost writes. False if the
+// hard state cannot be read.
 bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
                      bool rejoin);
 
@@ -28,7 +28,8 @@ bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
 absl::StatusOr<std::string> FormatSuccessor(storage::FileSystem& files,
                                             absl::string_view directory,
                                             MemberKey successor,
-                                            const storage::LogOptions& options);
+                                            const storage::LogOptions& options,
+                                            MemberId first_id = {});
 
 }  // namespace quorate::replica
 

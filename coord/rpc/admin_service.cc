@@ -210,6 +210,16 @@ void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
         RETURN_IF_ERROR(replica.OrderFounding(request.skip_listening()));
         return v1::InitResponse();
       });
+  Add<v1::ResumeRequest, v1::ResumeResponse>(
+      service, context, "Resume",
+      [context](const v1::ResumeRequest& request, replica::Replica& replica) {
+        v1::ResumeResponse response;
+        response.set_was_stopped(replica.core().IsStoppedInConflict());
+        if (response.was_stopped() && context->options.resume) {
+          context->options.resume(request.rejoin());
+        }
+        return response;
+      });
   Add<v1::MembersRequest, v1::MembersResponse>(
       service, context, "Members",
       [](const v1::MembersRequest&, replica::Replica& replica) {

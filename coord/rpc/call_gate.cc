@@ -66,8 +66,8 @@ bool CallGate::HasTlsCallFromMember(uint64_t id) const {
   return std::ranges::any_of(open_, [id](const ServerCall::Parts* call) {
     const auto& principal = call->remote.principal;
     return principal && principal->role == Role::kMember &&
-           (principal->has_any_id ? call->claimed_member == id
-                                  : principal->MayHaveId(id));
+           (call->claimed_member == id ||
+            (!principal->has_any_id && principal->id == id));
   });
 }
 

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,10 @@ struct ServerOptions {
   std::vector<std::string> ports;
   // Where it serves metrics, for status; empty if it does not.
   std::string metrics_address;
+  // See consensus::HardState::first_id.
+  uint64_t first_id = 0;
+  // Restarts a member that is stopped in a conflict; see Resume in admin.proto.
+  std::function<void(bool rejoin)> resume = nullptr;
   // What the program calls itself, for status.
   std::string version;
   // Longest message taken from a client or a peer; a longer one fails its

@@ -12,8 +12,10 @@
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/base/unsafe_ensemble.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/options.h"
 #include "coord/offline/restore.h"
+#include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
 #include "coord/replica/successor.h"
 #include "coord/runtime/file_system.h"
@@ -69,8 +71,19 @@ absl::Status CheckMayFormat(storage::FileSystem& files,
   return absl::OkStatus();
 }
 
-absl::Status CheckId(const Settings& settings, MemberId found) {
-  if (settings.id.IsNone() || IsSameLineage(settings.id, found))
+// Recover() reports a hard state that cannot be decoded.
+consensus::HardState StateOf(MemberKey member,
+                             const storage::HardState& stored) {
+  auto decoded = replica::DecodeHardState(stored.ensemble, stored.bytes);
+  consensus::HardState state = decoded.value_or(consensus::HardState());
+  state.member = member.id;
+  return state;
+}
+
+absl::Status CheckId(const Settings& settings,
+                     const consensus::HardState& state) {
+  const MemberId found = state.member;
+  if (settings.id.IsNone() || consensus::IsKnownAs(state, settings.id))
     return absl::OkStatus();
   return Refuse(absl::StrCat(
       settings.directory, ": expected the directory of member ",
@@ -129,12 +142,18 @@ absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,
                        Logger& logger) {
   ASSIGN_OR_RETURN(const storage::HardStateSlot old,
                    storage::ReadHardState(files, settings.directory));
-  RETURN_IF_ERROR(CheckId(settings, old.member.id));
-  const MemberKey successor = {SuccessorId(old.member.id, RandomBits()),
+  const consensus::HardState state = StateOf(old.member, old.state);
+  RETURN_IF_ERROR(CheckId(settings, state));
+  // The ids that release 0.3.0 accepts for this machine may all be used up.
+  constexpr int kAttempts = 8;
+  const MemberKey successor = {settings.new_ids <= kAttempts
+                                   ? SuccessorId(old.member.id, RandomBits())
+                                   : MemberId{1 + RandomBits() % kMaxChosenId},
                                Incarnation{RandomBits()}};
-  ASSIGN_OR_RETURN(const std::string aside,
-                   replica::FormatSuccessor(files, settings.directory,
-                                            successor, settings.log));
+  ASSIGN_OR_RETURN(
+      const std::string aside,
+      replica::FormatSuccessor(files, settings.directory, successor,
+                               settings.log, ChooseFirstId(settings, state)));
   logger.Log(LogLevel::kWarn, "joining under a new id",
              {{"member", successor.id.value},
               {"old_member", old.member.id.value},
@@ -142,7 +161,34 @@ absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,
   return absl::OkStatus();
 }
 
+absl::Status LiftStop(OpenedStorage& opened, Logger& logger) {
+  storage::HardState& stored = opened.state.hard_state;
+  ASSIGN_OR_RETURN(consensus::HardState state,
+                   replica::DecodeHardState(stored.ensemble, stored.bytes));
+  logger.Log(LogLevel::kWarn, "an operator has lifted the stop",
+             {{"was", state.refusal}});
+  state.refusal.clear();
+  state.stop_cause = {};
+  stored.bytes = replica::EncodeHardState(state);
+  storage::Batch batch;
+  batch.hard_state = stored;
+  return opened.storage->Write(batch);
+}
+
 }  // namespace
+
+MemberId ChooseFirstId(const Settings& settings,
+                       const consensus::HardState& state) {
+  if (!state.first_id.IsNone()) return state.first_id;
+  std::vector<MemberId> named = {settings.id};
+  if (settings.tls != nullptr)
+    named.push_back({settings.tls->current()->principal().id});
+  std::erase(named, MemberId());
+  for (const MemberId id : named) {
+    if (id != state.member && consensus::IsKnownAs(state, id)) return id;
+  }
+  return named.empty() ? consensus::FirstIdOf(state) : state.member;
+}
 
 absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
                                             const Settings& settings,
@@ -178,9 +224,9 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
     opened = MemberStorage::Open(files, directory, settings.log);
   }
   if (!opened.ok()) return opened.status();
-  if (absl::Status s = CheckId(settings, opened->state.member.id); !s.ok()) {
-    return s;
-  }
+  RETURN_IF_ERROR(CheckId(
+      settings, StateOf(opened->state.member, opened->state.hard_state)));
+  if (settings.resumes) RETURN_IF_ERROR(LiftStop(*opened, logger));
   if (absl::Status s = CheckOrder(settings, *opened); !s.ok()) return s;
   LogRecovered(opened->state, logger);
   return opened;

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "coord/consensus/log/durable_state.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/logger.h"
 #include "coord/server/settings.h"
@@ -28,6 +29,11 @@ absl::StatusOr<storage::OpenedStorage> OpenDirectory(storage::FileSystem& files,
 // The message of `status` and, if it is one of storage, its advice, with the
 // commands that carry it out.
 std::string Explain(const absl::Status& status, const Settings& settings);
+
+// Returns the stored first id of a member. If none is stored, returns the one
+// that --id or the certificate names.
+MemberId ChooseFirstId(const Settings& settings,
+                       const consensus::HardState& state);
 
 }  // namespace quorate::server
 

@@ -20,7 +20,6 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/output.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
@@ -81,6 +80,11 @@ std::vector<std::string> MemberHosts(const consensus::Core& core,
   return hosts;
 }
 
+std::optional<consensus::StopCause> StopCauseOf(const consensus::Core& core) {
+  if (core.hard_state().refusal.empty()) return std::nullopt;
+  return core.hard_state().stop_cause;
+}
+
 }  // namespace
 
 Member::Member(const Settings& settings, Logger& logger)
@@ -99,6 +103,7 @@ Member::~Member() { Stop(); }
 
 Member::Failure Member::Start(
     std::function<void(const absl::Status&)> on_stop) {
+  on_stop_ = std::move(on_stop);
   if (absl::Status s = StartHttp(); !s.ok()) {
     return {ExitCode::kCannotListen, absl::StrCat("--metrics: ", s.message())};
   }
@@ -109,13 +114,14 @@ Member::Failure Member::Start(
   if (absl::Status s = CheckTls((*replica)->core()); !s.ok())
     return {ExitCode::kUsage, std::string(s.message())};
   const consensus::Limits limits = (*replica)->core().configuration().limits();
+  const MemberId first_id = (*replica)->core().profile().first_id;
   const int64_t tick_ms =
       std::max<int64_t>(settings_.replica.core.heartbeat_ms / 2, 1);
   replica_ = absl::make_unique<ReplicaThread>(
       *std::move(replica), tick_ms, settings_.replica.core.election_ms,
       timings_);
   disk_ = absl::make_unique<Disk>(*storage_, *replica_, timings_, logger_);
-  if (absl::Status s = StartServer(); !s.ok()) {
+  if (absl::Status s = StartServer(first_id); !s.ok()) {
     return {ExitCode::kCannotListen, absl::StrCat("--listen: ", s.message())};
   }
   if (absl::Status s = StartZooKeeperPort(limits); !s.ok()) {
@@ -124,7 +130,7 @@ Member::Failure Member::Start(
   }
   watchdog_ = std::make_unique<Watchdog>(*files_, settings_.directory,
                                          *replica_, logger_);
-  StartThreads(std::move(on_stop));
+  StartThreads();
   monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
 }
@@ -164,9 +170,9 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
 
   replica::Options options = settings_.replica;
-  options.core.fresh_ensemble_id =
-      consensus::FoundingId(RandomBits(), absl::ToUnixMillis(absl::Now()));
-  const auto& founded = recovered->durable.hard_state;
+  options.core.fresh_ensemble_id = {RandomBits(), RandomBits()};
+  consensus::HardState& founded = recovered->durable.hard_state;
+  founded.first_id = ChooseFirstId(settings_, founded);
   if (!settings_.from_zookeeper.data.empty()) {
     RETURN_IF_ERROR(PrepareFoundingFromZooKeeper(
         *files_, settings_, !founded.ensemble.IsNone(), options.core, logger_));
@@ -174,8 +180,6 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
              recovered->durable.log.empty()) {
     PrepareFounding(member_id, options.core);
   }
-  if (options.core.manifest && !founded.ensemble.IsNone())
-    options.core.manifest->RecallFlags(founded.manifest_hash);
   auto replica = absl::make_unique<replica::Replica>(
       options, *std::move(recovered), RandomBits());
   std::vector<std::string> addresses;
@@ -185,8 +189,10 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   }
   advice_facts_ =
       FactsForAdvice(settings_, replica->core().key().id, addresses);
+  advice_facts_.stop_cause = StopCauseOf(replica->core());
   // What it finds here contradicts what it is told, or it was removed.
-  if (absl::Status why = replica->stop_reason(); !why.ok() && !GaveWay(why)) {
+  if (absl::Status why = replica->stop_reason();
+      !why.ok() && !replica->core().IsStoppedInConflict()) {
     return absl::FailedPreconditionError(
         absl::StrCat(settings_.directory, ": ", WithAdvice(why).message()));
   }
@@ -226,8 +232,10 @@ void Member::WarnOfAddress(const consensus::Core& core) {
 }
 
 absl::Status Member::CheckTls(const consensus::Core& core) {
-  RETURN_IF_ERROR(
-      CheckOwnCertificate(settings_.tls.get(), core.key().id.value));
+  const TlsSource* tls = settings_.tls.get();
+  if (!CheckOwnCertificate(tls, core.profile().first_id.value).ok()) {
+    RETURN_IF_ERROR(CheckOwnCertificate(tls, core.key().id.value));
+  }
   gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()));
   gatekeeper_.SetMemberHosts(MemberHosts(core, settings_.replica.core));
   if (gatekeeper_.requires_tls() && !gatekeeper_.has_tls()) {
@@ -254,7 +262,7 @@ std::vector<std::string> Member::Ports() const {
           settings_.zookeeper ? settings_.zookeeper->address.ToString() : ""};
 }
 
-absl::Status Member::StartServer() {
+absl::Status Member::StartServer(MemberId first_id) {
   rpc::ServerOptions options;
   options.listen_address = settings_.listen_address;
   options.ports = Ports();
@@ -265,6 +273,12 @@ absl::Status Member::StartServer() {
     options.metrics_address = metrics.ToString();
   }
   options.version = Release();
+  options.first_id = first_id.value;
+  options.resume = [this](bool rejoin) {
+    replica_->Post([this, rejoin](replica::Replica& replica) {
+      Resume(replica.core(), rejoin);
+    });
+  };
   absl::StatusOr<std::unique_ptr<rpc::Server>> server = rpc::Server::Start(
       options, *replica_, disk_->snapshots(), gatekeeper_, logger_);
   if (!server.ok()) return server.status();
@@ -310,20 +324,20 @@ void Member::Deliver(std::vector<replica::Delivery> deliveries) {
   zookeeper_->Deliver(std::move(deliveries));
 }
 
-void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
+void Member::StartThreads() {
   ReplicaOutlets outlets;
   outlets.jobs = [this](std::vector<replica::Job> jobs) {
     disk_->Do(std::move(jobs));
   };
   outlets.deliveries = this;
   outlets.peers = &server_->peers();
-  outlets.events = [this,
-                    on_stop](const std::vector<consensus::Event>& events) {
+  outlets.events = [this](const std::vector<consensus::Event>& events) {
     events_.Write(events);
-    replica_->Post([this, events, on_stop](replica::Replica& replica) {
-      if (auto agreed = AgreedFoundingOf(replica.core())) {
+    replica_->Post([this, events](replica::Replica& replica) {
+      if (auto agreed = AgreedFoundingOf(replica.core());
+          agreed && !has_ended_) {
         founding_ = std::move(agreed);
-        on_stop(ReadyToImport());
+        End(ReadyToImport());
       }
       page_.history().Add(events, replica.core());
       gatekeeper_.SetMemberHosts(
@@ -336,7 +350,7 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
           event.number == 0) {
         continue;
       }
-      on_stop(replica::RefusalError({event.rule, event.reason, {}, {}}));
+      End(replica::RefusalError({event.rule, event.reason, {}, {}}));
     }
   };
   outlets.serving = [this](bool serving) {
@@ -355,14 +369,63 @@ void Member::StartThreads(std::function<void(const absl::Status&)> on_stop) {
   outlets.joining = [this] {
     events_.WriteJoining(settings_.replica.core.seeds);
   };
-  outlets.stopped = [this,
-                     on_stop = std::move(on_stop)](const absl::Status& why) {
-    if (!GaveWay(why)) return on_stop(why);
-    // The process stays, so that its metrics raise the alert.
-    logger_.Log(LogLevel::kError, "gave way to an older ensemble",
-                {{"why", std::string(WithAdvice(why).message())}});
+  outlets.stopped = [this](const absl::Status& why) {
+    replica_->Post([this, why](replica::Replica& replica) {
+      OnStopped(replica.core(), why);
+    });
   };
   replica_->Start(std::move(outlets));
+}
+
+void Member::End(const absl::Status& why) {
+  if (!std::exchange(has_ended_, true)) on_stop_(why);
+}
+
+void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
+  if (has_ended_) return;
+  advice_facts_.stop_cause = StopCauseOf(core);
+  was_admitted_ = !core.hard_state().ensemble.IsNone();
+  if (!core.IsStoppedInConflict()) {
+    End(why);
+    return;
+  }
+  // The process stays, so that it raises the alert and can be resumed.
+  const bool gave_way =
+      advice_facts_.stop_cause == consensus::StopCause::kGaveWay;
+  logger_.Log(LogLevel::kError,
+              gave_way ? "gave way to another ensemble"
+                       : "stopped beside another history",
+              {{"why", std::string(WithAdvice(why).message())}});
+}
+
+void Member::Resume(const consensus::Core& core, bool rejoin) {
+  if (has_ended_) return;
+  resumed_ = settings_;
+  resumed_->resumes = !rejoin;
+  resumed_->needs_new_id = rejoin;
+  resumed_->new_ids = 0;
+  // The flags may name no member of the ensemble that it is to join.
+  std::vector<std::string> seeds = {core.conflicts().winner_address};
+  for (const consensus::Member& member : core.configuration().members()) {
+    seeds.push_back(member.address);
+  }
+  std::vector<std::string>& known = resumed_->replica.core.seeds;
+  for (const std::string& seed : seeds) {
+    if (rejoin && !seed.empty() && std::ranges::count(known, seed) == 0)
+      known.push_back(seed);
+  }
+  End(absl::AbortedError("an operator has lifted the stop"));
+}
+
+std::optional<Settings> Member::NextStart(const absl::Status& why) const {
+  if (why.ok()) return std::nullopt;  // a signal
+  if (resumed_) return resumed_;
+  Settings next = settings_;
+  next.resumes = false;
+  next.needs_new_id = ContinuesUnderNewId(why, advice_facts_, settings_);
+  next.new_ids = was_admitted_ ? 1 : settings_.new_ids + 1;
+  if (!next.needs_new_id && !founding_) return std::nullopt;
+  return next;
 }
 
 void Member::Shutdown() {
@@ -370,6 +433,9 @@ void Member::Shutdown() {
   // A leader that hands over would serve again, under the next one.
   server_->StopServing();
   HandOver();
+  // The facts come once the turn with that input is over.
+  replica_->Post([](replica::Replica& replica) { replica.StoreCommit(); });
+  AskForFacts(*replica_, kHandOverPatience);
   Stop();
 }
 

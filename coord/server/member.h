@@ -63,6 +63,10 @@ class Member : private rpc::DeliverySink {
   // three seconds at most, unless the disk stands still. After Start(), once.
   void Shutdown();
 
+  // Returns the settings for a new Member if this one, which has stopped for
+  // `why`, is to be started again. Call it after `on_stop`.
+  std::optional<Settings> NextStart(const absl::Status& why) const;
+
   // Call it after Shutdown(). If the member has stopped with ReadyToImport(),
   // founds the ensemble from its ZooKeeper files. Start a new Member then.
   Failure FinishFounding();
@@ -79,11 +83,16 @@ class Member : private rpc::DeliverySink {
   // Call it whenever the configuration may have changed.
   void FollowLimits(const consensus::Core& core);
   std::vector<std::string> Ports() const;
-  absl::Status StartServer();
+  absl::Status StartServer(MemberId first_id);
   absl::Status StartZooKeeperPort(const consensus::Limits& limits);
   // Passes each delivery to the front end that has its connection.
   void Deliver(std::vector<replica::Delivery> deliveries) override;
-  void StartThreads(std::function<void(const absl::Status&)> on_stop);
+  void StartThreads();
+  // These two run on the replica's thread.
+  void OnStopped(const consensus::Core& core, const absl::Status& why);
+  void Resume(const consensus::Core& core, bool rejoin);
+  // Ends this member, unless that was done before.
+  void End(const absl::Status& why);
   void HandOver();
   void Stop();
 
@@ -97,8 +106,13 @@ class Member : private rpc::DeliverySink {
   Monitor monitor_;
   StatusPage page_{std::bind_front(&Monitor::Post, &monitor_), timings_,
                    gatekeeper_};
-  AdviceFacts advice_facts_;                // once the state is loaded
-  std::optional<AgreedFounding> founding_;  // set on the replica's thread
+  std::function<void(const absl::Status&)> on_stop_;
+  // The replica's thread sets these only until it has called End().
+  bool has_ended_ = false;
+  bool was_admitted_ = false;
+  AdviceFacts advice_facts_;
+  std::optional<AgreedFounding> founding_;
+  std::optional<Settings> resumed_;
 
   // In the order of their making.
   std::unique_ptr<HttpServer> http_;

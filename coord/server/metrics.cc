@@ -109,6 +109,15 @@ void AddMember(const ReplicaFacts& facts, Page& page) {
         "1 for the current role of this member, and 0 for the other roles.",
         facts.role == role ? 1 : 0, {{"role", role}});
   }
+  for (const auto& [kind, is_seen] :
+       {std::pair("ensemble", facts.ensemble_conflict),
+        std::pair("history", facts.history_conflict)}) {
+    page.Gauge(
+        "quorate_conflict",
+        "1 if this member has met a related ensemble, or another history in "
+        "its own, within the last minute, or is stopped for that.",
+        is_seen ? 1 : 0, {{"kind", kind}});
+  }
   page.Gauge("quorate_serving", "1 if this member serves clients, else 0.",
              facts.serving ? 1 : 0);
   page.Gauge("quorate_unsafe_static_membership",
@@ -356,10 +365,10 @@ std::string RenderMetrics(const MetricsInput& input) {
   AddTimings(*input.timings, page);
   if (input.server) AddServer(*input.server, page);
   if (input.replica) {
-    page.Gauge(
-        "quorate_data_format",
-        "The ensemble's data format. Release 0.1.0 can read only format 1.",
-        input.replica->data_format);
+    page.Gauge("quorate_data_format",
+               "The ensemble's data format. Release 0.N.0 can read the formats "
+               "up to N.",
+               input.replica->data_format);
   }
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
   if (input.certificate_expiry) {

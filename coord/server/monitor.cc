@@ -124,6 +124,13 @@ HttpAnswer Monitor::Ready() {
             : ", loading a snapshot or out of contact with its leader",
         Mark(*facts)));
   }
+  if (!facts->stands_in_for.IsNone()) {
+    const std::string lost = ToString(facts->stands_in_for);
+    return NotReady(absl::StrCat(
+        "serving, but not voting yet in place of member ", lost,
+        "; wait for auto_remove_dead, or run `quorate member replace ", lost,
+        "`"));
+  }
   return {200, absl::StrCat("serving", Mark(*facts), "\n")};
 }
 

@@ -47,6 +47,10 @@ struct ReplicaFacts {
   std::array<uint64_t, consensus::kRuleCount> refusals = {};
   replica::Counters counters;
   bool serving = false;
+  // The lost voter that this member is to replace; none once it has.
+  MemberId stands_in_for;
+  bool ensemble_conflict = false;
+  bool history_conflict = false;
   std::string impairment;
   bool unsafe = false;  // static membership, to show the outage
   bool disk_full = false;

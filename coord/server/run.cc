@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -45,14 +46,14 @@ std::optional<Ended> RunMember(Settings& settings, Logger& logger,
   sd_notify(/*unset_environment=*/0, "READY=1");
 
   const absl::Status stop = latch.Wait();
-  settings.needs_new_id = ContinuesUnderNewId(stop, settings);
-  if (settings.needs_new_id || stop == ReadyToImport()) {
+  if (std::optional<Settings> next = member.NextStart(stop)) {
+    settings = *std::move(next);
     member.Shutdown();
     const Member::Failure founding = member.FinishFounding();
     if (founding.code == ExitCode::kOk) return std::nullopt;
     return Ended{founding.code, founding.why};
   }
-  const absl::Status why = member.WithAdvice(stop);
+  const absl::Status why = stop.ok() ? stop : member.WithAdvice(stop);
   sd_notify(/*unset_environment=*/0, "STOPPING=1");
   if (!why.ok()) {
     logger.Log(LogLevel::kError, "stopped for good",

@@ -10,7 +10,6 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
@@ -52,6 +51,25 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
   if (!refusal) return "";
   const std::string peers =
       facts.peers.empty() ? "HOST:PORT,..." : absl::StrJoin(facts.peers, ",");
+  if (facts.stop_cause == consensus::StopCause::kGaveWay) {
+    return "to join the other ensemble and set this data aside: quorate member "
+           "resume --rejoin; "
+           "to serve this data again, stop the other ensemble for good, then: "
+           "quorate member resume";
+  }
+  if (facts.stop_cause == consensus::StopCause::kOtherHistory) {
+    return absl::StrCat(
+        "to follow the leader and set this data aside: quorate member resume "
+        "--rejoin; "
+        "to keep this history instead, stop all members, then: quorate rescue ",
+        facts.directory);
+  }
+  if (facts.stop_cause == consensus::StopCause::kLostWrites) {
+    return absl::StrCat(
+        "start it with --rejoin, which sets its data aside; then: quorate "
+        "member replace ",
+        ToString(facts.member), " --endpoints ", peers);
+  }
   switch (refusal->rule) {
     case Rule::kIncarnation:
       // Its id may have been mistyped: that of a member that is well.
@@ -72,12 +90,6 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
                           "member list --endpoints ",
                           peers, ")");
     case Rule::kUnanimousBootstrap:
-      if (GaveWay(why)) {
-        return absl::StrCat(
-            "stop this member, move the contents of ", facts.directory,
-            " elsewhere, and start it again; it then joins the older ensemble "
-            "(to read or keep what the second ensemble had: quorate rescue)");
-      }
       return absl::StrCat(
           "if this list of founders is correct and all founders use it: rm -r ",
           facts.directory, " and start again");
@@ -86,17 +98,16 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
   }
 }
 
-bool ContinuesUnderNewId(const absl::Status& why, const Settings& settings) {
+bool ContinuesUnderNewId(const absl::Status& why, const AdviceFacts& facts,
+                         const Settings& settings) {
   const std::optional<consensus::Refusal> refusal = replica::RefusalOf(why);
   if (!refusal) return false;
   const bool was_removed = refusal->rule == Rule::kOrderlyExit ||
                            refusal->rule == Rule::kNoResurrection;
-  return consensus::NeedsNewId(*refusal) || (was_removed && settings.rejoin);
-}
-
-bool GaveWay(const absl::Status& why) {
-  const std::optional<consensus::Refusal> refusal = replica::RefusalOf(why);
-  return refusal && consensus::IsGivingWay(refusal->reason);
+  const bool has_lost_writes =
+      facts.stop_cause == consensus::StopCause::kLostWrites;
+  return consensus::NeedsNewId(*refusal) ||
+         (settings.rejoin && (was_removed || has_lost_writes));
 }
 
 }  // namespace quorate::server

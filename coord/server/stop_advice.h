@@ -4,11 +4,13 @@
 #ifndef QUORATE_COORD_SERVER_STOP_ADVICE_H_
 #define QUORATE_COORD_SERVER_STOP_ADVICE_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/log/durable_state.h"
 #include "coord/server/settings.h"
 
 namespace quorate::server {
@@ -19,6 +21,8 @@ struct AdviceFacts {
   std::string directory;
   std::string listen_address;
   std::vector<std::string> peers;  // addresses of others; may be empty
+  // Set if the member stays stopped until an operator acts.
+  std::optional<consensus::StopCause> stop_cause = std::nullopt;
 };
 
 // The facts of a member that is started with these settings, when `members` are
@@ -30,10 +34,8 @@ AdviceFacts FactsForAdvice(const Settings& settings, MemberId member,
 std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts);
 
 // Whether a member that has stopped for `why` joins again under a new id.
-bool ContinuesUnderNewId(const absl::Status& why, const Settings& settings);
-
-// Whether `why` says that the member gave way to an older ensemble.
-bool GaveWay(const absl::Status& why);
+bool ContinuesUnderNewId(const absl::Status& why, const AdviceFacts& facts,
+                         const Settings& settings);
 
 }  // namespace quorate::server
 

@@ -13,8 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
-#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
+#include "coord/consensus/membership/older_formats.h"
+#include "coord/replica/record_codec.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
@@ -130,7 +131,10 @@ std::vector<MemberData> ReadData(const std::string& directory,
     const auto here = files->DirectoryIdentity(data);
     if (!state.ok() || !here.ok()) continue;
     const MemberId found = state->member.id;
-    if (found.value != member.id && IsSameLineage(found, {member.id})) {
+    const auto decoded =
+        replica::DecodeHardState(state->state.ensemble, state->state.bytes);
+    if (found.value != member.id && decoded.ok() &&
+        consensus::IsKnownAs(*decoded, {member.id})) {
       member.successor_id = found.value;
     }
     all.push_back(

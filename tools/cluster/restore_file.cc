@@ -50,6 +50,7 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
   plan.parent = info.ensemble;
   if (meta->configuration != nullptr) {
     plan.limits = meta->configuration->limits();
+    plan.original = meta->configuration;
   }
   if (order.require_tls) plan.limits.require_tls = *order.require_tls;
   plan.zxid = info.zxid;
@@ -64,8 +65,10 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
                                      FormatBytes(all)));
       });
   if (!status.ok()) return AsLocal(status);
-  return Restored{
-      .ensemble = plan.ensemble, .parent = plan.parent, .zxid = plan.zxid};
+  return Restored{.ensemble = plan.ensemble,
+                  .parent = plan.parent,
+                  .zxid = plan.zxid,
+                  .takes_over = plan.TakesOver()};
 }
 
 }  // namespace quorate::tools

@@ -27,6 +27,7 @@ struct Restored {
   EnsembleId ensemble;  // freshly drawn
   EnsembleId parent;    // the one that the snapshot is of
   consensus::Zxid zxid;
+  bool takes_over = false;  // see replica::RestorePlan::TakesOver()
 };
 
 // Shows its progress. Local: the file is damaged or none, the directory is not

@@ -15,7 +15,6 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
-#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error_detail.h"
 #include "coord/runtime/json.h"
@@ -203,7 +202,8 @@ class RollingRestart {
     progress.Update(
         absl::StrCat("waiting until member ", id, " has caught up"));
     if (serves) {
-      RETURN_IF_ERROR(AwaitCaughtUp(member->id(), absl::Now() + options_.wait));
+      RETURN_IF_ERROR(
+          AwaitCaughtUp(member->id(), id, absl::Now() + options_.wait));
     }
     std::erase(remaining_, id);
     done_.push_back(id);
@@ -221,7 +221,8 @@ class RollingRestart {
 
   // As the leader sees it: in contact, and with no greater lag than a learner
   // may have that is to vote.
-  absl::Status AwaitCaughtUp(uint64_t id, absl::Time deadline) {
+  absl::Status AwaitCaughtUp(uint64_t id, uint64_t first_id,
+                             absl::Time deadline) {
     while (true) {
       const absl::StatusOr<MembersResponse> members = ensemble_->Look();
       if (members.ok()) {
@@ -237,7 +238,7 @@ class RollingRestart {
       if (absl::Now() >= deadline) {
         return TimeoutError(absl::StrCat(
             "member ", id, " was started but did not catch up in time; see ",
-            MemberLogPath(context_.directory, id % kLineages)));
+            MemberLogPath(context_.directory, first_id)));
       }
       absl::SleepFor(kPause);
     }

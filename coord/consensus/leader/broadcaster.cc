@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/synchroniser.h"
 #include "coord/consensus/membership/quorum.h"
@@ -53,6 +54,7 @@ void Broadcaster::SendRecordsTo(Progress& peer) {
 
 void Broadcaster::SendHeartbeats() {
   leader_.heartbeat_at_ms = core_.now_ms() + core_.options().heartbeat_ms;
+  const Standing standing = StandingOf(core_);
   for (auto& [id, peer] : leader_.peers) {
     if (peer.state == Progress::State::kShunned) {
       Synchroniser(core_, actions_).NotifyShunned(peer);
@@ -60,10 +62,11 @@ void Broadcaster::SendHeartbeats() {
     }
     const int64_t due_ms = core_.options().heartbeat_ms +
                            peer.last_heard_ms.value_or(peer.heard_since_ms);
-    actions_.SendTo(id, peer.address,
-                    Heartbeat{core_.epoch(), core_.commit(),
-                              leader_.reads.round(), core_.now_ms(),
-                              std::max<int64_t>(core_.now_ms() - due_ms, 0)});
+    actions_.SendTo(
+        id, peer.address,
+        Heartbeat{core_.epoch(), core_.commit(), leader_.reads.round(),
+                  core_.now_ms(), std::max<int64_t>(core_.now_ms() - due_ms, 0),
+                  standing});
   }
 }
 

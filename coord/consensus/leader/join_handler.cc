@@ -12,7 +12,8 @@
 
 namespace quorate::consensus {
 
-JoinReply JoinHandler::Answer(const Envelope& envelope) {
+JoinReply JoinHandler::Answer(const Envelope& envelope,
+                              const Profile& profile) {
   JoinReply reply;
   reply.incarnation = envelope.from.incarnation;
   if (auto lost = RefuseLostDisk(core_.configuration(), envelope);
@@ -54,21 +55,39 @@ JoinReply JoinHandler::Answer(const Envelope& envelope) {
     actions_.Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
     return reply;
   }
+  reply.refusal = AddLearner(envelope, profile);
+  return reply;
+}
+
+Refusal JoinHandler::AddLearner(const Envelope& envelope,
+                                const Profile& profile) {
+  if (profile.newest_format < core_.configuration().format()) {
+    return {Rule::kNoSelfStart,
+            absl::StrCat("the ensemble uses data format ",
+                         core_.configuration().format(), ", which member ",
+                         ToString(envelope.from.id),
+                         " cannot read; run it with release 0.4.0 or later"),
+            {},
+            {}};
+  }
   MembershipChange change;
   change.change_id = envelope.from.incarnation.value;
   change.expected_version = core_.configuration().version();
-  change.add_learners.push_back({envelope.from.id, envelope.from.incarnation,
-                                 envelope.from_address, false, false});
-  DisplaceSilentMember(LeaderView(core_, leader_).Facts(), change);
+  change.add_learners.push_back({.id = envelope.from.id,
+                                 .incarnation = envelope.from.incarnation,
+                                 .address = envelope.from_address,
+                                 .first_id = profile.first_id});
+  const AdmissionFacts facts = LeaderView(core_, leader_).Facts();
+  DisplaceSilentMember(facts, change);
+  MakeRoomForHealing(facts, change);
   const AdmissionDecision decision =
       Reconfigurer(core_, actions_, leader_).Change(change);
-  if (decision.outcome == AdmissionDecision::Outcome::kRefused) {
-    reply.refusal = decision.refusal;
-  } else if (decision.outcome == AdmissionDecision::Outcome::kInvalid) {
-    reply.refusal = {
-        Rule::kNoSelfStart, std::string(decision.error.message()), {}, {}};
+  if (decision.outcome == AdmissionDecision::Outcome::kInvalid) {
+    return {Rule::kNoSelfStart, std::string(decision.error.message()), {}, {}};
   }
-  return reply;
+  return decision.outcome == AdmissionDecision::Outcome::kRefused
+             ? decision.refusal
+             : Refusal();
 }
 
 }  // namespace quorate::consensus

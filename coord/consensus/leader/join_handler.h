@@ -15,9 +15,12 @@ class JoinHandler {
   JoinHandler(const Core& core, CoreActions& actions, Leader& leader)
       : core_(core), actions_(actions), leader_(leader) {}
 
-  JoinReply Answer(const Envelope& envelope);
+  JoinReply Answer(const Envelope& envelope, const Profile& profile);
 
  private:
+  // Returns the refusal, if there is one.
+  Refusal AddLearner(const Envelope& envelope, const Profile& profile);
+
   const Core& core_;
   CoreActions& actions_;
   Leader& leader_;

@@ -55,6 +55,15 @@ bool LeaderView::HoldsQuorum() const {
   return QuorumSilenceMs() < core_.election_timeout_ms();
 }
 
+int64_t LeaderView::QuorumAnsweredMs() const {
+  return static_cast<int64_t>(core_.Effective().QuorumNumber([&](MemberId id) {
+    if (id == core_.key().id) return static_cast<uint64_t>(core_.now_ms());
+    const auto peer = leader_.peers.find(id);
+    if (peer == leader_.peers.end()) return uint64_t{0};
+    return static_cast<uint64_t>(peer->second.answered_ms);
+  }));
+}
+
 bool LeaderView::IsLeaving() const {
   const ConfigurationHistory::Entry& newest = core_.configurations().Newest();
   const bool committed = newest.zxid <= core_.commit();

@@ -24,6 +24,8 @@ class LeaderView {
   // quorum.
   int64_t QuorumSilenceMs() const;
   bool HoldsQuorum() const;
+  // When the newest heartbeat that a quorum has answered was sent.
+  int64_t QuorumAnsweredMs() const;
   // The configuration without this leader's vote is committed (rule 18).
   bool IsLeaving() const;
   AdmissionFacts Facts() const;

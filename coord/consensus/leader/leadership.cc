@@ -32,6 +32,7 @@ void Leadership::Tick() {
   }
   Use<HandOver>().Tick();
   Use<Reconfigurer>().ResolveWaitingChange();
+  Use<Reconfigurer>().UpgradeFormat();
   Use<Reconfigurer>().TickAutopilot();
 }
 
@@ -94,6 +95,7 @@ void Leadership::AdvanceCommit() {
 
 Progress* Leadership::PeerOf(const Envelope& envelope, Epoch answered) {
   if (answered != core_.epoch()) return nullptr;
+  if (envelope.stamp != 0 && envelope.stamp != leader_.stamp) return nullptr;
   const auto found = leader_.peers.find(envelope.from.id);
   if (found == leader_.peers.end()) return nullptr;
   Progress& peer = found->second;
@@ -135,6 +137,7 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
   if (ack.sent_ms >= peer->answered_ms) {  // a late answer is out of date
     peer->answered_ms = ack.sent_ms;
     peer->fsync_ms = ack.fsync_ms;
+    peer->profile = ack.profile;
   }
   peer->read_round = std::max(peer->read_round, ack.read_round);
   if (peer->state == Progress::State::kStreaming &&

@@ -136,6 +136,31 @@ void Reconfigurer::ReportAutomaticWait(const MembershipChange& change,
       {EventKind::kAutoWaits, member, why.rule, 0, Zxid(), why.reason});
 }
 
+void Reconfigurer::UpgradeFormat() {
+  const Configuration& present = core_.configuration();
+  if (present.format() != 0 || present.IsJoint() || core_.IsUnsafe() ||
+      core_.commit() < leader_.newleader ||
+      core_.commit() <= core_.configurations().Newest().zxid ||
+      leader_.waiting_change.has_value() ||
+      !View().CanPropose(/*bytes=*/0).ok()) {
+    return;
+  }
+  // Only founders, and members that still have the founding record, know it.
+  uint64_t founders_hash = core_.profile().founders_hash;
+  for (const auto& [id, peer] : leader_.peers) {
+    if (!peer.profile.has_value() ||
+        peer.profile->newest_format < kLifeCycleFormat ||
+        core_.now_ms() - peer.answered_ms > present.limits().contact_ms) {
+      return;
+    }
+    if (founders_hash == 0) founders_hash = peer.profile->founders_hash;
+  }
+  AppendConfiguration(present.Upgrade(founders_hash, [this](MemberId id) {
+    return id == core_.key().id ? core_.profile().first_id
+                                : leader_.peers.at(id).profile->first_id;
+  }));
+}
+
 void Reconfigurer::OnCommit() {
   const ConfigurationHistory::Entry newest = core_.configurations().Newest();
   if (newest.zxid > core_.commit()) return;

@@ -27,6 +27,8 @@ class Reconfigurer {
   void ResolveWaitingChange();
   // Makes the automatic changes that the limits ask for.
   void TickAutopilot();
+  // Enables kLifeCycleFormat once all members are in contact and can read it.
+  void UpgradeFormat();
   // Takes the next step of a change, after the commit point has moved.
   void OnCommit();
 

@@ -26,7 +26,7 @@ bool IsIn(const HistoryReply& history, Zxid zxid) {
 
 void Synchroniser::SendRequest(const Progress& peer) {
   actions_.SendTo(peer.key.id, peer.address,
-                  HistoryRequest{core_.epoch(), peer.ask});
+                  HistoryRequest{core_.epoch(), peer.ask, core_.epochs()});
 }
 
 void Synchroniser::AskHistory(Progress& peer) {

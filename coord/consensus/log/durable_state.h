@@ -15,12 +15,20 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/log/epoch_history.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 
 namespace quorate::consensus {
 
 inline constexpr size_t kMaxRefusalBytes = 300;
+
+// Why a member stays stopped until an operator acts.
+enum class StopCause : uint8_t {
+  kLostWrites = 0,    // its disk lacks what it had acknowledged (rule 4)
+  kGaveWay = 1,       // a related ensemble serves instead (rules 3 and 23)
+  kOtherHistory = 2,  // its leader lacks what it has committed (rule 4)
+};
 
 struct HardState {
   // None: not a member of any ensemble yet (joining or founding).
@@ -36,9 +44,20 @@ struct HardState {
   // in it; none if it only followed. At most one vote an epoch.
   Epoch accepted_epoch = 0;
   MemberKey voted_for;
-  // Why its ensemble refused it for good: its disk lacks what it had
-  // acknowledged (rule 4). Empty: it did not. At most kMaxRefusalBytes.
+  // What it saw when it stopped for `stop_cause`, in at most kMaxRefusalBytes.
+  // Empty if it has not.
   std::string refusal;
+  StopCause stop_cause = StopCause::kLostWrites;
+
+  // The fields below are stored once this is kLifeCycleFormat.
+  uint32_t format = 0;
+  // The id that the machine's flags and certificate name. It differs from
+  // `member` after the loss of a disk. None if it was not stored.
+  MemberId first_id = {};
+  // Manifest::FixedHash() of the confirmed manifest; 0 if it was not stored.
+  uint64_t fixed_manifest_hash = 0;
+  // A recent commit point. The log is durable up to it.
+  Zxid committed = {};
 
   bool operator==(const HardState&) const = default;
 };
@@ -49,6 +68,7 @@ struct SnapshotMeta {
   ConfigurationPtr configuration;  // newest one at or before `zxid`
   Zxid configuration_zxid;         // the record that carried it
   uint64_t size_bytes = 0;         // of the content
+  EpochHistory epochs = {};        // up to `zxid`; empty before data format 4
 };
 
 struct DurableState {

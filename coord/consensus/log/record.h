@@ -25,6 +25,7 @@ struct Record {
   RecordKind kind = RecordKind::kTxn;
   Bytes payload;                   // kTxn only
   ConfigurationPtr configuration;  // kConfiguration and kFounding only
+  uint64_t stamp = 0;              // kNewLeader only; see epoch_history.h
 
   bool CarriesConfiguration() const { return configuration != nullptr; }
   // What the record counts for in flow control and lag, in bytes.

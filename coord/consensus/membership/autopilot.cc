@@ -24,7 +24,9 @@ MemberId BestLearner(const AdmissionFacts& facts, bool replaces) {
   for (const MemberFacts& member : facts.members) {
     const Member* known = facts.configuration->Find(member.key);
     if (known == nullptr || !known->IsLearner()) continue;
-    if (!replaces && StandsInForVoter(*facts.configuration, *known)) continue;
+    if (!replaces && DisplacedVoter(*facts.configuration, *known) != nullptr) {
+      continue;
+    }
     if (best == nullptr || fit_since_ms(member) < fit_since_ms(*best)) {
       best = &member;
     }

@@ -55,7 +55,10 @@ absl::Status ValidateMembers(const std::vector<Member>& members) {
       return Broken(absl::StrCat("the address of ", name, " must have 1 to ",
                                  kMaxAddressBytes, " bytes"));
     }
-    if (!addresses.insert(member.address).second) {
+    if (member.first_id == member.id) {
+      return Broken(absl::StrCat(name, " is its own predecessor"));
+    }
+    if (!member.displaced && !addresses.insert(member.address).second) {
       return Broken(absl::StrCat(name, " shares the address ", member.address,
                                  " with another member"));
     }
@@ -100,6 +103,24 @@ absl::Status ValidateChanges(const Configuration& configuration) {
   return absl::OkStatus();
 }
 
+absl::Status ValidateFormat(const Configuration& configuration) {
+  if (configuration.format() == kLifeCycleFormat) {
+    if (configuration.replaced().size() <= Configuration::kMaxReplaced) {
+      return absl::OkStatus();
+    }
+    return Broken("it has replaced more ensembles than the limit allows");
+  }
+  const auto needs_format = [](const Member& member) {
+    return member.displaced || !member.first_id.IsNone();
+  };
+  if (configuration.format() != 0 || configuration.founders_hash() != 0 ||
+      !configuration.replaced().empty() ||
+      std::ranges::any_of(configuration.members(), needs_format)) {
+    return Broken("its format cannot hold its fields");
+  }
+  return absl::OkStatus();
+}
+
 std::string ListOf(const std::vector<MemberId>& ids) {
   return absl::StrCat("{",
                       absl::StrJoin(ids, " ",
@@ -130,7 +151,7 @@ absl::StatusOr<Configuration> Configuration::FromParts(Parts parts) {
 //  1. Version 0 is the empty configuration, which says nothing at all.
 //  2. Any other names its ensemble, and a parent only if that is another one.
 //  3. Members ascend by id; each has an id, an incarnation and an address of
-//     acceptable length; addresses are unique.
+//     acceptable length; addresses are unique, except for displaced members.
 //  4. There is at least one (incoming) voter, and at most kMaxVoters on each
 //     side, and at most kMaxLearners learners.
 //  5. A joint configuration (one with outgoing voters) goes somewhere: its
@@ -158,6 +179,7 @@ absl::Status Configuration::Validate() const {
     return Broken("joint without a change of voters");
   }
   status = ValidateRemoved(*this);
+  if (status.ok()) status = ValidateFormat(*this);
   if (!status.ok()) return status;
   status = ValidateLimits(parts_.limits);
   if (!status.ok()) return Broken(status.message());
@@ -185,7 +207,7 @@ const Member* Configuration::Find(const MemberKey& key) const {
 
 const Member* Configuration::FindAddress(const std::string& address) const {
   for (const Member& member : parts_.members) {
-    if (member.address == address) return &member;
+    if (member.address == address && !member.displaced) return &member;
   }
   return nullptr;
 }

@@ -28,15 +28,23 @@
 
 namespace quorate::consensus {
 
+// The data format of release 0.4.0. A configuration has it once every member
+// can read it, and then hard states, NEWLEADER records and snapshots have it.
+inline constexpr uint32_t kLifeCycleFormat = 4;
+
 // One member of a configuration. A member that is neither an incoming nor an
 // outgoing voter is a learner: it replicates and has no vote.
 struct Member {
   MemberId id;
   Incarnation incarnation;
-  std::string address;          // where its peers reach it, "host:port"; unique
+  std::string address;          // where its peers reach it, "host:port"
   bool voter = false;           // votes in the (incoming) configuration
   bool outgoing_voter = false;  // votes in the configuration being left
+  // These two need kLifeCycleFormat; see lost_disk.h.
+  bool displaced = false;  // a newer member has taken its address
+  MemberId first_id = {};  // see HardState::first_id; none if it is `id`
 
+  MemberId FirstId() const { return first_id.IsNone() ? id : first_id; }
   MemberKey Key() const { return {id, incarnation}; }
   bool IsLearner() const { return !voter && !outgoing_voter; }
   bool operator==(const Member&) const = default;
@@ -75,6 +83,7 @@ class Configuration {
  public:
   // How many changes are remembered, to recognise a resent one.
   static constexpr size_t kRememberedChanges = 16;
+  static constexpr size_t kMaxReplaced = 16;
 
   // A change that was entered: made, or under way while joint.
   struct FinishedChange {
@@ -88,7 +97,8 @@ class Configuration {
   // The first configuration of an ensemble, version 1: all founders vote.
   // `limits.min_voters` is lowered to the number of founders if it is higher.
   static Configuration Found(EnsembleId ensemble, std::vector<Member> founders,
-                             Limits limits);
+                             Limits limits, uint64_t founders_hash = 0,
+                             uint32_t format = kLifeCycleFormat);
 
   // Rebuilds a configuration from stored or received parts. InvalidArgument if
   // they break an invariant; nothing that comes from outside can make one.
@@ -100,6 +110,13 @@ class Configuration {
     std::vector<MemberId> removed;
     Limits limits;
     std::vector<FinishedChange> changes;
+    // 0 for the formats of earlier releases, which lack the fields below.
+    uint32_t format = 0;
+    // Manifest::FoundersHash() of the founding; 0 if it is not known.
+    uint64_t founders_hash = 0;
+    // The ensembles that this one has replaced by a rescue or a restore, oldest
+    // first.
+    std::vector<EnsembleId> replaced = {};
 
     bool operator==(const Parts&) const = default;
   };
@@ -127,9 +144,22 @@ class Configuration {
 
   // The configuration after a rescue (rule 23): `survivor` alone votes, all
   // others are removed for ever, under a fresh ensemble id that names the old
-  // one as parent. REQUIRES: `survivor` is a member.
-  Configuration Rescue(MemberId survivor, EnsembleId fresh) const;
+  // one as parent. It has kLifeCycleFormat. REQUIRES: `survivor` is a member.
+  Configuration Rescue(MemberId survivor, EnsembleId fresh,
+                       MemberId first_id = {}) const;
 
+  // The next configuration, which only has kLifeCycleFormat. `first_id_of`
+  // returns the first id of a member. REQUIRES: !IsJoint(), format() == 0.
+  Configuration Upgrade(
+      uint64_t founders_hash,
+      absl::FunctionRef<MemberId(MemberId)> first_id_of) const;
+
+  // What a successor that takes this ensemble's place has replaced.
+  std::vector<EnsembleId> ReplacedBySuccessor() const;
+
+  uint32_t format() const { return parts_.format; }
+  uint64_t founders_hash() const { return parts_.founders_hash; }
+  const std::vector<EnsembleId>& replaced() const { return parts_.replaced; }
   EnsembleId ensemble() const { return parts_.ensemble; }
   // The ensemble that this one was rescued from; none if it was founded.
   EnsembleId parent() const { return parts_.parent; }
@@ -148,6 +178,7 @@ class Configuration {
 
   const Member* Find(MemberId id) const;  // nullptr if not a member
   const Member* Find(const MemberKey& key) const;
+  // Ignores displaced members.
   const Member* FindAddress(const std::string& address) const;
   bool WasRemoved(MemberId id) const;
   // Votes on either side.

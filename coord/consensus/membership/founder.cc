@@ -11,13 +11,12 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "coord/base/lineage.h"
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/options.h"
@@ -32,8 +31,6 @@ const Manifest::Founder* FindFounder(const Manifest& manifest, MemberId id) {
   return nullptr;
 }
 
-// In a veto, before the list that its sender was given.
-constexpr char kItHas[] = ". It has the founders ";
 // A founder tells so rarely whom it waits for.
 constexpr int64_t kTellHeartbeats = 30;
 // A confirmation that was not repeated for so many election time-outs does not
@@ -94,16 +91,28 @@ MemberId Minter(const Manifest& manifest, const Founding& founding) {
   return std::ranges::max_element(founding.confirmed, {}, copy_of)->first;
 }
 
+// The sender has the flags of the machine on which this ensemble was restored,
+// or those of the founders whose data it has.
+bool IsLeftBehindByRestore(const Core& core, const Envelope& envelope,
+                           const FoundingConfirm& confirm) {
+  const Configuration& configuration = core.configuration();
+  const std::optional<Manifest>& manifest = core.options().manifest;
+  const uint64_t hash = confirm.profile.founders_hash;
+  return !configuration.parent().IsNone() && hash != 0 &&
+         !configuration.WasRemoved(envelope.from.id) &&
+         (hash == configuration.founders_hash() ||
+          (manifest.has_value() && hash == manifest->FoundersHash()));
+}
+
 }  // namespace
 
-void Founder::FoundOrJoin(MemberId id, Options& options) {
-  if (!options.manifest || FindFounder(*options.manifest, id) != nullptr)
+void Founder::FoundOrJoin(const HardState& state, Options& options) {
+  if (!options.manifest ||
+      FindFounder(*options.manifest, state.member) != nullptr) {
     return;
+  }
   const auto& founders = options.manifest->founders;
-  const auto is_predecessor = [id](const Manifest::Founder& founder) {
-    return IsSameLineage(founder.id, id);
-  };
-  if (std::ranges::any_of(founders, is_predecessor)) {
+  if (FindFounder(*options.manifest, FirstIdOf(state)) != nullptr) {
     for (const Manifest::Founder& founder : founders) {
       options.seeds.push_back(founder.address);
     }
@@ -142,6 +151,34 @@ std::optional<Refusal> Founder::CheckManifest(const Core& core) {
         {}};
   }
   return std::nullopt;
+}
+
+bool Founder::HasFoundedFromManifest(const Core& core) {
+  const std::optional<Manifest>& manifest = core.options().manifest;
+  const HardState& state = core.hard_state();
+  if (!manifest.has_value()) return false;
+  return state.fixed_manifest_hash != 0
+             ? manifest->FixedHash() == state.fixed_manifest_hash
+             : MatchesStoredHash(*manifest, state.manifest_hash);
+}
+
+uint64_t Founder::FoundersHash(const Core& core) {
+  if (core.configuration().founders_hash() != 0) {
+    return core.configuration().founders_hash();
+  }
+  if (core.hard_state().fixed_manifest_hash != 0 && core.options().manifest) {
+    return core.options().manifest->FoundersHash();
+  }
+  const auto& entries = core.configurations().entries();
+  if (core.IsUnsafe() || entries.empty() ||
+      entries.front().configuration->version() != 1) {
+    return 0;
+  }
+  Manifest founded;
+  for (const Member& member : entries.front().configuration->members()) {
+    founded.founders.push_back({member.id, member.address});
+  }
+  return founded.FoundersHash();
 }
 
 // True if a crash came between the ensemble id and the founding record of the
@@ -194,7 +231,7 @@ void Founder::Tick() {
         FoundingConfirm{core_.hard_state().manifest_hash,
                         confirms ? founding.heard[founder.id] : Incarnation(),
                         core_.now_ms() < founding.relay_order_until_ms,
-                        core_.options().copy});
+                        core_.options().copy, core_.profile()});
   }
   AskOthers(founding);
   ReportMissing(founding);
@@ -216,8 +253,10 @@ void Founder::AskOthers(const Founding& founding) {
   }
   for (const std::string& address : addresses) {
     // It promises nothing, and a slow disk must not delay it.
-    actions_.SendTo(MemberId(), address,
-                    FoundingConfirm{core_.hard_state().manifest_hash});
+    actions_.SendTo(
+        MemberId(), address,
+        FoundingConfirm{.manifest_hash = core_.hard_state().manifest_hash,
+                        .profile = core_.profile()});
   }
 }
 
@@ -286,14 +325,17 @@ void Founder::FoundIfUnanimous(Founding& founding) {
          {}});
   }
   std::vector<Member> members;
+  uint32_t format = kLifeCycleFormat;
   for (const Manifest::Founder& founder : manifest.founders) {
     const auto confirmed = founding.confirmed.find(founder.id);
     if (confirmed == founding.confirmed.end()) continue;
+    if (confirmed->second.newest_format < kLifeCycleFormat) format = 0;
     members.push_back({founder.id, confirmed->second.incarnation,
                        founder.address, true, false});
   }
   auto first = std::make_shared<const Configuration>(Configuration::Found(
-      core_.options().fresh_ensemble_id, std::move(members), manifest.limits));
+      core_.options().fresh_ensemble_id, std::move(members), manifest.limits,
+      manifest.FoundersHash(), format));
   if (manifest.from_copies) {
     founding.agreed = std::move(first);
     return actions_.Emit({EventKind::kHasNewestCopy, MemberId(), Rule::kNone, 0,
@@ -310,23 +352,26 @@ void Founder::OnConfirm(const Envelope& envelope,
                         const FoundingConfirm& confirm) {
   // A question to any member of an ensemble (AskOthers).
   if (envelope.to.IsNone() && core_.hard_state().ensemble.IsNone()) return;
-  auto veto = [&](Rule rule, std::string reason) {
+  auto veto = [&](Rule rule, std::string reason, std::string founders = "") {
     actions_.Count(rule, envelope.from.id, reason);
-    actions_.SendTo(
-        envelope.from.id, envelope.from_address,
-        FoundingVeto{confirm.manifest_hash, {rule, std::move(reason), {}, {}}});
+    actions_.SendTo(envelope.from.id, envelope.from_address,
+                    FoundingVeto{confirm.manifest_hash,
+                                 {rule, std::move(reason), {}, {}},
+                                 std::move(founders)});
   };
   if (core_.IsUnsafe())
     return veto(Rule::kEnsembleId, UnsafeEnsembleRefusal().reason);
   if (Founding* founding = founding_; founding != nullptr) {
     if (confirm.manifest_hash != core_.hard_state().manifest_hash) {
+      const std::string own = DescribeFounders(*core_.options().manifest);
       return veto(
           Rule::kUnanimousBootstrap,
           absl::StrCat("founder ", ToString(core_.hard_state().member),
                        " was given another manifest than founder ",
-                       ToString(envelope.from.id), "; nothing was founded",
-                       kItHas, DescribeFounders(*core_.options().manifest),
-                       "; give all founders the same list and limits"));
+                       ToString(envelope.from.id),
+                       "; nothing was founded. It has the founders ", own,
+                       "; give all founders the same list and limits"),
+          own);
     }
     const Manifest::Founder* founder =
         FindFounder(*core_.options().manifest, envelope.from.id);
@@ -352,7 +397,8 @@ void Founder::OnConfirm(const Envelope& envelope,
     }
     if (confirm.ordered) founding->ordered_until_ms = OrderDeadline(core_);
     founding->confirmed[envelope.from.id] = {envelope.from.incarnation,
-                                             core_.now_ms(), confirm.copy};
+                                             core_.now_ms(), confirm.copy,
+                                             confirm.profile.newest_format};
     return FoundIfUnanimous(*founding);
   }
   if (core_.hard_state().ensemble.IsNone()) {
@@ -387,7 +433,11 @@ void Founder::AnswerLateFounder(
         Founded{confirm.manifest_hash, envelope.from.incarnation,
                 first.zxid == kFoundingZxid ? first.configuration : nullptr});
   }
-  if (auto lost = RefuseLostDisk(core_.configuration(), envelope)) {
+  std::optional<Refusal> lost = RefuseLostDisk(core_.configuration(), envelope);
+  if (!lost && IsLeftBehindByRestore(core_, envelope, confirm)) {
+    lost = RefuseFounderOfSuccessor(core_.configuration(), envelope.from.id);
+  }
+  if (lost) {
     actions_.Count(lost->rule, envelope.from.id, lost->reason);
     return actions_.SendTo(
         envelope.from.id, envelope.from_address,
@@ -417,7 +467,8 @@ void Founder::OnFounded(const Envelope& envelope, const Founded& founded) {
     return;
   }
   actions_.EnterEnsemble(envelope.ensemble);
-  if (founded.configuration != nullptr && core_.log().last().IsNone()) {
+  if (founded.configuration != nullptr &&
+      founded.configuration->version() == 1 && core_.log().last().IsNone()) {
     actions_.AppendToLog(
         {kFoundingZxid, RecordKind::kFounding, nullptr, founded.configuration});
   }
@@ -438,11 +489,9 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
   founding->vetoed_by = envelope.from.id;
   // The other one has said what it was given; here is with what it differs.
   const std::string own = DescribeFounders(*core_.options().manifest);
-  if (absl::StrContains(veto.refusal.reason, kItHas)) {
-    const bool same_list =
-        absl::StrContains(veto.refusal.reason, absl::StrCat(kItHas, own, ";"));
+  if (!veto.founders.empty()) {
     absl::StrAppend(&founding->veto.reason,
-                    same_list
+                    veto.founders == own
                         ? "; here the list is the same, so a --limit "
                           "differs, or --max-znode-bytes or --from-zookeeper"
                         : "; here they are " + own);

@@ -26,11 +26,15 @@ namespace quorate::consensus {
 // Made for one input. What it remembers is in the role Founding.
 class Founder {
  public:
-  // If member `id` is not a founder but has a way to join, removes the manifest
+  // If the member is not a founder but has a way to join, removes the manifest
   // from `options`, so that all members can have the same flags.
-  static void FoundOrJoin(MemberId id, Options& options);
+  static void FoundOrJoin(const HardState& state, Options& options);
   // Returns why this member cannot found with the manifest of its options.
   static std::optional<Refusal> CheckManifest(const Core& core);
+  // Whether the member's ensemble was founded from the manifest of its options.
+  static bool HasFoundedFromManifest(const Core& core);
+  // Returns Manifest::FoundersHash() of the founding; 0 if it is not known.
+  static uint64_t FoundersHash(const Core& core);
   static bool MintedInVain(const Core& core);
   static std::string WaitsFor(const Core& core, const Founding& founding);
 

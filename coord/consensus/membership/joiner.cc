@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "coord/base/lineage.h"
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/consensus/membership/lost_disk.h"
 
@@ -18,7 +17,8 @@ void Joiner::Tick() {
   const std::string address = joining_.redirect.empty()
                                   ? actions_.NextAddress()
                                   : std::exchange(joining_.redirect, "");
-  if (!address.empty()) actions_.SendTo(MemberId(), address, JoinRequest{});
+  if (!address.empty())
+    actions_.SendTo(MemberId(), address, JoinRequest{core_.profile()});
 }
 
 // After the loss of a disk, the flags may name no member that is still there.
@@ -27,7 +27,7 @@ void Joiner::OnCall(const Envelope& envelope) {
   const Options& options = core_.options();
   const MemberId self = core_.hard_state().member;
   if (envelope.to.IsNone() || envelope.to == self) return;
-  if (IsSameLineage(envelope.to, self) ||
+  if (IsForSameMachine(envelope, core_.hard_state()) ||
       options.seeds == std::vector{options.address}) {
     joining_.redirect = envelope.from_address;
   }

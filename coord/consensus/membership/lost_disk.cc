@@ -1,33 +1,28 @@
 #include "coord/consensus/membership/lost_disk.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "coord/base/lineage.h"
+#include "coord/consensus/guard.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/older_formats.h"
 
 namespace quorate::consensus {
 namespace {
 
 constexpr char kLostMember[] = "lost_member";
 
-size_t PortOffset(absl::string_view address) { return address.rfind(':') + 1; }
+int64_t SilentMs(const AdmissionFacts& facts, const MemberKey& key) {
+  const auto seen = std::ranges::find(facts.members, key, &MemberFacts::key);
+  return facts.now_ms -
+         std::max(seen->last_heard_ms.value_or(0), facts.leader_since_ms);
+}
 
 }  // namespace
-
-std::string AliasOf(absl::string_view address) {
-  return std::string(address).insert(PortOffset(address), "0");
-}
-
-std::string WithoutAlias(absl::string_view address) {
-  std::string plain(address);
-  const size_t port = PortOffset(plain);
-  while (port + 1 < plain.size() && plain[port] == '0') plain.erase(port, 1);
-  return plain;
-}
 
 std::optional<Refusal> RefuseLostDisk(const Configuration& configuration,
                                       const Envelope& envelope) {
@@ -51,9 +46,25 @@ std::optional<Refusal> RefuseLostDisk(const Configuration& configuration,
   return std::nullopt;
 }
 
+Refusal RefuseFounderOfSuccessor(const Configuration& configuration,
+                                 MemberId founder) {
+  return {Rule::kIncarnation,
+          absl::StrCat("ensemble ", ToString(configuration.ensemble()),
+                       " was restored on one of these founders; the others "
+                       "join it under new ids"),
+          {{kLostMember, static_cast<int64_t>(founder.value)}},
+          {}};
+}
+
 bool NeedsNewId(const Refusal& refusal) {
   return refusal.rule == Rule::kIncarnation && !refusal.numbers.empty() &&
          refusal.numbers.front().first == kLostMember;
+}
+
+bool IsForSameMachine(const Envelope& envelope, const HardState& state) {
+  return envelope.to_first_id.IsNone()
+             ? IsSameLineage(envelope.to, state.member)
+             : envelope.to_first_id == FirstIdOf(state);
 }
 
 void DisplaceSilentMember(const AdmissionFacts& facts,
@@ -66,13 +77,9 @@ void DisplaceSilentMember(const AdmissionFacts& facts,
       address.size() + kMaxVoters + kMaxLearners > kMaxAddressBytes) {
     return;
   }
-  const auto seen =
-      std::ranges::find(facts.members, holder->Key(), &MemberFacts::key);
-  const int64_t silent_since_ms =
-      std::max(seen->last_heard_ms.value_or(0), facts.leader_since_ms);
   // dead_ms may be minutes, to outlast a reboot. This machine is back already.
   const Limits& limits = configuration.limits();
-  if (facts.now_ms - silent_since_ms <
+  if (SilentMs(facts, holder->Key()) <
       std::min(limits.dead_ms, limits.stabilisation_ms)) {
     return;
   }
@@ -80,12 +87,38 @@ void DisplaceSilentMember(const AdmissionFacts& facts,
   if (holder->IsLearner()) change.remove = {holder->id};
 }
 
-bool StandsInForVoter(const Configuration& configuration,
-                      const Member& learner) {
-  return std::ranges::any_of(
-      configuration.members(), [&learner](const Member& member) {
-        return member.voter && WithoutAlias(member.address) == learner.address;
-      });
+void MakeRoomForHealing(const AdmissionFacts& facts, MembershipChange& change) {
+  const Configuration& configuration = *facts.configuration;
+  const Limits& limits = configuration.limits();
+  if (!change.remove.empty() || !On(Guard::kRemoveDeadLearners) ||
+      configuration.LearnerCount() < limits.max_learners) {
+    return;
+  }
+  bool has_lost_voter = !change.displaced.IsNone();
+  // Removal is for good, so a learner that merely restarts is left alone.
+  int64_t longest_ms = std::max(limits.dead_ms, limits.stabilisation_ms);
+  MemberId dead_learner;
+  for (const Member& member : configuration.members()) {
+    const int64_t silent_ms = SilentMs(facts, member.Key());
+    if (!member.IsLearner()) {
+      has_lost_voter |= silent_ms >= limits.dead_ms;
+    } else if (silent_ms >= longest_ms) {
+      longest_ms = silent_ms;
+      dead_learner = member.id;
+    }
+  }
+  if (has_lost_voter && !dead_learner.IsNone()) change.remove = {dead_learner};
+}
+
+const Member* DisplacedVoter(const Configuration& configuration,
+                             const Member& member) {
+  for (const Member& other : configuration.members()) {
+    if (other.id != member.id && !other.IsLearner() && !member.displaced &&
+        WithoutAlias(other.address) == member.address) {
+      return &other;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace quorate::consensus

@@ -2,15 +2,14 @@
 //
 // It is refused under its old id, takes a new one (coord/base/lineage.h), and
 // joins as a learner at its old address. The voter that it used to be stays in
-// the configuration until it is replaced, under an alias of that address.
+// the configuration until it is replaced, marked as displaced. It is still
+// called there, in case its disk reappears.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_LOST_DISK_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_LOST_DISK_H_
 
 #include <optional>
-#include <string>
 
-#include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
@@ -19,28 +18,33 @@
 
 namespace quorate::consensus {
 
-// Returns `address` with a zero before its port: "a:07400" for "a:7400". The
-// alias still leads to the machine, in case the old disk reappears, and it
-// keeps addresses unique, which older releases require of a configuration.
-std::string AliasOf(absl::string_view address);
-// Returns the address that `address` is an alias of, or `address` itself.
-std::string WithoutAlias(absl::string_view address);
-
 // If the sender of `envelope` has taken the place of a member's lost disk and
 // cannot keep its id, returns the refusal that makes it take a new one.
 std::optional<Refusal> RefuseLostDisk(const Configuration& configuration,
                                       const Envelope& envelope);
-// Whether `refusal` came from RefuseLostDisk().
+// The same for an empty founder whose list of founders is that of a rescued or
+// restored ensemble.
+Refusal RefuseFounderOfSuccessor(const Configuration& configuration,
+                                 MemberId founder);
+// Whether `refusal` came from one of these two.
 bool NeedsNewId(const Refusal& refusal);
 
+// Whether `envelope` is meant for a member that the machine with this hard
+// state is, or was before it lost a disk.
+bool IsForSameMachine(const Envelope& envelope, const HardState& state);
+
 // Lets the newcomer in `change` have the address of a member that has been
-// silent for long enough. A learner there is removed; a voter gets an alias.
+// silent for long enough. A learner there is removed; a voter is displaced.
 void DisplaceSilentMember(const AdmissionFacts& facts,
                           MembershipChange& change);
 
-// Whether a voter has an alias of the address of `learner`.
-bool StandsInForVoter(const Configuration& configuration,
-                      const Member& learner);
+// If the ensemble has lost a voter and dead learners take all places, removes
+// the one that has been silent longest in the same change.
+void MakeRoomForHealing(const AdmissionFacts& facts, MembershipChange& change);
+
+// Returns the voter whose address `member` has taken; nullptr if there is none.
+const Member* DisplacedVoter(const Configuration& configuration,
+                             const Member& member);
 
 }  // namespace quorate::consensus
 

@@ -15,6 +15,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/older_formats.h"
 
 namespace quorate::consensus {
 namespace {
@@ -42,10 +43,10 @@ absl::Status CheckMember(const HardState& hard_state) {
 // state gives the same record, so that it can be made again after a crash.
 const Record& AppendRescue(DurableState& state, const Configuration& newest,
                            EnsembleId fresh) {
-  state.log.push_back({LastZxid(state).Next(), RecordKind::kConfiguration,
-                       nullptr,
-                       std::make_shared<const Configuration>(
-                           newest.Rescue(state.hard_state.member, fresh))});
+  state.log.push_back(
+      {LastZxid(state).Next(), RecordKind::kConfiguration, nullptr,
+       std::make_shared<const Configuration>(newest.Rescue(
+           state.hard_state.member, fresh, FirstIdOf(state.hard_state)))});
   return state.log.back();
 }
 
@@ -102,7 +103,10 @@ absl::StatusOr<DurableState> RescueMember(DurableState stopped,
   // In a copy of a member that ran, the hard state may be older than the log.
   state.hard_state.accepted_epoch =
       std::max(state.hard_state.accepted_epoch, last.epoch());
-  state.hard_state.refusal.clear();  // what it lacks is lost now
+  // What it lacks is lost now.
+  state.hard_state.refusal.clear();
+  state.hard_state.stop_cause = {};
+  state.hard_state.committed = std::min(state.hard_state.committed, last);
   return state;
 }
 

@@ -55,7 +55,8 @@ StaticMembership::StaticMembership(
         {member.id, kUnsafeIncarnation, member.address, true, false});
   }
   configuration_ = std::make_shared<const Configuration>(
-      Configuration::Found(kUnsafeEnsemble, std::move(voters), Limits()));
+      Configuration::Found(kUnsafeEnsemble, std::move(voters), Limits(),
+                           /*founders_hash=*/0, /*format=*/0));
 }
 
 Epoch StaticMembership::NextEpoch(Epoch epoch) const {

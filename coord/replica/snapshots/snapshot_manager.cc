@@ -50,7 +50,7 @@ absl::Status SnapshotManager::Take(tree::StateMachine& state) {
                      consensus::ToString(newest)));
   }
   snapshot_bytes_ = std::exchange(applied_bytes_, 0);
-  snapshotter_.Begin(state, core_.ConfigurationAt(state.applied()), jobs_);
+  snapshotter_.Begin(state, core_.DescribeSnapshot(state.applied()), jobs_);
   return absl::OkStatus();
 }
 

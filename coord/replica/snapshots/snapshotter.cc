@@ -10,7 +10,6 @@
 #include "coord/base/check.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/membership/configuration_history.h"
 #include "coord/replica/output.h"
 #include "coord/replica/record_codec.h"
 #include "coord/tree/snapshot/snapshot.h"
@@ -18,13 +17,13 @@
 
 namespace quorate::replica {
 
-void Snapshotter::Begin(tree::StateMachine& state,
-                        consensus::ConfigurationHistory::Entry configuration,
+void Snapshotter::Begin(tree::StateMachine& state, consensus::SnapshotMeta meta,
                         std::vector<Job>& jobs) {
   QUORATE_CHECK(IsIdle());
   snapshot_ = std::make_unique<tree::Snapshot>(state);
   zxid_ = snapshot_->zxid();
-  configuration_ = std::move(configuration);
+  meta_ = std::move(meta);
+  meta_.zxid = *zxid_;
   jobs.emplace_back(SnapshotBegin{*zxid_});
   MakePiece(jobs);
 }
@@ -39,9 +38,7 @@ void Snapshotter::MakePiece(std::vector<Job>& jobs) {
   }
   if (more) return;
   snapshot_ = nullptr;
-  const consensus::SnapshotMeta meta{*zxid_, configuration_.configuration,
-                                     configuration_.zxid, 0};
-  jobs.emplace_back(SnapshotFinish{*zxid_, EncodeSnapshotMeta(meta)});
+  jobs.emplace_back(SnapshotFinish{*zxid_, EncodeSnapshotMeta(meta_)});
 }
 
 void Snapshotter::PieceWritten() {
@@ -51,8 +48,8 @@ void Snapshotter::PieceWritten() {
 std::optional<consensus::SnapshotMeta> Snapshotter::Published(
     consensus::Zxid zxid, uint64_t size_bytes) {
   if (zxid_ != zxid || snapshot_ != nullptr) return std::nullopt;
-  consensus::SnapshotMeta meta{zxid, configuration_.configuration,
-                               configuration_.zxid, size_bytes};
+  consensus::SnapshotMeta meta = std::move(meta_);
+  meta.size_bytes = size_bytes;
   Forget();
   return meta;
 }
@@ -72,7 +69,7 @@ void Snapshotter::Abandon(std::vector<Job>& jobs) {
 void Snapshotter::Forget() {
   zxid_.reset();
   snapshot_ = nullptr;
-  configuration_ = {};
+  meta_ = {};
   in_flight_ = 0;
 }
 

@@ -16,7 +16,6 @@
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/membership/configuration_history.h"
 #include "coord/replica/output.h"
 #include "coord/tree/snapshot/snapshot.h"
 #include "coord/tree/state_machine.h"
@@ -33,8 +32,7 @@ class Snapshotter {
 
   // Begins a snapshot of the state as it is now; `state` must live until the
   // snapshot has ended or is abandoned. REQUIRES: IsIdle().
-  void Begin(tree::StateMachine& state,
-             consensus::ConfigurationHistory::Entry configuration,
+  void Begin(tree::StateMachine& state, consensus::SnapshotMeta meta,
              std::vector<Job>& jobs);
   // Makes the next piece, if there is room for one.
   void MakePiece(std::vector<Job>& jobs);
@@ -55,7 +53,7 @@ class Snapshotter {
   const size_t piece_bytes_;
   std::optional<consensus::Zxid> zxid_;       // of what is being made
   std::unique_ptr<tree::Snapshot> snapshot_;  // nullptr: all pieces are made
-  consensus::ConfigurationHistory::Entry configuration_;
+  consensus::SnapshotMeta meta_;
   size_t in_flight_ = 0;
 };
 

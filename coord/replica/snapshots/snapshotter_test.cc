@@ -25,15 +25,16 @@ namespace {
 
 using consensus::Zxid;
 
-consensus::ConfigurationHistory::Entry ConfigurationOf() {
+consensus::SnapshotMeta ConfigurationOf() {
   consensus::Member member;
   member.id = MemberId{1};
   member.incarnation = Incarnation{2};
   member.address = "here";
   member.voter = true;
-  return {Zxid(0, 1),
+  return {Zxid(),
           std::make_shared<const consensus::Configuration>(
-              consensus::Configuration::Found({3, 4}, {member}, {}))};
+              consensus::Configuration::Found({3, 4}, {member}, {})),
+          Zxid(0, 1)};
 }
 
 void Fill(tree::StateMachine& state, uint32_t first, uint32_t count) {

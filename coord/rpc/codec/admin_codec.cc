@@ -17,6 +17,7 @@
 #include "coord/consensus/membership/can_stop.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/roles.h"
 #include "coord/replica/replica.h"
@@ -24,6 +25,7 @@
 #include "coord/rpc/codec/error_codec.h"
 #include "coord/rpc/codec/ids_codec.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/utf8.h"
 #include "coord/tree/error.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/tree.h"
@@ -216,6 +218,13 @@ void DescribeCore(const Core& core, v1::StatusResponse& status) {
   status.set_joint(configuration.IsJoint());
   status.set_unsafe(core.IsUnsafe());
   status.set_waits_for(core.WaitsFor());
+  status.set_first_id(core.profile().first_id.value);
+  status.set_ensemble_conflict(
+      CleanUtf8(core.DescribeConflict(consensus::Conflict::kEnsemble),
+                kMaxErrorMessageBytes));
+  status.set_history_conflict(
+      CleanUtf8(core.DescribeConflict(consensus::Conflict::kHistory),
+                kMaxErrorMessageBytes));
 }
 
 }  // namespace
@@ -259,6 +268,9 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
     info.set_address(member.address);
     info.set_voter(member.voter);
     info.set_outgoing_voter(member.outgoing_voter);
+    if (const auto* lost = consensus::DisplacedVoter(configuration, member)) {
+      info.set_stands_in_for(lost->id.value);
+    }
     if (const auto* seen = FactsOf(facts, member.Key())) {
       PutFacts(*seen, *facts, info);
       info.set_last_zxid(AckedBy(core, member.Key()).value());
@@ -322,7 +334,8 @@ absl::StatusOr<consensus::MembershipChange> ReadChange(
     change.add_learners.push_back(
         {.id = MemberId{member.id()},
          .incarnation = Incarnation{member.incarnation()},
-         .address = member.address()});
+         .address = member.address(),
+         .first_id = MemberId{member.first_id()}});
   }
   for (const uint64_t id : request.promote()) {
     change.promote.push_back(MemberId{id});

@@ -8,6 +8,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
@@ -18,6 +19,7 @@
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/error_codec.h"
+#include "coord/rpc/codec/ids_codec.h"
 #include "coord/storage/log_record.h"
 #include "proto/coord/v1/peer.pb.h"
 
@@ -75,11 +77,43 @@ absl::StatusOr<consensus::ConfigurationPtr> TakeConfiguration(
   return replica::DecodeConfiguration(bytes);
 }
 
+absl::StatusOr<consensus::Standing> TakeStanding(const v1::Standing& proto) {
+  if (static_cast<size_t>(proto.replaced_size()) >
+      consensus::Configuration::kMaxReplaced) {
+    return MalformedError(absl::StrCat("an ensemble has replaced at most ",
+                                       consensus::Configuration::kMaxReplaced,
+                                       " others; found ",
+                                       proto.replaced_size()));
+  }
+  consensus::Standing standing = {.founders_hash = proto.founders_hash(),
+                                  .version = proto.version(),
+                                  .quorum_epoch = proto.quorum_epoch(),
+                                  .quorum_ms = proto.quorum_ms()};
+  for (const std::string& bytes : proto.replaced()) {
+    ASSIGN_OR_RETURN(const EnsembleId id, DecodeEnsembleId(bytes));
+    standing.replaced.push_back(id);
+  }
+  return standing;
+}
+
+consensus::Profile TakeProfile(const v1::Profile& proto) {
+  return {proto.newest_format(), {proto.first_id()}, proto.founders_hash()};
+}
+
+absl::Status CheckAddressLength(const std::string& address) {
+  if (address.size() <= consensus::kMaxAddressBytes) return absl::OkStatus();
+  return MalformedError(absl::StrCat("an address has at most ",
+                                     consensus::kMaxAddressBytes,
+                                     " bytes; found ", address.size()));
+}
+
 using Message = consensus::Message;
 
 absl::StatusOr<Message> Take(const v1::PreVote& m) {
-  return Message(consensus::PreVote{
-      .epoch = m.epoch(), .last_zxid = Zxid::FromValue(m.last_zxid())});
+  ASSIGN_OR_RETURN(auto epochs, replica::DecodeEpochs(m.epochs()));
+  return Message(consensus::PreVote{.epoch = m.epoch(),
+                                    .last_zxid = Zxid::FromValue(m.last_zxid()),
+                                    .epochs = std::move(epochs)});
 }
 absl::StatusOr<Message> Take(const v1::PreVoteReply& m) {
   return Message(consensus::PreVoteReply{.epoch = m.epoch(),
@@ -87,9 +121,11 @@ absl::StatusOr<Message> Take(const v1::PreVoteReply& m) {
                                          .accepted_epoch = m.accepted_epoch()});
 }
 absl::StatusOr<Message> Take(const v1::Vote& m) {
+  ASSIGN_OR_RETURN(auto epochs, replica::DecodeEpochs(m.epochs()));
   return Message(consensus::Vote{.epoch = m.epoch(),
                                  .last_zxid = Zxid::FromValue(m.last_zxid()),
-                                 .transfer_of = m.transfer_of()});
+                                 .transfer_of = m.transfer_of(),
+                                 .epochs = std::move(epochs)});
 }
 absl::StatusOr<Message> Take(const v1::VoteReply& m) {
   return Message(consensus::VoteReply{.epoch = m.epoch(),
@@ -100,7 +136,9 @@ absl::StatusOr<Message> Take(const v1::TransferNow& m) {
   return Message(consensus::TransferNow{.epoch = m.epoch()});
 }
 absl::StatusOr<Message> Take(const v1::HistoryRequest& m) {
-  return Message(consensus::HistoryRequest{.epoch = m.epoch(), .ask = m.ask()});
+  ASSIGN_OR_RETURN(auto epochs, replica::DecodeEpochs(m.epochs()));
+  return Message(consensus::HistoryRequest{
+      .epoch = m.epoch(), .ask = m.ask(), .epochs = std::move(epochs)});
 }
 absl::StatusOr<Message> Take(const v1::HistoryReply& m) {
   consensus::HistoryReply reply{.epoch = m.epoch(),
@@ -138,11 +176,13 @@ absl::StatusOr<Message> Take(const v1::Ack& m) {
                                 .durable = Zxid::FromValue(m.durable())});
 }
 absl::StatusOr<Message> Take(const v1::Heartbeat& m) {
+  ASSIGN_OR_RETURN(auto standing, TakeStanding(m.standing()));
   return Message(consensus::Heartbeat{.epoch = m.epoch(),
                                       .commit = Zxid::FromValue(m.commit()),
                                       .read_round = m.read_round(),
                                       .sent_ms = m.sent_ms(),
-                                      .missed_ms = m.missed_ms()});
+                                      .missed_ms = m.missed_ms(),
+                                      .standing = std::move(standing)});
 }
 absl::StatusOr<Message> Take(const v1::HeartbeatAck& m) {
   return Message(
@@ -151,13 +191,15 @@ absl::StatusOr<Message> Take(const v1::HeartbeatAck& m) {
                               .sent_ms = m.sent_ms(),
                               .received = Zxid::FromValue(m.received()),
                               .durable = Zxid::FromValue(m.durable()),
-                              .fsync_ms = m.fsync_ms()});
+                              .fsync_ms = m.fsync_ms(),
+                              .profile = TakeProfile(m.profile())});
 }
 absl::StatusOr<Message> Take(const v1::StaleEpoch& m) {
   return Message(consensus::StaleEpoch{.epoch = m.epoch(),
                                        .accepted_epoch = m.accepted_epoch()});
 }
 absl::StatusOr<Message> Take(v1::SnapshotChunk& m) {
+  ASSIGN_OR_RETURN(auto epochs, replica::DecodeEpochs(m.epochs()));
   // A chunk without a configuration could not be installed.
   absl::StatusOr<consensus::ConfigurationPtr> configuration =
       replica::DecodeConfiguration(m.configuration());
@@ -173,7 +215,8 @@ absl::StatusOr<Message> Take(v1::SnapshotChunk& m) {
       .meta = {.zxid = Zxid::FromValue(m.zxid()),
                .configuration = *std::move(configuration),
                .configuration_zxid = Zxid::FromValue(m.configuration_zxid()),
-               .size_bytes = m.size_bytes()},
+               .size_bytes = m.size_bytes(),
+               .epochs = std::move(epochs)},
       .offset = m.offset(),
       .length = length,
       .data = MakeBytes(std::move(*m.mutable_data()))});
@@ -194,10 +237,12 @@ absl::StatusOr<Message> Take(const v1::ReadIndexReply& m) {
                                       .zxid = Zxid::FromValue(m.zxid())});
 }
 absl::StatusOr<Message> Take(const v1::FoundingConfirm& m) {
-  return Message(consensus::FoundingConfirm{.manifest_hash = m.manifest_hash(),
-                                            .heard = Incarnation{m.heard()},
-                                            .ordered = m.ordered(),
-                                            .copy = Zxid::FromValue(m.copy())});
+  return Message(
+      consensus::FoundingConfirm{.manifest_hash = m.manifest_hash(),
+                                 .heard = Incarnation{m.heard()},
+                                 .ordered = m.ordered(),
+                                 .copy = Zxid::FromValue(m.copy()),
+                                 .profile = TakeProfile(m.profile())});
 }
 absl::StatusOr<Message> Take(const v1::Founded& m) {
   absl::StatusOr<consensus::ConfigurationPtr> configuration =
@@ -212,21 +257,19 @@ absl::StatusOr<Message> Take(v1::FoundingVeto& m) {
   absl::StatusOr<consensus::Refusal> refusal =
       TakeRefusal(*m.mutable_refusal());
   if (!refusal.ok()) return refusal.status();
-  return Message(consensus::FoundingVeto{.manifest_hash = m.manifest_hash(),
-                                         .refusal = *std::move(refusal)});
+  return Message(
+      consensus::FoundingVeto{.manifest_hash = m.manifest_hash(),
+                              .refusal = *std::move(refusal),
+                              .founders = std::move(*m.mutable_founders())});
 }
-absl::StatusOr<Message> Take(const v1::JoinRequest&) {
-  return Message(consensus::JoinRequest{});
+absl::StatusOr<Message> Take(const v1::JoinRequest& m) {
+  return Message(consensus::JoinRequest{TakeProfile(m.profile())});
 }
 absl::StatusOr<Message> Take(v1::JoinReply& m) {
   absl::StatusOr<consensus::Refusal> refusal =
       TakeRefusal(*m.mutable_refusal());
   if (!refusal.ok()) return refusal.status();
-  if (m.leader_address().size() > consensus::kMaxAddressBytes) {
-    return MalformedError(
-        absl::StrCat("an address has at most ", consensus::kMaxAddressBytes,
-                     " bytes; found ", m.leader_address().size()));
-  }
+  RETURN_IF_ERROR(CheckAddressLength(m.leader_address()));
   return Message(consensus::JoinReply{
       .incarnation = Incarnation{m.incarnation()},
       .admitted = m.admitted(),
@@ -237,9 +280,18 @@ absl::StatusOr<Message> Take(v1::Refused& m) {
   absl::StatusOr<consensus::Refusal> refusal =
       TakeRefusal(*m.mutable_refusal());
   if (!refusal.ok()) return refusal.status();
-  return Message(
-      consensus::Refused{.refusal = *std::move(refusal),
-                         .acknowledged = Zxid::FromValue(m.acknowledged())});
+  ASSIGN_OR_RETURN(auto standing, TakeStanding(m.standing()));
+  RETURN_IF_ERROR(CheckAddressLength(m.winner_address()));
+  if (m.conflict() > static_cast<uint32_t>(consensus::Conflict::kHistory)) {
+    return MalformedError(
+        absl::StrCat("a conflict is 0, 1 or 2; found ", m.conflict()));
+  }
+  return Message(consensus::Refused{
+      .refusal = *std::move(refusal),
+      .acknowledged = Zxid::FromValue(m.acknowledged()),
+      .standing = std::move(standing),
+      .conflict = static_cast<consensus::Conflict>(m.conflict()),
+      .winner_address = std::move(*m.mutable_winner_address())});
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "coord/replica/record_codec.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error_codec.h"
+#include "coord/rpc/codec/ids_codec.h"
 #include "coord/runtime/utf8.h"
 #include "coord/storage/log_record.h"
 #include "proto/coord/v1/error.pb.h"
@@ -32,6 +33,21 @@ v1::PeerRefusal ToProto(const consensus::Refusal& refusal) {
   return proto;
 }
 
+void PutStanding(const consensus::Standing& standing, v1::Standing& proto) {
+  proto.set_founders_hash(standing.founders_hash);
+  proto.set_version(standing.version);
+  for (const EnsembleId& id : standing.replaced)
+    proto.add_replaced(EncodeEnsembleId(id));
+  proto.set_quorum_epoch(standing.quorum_epoch);
+  proto.set_quorum_ms(standing.quorum_ms);
+}
+
+void PutProfile(const consensus::Profile& profile, v1::Profile& proto) {
+  proto.set_newest_format(profile.newest_format);
+  proto.set_first_id(profile.first_id.value);
+  proto.set_founders_hash(profile.founders_hash);
+}
+
 void PutRecord(const consensus::Record& record, v1::LogRecord& proto) {
   const storage::LogRecord log_record = replica::ToLogRecord(record);
   proto.set_zxid(log_record.zxid.value());
@@ -48,6 +64,7 @@ struct Putter {
     v1::PreVote& out = *proto.mutable_pre_vote();
     out.set_epoch(m.epoch);
     out.set_last_zxid(m.last_zxid.value());
+    out.set_epochs(replica::EncodeEpochs(m.epochs));
   }
   void operator()(const consensus::PreVoteReply& m) {
     v1::PreVoteReply& out = *proto.mutable_pre_vote_reply();
@@ -60,6 +77,7 @@ struct Putter {
     out.set_epoch(m.epoch);
     out.set_last_zxid(m.last_zxid.value());
     out.set_transfer_of(m.transfer_of);
+    out.set_epochs(replica::EncodeEpochs(m.epochs));
   }
   void operator()(const consensus::VoteReply& m) {
     v1::VoteReply& out = *proto.mutable_vote_reply();
@@ -74,6 +92,7 @@ struct Putter {
     v1::HistoryRequest& out = *proto.mutable_history_request();
     out.set_epoch(m.epoch);
     out.set_ask(m.ask);
+    out.set_epochs(replica::EncodeEpochs(m.epochs));
   }
   void operator()(const consensus::HistoryReply& m) {
     v1::HistoryReply& out = *proto.mutable_history_reply();
@@ -109,6 +128,7 @@ struct Putter {
     out.set_read_round(m.read_round);
     out.set_sent_ms(m.sent_ms);
     out.set_missed_ms(m.missed_ms);
+    PutStanding(m.standing, *out.mutable_standing());
   }
   void operator()(const consensus::HeartbeatAck& m) {
     v1::HeartbeatAck& out = *proto.mutable_heartbeat_ack();
@@ -118,6 +138,7 @@ struct Putter {
     out.set_received(m.received.value());
     out.set_durable(m.durable.value());
     out.set_fsync_ms(m.fsync_ms);
+    PutProfile(m.profile, *out.mutable_profile());
   }
   void operator()(const consensus::StaleEpoch& m) {
     v1::StaleEpoch& out = *proto.mutable_stale_epoch();
@@ -135,6 +156,7 @@ struct Putter {
     out.set_configuration_zxid(m.meta.configuration_zxid.value());
     out.set_size_bytes(m.meta.size_bytes);
     out.set_offset(m.offset);
+    out.set_epochs(replica::EncodeEpochs(m.meta.epochs));
     if (m.data) out.set_data(m.data->data(), m.data->size());
   }
   void operator()(const consensus::SnapshotAck& m) {
@@ -160,6 +182,7 @@ struct Putter {
     out.set_heard(m.heard.value);
     out.set_ordered(m.ordered);
     out.set_copy(m.copy.value());
+    PutProfile(m.profile, *out.mutable_profile());
   }
   void operator()(const consensus::Founded& m) {
     v1::Founded& out = *proto.mutable_founded();
@@ -173,9 +196,10 @@ struct Putter {
     v1::FoundingVeto& out = *proto.mutable_founding_veto();
     out.set_manifest_hash(m.manifest_hash);
     *out.mutable_refusal() = ToProto(m.refusal);
+    out.set_founders(m.founders);
   }
-  void operator()(const consensus::JoinRequest&) {
-    proto.mutable_join_request();
+  void operator()(const consensus::JoinRequest& m) {
+    PutProfile(m.profile, *proto.mutable_join_request()->mutable_profile());
   }
   void operator()(const consensus::JoinReply& m) {
     v1::JoinReply& out = *proto.mutable_join_reply();
@@ -190,6 +214,9 @@ struct Putter {
     v1::Refused& out = *proto.mutable_refused();
     *out.mutable_refusal() = ToProto(m.refusal);
     out.set_acknowledged(m.acknowledged.value());
+    PutStanding(m.standing, *out.mutable_standing());
+    out.set_conflict(static_cast<uint32_t>(m.conflict));
+    out.set_winner_address(m.winner_address);
   }
 };
 

@@ -73,8 +73,8 @@ absl::StatusOr<BatchSender> TakeSender(v1::PeerBatch& batch) {
 }
 
 template <typename Envelope, typename Message>
-AnyEnvelope MakeEnvelope(const BatchSender& sender, MemberId to,
-                         absl::string_view to_address, Message message) {
+Envelope MakeEnvelope(const BatchSender& sender, MemberId to,
+                      absl::string_view to_address, Message message) {
   return Envelope{.ensemble = sender.ensemble,
                   .from = sender.from,
                   .from_address = sender.from_address,
@@ -95,13 +95,17 @@ absl::StatusOr<AnyEnvelope> TakeEnvelope(const BatchSender& sender,
   if (IsReplicaMessage(proto)) {
     absl::StatusOr<replica::PeerMessage> message = TakeReplicaMessage(proto);
     if (!message.ok()) return message.status();
-    return MakeEnvelope<replica::PeerEnvelope>(sender, to, to_address,
-                                               *std::move(message));
+    return AnyEnvelope(MakeEnvelope<replica::PeerEnvelope>(
+        sender, to, to_address, *std::move(message)));
   }
   absl::StatusOr<consensus::Message> message = TakeMessage(proto);
   if (!message.ok()) return message.status();
-  return MakeEnvelope<consensus::Envelope>(sender, to, to_address,
-                                           *std::move(message));
+  auto envelope = MakeEnvelope<consensus::Envelope>(sender, to, to_address,
+                                                    *std::move(message));
+  envelope.stamp = proto.stamp();
+  envelope.to_first_id = {proto.to_first_id()};
+  envelope.to_displaced = proto.to_displaced();
+  return AnyEnvelope(std::move(envelope));
 }
 
 // --- Sizes
@@ -213,6 +217,9 @@ absl::Status PutEnvelope(const AnyEnvelope& envelope, v1::PeerBatch& batch) {
   absl::Status put;
   if (const auto* from_core = std::get_if<consensus::Envelope>(&envelope)) {
     proto.set_to_id(from_core->to.value);
+    proto.set_stamp(from_core->stamp);
+    proto.set_to_first_id(from_core->to_first_id.value);
+    proto.set_to_displaced(from_core->to_displaced);
     PutMessage(from_core->message, proto);
   } else {
     const auto& from_replica = std::get<replica::PeerEnvelope>(envelope);

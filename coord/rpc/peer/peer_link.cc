@@ -319,6 +319,7 @@ void Link::Encode(const std::vector<AnyEnvelope>& batch) {
   google::protobuf::Arena arena;
   auto* proto = google::protobuf::Arena::CreateMessage<v1::PeerBatch>(&arena);
   PutSender(SenderOf(batch[0]), *proto);
+  proto->set_from_first_id(context_->options.first_id);
   for (const AnyEnvelope& envelope : batch) {
     if (!PutEnvelope(envelope, *proto).ok()) {
       context_->counts.peer_dropped.fetch_add(1);

@@ -18,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/base/lineage.h"
 #include "coord/consensus/core.h"
 #include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
@@ -42,17 +43,57 @@ namespace {
 // Of one stream: bytes that may wait for the replica.
 constexpr size_t kMaxBytesInFlight = 8 << 20;
 
+// The stream to a lost voter also carries the messages of the member that has
+// taken its address, so it must stay open.
+bool IsForDisplacedVoter(const consensus::Core& /*self*/,
+                         const consensus::Envelope& envelope) {
+  return envelope.to_displaced;
+}
+bool IsForDisplacedVoter(const consensus::Core& self,
+                         const replica::PeerEnvelope& envelope) {
+  const consensus::Member* to = self.configuration().Find(envelope.to);
+  return to != nullptr && to->displaced;
+}
+
+// Returns the id that the sender's certificate must name: its own, or the one
+// that its machine had before it lost a disk.
+MemberId CertifiedId(const v1::PeerBatch& batch, const Remote& remote) {
+  const MemberId from = {batch.from_id()};
+  if (!remote.principal || remote.principal->MayHaveId(from.value)) return from;
+  return batch.from_first_id() != 0 ? MemberId{batch.from_first_id()}
+                                    : FirstIdByDigits(from);
+}
+
+// A certificate must not be used for another machine's member.
+absl::Status CheckCertified(const consensus::Configuration& configuration,
+                            MemberId from, MemberId certified) {
+  const consensus::Member* member = configuration.Find(from);
+  if (certified == from || member == nullptr ||
+      (configuration.format() == 0 ? IsSameLineage(from, certified)
+                                   : member->FirstId() == certified)) {
+    return absl::OkStatus();
+  }
+  return absl::PermissionDeniedError(absl::StrCat(
+      "the caller claims to be member ", from.value,
+      ", which needs the certificate of member:", member->FirstId().value,
+      "; found member:", certified.value));
+}
+
 // Says why a message has come to the wrong member, as it does when a name
 // leads to an outdated address.
-absl::Status CheckAddressee(const consensus::Core& self, EnsembleId ensemble,
-                            MemberId to) {
+template <typename Envelope>
+absl::Status CheckAddressee(const consensus::Core& self,
+                            const Envelope& envelope) {
+  const EnsembleId ensemble = envelope.ensemble;
+  const MemberId to = envelope.to;
   const EnsembleId own = self.hard_state().ensemble;
   const char* found = nullptr;
   if (!ensemble.IsNone() && !own.IsNone() && ensemble != own) {
     found = " of another ensemble";
   } else if (to.IsNone() && own.IsNone()) {
     found = ", which has no ensemble yet";
-  } else if (!to.IsNone() && to != self.key().id) {
+  } else if (!to.IsNone() && to != self.key().id &&
+             !IsForDisplacedVoter(self, envelope)) {
     found = "";
   } else {
     return absl::OkStatus();
@@ -102,8 +143,9 @@ class PeerStream final : public ServerCall,
       context_->counts.malformed.fetch_add(1);
       return End(envelopes.status());
     }
+    const MemberId certified = CertifiedId(*batch, parts().remote);
     const absl::Status is_sender = context_->gate.gatekeeper().CheckClaim(
-        parts().method, parts().remote, Role::kMember, batch->from_id());
+        parts().method, parts().remote, Role::kMember, certified.value);
     if (!is_sender.ok()) return End(is_sender);
     parts().claimed_member.store(batch->from_id(), std::memory_order_relaxed);
     if (!sender_.has_value() && !envelopes->empty()) {
@@ -114,7 +156,7 @@ class PeerStream final : public ServerCall,
         replica.MessagesLost(sender.from_address);
       });
     }
-    if (Forward(*std::move(envelopes), bytes)) StartRead(&in_);
+    if (Forward(*std::move(envelopes), certified, bytes)) StartRead(&in_);
   }
 
   void OnWriteDone(bool) override {}
@@ -142,8 +184,8 @@ class PeerStream final : public ServerCall,
 
  private:
   // False: no read now.
-  bool Forward(std::vector<AnyEnvelope> envelopes, size_t bytes)
-      ABSL_LOCKS_EXCLUDED(mutex_) {
+  bool Forward(std::vector<AnyEnvelope> envelopes, MemberId certified,
+               size_t bytes) ABSL_LOCKS_EXCLUDED(mutex_) {
     bool may_read = false;
     {
       absl::MutexLock lock(&mutex_);
@@ -153,15 +195,17 @@ class PeerStream final : public ServerCall,
     }
     auto shared =
         std::make_shared<std::vector<AnyEnvelope>>(std::move(envelopes));
-    context_->inbox.Hold([stream = shared_from_this(), shared,
+    context_->inbox.Hold([stream = shared_from_this(), shared, certified,
                           bytes](replica::Replica& replica) {
       absl::Status addressed;
       for (AnyEnvelope& envelope : *shared) {
         std::visit(
             [&](auto& e) {
-              addressed.Update(
-                  CheckAddressee(replica.core(), e.ensemble, e.to));
-              replica.Step(std::move(e));
+              const absl::Status is_sender = CheckCertified(
+                  replica.core().configuration(), e.from.id, certified);
+              addressed.Update(is_sender);
+              addressed.Update(CheckAddressee(replica.core(), e));
+              if (is_sender.ok()) replica.Step(std::move(e));
             },
             envelope);
       }

@@ -81,7 +81,9 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     }
     case ChannelKind::kBetweenMembers:
       // A restarted member serves only once its leader has reached it.
-      SetReconnects(arguments, {1'000, kShortestPauseMs, kShortestPauseMs});
+      // A handshake may take 5 s, as in ZooKeeper. A silent address is still
+      // tried again after the keepalive timeout, which gRPC also gives to TCP.
+      SetReconnects(arguments, {8'000, kShortestPauseMs, kShortestPauseMs});
       SetKeepalive(arguments, /*interval_ms=*/2'000, /*timeout_ms=*/2'000);
       break;
     case ChannelKind::kBetweenBrokers:

@@ -10,13 +10,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
-#include "coord/base/lineage.h"
 
 namespace quorate {
 
 bool Principal::MayHaveId(uint64_t claimed) const {
-  if (has_any_id) return true;
-  return role == Role::kMember ? IsSameLineage({id}, {claimed}) : id == claimed;
+  return has_any_id || id == claimed;
 }
 
 absl::string_view RoleName(Role role) {

@@ -26,8 +26,6 @@ struct Principal {
   // Such as "member:2" or "client:kafka", shortened and safe to print.
   std::string ToString() const;
 
-  // A member's certificate is also valid for the ids that the member takes
-  // after it has lost its disk (coord/base/lineage.h).
   bool MayHaveId(uint64_t claimed) const;
 
   Role role = Role::kClient;

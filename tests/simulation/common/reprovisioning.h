@@ -1,9 +1,9 @@
 // Reprovisioning: the last phase of a seed in both simulators.
 //
 // Any set of machines, even a majority, is wiped and started with its first
-// flags, perhaps behind a partition. Once the network has healed, no second
-// ensemble may serve at an address that the first one still calls. If the first
-// one has a leader, the wiped machines must have returned to it as learners.
+// flags, perhaps behind a partition. Once the network has healed, and if the
+// first ensemble has a leader, no second one may serve at an address that it
+// still calls, and the wiped machines must have returned to it as learners.
 //
 // It is a template because the simulators link different builds of the core.
 
@@ -16,7 +16,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/base/lineage.h"
 #include "coord/base/seeded_random.h"
 #include "tests/simulation/common/event_queue.h"
 
@@ -68,7 +67,7 @@ class Reprovisioning {
     for (int i = 0; i < machines_.size(); ++i) {
       const auto* caller = machines_.CoreOf(i);
       if (caller == nullptr || caller->hard_state().ensemble != ensemble_ ||
-          (!caller->IsLeader() && caller->RoleName() != "candidate")) {
+          !caller->IsLeader()) {
         continue;
       }
       for (const int index : wiped_) {
@@ -89,15 +88,16 @@ class Reprovisioning {
     const EnsembleId own = wiped.hard_state().ensemble;
     if (holder == nullptr || holder->IsLearner() || own == ensemble_) return "";
     if (!own.IsNone()) {
+      if (wiped.leader().IsNone()) return "";
       return absl::StrCat("a second ensemble still runs at ", address,
                           ", the address of voter ", ToString(holder->id));
     }
     // First flags may name another member than the one that was here last, or
     // only seeds that are gone.
     const bool is_same_id = holder->id == wiped.key().id;
-    if (!caller.IsLeader() || configuration.IsJoint() ||
+    if (configuration.IsJoint() ||
         configuration.LearnerCount() >= configuration.limits().max_learners ||
-        !IsSameLineage(holder->id, wiped.key().id) ||
+        holder->FirstId() != wiped.profile().first_id ||
         wiped.RoleName() != (is_same_id ? "founding" : "joining")) {
       return "";
     }
@@ -113,7 +113,7 @@ class Reprovisioning {
       machines_.Count(own.IsNone()        ? "wiped and waiting"
                       : own == ensemble_  ? "wiped and returned"
                       : core->IsStopped() ? "wiped and gave way"
-                                          : "wiped and never called");
+                                          : "wiped and serving apart");
     }
   }
 

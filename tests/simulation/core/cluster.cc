@@ -237,6 +237,14 @@ void Cluster::Partition(absl::Span<const std::vector<int>> groups) {
   network().Partition(groups);
 }
 
+void Cluster::Separate(const std::vector<int>& some) {
+  std::vector<int> others;
+  for (int i = 0; i < size(); ++i) {
+    if (std::ranges::count(some, i) == 0) others.push_back(i);
+  }
+  Partition({some, others});
+}
+
 void Cluster::Isolate(int index) {
   Fault(FaultKind::kIsolation, index);
   network().Isolate(index);

@@ -130,6 +130,8 @@ class Cluster {
   Network& network() { return world_.network; }
   const Network& network() const { return world_.network; }
   void Partition(absl::Span<const std::vector<int>> groups);
+  // Makes two groups: these members, and all others.
+  void Separate(const std::vector<int>& some);
   void Isolate(int index);
   void CutLink(int from, int to);
   void HealLink(int from, int to);
@@ -198,6 +200,8 @@ class Cluster {
   const std::vector<Violation>& violations() const { return world_.violations; }
   // Reports a violation that the caller has found, such as lost liveness.
   void Report(const std::string& check, std::string text);
+  // For a run in which voters forget: the checks would report that.
+  void DropChecks() { world_.DropChecks(); }
   const Ledger& ledger() const { return world_.ledger; }
   const Statistics& statistics() const { return world_.statistics; }
   Statistics& statistics() { return world_.statistics; }

@@ -45,6 +45,17 @@ constexpr const char* kSteps[] = {
     "listen before founding",
     "await order",
     "give way",
+    "only related ensembles stop",
+    "only a quorum stops",
+    "successor wins",
+    "refer to winner",
+    "store commit point",
+    "stamp epochs",
+    "compare histories",
+    "history in vote",
+    "ignore removed members",
+    "listed address",
+    "remove dead learners",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

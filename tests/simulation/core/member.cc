@@ -17,7 +17,6 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/admission.h"
-#include "coord/consensus/membership/seniority.h"
 
 namespace quorate::simulation {
 namespace {
@@ -85,9 +84,7 @@ absl::Status SimMember::Start() {
   options_.address = spec_.address;
   options_.manifest = spec_.manifest;
   options_.seeds = spec_.seeds;
-  options_.fresh_ensemble_id =
-      consensus::FoundingId(world_.random.Next() ^ world_.random.Next(),
-                            world_.queue.now() / kMillisecond);
+  options_.fresh_ensemble_id = {world_.random.Next(), world_.random.Next() | 1};
 
   ++life_;
   ticked_at_ = period_began_ = world_.queue.now();

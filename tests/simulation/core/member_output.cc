@@ -312,14 +312,12 @@ void SimMember::MaybeStartSnapshot() {
   const auto& newest = core_->snapshot();
   if (newest.has_value() && newest->zxid >= applied_.zxid) return;
 
-  const consensus::ConfigurationHistory::Entry configuration =
-      core_->ConfigurationAt(applied_.zxid);
   OwnSnapshot own;
   own.content =
       EncodeSnapshot(applied_, static_cast<uint64_t>(index_) << 32 | life_,
                      driver_.snapshot_bytes);
-  own.meta = {applied_.zxid, configuration.configuration, configuration.zxid,
-              own.content->size()};
+  own.meta = core_->DescribeSnapshot(applied_.zxid);
+  own.meta.size_bytes = own.content->size();
   own.count = applied_.count;
   own_snapshot_ = std::move(own);
   Schedule(SyncTime() * disk_options_.snapshot_syncs, EventType::kSnapshot);

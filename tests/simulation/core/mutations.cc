@@ -29,6 +29,7 @@
 #include "tests/simulation/common/command_line.h"
 #include "tests/simulation/common/trial.h"
 #include "tests/simulation/core/guard_names.h"
+#include "tests/simulation/core/life_cycle.h"
 #include "tests/simulation/core/run_seed.h"
 #include "tests/simulation/core/swarm_options.h"
 
@@ -44,6 +45,9 @@ namespace {
 
 using consensus::Guard;
 using scenarios::ScenarioFile;
+
+// The stories of life_cycle.h count as scenarios.
+constexpr uint64_t kStorySeeds = 160;
 
 std::vector<ScenarioFile> ReadScenarios(const std::string& folder) {
   std::vector<ScenarioFile> files;
@@ -68,6 +72,12 @@ Trial ScenarioTrial(Guard guard, const std::vector<ScenarioFile>& files) {
       if (!failure.has_value()) continue;
       progress.Caught(absl::StrCat(failure->file, ":", failure->line),
                       failure->why);
+    }
+    for (uint64_t seed = 1; seed <= kStorySeeds && !files.empty(); ++seed) {
+      progress.BeginStep();
+      const Story story = PlayLifeCycle(DrawSwarmOptions(seed), nullptr);
+      if (!story.wrong.empty())
+        progress.Caught("story: " + story.name, story.wrong);
     }
   };
 }

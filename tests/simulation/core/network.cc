@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/message.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/trace.h"

@@ -34,14 +34,7 @@ class Machines {
     return cluster_.Start(index).ok();
   }
 
-  void Separate(const std::vector<int>& some) {
-    std::vector<int> others;
-    for (int i = 0; i < size(); ++i) {
-      if (std::ranges::count(some, i) == 0) others.push_back(i);
-    }
-    cluster_.Partition({some, others});
-  }
-
+  void Separate(const std::vector<int>& some) { cluster_.Separate(some); }
   void HealNetwork() { cluster_.HealNetwork(); }
   void OrderFounding() { scene_.OrderFounding(); }
   void Count(const char* outcome) {

@@ -7,6 +7,7 @@
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/faults/faults.h"
+#include "tests/simulation/core/life_cycle.h"
 #include "tests/simulation/core/liveness.h"
 #include "tests/simulation/core/reprovisioning.h"
 #include "tests/simulation/core/scene.h"
@@ -40,7 +41,7 @@ void RunSafetyPhase(Scene& scene) {
 
 SeedResult RunSeed(const SwarmOptions& options, Trace::Sink sink) {
   Cluster cluster(options.cluster);
-  cluster.SetTrace(std::move(sink));
+  cluster.SetTrace(sink);
   cluster.AddFounders(options.founders, options.limits);
   std::vector<MemberSpec> first_flags;
   for (int i = 0; i < cluster.size(); ++i) {
@@ -58,6 +59,12 @@ SeedResult RunSeed(const SwarmOptions& options, Trace::Sink sink) {
   result.statistics.simulated_us = static_cast<uint64_t>(cluster.now());
   result.statistics.records_committed = cluster.ledger().TotalLength();
   result.violations = cluster.violations();
+  if (!result.violations.empty()) return result;
+  const Story story = PlayLifeCycle(options, std::move(sink));
+  result.fingerprint ^= story.fingerprint;
+  ++result.statistics.reprovisioned[story.name];
+  if (!story.wrong.empty())
+    result.violations.push_back({"life cycle", story.wrong});
   return result;
 }
 

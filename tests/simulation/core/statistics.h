@@ -79,7 +79,8 @@ struct Statistics {
   std::array<uint64_t, consensus::kRuleCount> messages_refused = {};
 
   std::array<uint64_t, kFaultKinds> faults = {};
-  std::map<std::string, uint64_t> reprovisioned;  // machines, by outcome
+  // Reprovisioned machines by outcome, and stories of the life cycle by name.
+  std::map<std::string, uint64_t> reprovisioned;
 
   void CountFault(FaultKind kind) { ++faults[static_cast<size_t>(kind)]; }
   void Add(const Statistics& other);

@@ -32,6 +32,9 @@ class World {
     Collect(member);
   }
 
+  // The checks assume that no voter forgets what it has promised.
+  void DropChecks() { checks_.clear(); }
+
   // A violation that the simulation itself has found.
   void Report(const std::string& check, int member, std::string text);
 

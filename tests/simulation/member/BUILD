@@ -9,6 +9,7 @@ folder_library(
         "//coord/base",
         "//coord/consensus",
         "//coord/host",
+        "//coord/offline",
         "//coord/replica",
         "//coord/runtime:file_system",
         "//coord/storage",

@@ -1,5 +1,6 @@
 #include "tests/simulation/member/ensemble.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -11,7 +12,6 @@
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/options.h"
 #include "coord/replica/replica.h"
 
@@ -37,12 +37,26 @@ Ensemble::Ensemble(const EnsembleOptions& options)
   wire_.SetOptions(options.wire);
 }
 
-void Ensemble::AddMember(WholeMemberSpec spec) {
+int Ensemble::AddMachine(WholeMemberSpec spec) {
   const int index = size();
   members_.push_back(std::make_unique<WholeMember>(
       world_, ledger_, peers_, wire_, index, std::move(spec), options_.member));
   down_on_purpose_.push_back(false);
-  Revive(index);
+  return index;
+}
+
+void Ensemble::AddMember(WholeMemberSpec spec) {
+  Revive(AddMachine(std::move(spec)));
+}
+
+void Ensemble::Separate(const std::vector<int>& some) {
+  for (const int inside : some) {
+    for (int outside = 0; outside < size(); ++outside) {
+      if (std::ranges::count(some, outside) > 0) continue;
+      peers_.Cut(inside, outside);
+      peers_.Cut(outside, inside);
+    }
+  }
 }
 
 void Ensemble::Begin() {
@@ -129,7 +143,9 @@ void Ensemble::Supervise() {
     }
     const consensus::Refusal* why =
         which.running() ? which.replica().core().stop_reason() : nullptr;
-    if (why != nullptr && consensus::IsGivingWay(why->reason)) continue;
+    if (why != nullptr && which.replica().core().hard_state().stop_cause ==
+                              consensus::StopCause::kGaveWay)
+      continue;
     if (why != nullptr && consensus::NeedsNewId(*why)) {
       const absl::Status status = which.TakeNewId();
       if (!status.ok()) world_.Report("recovery", status.ToString());

@@ -37,6 +37,10 @@ class Ensemble final : private WireEnds {
 
   // Starts the founders and the clients.
   void Begin();
+  // Adds a machine that is down, and returns its index.
+  int AddMachine(WholeMemberSpec spec);
+  // Cuts the links between these members and all others.
+  void Separate(const std::vector<int>& some);
   // Another member asks to be admitted.
   void AddJoiner();
   // Crashes a member and starts it again after a while.

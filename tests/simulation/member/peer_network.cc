@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/message.h"
 #include "coord/replica/peer_message.h"
 #include "tests/simulation/common/trace.h"

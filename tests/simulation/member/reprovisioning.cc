@@ -29,16 +29,7 @@ class Machines {
     return true;
   }
 
-  void Separate(const std::vector<int>& some) {
-    for (const int inside : some) {
-      for (int outside = 0; outside < size(); ++outside) {
-        if (std::ranges::count(some, outside) > 0) continue;
-        ensemble_.peers().Cut(inside, outside);
-        ensemble_.peers().Cut(outside, inside);
-      }
-    }
-  }
-
+  void Separate(const std::vector<int>& some) { ensemble_.Separate(some); }
   void HealNetwork() { ensemble_.peers().HealCuts(); }
   void OrderFounding() { ensemble_.OrderFounding(); }
   void Count(const char* outcome) {

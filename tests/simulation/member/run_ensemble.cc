@@ -14,6 +14,7 @@
 #include "tests/simulation/member/checks/checks.h"
 #include "tests/simulation/member/checks/final_state.h"
 #include "tests/simulation/member/ensemble.h"
+#include "tests/simulation/member/life_cycle.h"
 #include "tests/simulation/member/nemesis.h"
 #include "tests/simulation/member/reprovisioning.h"
 
@@ -39,6 +40,7 @@ class Run {
     if (world_.violations.empty() && ensemble_.Leader() >= 0) {
       RunReprovisioning(ensemble_);
     }
+    if (world_.violations.empty()) PlayLifeCycle(options_, world_);
     return Finish();
   }
 

@@ -16,7 +16,6 @@
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/replica/output.h"
 #include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
@@ -32,7 +31,6 @@ using storage::StorageErrorKind;
 
 namespace {
 
-constexpr char kDirectory[] = "member";
 constexpr int64_t kEpochMs = 1'600'000'000'000;
 
 }  // namespace
@@ -99,8 +97,8 @@ absl::Status WholeMember::Start() {
   options.core.address = spec_.address;
   options.core.manifest = spec_.manifest;
   options.core.seeds = spec_.seeds;
-  options.core.fresh_ensemble_id = consensus::FoundingId(
-      world_.random.Next(), kEpochMs + world_.now() / kMillisecond);
+  options.core.fresh_ensemble_id = {world_.random.Next(),
+                                    world_.random.Next() | 1};
   world_.trace.Line(TraceKind::kDisk, index_, {life_},
                     [] { return std::string("starts"); });
   process_ = std::make_shared<Process>();

@@ -59,6 +59,8 @@ struct MemberDriverOptions {
 
 class WholeMember final : private DiskListener {
  public:
+  static constexpr char kDirectory[] = "member";
+
   WholeMember(EnsembleWorld& world, Ledger& ledger, PeerNetwork& peers,
               Wire& wire, int index, WholeMemberSpec spec,
               const MemberDriverOptions& options);
@@ -77,6 +79,7 @@ class WholeMember final : private DiskListener {
   // Crashes after so many steps of working through outputs.
   void CrashWithin(int steps) { steps_to_crash_ = steps; }
   void SetClockDrift(int64_t ppm) { drift_ppm_ = ppm; }
+  void SetWallOffset(int64_t ms) { wall_offset_ms_ = ms; }
   // The disk is gone for ever, and the member with it.
   void Destroy();
   // The machine gets an empty disk, and is down.
@@ -96,6 +99,7 @@ class WholeMember final : private DiskListener {
 
   // --- What is known of it --------------------------------------------------
   int index() const { return index_; }
+  WholeMemberSpec& spec() { return spec_; }
   const WholeMemberSpec& spec() const { return spec_; }
   bool running() const { return process_ != nullptr; }
   bool paused() const { return paused_; }
@@ -151,7 +155,7 @@ class WholeMember final : private DiskListener {
   PeerNetwork& peers_;
   Wire& wire_;
   const int index_;
-  const WholeMemberSpec spec_;
+  WholeMemberSpec spec_;
   MemberDriverOptions options_;
 
   // The machine.

@@ -55,7 +55,8 @@ std::string WhyIdentitiesAreWrong(const Configuration& before,
   std::set<std::string> addresses;
   for (const Member& member : after.members()) {
     const bool unique =
-        ids.insert(member.id).second && addresses.insert(member.address).second;
+        ids.insert(member.id).second &&
+        (member.displaced || addresses.insert(member.address).second);
     if (!unique) return "an id or an address is used twice";
     if (removed.contains(member.id)) return "a removed id is back";
     const Member* same = before.Find(member.id);

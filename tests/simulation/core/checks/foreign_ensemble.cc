@@ -3,7 +3,6 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/membership/seniority.h"
 #include "coord/consensus/message.h"
 
 namespace quorate::simulation {
@@ -26,7 +25,7 @@ void ForeignEnsemble::OnMessageDone(const MemberView& member,
                                     const consensus::Envelope& envelope) {
   if (!IsForeign(member, envelope)) return;
   // OneServingEnsemble checks this exception.
-  if (consensus::IsGivingWay(member.core->hard_state().refusal)) return;
+  if (member.core->IsStoppedInConflict()) return;
   Compare(envelope, before_, StateOf(*member.core));
 }
 

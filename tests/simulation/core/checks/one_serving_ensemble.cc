@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/roles.h"
 
@@ -56,18 +55,18 @@ void OneServingEnsemble::OnMessageDone(const MemberView& member,
       processes_[member.index].was_stopped) {
     return;
   }
-  const bool is_claimed =
-      BirthOf(envelope.ensemble) < BirthOf(own) &&
-      consensus::WithoutAlias(envelope.to_address) == core.options().address;
-  const bool is_call =
-      std::holds_alternative<consensus::Heartbeat>(envelope.message) ||
-      std::holds_alternative<consensus::PreVote>(envelope.message);
-  if (core.IsStopped() ? is_claimed : !(is_claimed && is_call)) return;
-  Report(absl::StrCat(
-      ToString(core.key()), " of ensemble ", ToString(own),
-      core.IsStopped() ? " is stopped by " : " serves on after the older ",
-      "ensemble ", ToString(envelope.ensemble), " has sent ",
-      Describe(envelope)));
+  if (!core.IsStopped()) return;
+  const char* why = nullptr;
+  if (!AreRelated(own, envelope.ensemble)) {
+    why = "is unrelated";
+  } else if (!ensembles_[envelope.ensemble].had_quorum) {
+    why = "never had a quorum";
+  } else {
+    return;
+  }
+  Report(absl::StrCat(ToString(core.key()), " of ensemble ", ToString(own),
+                      " is stopped by ensemble ", ToString(envelope.ensemble),
+                      ", which ", why));
 }
 
 void OneServingEnsemble::OnOutput(const MemberView& member,
@@ -79,10 +78,15 @@ void OneServingEnsemble::OnOutput(const MemberView& member,
     }
   }
   const EnsembleId own = member.core->hard_state().ensemble;
-  if (own.IsNone() || own != member.core->options().fresh_ensemble_id ||
-      !births_ms_.emplace(own, process.started_us / 1000).second) {
+  if (own.IsNone()) return;
+  Origin& origin = ensembles_[own];
+  const Core& core = *member.core;
+  origin.had_quorum |= core.IsLeader() && core.commit().epoch() == core.epoch();
+  if (core.configuration().ensemble() == own)
+    origin.parent = core.configuration().parent();
+  if (own != core.options().fresh_ensemble_id || !origin.founders.empty())
     return;
-  }
+  origin.founders = core.options().manifest->founders;
   const std::string why = WhyNotFound(member);
   if (why.empty()) return;
   Report(absl::StrCat(ToString(member.core->key()), " founds ensemble ",
@@ -110,9 +114,12 @@ std::string OneServingEnsemble::WhyNotFound(const MemberView& member) const {
   return "";
 }
 
-int64_t OneServingEnsemble::BirthOf(EnsembleId ensemble) const {
-  const auto found = births_ms_.find(ensemble);
-  return found == births_ms_.end() ? -1 : found->second;
+bool OneServingEnsemble::AreRelated(EnsembleId loser, EnsembleId winner) {
+  for (EnsembleId id = winner; !id.IsNone(); id = ensembles_[id].parent) {
+    if (id == loser) return true;
+  }
+  return !ensembles_[loser].founders.empty() &&
+         ensembles_[loser].founders == ensembles_[winner].founders;
 }
 
 }  // namespace quorate::simulation

@@ -1,7 +1,7 @@
 // One ensemble serves at an address, however its machine is reprovisioned
 // (rule 3). A founder creates none before it has asked and listened, after it
-// has heard of one, or without an order that it is to wait for. A member of a
-// second ensemble stops when an older one calls it, and no other member does.
+// has heard of one, or without an order that it is to wait for. Only a related
+// ensemble that has had a quorum stops a member.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_ONE_SERVING_ENSEMBLE_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_ONE_SERVING_ENSEMBLE_H_
@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "coord/base/ids.h"
 #include "tests/simulation/core/checks/check.h"
@@ -40,11 +41,17 @@ class OneServingEnsemble : public Check {
   };
 
   std::string WhyNotFound(const MemberView& member) const;
-  // In milliseconds; -1 for an ensemble that was not founded but rescued.
-  int64_t BirthOf(EnsembleId ensemble) const;
+  // The winner is a successor of the loser, or has the same founders.
+  bool AreRelated(EnsembleId loser, EnsembleId winner);
+
+  struct Origin {
+    std::vector<consensus::Manifest::Founder> founders;  // empty if rescued
+    EnsembleId parent;
+    bool had_quorum = false;
+  };
 
   std::map<int, Process> processes_;
-  std::map<EnsembleId, int64_t> births_ms_;
+  std::map<EnsembleId, Origin> ensembles_;
   int64_t ordered_us_ = -1;
 };
 

@@ -10,7 +10,7 @@ namespace quorate::simulation {
 
 // Cheap if both share their payload and configuration, as they mostly do.
 inline bool SameRecord(const consensus::Record& a, const consensus::Record& b) {
-  if (a.zxid != b.zxid || a.kind != b.kind) return false;
+  if (a.zxid != b.zxid || a.kind != b.kind || a.stamp != b.stamp) return false;
   const bool same_payload =
       a.payload == b.payload ||
       (SizeOf(a.payload) == SizeOf(b.payload) &&

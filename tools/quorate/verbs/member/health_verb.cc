@@ -11,6 +11,7 @@
 #include "coord/runtime/command_line.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/membership_check.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -24,6 +25,7 @@ absl::Status Run(Context& context) {
       context.Read(client::Sync{}, client::Consistency::kLinearizable)
           .status());
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
+  RETURN_IF_ERROR(CheckMembership(context));
   context.console().Print(
       {{"healthy", true}, {"took_ms", took_ms}},
       absl::StrCat("healthy: a quorum answered in ", FormatAge(took_ms)));
@@ -34,7 +36,9 @@ absl::Status Run(Context& context) {
 
 void AddHealthVerb(CommandLine& line, Context& context) {
   line.AddVerb("health",
-               "exit with 0 only if a quorum confirms its leader in time")
+               "exit with 0 only if a quorum confirms its leader in time, the "
+               "endpoints belong to one ensemble, and no lost disk that is "
+               "still healing leaves it without a voter to spare")
       .Example("quorate health --timeout 2s")
       .Does([&context] { return Run(context); });
 }

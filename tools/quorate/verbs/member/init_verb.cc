@@ -18,9 +18,10 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
-#include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/refusal.h"
+#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -38,22 +39,10 @@ struct Answer {
   StatusResponse status;
 };
 
-absl::Status RefusedError(const std::string& message) {
-  constexpr consensus::Rule kRule = consensus::Rule::kUnanimousBootstrap;
-  client::ErrorInfo info;
-  info.kind = "Refused";
-  info.rule = static_cast<uint32_t>(kRule);
-  info.rule_name = std::string(consensus::RuleName(kRule));
-  return client::MakeError(absl::StatusCode::kFailedPrecondition, message,
-                           info);
-}
-
 // Returns the members that answer; fails if none does.
 absl::StatusOr<std::vector<Answer>> AskAll(client::AdminClient& admin) {
   const std::vector<std::string>& endpoints = admin.endpoints();
-  const auto statuses = AskInParallel(
-      endpoints,
-      [&admin](const std::string& endpoint) { return admin.Status(endpoint); });
+  const auto statuses = AskEveryEndpoint(admin);
   std::vector<Answer> answers;
   for (size_t i = 0; i < endpoints.size(); ++i) {
     if (statuses[i].ok()) answers.push_back({endpoints[i], *statuses[i]});
@@ -73,7 +62,8 @@ absl::StatusOr<StatusResponse> Order(client::AdminClient& admin,
   }
   ASSIGN_OR_RETURN(StatusResponse status, admin.Status(founder.endpoint));
   if (status.incarnation() == founder.status.incarnation()) return status;
-  return RefusedError(
+  return RefusedBy(
+      consensus::Rule::kUnanimousBootstrap,
       absl::StrCat("the member at ", founder.endpoint,
                    " has found an existing ensemble, and joins it as member ",
                    status.member_id()));
@@ -125,12 +115,14 @@ absl::Status Run(Context& context) {
   }
   // The operator may reach an ensemble that the founder cannot.
   if (member != nullptr && !founders.empty()) {
-    return RefusedError(absl::StrCat(
-        "ensemble ", FormatId(member->status.ensemble_id()), " answers at ",
-        member->endpoint, ", so the empty member at ",
-        founders.front().endpoint,
-        " must not found another; check that the two can reach each other, "
-        "and see `quorate status`"));
+    return RefusedBy(
+        consensus::Rule::kUnanimousBootstrap,
+        absl::StrCat(
+            "ensemble ", FormatId(member->status.ensemble_id()), " answers at ",
+            member->endpoint, ", so the empty member at ",
+            founders.front().endpoint,
+            " must not found another; check that the two can reach each other, "
+            "and see `quorate status`"));
   }
   if (member != nullptr) {
     Print(context.console(), member->status, /*is_new=*/false);

@@ -82,6 +82,8 @@ Json MembersJson(const MembersResponse& all) {
                 {"role", RoleOf(all, member)},
                 {"voter", member.voter()},
                 {"outgoing_voter", member.outgoing_voter()}};
+    if (member.stands_in_for() != 0)
+      row["stands_in_for"] = member.stands_in_for();
     if (member.known()) AddFacts(member, row);
     json["members"].push_back(std::move(row));
   }

@@ -12,7 +12,7 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
@@ -69,7 +69,8 @@ uint64_t StandInFor(const MembersResponse& all, uint64_t old_id) {
   const MemberInfo* old = FindMember(all, old_id);
   for (const MemberInfo& member : all.members()) {
     if (old != nullptr && member.id() != old_id &&
-        member.address() == consensus::WithoutAlias(old->address())) {
+        (member.stands_in_for() == old_id ||
+         member.address() == consensus::WithoutAlias(old->address()))) {
       return member.id();
     }
   }

@@ -279,6 +279,7 @@ void AddMemberVerbs(CommandLine& line, Context& context) {
   AddSimpleChanges(group, context);
   AddUpdate(group, context);
   AddMemberReplaceVerb(group, context);
+  AddMemberResumeVerb(group, context);
   AddMemberQuestionVerbs(group, context);
   AddMemberLimitsVerb(group, context);
   auto target = std::make_shared<std::optional<int64_t>>();

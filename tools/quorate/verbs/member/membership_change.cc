@@ -248,6 +248,7 @@ absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
   coord::v1::NewMember member;
   member.set_id(status.member_id());
   member.set_incarnation(status.incarnation());
+  member.set_first_id(status.first_id());
   member.set_address(status.address().empty() ? address : status.address());
   return member;
 }

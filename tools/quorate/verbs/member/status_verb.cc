@@ -19,16 +19,14 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
-#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
-
-using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 
 // Who answers at all does so at once. If nobody does, --timeout counts.
 constexpr absl::Duration kPatience = absl::Seconds(1);
@@ -39,6 +37,11 @@ std::string NotesOn(const coord::v1::StatusResponse& status) {
   if (status.unsafe()) notes.push_back("UNSAFE");
   if (status.has_stopped()) {
     notes.push_back(absl::StrCat("stopped: ", status.stopped().message()));
+  }
+  for (const std::string& conflict :
+       {status.ensemble_conflict(), status.history_conflict()}) {
+    if (conflict.empty() || status.has_stopped()) continue;
+    notes.push_back("conflict: " + Printable(conflict, 400));
   }
   if (status.joint()) notes.push_back("configuration is joint");
   if (status.tls() == "optional") notes.push_back("TLS is optional");
@@ -97,6 +100,10 @@ Json StatusJson(const std::string& endpoint, const StatusAnswer& answer) {
       status.plaintext_addresses().begin(), status.plaintext_addresses().end());
   if (!status.waits_for().empty()) json["waits_for"] = status.waits_for();
   if (!status.impairment().empty()) json["impairment"] = status.impairment();
+  if (!status.ensemble_conflict().empty())
+    json["ensemble_conflict"] = status.ensemble_conflict();
+  if (!status.history_conflict().empty())
+    json["history_conflict"] = status.history_conflict();
   return json;
 }
 
@@ -122,19 +129,6 @@ void AddRow(Table& table, const std::string& endpoint,
   } else if (status.role() == "leader") {
     table.PaintLast(Colour::kGreen);
   }
-}
-
-// The ensembles that answered; more than one is a mistake in the endpoints, or
-// worse.
-std::vector<std::string> Ensembles(const std::vector<StatusAnswer>& answers) {
-  std::vector<std::string> ids;
-  for (const StatusAnswer& answer : answers) {
-    if (!answer.ok() || answer->ensemble_id().empty()) continue;
-    ids.push_back(FormatId(answer->ensemble_id()));
-  }
-  std::sort(ids.begin(), ids.end());
-  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-  return ids;
 }
 
 bool AnyAnswers(const std::vector<StatusAnswer>& answers) {
@@ -164,7 +158,7 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
   }
   table.Print(console);
   if (console.json) return;
-  const std::vector<std::string> ensembles = Ensembles(answers);
+  const std::vector<std::string> ensembles = EnsemblesOf(answers);
   if (!ensembles.empty()) {
     console.out << "\nensemble " << absl::StrJoin(ensembles, " and ") << "\n";
   }
@@ -209,9 +203,7 @@ absl::Status Run(Context& context) {
     for (const absl::Duration patience : {kPatience, context.timeout()}) {
       ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(patience));
       endpoints = admin->endpoints();
-      answers = AskInParallel(endpoints, [&](const std::string& endpoint) {
-        return admin->Status(endpoint);
-      });
+      answers = AskEveryEndpoint(*admin);
       if (AnyAnswers(answers)) break;
       for (const StatusAnswer& answer : answers) {
         if (absl::IsUnauthenticated(answer.status())) return answer.status();
@@ -219,7 +211,7 @@ absl::Status Run(Context& context) {
     }
   }
   PrintAll(context.console(), endpoints, answers);
-  if (AnyAnswers(answers)) return absl::OkStatus();
+  if (AnyAnswers(answers)) return CheckOneEnsemble(answers);
   return TimeoutError(
       absl::StrCat("no member answered: ", answers.front().status().message()));
 }
@@ -228,8 +220,8 @@ absl::Status Run(Context& context) {
 
 void AddStatusVerb(CommandLine& line, Context& context) {
   line.AddVerb("status",
-               "print the role and state of every endpoint; fails only if none "
-               "answers")
+               "print the role and state of every endpoint; fails if none "
+               "answers, or if they belong to different ensembles")
       .Example("quorate status")
       .Example("quorate status --json | jq .role")
       .Does([&context] { return Run(context); });

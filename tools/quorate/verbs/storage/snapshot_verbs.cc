@@ -209,13 +209,19 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
                    {"member_id", options.id},
                    {"address", options.address},
                    {"ensemble_id", ToString(restored.ensemble)},
-                   {"parent_ensemble_id", ToString(restored.parent)}});
+                   {"parent_ensemble_id", ToString(restored.parent)},
+                   {"replaces_parent", restored.takes_over}});
     return absl::OkStatus();
   }
   console.out << "restored " << ToString(restored.zxid) << " as ensemble "
               << ToString(restored.ensemble) << ", which names "
-              << ToString(restored.parent)
-              << " as its parent.\nIts only voter is member " << options.id
+              << ToString(restored.parent) << " as its parent.\n"
+              << (restored.takes_over
+                      ? "It takes over one of the parent's addresses, so the "
+                        "parent's members stop when they reach it.\n"
+                      : "It has none of the parent's addresses, so it is a "
+                        "copy, and the parent may go on serving.\n")
+              << "Its only voter is member " << options.id
               << "; start it with\n  coordd --dir " << options.directory
               << " --listen " << options.address
               << "\nThen add members, each with an empty directory and a new "

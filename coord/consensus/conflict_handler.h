@@ -1,0 +1,63 @@
+// ConflictHandler: what a member does when it meets another ensemble, or a
+// leader with another history (PROTOCOL.md, 4.10).
+//
+// It stops only after the other side has proved a quorum to it directly: by two
+// claims, of which the second names a newer heartbeat. A machine that was
+// resumed from a snapshot of its memory can repeat a claim, but not renew it.
+
+#ifndef QUORATE_COORD_CONSENSUS_CONFLICT_HANDLER_H_
+#define QUORATE_COORD_CONSENSUS_CONFLICT_HANDLER_H_
+
+#include <string>
+
+#include "coord/base/zxid.h"
+#include "coord/consensus/actions.h"
+#include "coord/consensus/conflicts.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/message.h"
+
+namespace quorate::consensus {
+
+// Returns what this member tells others about its ensemble.
+Standing StandingOf(const Core& core);
+
+class ConflictHandler {
+ public:
+  ConflictHandler(const Core& core, CoreActions& actions, Conflicts& conflicts)
+      : core_(core), actions_(actions), conflicts_(conflicts) {}
+
+  // Takes any message of another ensemble, or of a member that has none. May
+  // stop the member. REQUIRES: this member belongs to an ensemble.
+  void OnOtherEnsemble(const Envelope& envelope);
+  // A member that has stopped in a conflict answers its peers, so that they
+  // raise the alert too, and can ask the winner themselves.
+  void AnswerWhileStopped(const Envelope& envelope);
+  // Takes that answer.
+  void OnNotice(const Envelope& envelope, const Refused& notice);
+
+  // The sender of `envelope` leads `epoch`, and lacks committed records. Ends
+  // the role if the member follows it.
+  void Distrust(const Envelope& envelope, Epoch epoch);
+  // Returns true, and answers, if the sender is such a leader. May stop the
+  // member.
+  bool RefuseIfDistrusted(const Envelope& envelope, Epoch epoch);
+  // The sender claims the epoch of this member's leader.
+  void OnSecondLeader(const Envelope& envelope);
+
+ private:
+  void JudgeEnsemble(const Envelope& envelope);
+  void RefuseEnsemble(const Envelope& envelope);
+  bool ProvesQuorum(const Envelope& envelope, const Standing& standing);
+  std::string DescribeHistories(const Envelope& envelope, Epoch epoch) const;
+  void SendNotice(const Envelope& to, Conflict conflict,
+                  const std::string& reason);
+  void Note(Conflict conflict, std::string what);
+
+  const Core& core_;
+  CoreActions& actions_;
+  Conflicts& conflicts_;
+};
+
+}  // namespace quorate::consensus
+
+#endif  // QUORATE_COORD_CONSENSUS_CONFLICT_HANDLER_H_

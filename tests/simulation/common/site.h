@@ -1,0 +1,234 @@
+// Site: the machines of one story in life_cycle.h, and the checks that run
+// while time passes on them.
+//
+// It is a template because the simulators link different builds of the core.
+
+#ifndef QUORATE_TESTS_SIMULATION_COMMON_SITE_H_
+#define QUORATE_TESTS_SIMULATION_COMMON_SITE_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/strings/str_cat.h"
+#include "coord/base/ids.h"
+#include "coord/base/seeded_random.h"
+#include "coord/consensus/core.h"
+#include "coord/consensus/membership/lost_disk.h"
+#include "tests/simulation/common/event_queue.h"
+
+namespace quorate::simulation {
+
+// What a member is started with.
+struct Flags {
+  MemberId id;
+  std::string address;
+  std::optional<consensus::Manifest> manifest = {};
+  std::vector<std::string> seeds = {};
+};
+
+// Machines has these functions, which name a machine by its index:
+//   int Add(Flags)      a machine with an empty disk, which is down
+//   Start, Crash, Wipe(i, Flags), TakeNewId, Rescue, SkewClock
+//   Image Save(i), Restore(i, Image)      its disk, block by block
+//   const Core* CoreOf(i)                 null while it is down
+//   Write(i), Change(i, MembershipChange), OrderFounding(i)
+//   Separate(indices), HealNetwork(), RunFor(time)
+template <typename Machines>
+class Site {
+ public:
+  using Indices = std::vector<int>;
+
+  Site(Machines& machines, SeededRandom& random)
+      : machines_(machines), random_(random) {
+    limits_.stabilisation_ms = limits_.promotion_distance_ms = 1'000;
+    limits_.contact_ms = 500;
+    limits_.dead_ms = 2'000;
+  }
+
+  // What has gone wrong first; empty if nothing has. No time passes after that.
+  const std::string& wrong() const { return wrong_; }
+  consensus::Limits& limits() { return limits_; }
+  const Flags& flags(int index) const { return flags_[index]; }
+
+  // Only these members may stop in a conflict (outcome 2).
+  void MayStop(const Indices& some) {
+    may_stop_.insert(some.begin(), some.end());
+  }
+  // `holds` must be true from now on.
+  void Always(std::string what, std::function<bool()> holds) {
+    invariants_.emplace_back(std::move(what), std::move(holds));
+  }
+
+  int Add(Flags flags) {
+    flags_.push_back(flags);
+    const int index = machines_.Add(std::move(flags));
+    machines_.SkewClock(index);
+    return index;
+  }
+
+  Indices Found(int count) {
+    consensus::Manifest manifest = {.founders = {}, .limits = limits_};
+    for (int i = 0; i < count; ++i)
+      manifest.founders.push_back({IdOf(i), AddressOf(i)});
+    Indices founders;
+    for (int i = 0; i < count; ++i)
+      founders.push_back(Add({IdOf(i), AddressOf(i), manifest}));
+    Start(founders);
+    AwaitLeader(founders);
+    Run(kSecond);
+    return founders;
+  }
+
+  int Join(const Indices& members) {
+    const int next = static_cast<int>(flags_.size());
+    Flags flags = {IdOf(next), AddressOf(next)};
+    for (const int member : members) flags.seeds.push_back(AddressOf(member));
+    const int index = Add(std::move(flags));
+    Start({index});
+    Await("a learner catches up", [&] { return Serves(index); });
+    return index;
+  }
+
+  void Grow(Indices& members, size_t size) {
+    while (members.size() < size) {
+      members.push_back(Join(members));
+      Change(members, {.promote = {IdOf(members.back())}});
+    }
+  }
+
+  void Remove(Indices& members, int index) {
+    std::erase(members, index);
+    Indices all = members;
+    all.push_back(index);
+    Change(all, {.remove = {IdOf(index)}});
+    AwaitLeader(members);
+  }
+
+  // Writes at the leader until all of `members` have committed one more record.
+  void Write(const Indices& members) {
+    consensus::Zxid before;
+    for (const int index : members) {
+      if (const auto* core = machines_.CoreOf(index))
+        before = std::max(before, core->log().last());
+    }
+    Await("a write commits", [&] {
+      if (const int leader = LeaderOf(members); leader >= 0)
+        machines_.Write(leader);
+      return std::ranges::all_of(members, [&](int index) {
+        return machines_.CoreOf(index)->commit() > before;
+      });
+    });
+  }
+
+  void Start(const Indices& some) {
+    for (const int index : some) machines_.Start(index);
+  }
+  void Crash(const Indices& some) {
+    for (const int index : some) machines_.Crash(index);
+  }
+
+  // It has committed a record of the epoch that it leads or follows.
+  bool Serves(int index) const {
+    const consensus::Core* core = machines_.CoreOf(index);
+    return core != nullptr && !core->leader().IsNone() &&
+           core->commit().epoch() == core->epoch();
+  }
+  bool IsStopped(int index) const {
+    const consensus::Core* core = machines_.CoreOf(index);
+    return core != nullptr && core->IsStopped();
+  }
+  // Returns -1 if none of `members` leads and serves.
+  int LeaderOf(const Indices& members) const {
+    for (const int index : members) {
+      if (Serves(index) && machines_.CoreOf(index)->IsLeader()) return index;
+    }
+    return -1;
+  }
+
+  void AwaitLeader(const Indices& members) {
+    Await("a leader serves", [&] { return LeaderOf(members) >= 0; });
+  }
+
+  void Await(const std::string& what, absl::FunctionRef<bool()> done) {
+    for (Micros waited = 0; wrong_.empty() && !done(); waited += kStep) {
+      if (waited > kLongestWait) wrong_ = "waited in vain until " + what;
+      Run(kStep);
+    }
+  }
+
+  void Run(Micros time) {
+    for (; time > 0 && wrong_.empty(); time -= kStep) {
+      machines_.RunFor(kStep);
+      for (int index = 0; index < static_cast<int>(flags_.size()); ++index)
+        Supervise(index);
+      for (const auto& [what, holds] : invariants_) {
+        if (wrong_.empty() && !holds()) wrong_ = "it is not true that " + what;
+      }
+    }
+  }
+
+ private:
+  static constexpr Micros kStep = 50 * kMillisecond;
+  static constexpr Micros kLongestWait = 60 * kSecond;
+
+  static MemberId IdOf(int index) { return {static_cast<uint64_t>(index) + 1}; }
+  static std::string AddressOf(int index) {
+    return absl::StrCat("m", index + 1, ":1");
+  }
+
+  struct Wish {
+    std::vector<MemberId> promote = {};
+    std::vector<MemberId> remove = {};
+  };
+  void Change(const Indices& members, const Wish& wish) {
+    consensus::MembershipChange change;
+    change.change_id = random_.Next() | 1;
+    change.promote = wish.promote;
+    change.remove = wish.remove;
+    Await("a change is done", [&] {
+      const int leader = LeaderOf(members);
+      if (leader < 0) return false;
+      const consensus::Core& core = *machines_.CoreOf(leader);
+      if (core.StateOfChange(change.change_id) == consensus::ChangeState::kDone)
+        return true;
+      change.expected_version = core.configuration().version();
+      machines_.Change(leader, change);
+      return false;
+    });
+  }
+
+  void Supervise(int index) {
+    const consensus::Core* core = machines_.CoreOf(index);
+    if (core == nullptr) return;
+    if (core->RoleName() == "founding") {
+      machines_.OrderFounding(index);
+    } else if (!core->IsStopped()) {
+      return;
+    } else if (consensus::NeedsNewId(*core->stop_reason())) {
+      machines_.TakeNewId(index);
+    } else if (!core->hard_state().removed && !may_stop_.contains(index)) {
+      wrong_ = absl::StrCat("the sound member at ", AddressOf(index),
+                            " has stopped: ", core->stop_reason()->reason);
+    }
+  }
+
+  Machines& machines_;
+  SeededRandom& random_;
+  consensus::Limits limits_;
+  std::vector<Flags> flags_;
+  std::set<int> may_stop_;
+  std::vector<std::pair<std::string, std::function<bool()>>> invariants_;
+  std::string wrong_;
+};
+
+}  // namespace quorate::simulation
+
+#endif  // QUORATE_TESTS_SIMULATION_COMMON_SITE_H_

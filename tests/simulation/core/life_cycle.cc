@@ -1,0 +1,89 @@
+#include "tests/simulation/core/life_cycle.h"
+
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "coord/base/check.h"
+#include "coord/base/lineage.h"
+#include "coord/consensus/membership/rescue.h"
+#include "tests/simulation/common/life_cycle.h"
+#include "tests/simulation/core/cluster.h"
+
+namespace quorate::simulation {
+namespace {
+
+class StoryMachines {
+ public:
+  explicit StoryMachines(Cluster& cluster) : cluster_(cluster) {}
+
+  int Add(const Flags& flags) { return cluster_.Add(SpecOf(flags)); }
+  void Start(int index) { QUORATE_CHECK(cluster_.Start(index).ok()); }
+  void Crash(int index) { cluster_.Crash(index); }
+  void Wipe(int index, const Flags& flags) {
+    cluster_.Wipe(index);
+    cluster_.member(index).spec() = SpecOf(flags);
+  }
+  void TakeNewId(int index) {
+    cluster_.Wipe(index);
+    MemberId& id = cluster_.member(index).spec().id;
+    id = SuccessorId(id, cluster_.random().Next());
+    Start(index);
+  }
+  void Rescue(int index) {
+    Disk& disk = cluster_.member(index).disk();
+    disk.Rewrite(consensus::RescueMember(disk.Recover().value(),
+                                         {cluster_.random().Next(), 1})
+                     .value());
+  }
+  // A core has no wall clock, so only its pace can differ.
+  void SkewClock(int index) {
+    cluster_.SetClockDrift(index, cluster_.random().Between(-50'000, 50'000));
+  }
+
+  Disk Save(int index) const { return cluster_.SaveDisk(index); }
+  void Restore(int index, const Disk& image) {
+    cluster_.CopyBack(index, image);
+  }
+
+  const consensus::Core* CoreOf(int index) const {
+    return cluster_.IsUp(index) ? &cluster_.core(index) : nullptr;
+  }
+  void Write(int index) { cluster_.ProposeNext(index).IgnoreError(); }
+  void Change(int index, const consensus::MembershipChange& change) {
+    cluster_.Change(index, change).IgnoreError();
+  }
+  void OrderFounding(int index) { cluster_.member(index).OrderFounding(); }
+
+  void Separate(const std::vector<int>& some) { cluster_.Separate(some); }
+  void HealNetwork() { cluster_.network().HealCuts(); }
+  void RunFor(Micros time) { cluster_.RunFor(time); }
+
+ private:
+  static MemberSpec SpecOf(const Flags& flags) {
+    return {flags.id, flags.address, flags.manifest, flags.seeds};
+  }
+
+  Cluster& cluster_;
+};
+
+}  // namespace
+
+Story PlayLifeCycle(const SwarmOptions& options, Trace::Sink sink) {
+  ClusterOptions steady = options.cluster;
+  // The stories count epochs, and their writes must not start new ones.
+  steady.core.last_counter = consensus::Options().last_counter;
+  Cluster cluster(steady);
+  cluster.SetTrace(std::move(sink));
+  cluster.DropChecks();
+  StoryMachines machines(cluster);
+  Story story;
+  story.name = LifeCycle<StoryMachines>::NameOf(options.seed);
+  story.wrong = LifeCycle(machines, cluster.random()).Play(options.seed);
+  if (!story.wrong.empty())
+    absl::StrAppend(&story.wrong, "\n", cluster.Describe());
+  story.fingerprint = cluster.fingerprint();
+  return story;
+}
+
+}  // namespace quorate::simulation

@@ -1,0 +1,18 @@
+// What `health` asks about the members, after a quorum has answered.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_
+
+#include "absl/status/status.h"
+#include "tools/quorate/context.h"
+
+namespace quorate::tools {
+
+// Fails if the endpoints belong to two ensembles. Also fails while a machine
+// that has lost its disk does not vote yet, if one more loss would end the
+// quorum.
+absl::Status CheckMembership(Context& context);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHECK_H_

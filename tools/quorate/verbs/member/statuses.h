@@ -1,0 +1,29 @@
+// Asks all endpoints for their status, and compares the answers.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "coord/client/admin.h"
+#include "proto/coord/v1/admin.pb.h"
+
+namespace quorate::tools {
+
+using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
+
+// Returns one answer for each of the client's endpoints, in their order.
+std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin);
+
+// Returns the ids of the ensembles that have answered, sorted.
+std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers);
+
+// Refuses, under rule 1, if more than one ensemble has answered.
+absl::Status CheckOneEnsemble(const std::vector<StatusAnswer>& answers);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_STATUSES_H_
