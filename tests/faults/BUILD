@@ -38,8 +38,8 @@ sh_test(
     args = ["$(rootpath %s)" % label for label in PROGRAMS] + ["--more"],
     data = PROGRAMS,
     tags = [
+        "ci_only",
         "exclusive",
-        "long",
     ],
 )
 
