@@ -76,8 +76,15 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} served a second ensemble, and has given way to the older one."
-          description: Its log names both. The writes that it accepted exist only in its data directory.
+          summary: "{{ $labels.instance }} has stopped because of another ensemble or another history."
+          description: Its log says what it saw. Its data is kept; see `quorate member resume --help`.
+
+      - alert: QuorateConflict
+        expr: quorate_conflict == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has met another {{ $labels.kind }}."
+          description: Clients may have seen two different trees. Run `quorate status` on both sides.
 
       - alert: QuorateSlowFsync
         expr: histogram_quantile(0.99, rate(quorate_fsync_seconds_bucket[5m])) > 0.2

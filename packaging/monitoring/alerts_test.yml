@@ -223,8 +223,22 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, role: stopped, severity: critical}
             exp_annotations:
-              summary: a served a second ensemble, and has given way to the older one.
-              description: Its log names both. The writes that it accepted exist only in its data directory.
+              summary: a has stopped because of another ensemble or another history.
+              description: Its log says what it saw. Its data is kept; see `quorate member resume --help`.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_conflict{job="quorate",instance="a",kind="history"}', values: 0x10 1x30}
+      - {series: 'quorate_conflict{job="quorate",instance="a",kind="ensemble"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateConflict, eval_time: 0m}
+      - alertname: QuorateConflict
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, kind: history, severity: critical}
+            exp_annotations:
+              summary: a has met another history.
+              description: Clients may have seen two different trees. Run `quorate status` on both sides.
 
   - interval: 1m
     input_series:

@@ -55,10 +55,9 @@ std::string OldMembersWarning(const RescueFindings& findings) {
       "  - NEVER START THE OTHER OLD MEMBERS AGAIN: ",
       others.size() == 1 ? "member " : "members ", absl::StrJoin(others, ", "),
       ".\n"
-      "    They can never join the new ensemble. If a majority of the old "
-      "voters\n"
-      "    ran again, two ensembles would accept writes that can never be "
-      "merged.\n"
+      "    They stop when they reach the new ensemble. Until then, a majority "
+      "of\n"
+      "    them would accept writes that can never be merged with its own.\n"
       "    Once the new ensemble works, their directories can be deleted.\n");
 }
 
