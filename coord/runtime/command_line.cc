@@ -17,6 +17,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -36,6 +37,15 @@ struct Verb::Parsed {
 };
 
 namespace {
+
+constexpr char kUnknownWordPayload[] = "quorate.UnknownWord";
+
+absl::Status UnknownWordError(const std::string& word,
+                              const std::string& message) {
+  absl::Status status = absl::InvalidArgumentError(message);
+  status.SetPayload(kUnknownWordPayload, absl::Cord(word));
+  return status;
+}
 
 // Thrown to CLI11, which hands it on to Parse().
 [[noreturn]] void Refuse(const std::string& name, const std::string& expected,
@@ -429,6 +439,11 @@ const std::vector<std::string>& CommandLine::notes() const {
   return root_->parsed_->notes;
 }
 
+std::string UnknownWordIn(const absl::Status& status) {
+  return std::string(
+      status.GetPayload(kUnknownWordPayload).value_or(absl::Cord()));
+}
+
 absl::Status CommandLine::Explain(int code, const std::string& what) const {
   const CLI::App& verb = Reached(*app_);
   const std::vector<std::string> names = NamesOf(verb);
@@ -438,17 +453,17 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));
     const std::vector<std::string> path = absl::StrSplit(FullName(verb), ' ');
-    return absl::InvalidArgumentError(
-        absl::StrCat(FullName(verb), ": unknown option ", option,
-                     Suggestion(OptionNames(path), option), help));
+    return UnknownWordError(
+        option, absl::StrCat(FullName(verb), ": unknown option ", option,
+                             Suggestion(OptionNames(path), option), help));
   }
   if (!word.empty() && !names.empty()) {
     std::string advice = Suggestion(names, word);
     if (advice.empty() && verb.get_parent() != nullptr) {
       advice = "; expected one of " + absl::StrJoin(names, ", ");
     }
-    return absl::InvalidArgumentError(
-        absl::StrCat("unknown command \"", word, "\"", advice, help));
+    return UnknownWordError(
+        word, absl::StrCat("unknown command \"", word, "\"", advice, help));
   }
   if (code == static_cast<int>(CLI::ExitCodes::ExtrasError)) {
     return absl::InvalidArgumentError(absl::StrCat(

@@ -147,6 +147,10 @@ class CommandLine {
   std::string help_;
 };
 
+// Returns the command or option that Parse() did not know, if `status` is that
+// error. Otherwise returns an empty string.
+std::string UnknownWordIn(const absl::Status& status);
+
 }  // namespace quorate
 
 #endif  // QUORATE_COORD_RUNTIME_COMMAND_LINE_H_

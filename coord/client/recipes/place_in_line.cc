@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
@@ -21,6 +22,22 @@
 #include "coord/client/types.h"
 
 namespace quorate::client {
+namespace {
+
+constexpr char kBlockedPayload[] = "quorate.Blocked";
+
+absl::Status BlockedError(const std::string& blocker) {
+  absl::Status status =
+      absl::UnavailableError(absl::StrCat(blocker, " is ahead of it"));
+  status.SetPayload(kBlockedPayload, absl::Cord(blocker));
+  return status;
+}
+
+}  // namespace
+
+bool IsBlocked(const absl::Status& status) {
+  return status.GetPayload(kBlockedPayload).has_value();
+}
 
 std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
     Session& session, PlaceOptions options,
@@ -162,8 +179,7 @@ void PlaceInLine::OnLook(uint64_t look, absl::StatusOr<ReadResult> result) {
   } else if (blocker->empty()) {
     Grant();
   } else if (options_.fail_if_blocked) {
-    Fail(absl::UnavailableError(absl::StrCat(
-        ChildPath(options_.directory, *blocker), " is ahead of it")));
+    Fail(BlockedError(ChildPath(options_.directory, *blocker)));
   } else {
     WaitFor(look, *blocker);
   }

@@ -111,6 +111,9 @@ class PlaceInLine : public std::enable_shared_from_this<PlaceInLine> {
   uint64_t blocker_watch_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
+// Whether `status` is the failure of a place with `fail_if_blocked`.
+bool IsBlocked(const absl::Status& status);
+
 }  // namespace quorate::client
 
 #endif  // QUORATE_COORD_CLIENT_RECIPES_PLACE_IN_LINE_H_

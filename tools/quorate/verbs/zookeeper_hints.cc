@@ -14,6 +14,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/command_line.h"
 #include "coord/runtime/host_port.h"
 #include "tools/common/failure.h"
 
@@ -69,12 +70,9 @@ bool IsZooKeeperPort(const std::string& endpoint) {
 }  // namespace
 
 absl::Status WithZkCliHint(const absl::Status& status) {
+  const std::string unknown = UnknownWordIn(status);
   for (const auto& [theirs, ours] : kCounterparts) {
-    const std::string unknown =
-        theirs.front() == '-'
-            ? absl::StrCat("unknown option ", theirs, ";")
-            : absl::StrCat("unknown command \"", theirs, "\"");
-    if (absl::StrContains(status.message(), unknown)) {
+    if (theirs == unknown) {
       return WithHint(status,
                       absl::StrCat("for zkCli's ", theirs, ", use ", ours));
     }

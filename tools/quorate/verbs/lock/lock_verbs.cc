@@ -12,7 +12,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
@@ -91,9 +90,7 @@ class Claim {
       }
     }
     const Token token = granted_.get();
-    return absl::EndsWith(token.status().message(), " is ahead of it")
-               ? HeldError()
-               : token;
+    return client::IsBlocked(token.status()) ? HeldError() : token;
   }
 
   // Returns LockLost once the lock is lost; do not call it again after that.
