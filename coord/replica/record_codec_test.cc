@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/bytes.h"
+#include "coord/base/lineage.h"
 #include "coord/base/seeded_random.h"
 #include "coord/storage/hard_state_file.h"
 #include "gtest/gtest.h"
@@ -37,6 +38,12 @@ Member MakeMember(uint64_t id) {
   return member;
 }
 
+// In the formats of release 0.3.0.
+Configuration Found(std::vector<Member> founders, consensus::Limits limits) {
+  return Configuration::Found(kEnsemble, std::move(founders), limits,
+                              /*founders_hash=*/0, /*format=*/0);
+}
+
 // From a single founder to a joint configuration with learners, removed ones
 // and remembered changes.
 std::vector<Configuration> Configurations() {
@@ -44,9 +51,8 @@ std::vector<Configuration> Configurations() {
   consensus::Limits limits;
   limits.max_lag_records = 77;
   limits.contact_ms = 333;
-  all.push_back(Configuration::Found(kEnsemble, {MakeMember(1)}, limits));
-  all.push_back(Configuration::Found(
-      kEnsemble, {MakeMember(1), MakeMember(2), MakeMember(3)}, limits));
+  all.push_back(Found({MakeMember(1)}, limits));
+  all.push_back(Found({MakeMember(1), MakeMember(2), MakeMember(3)}, limits));
   MembershipChange add;
   add.change_id = 5;
   add.add_learners = {MakeMember(8), MakeMember(9)};
@@ -59,10 +65,17 @@ std::vector<Configuration> Configurations() {
   all.push_back(all.back().LeaveJoint());
   all.push_back(all.back().Rescue({2}, {7, 7}));
   limits.auto_promote = true;
-  all.push_back(Configuration::Found(kEnsemble, {MakeMember(1)}, limits));
+  all.push_back(Found({MakeMember(1)}, limits));
   limits.auto_remove_dead = true;
   limits.dead_ms = limits.stabilisation_ms;
-  all.push_back(Configuration::Found(kEnsemble, {MakeMember(1)}, limits));
+  all.push_back(Found({MakeMember(1)}, limits));
+  MembershipChange heal;
+  heal.change_id = 7;
+  heal.displaced = {2};
+  heal.add_learners = {MakeMember(2)};
+  heal.add_learners[0].id = {170'000'002};
+  all.push_back(all[1].Enter(heal).value());
+  all.push_back(all.back().Upgrade(/*founders_hash=*/99, FirstIdByDigits));
   return all;
 }
 
@@ -141,23 +154,21 @@ TEST(RecordCodecTest, ConfigurationsAreRobust) {
     ASSERT_TRUE(decoded.ok()) << decoded.status();
     EXPECT_EQ(**decoded, configuration);
     EXPECT_EQ((*decoded)->IsJoint(), configuration.IsJoint());
-    ExpectRobust(bytes, ConfigurationAgain, 3);
+    ExpectRobust(bytes, ConfigurationAgain, 4);
   }
-  const std::string large = EncodeConfiguration(Configuration::Found(
-      kEnsemble, {MakeMember(1)}, {.max_znode_bytes = 4'000'000}));
+  const std::string large = EncodeConfiguration(
+      Found({MakeMember(1)}, {.max_znode_bytes = 4'000'000}));
   EXPECT_EQ(DecodeConfiguration(large).value()->limits().max_znode_bytes,
             4'000'000u);
-  ExpectRobust(large, ConfigurationAgain, 3);
+  ExpectRobust(large, ConfigurationAgain, 4);
 }
 
 TEST(RecordCodecTest, ConfigurationsWithoutAutomaticChangesStayAsTheyWere) {
   consensus::Limits limits;
-  const std::string before =
-      EncodeConfiguration(Configuration::Found(kEnsemble, {MakeMember(1)}, {}));
+  const std::string before = EncodeConfiguration(Found({MakeMember(1)}, {}));
   EXPECT_EQ(before[0], 1);
   limits.auto_promote = true;
-  const std::string after = EncodeConfiguration(
-      Configuration::Found(kEnsemble, {MakeMember(1)}, limits));
+  const std::string after = EncodeConfiguration(Found({MakeMember(1)}, limits));
   EXPECT_EQ(after[0], 2);
   EXPECT_EQ(after.size(), before.size() + 1);
   const auto decoded = DecodeConfiguration(after);
@@ -194,16 +205,44 @@ TEST(RecordCodecTest, BytesAreFixedForEver) {
                         80));
 }
 
+TEST(RecordCodecTest, TheUpgradeKeepsADisplacedVoterAndItsStandIn) {
+  const std::vector<Configuration> all = Configurations();
+  ASSERT_EQ(all[all.size() - 2].Find(MemberId{2})->address, "host2:02181");
+  const auto upgraded =
+      DecodeConfiguration(EncodeConfiguration(all.back())).value();
+  EXPECT_EQ(upgraded->Find(MemberId{2})->address, "host2:2181");
+  EXPECT_TRUE(upgraded->Find(MemberId{2})->displaced);
+  EXPECT_EQ(upgraded->FindAddress("host2:2181")->id, MemberId{170'000'002});
+  EXPECT_EQ(upgraded->FindAddress("host2:2181")->FirstId(), MemberId{2});
+}
+
+TEST(RecordCodecTest, AMemberThatGaveWayInAnOlderFormatStillHas) {
+  std::string bytes = EncodeHardState(SomeHardState());
+  bytes[0] = 2;
+  PutString(&bytes,
+            "this member gave way to the older ensemble 1f, which lists this "
+            "address");
+  EXPECT_EQ(DecodeHardState(kEnsemble, bytes)->stop_cause,
+            consensus::StopCause::kGaveWay);
+}
+
 TEST(RecordCodecTest, HardStatesAreRobust) {
   HardState refused = SomeHardState();
   refused.refusal = std::string(consensus::kMaxRefusalBytes, 'r');
-  for (const HardState& state : {SomeHardState(), HardState(), refused}) {
+  HardState newest = refused;
+  newest.stop_cause = consensus::StopCause::kOtherHistory;
+  newest.format = consensus::kLifeCycleFormat;
+  newest.first_id = {12};
+  newest.fixed_manifest_hash = 34;
+  newest.committed = Zxid(5, 6);
+  for (const HardState& state :
+       {SomeHardState(), HardState(), refused, newest}) {
     const std::string bytes = EncodeHardState(state);
     EXPECT_LE(bytes.size(), storage::kMaxHardStateBytes);
     const auto decoded = DecodeHardState(state.ensemble, bytes);
     ASSERT_TRUE(decoded.ok()) << decoded.status();
     EXPECT_EQ(*decoded, state);
-    ExpectRobust(bytes, HardStateAgain, 2);
+    ExpectRobust(bytes, HardStateAgain, 3);
   }
   refused.refusal += 'r';
   EXPECT_FALSE(HardStateAgain(EncodeHardState(refused)).ok()) << "too long";
@@ -218,7 +257,14 @@ TEST(RecordCodecTest, SnapshotMetaIsRobust) {
   EXPECT_EQ(decoded->size_bytes, meta.size_bytes);
   EXPECT_EQ(decoded->configuration_zxid, meta.configuration_zxid);
   EXPECT_EQ(*decoded->configuration, *meta.configuration);
-  ExpectRobust(bytes, MetaAgain);
+  ExpectRobust(bytes, MetaAgain, 2);
+  SnapshotMeta stamped = meta;
+  stamped.epochs.Append({2, 0, Zxid(1, 9)});
+  stamped.epochs.Append({3, 77, Zxid(2, 5)});
+  EXPECT_EQ(
+      DecodeSnapshotMeta(meta.zxid, 1, EncodeSnapshotMeta(stamped))->epochs,
+      stamped.epochs);
+  ExpectRobust(EncodeSnapshotMeta(stamped), MetaAgain, 2);
   // The configuration cannot be newer than the snapshot, nor nowhere.
   EXPECT_FALSE(DecodeSnapshotMeta(Zxid(2, 4), 1, bytes).ok());
   EXPECT_TRUE(DecodeSnapshotMeta(Zxid(2, 5), 1, bytes).ok());

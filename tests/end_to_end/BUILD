@@ -41,6 +41,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "demo": BROKERD + DRILL,
         "drill": DRILL,
         "input": BROKERD,
+        "life_cycle": [],
         "lock": [],
         "losing": [],
         "member_identity_rules": [],

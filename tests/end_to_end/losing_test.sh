@@ -144,9 +144,9 @@ ends "another list than it was founded from" 3 "rule 6 (one truth)" \
 stranger=$(followers | head --lines=1)
 address=$(address_in "${dir}" "${stranger}")
 quorate cluster kill "${stranger}" > /dev/null
-# A restored ensemble never gives way to another.
+# A copy that was restored for another address is unrelated to the original.
 quorate snapshot restore "${SCRATCH}/saved" "${SCRATCH}/other" \
-  --id "${stranger}" --address "${address}" > /dev/null
+  --id "${stranger}" --address "localhost:${address##*:}" > /dev/null
 "${QUORATE_COORDD}" --dir "${SCRATCH}/other" --listen "${address}" \
   "${SEGMENTS[@]}" 2> "${SCRATCH}/other.log" &
 pid=$!
@@ -158,7 +158,7 @@ for id in "${ids[@]}"; do
   await_text "${dir}/member-${id}/log" \
     "correct the address list of member ${id}"
 done
-expect 0 "different ensembles" status --endpoints "${left}"
+expect 4 "different ensembles" status --endpoints "${left}"
 kill "${pid}"
 await_exit "${pid}"
 

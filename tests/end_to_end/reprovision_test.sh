@@ -55,7 +55,7 @@ pause "${pid[2]}" "${pid[3]}"
 found
 await 0 "/astray" create /astray --endpoints "${first}"
 kill -CONT "${pid[2]}" "${pid[3]}"
-await_text m1.log "gave way to an older ensemble"
+await_text m1.log "gave way to another ensemble"
 stop 1
 found
 await 0 "stopped: this member gave way" status --endpoints "${first}"

@@ -1,0 +1,100 @@
+#!/bin/bash
+# An operator resolves the conflicts after a reverted disk and after a rescue,
+# and restores a backup. No machine's flags ever change.
+# Usage: life_cycle_test.sh QUORATE COORDD
+
+if [[ -z "${IN_NAMESPACE:-}" ]]; then
+  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
+fi
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
+cd "${SCRATCH}"
+PATH="${PATH}:/usr/sbin" ip link set lo up
+
+at=([1]=127.0.0.1:7400 127.0.0.2:7400 127.0.0.3:7400)
+export QUORATE_ENDPOINTS="${at[1]},${at[2]},${at[3]}"
+
+start() {
+  local i
+  for i in "$@"; do
+    start_coordd "m${i}" --id "${i}" --listen "${at[i]}" --await-init \
+      --metrics "127.0.0.${i}:7401" --founders "1=${at[1]},2=${at[2]},3=${at[3]}" \
+      --limit stabilisation_ms=1000 --limit promotion_distance_ms=1000 \
+      --limit contact_ms=1000 --limit max_fsync_ms=10000
+    pid[i]=$!
+  done
+}
+stop() {
+  local i
+  for i in "$@"; do kill "${pid[i]}"; done
+  for i in "$@"; do wait "${pid[i]}"; done
+}
+# await_page MACHINE PATH TEXT
+await_page() {
+  local end=$((SECONDS + 120))
+  until [[ "$(curl --silent --noproxy '*' "http://127.0.0.$1:7401$2")" == *"$3"* ]]; do
+    ((SECONDS < end)) || { fail "$2 of machine $1 never says: $3" && return; }
+    sleep 0.1
+  done
+}
+
+start 1 2 3
+await 0 "" init
+await 0 "" put /config one
+
+echo "a reverted voter and a lagging one go on without acknowledged writes"
+stop 2 3
+cp --archive m3 image
+start 3
+await 0 "" put /orders precious
+await 0 precious get /orders --endpoints "${at[1]}"
+stop 1 3
+# Files that are overwritten keep their inodes, as they do on a reverted volume.
+for file in m3/*; do cat "image/${file##*/}" > "${file}"; done
+start 2 3
+await 0 "" put /config two
+start 1
+await_text m1.log "stopped beside another history"
+await_page 1 /metrics 'quorate_conflict{kind="history"} 1'
+await 0 "history_conflict" status --json --endpoints "${at[2]},${at[3]}"
+expect 4 "has stopped again" member resume --timeout 2m
+
+echo "the stopped member rejoins, and is not ready until it votes"
+expect 0 "${at[1]} runs as member" member resume --rejoin --timeout 2m
+await_page 1 /readyz "not voting yet in place of member 1"
+await 4 "one more loss would end the quorum" health
+expect 0 "removed {1}" member replace 1
+await 0 healthy health
+equal serving "$(curl --silent --noproxy '*' http://127.0.0.1:7401/readyz)" /readyz
+expect 0 "" snapshot from-log m1/removed-1-* lost.snap
+expect 0 precious export /orders --snapshot lost.snap
+
+echo "the parent of a rescued ensemble gives way, also a second time"
+old=$(ensemble_id)
+await 0 "" put /config three --endpoints "${at[2]}"
+stop 1 2 3
+expect 0 "is now the only voter" rescue m2 --confirm "${old}"
+start 2
+await 0 "" put /config rescued --endpoints "${at[2]}"
+start 1 3
+for i in 1 3; do await_text "m${i}.log" "gave way to another ensemble"; done
+expect 4 "different ensembles" status
+expect 4 "different ensembles" health --timeout 1m
+stop 2
+expect 0 "${at[3]} runs as member 3" member resume --timeout 2m
+await 0 three get /config --endpoints "${at[1]},${at[3]}"
+start 2
+for i in 1 3; do await 0 "stopped: this member gave way" status --endpoints "${at[i]}"; done
+expect 0 "${at[3]} runs as member" member resume --rejoin --timeout 2m
+for i in 1 3; do await 0 rescued get /config --endpoints "${at[i]}"; done
+expect 0 "" status
+
+echo "a backup is restored, and the empty machines join it"
+expect 0 "" snapshot save backup.snap
+stop 1 2 3
+rm --recursive m1 m2 m3
+expect 0 '"replaces_parent":true' snapshot restore backup.snap m2 --id 2 \
+  --address "${at[2]}" --json
+start 1 2 3
+for i in 1 2 3; do await 0 rescued get /config --endpoints "${at[i]}"; done
+report
