@@ -68,7 +68,15 @@ void Core::ForgetLog(Zxid zxid) {
   history_.CompactTo(std::min(log_.base(), newest));
 }
 
+void Core::SnapshotLost(Zxid zxid) {
+  if (!snapshot_.has_value() || IsSnapshotLost(snapshot_->zxid)) return;
+  lost_snapshot_ = zxid;
+}
+
 bool Core::NeedsSnapshot() const {
+  if (snapshot_.has_value() && IsSnapshotLost(snapshot_->zxid)) {
+    return applied_ > snapshot_->zxid;
+  }
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return false;
   const LeaderView view(*this, *leader);

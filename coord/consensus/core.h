@@ -140,6 +140,10 @@ class Core final : private CoreActions {
   // A follower waits for a snapshot, and there is none fit for it: the driver
   // takes one now.
   bool NeedsSnapshot() const;
+  // The file of the snapshot at `zxid` is gone or damaged. If that is the
+  // newest, NeedsSnapshot() asks for another.
+  void SnapshotLost(Zxid zxid);
+  bool IsSnapshotLost(Zxid zxid) const { return zxid == lost_snapshot_; }
   // Snapshots that chunks are being sent of: the driver keeps their files.
   std::set<Zxid> SnapshotsInUse() const;
 
@@ -323,6 +327,7 @@ class Core final : private CoreActions {
   SeededRandom random_;
   HardState hard_state_;
   std::optional<SnapshotMeta> snapshot_;
+  std::optional<Zxid> lost_snapshot_;
   LogView log_;
   EpochHistory epochs_;
   ConfigurationHistory history_;

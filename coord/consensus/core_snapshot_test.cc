@@ -241,9 +241,9 @@ TEST(CoreSnapshotTest, AMemberThatIsTooSlowDoesNotKeepTheLog) {
     if (i % 190 != 0) continue;
     const auto& peers = std::get<Leader>(leader.core.role()).peers;
     const Progress& peer = peers.at({2});
-    leader.core.Step(
-        From(2, 1, kEnsemble,
-             SnapshotAck{1, peer.snapshot.zxid, peer.snapshot_offset + 1}));
+    leader.core.Step(From(
+        2, 1, kEnsemble,
+        SnapshotAck{1, peer.snapshot.zxid, peer.window.acknowledged() + 1}));
   }
   EXPECT_GT(most, 500'000u) << "it had its time";
   EXPECT_LT(most, 550'000u);
@@ -272,6 +272,49 @@ TEST(CoreSnapshotTest, ALeaderThatCannotTakeSnapshotsForgetsItsLogAllTheSame) {
   TakeSnapshot(leader.core);
   leader.Write();
   EXPECT_EQ(core.SnapshotsInUse(), std::set<Zxid>{core.snapshot()->zxid});
+}
+
+TEST(CoreSnapshotTest, ALostSnapshotIsReplacedEvenIfNobodyWrites) {
+  Options options = OptionsOf(1);
+  options.retained_log_bytes = 0;
+  BusyLeader leader(options, 5);
+  Core& core = leader.core;
+  const Zxid lost = core.snapshot()->zxid;
+  core.SnapshotLost(lost);
+  core.Tick(100);
+  AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
+  EXPECT_TRUE(core.SnapshotsInUse().empty());
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  Settle(core);
+  ASSERT_TRUE(core.NeedsSnapshot());
+  TakeSnapshot(core);
+  core.Tick(100);
+  ASSERT_EQ(core.SnapshotsInUse().size(), 1u);
+  EXPECT_GT(*core.SnapshotsInUse().begin(), lost);
+}
+
+TEST(CoreSnapshotTest, AVoterDoesNotWaitForALearner) {
+  Options options = OptionsOf(1);
+  options.retained_log_bytes = 0;
+  Configuration::Parts parts = Founders(4).parts();
+  parts.members.back().voter = false;
+  DurableState disk = MemberDisk(1, 4);
+  disk.log[0].configuration = std::make_shared<const Configuration>(
+      Configuration::FromParts(parts).value());
+  Core core(options, disk, 1);
+  Lead(core);
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  Settle(core);
+  TakeSnapshot(core);
+  core.Tick(100);
+  const std::vector<Envelope> requests = Settle(core);
+  const auto& peers = std::get<Leader>(core.role()).peers;
+  AnswerAsEmpty(core, 4, LastAsk(requests, {4}));
+  ASSERT_EQ(peers.at({4}).state, Progress::State::kSnapshotting);
+  AnswerAsEmpty(core, 2, LastAsk(requests, {2}));
+  core.Tick(100);
+  EXPECT_EQ(peers.at({2}).state, Progress::State::kSnapshotting);
+  EXPECT_EQ(peers.at({4}).state, Progress::State::kSnapshotDue);
 }
 
 // However fast it asks for another try.

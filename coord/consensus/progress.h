@@ -18,6 +18,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/message.h"
+#include "coord/consensus/snapshot_window.h"
 
 namespace quorate::consensus {
 
@@ -26,7 +27,7 @@ struct Progress {
     kAsking,        // its history is unknown: HistoryRequest goes out
     kStreaming,     // records flow behind `sent`
     kSnapshotDue,   // it needs a snapshot and waits for a free transfer
-    kSnapshotting,  // chunks flow; one is under way at a time
+    kSnapshotting,  // chunks flow
     kShunned,       // it lost what it had acknowledged: not fed without that
   };
 
@@ -48,9 +49,9 @@ struct Progress {
 
   // kSnapshotting.
   SnapshotMeta snapshot;
-  uint64_t snapshot_offset = 0;  // bytes acknowledged
-  int64_t chunk_since_ms = 0;    // when the chunk under way was first sent
-  int64_t chunk_took_ms = 0;     // until the last one was answered
+  SnapshotWindow window;
+  int64_t advanced_ms = 0;  // when the transfer began, or last got further
+  bool was_stuck = false;   // its last transfer was abandoned
 
   std::string shunned_for;  // kShunned: why
 

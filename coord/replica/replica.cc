@@ -473,6 +473,9 @@ void Replica::Written(uint64_t id) { impl_->Written(id); }
 void Replica::StorageFailed(const absl::Status& status) { impl_->Stop(status); }
 void Replica::SetDiskFull(bool full) { impl_->SetDiskFull(full); }
 void Replica::SetFilesMissing(bool missing) { impl_->SetFilesMissing(missing); }
+void Replica::SnapshotLost(consensus::Zxid zxid) {
+  impl_->core().SnapshotLost(zxid);
+}
 void Replica::ReportFsync(int64_t fsync_ms) {
   impl_->core().ReportFsync(fsync_ms);
 }

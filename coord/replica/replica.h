@@ -108,6 +108,8 @@ class Replica {
   void SnapshotPieceWritten();
   void SnapshotPublished(consensus::Zxid zxid, uint64_t size_bytes);
   void SnapshotFailed(const absl::Status& status);
+  // See consensus::Core::SnapshotLost().
+  void SnapshotLost(consensus::Zxid zxid);
   void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
 

@@ -38,6 +38,15 @@ AdmissionDecision DecideBeside(const UnconfirmedChange& waiting,
   return decision;
 }
 
+// A returning member would load a snapshot beside its old tree. The records
+// that it has missed are kept instead, while they are small beside a snapshot.
+bool IsCheapToKeep(const Core& core, Zxid after) {
+  constexpr uint64_t kShareOfSnapshot = 4;
+  return core.snapshot().has_value() && core.log().Contains(after) &&
+         core.log().BytesAfter(after) <=
+             core.snapshot()->size_bytes / kShareOfSnapshot;
+}
+
 }  // namespace
 
 int64_t LeaderView::QuorumSilenceMs() const {
@@ -149,7 +158,8 @@ Zxid LeaderView::WantedAfter() const {
   for (const auto& [id, peer] : leader_.peers) {
     const int64_t silent_ms =
         core_.now_ms() - peer.last_heard_ms.value_or(leader_.since_ms);
-    if (silent_ms <= core_.configuration().limits().dead_ms) {
+    if (silent_ms <= core_.configuration().limits().dead_ms ||
+        IsCheapToKeep(core_, peer.match)) {
       wanted = std::min(wanted, peer.match);
     }
   }
@@ -165,7 +175,9 @@ bool LeaderView::AwaitsSnapshot() const {
 // The log must hold what follows the snapshot. An UNSAFE follower needs one of
 // this epoch, which is newer than any that it has.
 bool LeaderView::SnapshotIsFit() const {
-  if (!core_.snapshot().has_value()) return false;
+  if (!core_.snapshot().has_value() ||
+      core_.IsSnapshotLost(core_.snapshot()->zxid))
+    return false;
   return core_.IsUnsafe() ? core_.snapshot()->zxid >= leader_.newleader
                           : core_.log().Contains(core_.snapshot()->zxid);
 }

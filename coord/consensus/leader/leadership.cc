@@ -26,6 +26,12 @@ void Leadership::Tick() {
   if (view.QuorumSilenceMs() >= core_.options().election_ms) {
     leader_.doubted_ms = core_.now_ms();
   }
+  // A lost snapshot can be replaced only by one of a later record.
+  if (core_.IsSnapshotLost(core_.log().last()) &&
+      view.CanPropose(/*bytes=*/0).ok()) {
+    actions_.AppendToLog(
+        {core_.log().last().Next(), RecordKind::kBarrier, nullptr, nullptr});
+  }
   for (auto& [id, peer] : leader_.peers) TickPeer(peer);
   if (core_.now_ms() >= leader_.heartbeat_at_ms) {
     Use<Broadcaster>().SendHeartbeats();

@@ -16,7 +16,7 @@ constexpr int64_t kMaxResendMs = 5'000;
 // A transfer that holds up others is abandoned if no chunk is answered for this
 // long. The follower's disk is then full or stalled.
 constexpr int64_t kStuckMs = 20'000;
-// The last chunk is answered once the follower has read the whole snapshot
+// The last chunks are answered once the follower has read the whole snapshot
 // back, at 10 MB/s or more.
 constexpr uint64_t kInstalledBytesPerMs = 10'000;
 // The log after a snapshot may grow to this multiple of its size while it is
@@ -27,14 +27,15 @@ constexpr uint64_t kMostLogPerSnapshot = 4;
 // the next one. So it may take twice as long as the last, and each copy doubles
 // the time.
 int64_t ResendMs(const Progress& peer, int64_t heartbeat_ms) {
-  const int64_t waited_ms = peer.asked_ms - peer.chunk_since_ms;
-  const int64_t due_ms = std::max(2 * peer.chunk_took_ms, waited_ms);
+  const int64_t waited_ms = peer.asked_ms - peer.advanced_ms;
+  const int64_t due_ms = std::max(2 * peer.window.round_trip_ms(), waited_ms);
   return std::max(4 * heartbeat_ms, std::min(due_ms, kMaxResendMs));
 }
 
 int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
   const uint64_t size_bytes = peer.snapshot.size_bytes;
-  const bool is_last = size_bytes - peer.snapshot_offset <= chunk_bytes;
+  const bool is_last = size_bytes - peer.window.acknowledged() <=
+                       SnapshotWindow::kMaxChunks * chunk_bytes;
   if (!is_last) return kStuckMs;
   return kStuckMs + static_cast<int64_t>(size_bytes / kInstalledBytesPerMs);
 }
@@ -43,14 +44,7 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
 
 void SnapshotSender::Start(Progress& peer) {
   peer.state = Progress::State::kSnapshotDue;
-  const int64_t transfers =
-      std::ranges::count_if(leader_.peers, [](const auto& entry) {
-        return entry.second.state == Progress::State::kSnapshotting;
-      });
-  if (transfers >= core_.configuration().limits().max_snapshot_transfers &&
-      On(Guard::kRule16BoundedJoining)) {
-    return;
-  }
+  if (!TakeSlot(peer)) return;
   if (!LeaderView(core_, leader_).SnapshotIsFit()) {
     // The driver takes one of what is committed. If all UNSAFE members wait for
     // it, nothing ever is, so the elected history counts, as in ZooKeeper.
@@ -61,40 +55,71 @@ void SnapshotSender::Start(Progress& peer) {
   }
   peer.state = Progress::State::kSnapshotting;
   peer.snapshot = *core_.snapshot();
-  peer.snapshot_offset = 0;
-  peer.chunk_since_ms = core_.now_ms();
-  peer.chunk_took_ms = 0;
+  peer.window = SnapshotWindow(core_.options().snapshot_chunk_bytes,
+                               core_.options().heartbeat_ms);
+  peer.advanced_ms = core_.now_ms();
   actions_.Emit({EventKind::kSyncSnapshot, peer.key.id, Rule::kNone, 0,
                  peer.snapshot.zxid});
-  SendChunk(peer);
+  SendChunks(peer);
 }
 
-void SnapshotSender::SendChunk(Progress& peer) {
-  peer.asked_ms = core_.now_ms();
-  const uint64_t left = peer.snapshot.size_bytes - peer.snapshot_offset;
-  actions_.SendTo(
-      peer.key.id, peer.address,
-      SnapshotChunk{core_.epoch(), peer.snapshot, peer.snapshot_offset,
-                    std::min(left, core_.options().snapshot_chunk_bytes),
-                    nullptr});
+// A voter takes the slot of a learner, which later continues where it was.
+bool SnapshotSender::TakeSlot(const Progress& peer) {
+  const Configuration& configuration = core_.configuration();
+  uint32_t transfers = 0;
+  Progress* learner = nullptr;
+  for (auto& [id, other] : leader_.peers) {
+    if (other.state != Progress::State::kSnapshotting) continue;
+    ++transfers;
+    if (!configuration.IsVoter(other.key)) learner = &other;
+  }
+  if (transfers < configuration.limits().max_snapshot_transfers ||
+      !On(Guard::kRule16BoundedJoining)) {
+    return true;
+  }
+  // A voter with a full disk must not keep its own replacement out.
+  if (learner == nullptr || !configuration.IsVoter(peer.key) || peer.was_stuck)
+    return false;
+  learner->state = Progress::State::kSnapshotDue;
+  return true;
+}
+
+void SnapshotSender::SendChunks(Progress& peer) {
+  SnapshotWindow& window = peer.window;
+  const uint64_t size_bytes = peer.snapshot.size_bytes;
+  // An empty snapshot has one chunk too.
+  while (window.IsOpen()) {
+    const uint64_t length = std::min(size_bytes - window.sent(),
+                                     core_.options().snapshot_chunk_bytes);
+    if (length == 0 && size_bytes != 0) return;
+    peer.asked_ms = core_.now_ms();
+    actions_.SendTo(peer.key.id, peer.address,
+                    SnapshotChunk{core_.epoch(), peer.snapshot, window.sent(),
+                                  length, nullptr});
+    window.Sent(length, core_.now_ms());
+    if (length == 0) return;
+  }
 }
 
 void SnapshotSender::Tick(Progress& peer) {
   const int64_t heard = peer.last_heard_ms.value_or(leader_.since_ms);
-  if (core_.now_ms() - heard >= core_.configuration().limits().dead_ms) {
+  if (core_.now_ms() - heard >= core_.configuration().limits().dead_ms ||
+      core_.IsSnapshotLost(peer.snapshot.zxid)) {
     Synchroniser(core_, actions_).AskHistory(peer);
     return;
   }
   const int64_t stuck_ms = StuckMs(peer, core_.options().snapshot_chunk_bytes);
-  const bool is_stuck = core_.now_ms() - peer.chunk_since_ms >= stuck_ms;
+  const bool is_stuck = core_.now_ms() - peer.advanced_ms >= stuck_ms;
   if ((is_stuck && IsInTheWay(peer)) || IsOutgrown(peer)) {
+    peer.was_stuck = true;
     Synchroniser(core_, actions_).AskHistory(peer);
     StartLongestWaiting();
     return;
   }
   if (core_.now_ms() - peer.asked_ms >=
       ResendMs(peer, core_.options().heartbeat_ms)) {
-    SendChunk(peer);
+    peer.window.GoBack();
+    SendChunks(peer);
   }
 }
 
@@ -132,16 +157,20 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
     return;
   }
   if (ack.next_offset >= peer.snapshot.size_bytes) {
+    peer.was_stuck = false;
     Synchroniser(core_, actions_).AskHistory(peer);
     return;
   }
-  const bool is_ahead = ack.next_offset > peer.snapshot_offset;
-  const bool starts_again = ack.next_offset == 0 && peer.snapshot_offset > 0;
-  if (!is_ahead && !starts_again) return;
-  peer.snapshot_offset = ack.next_offset;
-  peer.chunk_took_ms = core_.now_ms() - peer.chunk_since_ms;
-  peer.chunk_since_ms = core_.now_ms();
-  SendChunk(peer);
+  SnapshotWindow& window = peer.window;
+  const bool starts_again = ack.next_offset == 0 && window.acknowledged() > 0;
+  if (ack.next_offset > window.acknowledged() || starts_again) {
+    window.Acknowledged(ack.next_offset, core_.now_ms());
+    peer.advanced_ms = core_.now_ms();
+  } else if (ack.next_offset == window.acknowledged() &&
+             window.HasSeveralInFlight()) {
+    window.GoBack();  // A chunk has arrived without the one before it.
+  }
+  SendChunks(peer);
 }
 
 }  // namespace quorate::consensus

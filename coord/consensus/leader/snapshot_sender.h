@@ -1,7 +1,6 @@
 // SnapshotSender: the leader's side of a snapshot transfer.
 //
-// One chunk is in flight for each follower, so that heartbeats and other
-// followers never wait behind a snapshot.
+// There are only a few slots for transfers, and voters get them first.
 
 #ifndef QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
 #define QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
@@ -27,7 +26,8 @@ class SnapshotSender {
   void OnAck(Progress& peer, const SnapshotAck& ack);
 
  private:
-  void SendChunk(Progress& peer);
+  bool TakeSlot(const Progress& peer);
+  void SendChunks(Progress& peer);
   bool IsInTheWay(const Progress& peer) const;
   bool IsOutgrown(const Progress& peer) const;
   void StartLongestWaiting();

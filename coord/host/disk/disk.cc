@@ -40,7 +40,10 @@ Disk::Disk(storage::MemberStorage& storage, rpc::ReplicaHost& host,
            Timings& timings, Logger& logger)
     : host_(host),
       logger_(logger),
-      source_(storage, [this](const absl::Status& s) { StorageFailed(s); }),
+      source_(storage,
+              [this](consensus::Zxid zxid, const absl::Status& why) {
+                SnapshotLost(zxid, why);
+              }),
       housekeeping_(storage,
                     [this](const absl::Status& s) { StorageFailed(s); }),
       log_(storage, *this, timings),
@@ -146,6 +149,20 @@ void Disk::DiskFull(bool full) {
     logger_.Log(LogLevel::kInfo, "disk has room again");
   }
   host_.Post([full](Replica& replica) { replica.SetDiskFull(full); });
+}
+
+// The tree in memory is whole, so the member goes on and writes another.
+void Disk::SnapshotLost(consensus::Zxid zxid, const absl::Status& why) {
+  host_.Post([this, zxid, why](Replica& replica) {
+    const consensus::Core& core = replica.core();
+    if (core.snapshot().has_value() && core.snapshot()->zxid == zxid &&
+        !core.IsSnapshotLost(zxid)) {
+      logger_.Log(LogLevel::kWarn,
+                  "the newest snapshot cannot be read; writing another",
+                  {{"why", std::string(why.message())}});
+    }
+    replica.SnapshotLost(zxid);
+  });
 }
 
 void Disk::SegmentWanted() { housekeeping_.PrepareSegment(); }

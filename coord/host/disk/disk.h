@@ -46,6 +46,8 @@ class Disk final : private LogReport, private SnapshotReport {
   absl::Status Stop();
 
  private:
+  void SnapshotLost(consensus::Zxid zxid, const absl::Status& why);
+
   // On the log's thread.
   void Written(uint64_t id) override;
   void DiskFull(bool full) override;

@@ -18,10 +18,9 @@
 
 namespace quorate::server {
 
-DiskSnapshotSource::DiskSnapshotSource(
-    const storage::MemberStorage& storage,
-    std::function<void(const absl::Status&)> on_damage)
-    : storage_(storage), on_damage_(std::move(on_damage)) {}
+DiskSnapshotSource::DiskSnapshotSource(const storage::MemberStorage& storage,
+                                       OnLoss on_loss)
+    : storage_(storage), on_loss_(std::move(on_loss)) {}
 
 absl::StatusOr<storage::SnapshotReader*> DiskSnapshotSource::Find(
     consensus::Zxid zxid) {
@@ -62,8 +61,10 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
       storage::StorageErrorKind::kDamaged) {
     // One that was given up is freed while it may still be read here.
     const absl::Status again = storage_.ReadSnapshot(zxid).status();
-    if (absl::IsNotFound(again)) return again;
-    on_damage_(piece.status());
+    if (absl::IsNotFound(again)) piece = again;
+  }
+  if (absl::IsNotFound(piece.status()) || absl::IsDataLoss(piece.status())) {
+    on_loss_(zxid, piece.status());
   }
   if (!piece.ok()) return piece.status();
   return MakeBytes(*std::move(piece));

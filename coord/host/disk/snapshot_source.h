@@ -26,10 +26,11 @@ namespace quorate::server {
 
 class DiskSnapshotSource final : public rpc::SnapshotSource {
  public:
-  // `on_damage` is told of a snapshot that is not what was written (rule 21).
-  // `storage` must outlive this.
-  DiskSnapshotSource(const storage::MemberStorage& storage,
-                     std::function<void(const absl::Status&)> on_damage);
+  using OnLoss = std::function<void(consensus::Zxid, const absl::Status&)>;
+
+  // `on_loss` is called for a snapshot that is damaged or gone, also if it was
+  // given up on purpose. `storage` must outlive this.
+  DiskSnapshotSource(const storage::MemberStorage& storage, OnLoss on_loss);
 
   // Besides NotFound: kOutOfRange if the snapshot ends before, DataLoss if it
   // is damaged, or an error of the system.
@@ -49,7 +50,7 @@ class DiskSnapshotSource final : public rpc::SnapshotSource {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const storage::MemberStorage& storage_;
-  const std::function<void(const absl::Status&)> on_damage_;
+  const OnLoss on_loss_;
   absl::Mutex mutex_;
   // Last used first.
   std::list<std::unique_ptr<storage::SnapshotReader>> open_

@@ -107,7 +107,8 @@ TEST_F(SnapshotWorkerTest, TakesASnapshot) {
   ASSERT_EQ(on_disk_.storage->snapshots().size(), 1u);
   EXPECT_EQ(on_disk_.storage->snapshots()[0].meta, "meta");
 
-  DiskSnapshotSource source(*on_disk_.storage, [](const absl::Status&) {});
+  DiskSnapshotSource source(*on_disk_.storage,
+                            [](Zxid, const absl::Status&) {});
   const absl::StatusOr<Bytes> piece = source.ReadSnapshot(Zxid(1, 5), 5, 7);
   ASSERT_TRUE(piece.ok()) << piece.status();
   EXPECT_EQ(**piece, "content");
@@ -201,7 +202,7 @@ TEST_F(SnapshotWorkerTest, DamageIsReported) {
   on_disk_.disk.FlipBit(path, whole.find("some content"), 3);
   absl::Status damage;
   DiskSnapshotSource source(*on_disk_.storage,
-                            [&](const absl::Status& s) { damage = s; });
+                            [&](Zxid, const absl::Status& s) { damage = s; });
   EXPECT_EQ(source.ReadSnapshot(Zxid(1, 5), 0, 12).status().code(),
             absl::StatusCode::kDataLoss);
   EXPECT_EQ(damage.code(), absl::StatusCode::kDataLoss);

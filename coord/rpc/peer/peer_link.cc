@@ -221,9 +221,6 @@ bool Link::Keep(AnyEnvelope envelope) {
     context_->counts.peer_dropped.fetch_add(1);
     return false;
   }
-  // The leader sends one piece of a snapshot at a time: the newest. What waits
-  // is a copy of that, or was answered.
-  if (method_ == PeerMethod::kSnapshots) DropAll();
   kept_bytes_ += bytes;
   kept_.push_back({.envelope = std::move(envelope), .bytes = bytes});
   while (kept_bytes_ > context_->options.max_peer_bytes && kept_.size() > 1) {

@@ -25,7 +25,7 @@ namespace {
 // what a member is told of others' addresses is bounded, too.
 constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
-constexpr size_t kMaxChunksWaiting = 64;
+constexpr size_t kMaxChunksWaiting = 256;
 constexpr int64_t kIdleMs = 60'000;
 constexpr int64_t kLookForIdleMs = 10'000;
 

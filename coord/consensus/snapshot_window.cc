@@ -1,0 +1,37 @@
+#include "coord/consensus/snapshot_window.h"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace quorate::consensus {
+
+void SnapshotWindow::Sent(uint64_t length, int64_t now_ms) {
+  sent_ += length;
+  if (!timed_.has_value()) timed_ = {sent_, now_ms};
+}
+
+void SnapshotWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
+  if (offset < acknowledged_) {
+    *this = SnapshotWindow(chunk_bytes_, queue_ms_);
+  }
+  acknowledged_ = offset;
+  sent_ = std::max(sent_, offset);
+  if (!timed_.has_value() || offset < timed_->end) return;
+  round_trip_ms_ = now_ms - timed_->sent_ms;
+  if (!timed_->was_repeated) {
+    fastest_ms_ =
+        std::min(round_trip_ms_, fastest_ms_.value_or(round_trip_ms_));
+    const bool queues = round_trip_ms_ > *fastest_ms_ + queue_ms_;
+    chunks_ =
+        std::clamp<uint64_t>(queues ? chunks_ / 2 : chunks_ * 2, 1, kMaxChunks);
+  }
+  timed_.reset();
+}
+
+void SnapshotWindow::GoBack() {
+  sent_ = acknowledged_;
+  chunks_ = 1;
+  if (timed_.has_value()) timed_->was_repeated = true;
+}
+
+}  // namespace quorate::consensus
