@@ -116,7 +116,9 @@ absl::StatusOr<Acl> ResolveAcl(absl::string_view path, const Acl& acl,
     return Error(ErrorCode::kInvalidAcl, path, detail);
   };
   if (acl.empty()) return invalid("it has no entries");
-  if (acl.size() > kMaxAclEntries) return invalid("it has too many entries");
+  if (acl.size() > kMaxAclEntries) {
+    return OverLimit("acl", invalid("it has too many entries"));
+  }
   Acl resolved;
   for (const AclEntry& entry : acl) {
     if (entry.identity.scheme == kAuth) {
@@ -136,7 +138,7 @@ absl::StatusOr<Acl> ResolveAcl(absl::string_view path, const Acl& acl,
     }
   }
   if (resolved.size() > kMaxAclEntries) {
-    return invalid("it has too many entries");
+    return OverLimit("acl", invalid("it has too many entries"));
   }
   return resolved;
 }

@@ -1,5 +1,6 @@
 #include "coord/tree/acl_table.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 
@@ -50,6 +51,12 @@ void AclTable::Release(Id id) {
   ids_.erase(Encode(*entry.acl));
   entry = {};
   free_.push_back(id);
+}
+
+bool AclTable::HoldsForAll(absl::FunctionRef<bool(const Acl&)> holds) const {
+  return std::ranges::all_of(entries_, [holds](const Entry& entry) {
+    return entry.references == 0 || holds(*entry.acl);
+  });
 }
 
 }  // namespace quorate::tree

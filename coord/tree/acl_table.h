@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "coord/tree/acl.h"
 
 namespace quorate::tree {
@@ -30,6 +31,8 @@ class AclTable {
   const AclPtr& Get(Id id) const { return entries_[id].acl; }
   // Hash of the ACL's encoding, for the digest.
   uint64_t HashOf(Id id) const { return entries_[id].hash; }
+
+  bool HoldsForAll(absl::FunctionRef<bool(const Acl&)> holds) const;
 
   // Number of distinct ACLs.
   size_t size() const { return ids_.size(); }

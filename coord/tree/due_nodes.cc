@@ -9,6 +9,7 @@
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "coord/tree/tree.h"
+#include "coord/tree/txn/work.h"
 #include "coord/tree/znode.h"
 
 namespace quorate::tree {
@@ -67,7 +68,7 @@ std::vector<std::string> DueNodes(const StateMachine& state, int64_t now_ms,
                                   size_t max, std::string& position) {
   std::vector<std::string> due;
   Candidates candidates(state.tree(), position);
-  for (size_t looked_at = 0; looked_at < max; ++looked_at) {
+  for (size_t work = 0; work < max; work += PathWork(position)) {
     const std::string* path = candidates.Next();
     if (path == nullptr) {
       position.clear();

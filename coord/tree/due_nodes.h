@@ -23,7 +23,8 @@ bool IsDue(int64_t ephemeral_owner, int32_t creations, int64_t mtime_ms,
 // Looks at the next `max` containers and TTL nodes behind the path `position`,
 // in the order of paths, and gives those that are due. `position` is moved to
 // the last one that was looked at, or becomes "", the beginning, when none are
-// left. `now_ms`: since the epoch, as in Request::time_ms.
+// left. `now_ms`: since the epoch, as in Request::time_ms. A long path counts
+// as several (txn/work.h).
 std::vector<std::string> DueNodes(const StateMachine& state, int64_t now_ms,
                                   size_t max, std::string& position);
 

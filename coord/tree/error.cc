@@ -15,6 +15,7 @@ namespace quorate::tree {
 namespace {
 
 constexpr char kPayloadType[] = "quorate.tree.ErrorCode";
+constexpr char kLimitPayloadType[] = "quorate.tree.Limit";
 constexpr char kPathPayloadType[] = "quorate.tree.ErrorPath";
 
 struct Entry {
@@ -103,6 +104,17 @@ ErrorCode ErrorCodeOf(const absl::Status& status) {
 std::string ErrorPathOf(const absl::Status& status) {
   const absl::optional<absl::Cord> payload =
       status.GetPayload(kPathPayloadType);
+  return payload ? std::string(*payload) : std::string();
+}
+
+absl::Status OverLimit(absl::string_view limit, absl::Status status) {
+  status.SetPayload(kLimitPayloadType, absl::Cord(limit));
+  return status;
+}
+
+std::string LimitOf(const absl::Status& status) {
+  const absl::optional<absl::Cord> payload =
+      status.GetPayload(kLimitPayloadType);
   return payload ? std::string(*payload) : std::string();
 }
 

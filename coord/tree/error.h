@@ -60,6 +60,12 @@ ErrorCode ErrorCodeOf(const absl::Status& status);
 // The path that Error() was given; "" if none.
 std::string ErrorPathOf(const absl::Status& status);
 
+// Marks `status` as a refusal because of the limit with this name, which
+// docs/limits.md lists. The member logs such refusals.
+absl::Status OverLimit(absl::string_view limit, absl::Status status);
+// Returns the name that OverLimit() was given, or "".
+std::string LimitOf(const absl::Status& status);
+
 }  // namespace quorate::tree
 
 #endif  // QUORATE_COORD_TREE_ERROR_H_

@@ -83,7 +83,7 @@ uint8_t Rank(char c) { return c == '/' ? 0 : static_cast<uint8_t>(c); }
 absl::Status ValidatePath(absl::string_view path) {
   if (path.empty()) return BadPath(path, "it is empty", 0);
   if (path.size() > kMaxPathBytes) {
-    return BadPath(path, "it is too long", kMaxPathBytes);
+    return OverLimit("path", BadPath(path, "it is too long", kMaxPathBytes));
   }
   if (path[0] != '/') return BadPath(path, "it must start with /", 0);
   if (path.size() == 1) return absl::OkStatus();
@@ -97,7 +97,9 @@ absl::Status ValidatePath(absl::string_view path) {
       if (name == "." || name == "..") {
         return BadPath(path, "a relative name", start);
       }
-      if (++names > kMaxPathNames) return BadPath(path, "too many names", at);
+      if (++names > kMaxPathNames) {
+        return OverLimit("path", BadPath(path, "too many names", at));
+      }
       start = ++at;
       continue;
     }

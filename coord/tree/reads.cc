@@ -18,6 +18,9 @@
 namespace quorate::tree {
 namespace {
 
+// What a failed op of a multi-read counts for.
+constexpr size_t kErrorBytes = 64;
+
 DataAnswer DataOf(const Znode& node) {
   return {std::string(node.data()), node.ToStat(), node.null_data()};
 }
@@ -108,8 +111,9 @@ std::vector<std::string> Reads::GetEphemerals(SessionId session,
   std::vector<std::string> paths;
   const Tree::PathSet* all = state_.tree().EphemeralsOf(session);
   if (all == nullptr) return paths;
-  for (const std::string& path : *all) {
-    if (absl::StartsWith(path, prefix)) paths.push_back(path);
+  for (auto path = all->lower_bound(prefix);
+       path != all->end() && absl::StartsWith(*path, prefix); ++path) {
+    paths.push_back(*path);
   }
   return paths;
 }
@@ -123,12 +127,15 @@ absl::StatusOr<std::vector<ReadAnswer>> MultiRead(
   size_t bytes = 0;
   for (const ReadOp& op : ops) {
     nodes.push_back(reads.FindFor(kRead, op.path));
-    if (nodes.back().ok()) bytes += AnswerBytes(op.kind, **nodes.back());
+    bytes +=
+        nodes.back().ok() ? AnswerBytes(op.kind, **nodes.back()) : kErrorBytes;
     if (bytes > kMaxMultiReadBytes) {
-      return Error(ErrorCode::kBadArguments, "",
-                   absl::StrCat("the answers of a multi-read have at most ",
-                                kMaxMultiReadBytes,
-                                " bytes together; ask for less at once"));
+      return OverLimit(
+          "multi_read",
+          Error(ErrorCode::kBadArguments, "",
+                absl::StrCat("the answers of a multi-read have at most ",
+                             kMaxMultiReadBytes,
+                             " bytes together; ask for less at once")));
     }
   }
   std::vector<ReadAnswer> answers;

@@ -17,7 +17,7 @@ namespace quorate::tree {
 namespace {
 
 Digest HashOf(SessionId id, const Session& session) {
-  char bytes[48];  // 41, with the password
+  char bytes[56];  // at most 49, with the password
   QUORATE_CHECK(session.password.size() <= kSessionPasswordBytes);
   WireFiller writer(bytes);
   writer.U8('s');
@@ -25,6 +25,7 @@ Digest HashOf(SessionId id, const Session& session) {
   writer.I32(session.timeout_ms);
   writer.String(session.password);
   writer.I64(session.last_request_id);
+  if (session.is_closing) writer.I64(session.close_request_id);
   return HashBytes({bytes, static_cast<size_t>(writer.end() - bytes)});
 }
 
@@ -51,6 +52,18 @@ bool SessionTable::Close(SessionId id) {
   recent_id_ = SessionId();
   recent_ = nullptr;
   sessions_.erase(found);
+  return true;
+}
+
+bool SessionTable::BeginClose(SessionId id, int64_t request_id) {
+  Session* const session = FindMutable(id);
+  if (session == nullptr) return false;
+  Observe(id, session);
+  digest_ -= session->hash;
+  session->is_closing = true;
+  session->close_request_id = request_id;
+  session->hash = HashOf(id, *session);
+  digest_ += session->hash;
   return true;
 }
 

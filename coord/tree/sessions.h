@@ -40,9 +40,16 @@ struct Session {
   std::string password;         // kSessionPasswordBytes
   int64_t last_request_id = 0;  // applied; 0: none
   ResultQueue results;          // the newest is that of last_request_id
-  Digest hash = 0;              // of the rest
+  // See DrainSessionTxn. The request id is 0 if the client did not ask.
+  bool is_closing = false;
+  int64_t close_request_id = 0;
+  Digest hash = 0;  // of the rest
 
   Digest digest() const { return hash + results.digest(); }
+  bool MayCloseWith(int64_t request_id) const {
+    return request_id == 0 ||
+           (request_id > 0 && request_id - 1 == last_request_id);
+  }
   // The number of the oldest result; last_request_id + 1: there is none.
   int64_t FirstResult() const {
     return last_request_id + 1 - static_cast<int64_t>(results.size());
@@ -65,6 +72,8 @@ class SessionTable {
   bool Open(SessionId id, int32_t timeout_ms, std::string password);
   // False if it is not open.
   bool Close(SessionId id);
+  // Marks it as closing. False if it is not open.
+  bool BeginClose(SessionId id, int64_t request_id);
 
   // Notes that the session's write `request_id` was applied with `result`, and
   // forgets the results up to `acked_through`. False, with nothing changed, if

@@ -18,6 +18,9 @@
 namespace quorate::tree {
 namespace {
 
+// More than the events of any txn that Outstanding lets pass.
+constexpr size_t kMaxEventPathBytes = 128 << 20;
+
 absl::Status Diverged(absl::string_view what, absl::string_view path) {
   return absl::DataLossError(
       absl::StrCat("a committed txn does not fit the state: ", what, " ", path,
@@ -27,7 +30,8 @@ absl::Status Diverged(absl::string_view what, absl::string_view path) {
 // Whether the txn has a number among the writes of its session.
 bool IsCounted(const Txn& txn) {
   return !txn.session.IsNone() && txn.request_id > 0 &&
-         !std::holds_alternative<CreateSessionTxn>(txn.body);
+         !std::holds_alternative<CreateSessionTxn>(txn.body) &&
+         !std::holds_alternative<DrainSessionTxn>(txn.body);
 }
 
 }  // namespace
@@ -36,13 +40,13 @@ bool IsCounted(const Txn& txn) {
 class StateMachine::Applier {
  public:
   Applier(StateMachine& state, Zxid zxid, const Txn& txn, TxnResult& result,
-          TreeEvents& events)
+          Applied& applied)
       : state_(state),
         tree_(*state.tree_),
         zxid_(zxid),
         txn_(txn),
         result_(&result),
-        events_(events) {}
+        applied_(applied) {}
 
   absl::Status operator()(const CreateTxn& txn) {
     if (KindOf(txn.ephemeral_owner) == NodeKind::kEphemeral &&
@@ -76,18 +80,15 @@ class StateMachine::Applier {
   }
 
   absl::Status operator()(const DeleteRecursiveTxn& txn) {
-    const Znode* top = tree_.Find(txn.path);
-    if (top == nullptr) return Diverged("delete recursive", txn.path);
-    // Parents stand before their children, so delete from the last on.
-    std::vector<std::string> paths;
-    const Znode* node = top;
-    for (uint32_t left = top->descendants();; --left) {
-      paths.push_back(node->Path());
-      if (left == 0) break;
-      node = Tree::Next(*node);
-    }
-    for (auto path = paths.rbegin(); path != paths.rend(); ++path) {
-      if (!Delete(*path)) return Diverged("delete recursive", *path);
+    // Always deletes the last znode of the subtree, which has no children.
+    for (std::string path = txn.path; path.size() >= txn.path.size();
+         path.resize(path.rfind('/'))) {
+      const Znode* node = tree_.Find(path);
+      while (node != nullptr && node->num_children() > 0) {
+        node = *node->children()->rbegin();
+        absl::StrAppend(&path, "/", node->name());
+      }
+      if (!Delete(path)) return Diverged("delete recursive", path);
     }
     return AnswerPath(txn.path);
   }
@@ -140,11 +141,22 @@ class StateMachine::Applier {
     if (!state_.sessions_.Close(txn_.session)) {
       return Diverged("close session", absl::StrCat(txn_.session.value));
     }
-    const Tree::PathSet* ephemerals = tree_.EphemeralsOf(txn_.session);
-    if (ephemerals == nullptr) return absl::OkStatus();
-    // A copy, as each deletion takes one out of the tree's own.
-    for (const std::string& path : Tree::PathSet(*ephemerals)) {
+    while (const Tree::PathSet* paths = tree_.EphemeralsOf(txn_.session)) {
+      const std::string path = *paths->begin();
       if (!Delete(path)) return Diverged("close session: delete", path);
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status operator()(const DrainSessionTxn& txn) {
+    const Session* session = state_.sessions_.Find(txn_.session);
+    if (session == nullptr || !session->MayCloseWith(txn_.request_id)) {
+      return Diverged("drain session", absl::StrCat(txn_.session.value));
+    }
+    state_.sessions_.BeginClose(txn_.session, txn_.request_id);
+    RaiseFormat(kFourthFormat);
+    for (const std::string& path : txn.paths) {
+      if (!Delete(path)) return Diverged("drain session: delete", path);
     }
     return absl::OkStatus();
   }
@@ -188,16 +200,26 @@ class StateMachine::Applier {
   bool Delete(absl::string_view path) {
     const Znode* node = tree_.Find(path);
     if (node == nullptr) return false;
-    const AclPtr acl = tree_.AclOf(*node);
+    AclPtr acl = tree_.AclOf(*node);
     if (!tree_.Delete(path, zxid_)) return false;
-    events_.push_back({EventType::kDeleted, std::string(path), zxid_, acl});
+    AddEvent(EventType::kDeleted, path, std::move(acl));
     const absl::string_view parent = ParentPath(path);
     AddEvent(EventType::kChildrenChanged, parent, *tree_.Find(parent));
     return true;
   }
 
   void AddEvent(EventType type, absl::string_view path, const Znode& node) {
-    events_.push_back({type, std::string(path), zxid_, tree_.AclOf(node)});
+    AddEvent(type, path, tree_.AclOf(node));
+  }
+
+  void AddEvent(EventType type, absl::string_view path, AclPtr acl) {
+    event_path_bytes_ += path.size();
+    if (event_path_bytes_ > kMaxEventPathBytes) {
+      applied_.events.clear();
+      applied_.has_lost_events = true;
+      return;
+    }
+    applied_.events.push_back({type, std::string(path), zxid_, std::move(acl)});
   }
 
   absl::Status AnswerPath(absl::string_view path) {
@@ -215,7 +237,8 @@ class StateMachine::Applier {
   Zxid zxid_;
   const Txn& txn_;
   TxnResult* result_;  // of the txn, or of the op of a multi at hand
-  TreeEvents& events_;
+  Applied& applied_;
+  size_t event_path_bytes_ = 0;
 };
 
 StateMachine::StateMachine() : tree_(std::make_unique<Tree>()) {}
@@ -242,11 +265,16 @@ absl::StatusOr<Applied> StateMachine::Apply(Zxid zxid, const Txn& txn) {
     return Diverged("request of the closed session",
                     absl::StrCat(txn.session.value));
   }
+  if (session != nullptr && session->is_closing &&
+      !std::holds_alternative<CloseSessionTxn>(txn.body)) {
+    return Diverged("request of the closing session",
+                    absl::StrCat(txn.session.value));
+  }
   Applied applied;
   RememberedResult remembered;
   remembered.zxid = zxid;
   const absl::Status status = std::visit(
-      Applier(*this, zxid, txn, remembered.result, applied.events), txn.body);
+      Applier(*this, zxid, txn, remembered.result, applied), txn.body);
   if (!status.ok()) return status;
   if (session != nullptr) {
     // False if the txn has closed the session.

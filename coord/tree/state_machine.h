@@ -30,6 +30,9 @@ namespace quorate::tree {
 struct Applied {
   TxnResult result;
   TreeEvents events;
+  // The events would have taken too much memory, so `events` is empty. Only a
+  // txn that an earlier release has logged can be so large.
+  bool has_lost_events = false;
 };
 
 class StateMachine {

@@ -103,5 +103,24 @@ TEST(StateMachineTest, NoticesThatItHasDiverged) {
   }
 }
 
+// An earlier release could log this.
+TEST(StateMachineTest, DropsEventsThatWouldFillTheMemory) {
+  StateMachine state;
+  const auto apply = [&state](TxnBody body) {
+    return state
+        .Apply(state.applied().Next(), {.session = {}, .body = std::move(body)})
+        .value();
+  };
+  const std::string parent = "/" + std::string(60'000, 'n');
+  apply(CreateTxn{parent, "", OpenAcl()});
+  for (int i = 0; i < 1'200; ++i) {
+    apply(CreateTxn{parent + "/" + std::to_string(i), "", OpenAcl()});
+  }
+  const Applied applied = apply(DeleteRecursiveTxn{parent});
+  EXPECT_TRUE(applied.has_lost_events);
+  EXPECT_TRUE(applied.events.empty());
+  EXPECT_EQ(state.tree().size(), Tree().size());
+}
+
 }  // namespace
 }  // namespace quorate::tree

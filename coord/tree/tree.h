@@ -86,6 +86,7 @@ class Tree {
   size_t size() const { return size_t{1} + root_->descendants(); }
   Digest digest() const { return digest_; }
   size_t num_acls() const { return acls_.size(); }
+  const AclTable& acls() const { return acls_; }
 
   // Paths of the ephemerals of `session`, sorted; nullptr: none.
   const PathSet* EphemeralsOf(SessionId session) const;

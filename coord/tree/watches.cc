@@ -2,13 +2,18 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/server_guard.h"
+#include "coord/tree/digest.h"
 #include "coord/tree/error.h"
 #include "coord/tree/path.h"
 
@@ -19,6 +24,9 @@ constexpr uint8_t kDataBit = static_cast<uint8_t>(WatchKind::kData);
 constexpr uint8_t kChildBit = static_cast<uint8_t>(WatchKind::kChild);
 constexpr uint8_t kPersistentBit = static_cast<uint8_t>(WatchKind::kPersistent);
 constexpr uint8_t kRecursiveBit = static_cast<uint8_t>(WatchKind::kRecursive);
+
+// Most sessions have no more watches than this.
+constexpr size_t kFreedAtOnce = 16;
 
 // The kinds on the event's own path that are told of it.
 uint8_t KindsToldOf(EventType type) {
@@ -36,24 +44,55 @@ size_t Estimate(size_t pairs, size_t paths, size_t path_bytes) {
 
 }  // namespace
 
+Watches::ByPath& Watches::ShardOf(absl::string_view path) {
+  return by_path_[HashBytes(path) % by_path_.size()];
+}
+
+const Watches::OnPath* Watches::FindPath(absl::string_view path) const {
+  const ByPath& shard = by_path_[HashBytes(path) % by_path_.size()];
+  const auto found = shard.find(path);
+  return found == shard.end() ? nullptr : &found->second;
+}
+
+bool Watches::IsRemoved(SessionId session, const Watch& watch) const {
+  if (removed_.empty()) return false;
+  const auto own = by_session_.find(session);
+  return own == by_session_.end() || own->second.generation != watch.generation;
+}
+
+Watches::Kinds Watches::KindsOf(SessionId session,
+                                absl::string_view path) const {
+  const OnPath* on_path = FindPath(path);
+  if (on_path == nullptr) return 0;
+  const auto found = on_path->find(session);
+  if (found == on_path->end() || IsRemoved(session, found->second)) return 0;
+  return found->second.kinds;
+}
+
 void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
-  OnPath& on_path = by_path_[path];
-  const auto [entry, inserted] = on_path.try_emplace(session, 0);
-  if (inserted) {
-    OfSession& own = by_session_[session];
+  FreeRemoved(1);  // so that removed watches cannot pile up
+  const auto [found, is_new_session] = by_session_.try_emplace(session);
+  OfSession& own = found->second;
+  if (is_new_session) own.generation = ++last_generation_;
+  OnPath& on_path = ShardOf(path)[path];
+  if (on_path.empty()) ++num_paths_;
+  Watch& watch = on_path[session];
+  if (watch.kinds == 0 || watch.generation != own.generation) {
+    if (watch.kinds & kRecursiveBit) --recursive_;
+    watch = {0, own.generation};
     own.paths.insert(std::string(path));
     own.path_bytes += path.size();
     path_bytes_ += path.size();
     ++size_;
   }
-  if (kind == WatchKind::kRecursive && !(entry->second & kRecursiveBit)) {
+  if (kind == WatchKind::kRecursive && !(watch.kinds & kRecursiveBit)) {
     ++recursive_;
   }
-  entry->second |= Bit(kind);
+  watch.kinds |= Bit(kind);
 }
 
 size_t Watches::bytes() const {
-  return Estimate(size_, by_path_.size(), path_bytes_);
+  return Estimate(size_, num_paths_, path_bytes_);
 }
 
 size_t Watches::BytesOf(SessionId session) const {
@@ -65,10 +104,7 @@ size_t Watches::BytesOf(SessionId session) const {
 
 bool Watches::Has(SessionId session, absl::string_view path,
                   WatchKind kind) const {
-  const auto on_path = by_path_.find(path);
-  if (on_path == by_path_.end()) return false;
-  const auto entry = on_path->second.find(session);
-  return entry != on_path->second.end() && (entry->second & Bit(kind)) != 0;
+  return (KindsOf(session, path) & Bit(kind)) != 0;
 }
 
 absl::Status Watches::Remove(SessionId session, absl::string_view path,
@@ -83,36 +119,54 @@ absl::Status Watches::RemoveAny(SessionId session, absl::string_view path) {
 
 absl::Status Watches::Take(SessionId session, absl::string_view path,
                            Kinds kinds) {
-  const auto on_path = by_path_.find(path);
-  const absl::Status none = Error(ErrorCode::kNoWatcher, path);
-  if (on_path == by_path_.end()) return none;
-  const auto entry = on_path->second.find(session);
-  if (entry == on_path->second.end() || (entry->second & kinds) == 0) {
-    return none;
+  if ((KindsOf(session, path) & kinds) == 0) {
+    return Error(ErrorCode::kNoWatcher, path);
   }
-  if (entry->second & kinds & kRecursiveBit) --recursive_;
-  entry->second &= static_cast<Kinds>(~kinds);
-  if (entry->second == 0) {
-    on_path->second.erase(entry);
-    if (on_path->second.empty()) by_path_.erase(on_path);
+  Watch& watch = ShardOf(path).at(path).at(session);
+  if (watch.kinds & kinds & kRecursiveBit) --recursive_;
+  watch.kinds &= static_cast<Kinds>(~kinds);
+  if (watch.kinds == 0) {
+    Erase(session, path, watch.generation);
     Forget(session, path);
   }
   return absl::OkStatus();
 }
 
+void Watches::Erase(SessionId session, absl::string_view path,
+                    uint32_t generation) {
+  ByPath& shard = ShardOf(path);
+  const auto on_path = shard.find(path);
+  if (on_path == shard.end()) return;
+  const auto entry = on_path->second.find(session);
+  if (entry == on_path->second.end() ||
+      entry->second.generation != generation) {
+    return;
+  }
+  if (entry->second.kinds & kRecursiveBit) --recursive_;
+  on_path->second.erase(entry);
+  if (!on_path->second.empty()) return;
+  shard.erase(on_path);
+  --num_paths_;
+}
+
 void Watches::RemoveSession(SessionId session) {
   const auto found = by_session_.find(session);
   if (found == by_session_.end()) return;
-  for (const std::string& path : found->second.paths) {
-    const auto on_path = by_path_.find(path);
-    const auto entry = on_path->second.find(session);
-    if (entry->second & kRecursiveBit) --recursive_;
-    on_path->second.erase(entry);
-    if (on_path->second.empty()) by_path_.erase(on_path);
-    --size_;
-  }
+  size_ -= found->second.paths.size();
   path_bytes_ -= found->second.path_bytes;
+  removed_.emplace_back(session, std::move(found->second));
   by_session_.erase(found);
+  FreeRemoved(kFreedAtOnce);
+}
+
+void Watches::FreeRemoved(size_t max_watches) {
+  for (; max_watches > 0 && !removed_.empty(); --max_watches) {
+    auto& [session, own] = removed_.front();
+    const auto last = std::prev(own.paths.end());
+    Erase(session, *last, own.generation);
+    own.paths.erase(last);
+    if (own.paths.empty()) removed_.pop_front();
+  }
 }
 
 // Takes `path` from the list of `session`.
@@ -128,23 +182,27 @@ void Watches::Forget(SessionId session, absl::string_view path) {
 
 void Watches::Collect(absl::string_view path, Kinds firing, Kinds spent,
                       std::vector<SessionId>& fired) {
-  const auto found = by_path_.find(path);
-  if (found == by_path_.end()) return;
+  ByPath& shard = ShardOf(path);
+  const auto found = shard.find(path);
+  if (found == shard.end()) return;
   OnPath left;  // only if something is taken away; built in order
   bool changed = false;
-  for (auto& [session, kinds] : found->second) {
-    if (kinds & firing) fired.push_back(session);
-    const Kinds remaining = kinds & static_cast<Kinds>(~spent);
-    changed |= remaining != kinds;
-    if (remaining != 0) {
-      if (spent != 0) left.emplace_hint(left.end(), session, remaining);
-    } else {
+  for (auto [session, watch] : found->second) {
+    if (!IsRemoved(session, watch)) {
+      if (watch.kinds & firing) fired.push_back(session);
+      changed |= (watch.kinds & spent) != 0;
+      watch.kinds &= static_cast<Kinds>(~spent);
+    }
+    if (watch.kinds == 0) {
       Forget(session, path);
+    } else if (spent != 0) {
+      left.emplace_hint(left.end(), session, watch);
     }
   }
   if (!changed) return;
   if (left.empty()) {
-    by_path_.erase(found);
+    shard.erase(found);
+    --num_paths_;
   } else {
     found->second = std::move(left);
   }
@@ -155,7 +213,7 @@ std::vector<WatchFiring> Watches::Fire(absl::Span<const TreeEvent> events) {
   size_t num_fired = 0;
   Visited visited;
   for (const TreeEvent& event : events) {
-    if (by_path_.empty()) break;
+    if (size_ == 0) break;
     if (event.type == EventType::kDataChanged &&
         !On(ServerGuard::kNotifyOfData)) {
       continue;
@@ -216,14 +274,25 @@ bool Watches::Matches(WatchKind kind, absl::string_view path, EventType type,
          IsAtOrBelow(event_path, path);
 }
 
-void Watches::ForEach(
-    absl::FunctionRef<bool(absl::string_view, SessionId, uint8_t)> visit)
-    const {
-  for (const auto& [session, own] : by_session_) {
-    for (const std::string& path : own.paths) {
-      if (!visit(path, session, by_path_.find(path)->second.at(session))) {
-        return;
-      }
+void Watches::ForEachAt(absl::string_view path, SessionId session,
+                        Visitor visit) const {
+  const std::string below = path.size() > 1 ? absl::StrCat(path, "/") : "";
+  // Of `path` and its ancestors, those that have watches, from the root down.
+  std::deque<absl::string_view> watched;
+  for (absl::string_view at = path; !below.empty(); at = ParentPath(at)) {
+    if (FindPath(at) != nullptr) watched.push_front(at);
+    if (at.size() <= 1) break;
+  }
+  for (const auto& [id, own] : by_session_) {
+    if (!session.IsNone() && id != session) continue;
+    for (const absl::string_view at : watched) {
+      const Kinds kinds = KindsOf(id, at);
+      const bool matches = (at == path ? kinds : kinds & kRecursiveBit) != 0;
+      if (matches && !visit(at, id, kinds)) return;
+    }
+    for (auto at = own.paths.lower_bound(below);
+         at != own.paths.end() && absl::StartsWith(*at, below); ++at) {
+      if (!visit(*at, id, KindsOf(id, *at))) return;
     }
   }
 }

@@ -19,8 +19,10 @@
 #ifndef QUORATE_COORD_TREE_WATCHES_H_
 #define QUORATE_COORD_TREE_WATCHES_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
@@ -69,8 +71,11 @@ class Watches {
                       WatchKind kind);
   // Removes all that a session has on a path. NoWatcher if there is none.
   absl::Status RemoveAny(SessionId session, absl::string_view path);
-  // Removes all of a session that has gone.
+  // Removes all of a session that has gone. None of them fires any more, but
+  // their memory may be left to FreeRemoved().
   void RemoveSession(SessionId session);
+  bool HasRemoved() const { return !removed_.empty(); }
+  void FreeRemoved(size_t max_watches);
 
   // A txn can change many thousand znodes that thousands watch. Once it has
   // fired this often, which is a tenth of a second's work to tell, watches that
@@ -88,13 +93,17 @@ class Watches {
   // Calls `visit` with each pair of session and path and the kinds (bits of
   // WatchKind) that it has, by session, then path as text, until it returns
   // false. It must not change the watches.
-  void ForEach(absl::FunctionRef<bool(absl::string_view path, SessionId session,
-                                      uint8_t kinds)>
-                   visit) const;
+  using Visitor = absl::FunctionRef<bool(absl::string_view path,
+                                         SessionId session, uint8_t kinds)>;
+  void ForEach(Visitor visit) const { ForEachAt("", SessionId(), visit); }
+  // The same for the watches at or below `path` and the recursive ones above
+  // it, and only for `session` unless that is none. Others are not looked at.
+  void ForEachAt(absl::string_view path, SessionId session,
+                 Visitor visit) const;
 
   // Number of pairs of session and path.
   size_t size() const { return size_; }
-  size_t num_paths() const { return by_path_.size(); }
+  size_t num_paths() const { return num_paths_; }
   size_t num_sessions() const { return by_session_.size(); }
   // Estimates of the memory that all watches take, and that a session's would
   // take alone.
@@ -103,13 +112,28 @@ class Watches {
 
  private:
   using Kinds = uint8_t;
-  using OnPath = absl::btree_map<SessionId, Kinds>;
+  struct Watch {
+    Kinds kinds = 0;
+    uint32_t generation = 0;  // of the OfSession that lists it
+  };
+  using OnPath = absl::btree_map<SessionId, Watch>;
+  using ByPath = absl::flat_hash_map<std::string, OnPath>;
   using Visited = absl::flat_hash_set<std::pair<absl::string_view, Kinds>>;
 
   struct OfSession {
     absl::btree_set<std::string> paths;
     size_t path_bytes = 0;
+    // Tells its watches from those of the same session that were removed.
+    uint32_t generation = 0;
   };
+
+  ByPath& ShardOf(absl::string_view path);
+  const OnPath* FindPath(absl::string_view path) const;
+  // Returns the kinds that the session has on `path`; 0 if it has none.
+  Kinds KindsOf(SessionId session, absl::string_view path) const;
+  bool IsRemoved(SessionId session, const Watch& watch) const;
+  // Erases the pair from `by_path_` if it is of this generation.
+  void Erase(SessionId session, absl::string_view path, uint32_t generation);
 
   static Kinds Bit(WatchKind kind) { return static_cast<Kinds>(kind); }
   // Adds to `fired` the sessions on `path` that have one of `firing`, and takes
@@ -123,8 +147,12 @@ class Watches {
   absl::Status Take(SessionId session, absl::string_view path, Kinds kinds);
   void Forget(SessionId session, absl::string_view path);
 
-  absl::flat_hash_map<std::string, OnPath> by_path_;
+  // One table of millions of paths would take a second to grow.
+  std::array<ByPath, 64> by_path_;
   absl::btree_map<SessionId, OfSession> by_session_;
+  std::deque<std::pair<SessionId, OfSession>> removed_;  // still in `by_path_`
+  uint32_t last_generation_ = 0;
+  size_t num_paths_ = 0;
   size_t size_ = 0;
   size_t path_bytes_ = 0;  // of all pairs
   size_t recursive_ = 0;   // pairs that have kRecursive

@@ -139,6 +139,45 @@ TEST(WatchesTest, ForgetsASession) {
   EXPECT_EQ(watches.size(), 1u);
 }
 
+TEST(WatchesTest, RemovedWatchesAreFreedInStepsAndNeverFire) {
+  Watches watches;
+  for (int i = 100; i < 300; ++i) {
+    watches.Add({1}, "/" + std::to_string(i), Kind::kPersistent);
+  }
+  watches.Add({2}, "/100", Kind::kData);
+  watches.RemoveSession({1});
+  EXPECT_TRUE(watches.HasRemoved());
+  EXPECT_EQ(watches.size(), 1u);
+  // The session has reconnected.
+  watches.Add({1}, "/101", Kind::kChild);
+  EXPECT_FALSE(watches.Has({1}, "/101", Kind::kPersistent));
+  EXPECT_EQ(Show(watches.Fire(ChangeOf("/100"))), "data /100 to 2");
+  EXPECT_EQ(Show(watches.Fire(ChangeOf("/101"))), "");
+  watches.FreeRemoved(200);
+  EXPECT_FALSE(watches.HasRemoved());
+  EXPECT_TRUE(watches.Has({1}, "/101", Kind::kChild));
+  EXPECT_EQ(watches.num_paths(), 1u);
+}
+
+TEST(WatchesTest, ListsThoseThatConcernAPath) {
+  Watches watches;
+  for (const char* path : {"/", "/a", "/a/b", "/a/b-", "/a/b/c", "/z"}) {
+    watches.Add({1}, path, Kind::kData);
+    watches.Add({2}, path, Kind::kRecursive);
+  }
+  const auto list = [&watches](SessionId session) {
+    std::string text;
+    watches.ForEachAt("/a/b", session,
+                      [&text](absl::string_view path, SessionId, uint8_t) {
+                        text += std::string(path) + " ";
+                        return true;
+                      });
+    return text;
+  };
+  EXPECT_EQ(list({1}), "/a/b /a/b/c ");
+  EXPECT_EQ(list({}), "/a/b /a/b/c / /a /a/b /a/b/c ");
+}
+
 TEST(WatchesTest, MatchesWhatWouldHaveFired) {
   const std::vector<std::vector<TreeEvent>> histories = {
       CreateOf("/p/c", "/p"), ChangeOf("/p/c"), DeleteOf("/p/c", "/p"),

@@ -76,7 +76,7 @@ std::vector<std::string> Seeds() {
       {Of(tree::CreateSessionTxn{3000, tree::kTestPassword}, 7),
        Of(tree::CreateTxn{"/e", "", open, 7}, 7, 1),
        Of(tree::ErrorTxn{tree::ErrorCode::kNoNode, "/x", "no such", {}}, 7, 2),
-       Of(tree::CloseSessionTxn{}, 7)},
+       Of(tree::DrainSessionTxn{{"/e"}}, 7), Of(tree::CloseSessionTxn{}, 7)},
       {Of(tree::MultiTxn{{tree::CreateTxn{"/m", "", open, 0},
                           tree::CreateTxn{"/m/n", "x", open, 0},
                           tree::SetDataTxn{"/m", "y", 1}, tree::CheckTxn{"/m"},

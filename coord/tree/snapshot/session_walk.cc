@@ -32,6 +32,11 @@ bool SessionWalk::Next(std::string& out) {
     ++next_result_;
     return true;
   }
+  if (std::exchange(current_.is_closing, false)) {
+    SnapshotRecordWriter record(SnapshotRecord::kClosing, out);
+    record->I64(current_.close_request_id);
+    return true;
+  }
   if (!Advance()) {
     ended_ = true;
     table_.RemoveObserver(this);

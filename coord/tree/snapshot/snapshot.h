@@ -20,6 +20,7 @@
 //                last_request_id:i64 results:u32             by id
 //     6 result   zxid:u64 answer     of the session before it: as many as it
 //                says, the last for last_request_id, without a gap
+//     7 closing  close_request_id:i64     after those, if it is closing
 //     3 ACL      acl (txn_codec.h)      numbered 0, 1, ... as first needed
 //     4 znode    path data acl:u32 czxid:u64 mzxid:u64 pzxid:u64 ctime_ms:i64
 //                mtime_ms:i64 version:i32 aversion:i32 creations:i32
@@ -109,6 +110,7 @@ class SnapshotLoader {
   absl::Status ReadHeader(absl::string_view body);
   absl::Status ReadSession(absl::string_view body);
   absl::Status ReadResultRecord(absl::string_view body);
+  absl::Status ReadClosing(absl::string_view body);
   absl::Status ReadAclRecord(absl::string_view body);
   absl::Status ReadNode(absl::string_view body);
   absl::Status ReadEnd(absl::string_view body);

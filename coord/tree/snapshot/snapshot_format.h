@@ -15,7 +15,7 @@ namespace quorate::tree {
 
 inline constexpr uint32_t kSnapshotMagic = 0x50535451;  // "QTSP"
 // No record is larger, so that a wrong size cannot fill the memory.
-inline constexpr uint32_t kMaxSnapshotRecordBytes = 32 << 20;
+inline constexpr uint32_t kMaxSnapshotRecordBytes = 128 << 20;
 
 enum class SnapshotRecord : uint8_t {
   kHeader = 1,
@@ -24,6 +24,7 @@ enum class SnapshotRecord : uint8_t {
   kNode = 4,
   kEnd = 5,
   kResult = 6,
+  kClosing = 7,
 };
 
 // Appends a record: its size is filled in when the body is complete, at the end

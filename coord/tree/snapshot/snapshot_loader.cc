@@ -62,6 +62,8 @@ absl::Status SnapshotLoader::Read(absl::string_view record) {
       return ReadSession(body);
     case SnapshotRecord::kResult:
       return ReadResultRecord(body);
+    case SnapshotRecord::kClosing:
+      return ReadClosing(body);
     case SnapshotRecord::kAcl:
       return ReadAclRecord(body);
     case SnapshotRecord::kNode:
@@ -125,6 +127,19 @@ absl::Status SnapshotLoader::ReadResultRecord(absl::string_view body) {
       session.results.size_bytes() > kMaxRememberedBytes) {
     return Malformed("more results than a session remembers");
   }
+  return absl::OkStatus();
+}
+
+absl::Status SnapshotLoader::ReadClosing(absl::string_view body) {
+  WireReader reader(body);
+  const int64_t request_id = reader.I64();
+  const Session* session = sessions_.Find(last_session_);
+  if (!reader.AtEnd() || format_ < kFourthFormat || session == nullptr ||
+      session->is_closing || !acls_.empty() ||
+      !session->MayCloseWith(request_id)) {
+    return Malformed("a closing session");
+  }
+  sessions_.BeginClose(last_session_, request_id);
   return absl::OkStatus();
 }
 

@@ -15,6 +15,7 @@
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "coord/tree/txn/request_checker.h"
+#include "coord/tree/txn/work.h"
 
 namespace quorate::tree {
 namespace {
@@ -43,12 +44,14 @@ struct Size {
 absl::Status CheckSize(const Request& request) {
   const size_t size = std::visit(Size(), request.body);
   if (size > request.max_bytes) {
-    return Error(
-        ErrorCode::kBadArguments, "",
-        absl::StrCat(
-            "a request has at most ", request.max_bytes,
-            " bytes of paths and data; found ", size,
-            "; the limit is max_znode_bytes of `quorate member limits`"));
+    return OverLimit(
+        "max_znode_bytes",
+        Error(
+            ErrorCode::kBadArguments, "",
+            absl::StrCat(
+                "a request has at most ", request.max_bytes,
+                " bytes of paths and data; found ", size,
+                "; the limit is max_znode_bytes of `quorate member limits`")));
   }
   const auto* multi = std::get_if<MultiRequest>(&request.body);
   if (multi != nullptr && multi->ops.size() > kMaxMultiOps) {
@@ -141,10 +144,14 @@ class Preparer {
   }
 
   absl::StatusOr<TxnBody> operator()(const CloseSessionRequest&) {
-    if (!pending_.HasSession(request_.session)) {
+    if (!pending_.HasSession(request_.session) &&
+        !pending_.AwaitsNextDrain(request_.session)) {
       return Error(ErrorCode::kSessionExpired, "");
     }
-    for (const std::string& path : pending_.EphemeralsOf(request_.session)) {
+    const size_t max_work = request_.may_drain ? kStepWork : SIZE_MAX;
+    std::vector<std::string> paths = pending_.EphemeralsOf(
+        request_.session, max_work, prepared_.subtree_work);
+    for (const std::string& path : paths) {
       const absl::string_view parent_path = ParentPath(path);
       auto parent = pending_.Find(parent_path);
       --parent->num_children;
@@ -152,7 +159,8 @@ class Preparer {
       pending_.Remove(path);
     }
     pending_.CloseSession(zxid_, request_.session);
-    return CloseSessionTxn();
+    if (prepared_.subtree_work <= max_work) return CloseSessionTxn();
+    return DrainSessionTxn{std::move(paths)};
   }
 
   template <typename Body>
@@ -213,7 +221,7 @@ Prepared Outstanding::Prepare(Zxid zxid, const Request& request) {
   if (!prepared.status.ok()) return prepared;
   const absl::Status session_status = CheckSession(request.session);
   RequestChecker checker(request, session_status, pending_,
-                         prepared.over_soft_quota);
+                         prepared.over_soft_quota, prepared.subtree_work);
   pending_.Begin(zxid);
   absl::StatusOr<TxnBody> body = std::visit(
       Preparer(zxid, request, session_status, pending_, checker, prepared),

@@ -52,6 +52,8 @@ struct Prepared {
   std::vector<ErrorCode> op_errors;
   // Quotas, by path, whose soft limit the txn oversteps: worth a warning.
   std::vector<std::string> over_soft_quota;
+  // The work (work.h) beyond OwnWork(), also if the request has failed.
+  size_t subtree_work = 0;
 };
 
 // Where a session's write is on its way.

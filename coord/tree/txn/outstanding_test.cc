@@ -9,6 +9,7 @@
 #include "coord/tree/node_kind.h"
 #include "coord/tree/testing/test_member.h"
 #include "coord/tree/txn/txn_codec.h"
+#include "coord/tree/txn/work.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {
@@ -375,6 +376,34 @@ TEST_F(OutstandingTest, LimitsARecursiveDelete) {
   ask(DeleteRequest{"/big/one_too_many"});
   EXPECT_EQ(ask(DeleteRecursiveRequest{"/big"}), ErrorCode::kOk);
   EXPECT_EQ(state.tree().size(), 4u);
+}
+
+TEST_F(OutstandingTest, LimitsARecursiveDeleteByTheLengthOfItsPaths) {
+  const std::string parent = "/v/" + std::string(4'000, 'n');
+  ASSERT_EQ(member_.Ask(MakeCreate(parent)).error(), ErrorCode::kOk);
+  for (size_t i = 0; i <= kMaxSubtreeWork / PathWork(parent); ++i) {
+    member_.Ask(MakeCreate(parent + "/", "", Mode::kPersistentSequential));
+  }
+  EXPECT_EQ(member_.Ask(DeleteRecursiveRequest{"/v"}).error(),
+            ErrorCode::kNotEmpty);
+}
+
+TEST_F(OutstandingTest, ClosesInStepsOnlyIfEveryMemberCanReadThem) {
+  const std::string prefix = "/" + std::string(4'000, 'n');
+  for (size_t i = 0; i <= kStepWork / PathWork(prefix); ++i) {
+    member_.Ask(MakeCreate(prefix, "", Mode::kEphemeralSequential));
+  }
+  for (const bool may_drain : {false, true}) {
+    Request close;
+    close.session = TestMember::kSession;
+    close.body = CloseSessionRequest();
+    close.may_drain = may_drain;
+    const Prepared prepared =
+        Outstanding(member_.state()).Prepare(member_.zxid().Next(), close);
+    ASSERT_TRUE(prepared.status.ok());
+    EXPECT_EQ(std::holds_alternative<DrainSessionTxn>(prepared.txn.body),
+              may_drain);
+  }
 }
 
 TEST_F(OutstandingTest, SeesWhatIsOutstanding) {

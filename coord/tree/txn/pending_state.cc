@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/string_view.h"
+#include "coord/tree/txn/work.h"
 
 namespace quorate::tree {
 
@@ -41,7 +42,14 @@ std::optional<PendingNode> PendingState::Find(absl::string_view path) const {
 bool PendingState::HasSession(SessionId session) const {
   const auto found = sessions_.find(session);
   if (found != sessions_.end()) return found->second.open;
-  return state_.sessions().Has(session);
+  const Session* applied = state_.sessions().Find(session);
+  return applied != nullptr && !applied->is_closing;
+}
+
+bool PendingState::AwaitsNextDrain(SessionId session) const {
+  const Session* applied = state_.sessions().Find(session);
+  return applied != nullptr && applied->is_closing &&
+         !sessions_.contains(session);
 }
 
 bool PendingState::IsOpening(SessionId session) const {
@@ -49,52 +57,83 @@ bool PendingState::IsOpening(SessionId session) const {
   return found != sessions_.end() && found->second.open;
 }
 
-std::vector<std::string> PendingState::EphemeralsOf(SessionId session) const {
+std::vector<std::string> PendingState::EphemeralsOf(SessionId session,
+                                                    size_t max_work,
+                                                    size_t& work) const {
   std::vector<std::string> paths;
   if (const Tree::PathSet* applied = state_.tree().EphemeralsOf(session)) {
     for (const std::string& path : *applied) {
-      if (!entries_.contains(path)) paths.push_back(path);
+      if (work > max_work) break;
+      if (!entries_.contains(path)) work += PathWork(paths.emplace_back(path));
     }
   }
   auto owned = owned_.lower_bound(std::make_pair(session.value, std::string()));
   for (; owned != owned_.end() && owned->first == session.value; ++owned) {
-    paths.push_back(owned->second);
+    if (work > max_work) break;
+    work += PathWork(paths.emplace_back(owned->second));
   }
-  std::sort(paths.begin(), paths.end(), PathLess());
   return paths;
 }
 
-std::vector<std::string> PendingState::Subtree(absl::string_view path,
-                                               size_t max) const {
+std::optional<std::vector<std::string>> PendingState::Subtree(
+    absl::string_view path, size_t& work) const {
   std::vector<std::string> paths;
   const Znode* node = state_.tree().Find(path);
-  for (uint32_t left = node ? node->descendants() + 1 : 0;
-       left > 0 && paths.size() <= max; --left) {
+  for (uint32_t left = node ? node->descendants() + 1 : 0; left > 0; --left) {
     std::string each = node->Path();
-    if (!coming_or_going_.contains(each)) paths.push_back(std::move(each));
+    if (!coming_or_going_.contains(each)) {
+      work += PathWork(paths.emplace_back(std::move(each)));
+    }
+    if (work > kMaxSubtreeWork) return std::nullopt;
     node = Tree::Next(*node);
   }
+  const auto applied = std::ssize(paths);
   for (auto each = coming_or_going_.lower_bound(path);
        each != coming_or_going_.end() && IsAtOrBelow(*each, path); ++each) {
-    if (entries_.find(*each)->second.node) paths.emplace_back(*each);
+    if (entries_.find(*each)->second.node) {
+      work += PathWork(paths.emplace_back(*each));
+    }
+    if (work > kMaxSubtreeWork) return std::nullopt;
   }
-  std::sort(paths.begin(), paths.end(), PathLess());
-  if (paths.size() > max) paths.resize(max + 1);
+  std::inplace_merge(paths.begin(), paths.begin() + applied, paths.end(),
+                     PathLess());
   return paths;
 }
 
-bool PendingState::HoldsForAcls(
-    absl::string_view path, absl::FunctionRef<bool(const Acl&)> holds) const {
+std::optional<bool> PendingState::HoldsForAcls(
+    absl::string_view path, absl::FunctionRef<bool(const Acl&)> holds,
+    size_t& work) const {
+  const auto may_visit = [&work](size_t count) {
+    if (work + count / kVisitsPerWork > kMaxSubtreeWork) return false;
+    work += count / kVisitsPerWork;
+    return true;
+  };
+  if (!may_visit(entries_.size())) return std::nullopt;
   for (const auto& [each, entry] : entries_) {
     if (entry.node && IsAtOrBelow(each, path) && !holds(*entry.node->acl))
       return false;
   }
   const Tree& tree = state_.tree();
-  const Znode* node = tree.Find(path);
-  for (uint32_t left = node ? node->descendants() + 1 : 0; left > 0; --left) {
-    if (!holds(*tree.AclOf(*node)) && !entries_.contains(node->Path()))
+  const Znode* top = tree.Find(path);
+  if (top == nullptr) return true;
+  // A large tree has far fewer distinct ACLs than znodes.
+  if (tree.num_acls() < top->descendants() && may_visit(tree.num_acls()) &&
+      tree.acls().HoldsForAll(holds)) {
+    return true;
+  }
+  if (!may_visit(top->descendants())) return std::nullopt;
+  std::optional<AclTable::Id> last_held;
+  for (std::vector<const Znode*> left = {top}; !left.empty();) {
+    const Znode& node = *left.back();
+    left.pop_back();
+    if (const Znode::Children* children = node.children()) {
+      left.insert(left.end(), children->begin(), children->end());
+    }
+    if (node.acl() == last_held || holds(*tree.AclOf(node))) {
+      last_held = node.acl();
+    } else if (!entries_.contains(node.Path())) {
       return false;
-    node = Tree::Next(*node);
+    }
   }
   return true;
 }

@@ -51,16 +51,28 @@ class PendingState {
 
   // Nothing if there is none.
   std::optional<PendingNode> Find(absl::string_view path) const;
+  // False also for a session that is closing.
   bool HasSession(SessionId session) const;
   // Its opening is outstanding.
   bool IsOpening(SessionId session) const;
-  // Sorted.
-  std::vector<std::string> EphemeralsOf(SessionId session) const;
-  // `path` and what is below, sorted; only the first `max` and one more.
-  std::vector<std::string> Subtree(absl::string_view path, size_t max) const;
-  // Whether `holds` is true of the ACL of each znode at or below `path`.
-  bool HoldsForAcls(absl::string_view path,
-                    absl::FunctionRef<bool(const Acl&)> holds) const;
+  // It is closing, and no step of that is outstanding.
+  bool AwaitsNextDrain(SessionId session) const;
+
+  // These three add the work of their result (work.h) to `work`.
+  //
+  // Returns the session's ephemerals, or some once `work` exceeds `max_work`.
+  std::vector<std::string> EphemeralsOf(SessionId session, size_t max_work,
+                                        size_t& work) const;
+  // Returns `path` and what is below, sorted, or nullopt if `work` would exceed
+  // kMaxSubtreeWork.
+  std::optional<std::vector<std::string>> Subtree(absl::string_view path,
+                                                  size_t& work) const;
+  // Returns whether `holds` is true of the ACL of each znode at or below
+  // `path`, or nullopt if `work` would exceed kMaxSubtreeWork.
+  std::optional<bool> HoldsForAcls(absl::string_view path,
+                                   absl::FunctionRef<bool(const Acl&)> holds,
+                                   size_t& work) const;
+
   // False: no request can meet a quota.
   bool MayHaveQuotas() const;
   QuotaUsage UsageOf(absl::string_view path) const;

@@ -103,7 +103,9 @@ struct CreateSessionRequest {
   std::string password;    // kSessionPasswordBytes; who shows it may resume
 };
 
-// Closes Request::session, which the client asked for or which has expired.
+// Closes Request::session, which the client asked for or which has expired. If
+// the result is a DrainSessionTxn, the leader repeats the request once that is
+// applied.
 struct CloseSessionRequest {};
 
 // By the leader: an empty container or TTL node that is due.
@@ -136,6 +138,8 @@ struct Request {
   // Set by the leader if every member reads kFourthFormat. Otherwise a
   // Restoration is ignored, as the members of earlier releases ignore it.
   bool may_restore = false;
+  // Set by the leader: every member can read a DrainSessionTxn.
+  bool may_drain = false;
 };
 
 }  // namespace quorate::tree

@@ -147,11 +147,13 @@ absl::StatusOr<CreateTxn> RequestChecker::operator()(
     return status;
   }
   if (txn.path.size() > request_.max_path_bytes) {
-    return Error(ErrorCode::kBadArguments, "",
-                 absl::StrCat("a path has at most ", request_.max_path_bytes,
-                              " bytes until every member is upgraded and in "
-                              "contact; found ",
-                              txn.path.size()));
+    return OverLimit(
+        "path",
+        Error(ErrorCode::kBadArguments, "",
+              absl::StrCat("a path has at most ", request_.max_path_bytes,
+                           " bytes until every member is upgraded and in "
+                           "contact; found ",
+                           txn.path.size())));
   }
   if (pending_.Find(txn.path)) {
     return Error(ErrorCode::kNodeExists, txn.path);
@@ -288,14 +290,20 @@ absl::StatusOr<DeleteRecursiveTxn> RequestChecker::operator()(
     return status;
   }
   if (const auto top = FindNode(del.path); !top.ok()) return top.status();
-  const std::vector<std::string> paths =
-      pending_.Subtree(del.path, kMaxRecursiveDelete);
-  if (paths.size() > kMaxRecursiveDelete) {
-    return Error(ErrorCode::kNotEmpty, del.path,
-                 absl::StrCat("a recursive delete takes at most ",
-                              kMaxRecursiveDelete, " znodes at once"));
+  std::optional<std::vector<std::string>> paths;
+  if (std::cmp_less_equal(pending_.UsageOf(del.path).count,
+                          kMaxRecursiveDelete)) {
+    paths = pending_.Subtree(del.path, subtree_work_);
   }
-  for (const std::string& path : paths) {
+  if (!paths.has_value()) {
+    return OverLimit(
+        "recursive_delete",
+        Error(ErrorCode::kNotEmpty, del.path,
+              absl::StrCat("a recursive delete takes at most ",
+                           kMaxRecursiveDelete,
+                           " znodes at once, and fewer with long paths")));
+  }
+  for (const std::string& path : *paths) {
     const std::optional<PendingNode> node = pending_.Find(path);
     if (node->num_children == 0) continue;
     if (absl::Status status = CheckPermission(*node, kDelete, path);
@@ -303,9 +311,9 @@ absl::StatusOr<DeleteRecursiveTxn> RequestChecker::operator()(
       return status;
     }
   }
-  for (auto path = paths.rbegin(); path != paths.rend(); ++path) {
-    RemoveNode(*path);
-  }
+  // Only the first has a parent that stays.
+  for (size_t i = 1; i < paths->size(); ++i) pending_.Remove((*paths)[i]);
+  RemoveNode(del.path);
   return DeleteRecursiveTxn{del.path};
 }
 
@@ -376,8 +384,18 @@ absl::Status RequestChecker::CheckLimitsData(absl::string_view path,
            });
   };
   if (const std::optional<PendingNode> top = pending_.Find(target)) {
-    if (may_write(*top->acl) && pending_.HoldsForAcls(target, is_covered))
-      return absl::OkStatus();
+    const std::optional<bool> covers =
+        may_write(*top->acl)
+            ? pending_.HoldsForAcls(target, is_covered, subtree_work_)
+            : false;
+    if (!covers.has_value()) {
+      return OverLimit(
+          "hard_quota",
+          Error(ErrorCode::kNoAuth, target,
+                "the quota covers too many znodes to check their ACLs; set it "
+                "as a super user, or on a smaller subtree"));
+    }
+    if (*covers) return absl::OkStatus();
   } else {
     while (!pending_.Find(target)) target = ParentPath(target);
     if (Permits(*pending_.Find(target)->acl, kCreate | kAdmin,
@@ -408,11 +426,13 @@ absl::Status RequestChecker::CheckQuotas(absl::string_view path,
         over_soft_quota_.emplace_back(prefix);
         return;
       case QuotaVerdict::kOverHard:
-        status = Error(
-            ErrorCode::kQuotaExceeded, prefix,
-            absl::StrCat("it uses ", used.count, " znodes and ", used.bytes,
-                         " bytes of ", node->limits->count_hard, " and ",
-                         node->limits->bytes_hard, " (-1: no limit)"));
+        status = OverLimit(
+            "quota",
+            Error(
+                ErrorCode::kQuotaExceeded, prefix,
+                absl::StrCat("it uses ", used.count, " znodes and ", used.bytes,
+                             " bytes of ", node->limits->count_hard, " and ",
+                             node->limits->bytes_hard, " (-1: no limit)")));
         return;
     }
   });

@@ -23,14 +23,17 @@ namespace quorate::tree {
 class RequestChecker {
  public:
   // All arguments must outlive the checker. `session_status` is what
-  // Outstanding::CheckSession() says of the request's session.
+  // Outstanding::CheckSession() says of the request's session. The work of
+  // walks through the tree is added to `subtree_work`.
   RequestChecker(const Request& request, const absl::Status& session_status,
                  PendingState& pending,
-                 std::vector<std::string>& over_soft_quota)
+                 std::vector<std::string>& over_soft_quota,
+                 size_t& subtree_work)
       : request_(request),
         session_status_(session_status),
         pending_(pending),
-        over_soft_quota_(over_soft_quota) {}
+        over_soft_quota_(over_soft_quota),
+        subtree_work_(subtree_work) {}
 
   absl::StatusOr<CreateTxn> operator()(const CreateRequest& create);
   absl::StatusOr<DeleteTxn> operator()(const DeleteRequest& del);
@@ -60,6 +63,7 @@ class RequestChecker {
   const absl::Status& session_status_;
   PendingState& pending_;
   std::vector<std::string>& over_soft_quota_;
+  size_t& subtree_work_;
 };
 
 }  // namespace quorate::tree

@@ -28,8 +28,8 @@ namespace quorate::tree {
 
 // Most bytes of data that a znode can have.
 inline constexpr size_t kMaxDataBytes = 16 << 20;
-// Most ops that a multi may have: more than fit into a frame of 1 MiB.
-inline constexpr size_t kMaxMultiOps = 65'536;
+// Most ops that a multi may have: more than fit into the largest frame.
+inline constexpr size_t kMaxMultiOps = 1 << 20;
 // A session's password has exactly so many bytes.
 inline constexpr size_t kSessionPasswordBytes = 16;
 // Most bytes of the message of an error; more is cut off.
@@ -108,6 +108,15 @@ struct CloseSessionTxn {
   bool operator==(const CloseSessionTxn&) const = default;
 };
 
+// One step in closing a session that has too many ephemerals for one txn. It
+// deletes these, and marks Txn::session as closing: from then on the session
+// cannot be used or resumed, and any leader goes on until a CloseSessionTxn
+// ends it. Txn::request_id is that of the close, which alone consumes it.
+struct DrainSessionTxn {
+  std::vector<std::string> paths;
+  bool operator==(const DrainSessionTxn&) const = default;
+};
+
 // Changes nothing: gives a failed request its place among the txns.
 struct ErrorTxn {
   ErrorCode code = ErrorCode::kSystemError;
@@ -134,7 +143,8 @@ struct RaiseFormatTxn {
 using TxnBody =
     std::variant<CreateTxn, DeleteTxn, DeleteContainerTxn, DeleteRecursiveTxn,
                  SetDataTxn, SetAclTxn, CheckTxn, MultiTxn, CreateSessionTxn,
-                 CloseSessionTxn, ErrorTxn, MoveSessionTxn, RaiseFormatTxn>;
+                 CloseSessionTxn, ErrorTxn, MoveSessionTxn, RaiseFormatTxn,
+                 DrainSessionTxn>;
 
 struct Txn {
   SessionId session;  // who asked; none: the ensemble, or without a session

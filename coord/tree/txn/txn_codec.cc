@@ -51,6 +51,8 @@ template <>
 struct Kind<MoveSessionTxn> : std::integral_constant<uint8_t, 12> {};
 template <>
 struct Kind<RaiseFormatTxn> : std::integral_constant<uint8_t, 13> {};
+template <>
+struct Kind<DrainSessionTxn> : std::integral_constant<uint8_t, 16> {};
 
 constexpr uint8_t kRestoringCreateKind = 14;
 constexpr uint8_t kRestoringSetKind = 15;
@@ -110,6 +112,10 @@ class BodyWriter {
   void operator()(const CloseSessionTxn&) {}
   void operator()(const MoveSessionTxn& txn) { writer_.U64(txn.attachment); }
   void operator()(const RaiseFormatTxn& txn) { writer_.U32(txn.format); }
+  void operator()(const DrainSessionTxn& txn) {
+    writer_.U32(static_cast<uint32_t>(txn.paths.size()));
+    for (const std::string& path : txn.paths) writer_.String(path);
+  }
   void operator()(const ErrorTxn& txn) {
     writer_.I32(static_cast<int32_t>(txn.code));
     writer_.String(txn.path);
@@ -215,6 +221,16 @@ CreateSessionTxn ReadBody(WireReader& reader) {
 template <>
 CloseSessionTxn ReadBody(WireReader&) {
   return {};
+}
+
+template <>
+DrainSessionTxn ReadBody(WireReader& reader) {
+  DrainSessionTxn txn;
+  const uint32_t count = reader.Count(5);
+  for (uint32_t i = 0; i < count && reader.ok(); ++i) {
+    txn.paths.push_back(ReadPath(reader));
+  }
+  return txn;
 }
 
 template <>

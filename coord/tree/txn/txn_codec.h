@@ -20,6 +20,7 @@
 //    13 raise format      format:u32
 //    14 restoring create  as 1, then counters  counted_by_parent:u8 (0 or 1)
 //    15 restoring set     as 5, then counters
+//    16 drain session     count:u32, then for each ephemeral  path
 //   counters = version:i32  aversion:i32  creations:i32
 //   path, data, password, message = length:u32 bytes
 //             (null data has the length 0xffffffff and no bytes)

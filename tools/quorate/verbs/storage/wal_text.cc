@@ -84,6 +84,10 @@ struct BodyText {
   std::string operator()(const tree::CloseSessionTxn&) const {
     return "close session";
   }
+  std::string operator()(const tree::DrainSessionTxn& txn) const {
+    return absl::StrCat("delete ", txn.paths.size(),
+                        " ephemerals of a closing session");
+  }
   std::string operator()(const tree::MoveSessionTxn&) const {
     return "move session to a new connection";
   }

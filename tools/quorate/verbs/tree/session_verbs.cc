@@ -11,6 +11,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
@@ -222,9 +224,15 @@ absl::Status RunEnd(Context& context, const std::string& text) {
   if (!client::IsError(later, "NoAuth")) RETURN_IF_ERROR(later);
   coord::v1::DumpRequest request;
   request.set_session_id(id);
-  ASSIGN_OR_RETURN(const Clients clients, Clients::Ask(context, request));
-  if (!clients.dumps().front().sessions().empty()) {
-    return TimeoutError("the session is still open; run the command again");
+  // A session with very many ephemerals ends in steps.
+  const absl::Time deadline = absl::Now() + context.timeout();
+  while (true) {
+    ASSIGN_OR_RETURN(const Clients clients, Clients::Ask(context, request));
+    if (clients.dumps().front().sessions().empty()) break;
+    if (absl::Now() >= deadline) {
+      return TimeoutError("the session is still open; run the command again");
+    }
+    absl::SleepFor(absl::Milliseconds(500));
   }
   context.console().Print({{"session", FormatSession(id)}, {"ended", true}},
                           "ended session " + FormatSession(id));
