@@ -1,6 +1,7 @@
 #include "coord/replica/outbox.h"
 
 #include <cstddef>
+#include <memory>
 #include <variant>
 
 namespace quorate::replica {
@@ -9,14 +10,19 @@ namespace quorate::replica {
 constexpr size_t kManyDeliveries = 64;
 
 void Outbox::SendToClient(ConnectionId id, ServerMessage&& message) {
+  std::shared_ptr<const SharedAnswer> shared;
   if (const auto* reply = std::get_if<Reply>(&message)) {
     if (reply->not_taken) ++counters_.not_taken;
+    counters_.refusals.Count(reply->status);
+    shared = reply->shared;
+  } else if (const auto* goodbye = std::get_if<Goodbye>(&message)) {
+    counters_.refusals.Count(goodbye->status);
   } else if (std::holds_alternative<WatchEvent>(message)) {
     ++counters_.watch_events;
   }
   const size_t bytes = SizeOf(message);
   client_bytes_ += bytes;
-  policy_.CountOutput(id, bytes);
+  policy_.CountOutput(id, bytes, shared);
   if (output_.deliveries.empty()) output_.deliveries.reserve(kManyDeliveries);
   output_.deliveries.push_back({id, std::move(message)});
 }

@@ -52,16 +52,48 @@ struct ReadOnlyTest : testing::Test {
   ConnectionId writer;
 };
 
-TEST_F(ReadOnlyTest, ItShowsOnlyWhatIsCommittedAlsoAfterARestart) {
-  for (int start = 0; start < 2; ++start) {
-    const ConnectionId reader = Connect(true);
-    EXPECT_TRUE(harness.WelcomeOf(reader).value_or(Welcome()).read_only);
-    EXPECT_TRUE(Answers(reader, "/committed"));
-    EXPECT_FALSE(Answers(reader, "/lost"));
+TEST_F(ReadOnlyTest, ItShowsOnlyWhatIsCommitted) {
+  const ConnectionId reader = Connect(true);
+  EXPECT_TRUE(harness.WelcomeOf(reader).value_or(Welcome()).read_only);
+  EXPECT_TRUE(Answers(reader, "/committed"));
+  EXPECT_FALSE(Answers(reader, "/lost"));
+}
+
+TEST_F(ReadOnlyTest, AfterARestartItServesNothingOlderThanBefore) {
+  harness.Heal();
+  const ConnectionId client = harness.Open(harness.Elect(), 60'000);
+  const auto restart_alone = [this] {
+    harness.Isolate(member);
     harness.Crash(member);
     harness.Restart(member);
-    harness.Advance(2'000);
-  }
+    harness.Advance(4'000);
+  };
+  harness.Write(client, 1, CreateOf("/newer"));
+  harness.Advance(2'000);
+  ASSERT_NE(harness.member(member).state().tree().Find("/newer"), nullptr);
+  restart_alone();
+  EXPECT_FALSE(harness.WelcomeOf(Connect(true)));
+
+  // It takes a snapshot as it enters the mode, and that holds all of its log.
+  harness.Heal();
+  harness.Advance(4'000);
+  harness.Isolate(member);
+  harness.Advance(10'000);
+  restart_alone();
+  EXPECT_TRUE(Answers(Connect(true), "/newer"));
+}
+
+TEST(ReadOnlyModeTest, AMemberShowsNothingThatARestartWouldLose) {
+  Harness harness(3, ReadOnlyTest::WithReadOnlyMode());
+  const ConnectionId client = harness.Open(harness.Elect());
+  const int follower = harness.Follower();
+  harness.HoldDisk(follower);
+  harness.Write(client, 1, CreateOf("/a"));
+  harness.Advance(500);
+  EXPECT_TRUE(harness.LastReply(client).status.ok());
+  EXPECT_EQ(harness.member(follower).state().tree().Find("/a"), nullptr);
+  harness.LetDiskGo(follower);
+  EXPECT_NE(harness.member(follower).state().tree().Find("/a"), nullptr);
 }
 
 TEST_F(ReadOnlyTest, AClientMustAskForItAndProveItsSession) {

@@ -128,14 +128,20 @@ void Replica::Impl::LeaveLeadership() {
   core_.TransferLeadership(MemberId()).IgnoreError();
 }
 
-// After a restart, only what a snapshot holds is known to be committed. So the
-// member takes one as it enters the mode, and serves no empty tree without one.
+// After a restart, only what a snapshot holds is known to be committed, so the
+// member takes one as it enters the mode. It may have served any later record
+// of its log, and does not enter the mode before it has applied them again.
 void Replica::Impl::FollowReadOnlyMode() {
-  const bool read_only = options_.read_only_mode &&
-                         !state_->applied().IsNone() && Impairment().empty() &&
-                         LeaderlessMs() >= 2 * core_.election_timeout_ms();
+  const bool read_only =
+      options_.read_only_mode && !state_->applied().IsNone() &&
+      state_->applied() >= logged_at_start_ && Impairment().empty() &&
+      LeaderlessMs() >= 2 * core_.election_timeout_ms();
   if (std::exchange(read_only_, read_only) == read_only) return;
-  read_only ? TakeSnapshot().IgnoreError() : keeper_.CloseReadOnly();
+  if (read_only) {
+    TakeSnapshot().IgnoreError();
+  } else {
+    keeper_.CloseReadOnly();
+  }
 }
 
 void Replica::Impl::MeasureLag(int64_t elapsed_ms) {
@@ -567,11 +573,9 @@ bool Replica::AppliesNext() const { return impl_->AppliesNext(); }
 const consensus::Core& Replica::core() const { return impl_->core(); }
 const tree::StateMachine& Replica::state() const { return impl_->state(); }
 Counters Replica::counters() const { return impl_->CountersNow(); }
-void Replica::ForEachWatch(
-    absl::FunctionRef<bool(absl::string_view path, tree::SessionId session,
-                           uint8_t kinds)>
-        visit) const {
-  impl_->watches().ForEach(visit);
+void Replica::ForEachWatch(tree::Watches::Visitor visit, absl::string_view path,
+                           tree::SessionId session) const {
+  impl_->watches().ForEachAt(path, session, visit);
 }
 bool Replica::IsAttachedHere(tree::SessionId session) const {
   return impl_->connections().FindServing(session) != nullptr;

@@ -43,6 +43,7 @@
 #include "coord/replica/output.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/recovery.h"
+#include "coord/replica/refusals.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
@@ -64,6 +65,7 @@ struct Counters {
   uint64_t snapshots_taken = 0;
   uint64_t snapshots_installed = 0;
   uint64_t snapshots_failed = 0;
+  Refusals refusals;
   size_t connections = 0;        // now
   size_t sessions = 0;           // now, in the ensemble
   size_t watches = 0;            // now, at this member
@@ -172,11 +174,10 @@ class Replica {
   Counters counters() const;
   // Calls `visit` for each pair of session and path that has watches here, with
   // the bits of their tree::WatchKinds, by session, then path, until it returns
-  // false. It must not call the replica.
-  void ForEachWatch(
-      absl::FunctionRef<bool(absl::string_view path, tree::SessionId session,
-                             uint8_t kinds)>
-          visit) const;
+  // false. It must not call the replica. For `path` and `session`, see
+  // tree::Watches::ForEachAt().
+  void ForEachWatch(tree::Watches::Visitor visit, absl::string_view path = "",
+                    tree::SessionId session = {}) const;
   // A connection of this member uses the session.
   bool IsAttachedHere(tree::SessionId session) const;
   struct Client {

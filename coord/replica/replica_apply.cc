@@ -19,6 +19,7 @@
 #include "coord/replica/sessions/password.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/txn_codec.h"
+#include "coord/tree/txn/work.h"
 
 namespace quorate::replica {
 namespace {
@@ -27,14 +28,17 @@ namespace {
 // with goes on answering its peers.
 constexpr size_t kApplyRecords = 20'000;
 constexpr size_t kApplyBytes = 16 << 20;
+// A znode that is created or deleted has two events.
+constexpr size_t kApplyEventWork = 2 * tree::kStepWork;
 
 }  // namespace
 
 void Replica::Impl::ApplyCommitted() {
   if (snapshots_.IsInstalling()) return;
   size_t bytes = 0;
+  event_work_ = 0;
   for (size_t i = 0; i < kApplyRecords && bytes < kApplyBytes; ++i) {
-    if (!MayApplyNext()) break;
+    if (event_work_ >= kApplyEventWork || !MayApplyNext()) break;
     const consensus::Record record = std::move(to_apply_.front());
     to_apply_.pop_front();
     bytes += record.SizeBytes();
@@ -54,8 +58,15 @@ void Replica::Impl::ApplyCommitted() {
   snapshots_.TakeIfDue(*state_, now_ms_);
 }
 
+// For read-only mode, all that clients have seen must be in the log after a
+// restart.
+bool Replica::Impl::HasRecordToApply() const {
+  return !to_apply_.empty() && (!options_.read_only_mode ||
+                                to_apply_.front().zxid <= core_.durable());
+}
+
 bool Replica::Impl::MayApplyNext() {
-  if (to_apply_.empty()) return false;
+  if (!HasRecordToApply()) return false;
   if (!policy_.IsTurnOver() && watch_dispatcher_.MakeRoom()) return true;
   // What waits takes memory. A member that is so far behind goes on: its acks
   // come late then, and the leader sends less.
@@ -94,7 +105,15 @@ absl::Status Replica::Impl::ApplyTxn(consensus::Zxid zxid,
   if (!applied.ok()) return applied.status();
   ++counters_.txns;
   if (proposer_.has_value()) proposer_->OnApplied(zxid, &txn);
+  for (const tree::TreeEvent& event : applied->events) {
+    event_work_ += tree::PathWork(event.path);
+  }
   watch_dispatcher_.Notify(applied->events);
+  if (applied->has_lost_events) {
+    event_work_ = kApplyEventWork;
+    watch_dispatcher_.ForgetHistory(zxid);
+    watch_dispatcher_.NotifyGaps(zxid);
+  }
   ReplyToClient(zxid, txn, std::move(applied->result));
   return absl::OkStatus();
 }
@@ -107,6 +126,8 @@ void Replica::Impl::ReplyToClient(consensus::Zxid zxid, const tree::Txn& txn,
     handshakes_.OnSessionMoved(txn.session, move->attachment);
   } else if (std::holds_alternative<tree::CloseSessionTxn>(txn.body)) {
     queues_.OnSessionClosed(zxid, txn, std::move(result));
+  } else if (std::holds_alternative<tree::DrainSessionTxn>(txn.body)) {
+    queues_.OnSessionClosing(txn.session);
   } else {
     queues_.OnWriteApplied(zxid, txn, std::move(result));
   }

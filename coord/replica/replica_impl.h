@@ -73,8 +73,8 @@ class Replica::Impl final : public MemberView {
   void ObserveCore();
   Output TakeOutput();
   bool HasMoreOutput() const {
-    return watch_dispatcher_.HasUnsentEvents() || policy_.HasLine() ||
-           (!to_apply_.empty() && !snapshots_.IsInstalling());
+    return watch_dispatcher_.HasWork() || policy_.HasLine() ||
+           (HasRecordToApply() && !snapshots_.IsInstalling());
   }
   bool AppliesNext() const { return applies_next_; }
   // Ends everything (rule 21, and what else cannot be mended).
@@ -146,6 +146,7 @@ class Replica::Impl final : public MemberView {
   // Applies what is committed, up to a bound of work.
   void ApplyCommitted();
   void ForgetCommitted();
+  bool HasRecordToApply() const;
   // There is another record, and this output can tell who watches what it
   // changes.
   bool MayApplyNext();
@@ -204,6 +205,7 @@ class Replica::Impl final : public MemberView {
 
   std::deque<consensus::Record> to_apply_;
   uint64_t to_apply_bytes_ = 0;
+  size_t event_work_ = 0;      // of the records that this output has applied
   bool applies_next_ = false;  // the last output came before that
   SnapshotManager snapshots_;
 

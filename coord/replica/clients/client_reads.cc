@@ -52,7 +52,8 @@ Reply ClientReads::AnswerRead(Connection& connection, const ReadRequest& read) {
         Error(ErrorKind::kBadRequest, "this request needs a session"));
   }
   if (WantsWatch(read.query)) {
-    const absl::Status capacity = watch_dispatcher_.CheckCapacity();
+    const absl::Status capacity =
+        watch_dispatcher_.CheckCapacity(connection.session);
     if (!capacity.ok()) return NotTaken(capacity);
   }
   Answer answer = AnswerQuery(member_.state(), connection.identities,
@@ -82,7 +83,8 @@ Reply ClientReads::AnswerAddWatch(Connection& connection, const AddWatch& add) {
   const absl::Status share = watch_dispatcher_.CheckShare(
       connection.session, /*is_restored=*/add.resume_after.has_value());
   if (!share.ok()) return Failed(share);
-  const absl::Status capacity = watch_dispatcher_.CheckCapacity();
+  const absl::Status capacity =
+      watch_dispatcher_.CheckCapacity(connection.session);
   if (!capacity.ok()) return NotTaken(capacity);
   watch_dispatcher_.Add(connection, add, member_.state().applied());
   return Applied(member_.state());
@@ -113,7 +115,7 @@ Reply ClientReads::AnswerSetWatches(Connection& connection,
                                     const SetWatches& set) {
   absl::Status capacity =
       watch_dispatcher_.CheckShare(connection.session, /*is_restored=*/true);
-  capacity.Update(watch_dispatcher_.CheckCapacity());
+  capacity.Update(watch_dispatcher_.CheckCapacity(connection.session));
   // This ends the connection. Clients would ignore an error, and lose watches.
   if (!capacity.ok()) return NotTaken(capacity);
   watch_dispatcher_.Restore(connection, set, member_.state());

@@ -108,13 +108,19 @@ std::optional<Reply> ClientWrites::RefuseNew(const Connection& connection,
       CheckTxnSize(connection.newest_identities, write.body,
                    member_.core().configuration().limits().max_znode_bytes);
   fits.Update(CheckFormat(member_.state().format(), write.body));
+  if (connection.fenced) {
+    fits.Update(
+        CheckMultiFormat(member_.core().configuration().format(), write.body));
+  }
+  fits.Update(CheckWork(write.body, member_.core().options().election_ms,
+                        member_.core().configuration().voters().size() == 1));
   if (!fits.ok()) return Failed(fits);
   if (!member_.disk_full() || connection.fenced) return std::nullopt;
   if (member_.core().IsLeader()) {
-    return NotTaken(Error(ErrorKind::kOverloaded, "the leader's disk is full"));
+    return NotTaken(LeaderDiskFull());
   }
-  return NotTaken(
-      Error(ErrorKind::kDiskFull, "the disk of this member is full"));
+  return NotTaken(tree::OverLimit(
+      "disk", Error(ErrorKind::kDiskFull, "the disk of this member is full")));
 }
 
 // The result of a session's write is remembered with the session.

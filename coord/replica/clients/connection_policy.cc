@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/replica/error.h"
+#include "coord/tree/error.h"
 
 namespace quorate::replica {
 namespace {
@@ -20,11 +21,18 @@ constexpr uint64_t kSmallWork = 16 << 10;
 constexpr uint64_t kServiceWork = 256 << 10;
 // Watch events cannot wait. They may take this many times the member's limit.
 constexpr uint64_t kEventFactor = 4;
+// A connection with less than this fraction of the limit on waiting requests
+// may exceed the limit.
+constexpr uint64_t kSmallShare = 1'024;
+// A client whose progress is unseen is expected to take this much per ms.
+constexpr uint64_t kExpectedBytesPerMs = 256;
 
 }  // namespace
 
-void ConnectionPolicy::Open(ConnectionId id, int64_t timeout_ms) {
-  accounts_[id].timeout_ms = timeout_ms;
+void ConnectionPolicy::Open(const Connection& connection, int64_t timeout_ms) {
+  Account& account = accounts_[connection.id];
+  account.timeout_ms = timeout_ms;
+  account.reports_partial_messages = connection.fenced;
 }
 
 void ConnectionPolicy::Finish(ConnectionId id) {
@@ -36,14 +44,15 @@ void ConnectionPolicy::Finish(ConnectionId id) {
 void ConnectionPolicy::Remove(ConnectionId id) {
   Account* account = Find(id);
   if (account == nullptr) return;
-  SetUnsent(id, *account, 0);
+  Take(id, *account, account->unsent_bytes);
+  wants_capacity_.Remove(id);
   used_bytes_ -= account->reserved_bytes;
   accounts_.erase(id);
 }
 
 absl::Status ConnectionPolicy::CheckRequest(const Connection& connection,
                                             size_t bytes,
-                                            uint64_t all_queued_bytes) const {
+                                            uint64_t all_queued_bytes) {
   const uint64_t own_bytes = connection.queued_bytes + bytes;
   const uint64_t all_bytes = all_queued_bytes + bytes;
   // A client counts what is on the wire, and the operations of a multi cost
@@ -53,17 +62,25 @@ absl::Status ConnectionPolicy::CheckRequest(const Connection& connection,
   if (connection.queue.size() >= options_.max_outstanding ||
       (is_scarce && own_bytes > options_.max_outstanding_bytes &&
        !connection.queue.empty())) {
-    return Error(
-        ErrorKind::kOverloaded,
-        absl::StrCat(
-            connection.queue.size(), " requests of ", connection.queued_bytes,
-            " bytes are unanswered on this connection; wait for replies"));
+    return tree::OverLimit(
+        "unanswered_requests",
+        Error(
+            ErrorKind::kOverloaded,
+            absl::StrCat(
+                connection.queue.size(), " requests of ",
+                connection.queued_bytes,
+                " bytes are unanswered on this connection; wait for replies")));
   }
-  if (all_bytes <= options_.max_waiting_bytes) return absl::OkStatus();
-  return Error(ErrorKind::kOverloaded,
-               absl::StrCat(all_queued_bytes,
-                            " bytes of requests are waiting at this member; "
-                            "retry later"));
+  uint64_t max_bytes = options_.max_waiting_bytes;
+  if (own_bytes <= max_bytes / kSmallShare) max_bytes += max_bytes / 4;
+  if (all_bytes <= max_bytes) return absl::OkStatus();
+  refused_bytes_ += bytes;
+  return tree::OverLimit(
+      "waiting_requests",
+      Error(ErrorKind::kOverloaded,
+            absl::StrCat(all_queued_bytes,
+                         " bytes of requests are waiting at this member; "
+                         "retry later")));
 }
 
 bool ConnectionPolicy::MayAnswer(ConnectionId id, bool is_reserved,
@@ -71,8 +88,8 @@ bool ConnectionPolicy::MayAnswer(ConnectionId id, bool is_reserved,
   Account& account = accounts_.at(id);
   const bool is_served = id == served_;
   const bool has_turn =
-      !IsTurnOver() && (is_served ? turn_work_ - served_since_ < kServiceWork
-                                  : wants_turn_.empty());
+      !IsTurnOver() &&
+      (is_served ? turn_work_ - served_since_ < kServiceWork : !WantsTurn());
   // When capacity is scarce, a client gets one large answer at a time.
   const bool client_is_ready =
       !account.has_backlog() ||
@@ -87,14 +104,15 @@ bool ConnectionPolicy::MayAnswer(ConnectionId id, bool is_reserved,
   if (!has_capacity && account.used_bytes() + bytes > kSmallBytes) {
     if (!client_is_ready) {
       account.waits_for_client = true;
-    } else if (!std::exchange(account.wants_capacity, true)) {
-      wants_capacity_.push_back(id);
+    } else {
+      wants_capacity_.Add(id, account.used_bytes() + bytes, now_ms_);
     }
     return false;
   }
   const uint64_t work = account.turn == turn_ ? account.work : 0;
   if (has_turn || work + bytes < kSmallWork) return true;
-  WaitForTurn(id, account);
+  WaitForTurn(id, account,
+              account.used_bytes() + work + bytes <= WaitingLine::kSmallBytes);
   return false;
 }
 
@@ -122,22 +140,31 @@ bool ConnectionPolicy::IsOverdrawn(ConnectionId id) const {
          (unsent > kSmallBytes && used_bytes_ > 2 * options_.max_unsent_bytes);
 }
 
-void ConnectionPolicy::CountOutput(ConnectionId id, size_t bytes) {
+void ConnectionPolicy::CountOutput(
+    ConnectionId id, size_t bytes,
+    const std::shared_ptr<const SharedAnswer>& shared) {
   Account* account = Find(id);
   if (account == nullptr) return;
-  SetUnsent(id, *account, account->unsent_bytes + bytes);
+  Update(id, *account, [&] {
+    account->unsent_bytes += bytes;
+    // A smaller one could stay unreported, and would be kept alive here.
+    if (shared == nullptr || shared->bytes.size() < kReportBytes) return;
+    account->held.push_back(
+        {shared, account->taken_bytes + account->unsent_bytes});
+    account->shared_bytes += shared->bytes.size();
+    if (++holders_of_[shared.get()] == 1) used_bytes_ += shared->bytes.size();
+  });
   account->largest_bytes = std::max<uint64_t>(account->largest_bytes, bytes);
 }
 
 void ConnectionPolicy::CountTaken(ConnectionId id, size_t bytes) {
   Account* account = Find(id);
   if (account == nullptr) return;
-  const uint64_t unsent = account->unsent_bytes;
-  SetUnsent(id, *account, unsent - std::min<uint64_t>(unsent, bytes));
+  Take(id, *account, std::min<uint64_t>(account->unsent_bytes, bytes));
   account->progress_ms = now_ms_;
   if (account->is_finished) return Finish(id);
   if (std::exchange(account->waits_for_client, false))
-    WaitForTurn(id, *account);
+    WaitForTurn(id, *account, /*is_short=*/false);
 }
 
 void ConnectionPolicy::CountWork(ConnectionId id, uint64_t work) {
@@ -158,15 +185,17 @@ std::optional<ConnectionId> ConnectionPolicy::NextInLine() {
   while (!IsTurnOver() && HasLine()) {
     // The two lines alternate.
     served_wanted_capacity_ =
-        CanGiveCapacity() && (wants_turn_.empty() || !served_wanted_capacity_);
-    std::deque<ConnectionId>& line =
-        served_wanted_capacity_ ? wants_capacity_ : wants_turn_;
-    const ConnectionId id = line.front();
-    line.pop_front();
-    Account* account = Find(id);
-    if (account == nullptr) continue;
-    (served_wanted_capacity_ ? account->wants_capacity : account->wants_turn) =
-        false;
+        CanGiveCapacity() && (!WantsTurn() || !served_wanted_capacity_);
+    ConnectionId id;
+    if (served_wanted_capacity_) {
+      id = wants_capacity_.front();
+      wants_capacity_.Admit(id, now_ms_);
+    } else {
+      id = PopTurn();
+      Account* account = Find(id);
+      if (account == nullptr) continue;
+      account->wants_turn = false;
+    }
     served_since_ = turn_work_;
     return served_ = id;
   }
@@ -174,7 +203,7 @@ std::optional<ConnectionId> ConnectionPolicy::NextInLine() {
 }
 
 std::vector<ConnectionPolicy::SlowClient> ConnectionPolicy::Tick(
-    int64_t elapsed_ms) {
+    int64_t elapsed_ms, Connections& connections) {
   now_ms_ += elapsed_ms;
   uint64_t max_bytes = options_.max_backlog_bytes;
   if (const uint64_t all = kEventFactor * options_.max_unsent_bytes;
@@ -182,22 +211,62 @@ std::vector<ConnectionPolicy::SlowClient> ConnectionPolicy::Tick(
     max_bytes = std::min(max_bytes, all / backlogs_.size());
   }
   std::vector<SlowClient> slow;
+  std::vector<WaitingLine::Holder> holders = Holders();
+  if (refused_bytes_ > 0) WaitingLine::Sort(holders);
+  for (const WaitingLine::Holder& holder : holders) {
+    const Account& account = accounts_.at(holder.id);
+    const Connection* connection = connections.Find(holder.id);
+    const uint64_t queued_bytes = connection ? connection->queued_bytes : 0;
+    if (holder.stalled_ms >= account.timeout_ms) {
+      slow.push_back(Dismiss(holder.id, "unread_replies"));
+    } else if (account.unsent_bytes > max_bytes + account.largest_bytes) {
+      // One answer may have any size: its client would only ask for it again.
+      slow.push_back(Dismiss(holder.id, "unread_events"));
+    } else if (holder.is_frozen && refused_bytes_ > 0 &&
+               queued_bytes > kSmallBytes) {
+      refused_bytes_ -= std::min(refused_bytes_, queued_bytes);
+      slow.push_back(Dismiss(holder.id, "waiting_requests"));
+    }
+  }
+  refused_bytes_ = 0;
+  if (IsFull() && wants_capacity_.IsBlocked(now_ms_)) {
+    wants_capacity_.Reclaim(
+        Holders(), options_.max_unsent_bytes, used_bytes_, now_ms_,
+        [&](const WaitingLine::Holder& holder) {
+          slow.push_back(Dismiss(holder.id, "unread_replies"));
+        });
+  }
+  return slow;
+}
+
+std::vector<WaitingLine::Holder> ConnectionPolicy::Holders() const {
+  std::vector<WaitingLine::Holder> holders;
+  holders.reserve(backlogs_.size());
   for (const ConnectionId id : backlogs_) {
     const Account& account = accounts_.at(id);
     const int64_t stalled_ms = now_ms_ - account.progress_ms;
-    // One answer may have any size: its client would only ask for it again.
-    if (stalled_ms < account.timeout_ms &&
-        account.unsent_bytes <= max_bytes + account.largest_bytes) {
-      continue;
-    }
-    slow.push_back(
-        {id, Error(ErrorKind::kOverloaded,
-                   absl::StrCat(account.unsent_bytes,
-                                " bytes are waiting for this client, which "
-                                "last took some ",
-                                stalled_ms, " ms ago; read replies faster"))});
+    const auto unseen_ms =
+        static_cast<int64_t>(account.reports_partial_messages
+                                 ? 0
+                                 : account.largest_bytes / kExpectedBytesPerMs);
+    holders.push_back(
+        {id, stalled_ms, stalled_ms >= WaitingLine::kFrozenMs + unseen_ms});
   }
-  return slow;
+  return holders;
+}
+
+ConnectionPolicy::SlowClient ConnectionPolicy::Dismiss(
+    ConnectionId id, absl::string_view limit) {
+  const Account& account = accounts_.at(id);
+  const absl::Status why =
+      Error(ErrorKind::kOverloaded,
+            absl::StrCat(account.unsent_bytes,
+                         " bytes are waiting for this client, which last took "
+                         "some ",
+                         now_ms_ - account.progress_ms,
+                         " ms ago; read replies faster"));
+  Remove(id);
+  return {id, tree::OverLimit(limit, why)};
 }
 
 ConnectionPolicy::Account* ConnectionPolicy::Find(ConnectionId id) {
@@ -205,12 +274,29 @@ ConnectionPolicy::Account* ConnectionPolicy::Find(ConnectionId id) {
   return found == accounts_.end() ? nullptr : &found->second;
 }
 
-void ConnectionPolicy::SetUnsent(ConnectionId id, Account& account,
-                                 uint64_t bytes) {
+void ConnectionPolicy::Take(ConnectionId id, Account& account, uint64_t bytes) {
+  Update(id, account, [&] {
+    account.unsent_bytes -= bytes;
+    account.taken_bytes += bytes;
+    while (!account.held.empty() &&
+           account.held.front().end <= account.taken_bytes) {
+      const SharedAnswer* answer = account.held.front().answer.get();
+      account.shared_bytes -= answer->bytes.size();
+      if (--holders_of_.at(answer) == 0) {
+        holders_of_.erase(answer);
+        used_bytes_ -= answer->bytes.size();
+      }
+      account.held.pop_front();
+    }
+  });
+}
+
+void ConnectionPolicy::Update(ConnectionId id, Account& account,
+                              absl::FunctionRef<void()> change) {
   const bool had_backlog = account.has_backlog();
-  if (had_backlog) used_bytes_ -= account.unsent_bytes;
-  account.unsent_bytes = bytes;
-  if (account.has_backlog()) used_bytes_ += bytes;
+  used_bytes_ -= account.private_bytes();
+  change();
+  used_bytes_ += account.private_bytes();
   if (account.has_backlog() == had_backlog) return;
   account.largest_bytes = 0;
   account.progress_ms = now_ms_;
@@ -221,8 +307,20 @@ void ConnectionPolicy::SetUnsent(ConnectionId id, Account& account,
   }
 }
 
-void ConnectionPolicy::WaitForTurn(ConnectionId id, Account& account) {
-  if (!std::exchange(account.wants_turn, true)) wants_turn_.push_back(id);
+void ConnectionPolicy::WaitForTurn(ConnectionId id, Account& account,
+                                   bool is_short) {
+  if (std::exchange(account.wants_turn, true)) return;
+  (is_short ? wants_short_turn_ : wants_turn_).push_back(id);
+}
+
+ConnectionId ConnectionPolicy::PopTurn() {
+  was_short_turn_ =
+      !wants_short_turn_.empty() && (wants_turn_.empty() || !was_short_turn_);
+  std::deque<ConnectionId>& line =
+      was_short_turn_ ? wants_short_turn_ : wants_turn_;
+  const ConnectionId id = line.front();
+  line.pop_front();
+  return id;
 }
 
 }  // namespace quorate::replica

@@ -11,6 +11,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/roles.h"
+#include "coord/replica/clients/replies.h"
 #include "coord/replica/error.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/tree/error.h"
@@ -52,9 +53,11 @@ absl::Status Handshakes::CheckNewClient() const {
                  "the member belongs to no ensemble yet; use another");
   }
   if (connections_.size() >= options_.max_connections) {
-    return Error(ErrorKind::kOverloaded,
-                 absl::StrCat(connections_.size(),
-                              " clients are connected; use another member"));
+    return tree::OverLimit(
+        "connections",
+        Error(ErrorKind::kOverloaded,
+              absl::StrCat(connections_.size(),
+                           " clients are connected; use another member")));
   }
   return member_.CheckImpairment();
 }
@@ -88,7 +91,7 @@ void Handshakes::Connect(ConnectionId id, const Hello& hello) {
                                      options_.max_session_ms);
   connection.identities = connection.newest_identities = hello.identities;
   connection.since_ms = member_.now_ms();
-  policy_.Open(id, connection.timeout_ms);
+  policy_.Open(connection, connection.timeout_ms);
   AdvanceOne(id);
 }
 
@@ -107,7 +110,7 @@ void Handshakes::Call(ConnectionId id, const consensus::ClientPin& pin,
   connection.pin = pin;
   connection.identities = connection.newest_identities = std::move(identities);
   connection.since_ms = member_.now_ms();
-  policy_.Open(id, kCallReplyMs);
+  policy_.Open(connection, kCallReplyMs);
   queues_.Enqueue(connection, std::move(request));
   AdvanceOne(id);
 }
@@ -314,6 +317,10 @@ void Handshakes::WelcomeOrClose(Connection& connection) {
     return queues_.Close(connection,
                          tree::Error(tree::ErrorCode::kSessionExpired, ""));
   }
+  if (session->is_closing) {
+    queues_.Close(connection, SessionIsClosing());
+    return;
+  }
   connection.timeout_ms = session->timeout_ms;
   if (connection.state == Connection::State::kAttached) {
     connection.resumed_through =
@@ -330,7 +337,7 @@ void Handshakes::ServeReadOnly(Connection& connection) {
       id = random_.Between(1, kMaxLocalSession);
   } else if (const tree::Session* session =
                  member_.state().sessions().Find(connection.session);
-             session == nullptr ||
+             session == nullptr || session->is_closing ||
              !PasswordMatches(session->password, connection.password)) {
     return queues_.Close(
         connection, Error(ErrorKind::kNoLeader,
@@ -345,7 +352,7 @@ void Handshakes::SendWelcome(Connection& connection, int64_t last_request_id) {
     queues_.Close(*other, tree::Error(tree::ErrorCode::kSessionMoved, "",
                                       "the session has a new connection"));
   }
-  policy_.Open(connection.id, connection.timeout_ms);
+  policy_.Open(connection, connection.timeout_ms);
   connections_.StartServing(connection);
   Welcome welcome;
   welcome.ensemble = member_.core().hard_state().ensemble;

@@ -1,5 +1,6 @@
 // Herds, slow readers and members that are cut off, on a whole replica.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <set>
@@ -80,6 +81,17 @@ TEST_F(LoadTest, AHerdSharesOneAnswerAndTakesTurnsBehindASmallReader) {
   EXPECT_FALSE(answers.contains(nullptr));
 }
 
+TEST_F(LoadTest, AModestAnswerDoesNotWaitForAHerd) {
+  Change(CreateOf("/modest", std::string(100'000, 'm')));
+  std::vector<ConnectionId> herd(100);
+  for (ConnectionId& client : herd) client = harness.Open(1);
+  for (const ConnectionId client : herd) ReadLarge(client);
+  harness.Read(writer, GetData{"/modest"}, /*local=*/true);
+  EXPECT_EQ(std::ranges::count(harness.member(1).TakeOutput().deliveries,
+                               writer, &Delivery::connection),
+            1);
+}
+
 TEST_F(LoadTest, ASharedAnswerFollowsChangesAndAcls) {
   const auto read = [this] {
     ReadLarge(writer);
@@ -157,6 +169,12 @@ class ScarcityTest : public LoadTest {
  protected:
   ScarcityTest() : LoadTest(Scarce()) {}
 
+  // The same as Stalled(), with answers that are not shared with earlier ones.
+  ConnectionId StalledAlone(int reads) {
+    Change(tree::SetDataRequest{"/large", std::string(kLargeBytes, 'a')});
+    return Stalled(reads);
+  }
+
   static Options Scarce() {
     Options options;
     options.max_unsent_bytes = 2 * kLargeBytes;
@@ -167,9 +185,9 @@ class ScarcityTest : public LoadTest {
 };
 
 TEST_F(ScarcityTest, LargeAnswersWaitInOrderAndSmallRequestsPass) {
-  const ConnectionId first = Stalled(5);
-  const ConnectionId second = Stalled(5);
-  const ConnectionId third = Stalled(1);
+  const ConnectionId first = StalledAlone(5);
+  const ConnectionId second = StalledAlone(5);
+  const ConnectionId third = StalledAlone(1);
   EXPECT_EQ(Answered(first) + Answered(second), 2);
   EXPECT_EQ(Answered(third), 0);
   harness.Read(writer, GetData{"/"});
@@ -183,13 +201,96 @@ TEST_F(ScarcityTest, LargeAnswersWaitInOrderAndSmallRequestsPass) {
   EXPECT_EQ(Answered(first), 5);
 }
 
+TEST_F(ScarcityTest, ASharedAnswerCountsOnce) {
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(Answered(Stalled(1)), 1);
+}
+
+TEST_F(ScarcityTest, FrozenHoldersAreClosedOnlyWhenOthersWait) {
+  const ConnectionId oldest = StalledAlone(1);
+  harness.Advance(1'000);
+  const ConnectionId newer = StalledAlone(1);
+  harness.Advance(10'000);
+  EXPECT_FALSE(harness.GoodbyeOf(oldest).has_value());
+  const ConnectionId waiter = StalledAlone(1);
+  EXPECT_EQ(Answered(waiter), 0);
+  harness.Advance(500);
+  EXPECT_EQ(Answered(waiter), 1);
+  EXPECT_TRUE(harness.GoodbyeOf(oldest).has_value());
+  EXPECT_FALSE(harness.GoodbyeOf(newer).has_value());
+  EXPECT_EQ(
+      harness.member(1).counters().refusals.by_limit.at("unread_replies").count,
+      1);
+}
+
+TEST_F(ScarcityTest, SlowHoldersGiveWayToASmallReaderButNotToALargeOne) {
+  const std::vector<ConnectionId> slow = {StalledAlone(1), StalledAlone(1)};
+  const auto trickle = [&](int ms) {
+    for (; ms > 0; ms -= 100) {
+      for (const ConnectionId id : slow) harness.member(1).Sent(id, 0);
+      harness.Advance(100);
+    }
+  };
+  const ConnectionId large = StalledAlone(1);
+  trickle(5'000);
+  EXPECT_EQ(Answered(large), 0);
+  Change(CreateOf("/small", std::string(100'000, 's')));
+  const int64_t read = harness.Read(writer, GetData{"/small"});
+  trickle(500);
+  EXPECT_TRUE(harness.HasReply(writer, read));
+  EXPECT_FALSE(harness.GoodbyeOf(slow[1]).has_value());
+}
+
+TEST(WaitingRequestsTest, AFrozenClientGivesUpWhatItHasQueued) {
+  Options options;
+  options.max_waiting_bytes = 1 << 20;
+  options.reply_window_bytes = 100'000;
+  Harness harness(1, options);
+  const ConnectionId healthy = harness.Open(harness.Elect(), 60'000);
+  const ConnectionId frozen = harness.Open(1, 60'000);
+  const tree::SetDataRequest set = {"/", std::string(200'000, 'x')};
+  harness.Write(healthy, 1, set);
+  harness.Settle();
+  harness.StopReading(frozen);
+  for (int i = 0; i < 2; ++i) harness.Read(frozen, GetData{"/"}, true);
+  for (int i = 1; i <= 5; ++i) harness.Write(frozen, i, set);
+  while (harness.member(1).counters().waiting_bytes < (1 << 20) - 300) {
+    harness.Submit(frozen, Ping());
+  }
+  harness.Advance(2'000);
+  harness.Read(healthy, Exists{"/a path that is longer than a ping, by far"});
+  harness.Settle();
+  EXPECT_FALSE(harness.LastReply(healthy).not_taken);
+  EXPECT_FALSE(harness.GoodbyeOf(frozen).has_value());
+  harness.Write(healthy, 2, set);
+  harness.Advance(kTickMs);
+  EXPECT_TRUE(harness.LastReply(healthy).not_taken);
+  harness.Write(healthy, 2, set);
+  harness.Settle();
+  EXPECT_TRUE(harness.LastReply(healthy).status.ok());
+}
+
+TEST_F(ScarcityTest, ANewcomerGetsAFewWatchesWhenOthersHaveUsedUpTheLimit) {
+  for (int i = 0; i < 2; ++i) {
+    const ConnectionId cache = harness.Open(1);
+    for (int path = 0; path < 1'000; ++path) {
+      harness.Read(cache, Exists{absl::StrCat("/", i, "-", path), true}, true);
+      harness.Settle();
+    }
+    EXPECT_EQ(harness.LastReply(cache).not_taken, i == 1);
+  }
+  harness.Read(writer, Exists{"/", /*watch=*/true});
+  harness.Settle();
+  EXPECT_TRUE(harness.LastReply(writer).status.ok());
+}
+
 TEST_F(ScarcityTest, TheReplyToACallCountsUntilTheCallIsOver) {
   std::vector<ConnectionId> calls(3);
   for (ConnectionId& call : calls) {
+    Change(tree::SetDataRequest{"/large", std::string(kLargeBytes, 'a')});
     call = harness.Call(1, ReadRequest{false, GetData{"/large"}});
     harness.StopReading(call);
+    harness.Settle();
   }
-  harness.Settle();
   EXPECT_TRUE(harness.Messages(calls[2]).empty());
   harness.Disconnect(calls[0]);
   harness.Settle();

@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/error.h"
 #include "coord/tree/state_machine.h"
 
 namespace quorate::replica {
@@ -22,6 +23,12 @@ inline Reply NotTaken(absl::Status status) {
   Reply reply = Failed(std::move(status));
   reply.not_taken = true;
   return reply;
+}
+
+// Not SessionExpired: a client that is told so expects its ephemerals to be
+// gone. It reconnects instead, and waits for the end of the session.
+inline absl::Status SessionIsClosing() {
+  return Error(ErrorKind::kNoLeader, "the session is being closed");
 }
 
 inline Reply Applied(const tree::StateMachine& state) {

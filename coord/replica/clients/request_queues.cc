@@ -88,9 +88,11 @@ void RequestQueues::Submit(ConnectionId id, ClientRequest request) {
   if (connection->fenced &&
       (connection->refused > 0 ||
        (is_write && member_.disk_full() && !member_.core().IsLeader()))) {
-    return Close(*connection,
-                 Error(ErrorKind::kOverloaded,
-                       "this member is out of memory or disk space"));
+    return Close(
+        *connection,
+        tree::OverLimit(connection->refused > 0 ? "waiting_requests" : "disk",
+                        Error(ErrorKind::kOverloaded,
+                              "this member is out of memory or disk space")));
   }
   // One that sends on and on although it is refused gets no more answers.
   if (connection->refused > options_.max_outstanding) {
@@ -235,8 +237,10 @@ std::optional<Reply> RequestQueues::TryAnswer(Connection& connection,
   }
   if (queued.is_reserved && std::holds_alternative<ReadRequest>(request.body) &&
       policy_.IsOverdrawn(connection.id)) {
-    return NotTaken(Error(ErrorKind::kOverloaded,
-                          "too many replies are unread; retry the read later"));
+    return NotTaken(tree::OverLimit(
+        "unread_replies",
+        Error(ErrorKind::kOverloaded,
+              "too many replies are unread; retry the read later")));
   }
   return Execute(connection, request, now);
 }
@@ -320,10 +324,9 @@ void RequestQueues::Tick(int64_t elapsed_ms) {
   reads_.cache().Tick(elapsed_ms);
   // Clients could take nothing while this process was paused.
   const int64_t awake_ms = std::min(elapsed_ms, options_.core.heartbeat_ms);
-  for (const auto& [id, why] : policy_.Tick(awake_ms)) {
+  for (const auto& [id, why] : policy_.Tick(awake_ms, connections_)) {
     outbox_.SendToClient(id, Goodbye{why, /*is_too_slow=*/true});
     if (Connection* connection = connections_.Find(id)) Forget(*connection);
-    policy_.Remove(id);
   }
   TickDeadlines();
 }
@@ -489,6 +492,16 @@ void RequestQueues::OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
   Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
 }
 
+void RequestQueues::OnSessionClosing(tree::SessionId session) {
+  Connection* connection = connections_.FindServing(session);
+  const tree::Session* closing = member_.state().sessions().Find(session);
+  if (connection == nullptr || closing == nullptr || !closing->is_closing ||
+      IsNext(*connection, closing->close_request_id)) {
+    return;
+  }
+  Close(*connection, SessionIsClosing());
+}
+
 // A read in front of a write of its own connection that the new state contains
 // must not see it. At the head of the queue it can still be answered from the
 // old state, if that is new enough for it; else from neither.
@@ -551,6 +564,8 @@ void RequestQueues::SettleWritesAfterLoad() {
         connection->state == Connection::State::kServing &&
         !member_.state().sessions().Has(connection->session)) {
       Close(*connection, tree::Error(tree::ErrorCode::kSessionExpired, ""));
+    } else if (connection != nullptr) {
+      OnSessionClosing(connection->session);
     }
   }
   for (const WriteKey& key : forwarder_.writes().Keys()) {

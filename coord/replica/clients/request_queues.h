@@ -54,6 +54,9 @@ class RequestQueues {
   void OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,
                        tree::TxnResult result);
 
+  // Closes the connection of a closing session, unless it waits for that.
+  void OnSessionClosing(tree::SessionId session);
+
   // Call these just before and just after a snapshot replaces the state.
   void SettleReadsBeforeLoad(const tree::StateMachine& next);
   void SettleWritesAfterLoad();

@@ -10,12 +10,17 @@
 #include "absl/strings/string_view.h"
 #include "coord/replica/error.h"
 #include "coord/tree/acl.h"
+#include "coord/tree/error.h"
 
 namespace quorate::replica {
 namespace {
 
 // How many watchers one turn notifies: a few milliseconds of work.
 constexpr size_t kMaxNotifiedInTurn = 10'000;
+// The same for freeing the watches of closed connections.
+constexpr size_t kMaxFreedInTurn = 5'000;
+// About 200 watches.
+constexpr size_t kFewWatchesBytes = 64 << 10;
 // The work of looking at one past event, and of restoring one watch.
 constexpr uint64_t kEventWork = 50;
 constexpr uint64_t kWatchWork = 500;
@@ -32,14 +37,26 @@ WatchDispatcher::WatchDispatcher(const Options& options,
   history_.Reset(applied);
 }
 
-absl::Status WatchDispatcher::CheckCapacity() const {
-  if (watches_.size() < options_.max_watches &&
-      watches_.bytes() < options_.max_watch_bytes) {
+absl::Status WatchDispatcher::CheckCapacity(tree::SessionId session) const {
+  size_t max_watches = options_.max_watches;
+  size_t max_bytes = options_.max_watch_bytes;
+  if (watches_.size() < max_watches && watches_.bytes() < max_bytes) {
     return absl::OkStatus();
   }
-  return Error(ErrorKind::kOverloaded,
-               absl::StrCat(watches_.size(), " watches are set here and take ",
-                            watches_.bytes(), " bytes; use another member"));
+  // Clients with many watches must not shut out those that need a few.
+  if (watches_.BytesOf(session) < std::min(kFewWatchesBytes, max_bytes / 64)) {
+    max_watches += max_watches / 8;
+    max_bytes += max_bytes / 8;
+  }
+  const bool too_many = watches_.size() >= max_watches;
+  if (!too_many && watches_.bytes() < max_bytes) return absl::OkStatus();
+  return tree::OverLimit(
+      too_many ? "max_watches" : "max_watch_bytes",
+      Error(ErrorKind::kOverloaded,
+            absl::StrCat(watches_.size(), " watches are set here and take ",
+                         watches_.bytes(),
+                         " bytes; use another member, or raise ",
+                         too_many ? "--max-watches" : "--max-watch-bytes")));
 }
 
 absl::Status WatchDispatcher::CheckShare(tree::SessionId session,
@@ -50,9 +67,12 @@ absl::Status WatchDispatcher::CheckShare(tree::SessionId session,
   const size_t slack =
       is_restored ? std::min(4 * tree::kMaxPathBytes, max_bytes / 8) : 0;
   if (watches_.BytesOf(session) < max_bytes + slack) return absl::OkStatus();
-  return Error(ErrorKind::kBadRequest,
-               absl::StrCat("the watches of a session may take ", max_bytes,
-                            " bytes; remove some, or use a recursive watch"));
+  return tree::OverLimit(
+      "max_watch_bytes",
+      Error(ErrorKind::kBadRequest,
+            absl::StrCat("the watches of a session may take ", max_bytes,
+                         " bytes; remove some, use a recursive watch, or raise "
+                         "--max-watch-bytes")));
 }
 
 void WatchDispatcher::Add(const Connection& connection, const AddWatch& add,
@@ -212,6 +232,7 @@ bool WatchDispatcher::MakeRoom() {
 
 void WatchDispatcher::EndTurn() {
   NotifySome();
+  watches_.FreeRemoved(kMaxFreedInTurn);
   notified_in_turn_ = 0;
 }
 

@@ -33,8 +33,8 @@ class WatchDispatcher {
 
   tree::Watches& watches() { return watches_; }
   const tree::Watches& watches() const { return watches_; }
-  // Returns an error if this member may hold no further watch.
-  absl::Status CheckCapacity() const;
+  // Returns an error if this member may hold no further watch of the session.
+  absl::Status CheckCapacity(tree::SessionId session) const;
   // Returns BadRequest if the session's own watches have reached its limit.
   absl::Status CheckShare(tree::SessionId session,
                           bool is_restored = false) const;
@@ -57,7 +57,8 @@ class WatchDispatcher {
   void ForgetHistory(consensus::Zxid applied) { history_.Reset(applied); }
   void NotifyGaps(consensus::Zxid applied);
 
-  bool HasUnsentEvents() const { return !fan_out_.IsEmpty(); }
+  // Whether EndTurn() has events to send or watches to free.
+  bool HasWork() const { return !fan_out_.IsEmpty() || watches_.HasRemoved(); }
   // Makes room for another txn's events. Returns false if this turn has sent
   // its share already.
   bool MakeRoom();

@@ -78,6 +78,13 @@ absl::Status CheckSense(const ForwardedRequest& request) {
 
 }  // namespace
 
+absl::Status LeaderDiskFull() {
+  return tree::OverLimit(
+      "disk", Error(ErrorKind::kOverloaded,
+                    "the leader's disk is full; `quorate health` tells how to "
+                    "make room"));
+}
+
 Proposer::Proposer(const Options& options, consensus::Core& core,
                    const tree::StateMachine& state)
     : options_(options),
@@ -99,6 +106,7 @@ Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   request.max_path_bytes = all_read_large_znodes_ ? tree::kMaxPathBytes
                                                   : tree::kFirstFormatPathBytes;
   request.may_restore = all_read_fourth_format_;
+  request.may_drain = MayDrain();
   const absl::Status sense = CheckSense(request);
   if (!sense.ok()) return Refused(sense);
   if (!ready_) {
@@ -141,8 +149,9 @@ Verdict Proposer::TakeOfSession(const ForwardedRequest& request) {
   }
   const absl::Status status = CheckNew(request);
   if (!status.ok()) return Refused(status);
-  Propose(core_.log().last().Next(), request, true);
-  return {Verdict::Kind::kTaken, {}};
+  return {Verdict::Kind::kTaken,
+          {},
+          Propose(core_.log().last().Next(), request, true)};
 }
 
 absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
@@ -154,7 +163,7 @@ absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
     return Error(ErrorKind::kOverloaded,
                  "this submission of the write was refused already");
   }
-  absl::Status status = CheckRoom(request);
+  absl::Status status = CheckRoomAndWork(request);
   if (!outstanding_.HasRoomFor(request.session, request.request_id,
                                request.acked_through)) {
     status = Error(ErrorKind::kOverloaded,
@@ -219,12 +228,11 @@ Verdict Proposer::TakeOpenedAgain(const ForwardedRequest& request,
 
 // Opens one, or takes a write without.
 Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
-  const absl::Status room = CheckRoom(forwarded);
+  const absl::Status room = CheckRoomAndWork(forwarded);
   if (!room.ok()) return Refused(room);
   const consensus::Zxid zxid = core_.log().last().Next();
   if (!std::holds_alternative<tree::CreateSessionRequest>(forwarded.body)) {
-    Propose(zxid, forwarded, true);
-    return {Verdict::Kind::kTaken, {}};
+    return {Verdict::Kind::kTaken, {}, Propose(zxid, forwarded, true)};
   }
   tree::Request request = forwarded;
   auto* create = std::get_if<tree::CreateSessionRequest>(&request.body);
@@ -236,8 +244,9 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
     return Refused(Error(ErrorKind::kBadRequest, "no password for a session"));
   }
   if (state_.sessions().sessions().size() >= kMaxSessions) {
-    return Refused(Error(ErrorKind::kOverloaded,
-                         absl::StrCat(kMaxSessions, " sessions are open")));
+    return Refused(tree::OverLimit(
+        "sessions", Error(ErrorKind::kOverloaded,
+                          absl::StrCat(kMaxSessions, " sessions are open"))));
   }
   const std::string hash = HashPassword(create->password);
   // A password that looks like a hash must not be taken for one later.
@@ -245,7 +254,7 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
       (forwarded.accepts_hash && MayHashPasswords())) {
     create->password = hash;
   }
-  Propose(zxid, request, true);
+  Propose(zxid, request, true).IgnoreError();
   opened_.Add(hash, request.session);
   if (forwarded.attachment != 0) {
     attachments_.Attach(request.session, forwarded.attachment);
@@ -279,10 +288,7 @@ absl::Status Proposer::CheckRoom(const tree::Request& request) const {
   const absl::Status fits =
       CheckTxnSize(request.identities, request.body, request.max_bytes);
   if (!fits.ok()) return fits;
-  if (disk_full_) {
-    // No member could do better: its clients are to stay where they are.
-    return Error(ErrorKind::kOverloaded, "the leader's disk is full");
-  }
+  if (disk_full_) return LeaderDiskFull();
   const absl::Status status =
       core_.CanPropose(TxnSizeBound(request.identities, request.body));
   if (status.ok()) return status;
@@ -291,15 +297,28 @@ absl::Status Proposer::CheckRoom(const tree::Request& request) const {
                status.message());
 }
 
-void Proposer::Propose(consensus::Zxid zxid, const tree::Request& request,
-                       bool log_failure) {
+absl::Status Proposer::CheckRoomAndWork(const tree::Request& request) const {
+  absl::Status room = CheckRoom(request);
+  if (!room.ok() || !window_.IsFull() ||
+      window_.Admits(tree::ExpectedWork(state_.tree(), request))) {
+    return room;
+  }
+  // With this kind of error, the write's member sends it again at its next
+  // tick.
+  return Error(ErrorKind::kNoLeader, "the leader is busy with large writes");
+}
+
+absl::Status Proposer::Propose(consensus::Zxid zxid,
+                               const tree::Request& request, bool log_failure) {
   tree::Prepared prepared = outstanding_.Prepare(zxid, request);
   if (!prepared.status.ok()) {
-    if (!log_failure) return;
+    if (!log_failure) return prepared.status;
     prepared.txn = outstanding_.Fail(zxid, request, prepared);
   }
   Log(prepared.txn);
   QUORATE_CHECK(core_.log().last() == zxid);
+  window_.Add(zxid, tree::OwnWork(request.body) + prepared.subtree_work);
+  return prepared.status;
 }
 
 void Proposer::Log(const tree::Txn& txn) {
@@ -370,6 +389,11 @@ void Proposer::OnReport(MemberId member, const MemberReport& report) {
       std::max(state_.format(), CommonFormat()) >= tree::kFourthFormat;
 }
 
+// The configuration's format also vouches for members that are down.
+bool Proposer::MayDrain() const {
+  return core_.configuration().format() >= tree::kFourthFormat;
+}
+
 uint32_t Proposer::CommonFormat() const {
   return directory_.CommonFormat(core_.configuration(),
                                  core_.now_ms() - 3 * options_.resend_ms);
@@ -396,7 +420,7 @@ void Proposer::PublishMembers() {
   request.body = tree::SetDataRequest{tree::kConfigPath, data};
   if (!CheckRoom(request).ok()) return;
   if (data != present) {
-    Propose(core_.log().last().Next(), request, false);
+    Propose(core_.log().last().Next(), request, false).IgnoreError();
   } else {
     Log({.session = {},
          .time_ms = wall_ms_,
@@ -414,6 +438,7 @@ bool Proposer::Touch(tree::SessionId session, uint64_t attachment,
 
 void Proposer::OnApplied(consensus::Zxid zxid, const tree::Txn* txn) {
   outstanding_.OnApplied(zxid);
+  window_.OnApplied(zxid);
   if (!ready_) {
     if (zxid.epoch() == epoch_) BecomeReady();
     return;
@@ -421,7 +446,10 @@ void Proposer::OnApplied(consensus::Zxid zxid, const tree::Txn* txn) {
   if (txn == nullptr) return;
   if (const auto* create = std::get_if<tree::CreateSessionTxn>(&txn->body)) {
     clock_.Add(txn->session, create->timeout_ms);
+  } else if (std::holds_alternative<tree::DrainSessionTxn>(txn->body)) {
+    closing_.insert(txn->session);
   } else if (std::holds_alternative<tree::CloseSessionTxn>(txn->body)) {
+    closing_.erase(txn->session);
     clock_.Remove(txn->session);
     attachments_.Forget(txn->session);
     refused_rounds_.erase(txn->session.value);
@@ -433,6 +461,7 @@ void Proposer::BecomeReady() {
   OnReport(core_.key().id, OwnReport(options_));
   for (const auto& [id, session] : state_.sessions().sessions()) {
     clock_.Add(id, session->timeout_ms);
+    if (session->is_closing) closing_.insert(id);
   }
 }
 
@@ -460,20 +489,47 @@ size_t Proposer::Advance(int64_t elapsed_ms, int64_t time_ms) {
   OnReport(core_.key().id, OwnReport(options_));
   PublishMembers();
   // While this member stood still it could hear nobody.
-  const int64_t awake_ms = std::min(elapsed_ms, options_.core.election_ms);
-  size_t expired = 0;
-  for (const tree::SessionId session : clock_.Advance(awake_ms)) {
-    if (!outstanding_.CheckSession(session).ok()) continue;
-    if (expired == kMaxClosed || !EndSession(session).ok()) {
-      break;  // it comes again
-    }
-    ++expired;
-  }
+  const size_t expired =
+      Expire(std::min(elapsed_ms, options_.core.election_ms));
+  ContinueClosing();
   if (now_ms_ >= sweep_at_ms_) {
     sweep_at_ms_ = now_ms_ + options_.sweep_ms;
     Sweep(time_ms);
   }
   return expired;
+}
+
+// A session with one lock must not wait for those that have leaked thousands of
+// ephemerals. Those that are left over come again.
+size_t Proposer::Expire(int64_t elapsed_ms) {
+  std::vector<std::pair<size_t, tree::SessionId>> due;
+  for (const tree::SessionId session : clock_.Advance(elapsed_ms)) {
+    if (!outstanding_.CheckSession(session).ok()) continue;
+    const tree::Tree::PathSet* ephemerals = state_.tree().EphemeralsOf(session);
+    due.emplace_back(ephemerals == nullptr ? 0 : ephemerals->size(), session);
+  }
+  std::ranges::sort(due);
+  const uint64_t until = window_.total() + tree::kStepWork;
+  size_t expired = 0;
+  for (const auto& [ephemerals, session] : due) {
+    if (expired == kMaxClosed || window_.total() >= until ||
+        !ProposeClose(session, 0).ok()) {
+      break;
+    }
+    ++expired;
+  }
+  return expired;
+}
+
+void Proposer::ContinueClosing() {
+  const uint64_t until = window_.total() + tree::kStepWork;
+  for (const tree::SessionId session : closing_) {
+    const int64_t request_id =
+        state_.sessions().Find(session)->close_request_id;
+    if (window_.total() >= until || !ProposeClose(session, request_id).ok()) {
+      return;
+    }
+  }
 }
 
 absl::Status Proposer::EndSession(tree::SessionId session) {
@@ -483,12 +539,21 @@ absl::Status Proposer::EndSession(tree::SessionId session) {
         absl::StrCat("session 0x", absl::Hex(session.value), " is not open"));
   }
   if (!outstanding_.CheckSession(session).ok()) return absl::OkStatus();
+  return ProposeClose(session, 0);
+}
+
+absl::Status Proposer::ProposeClose(tree::SessionId session,
+                                    int64_t request_id) {
   tree::Request request;
   request.session = session;
+  request.request_id = request_id;
+  request.may_drain = MayDrain();
   request.time_ms = wall_ms_;
   request.body = tree::CloseSessionRequest();
   absl::Status room = CheckRoom(request);
-  if (room.ok()) Propose(core_.log().last().Next(), request, false);
+  // This fails, and does nothing, while the previous step is outstanding.
+  if (room.ok())
+    Propose(core_.log().last().Next(), request, false).IgnoreError();
   return room;
 }
 
@@ -500,7 +565,7 @@ void Proposer::Sweep(int64_t time_ms) {
     request.time_ms = time_ms;
     request.body = tree::DeleteContainerRequest{std::move(path)};
     if (!CheckRoom(request).ok()) return;  // the next sweep finds them again
-    Propose(core_.log().last().Next(), request, false);
+    Propose(core_.log().last().Next(), request, false).IgnoreError();
   }
 }
 

@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <string>
 
+#include "absl/container/btree_set.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "coord/base/bytes.h"
@@ -32,6 +33,7 @@
 #include "coord/replica/sessions/recent_sessions.h"
 #include "coord/replica/sessions/session_clock.h"
 #include "coord/replica/writes/recent_writes.h"
+#include "coord/replica/writes/work_window.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/outstanding.h"
@@ -51,7 +53,12 @@ struct Verdict {
   Kind kind = Kind::kTaken;
   // Unavailable: may be sent again. Anything else is for the client.
   absl::Status why;
+  // With kTaken: the error that was logged for the write, if any.
+  absl::Status failure = {};
 };
+
+// Overloaded, because no member could do better and clients are to stay.
+absl::Status LeaderDiskFull();
 
 class Proposer {
  public:
@@ -112,17 +119,25 @@ class Proposer {
   // OK, or why nothing can be taken now, Unavailable or ResourceExhausted; or
   // BadRequest: this never can.
   absl::Status CheckRoom(const tree::Request& request) const;
-  // REQUIRES: CheckRoom() is OK.
-  void Propose(consensus::Zxid zxid, const tree::Request& request,
-               bool log_failure);
+  // The same for a client's write, which also has to fit the WorkWindow.
+  absl::Status CheckRoomAndWork(const tree::Request& request) const;
+  // Returns the request's error, if any. REQUIRES: CheckRoom() is OK.
+  absl::Status Propose(consensus::Zxid zxid, const tree::Request& request,
+                       bool log_failure);
   // Proposes a txn that needs no check. REQUIRES: there is room for it.
   void Log(const tree::Txn& txn);
   // Moves the session to the connection, and logs that if it is a fenced one.
   absl::Status Move(const AttachSession& attach);
   uint32_t CommonFormat() const;
+  bool MayDrain() const;
   void PublishMembers();
   void BecomeReady();
   void TouchCutOff(int64_t elapsed_ms);
+  // Returns how many sessions it has begun to close.
+  size_t Expire(int64_t elapsed_ms);
+  // Proposes the end of the session, or the next step towards it.
+  absl::Status ProposeClose(tree::SessionId session, int64_t request_id);
+  void ContinueClosing();
   void Sweep(int64_t time_ms);
 
   const Options& options_;
@@ -139,7 +154,9 @@ class Proposer {
   std::string sweep_position_;
   tree::Outstanding outstanding_;
   BytesPacker payloads_;  // of txns
+  WorkWindow window_;
   SessionClock clock_;
+  absl::btree_set<tree::SessionId> closing_;  // see tree::DrainSessionTxn
   Attachments attachments_;
   MemberDirectory directory_;
   consensus::Zxid published_;  // the last proposal of PublishMembers()

@@ -9,10 +9,12 @@
 #include "absl/types/span.h"
 #include "coord/replica/error.h"
 #include "coord/tree/acl.h"
+#include "coord/tree/error.h"
 #include "coord/tree/format.h"
 #include "coord/tree/path.h"
 #include "coord/tree/txn/request.h"
 #include "coord/tree/txn/txn.h"
+#include "coord/tree/txn/work.h"
 
 namespace quorate::replica {
 namespace {
@@ -22,8 +24,11 @@ constexpr size_t kHeadBytes = 64;
 constexpr size_t kLengthBytes = 4;
 constexpr size_t kNumberBytes = 8;
 // What a sequence number adds to a path.
-constexpr size_t kSequenceBytes = 16;
 constexpr size_t kRestorationBytes = 16;
+constexpr size_t kSequenceBytes = 11;
+constexpr size_t kWorkPerMs = 300;
+// Covers any multi of the default size, whatever the election timeout is.
+constexpr size_t kMinMaxWork = 150'000;
 
 class Sizer {
  public:
@@ -110,6 +115,18 @@ struct NeedsZooKeeperFormat {
   }
 };
 
+bool NeedsFourthFormat(const tree::RequestBody& body) {
+  const auto* multi = std::get_if<tree::MultiRequest>(&body);
+  if (multi == nullptr) return false;
+  size_t parts = multi->ops.size();
+  for (const tree::MultiOpRequest& op : multi->ops) {
+    const auto* create = std::get_if<tree::CreateRequest>(&op);
+    if (create != nullptr) parts += create->acl.size();
+  }
+  return multi->ops.size() > tree::kThirdFormatMultiOps ||
+         parts > tree::kThirdFormatMultiParts;
+}
+
 }  // namespace
 
 size_t TxnSizeBound(absl::Span<const tree::Identity> requester,
@@ -123,11 +140,28 @@ absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
                           size_t max_znode_bytes) {
   const size_t bytes = TxnSizeBound(requester, body);
   if (bytes <= MaxTxnBytes(max_znode_bytes)) return absl::OkStatus();
-  return Error(
-      ErrorKind::kBadRequest,
-      absl::StrCat("a write has at most ", MaxTxnBytes(max_znode_bytes),
-                   " bytes, \"auth\" in its ACLs replaced; found ", bytes,
-                   "; see max_znode_bytes of `quorate member limits`"));
+  return tree::OverLimit(
+      "max_znode_bytes",
+      Error(ErrorKind::kBadRequest,
+            absl::StrCat("a write has at most ", MaxTxnBytes(max_znode_bytes),
+                         " bytes, \"auth\" in its ACLs replaced; found ", bytes,
+                         "; see max_znode_bytes of `quorate member limits`")));
+}
+
+absl::Status CheckWork(const tree::RequestBody& body, int64_t election_ms,
+                       bool is_sole_voter) {
+  const size_t work = tree::OwnWork(body);
+  const size_t max_work =
+      std::max(is_sole_voter ? tree::kMaxMultiOps : kMinMaxWork,
+               kWorkPerMs * static_cast<size_t>(election_ms));
+  if (work <= max_work) return absl::OkStatus();
+  return tree::OverLimit(
+      "multi_work",
+      Error(ErrorKind::kBadRequest,
+            absl::StrCat("a multi may take as long as ", max_work,
+                         " simple operations; this one would take as long as ",
+                         work, "; split it, or raise --election-ms to ",
+                         work / kWorkPerMs + 1, " on every member")));
 }
 
 absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body) {
@@ -140,6 +174,20 @@ absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body) {
       absl::StrCat("null data and multis of more than ",
                    tree::kFirstFormatMultiOps,
                    " operations are available once every member is upgraded"));
+}
+
+absl::Status CheckMultiFormat(uint32_t format, const tree::RequestBody& body) {
+  if (format >= tree::kFourthFormat || !NeedsFourthFormat(body)) {
+    return absl::OkStatus();
+  }
+  return tree::OverLimit(
+      "data_format",
+      tree::Error(
+          tree::ErrorCode::kUnimplemented, "",
+          absl::StrCat("multis of more than ", tree::kThirdFormatMultiOps,
+                       " operations, or ", tree::kThirdFormatMultiParts,
+                       " with their ACL entries, are available once "
+                       "every member is upgraded")));
 }
 
 }  // namespace quorate::replica

@@ -34,8 +34,17 @@ absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
                           const tree::RequestBody& body,
                           size_t max_znode_bytes);
 
+// BadRequest if the request's own content is so much work (tree/txn/work.h)
+// that the leader would miss its heartbeats for an election timeout. A sole
+// voter cannot be deposed, and may take longer.
+absl::Status CheckWork(const tree::RequestBody& body, int64_t election_ms,
+                       bool is_sole_voter);
+
 // Unimplemented if the request needs a newer data format than `format`.
 absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body);
+// The same for a multi of the ZooKeeper port that an older member could not
+// read. The limits of gRPC keep its clients' multis readable.
+absl::Status CheckMultiFormat(uint32_t format, const tree::RequestBody& body);
 
 }  // namespace quorate::replica
 

@@ -123,7 +123,7 @@ TEST(TxnSizeBound, HoldsForALongMessageAndAFullMulti) {
   tree::Outstanding outstanding(state);
   tree::Request request;
   tree::MultiRequest multi;
-  for (size_t i = 0; i < tree::kMaxMultiOps; ++i) {
+  for (size_t i = 0; i < tree::kThirdFormatMultiOps; ++i) {
     multi.ops.push_back(tree::CheckRequest{"/", 77});
   }
   request.body = std::move(multi);
@@ -134,7 +134,26 @@ TEST(TxnSizeBound, HoldsForALongMessageAndAFullMulti) {
   EXPECT_LE(tree::EncodeTxn(txn).size(),
             TxnSizeBound(request.identities, request.body));
   EXPECT_GT(TxnSizeBound(request.identities, request.body),
-            4 * tree::kMaxMultiOps);
+            4 * tree::kThirdFormatMultiOps);
+}
+
+TEST(CheckMultiFormat, RefusesWhatAnOlderMemberCouldNotRead) {
+  tree::MultiRequest multi;
+  multi.ops.assign(tree::kThirdFormatMultiOps + 1, tree::CheckRequest{"/"});
+  EXPECT_FALSE(CheckMultiFormat(tree::kLargeZnodesFormat, multi).ok());
+  EXPECT_TRUE(CheckMultiFormat(tree::kFourthFormat, multi).ok());
+}
+
+TEST(CheckWork, RefusesWhatCouldOutlastAnElectionTimeout) {
+  std::string deep;
+  while (deep.size() < 60'000) deep += "/" + std::string(30, 'n');
+  tree::MultiRequest multi;
+  multi.ops.assign(15, tree::CheckRequest{deep});
+  EXPECT_TRUE(CheckWork(multi, 500, /*is_sole_voter=*/false).ok());
+  multi.ops.assign(30, tree::CheckRequest{deep});
+  EXPECT_FALSE(CheckWork(multi, 500, /*is_sole_voter=*/false).ok());
+  EXPECT_TRUE(CheckWork(multi, 1'000, /*is_sole_voter=*/false).ok());
+  EXPECT_TRUE(CheckWork(multi, 500, /*is_sole_voter=*/true).ok());
 }
 
 }  // namespace

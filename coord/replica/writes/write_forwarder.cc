@@ -72,7 +72,9 @@ void WriteForwarder::Send(bool can_send, Proposer* proposer, int64_t now_ms,
   if (proposer == nullptr) return ForwardToLeader(now_ms);
   while (PendingWrites::Write* write = writes_.NextToSend(now_ms)) {
     const WriteKey key = KeyOf(write->request);
-    on_verdict(key, proposer->Take(write->request, wall_ms));
+    const Verdict verdict = proposer->Take(write->request, wall_ms);
+    counters_.refusals.Count(verdict.failure);
+    on_verdict(key, verdict);
   }
 }
 
@@ -120,7 +122,9 @@ void WriteForwarder::Propose(PeerEnvelope& envelope, Proposer* proposer,
     const Verdict verdict =
         leads ? proposer->Take(request, wall_ms)
               : Verdict{Verdict::Kind::kRefused, NotLeading()};
+    counters_.refusals.Count(verdict.failure);
     if (verdict.kind == Verdict::Kind::kRefused) {
+      counters_.refusals.Count(verdict.why);
       const WriteKey key = KeyOf(request);
       const auto* open = std::get_if<tree::CreateSessionRequest>(&request.body);
       refused.items.push_back({key.session, key.request_id,

@@ -25,6 +25,8 @@ using coord::v1::DumpResponse;
 // Most sessions, ephemerals and watches in one answer.
 constexpr uint32_t kDefaultDump = 1'000;
 constexpr uint32_t kMaxDump = 100'000;
+// The same for the paths of its ephemerals, and for those of its watches.
+constexpr size_t kMaxPathBytes = 16 << 20;
 
 bool IsAskedFor(const DumpRequest& request, tree::SessionId session) {
   return request.session_id() == 0 || request.session_id() == session.value;
@@ -32,14 +34,11 @@ bool IsAskedFor(const DumpRequest& request, tree::SessionId session) {
 
 void AddWatches(const replica::Replica& replica, const DumpRequest& request,
                 int limit, DumpResponse& response) {
-  constexpr auto kRecursive = static_cast<uint8_t>(tree::WatchKind::kRecursive);
-  replica.ForEachWatch([&](absl::string_view path, tree::SessionId session,
-                           uint8_t kinds) {
-    const bool matches =
-        request.path().empty() || tree::IsAtOrBelow(path, request.path()) ||
-        ((kinds & kRecursive) != 0 && tree::IsAtOrBelow(request.path(), path));
-    if (!matches || !IsAskedFor(request, session)) return true;
-    if (response.watches_size() == limit) {
+  size_t path_bytes = 0;
+  const auto add = [&](absl::string_view path, tree::SessionId session,
+                       uint8_t kinds) {
+    path_bytes += path.size();
+    if (response.watches_size() == limit || path_bytes > kMaxPathBytes) {
       response.set_more(true);
       return false;
     }
@@ -48,12 +47,14 @@ void AddWatches(const replica::Replica& replica, const DumpRequest& request,
     out.set_session_id(session.value);
     out.set_kinds(kinds);
     return true;
-  });
+  };
+  replica.ForEachWatch(add, request.path(), {request.session_id()});
 }
 
 void AddEphemerals(const tree::StateMachine& state, const DumpRequest& request,
                    int limit, DumpResponse& response) {
   std::multimap<uint64_t, std::pair<int64_t, absl::string_view>> by_czxid;
+  size_t path_bytes = 0;
   for (const auto& [id, session] : state.sessions().sessions()) {
     const tree::Tree::PathSet* paths = state.tree().EphemeralsOf(id);
     if (paths == nullptr || !IsAskedFor(request, id)) continue;
@@ -61,6 +62,11 @@ void AddEphemerals(const tree::StateMachine& state, const DumpRequest& request,
          path != paths->end() && tree::IsAtOrBelow(*path, request.path()) &&
          by_czxid.size() <= kMaxDump;
          ++path) {
+      path_bytes += path->size();
+      if (path_bytes > kMaxPathBytes) {
+        response.set_more(true);
+        break;
+      }
       by_czxid.emplace(state.tree().Find(*path)->czxid().value(),
                        std::pair(id.value, absl::string_view(*path)));
     }
