@@ -17,9 +17,10 @@
 namespace quorate::rpc {
 
 absl::Status ParseBuffer(grpc::ByteBuffer& buffer,
-                         google::protobuf::Message& proto) {
+                         google::protobuf::Message& proto,
+                         size_t max_elements) {
   if (const absl::Status fits =
-          CheckElementCount(buffer, *proto.GetDescriptor());
+          CheckElementCount(buffer, *proto.GetDescriptor(), max_elements);
       !fits.ok()) {
     buffer.Clear();
     return MalformedError(fits.message());

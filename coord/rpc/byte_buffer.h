@@ -11,13 +11,15 @@
 #include <grpcpp/support/byte_buffer.h>
 
 #include "absl/status/status.h"
+#include "coord/runtime/grpc/request_size.h"
 
 namespace quorate::rpc {
 
 // BadRequest: `buffer` does not hold such a proto, or holds too many elements.
 // Empties `buffer`.
 absl::Status ParseBuffer(grpc::ByteBuffer& buffer,
-                         google::protobuf::Message& proto);
+                         google::protobuf::Message& proto,
+                         size_t max_elements = kMaxRequestElements);
 
 // Internal: the proto is longer than 2 GiB.
 absl::Status SerializeToBuffer(const google::protobuf::MessageLite& proto,

@@ -2,7 +2,6 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -25,18 +24,11 @@ using Next = Stream::Next;
 constexpr size_t kLargeOutputBytes = size_t{64} << 10;
 // Well below the shortest session timeout.
 constexpr auto kProgressPeriod = std::chrono::milliseconds(200);
-// With this much unread, a client may be unable to send its pings.
-constexpr size_t kFullWindowBytes = size_t{32} << 10;
 
 // Without the "%eth0" of a link-local address, which ACLs cannot name.
 std::string IpOf(const asio::ip::tcp::endpoint& peer) {
   const std::string text = peer.address().to_string();
   return text.substr(0, text.find('%'));
-}
-
-bool HasHungUp(int socket) {
-  pollfd polled = {socket, POLLRDHUP, 0};
-  return poll(&polled, 1, 0) > 0;
 }
 
 }  // namespace
@@ -143,7 +135,8 @@ void ClientSocket::Advance() {
 void ClientSocket::Read() {
   owner_.context.now_us = MonotonicUs();
   Next next = Next::kProceed;
-  for (size_t total = 0; total < kTurnBytes && !connection_.is_stalled();) {
+  size_t total = 0;
+  while (total < kTurnBytes && !connection_.is_stalled()) {
     // Only a frame that has reserved memory is read in large pieces.
     const size_t reserved = connection_.reserved_bytes();
     const size_t size = std::clamp(reserved - std::min(reserved, input_.size()),
@@ -155,8 +148,9 @@ void ClientSocket::Read() {
     if (read.bytes < (uses_tls() ? Stream::kRecordBytes : size)) break;
   }
   // Whole requests keep the session alive by themselves.
-  has_received_ |= !input_.empty();
-  unread_bytes_ = 0;
+  // What has waited in the kernel was counted when it arrived.
+  has_received_ |= !input_.empty() && total > unread_bytes_;
+  unread_bytes_ -= std::min(unread_bytes_, total);
   is_reading_ = next == Next::kAwaitOutput;
   if (is_reading_) Await(next, &ClientSocket::Read);
   has_eof_ = next == Next::kClose;
@@ -248,7 +242,8 @@ void ClientSocket::StartProgressCheck() {
 }
 
 // While the connection is congested in either direction, the client's pings may
-// not reach the replica. This looks for other signs of life.
+// not reach the replica. This looks for bytes that it has sent or taken. A full
+// window proves nothing: behind it, even the end of a connection goes unseen.
 void ClientSocket::CheckProgress() {
   // The kernel reports capacity only once a third of its buffer is free.
   if (writer_ == Writer::kAwaitsSocket) Write();
@@ -256,9 +251,7 @@ void ClientSocket::CheckProgress() {
   bool is_alive = std::exchange(has_received_, false);
   if (connection_.is_stalled()) {
     const size_t unread = stream_.UnreadBytes();
-    const bool is_held_up = !is_blocked_ && unread >= kFullWindowBytes &&
-                            !HasHungUp(socket_.native_handle());
-    is_alive |= unread > std::exchange(unread_bytes_, unread) || is_held_up;
+    is_alive |= unread > std::exchange(unread_bytes_, unread);
   }
   const bool has_taken_bytes = std::exchange(has_taken_bytes_, false);
   if (is_alive || has_taken_bytes) connection_.KeepAlive(has_taken_bytes);

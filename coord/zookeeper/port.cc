@@ -9,6 +9,7 @@
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
+#include <asio/steady_timer.hpp>
 #include <deque>
 #include <functional>
 #include <future>
@@ -50,6 +51,7 @@ constexpr int64_t kYieldPlaceMs = 1'000;
 constexpr int kMaxEventsInRound = 256;
 // How many turns of the replica this thread may run itself after a round.
 constexpr int kMaxReplicaTurns = 4;
+constexpr auto kReclaimPeriod = std::chrono::milliseconds(100);
 constexpr int64_t kLogPeriodUs = 1'000'000;
 
 // Packages and archives keep the time at which the program was built.
@@ -149,8 +151,29 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       WriteLargeOutputs();
       while (const std::optional<ConnectionId> id = context.NextWaiting())
         Find(*id)->Advance();
+      if (!context.waiting.empty()) ReclaimLater();
       PassInputsOn();
     }
+  }
+
+  void ReclaimLater() {
+    if (std::exchange(is_reclaim_due_, true)) return;
+    reclaim_timer_.expires_after(kReclaimPeriod);
+    reclaim_timer_.async_wait([this](const asio::error_code&) {
+      is_reclaim_due_ = false;
+      context.now_us = MonotonicUs();
+      if (!context.waiting.IsBlocked(context.now_ms())) return;
+      std::vector<const Connection*> connections;
+      connections.reserve(clients_.size());
+      for (const auto& [id, client] : clients_) {
+        connections.push_back(&client->connection());
+      }
+      Connection::Reclaim(context, connections,
+                          [this](ConnectionId id, const absl::Status& why) {
+                            if (const auto client = Find(id))
+                              client->Abort(why);
+                          });
+    });
   }
 
   void WriteLargeOutputs() {
@@ -359,6 +382,8 @@ class AsioPort final : public Port, private ClientSocket::Owner {
 
   // Used only on `thread_`.
   uint64_t next_id_ = kFirstConnectionId;
+  asio::steady_timer reclaim_timer_{io_};
+  bool is_reclaim_due_ = false;
   absl::flat_hash_map<ConnectionId, std::shared_ptr<ClientSocket>> clients_;
   std::map<asio::ip::address, std::set<ConnectionId>> per_address_;
   std::deque<ConnectionId> large_outputs_;             // wait for their turn

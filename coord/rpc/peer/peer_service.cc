@@ -135,7 +135,9 @@ class PeerStream final : public ServerCall,
     const size_t bytes = in_.Length();
     google::protobuf::Arena arena;
     auto* batch = google::protobuf::Arena::CreateMessage<v1::PeerBatch>(&arena);
-    const absl::Status parsed = ParseBuffer(in_, *batch);
+    // A forwarded multi may fill the largest frame of the ZooKeeper port.
+    constexpr size_t kMaxElements = 3'000'000;
+    const absl::Status parsed = ParseBuffer(in_, *batch, kMaxElements);
     absl::StatusOr<std::vector<AnyEnvelope>> envelopes =
         parsed.ok() ? TakeBatch(*batch, context_->options.listen_address)
                     : parsed;

@@ -22,9 +22,10 @@ constexpr size_t kPackedBytesPerElement = 16;
 
 // Adds the elements up to the input's current limit to `count`. Returns false
 // if it stopped early, at malformed input or at too many elements.
-bool Count(CodedInputStream& in, const Descriptor& type, size_t& count) {
+bool Count(CodedInputStream& in, const Descriptor& type, size_t max_elements,
+           size_t& count) {
   while (const uint32_t tag = in.ReadTag()) {
-    if (count > kMaxRequestElements) return false;
+    if (count > max_elements) return false;
     const FieldDescriptor* field =
         type.FindFieldByNumber(WireFormatLite::GetTagFieldNumber(tag));
     const WireFormatLite::WireType wire = WireFormatLite::GetTagWireType(tag);
@@ -38,7 +39,8 @@ bool Count(CodedInputStream& in, const Descriptor& type, size_t& count) {
       if (!in.ReadVarintSizeAsInt(&size)) return false;
       const auto [limit, depth_left] =
           in.IncrementRecursionDepthAndPushLimit(size);
-      if (depth_left < 0 || !Count(in, *field->message_type(), count) ||
+      if (depth_left < 0 ||
+          !Count(in, *field->message_type(), max_elements, count) ||
           !in.DecrementRecursionDepthAndPopLimit(limit)) {
         return false;
       }
@@ -62,17 +64,18 @@ bool Count(CodedInputStream& in, const Descriptor& type, size_t& count) {
 
 }  // namespace
 
-absl::Status CheckElementCount(grpc::ByteBuffer& buffer,
-                               const Descriptor& type) {
+absl::Status CheckElementCount(grpc::ByteBuffer& buffer, const Descriptor& type,
+                               size_t max_elements) {
   // Every element takes at least two bytes.
-  if (buffer.Length() <= 2 * kMaxRequestElements) return absl::OkStatus();
+  if (buffer.Length() <= 2 * max_elements) return absl::OkStatus();
   grpc::ProtoBufferReader reader(&buffer);
   CodedInputStream in(&reader);
   size_t count = 0;
-  const bool is_complete = Count(in, type, count) && in.ConsumedEntireMessage();
-  if (count > kMaxRequestElements) {
+  const bool is_complete =
+      Count(in, type, max_elements, count) && in.ConsumedEntireMessage();
+  if (count > max_elements) {
     return absl::InvalidArgumentError(absl::StrCat(
-        "a request has at most ", kMaxRequestElements,
+        "a request has at most ", max_elements,
         " elements, such as operations, ACL entries or partitions; this ",
         type.name(), " has more; send smaller requests"));
   }

@@ -20,7 +20,8 @@ inline constexpr size_t kMaxRequestElements = 500'000;
 // Returns InvalidArgument if `buffer`, read as a `type`, has more elements.
 // Allocates nothing for them. A long malformed message may be refused too.
 absl::Status CheckElementCount(grpc::ByteBuffer& buffer,
-                               const google::protobuf::Descriptor& type);
+                               const google::protobuf::Descriptor& type,
+                               size_t max_elements = kMaxRequestElements);
 
 }  // namespace quorate
 

@@ -13,6 +13,8 @@
 namespace quorate::zookeeper {
 namespace {
 
+using replica::WaitingLine;
+
 constexpr size_t kLengthBytes = 4;
 // No client's handshake is longer, and a stranger should not cost more.
 constexpr size_t kMaxHandshakeBytes = 1024;
@@ -20,7 +22,7 @@ constexpr size_t kMaxHandshakeBytes = 1024;
 constexpr size_t kMaxPendingReads = 128;
 // A frame of this size is processed even when the port is full.
 constexpr size_t kSmallFrameBytes = 1024;
-// A larger frame is received only once memory is reserved for it.
+// More of a frame is received only once memory is reserved for it.
 constexpr size_t kUnreservedFrameBytes = size_t{16} << 10;
 constexpr size_t kMaxPendingBytes = size_t{4} << 20;
 
@@ -53,6 +55,18 @@ void ReplicaInput::MoveInto(replica::Replica& replica) {
   }
 }
 
+// Small frames may exceed both limits by a quarter, so that large ones cannot
+// keep them out.
+std::optional<replica::ConnectionId> ConnectionContext::NextWaiting() const {
+  if (waiting.empty()) return std::nullopt;
+  const size_t quarters = waiting.IsFrontSmall() ? 5 : 4;
+  if (stats.outstanding_bytes >= kMaxOutstandingBytes / 4 * quarters ||
+      arriving_bytes >= kMaxArrivingBytes / 4 * quarters) {
+    return std::nullopt;
+  }
+  return waiting.front();
+}
+
 size_t Connection::Read(absl::string_view input) {
   absl::string_view rest = input;
   is_stalled_ = false;
@@ -82,9 +96,9 @@ size_t Connection::Read(absl::string_view input) {
       continue;
     }
     const bool is_whole = rest.size() >= kLengthBytes + size;
-    is_stalled_ = !is_new && !MayTake(size, is_whole);
+    is_stalled_ = !is_new && !MayTake(kLengthBytes + size, rest.size());
     if (is_stalled_) break;
-    StopWaiting();
+    context_.waiting.Admit(id_, context_.now_ms());
     if (!is_whole) break;
     ReleaseReservation();
     ++stats_.received;
@@ -96,9 +110,16 @@ size_t Connection::Read(absl::string_view input) {
   return input.size() - rest.size();
 }
 
-bool Connection::MayTake(size_t frame_bytes, bool is_whole) {
-  if (reserved_bytes_ > 0) return true;
-  if (!is_whole && frame_bytes <= kUnreservedFrameBytes) return true;
+bool Connection::MayTake(size_t frame_bytes, size_t arrived_bytes) {
+  const bool is_whole = arrived_bytes >= frame_bytes;
+  if (reserved_bytes_ > 0) {
+    if (std::exchange(arrived_bytes_, arrived_bytes) < arrived_bytes) {
+      progress_ms_ = context_.now_ms();
+    }
+    return is_whole || arrived_bytes < reserved_bytes_ ||
+           Reserve(frame_bytes, arrived_bytes);
+  }
+  if (!is_whole && arrived_bytes < kUnreservedFrameBytes) return true;
   // Where a reply is due, that is the time to try again.
   if (state_ != State::kServing) return false;
   if (!pending_.empty() &&
@@ -110,19 +131,27 @@ bool Connection::MayTake(size_t frame_bytes, bool is_whole) {
   if (is_whole && !context_.IsFull()) return true;
   // A client that asks for little is served while others fill the port.
   if (frame_bytes <= kSmallFrameBytes) return pending_.empty();
-  return Reserve(frame_bytes);
+  return Reserve(frame_bytes, arrived_bytes);
 }
 
-// A frame gets all of its memory at once, so that frames which have half
-// arrived cannot block each other.
-bool Connection::Reserve(size_t frame_bytes) {
-  if (ticket_ == 0) {
-    ticket_ = ++context_.last_ticket;
-    context_.waiting[ticket_] = id_;
-  }
+// A slow upload should hold little more than it has sent, so its memory grows
+// in steps. Once half of the limit is used, a frame gets all the rest at once:
+// frames that have half arrived must not block each other.
+bool Connection::Reserve(size_t frame_bytes, size_t arrived_bytes) {
+  // A client with a pipeline does not count as small.
+  const size_t least = pending_.empty() ? 0 : WaitingLine::kSmallBytes + 1;
+  context_.waiting.Add(id_, std::max(frame_bytes, least), context_.now_ms());
   if (context_.NextWaiting() != id_) return false;
-  reserved_bytes_ = kLengthBytes + frame_bytes;
-  context_.arriving_bytes += reserved_bytes_;
+  size_t bytes = frame_bytes;
+  if (context_.arriving_bytes < ConnectionContext::kMaxArrivingBytes / 2) {
+    bytes =
+        std::min(bytes, std::max(WaitingLine::kSmallBytes, 2 * arrived_bytes));
+  }
+  ReleaseReservation();
+  reserved_bytes_ = bytes;
+  context_.arriving_bytes += bytes;
+  arrived_bytes_ = arrived_bytes;
+  progress_ms_ = context_.now_ms();
   return true;
 }
 
@@ -130,8 +159,42 @@ void Connection::ReleaseReservation() {
   context_.arriving_bytes -= std::exchange(reserved_bytes_, 0);
 }
 
-void Connection::StopWaiting() {
-  if (ticket_ != 0) context_.waiting.erase(std::exchange(ticket_, 0));
+void Connection::Reclaim(
+    ConnectionContext& context, absl::Span<const Connection* const> connections,
+    absl::FunctionRef<void(replica::ConnectionId, const absl::Status&)> abort) {
+  std::vector<WaitingLine::Holder> senders;
+  std::vector<WaitingLine::Holder> readers;
+  for (const Connection* connection : connections) {
+    const int64_t stalled_ms = context.now_ms() - connection->progress_ms_;
+    const WaitingLine::Holder holder = {connection->id_, stalled_ms,
+                                        stalled_ms >= WaitingLine::kFrozenMs};
+    // A connection that waits for the member is not to blame.
+    if (connection->reserved_bytes_ > 0 && !connection->is_stalled_) {
+      senders.push_back(holder);
+    }
+    if (connection->pending_bytes_ > kUnreservedFrameBytes &&
+        !connection->output_.empty()) {
+      readers.push_back(holder);
+    }
+  }
+  const auto reclaim = [&](std::vector<WaitingLine::Holder> holders,
+                           uint64_t max_bytes, const uint64_t& used_bytes,
+                           absl::string_view limit) {
+    if (used_bytes < max_bytes || !context.waiting.IsBlocked(context.now_ms()))
+      return;
+    context.waiting.Reclaim(
+        std::move(holders), max_bytes, used_bytes, context.now_ms(),
+        [&](const WaitingLine::Holder& holder) {
+          abort(holder.id, absl::ResourceExhaustedError(absl::StrCat(
+                               "other clients wait for memory (limit ", limit,
+                               "), and this one has made no progress for ",
+                               holder.stalled_ms, " ms")));
+        });
+  };
+  reclaim(std::move(senders), ConnectionContext::kMaxArrivingBytes,
+          context.arriving_bytes, "arriving_frames");
+  reclaim(std::move(readers), ConnectionContext::kMaxOutstandingBytes,
+          context.stats.outstanding_bytes, "waiting_requests");
 }
 
 void Connection::ReadHandshake(absl::string_view frame) {
@@ -265,6 +328,7 @@ void Connection::Deliver(const replica::ServerMessage& message) {
 }
 
 void Connection::OnSent(size_t bytes) {
+  if (bytes > 0) progress_ms_ = context_.now_ms();
   output_.Consume(bytes);
   if (output_.consumed_cost() < replica::kReportBytes) return;
   context_.inputs.push_back(
@@ -280,6 +344,12 @@ void Connection::OnReply(const replica::Reply& reply) {
   if (reply.not_taken) return Close(reply.status);
   const Pending& pending = pending_.front();
   if (!pending.form) return PopPending();
+  // A multi-read fails as a whole only if its answer is too large. Clients such
+  // as Pulsar read one by one after a lost connection, but not after an error.
+  if (pending.form->opcode == Opcode::kMultiRead && !reply.status.ok()) {
+    Close(reply.status);
+    return;
+  }
   stats_.zxid = std::max(stats_.zxid, reply.zxid);
   EncodeReply(*pending.form, stats_.zxid, reply, output_);
   CountSent();
@@ -321,7 +391,7 @@ void Connection::Reject(absl::string_view reason) {
 }
 
 void Connection::Drain(const absl::Status& reason) {
-  StopWaiting();
+  context_.waiting.Remove(id_);
   state_ = State::kDraining;
   close_reason_.Update(reason);
 }
@@ -330,7 +400,7 @@ void Connection::Close(const absl::Status& reason) {
   if (state_ == State::kClosed) return;
   if (state_ >= State::kOpening) context_.inputs.push_back({id_, {}});
   while (!pending_.empty()) PopPending();
-  StopWaiting();
+  context_.waiting.Remove(id_);
   ReleaseReservation();
   state_ = State::kClosed;
   is_stalled_ = false;

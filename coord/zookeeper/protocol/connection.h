@@ -15,16 +15,18 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "absl/types/span.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/clients/waiting_line.h"
 #include "coord/replica/replica.h"
 #include "coord/zookeeper/protocol/login.h"
 #include "coord/zookeeper/protocol/output_queue.h"
@@ -58,14 +60,9 @@ struct ConnectionContext {
   bool IsFull() const {
     return stats.outstanding_bytes >= kMaxOutstandingBytes;
   }
-  bool HasCapacity() const {
-    return !IsFull() && arriving_bytes < kMaxArrivingBytes;
-  }
   // Returns a connection that has waited for capacity, and can Read() now.
-  std::optional<replica::ConnectionId> NextWaiting() const {
-    if (waiting.empty() || !HasCapacity()) return std::nullopt;
-    return waiting.begin()->second;
-  }
+  std::optional<replica::ConnectionId> NextWaiting() const;
+  int64_t now_ms() const { return now_us / 1000; }
 
   LoginOptions login;
   std::function<uint64_t()> random_bits;  // for session passwords
@@ -73,9 +70,8 @@ struct ConnectionContext {
   size_t max_frame_bytes = consensus::kDefaultZnodeBytes;
   std::vector<ReplicaInput> inputs;  // for the port to pass on, in order
   Stats stats;
-  size_t arriving_bytes = 0;
-  std::map<uint64_t, replica::ConnectionId> waiting;  // by ticket
-  uint64_t last_ticket = 0;
+  uint64_t arriving_bytes = 0;
+  replica::WaitingLine waiting;
 };
 
 class Connection {
@@ -104,7 +100,7 @@ class Connection {
   // Whether the last Read() has left a frame for lack of capacity. Receive no
   // more until another Read() gets past it.
   bool is_stalled() const { return is_stalled_; }
-  // The size of the large frame that is arriving, or 0.
+  // How much of the large frame that is arriving may be received, or 0.
   size_t reserved_bytes() const { return reserved_bytes_; }
   // The client has closed its side. Requests that were read are still executed.
   void EndOfInput();
@@ -131,6 +127,15 @@ class Connection {
   // The client has shown a sign of life other than a request.
   void KeepAlive(bool has_taken_bytes);
 
+  // Closes those of the port's `connections` that hold memory for which others
+  // wait, with `abort`, which must call Close(). Call it regularly while
+  // `context.waiting` is blocked.
+  static void Reclaim(
+      ConnectionContext& context,
+      absl::Span<const Connection* const> connections,
+      absl::FunctionRef<void(replica::ConnectionId, const absl::Status&)>
+          abort);
+
   State state() const { return state_; }
   const absl::Status& close_reason() const { return close_reason_; }
   const std::string& word() const { return word_; }
@@ -147,10 +152,10 @@ class Connection {
   };
 
   // Returns whether a frame may be processed, or else received further.
-  bool MayTake(size_t frame_bytes, bool is_whole);
-  bool Reserve(size_t frame_bytes);
+  // Both sizes include the frame's length field.
+  bool MayTake(size_t frame_bytes, size_t arrived_bytes);
+  bool Reserve(size_t frame_bytes, size_t arrived_bytes);
   void ReleaseReservation();
-  void StopWaiting();
   void ReadHandshake(absl::string_view frame);
   void ReadRequest(absl::string_view frame);
   RequestBody Decode(JuteReader& in, ReplyForm& form);
@@ -171,7 +176,9 @@ class Connection {
   State state_ = State::kNew;
   bool is_stalled_ = false;
   size_t reserved_bytes_ = 0;
-  uint64_t ticket_ = 0;  // in `context_.waiting`, or 0
+  size_t arrived_bytes_ = 0;  // of the frame that has reserved memory
+  // When the client last sent a part of that frame, or took bytes.
+  int64_t progress_ms_ = 0;
   bool has_read_only_ = false;
   bool is_read_only_ = false;
   std::string address_;

@@ -1,5 +1,7 @@
 #include "coord/zookeeper/protocol/connection.h"
 
+#include <algorithm>
+#include <deque>
 #include <string>
 #include <vector>
 
@@ -238,23 +240,100 @@ TEST_F(ConnectionTest, ReadsGoOnAsRepliesAreSent) {
 TEST_F(ConnectionTest, ALargeFrameArrivesOnlyWhenMemoryIsReservedForIt) {
   const std::string frame = Frame(1, Opcode::kSetData)
                                 .String("/")
-                                .String(std::string(100'000, 'd'))
+                                .String(std::string(900'000, 'd'))
                                 .Int(-1)
                                 .Bytes();
   client.context.arriving_bytes = ConnectionContext::kMaxArrivingBytes;
   EXPECT_EQ(Ask(Create("/small")).error, 0);
-  client.Send(frame.substr(0, 100));
+  client.Send(frame.substr(0, 20'000));
   EXPECT_TRUE(client.connection.is_stalled());
   EXPECT_FALSE(client.context.NextWaiting().has_value());
   client.context.arriving_bytes = 0;
   EXPECT_TRUE(client.context.NextWaiting().has_value());
   client.Send("");
-  EXPECT_EQ(client.context.arriving_bytes, frame.size());
-  EXPECT_EQ(Answers(client.Send(frame.substr(100))).at(0).error, 0);
+  EXPECT_EQ(client.context.arriving_bytes, replica::WaitingLine::kSmallBytes);
+  EXPECT_EQ(Answers(client.Send(frame.substr(20'000))).at(0).error, 0);
   EXPECT_EQ(client.context.arriving_bytes, 0);
-  client.Send(frame.substr(0, 100));
+  client.Send(frame.substr(0, 20'000));
   client.connection.EndOfInput();
   EXPECT_EQ(client.context.arriving_bytes, 0);
+}
+
+// Many connections of one port. No replica answers their requests.
+struct CrowdedPortTest : testing::Test {
+  CrowdedPortTest() {
+    context.random_bits = [] { return uint64_t{7}; };
+    context.max_frame_bytes = consensus::kMaxZnodeBytes;
+  }
+
+  static std::string Set(size_t bytes) {
+    Frame frame(1, Opcode::kSetData);
+    return frame.String("/").String(std::string(bytes, 'd')).Int(-1).Bytes();
+  }
+  Connection& Open() {
+    Connection& connection = connections.emplace_back(
+        replica::ConnectionId{connections.size() + 1}, "10.0.0.1", context);
+    connection.Read(HandshakeFrame().Bytes());
+    replica::Welcome welcome;
+    welcome.max_outstanding = 100;
+    connection.Deliver(welcome);
+    return connection;
+  }
+  // Lets time pass, and returns how many connections are closed afterwards.
+  size_t ClosedAfter(int64_t ms) {
+    context.now_us += ms * 1'000;
+    std::vector<const Connection*> all;
+    all.reserve(connections.size());
+    for (const Connection& connection : connections) all.push_back(&connection);
+    Connection::Reclaim(context, all,
+                        [this](replica::ConnectionId id, const auto& why) {
+                          connections[id.value - 1].Close(why);
+                        });
+    return std::ranges::count(connections, State::kClosed, &Connection::state);
+  }
+
+  ConnectionContext context;
+  std::deque<Connection> connections;
+};
+
+TEST_F(CrowdedPortTest, UploadsThatHaveJustBegunHoldLittle) {
+  const std::string start = Set(10'000'000).substr(0, 100'000);
+  for (int i = 0; i < 100; ++i) {
+    Connection& connection = Open();
+    connection.Read(start);
+    EXPECT_FALSE(connection.is_stalled());
+  }
+}
+
+TEST_F(CrowdedPortTest, AFrozenUploadIsClosedWhenALargeOneWaits) {
+  const std::string frame = Set(10'000'000);
+  const absl::string_view most(frame.data(), 9'000'000);
+  while (context.arriving_bytes < ConnectionContext::kMaxArrivingBytes) {
+    Open().Read(most);
+    context.now_us += 1'000;
+  }
+  Connection& small = Open();
+  small.Read(Set(200'000).substr(0, 100'000));
+  EXPECT_FALSE(small.is_stalled());
+  EXPECT_EQ(ClosedAfter(10'000), 0);
+  Connection& large = Open();
+  large.Read(most);
+  EXPECT_TRUE(large.is_stalled());
+  EXPECT_EQ(ClosedAfter(400), 1);
+  EXPECT_EQ(connections.front().state(), State::kClosed);
+  large.Read(most);
+  EXPECT_FALSE(large.is_stalled());
+}
+
+TEST_F(CrowdedPortTest, AFrozenReaderGivesUpItsUnansweredRequests) {
+  const std::string frame = Set(8'000'000);
+  while (!context.IsFull()) Open().Read(frame);
+  EXPECT_EQ(Open().Read(Set(20'000)), Set(20'000).size());
+  Connection& large = Open();
+  EXPECT_EQ(large.Read(frame), 0);
+  EXPECT_EQ(ClosedAfter(500), 0);
+  EXPECT_GT(ClosedAfter(600), 0);
+  EXPECT_EQ(large.Read(frame), frame.size());
 }
 
 TEST_F(ConnectionTest, BadArgumentsAndCutBodiesGetErrorsAndTheSessionGoesOn) {
@@ -319,13 +398,27 @@ TEST_F(ConnectionTest, ACreate2InAMultiReturnsItsStat) {
   EXPECT_EQ(answer.body.substr(0, start.size()), start);
 }
 
-TEST_F(ConnectionTest, AMultiThatNoMemberCouldForwardIsRefused) {
+TEST_F(ConnectionTest, AMultiIsNotLimitedByItsNumberOfOperations) {
   client.context.max_frame_bytes = consensus::kMaxZnodeBytes;
   Frame multi(5, Opcode::kMulti);
-  for (size_t i = 0; i <= tree::kMaxMultiOps; ++i)
+  for (size_t i = 0; i <= tree::kThirdFormatMultiOps; ++i)
     multi.Op(Opcode::kCheck).String("/").Int(-1);
-  EXPECT_EQ(Ask(multi.EndOfOps()).error,
-            static_cast<int32_t>(tree::ErrorCode::kBadArguments));
+  EXPECT_EQ(Ask(multi.EndOfOps()).error, 0);
+}
+
+TEST_F(ConnectionTest, AMultiReadWhoseAnswerIsTooLargeClosesTheConnection) {
+  Ask(Frame(1, Opcode::kSetData)
+          .String("/")
+          .String(std::string(1'000'000, 'd'))
+          .Int(-1));
+  Frame reads(2, Opcode::kMultiRead);
+  for (int i = 0; i < 20; ++i) {
+    reads.Op(Opcode::kGetData).String("/").Bool(false);
+  }
+  EXPECT_EQ(client.Send(reads.EndOfOps().Bytes()), "");
+  EXPECT_EQ(client.connection.state(), State::kClosed);
+  EXPECT_TRUE(client.harness().member(1).counters().refusals.by_limit.contains(
+      "multi_read"));
 }
 
 }  // namespace

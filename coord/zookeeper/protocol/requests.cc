@@ -12,9 +12,6 @@ using tree::WatchKind;
 // An element of a list takes many times its size once it is decoded. No list
 // in a frame of the default size is longer than this.
 constexpr size_t kMaxElements = 1 << 18;
-// Most ops and ACL entries of a multi together, so that it fits into a message
-// between members.
-constexpr size_t kMaxMultiParts = 100'000;
 
 RequestBody RejectArguments(ReplyForm& form) {
   form.error = static_cast<int32_t>(tree::ErrorCode::kBadArguments);
@@ -80,7 +77,6 @@ bool NextOp(JuteReader& in, ReplyForm& form) {
   const auto opcode = static_cast<Opcode>(in.Int());
   const bool done = in.Bool();
   in.Int();
-  if (form.ops.size() > kMaxElements) in.Fail();
   if (done || !in.ok()) return false;
   form.ops.push_back(opcode);
   return true;
@@ -88,7 +84,6 @@ bool NextOp(JuteReader& in, ReplyForm& form) {
 
 RequestBody ReadMulti(JuteReader& in, ReplyForm& form) {
   tree::MultiRequest multi;
-  size_t acl_entries = 0;
   while (NextOp(in, form)) {
     switch (form.ops.back()) {
       case Opcode::kCreate:
@@ -96,8 +91,6 @@ RequestBody ReadMulti(JuteReader& in, ReplyForm& form) {
       case Opcode::kCreateContainer:
       case Opcode::kCreateTtl:
         multi.ops.emplace_back(ReadCreate(in, form.ops.back()));
-        acl_entries +=
-            std::get<tree::CreateRequest>(multi.ops.back()).acl.size();
         break;
       case Opcode::kDelete:
         multi.ops.emplace_back(tree::DeleteRequest{ReadText(in), in.Int()});
@@ -110,10 +103,6 @@ RequestBody ReadMulti(JuteReader& in, ReplyForm& form) {
         break;
       default:
         in.Fail();
-    }
-    if (multi.ops.size() > tree::kMaxMultiOps ||
-        multi.ops.size() + acl_entries > kMaxMultiParts) {
-      return RejectArguments(form);
     }
   }
   return Write(std::move(multi));
