@@ -64,7 +64,7 @@ void Deliveries::Deliver(std::vector<replica::Delivery> deliveries) {
     loop_.Add(std::move(flushes));
   }
   if (!large.empty())
-    loop_.AddBulk(EventLoop::Bulk::kAnswers, std::move(large));
+    loop_.AddBulk(EventLoop::Bulk::kLargeAnswers, std::move(large));
   loop_.AddBulk(EventLoop::Bulk::kNews, std::move(news));
 }
 

@@ -13,7 +13,7 @@ namespace quorate::rpc {
 class EventLoop {
  public:
   using Task = std::function<void()>;
-  enum class Bulk : uint8_t { kAnswers, kNews };
+  enum class Bulk : uint8_t { kAnswers, kNews, kLargeAnswers };
 
   virtual ~EventLoop() = default;
 

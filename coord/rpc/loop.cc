@@ -3,6 +3,7 @@
 #include <grpc/support/time.h>
 #include <grpcpp/completion_queue.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <iterator>
@@ -21,6 +22,14 @@ namespace {
 constexpr int kMaxEvents = 256;
 // As many tasks of each kind of bulk run in one go.
 constexpr size_t kMaxBulk = 16;
+// If an operation ends within a task, gRPC does not look at the sockets the
+// next time, but returns at once.
+constexpr int kLooksAfterTask = 2;
+// A look serves one socket, in the order in which they became ready. A large
+// answer makes its socket ready many times, mostly without ending an operation.
+// If a herd's answers were begun faster than that, the peers' sockets would
+// wait behind thousands of others.
+constexpr int kLooksAfterHerdAnswer = 32;
 
 // The one whose thread this is; nullptr: none.
 thread_local const Loop* running = nullptr;
@@ -108,25 +117,30 @@ bool Loop::RunTasks() {
   return !tasks.empty();
 }
 
-bool Loop::RunSomeBulk() {
+int Loop::RunSomeBulk() {
   std::vector<Task> tasks;
+  bool is_herd = false;
   {
     absl::MutexLock lock(&mutex_);
+    const auto& large = bulk_.at(static_cast<size_t>(Bulk::kLargeAnswers));
+    is_herd = large.size() > kMaxBulk;
     for (std::deque<Task>& bulk : bulk_) {
-      for (size_t i = 0; i < kMaxBulk && !bulk.empty(); ++i) {
+      const size_t most = is_herd && &bulk == &large ? 1 : kMaxBulk;
+      for (size_t i = 0; i < most && !bulk.empty(); ++i) {
         tasks.push_back(std::move(bulk.front()));
         bulk.pop_front();
       }
     }
   }
   for (const Task& task : tasks) task();
-  return !tasks.empty();
+  if (is_herd) return kLooksAfterHerdAnswer;
+  return tasks.empty() ? 0 : kLooksAfterTask;
 }
 
 bool Loop::MayWait() {
   absl::MutexLock lock(&mutex_);
   const bool is_idle =
-      tasks_.empty() && bulk_.front().empty() && bulk_.back().empty();
+      tasks_.empty() && std::ranges::all_of(bulk_, &std::deque<Task>::empty);
   waiting_ = is_idle && !stopping_;
   return is_idle;
 }
@@ -164,15 +178,14 @@ void Loop::Run() {
   running = this;
   void* tag = nullptr;
   bool ok = false;
-  bool has_run = false;
+  int looks = 0;
   for (;;) {
-    // If an operation ends within a task, gRPC does not look at the sockets the
-    // next time, but returns at once.
-    if (!HandleEvents(has_run ? 2 : 1)) return;
+    if (!HandleEvents(std::max(looks, 1))) return;
     pause_();
-    has_run = RunTasks();
-    has_run |= RunSomeBulk();  // also if there is always something more urgent
-    if (has_run || !MayWait()) continue;
+    looks = RunTasks() ? kLooksAfterTask : 0;
+    // Also if there is always something more urgent.
+    looks = std::max(looks, RunSomeBulk());
+    if (looks > 0 || !MayWait()) continue;
     if (!queue_->Next(&tag, &ok)) return;
     HasWaited();
     static_cast<Event*>(tag)->Ended(ok);

@@ -95,7 +95,8 @@ class Loop final : public EventLoop {
   bool HandleEvents(int looks);
   // False: there were none.
   bool RunTasks() ABSL_LOCKS_EXCLUDED(mutex_);
-  bool RunSomeBulk() ABSL_LOCKS_EXCLUDED(mutex_);
+  // Returns how many looks at the sockets should follow; 0 if nothing has run.
+  int RunSomeBulk() ABSL_LOCKS_EXCLUDED(mutex_);
   void WakeUp() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // False: there is something to do first.
   bool MayWait() ABSL_LOCKS_EXCLUDED(mutex_);
@@ -107,7 +108,7 @@ class Loop final : public EventLoop {
 
   absl::Mutex mutex_;
   std::vector<Task> tasks_ ABSL_GUARDED_BY(mutex_);
-  std::array<std::deque<Task>, 2> bulk_ ABSL_GUARDED_BY(mutex_);  // by kind
+  std::array<std::deque<Task>, 3> bulk_ ABSL_GUARDED_BY(mutex_);  // by kind
   bool waiting_ ABSL_GUARDED_BY(mutex_) = false;
   int uses_ ABSL_GUARDED_BY(mutex_) = 0;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;

@@ -294,7 +294,7 @@ void SessionStream::OnWriteDone(bool ok) {
     }
   }
   if (!is_large) return Flush();
-  context_->loop.AddBulk(EventLoop::Bulk::kAnswers,
+  context_->loop.AddBulk(EventLoop::Bulk::kLargeAnswers,
                          {[self = shared_from_this()] { self->Flush(); }});
 }
 
