@@ -16,6 +16,10 @@ namespace quorate::server {
 namespace {
 
 constexpr int64_t kPeriodMs = 500;
+// Each limit is logged at most this often.
+constexpr int64_t kLimitLogMs = 5'000;
+// A message can hold a whole path.
+constexpr size_t kMaxReasonBytes = 500;
 
 uint64_t MaxOpenFiles() {
   rlimit limit = {};
@@ -50,7 +54,9 @@ void Watchdog::Check() {
   host_.Post([this, is_confirmed, max_sessions](replica::Replica& replica) {
     replica.SetFilesMissing(is_confirmed);
     replica.LimitSessions(max_sessions);
-    WarnOfRefusals(replica.counters().sessions_refused, max_sessions);
+    const replica::Counters counters = replica.counters();
+    WarnOfRefusals(counters.sessions_refused, max_sessions);
+    WarnOfLimits(counters.refusals);
   });
   unused_memory_.Check(MonotonicMs());
   thread_.After(kPeriodMs, [this] { Check(); });
@@ -90,6 +96,21 @@ void Watchdog::WarnOfRefusals(uint64_t refused, size_t max_sessions) {
                {"advice",
                 "raise the limit on open files (ulimit -n, or LimitNOFILE in "
                 "systemd)"}});
+}
+
+void Watchdog::WarnOfLimits(const replica::Refusals& refusals) {
+  const int64_t now_ms = MonotonicMs();
+  for (const auto& [limit, of_limit] : refusals.by_limit) {
+    LoggedLimit& logged = logged_limits_[limit];
+    if (of_limit.count == logged.count || now_ms < logged.quiet_until_ms) {
+      continue;
+    }
+    logger_.Log(LogLevel::kWarn, "clients were refused because of a limit",
+                {{"limit", limit},
+                 {"refused", of_limit.count - logged.count},
+                 {"last", of_limit.last.message().substr(0, kMaxReasonBytes)}});
+    logged = {of_limit.count, now_ms + kLimitLogMs};
+  }
 }
 
 }  // namespace quorate::server

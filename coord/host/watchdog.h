@@ -1,13 +1,14 @@
 // Watchdog: checks twice a second what can change under a running member
 // without causing an error: that its files are still in place, and its limit on
-// open files. It passes both to the replica. Its thread also returns unused
-// memory to the system.
+// open files. It passes both to the replica. It also logs what the replica has
+// refused because of a limit, and returns unused memory to the system.
 
 #ifndef QUORATE_COORD_HOST_WATCHDOG_H_
 #define QUORATE_COORD_HOST_WATCHDOG_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -39,6 +40,7 @@ class Watchdog {
   // Errors that prove nothing, such as a lack of descriptors, count as false.
   bool AreFilesMissing() const;
   void WarnOfRefusals(uint64_t refused, size_t max_sessions);
+  void WarnOfLimits(const replica::Refusals& refusals);
 
   storage::FileSystem& files_;
   const std::string directory_;
@@ -51,6 +53,11 @@ class Watchdog {
   // Used on the replica's thread.
   uint64_t refusals_logged_ = 0;
   RateLimiter warnings_{/*period_us=*/10'000'000};
+  struct LoggedLimit {
+    uint64_t count = 0;
+    int64_t quiet_until_ms = 0;
+  };
+  std::map<std::string, LoggedLimit> logged_limits_;
 
   Executor thread_{1};  // last: it uses what is above
 };

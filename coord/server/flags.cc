@@ -17,6 +17,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/options.h"
+#include "coord/host/memory_limit.h"
 #include "coord/replica/options.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/runtime/tls/flags.h"
@@ -155,6 +156,14 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
                  "Shortest session timeout granted to a client.");
   line.AddNumber("--max-session-ms", {&replica.max_session_ms, 10, kMaxFlagMs},
                  "Longest session timeout granted to a client.");
+  replica.max_watch_bytes = replica.max_watches = 0;  // see SetWatchLimits()
+  line.AddNumber("--max-watch-bytes",
+                 {&replica.max_watch_bytes, 1 << 20, kMaxBytes},
+                 "Most memory for watches. The default is a quarter of the "
+                 "memory of the machine or container.");
+  line.AddNumber("--max-watches", {&replica.max_watches, 1, kMaxBytes},
+                 "Most watches at this member. By default only "
+                 "--max-watch-bytes limits them.");
   line.AddNumber("--snapshot-log-bytes",
                  {&replica.snapshot_log_bytes, 64 << 10, kMaxBytes},
                  "Bytes of log written between two snapshots.");
@@ -232,6 +241,14 @@ absl::Status ReadStaticMembers(const Raw& raw, consensus::Options& core) {
   return absl::OkStatus();
 }
 
+void SetWatchLimits(replica::Options& replica) {
+  if (replica.max_watch_bytes == 0) {
+    replica.max_watch_bytes = MemoryLimitBytes() / 4;
+  }
+  // No watch takes less than a byte.
+  if (replica.max_watches == 0) replica.max_watches = replica.max_watch_bytes;
+}
+
 absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
   Settings& settings = raw.settings;
   replica::Options& replica = settings.replica;
@@ -254,6 +271,7 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
                                   settings.log.segment_bytes));
   }
   settings.log.history.wall_ms = [] { return absl::ToUnixMillis(absl::Now()); };
+  SetWatchLimits(replica);
   settings.log.max_batch_bytes = replica::kMaxTxnBytes + storage::kPageBytes;
   ASSIGN_OR_RETURN(replica.core.address,
                    line.AdvertisedAddress(settings.listen_address));
