@@ -1,5 +1,6 @@
 #include "tools/quorate/verbs/tree/clients.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -38,6 +39,15 @@ absl::StatusOr<Clients> Clients::Ask(Context& context,
     auto& dump = answers[i];
     if (dump.ok() && dump->member_id() == 0) {
       dump = absl::UnimplementedError("its release does not report clients");
+    }
+    // A machine that has lost its disk is listed twice, under two ids.
+    if (dump.ok() && dump->member_id() != id) {
+      if (std::ranges::count(members, dump->member_id(),
+                             &coord::v1::MemberInfo::id) > 0) {
+        continue;
+      }
+      dump = absl::UnavailableError(
+          absl::StrCat("member ", dump->member_id(), " is at its address"));
     }
     if (!dump.ok()) {
       failure.Update(dump.status());
