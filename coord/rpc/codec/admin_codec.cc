@@ -259,6 +259,7 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
   response.set_joint(configuration.IsJoint());
   response.set_leader_id(core.leader().value);
   response.set_from_leader(core.IsLeader());
+  response.set_disk_full(replica.disk_full());
   response.set_configuration(configuration.Describe());
   response.set_unsafe(core.IsUnsafe());
   for (const consensus::Member& member : configuration.members()) {

@@ -12,6 +12,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_check.h"
+#include "tools/quorate/verbs/member/write_check.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -25,6 +26,7 @@ absl::Status Run(Context& context) {
       context.Read(client::Sync{}, client::Consistency::kLinearizable)
           .status());
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started);
+  RETURN_IF_ERROR(CheckWritesAreStored(context));
   RETURN_IF_ERROR(CheckMembership(context));
   context.console().Print(
       {{"healthy", true}, {"took_ms", took_ms}},

@@ -1,0 +1,17 @@
+// The part of `quorate health` that asks whether writes can be stored.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
+
+#include "absl/status/status.h"
+#include "tools/quorate/context.h"
+
+namespace quorate::tools {
+
+// Returns an error, with advice, if full or hung disks stop all writes. It
+// writes to the log only if a majority of the voters is behind the leader.
+absl::Status CheckWritesAreStored(Context& context);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_WRITE_CHECK_H_
