@@ -40,7 +40,7 @@ const std::vector<Breakage>& AllBreakages() {
       // Not with faults that restart members: they refuse such a snapshot.
       {.name = "lasting-ephemerals",
        .variable = "lasting-ephemerals",
-       .workloads = {"ephemerals", "zookeeper-ephemerals"},
+       .workloads = {"ephemerals", "zookeeper-ephemerals", "zookeeper-stalls"},
        .faults = {"resets"}},
       {.name = "one-step-changes",
        .variable = "one-step-changes",

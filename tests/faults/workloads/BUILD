@@ -13,6 +13,8 @@ folder_library(
         "//coord/base",
         "//coord/client",
         "//coord/client/recipes",
+        "//coord/runtime",
+        "//coord/zookeeper/protocol",
         "//proto/coord/v1:admin_proto",
         "//tests/faults/checkers",
         "//tests/faults/links",

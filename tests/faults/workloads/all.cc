@@ -40,7 +40,10 @@ const std::vector<WorkloadKind>& AllWorkloads() {
        "ZooKeeper's C client is notified before it reads a change", false,
        MakeZooKeeperWatches},
       {"zookeeper-herd", "a hundred such clients, and a znode of 200 kB", false,
-       MakeZooKeeperHerd}};
+       MakeZooKeeperHerd},
+      {"zookeeper-stalls",
+       "prompt answers and timely ends beside frozen, slow and dying clients",
+       false, MakeZooKeeperStalls}};
   return *all;
 }
 

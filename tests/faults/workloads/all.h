@@ -28,6 +28,7 @@ std::unique_ptr<Workload> MakeZooKeeperMultis(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperEphemerals(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperWatches(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperHerd(Setting setting);
+std::unique_ptr<Workload> MakeZooKeeperStalls(Setting setting);
 
 struct WorkloadKind {
   std::string name = {};  // as on the command line

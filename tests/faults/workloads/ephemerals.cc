@@ -6,6 +6,7 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -27,6 +28,7 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/promptness.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/append.h"
@@ -34,6 +36,7 @@
 #include "tests/faults/workloads/clock.h"
 #include "tests/faults/workloads/holder.h"
 #include "tests/faults/workloads/session_workload.h"
+#include "tests/faults/workloads/stalled_clients.h"
 #include "tests/faults/workloads/workload.h"
 #include "tests/faults/workloads/zookeeper_session.h"
 #include "tools/cluster/process.h"
@@ -51,7 +54,7 @@ constexpr int64_t kRecent = 8;
 // now and then, and share two cores with everybody.
 constexpr Micros kBound = 5'000'000;
 
-class Ephemerals final : public SessionWorkload<EphemeralHistory> {
+class Ephemerals : public SessionWorkload<EphemeralHistory> {
  public:
   // With `uses_zookeeper`, the holders are ZooKeeper's C client.
   Ephemerals(Setting given, bool uses_zookeeper)
@@ -195,7 +198,80 @@ class Ephemerals final : public SessionWorkload<EphemeralHistory> {
   EphemeralHistory told_;  // by holders
 };
 
+// The same beside stalled clients, which all use one member. Healthy clients of
+// ZooKeeper's protocol write and read there and elsewhere, and are timed.
+class Stalls final : public Ephemerals {
+ public:
+  explicit Stalls(Setting given)
+      : Ephemerals(std::move(given), /*uses_zookeeper=*/false),
+        stalled_(root() + "/large", setting().seed) {}
+
+  void Start() override {
+    Ephemerals::Start();
+    others_.Add(40, [this] {
+      const auto endpoints = setting().site.ZooKeeperEndpoints();
+      if (!endpoints.empty()) stalled_.TakeTurn(endpoints.front());
+    });
+    for (Healthy& client : healthy_) {
+      others_.Add(5, [this, &client] { WriteAndRead(client); });
+    }
+  }
+  void Stop() override {
+    others_.Stop();
+    stalled_.CloseAll();
+    for (Healthy& client : healthy_) client.session.Close();
+    Ephemerals::Stop();
+  }
+
+  Verdict Check(const Circumstances& circumstances) override {
+    for (const Healthy& client : healthy_) {
+      Verdict verdict =
+          CheckPromptness(client.calls, circumstances.unrest, kAnswerBound);
+      if (!verdict.ok()) return verdict;
+    }
+    return Ephemerals::Check(circumstances);
+  }
+
+ private:
+  // The promise is one second, but here all share two cores. ZooKeeper's client
+  // gives up its connection after four.
+  static constexpr Micros kAnswerBound = 3'500'000;
+
+  struct Healthy {
+    ZooKeeperSession session;
+    std::vector<Call> calls;
+  };
+
+  absl::Status Furnish(client::Session& session) override {
+    return session
+        .Write(client::Create{.path = root() + "/large",
+                              .data = std::string(500'000, 'x')})
+        .status();
+  }
+
+  void WriteAndRead(Healthy& client) {
+    if (!client.session.Connect(setting().site, tally_)) return;
+    Call call = Call::By(0, Now());
+    const ZooKeeperReply reply =
+        client.calls.size() % 2 == 0
+            ? client.session.SetAll({{root(), std::string(40'000, 'x')}},
+                                    /*fails=*/false)
+            : client.session.ReadAndWatch(root());
+    call.End(reply.outcome, Now());
+    tally_.Add(call.called, call.returned, call.outcome);
+    client.calls.push_back(call);
+  }
+
+  StalledClients stalled_;
+  std::array<Healthy, 6> healthy_;
+  Clients others_;  // last: its threads use what is above
+};
+
 }  // namespace
+
+std::unique_ptr<Workload> MakeZooKeeperStalls(Setting setting) {
+  return std::make_unique<Stalls>(std::move(setting));
+}
 
 std::unique_ptr<Workload> MakeEphemerals(Setting setting) {
   return absl::make_unique<Ephemerals>(std::move(setting), false);

@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -97,6 +98,12 @@ class WholeMember final : private DiskListener {
   // running() and not paused().
   void Feed(absl::FunctionRef<void(replica::Replica&)> input);
 
+  // `front_end` gets every delivery instead of the wire, and must report what
+  // its clients take. It may not call Feed().
+  void SetFrontEnd(std::function<void(const replica::Delivery&)> front_end) {
+    front_end_ = std::move(front_end);
+  }
+
   // --- What is known of it --------------------------------------------------
   int index() const { return index_; }
   WholeMemberSpec& spec() { return spec_; }
@@ -157,6 +164,7 @@ class WholeMember final : private DiskListener {
   const int index_;
   WholeMemberSpec spec_;
   MemberDriverOptions options_;
+  std::function<void(const replica::Delivery&)> front_end_;
 
   // The machine.
   storage::FaultFileSystem disk_;

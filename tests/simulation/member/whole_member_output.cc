@@ -34,6 +34,11 @@ void WholeMember::Drain() {
   replica::Replica& replica = *process_->replica;
   replica::Output output = replica.TakeOutput();
   Observe();
+  if (front_end_) {
+    for (const auto& delivery : std::exchange(output.deliveries, {})) {
+      front_end_(delivery);
+    }
+  }
   for (replica::Delivery& delivery : output.deliveries) {
     replica.Sent(delivery.connection, replica::SizeOf(delivery.message));
     if (auto* reply = std::get_if<replica::Reply>(&delivery.message))
