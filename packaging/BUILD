@@ -73,6 +73,8 @@ sh_test(
     args = ["$(rootpath portable_test.py)"],
     data = [
         "image/coordd.conf",
+        "image/quorate-start",
+        "image/zkServer.sh",
         "make_image.sh",
         "portable_test.py",
         ":make_archive",

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Builds an OCI image from the portable archive and this machine's glibc, and
+# Builds an OCI image from the portable archive and this machine's glibc and
+# BusyBox, and
 # puts it beside the archive. It needs no container engine, and no root.
 # Usage: packaging/make_image.sh FOLDER/quorate-VERSION-linux-ARCH.tar.gz
 
@@ -14,17 +15,25 @@ root="${scratch}/root"
 layout="${scratch}/layout"
 image="${layout}:${release}"
 
-mkdir --parents -- "${root}"/{opt/quorate,etc/quorate,data,dev,proc,tmp}
+mkdir --parents -- "${root}"/{bin,opt/quorate,etc/quorate,data,dev,proc,tmp}
 tar --extract --file="${archive}" --strip-components=1 --no-same-owner \
   --directory="${root}/opt/quorate"
-ldd "${root}"/opt/quorate/{bin/*,lib/quorate/sasl2/*} |
+cp -- "$(command -v busybox)" "${root}/bin"
+for applet in $(busybox --list); do
+  [[ "${applet}" == busybox ]] || ln --symbolic busybox "${root}/bin/${applet}"
+done
+ldd "${root}"/{bin/busybox,opt/quorate/{bin/*,lib/quorate/sasl2/*}} |
   grep --only-matching --perl-regexp '\s\K/(usr/)?lib\S+' | sort --unique |
   xargs cp --dereference --parents --target-directory="${root}"
-cp -- /usr/share/doc/libc6/copyright \
-  "${root}/opt/quorate/share/doc/quorate/libraries/libc6"
-dpkg-query --show --showformat='${source:Package}=${source:Version}\n' libc6 \
-  >> "${root}/opt/quorate/share/doc/quorate/libraries/SOURCES"
-install --mode=644 -- "$(dirname -- "$0")/image/coordd.conf" "${root}/etc/quorate"
+licences="${root}/opt/quorate/share/doc/quorate/libraries"
+for package in libc6 busybox; do
+  cp -- "/usr/share/doc/${package}/copyright" "${licences}/${package}"
+  dpkg-query --show --showformat='${source:Package}=${source:Version}\n' \
+    "${package}" >> "${licences}/SOURCES"
+done
+files="$(dirname -- "$0")/image"
+install --mode=644 -- "${files}/coordd.conf" "${root}/etc/quorate"
+install -- "${files}"/{quorate-start,zkServer.sh} "${root}/opt/quorate/bin"
 echo 'hosts: files dns' > "${root}/etc/nsswitch.conf"
 echo 'quorate:x:65532:65532::/data:' > "${root}/etc/passwd"
 echo 'quorate:x:65532:' > "${root}/etc/group"
@@ -38,19 +47,25 @@ umoci new --image "${image}"
 umoci raw add-layer --image "${image}" "${scratch}/layer.tar"
 # image/Containerfile has the same settings.
 umoci config --image "${image}" --config.user 65532:65532 \
-  --config.env PATH=/opt/quorate/bin --config.volume /data \
+  --config.env PATH=/opt/quorate/bin:/bin --config.volume /data \
   --config.exposedports 2181/tcp --config.exposedports 7400/tcp \
   --config.exposedports 7401/tcp \
-  --config.cmd coordd --config.cmd --config=/etc/quorate/coordd.conf \
+  --config.cmd quorate-start \
   --config.label "org.opencontainers.image.version=${release}"
 umoci gc --layout "${layout}"
 
-# `docker load` and `podman load` take the image's name from this file.
+# Docker takes the image's name from manifest.json, and others from index.json.
 /usr/bin/python3 - "${layout}" "quorate:${release}" << 'END'
 import json, os, sys
 os.chdir(sys.argv[1])
 def blob(entry): return "blobs/" + entry["digest"].replace(":", "/")
-manifest = json.load(open(blob(json.load(open("index.json"))["manifests"][0])))
+index = json.load(open("index.json"))
+index["manifests"][0]["annotations"] = {
+    "org.opencontainers.image.ref.name": sys.argv[2],
+    "io.containerd.image.name": "docker.io/library/" + sys.argv[2]}
+with open("index.json", "w") as file:
+    json.dump(index, file)
+manifest = json.load(open(blob(index["manifests"][0])))
 with open("manifest.json", "w") as file:
     json.dump([{"Config": blob(manifest["config"]), "RepoTags": [sys.argv[2]],
                 "Layers": [blob(each) for each in manifest["layers"]]}], file)
