@@ -1,6 +1,6 @@
 # What was released keeps working: programs, protos and stored data.
 
-load("//tools/build_rules:defs.bzl", "program", "test")
+load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
@@ -66,7 +66,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.2.0/headers.txt"],
+    srcs = ["released/0.3.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -133,8 +133,23 @@ PROGRAMS = [
     for release in [
         "0.1.0",
         "0.2.0",
+        "0.3.0",
     ]
 ]
+
+script_test(
+    name = "states_test",
+    arguments = [
+        "//tools/quorate",
+        "//coord/server:coordd",
+        ":adopt_copy",
+        "released/0.3.0/states.tar.xz",
+    ],
+    data = [
+        "machines.sh",
+        "//tests/end_to_end:cluster.sh",
+    ],
+)
 
 genrule(
     name = "current_protos",

@@ -1,0 +1,55 @@
+#!/bin/bash
+# The members that make_states has left behind continue under this release.
+# Usage: states_test.sh QUORATE COORDD ADOPT_COPY STATES
+
+if [[ -z "${IN_NAMESPACE:-}" ]]; then
+  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
+fi
+# shellcheck source=tests/end_to_end/cluster.sh
+source tests/end_to_end/cluster.sh
+root=${PWD}
+cd "${SCRATCH}"
+# shellcheck source=tests/compatibility/machines.sh
+source "${root}/tests/compatibility/machines.sh"
+tar --extract --no-same-owner --file "${root}/$4"
+for directory in m1 m2 m3 astray; do "${root}/$3" "${directory}"; done
+
+# A running member would remove the history, which is older than a day.
+cp --archive m2 history
+
+echo "the member that gave way is still stopped, and its stop can be lifted"
+start 1 astray
+await 0 "stopped: this member gave way" status --endpoints 127.0.0.1:7400
+expect 0 "runs as member 1" member resume --timeout 2m
+await 0 astray ls /
+stop 1
+
+echo "the healed member votes with its old certificate, and replaces the displaced voter"
+for machine in 1 2 3; do start "${machine}"; done
+await 0 long get "${long_path}"
+expect 0 "removed {1 3}" member replace 3
+expect 0 "" undo /deleted history
+expect 0 precious get /deleted
+
+echo "the ensemble moves to data format 4, and restarts in it"
+await_format() {
+  local end=$((SECONDS + 120))
+  until curl --silent --noproxy '*' --insecure --cert ca/operator-test.pem \
+    --key ca/operator-test.key "https://127.0.0.$1:7401/metrics" |
+    grep --line-regexp "quorate_data_format 4" > /dev/null; do
+    ((SECONDS < end)) || { fail "machine $1 stays in an older format" && return; }
+    sleep 0.1
+  done
+}
+for machine in 1 2 3; do await_format "${machine}"; done
+stop 1 2 3
+start 1
+start 3
+await 0 "" put /later value
+stop 1 3
+
+echo "the converted configuration is accepted"
+"${QUORATE_COORDD}" --config coordd.conf --segment-bytes=4194304 2> converted.log &
+started_pids+=($!)
+await_text converted.log "only joining"
+report
