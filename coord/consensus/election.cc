@@ -10,6 +10,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
+#include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
@@ -307,7 +308,9 @@ void Core::BecomeLeader() {
   leader.newleader = Zxid(epoch(), 0);
   const bool is_stamped =
       configuration().format() != 0 && !IsUnsafe() && On(Guard::kStampEpochs);
-  const uint64_t stamp = is_stamped ? random_.Next() | 1 : 0;
+  // It is drawn from a copy, so that a seed gives the same timeouts in every
+  // format.
+  const uint64_t stamp = is_stamped ? SeededRandom(random_).Next() | 1 : 0;
   leader.stamp = stamp;
   role_ = std::move(leader);
   Emit({EventKind::kBecameLeader, MemberId(), Rule::kNone, epoch(),
