@@ -11,6 +11,7 @@ folder_library(
         "//coord/runtime:file_system",
         "//coord/runtime/tls",
         "//coord/tree",
+        "//coord/zookeeper/export",
         "//coord/zookeeper/import",
         "//coord/zookeeper/protocol",
         "//tools/common",

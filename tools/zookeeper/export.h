@@ -1,5 +1,5 @@
-// The way back: writes Quorate's state as the data of a ZooKeeper server, in
-// the format of coord/zookeeper/import/snapshot_file.h.
+// Gives a state to a ZooKeeper server, and reports what its operator must know.
+// coord/zookeeper/export writes the files.
 
 #ifndef QUORATE_TOOLS_ZOOKEEPER_EXPORT_H_
 #define QUORATE_TOOLS_ZOOKEEPER_EXPORT_H_
@@ -37,6 +37,9 @@ struct ExportReport {
 absl::StatusOr<ExportReport> ExportToZooKeeper(
     const tree::StateMachine& state, const std::string& directory,
     const zookeeper::importer::ProgressCallback& progress);
+
+// Gives `directory` and its files to the owner of its parent.
+absl::Status HandOverFiles(const std::string& directory);
 
 }  // namespace quorate::tools::zk
 

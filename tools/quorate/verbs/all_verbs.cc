@@ -6,8 +6,8 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/tls/flags.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/storage/zookeeper_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
 namespace quorate::tools {
 

@@ -35,8 +35,8 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/storage/import_verb.h"
-#include "tools/quorate/verbs/storage/zookeeper_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
+#include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
 namespace quorate::tools {
 namespace {

@@ -2,8 +2,8 @@
 //
 // `context` must outlive the command line.
 
-#ifndef QUORATE_TOOLS_QUORATE_VERBS_STORAGE_ZOOKEEPER_VERBS_H_
-#define QUORATE_TOOLS_QUORATE_VERBS_STORAGE_ZOOKEEPER_VERBS_H_
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_ZOOKEEPER_ZOOKEEPER_VERBS_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_ZOOKEEPER_ZOOKEEPER_VERBS_H_
 
 #include "coord/runtime/command_line.h"
 #include "tools/quorate/context.h"
@@ -16,4 +16,4 @@ void AddToZooKeeperVerb(Verb& group, Context& context);
 
 }  // namespace quorate::tools
 
-#endif  // QUORATE_TOOLS_QUORATE_VERBS_STORAGE_ZOOKEEPER_VERBS_H_
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_ZOOKEEPER_ZOOKEEPER_VERBS_H_

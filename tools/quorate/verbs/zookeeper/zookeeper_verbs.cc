@@ -1,4 +1,4 @@
-#include "tools/quorate/verbs/storage/zookeeper_verbs.h"
+#include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
 #include <algorithm>
 #include <array>
