@@ -5,7 +5,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -66,9 +65,10 @@ struct Options {
   bool hides_zookeeper_port = false;  // there is a port, but no address
   // Without a quorum, serve reads to clients that accept it (Hello).
   bool read_only_mode = false;
-  // Checks the id of a "super" identity that another member forwards, which
-  // holds the client's credential. If unset, no such identity is accepted.
-  std::function<bool(const std::string& proof)> proves_super;
+  // While it is the only member, /zookeeper/config stays empty.
+  bool appears_standalone = false;
+  // The digest identity that goes with a forwarded "super" identity; or empty.
+  std::string super_digest;
   // A client with one of these identities bypasses all ACLs.
   std::vector<tree::Identity> super_users = {};
 };

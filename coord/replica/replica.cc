@@ -29,6 +29,7 @@
 #include "coord/replica/batch.h"
 #include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
+#include "coord/tree/format.h"
 
 namespace quorate::replica {
 namespace {
@@ -49,18 +50,29 @@ void GrantSuper(const Options& options,
   if (HasSuperUser(options, identities)) identities.push_back({"super", ""});
 }
 
-// Another member's word is not enough to bypass all ACLs.
+// The leader's own flags decide who bypasses all ACLs.
 void DropUnprovenSuper(const Options& options, tree::Identities& identities) {
-  const auto is_unproven = [&options](const tree::Identity& identity) {
-    return identity.scheme == "super" &&
-           !(options.proves_super && options.proves_super(identity.id));
+  const auto is_super = [](const tree::Identity& identity) {
+    return identity.scheme == "super";
   };
-  if (std::none_of(identities.begin(), identities.end(), is_unproven) ||
+  const auto has_super_digest = [&options](const tree::Identity& identity) {
+    return identity.scheme == "digest" && identity.id == options.super_digest;
+  };
+  if (std::none_of(identities.begin(), identities.end(), is_super) ||
+      std::any_of(identities.begin(), identities.end(), has_super_digest) ||
       HasSuperUser(options, identities))
     return;
   std::vector<tree::Identity> proven(identities.begin(), identities.end());
-  std::erase_if(proven, is_unproven);
+  std::erase_if(proven, is_super);
   identities = std::move(proven);
+}
+
+// Only a leader of release 0.3.0 or earlier needs the super user's credential.
+void DropCredential(uint32_t format, ClientRequest& request) {
+  auto* add = std::get_if<AddIdentity>(&request.body);
+  if (add != nullptr && add->identity.scheme == "super" &&
+      format >= tree::kFourthFormat)
+    add->identity.id.clear();
 }
 
 }  // namespace
@@ -506,6 +518,7 @@ void Replica::Connect(ConnectionId connection, const Hello& hello) {
   impl_->handshakes().Connect(connection, granted);
 }
 void Replica::Submit(ConnectionId connection, ClientRequest request) {
+  DropCredential(state().format(), request);
   impl_->queues().Submit(connection, std::move(request));
 }
 void Replica::Sent(ConnectionId connection, size_t bytes) {

@@ -15,7 +15,7 @@ namespace {
 
 Options WithSuperUser() {
   Options options;
-  options.proves_super = [](const std::string& id) { return id == "secret"; };
+  options.super_digest = "super:hash";
   return options;
 }
 
@@ -87,15 +87,28 @@ TEST_F(TrustTest, TheLeaderChecksAClaimToBeSuper) {
   tree::CreateRequest create = CreateOf("/a");
   create.acl = tree::ReadOnlyAcl();
   harness.Call(leader, WriteRequest{.body = create});
-  const auto set_as_super = [this](const std::string& proof) {
+  const auto set_as_super = [this](const std::string& digest) {
     const ConnectionId call = harness.Call(
         follower, WriteRequest{.body = tree::SetDataRequest{"/a", "x"}},
-        {{"super", proof}});
+        {{"super", ""}, {"digest", digest}});
     harness.Advance(100);
     return tree::ErrorCodeOf(harness.LastReply(call).status);
   };
-  EXPECT_EQ(set_as_super(""), tree::ErrorCode::kNoAuth);
-  EXPECT_EQ(set_as_super("secret"), tree::ErrorCode::kOk);
+  EXPECT_EQ(set_as_super("super:other"), tree::ErrorCode::kNoAuth);
+  EXPECT_EQ(set_as_super("super:hash"), tree::ErrorCode::kOk);
+}
+
+TEST_F(TrustTest, AnIdentityKeepsNoCredential) {
+  harness.Advance(1'000);
+  ASSERT_GE(harness.member(follower).state().format(), tree::kFourthFormat);
+  const ConnectionId client = harness.Open(follower);
+  harness.member(follower).Submit(
+      client, {.body = AddIdentity{{"super", "c3VwZXI6c2VjcmV0"}}});
+  harness.Settle();
+  const Replica::Client seen =
+      harness.member(follower).ClientOf(harness.SessionOf(client));
+  EXPECT_EQ(std::vector(seen.identities.begin(), seen.identities.end()),
+            (std::vector<tree::Identity>{{"super", ""}}));
 }
 
 TEST_F(TrustTest, WhatIsStoredOfAPasswordCannotResumeTheSession) {

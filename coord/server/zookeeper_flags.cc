@@ -9,7 +9,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
-#include "coord/credential/digest.h"
 #include "coord/zookeeper/protocol/login.h"
 
 namespace quorate::server {
@@ -219,10 +218,7 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   ASSIGN_OR_RETURN(settings.replica.super_users, ParseSuperUsers(super_users_));
   options_.login.super_users = settings.replica.super_users;
   RETURN_IF_ERROR(CheckDigest(options_.login.super_digest));
-  settings.replica.proves_super = [digest = options_.login.super_digest](
-                                      const std::string& proof) {
-    return zookeeper::ProvesSuper({&UncheckedDigestId, digest, nullptr}, proof);
-  };
+  settings.replica.super_digest = options_.login.super_digest;
   if (listen_.empty()) return absl::OkStatus();
   const absl::StatusOr<HostPort> listen = ParseHostPort(listen_);
   if (!listen.ok()) return FlagError(kListen, listen.status().message());

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/escaping.h"
 #include "coord/credential/digest.h"
 #include "coord/server/flags.h"
 #include "coord/zookeeper/sasl.h"
@@ -39,16 +38,13 @@ TEST(ZooKeeperFlagsTest, APasswordInPlaceOfTheDigestIsRefusedAndNotShown) {
   EXPECT_THAT(error, Not(HasSubstr("hunter2")));
 }
 
-TEST(ZooKeeperFlagsTest, OnlyThePasswordProvesSuperToALeaderWithoutAPort) {
+TEST(ZooKeeperFlagsTest, ALeaderWithoutAPortKnowsTheSuperDigest) {
   const std::string digest = DigestId("super:secret").value();
   const std::string flag = "--zookeeper-super-digest=" + digest;
   const char* argv[] = {"coordd", "--dir=d", "--listen=a:7400", flag.c_str()};
-  const auto proves =
-      ParseFlags(4, argv).settings.value_or(Settings()).replica.proves_super;
-  ASSERT_TRUE(proves);
-  EXPECT_TRUE(proves(absl::Base64Escape("super:secret")));
-  EXPECT_FALSE(proves(absl::Base64Escape(digest)));
-  EXPECT_FALSE(proves(""));
+  EXPECT_EQ(
+      ParseFlags(4, argv).settings.value_or(Settings()).replica.super_digest,
+      digest);
 }
 
 TEST(ZooKeeperFlagsTest, TheUsersFileIsReadOrRefusedByLine) {

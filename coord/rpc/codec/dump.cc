@@ -94,9 +94,9 @@ void AddSession(const replica::Replica& replica, tree::SessionId id,
   out.set_client_address(client.address);
   for (const auto& [scheme, name] : client.identities) {
     if (scheme == "ip") continue;
-    const std::string login = absl::StrCat(
-        scheme, ":",
-        scheme == "digest" ? name.substr(0, name.find(':')) : name);
+    std::string login = scheme + ":";
+    if (scheme != "super")
+      login += scheme == "digest" ? name.substr(0, name.find(':')) : name;
     // A proto string must be UTF-8, and a user name need not be.
     out.add_logins(CleanUtf8(login, login.size()));
   }

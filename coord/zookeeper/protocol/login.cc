@@ -18,13 +18,6 @@ constexpr size_t kMaxIdentities = 60;
 
 }  // namespace
 
-bool ProvesSuper(const LoginOptions& options, absl::string_view proof) {
-  std::string secret;
-  if (!absl::Base64Unescape(proof, &secret)) return false;
-  const absl::StatusOr<std::string> id = options.digest(secret);
-  return id.ok() && *id == options.super_digest;
-}
-
 absl::Status Login::Auth(JuteReader& in, EnsembleId ensemble) {
   in.Int();  // an unused type
   const absl::string_view scheme = in.String();
@@ -50,6 +43,7 @@ absl::Status Login::Auth(JuteReader& in, EnsembleId ensemble) {
   }
   ASSIGN_OR_RETURN(std::string id, options_.digest(secret));
   if (id == options_.super_digest) {
+    // The replica drops the id, unless an old leader may still ask for it.
     RETURN_IF_ERROR(Add({"super", absl::Base64Escape(secret)}));
   }
   return Add({"digest", std::move(id)});
@@ -66,8 +60,11 @@ absl::Status Login::Sasl(JuteReader& in, ReplyForm& form) {
   ASSIGN_OR_RETURN(const SaslExchange::Challenge challenge, sasl_->Step(token));
   JuteWriter out(form.body);
   // The Java client takes a null token for the end of a Kerberos login.
-  challenge.user&& challenge.token.empty() ? out.Null()
-                                           : out.String(challenge.token);
+  if (challenge.user && challenge.token.empty()) {
+    out.Null();
+  } else {
+    out.String(challenge.token);
+  }
   if (!challenge.user) return absl::OkStatus();
   sasl_.reset();
   return Add({"sasl", *challenge.user});

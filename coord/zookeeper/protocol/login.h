@@ -46,10 +46,6 @@ struct LoginOptions {
   std::vector<std::string> ensemble_names = {};
 };
 
-// The id of a "super" identity is the client's credential in Base64, so that
-// the leader can check it too. Returns true if `proof` is such an id.
-bool ProvesSuper(const LoginOptions& options, absl::string_view proof);
-
 class Login {
  public:
   // `options` must outlive the login.

@@ -62,6 +62,10 @@ absl::StatusOr<Clients> Clients::Ask(Context& context,
           session.client_address(),
           {session.logins().begin(), session.logins().end()},
           id};
+      // Release 0.3.0 sends the super user's password here.
+      for (std::string& login : found.clients_[session.session_id()].logins) {
+        if (login.starts_with("super:")) login = "super:";
+      }
     }
     found.dumps_.insert(
         id == all.leader_id() ? found.dumps_.begin() : found.dumps_.end(),
