@@ -57,6 +57,15 @@ uint32_t MemberDirectory::CommonFormat(
 std::string MemberDirectory::ConfigData(
     const consensus::Configuration& configuration,
     absl::string_view published) const {
+  // A client replaces its connect string by the addresses here, so a part of
+  // them would be worse than none.
+  const bool lists_addresses = std::ranges::none_of(
+      configuration.members(), [&](const consensus::Member& member) {
+        const auto found = members_.find(member.id);
+        return found == members_.end()
+                   ? !published.empty() && published.find(';') == published.npos
+                   : found->second.report.hides_zookeeper_port;
+      });
   std::string data;
   bool has_port = false;
   for (const consensus::Member& member : configuration.members()) {
@@ -72,8 +81,10 @@ std::string MemberDirectory::ConfigData(
     // There is no election port, but ZooKeeper's parser requires a number that
     // differs from the peer port.
     absl::StrAppend(&data, key, member.address,
-                    member.IsLearner() ? ":0:observer" : ":0:participant",
-                    client_address.empty() ? "" : ";", client_address, "\n");
+                    member.IsLearner() ? ":0:observer" : ":0:participant");
+    if (lists_addresses && !client_address.empty())
+      absl::StrAppend(&data, ";", client_address);
+    data += "\n";
   }
   if (!has_port) return "";
   absl::StrAppend(&data, "version=", absl::Hex(configuration.version()));

@@ -36,7 +36,7 @@ class MemberDirectory {
 
   // Returns the data of /zookeeper/config, or "" if no member has a ZooKeeper
   // port. A member that has not reported keeps the port that it has in
-  // `published`, the present data.
+  // `published`, the present data. If one member hides its address, all do.
   std::string ConfigData(const consensus::Configuration& configuration,
                          absl::string_view published) const;
 

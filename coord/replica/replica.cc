@@ -29,7 +29,6 @@
 #include "coord/replica/batch.h"
 #include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
-#include "coord/tree/format.h"
 
 namespace quorate::replica {
 namespace {
@@ -71,7 +70,7 @@ void DropUnprovenSuper(const Options& options, tree::Identities& identities) {
 void DropCredential(uint32_t format, ClientRequest& request) {
   auto* add = std::get_if<AddIdentity>(&request.body);
   if (add != nullptr && add->identity.scheme == "super" &&
-      format >= tree::kFourthFormat)
+      format >= consensus::kLifeCycleFormat)
     add->identity.id.clear();
 }
 
@@ -518,7 +517,7 @@ void Replica::Connect(ConnectionId connection, const Hello& hello) {
   impl_->handshakes().Connect(connection, granted);
 }
 void Replica::Submit(ConnectionId connection, ClientRequest request) {
-  DropCredential(state().format(), request);
+  DropCredential(core().configuration().format(), request);
   impl_->queues().Submit(connection, std::move(request));
 }
 void Replica::Sent(ConnectionId connection, size_t bytes) {

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "coord/replica/error.h"
@@ -99,8 +100,6 @@ TEST_F(TrustTest, TheLeaderChecksAClaimToBeSuper) {
 }
 
 TEST_F(TrustTest, AnIdentityKeepsNoCredential) {
-  harness.Advance(1'000);
-  ASSERT_GE(harness.member(follower).state().format(), tree::kFourthFormat);
   const ConnectionId client = harness.Open(follower);
   harness.member(follower).Submit(
       client, {.body = AddIdentity{{"super", "c3VwZXI6c2VjcmV0"}}});
@@ -126,6 +125,21 @@ TEST_F(TrustTest, WhatIsStoredOfAPasswordCannotResumeTheSession) {
   harness.Settle();
   EXPECT_NE(harness.SessionOf(opened), harness.SessionOf(client));
   EXPECT_TRUE(Resumes(other, client));
+}
+
+TEST_F(TrustTest, ADerivedPasswordResumesOnlyASessionThatAskedForIt) {
+  for (const bool is_asked : {true, false}) {
+    Hello hello;
+    hello.password =
+        std::string(is_asked ? kDerivedTag : "none") + "twelve bytes";
+    const ConnectionId opened = harness.Connect(follower, hello);
+    harness.Settle();
+    hello.session = harness.SessionOf(opened);
+    hello.password = DerivedPassword(hello.session);
+    const ConnectionId resumed = harness.Connect(other, hello);
+    harness.Settle();
+    EXPECT_EQ(harness.GoodbyeOf(resumed).has_value(), !is_asked);
+  }
 }
 
 TEST_F(TrustTest, PasswordsAreHashedOnceTheLastReleasedMemberIsUpgraded) {

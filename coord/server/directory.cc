@@ -26,6 +26,7 @@
 #include "coord/server/settings.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"
+#include "coord/zookeeper/import/marks.h"
 
 namespace quorate::server {
 namespace {
@@ -42,6 +43,7 @@ absl::Status Refuse(absl::string_view what) {
 // somebody.
 bool MayBeOurs(absl::string_view name) {
   return name == "lock" || name == replica::kFoundingOrderName ||
+         absl::StartsWith(name, zookeeper::importer::kImportPrefix) ||
          absl::EndsWith(name, ".tmp") || absl::StartsWith(name, "log-");
 }
 

@@ -305,6 +305,9 @@ ParsedFlags ParseFlags(int argc, const char* const* argv) {
   AddMemberFlags(line, raw);
   ZooKeeperFlags zookeeper(line);
   AddTlsFlags(line.flags(), raw.tls);
+  line.flags().Flag("--check", &raw.settings.only_checks,
+                    "Check the flags and the certificates and logins that they "
+                    "name, and exit. No port or data directory is opened.");
   line.AddLogging();
   AddTuningFlags(line, raw.settings);
   return line.Parse(argc, argv, raw.settings, [&] {

@@ -40,6 +40,7 @@
 #include "coord/runtime/tls/flags.h"
 #include "coord/server/directory.h"
 #include "coord/server/founders.h"
+#include "coord/server/login_guard.h"
 #include "coord/server/replica_facts.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
@@ -97,6 +98,7 @@ Member::Member(const Settings& settings, Logger& logger)
       monitor_(timings_, events_, *files_, settings.directory, gatekeeper_) {
   // Until the configuration is loaded.
   gatekeeper_.RequireTls(gatekeeper_.has_tls());
+  GuardStatusPage(settings, gatekeeper_);
 }
 
 Member::~Member() { Stop(); }
@@ -153,6 +155,7 @@ absl::Status Member::StartHttp() {
 }
 
 absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
+  RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
   absl::StatusOr<storage::OpenedStorage> opened =
       OpenDirectory(*files_, settings_, logger_);
   if (!opened.ok()) return opened.status();
@@ -242,6 +245,7 @@ absl::Status Member::CheckTls(const consensus::Core& core) {
     return absl::InvalidArgumentError(
         "the ensemble requires TLS; give --tls-cert, --tls-key and --tls-ca");
   }
+  GuardMemberPort(settings_, core, gatekeeper_);
   gatekeeper_.WarnIfExposed(Ports());
   return absl::OkStatus();
 }

@@ -22,6 +22,7 @@
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
 #include "coord/version/version.h"
+#include "coord/zookeeper/sasl.h"
 
 namespace quorate::server {
 namespace {
@@ -71,9 +72,19 @@ std::optional<Ended> RunMember(Settings& settings, Logger& logger,
   return Ended{};
 }
 
+// The flags and their files were checked when they were parsed.
+Ended CheckLibraries(const Settings& settings) {
+  if (!settings.zookeeper) return {};
+  const absl::Status sasl =
+      zookeeper::CheckSaslLibrary(settings.zookeeper->sasl);
+  if (sasl.ok()) return {};
+  return {ExitCode::kUsage, std::string(sasl.message())};
+}
+
 }  // namespace
 
 Ended Run(const Settings& settings) {
+  if (settings.only_checks) return CheckLibraries(settings);
   AllowMostOpenFiles();
   StopLatch latch;
   std::atomic<bool> is_running = false;

@@ -5,6 +5,7 @@
 #ifndef QUORATE_COORD_SERVER_SETTINGS_H_
 #define QUORATE_COORD_SERVER_SETTINGS_H_
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,8 +31,11 @@ struct Settings {
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
   std::optional<zookeeper::PortOptions> zookeeper;
+  bool zookeeper_clients_only = false;
   zookeeper::importer::Directories from_zookeeper;  // may be empty
-  std::shared_ptr<TlsSource> tls;                   // null without TLS
+  uint32_t import_max_znode_bytes = 0;  // 0: the founders' limit stands
+  std::shared_ptr<TlsSource> tls;       // null without TLS
+  bool only_checks = false;  // the flags are checked, and nothing is started
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kText;
   // Without the fresh ensemble id, which is drawn when the member starts.

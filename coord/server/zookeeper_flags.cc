@@ -1,5 +1,6 @@
 #include "coord/server/zookeeper_flags.h"
 
+#include <cstdlib>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@ constexpr char kAdvertise[] = "--zookeeper-advertise";
 constexpr char kSuperDigest[] = "--zookeeper-super-digest";
 constexpr char kSaslUsers[] = "--zookeeper-sasl-users";
 constexpr char kTls[] = "--zookeeper-tls";
+constexpr char kTlsCert[] = "--zookeeper-tls-cert";
 constexpr char kSecureListen[] = "--zookeeper-secure-listen";
 constexpr char kSuperUsers[] = "--super-users";
 constexpr char kRequireLogin[] = "--zookeeper-require-login";
@@ -72,14 +74,20 @@ void AddKerberosFlags(ServerFlags& line, zookeeper::KerberosOptions& options) {
       .Option(
           kPrincipal, &options.principal, "NAME",
           "The principal of that key, such as zookeeper/a.example@EXAMPLE.ORG.")
-      .Flag("--zookeeper-remove-host-from-principal", &options.removes_host,
+      .Flag("--zookeeper-remove-host-from-principal",
+            &options.naming.removes_host,
             "Name Kerberos clients without their host, like "
             "kerberos.removeHostFromPrincipal.",
             /*negatable=*/true)
-      .Flag("--zookeeper-remove-realm-from-principal", &options.removes_realm,
+      .Flag("--zookeeper-remove-realm-from-principal",
+            &options.naming.removes_realm,
             "Name Kerberos clients without their realm, like "
-            "kerberos.removeRealmFromPrincipal. Other realms are then refused.",
+            "kerberos.removeRealmFromPrincipal. A principal of another realm "
+            "than the default one keeps its full name.",
             /*negatable=*/true)
+      .Option("--zookeeper-auth-to-local", &options.naming.rules, "RULES",
+              "Rules that shorten the names of Kerberos clients, like "
+              "security.auth_to_local.")
       .Needs(kKeytab, kListen)
       .Needs(kKeytab, kPrincipal)
       .Needs(kPrincipal, kKeytab);
@@ -132,11 +140,88 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
       .Needs(kTls, kListen)
       .Needs(kSecureListen, kListen);
   AddKerberosFlags(line, kerberos_);
+  AddSecurityFlags(line);
+  AddMoveFlags(line);
   line.AddNumber(
       "--zookeeper-max-connections-per-address",
       {&options_.max_connections_per_address, 0, 1'000'000},
       "Most connections to the ZooKeeper port from one IP address, like "
       "maxClientCnxns. 0 means no limit.");
+}
+
+void ZooKeeperFlags::AddSecurityFlags(ServerFlags& line) {
+  line.flags()
+      .Option("--zookeeper-krb5-config", &krb5_config_, "FILE",
+              "Kerberos's configuration, like java.security.krb5.conf. The "
+              "default is KRB5_CONFIG or /etc/krb5.conf.")
+      .Option(
+          kTlsCert, &certificates_.cert, "FILE",
+          "The certificate that the ZooKeeper port shows instead of "
+          "--tls-cert (PEM). It needs no role, and no usage but serverAuth.")
+      .Option("--zookeeper-tls-key", &certificates_.key, "FILE",
+              "The private key of --zookeeper-tls-cert (PEM).")
+      .Option("--zookeeper-tls-ca", &certificates_.ca, "FILE",
+              "With --zookeeper-tls-cert: the certificate authorities of "
+              "ZooKeeper's clients (PEM). Not needed if they are asked for no "
+              "certificate.")
+      .Option("--zookeeper-client-auth",
+              Choice{&client_auth_, {"none", "want", "need"}}, "MODE",
+              "Whether TLS clients are asked for a certificate, like "
+              "ssl.clientAuth: none, want or need. The default is want with "
+              "--zookeeper-tls on, and otherwise need.")
+      .Flag("--zookeeper-clients-only", &clients_only_,
+            "Serve znodes and sessions only on the ZooKeeper port, so that its "
+            "logins guard every port. On the other ports they need the "
+            "certificate of an operator or a broker.",
+            /*negatable=*/true)
+      .Option("--zookeeper-words", &words_, "WORD,...",
+              "The four-letter words to answer, like 4lw.commands.whitelist. "
+              "The default is *, for all.")
+      .Needs(kTlsCert, kListen)
+      .Needs(kTlsCert, "--zookeeper-tls-key")
+      .Needs("--zookeeper-tls-key", kTlsCert)
+      .Needs("--zookeeper-tls-ca", kTlsCert);
+}
+
+void ZooKeeperFlags::AddMoveFlags(ServerFlags& line) {
+  line.flags()
+      .Flag("--zookeeper-derived-passwords", &options_.derives_passwords,
+            "Give new sessions on the ZooKeeper port the password that "
+            "ZooKeeper derives from their id, so that they survive the way "
+            "back. As in ZooKeeper, anyone can compute it.",
+            /*negatable=*/true)
+      .Flag("--zookeeper-standalone", &options_.appears_standalone,
+            "While this is the only member, report the mode standalone and "
+            "leave /zookeeper/config empty.",
+            /*negatable=*/true);
+  line.AddNumber("--from-zookeeper-max-znode-bytes",
+                 {&import_max_znode_bytes_, consensus::kDefaultZnodeBytes,
+                  consensus::kMaxZnodeBytes},
+                 "Like --max-znode-bytes, but founders may differ in it: the "
+                 "one whose ZooKeeper files are imported decides.");
+}
+
+absl::Status ZooKeeperFlags::ReadCertificates() {
+  using enum zookeeper::ClientAuth;
+  if (client_auth_.empty()) client_auth_ = tls_ == "on" ? "want" : "need";
+  if (tls_ == "mutual" && client_auth_ != "need") {
+    return FlagError(kTls, "expected on for --zookeeper-client-auth " +
+                               client_auth_ + "; found mutual");
+  }
+  options_.client_auth = client_auth_ == "none"   ? kNone
+                         : client_auth_ == "want" ? kWant
+                                                  : kNeed;
+  if (certificates_.empty()) return absl::OkStatus();
+  if (certificates_.ca.empty() && options_.client_auth != kNone) {
+    return FlagError(
+        kTlsCert, "needs --zookeeper-tls-ca, or --zookeeper-client-auth none");
+  }
+  const auto source = TlsSource::OpenWithOptionalCa(certificates_);
+  const absl::Status usable =
+      source.ok() ? (*source)->current()->CheckServable() : source.status();
+  if (!usable.ok()) return FlagError(kTlsCert, usable.message());
+  options_.certificates = *source;
+  return absl::OkStatus();
 }
 
 absl::Status ZooKeeperFlags::ReadTls(const Settings& settings) {
@@ -145,10 +230,11 @@ absl::Status ZooKeeperFlags::ReadTls(const Settings& settings) {
                  : tls_ == "off" ? kOff
                  : tls_ == "on"  ? kOn
                                  : kMutual;
-  if (settings.tls == nullptr &&
+  if (settings.tls == nullptr && options_.certificates == nullptr &&
       (options_.tls > kOff || !secure_listen_.empty())) {
-    return FlagError(secure_listen_.empty() ? kTls : kSecureListen,
-                     "needs --tls-cert, --tls-key and --tls-ca");
+    return FlagError(
+        secure_listen_.empty() ? kTls : kSecureListen,
+        "needs --tls-cert, --tls-key and --tls-ca, or --zookeeper-tls-cert");
   }
   if (secure_listen_.empty()) return absl::OkStatus();
   if (options_.tls == kOff)
@@ -172,6 +258,8 @@ absl::Status ZooKeeperFlags::ReadLogins() {
     sasl.users = *std::move(users);
   }
   if (!kerberos_.keytab.empty()) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
+    if (!krb5_config_.empty()) setenv("KRB5_CONFIG", krb5_config_.c_str(), 1);
     const auto kerberos = zookeeper::Kerberos::Open(kerberos_);
     if (!kerberos.ok()) return FlagError(kKeytab, kerberos.status().message());
     sasl.kerberos = *kerberos;
@@ -219,6 +307,9 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   options_.login.super_users = settings.replica.super_users;
   RETURN_IF_ERROR(CheckDigest(options_.login.super_digest));
   settings.replica.super_digest = options_.login.super_digest;
+  settings.zookeeper_clients_only = clients_only_;
+  settings.import_max_znode_bytes =
+      static_cast<uint32_t>(import_max_znode_bytes_);
   if (listen_.empty()) return absl::OkStatus();
   const absl::StatusOr<HostPort> listen = ParseHostPort(listen_);
   if (!listen.ok()) return FlagError(kListen, listen.status().message());
@@ -232,6 +323,12 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   options_.min_session_ms = settings.replica.min_session_ms;
   options_.max_session_ms = settings.replica.max_session_ms;
 
+  settings.replica.appears_standalone = options_.appears_standalone;
+  options_.words = SplitList(words_);
+  options_.directory = settings.directory;
+  options_.heartbeat_ms = settings.replica.core.heartbeat_ms;
+
+  RETURN_IF_ERROR(ReadCertificates());
   RETURN_IF_ERROR(ReadTls(settings));
   RETURN_IF_ERROR(ReadLogins());
   settings.zookeeper = std::move(options_);

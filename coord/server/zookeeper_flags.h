@@ -3,6 +3,7 @@
 #ifndef QUORATE_COORD_SERVER_ZOOKEEPER_FLAGS_H_
 #define QUORATE_COORD_SERVER_ZOOKEEPER_FLAGS_H_
 
+#include <cstdint>
 #include <string>
 
 #include "absl/status/status.h"
@@ -21,6 +22,9 @@ class ZooKeeperFlags {
   absl::Status Finish(Settings& settings);
 
  private:
+  void AddSecurityFlags(ServerFlags& line);
+  void AddMoveFlags(ServerFlags& line);
+  absl::Status ReadCertificates();
   absl::Status ReadTls(const Settings& settings);
   absl::Status ReadLogins();
   // Returns "" for none.
@@ -29,11 +33,17 @@ class ZooKeeperFlags {
   std::string listen_;
   std::string advertise_;
   std::string tls_;
+  std::string client_auth_;
+  TlsFiles certificates_;
   std::string secure_listen_;
   std::string super_users_;
   std::string required_;
   std::string ensemble_names_;
+  std::string words_ = "*";
+  std::string krb5_config_;
   bool read_only_ = false;
+  bool clients_only_ = false;
+  uint64_t import_max_znode_bytes_ = 0;
   zookeeper::KerberosOptions kerberos_;
   zookeeper::PortOptions options_;
 };

@@ -1,6 +1,8 @@
 #include "coord/server/zookeeper_founding.h"
 
+#include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -16,6 +18,7 @@
 #include "coord/runtime/text_file.h"
 #include "coord/zookeeper/import/convert.h"
 #include "coord/zookeeper/import/data_directory.h"
+#include "coord/zookeeper/import/marks.h"
 
 namespace quorate::server {
 namespace {
@@ -43,6 +46,38 @@ absl::Status CheckZooKeeperStopped(const std::string& order_path) {
       "stop this machine's ZooKeeper server first (", is_free.message(), ")"));
 }
 
+absl::Status CheckZooKeeperUnchanged(storage::FileSystem& files,
+                                     const Settings& settings) {
+  const std::optional<consensus::Zxid> imported =
+      importer::FindImportMark(files, settings.directory);
+  if (!imported) {
+    // Release 0.3.0 left no mark, and neither does a member that only joins.
+    const auto rank = importer::RankFiles(files, settings.from_zookeeper);
+    return rank.ok() ? importer::MarkImport(files, settings.directory, *rank)
+                     : absl::OkStatus();
+  }
+  const absl::Status unchanged =
+      importer::CheckUnchanged(files, settings.from_zookeeper, *imported);
+  if (unchanged.ok()) return unchanged;
+  return FromZooKeeperError(absl::StrCat(
+      unchanged.message(), ". To move ZooKeeper's data again, move ",
+      settings.directory,
+      " away and run `quorate zookeeper convert` on every machine. To keep the "
+      "member's data and give up ZooKeeper's, delete the files "
+      "imported-from-zookeeper-* in that directory"));
+}
+
+consensus::ConfigurationPtr WithOwnSizeLimit(
+    const consensus::Configuration& agreed, const Settings& settings) {
+  consensus::Limits limits = agreed.limits();
+  limits.max_znode_bytes =
+      std::max(limits.max_znode_bytes, settings.import_max_znode_bytes);
+  return std::make_shared<const consensus::Configuration>(
+      consensus::Configuration::Found(agreed.ensemble(), agreed.members(),
+                                      limits, agreed.founders_hash(),
+                                      agreed.format()));
+}
+
 absl::StatusOr<std::unique_ptr<tree::StateMachine>> ImportState(
     storage::FileSystem& files, const Settings& settings,
     const AgreedFounding& agreed, Logger& logger) {
@@ -55,10 +90,12 @@ absl::StatusOr<std::unique_ptr<tree::StateMachine>> ImportState(
     }
     return absl::OkStatus();
   };
+  importer::Directories directories = settings.from_zookeeper;
+  directories.may_lack_logs = true;
   importer::Report report;
-  ASSIGN_OR_RETURN(importer::Database database,
-                   importer::RecoverDatabase(files, settings.from_zookeeper,
-                                             progress, report));
+  ASSIGN_OR_RETURN(
+      importer::Database database,
+      importer::RecoverDatabase(files, directories, progress, report));
   if (report.zxid < agreed.copy) {
     return absl::DataLossError(absl::StrCat(
         "expected files that reach zxid ", ToString(agreed.copy), "; found ",
@@ -79,6 +116,16 @@ absl::StatusOr<std::unique_ptr<tree::StateMachine>> ImportState(
 
 }  // namespace
 
+absl::Status CheckNotRetired(storage::FileSystem& files,
+                             const std::string& directory) {
+  if (!importer::IsRetired(files, directory)) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      directory,
+      ": this member has gone back to ZooKeeper, so its data is outdated; "
+      "start "
+      "ZooKeeper, or run `quorate zookeeper convert` to move again"));
+}
+
 absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
                                           const Settings& settings,
                                           bool has_ensemble,
@@ -88,7 +135,7 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
       storage::JoinPath(settings.directory, replica::kFoundingOrderName);
   if (has_ensemble) {
     files.Remove(order).IgnoreError();  // It no longer counts anyway.
-    return absl::OkStatus();
+    return CheckZooKeeperUnchanged(files, settings);
   }
   if (absl::IsNotFound(files.Open(order, storage::OpenMode::kRead).status())) {
     logger.Log(LogLevel::kWarn,
@@ -107,6 +154,7 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
   const absl::StatusOr<consensus::Zxid> rank =
       importer::RankFiles(files, settings.from_zookeeper);
   if (!rank.ok()) return FromZooKeeperError(rank.status().message());
+  RETURN_IF_ERROR(importer::MarkImport(files, settings.directory, *rank));
   core.copy = *rank;
   logger.Log(LogLevel::kInfo, "found ZooKeeper's files",
              {{"zxid", ToString(core.copy)}});
@@ -128,9 +176,11 @@ absl::Status FoundFromZooKeeper(storage::FileSystem& files,
                                 storage::MemberStorage& storage,
                                 const Settings& settings,
                                 const AgreedFounding& agreed, Logger& logger) {
-  const auto state = ImportState(files, settings, agreed, logger);
+  AgreedFounding own = agreed;
+  own.configuration = WithOwnSizeLimit(*agreed.configuration, settings);
+  const auto state = ImportState(files, settings, own, logger);
   if (!state.ok()) return FromZooKeeperError(state.status().message());
-  return replica::FoundFromCopy(storage, agreed.founder, agreed.configuration,
+  return replica::FoundFromCopy(storage, own.founder, own.configuration,
                                 **state);
 }
 

@@ -9,6 +9,7 @@
 #define QUORATE_COORD_SERVER_ZOOKEEPER_FOUNDING_H_
 
 #include <optional>
+#include <string>
 
 #include "absl/status/status.h"
 #include "coord/consensus/core.h"
@@ -19,9 +20,14 @@
 
 namespace quorate::server {
 
+// Fails if `quorate zookeeper go-back` has retired the directory.
+absl::Status CheckNotRetired(storage::FileSystem& files,
+                             const std::string& directory);
+
 // Completes the options of a founder that has --from-zookeeper. Without the
 // order in its directory (replica::kFoundingOrderName), it only joins. Fails
 // while its ZooKeeper server runs, or if that server's files are unreadable.
+// Once there is an ensemble, fails if that server has served since.
 absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
                                           const Settings& settings,
                                           bool has_ensemble,

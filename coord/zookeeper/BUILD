@@ -7,6 +7,7 @@ folder_library(
         "//coord/credential",
         "//coord/host",
         "//coord/runtime",
+        "//coord/tree",
         "//coord/version",
         "//coord/runtime/tls",
         "//coord/zookeeper/protocol",

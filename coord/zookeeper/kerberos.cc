@@ -9,9 +9,8 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "coord/base/status_macros.h"
 
 namespace quorate::zookeeper {
 namespace {
@@ -24,53 +23,10 @@ std::string TakeText(gss_buffer_desc buffer) {
   return text;
 }
 
-// Returns the name and the realm.
-std::pair<std::string, std::string> SplitAtRealm(const std::string& principal) {
-  return absl::StrSplit(principal, absl::MaxSplits('@', 1));
-}
-
-}  // namespace
-
-absl::StatusOr<std::shared_ptr<const Kerberos>> Kerberos::Open(
-    const KerberosOptions& options) {
-  std::string principal = options.principal;
-  if (SplitAtRealm(principal).second.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        "expected a principal such as zookeeper/HOST@REALM; found ",
-        principal));
-  }
-  std::shared_ptr<Kerberos> made(new Kerberos(options));
-  gss_buffer_desc text = {principal.size(), principal.data()};
-  gss_key_value_element_desc keytab = {"keytab", options.keytab.c_str()};
-  const gss_key_value_set_desc store = {1, &keytab};
-  gss_name_t name = GSS_C_NO_NAME;
-  OM_uint32 reason = 0;
+// Adds the default realm if `name` has none. Returns "" if that fails.
+std::string FullPrincipal(std::string name) {
   OM_uint32 ignored = 0;
-  const bool has_key =
-      gss_import_name(&reason, &text, GSS_KRB5_NT_PRINCIPAL_NAME, &name) ==
-          GSS_S_COMPLETE &&
-      gss_acquire_cred_from(&reason, name, GSS_C_INDEFINITE, gss_mech_set_krb5,
-                            GSS_C_ACCEPT, &store, &made->credential_, nullptr,
-                            nullptr) == GSS_S_COMPLETE;
-  gss_release_name(&ignored, &name);
-  if (has_key) return made;
-  OM_uint32 position = 0;
-  gss_buffer_desc why = {};
-  gss_display_status(&ignored, reason, GSS_C_MECH_CODE, GSS_C_NO_OID, &position,
-                     &why);
-  return absl::InvalidArgumentError(
-      absl::StrCat("expected a key of ", principal, " in ", options.keytab,
-                   " (`klist -k` lists them): ", TakeText(why)));
-}
-
-Kerberos::~Kerberos() {
-  OM_uint32 ignored = 0;
-  gss_release_cred(&ignored, &credential_);
-}
-
-absl::StatusOr<std::string> Kerberos::UserOf(std::string client) const {
-  OM_uint32 ignored = 0;
-  gss_buffer_desc given = {client.size(), client.data()};
+  gss_buffer_desc given = {name.size(), name.data()};
   gss_name_t imported = GSS_C_NO_NAME;
   gss_name_t full = GSS_C_NO_NAME;
   gss_buffer_desc text = {};  // stays empty if a step fails
@@ -79,19 +35,73 @@ absl::StatusOr<std::string> Kerberos::UserOf(std::string client) const {
   gss_display_name(&ignored, full, &text, nullptr);
   gss_release_name(&ignored, &imported);
   gss_release_name(&ignored, &full);
-  const std::string principal = TakeText(text);
-  auto [name, realm] = SplitAtRealm(principal);
-  // Otherwise two principals could get one name.
-  if (absl::StrContains(principal, '\\') || name.empty() ||
-      (options_.removes_realm &&
-       realm != SplitAtRealm(options_.principal).second)) {
-    return absl::UnauthenticatedError(
-        absl::StrCat("the principal ", principal,
-                     " has no short name: it has escaped characters, or is of "
-                     "another realm than the service"));
+  return TakeText(text);
+}
+
+std::string RealmOf(const std::string& principal) {
+  return principal.substr(principal.rfind('@') + 1);
+}
+
+absl::Status AcquireKey(const std::string& path, std::string name, gss_OID type,
+                        gss_cred_id_t& credential) {
+  gss_buffer_desc text = {name.size(), name.data()};
+  gss_key_value_element_desc keytab = {"keytab", path.c_str()};
+  const gss_key_value_set_desc store = {1, &keytab};
+  gss_name_t imported = GSS_C_NO_NAME;
+  OM_uint32 reason = 0;
+  OM_uint32 ignored = 0;
+  gss_release_cred(&ignored, &credential);
+  const bool has_key =
+      gss_import_name(&reason, &text, type, &imported) == GSS_S_COMPLETE &&
+      gss_acquire_cred_from(&reason, imported, GSS_C_INDEFINITE,
+                            gss_mech_set_krb5, GSS_C_ACCEPT, &store,
+                            &credential, nullptr, nullptr) == GSS_S_COMPLETE;
+  gss_release_name(&ignored, &imported);
+  if (has_key) return absl::OkStatus();
+  OM_uint32 position = 0;
+  gss_buffer_desc why = {};
+  gss_display_status(&ignored, reason, GSS_C_MECH_CODE, GSS_C_NO_OID, &position,
+                     &why);
+  return absl::InvalidArgumentError(
+      absl::StrCat("expected a key of ", name, " in ", path,
+                   " (`klist -k` lists them): ", TakeText(why)));
+}
+
+}  // namespace
+
+absl::StatusOr<std::shared_ptr<const Kerberos>> Kerberos::Open(
+    const KerberosOptions& options) {
+  const std::string principal = FullPrincipal(options.principal);
+  if (principal.empty()) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "expected a principal such as zookeeper/HOST@REALM, or a default realm "
+        "in krb5.conf; found ",
+        options.principal));
   }
-  if (options_.removes_host) name = name.substr(0, name.find('/'));
-  return options_.removes_realm ? name : absl::StrCat(name, "@", realm);
+  const std::string local = FullPrincipal("user");
+  ASSIGN_OR_RETURN(
+      KerberosNames names,
+      KerberosNames::Parse(options.naming,
+                           RealmOf(local.empty() ? principal : local)));
+  std::shared_ptr<Kerberos> made(new Kerberos(std::move(names)));
+  RETURN_IF_ERROR(AcquireKey(options.keytab, principal,
+                             GSS_KRB5_NT_PRINCIPAL_NAME, made->credential_));
+  // Java accepts a key whose version number differs from the ticket's. MIT
+  // Kerberos does so only if it is given the service without its host.
+  if (const size_t slash = principal.find('/'); slash != principal.npos) {
+    RETURN_IF_ERROR(AcquireKey(options.keytab, principal.substr(0, slash),
+                               GSS_C_NT_HOSTBASED_SERVICE, made->credential_));
+  }
+  return made;
+}
+
+Kerberos::~Kerberos() {
+  OM_uint32 ignored = 0;
+  gss_release_cred(&ignored, &credential_);
+}
+
+absl::StatusOr<std::string> Kerberos::UserOf(const std::string& client) const {
+  return names_.NameOf(FullPrincipal(client));
 }
 
 }  // namespace quorate::zookeeper

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "coord/zookeeper/kerberos_names.h"
 
 struct gss_cred_id_struct;
 
@@ -17,8 +18,7 @@ namespace quorate::zookeeper {
 struct KerberosOptions {
   std::string keytab;
   std::string principal;  // such as zookeeper/a.example@EXAMPLE.ORG
-  bool removes_host = false;
-  bool removes_realm = false;
+  NamingOptions naming;
 };
 
 class Kerberos {
@@ -35,12 +35,12 @@ class Kerberos {
   gss_cred_id_struct* credential() const { return credential_; }
   // Returns the id of an authenticated client in a sasl ACL. `client` has
   // no realm if that is the default one.
-  absl::StatusOr<std::string> UserOf(std::string client) const;
+  absl::StatusOr<std::string> UserOf(const std::string& client) const;
 
  private:
-  explicit Kerberos(KerberosOptions options) : options_(std::move(options)) {}
+  explicit Kerberos(KerberosNames names) : names_(std::move(names)) {}
 
-  const KerberosOptions options_;
+  const KerberosNames names_;
   gss_cred_id_struct* credential_ = nullptr;
 };
 

@@ -74,7 +74,16 @@ class AsioPort final : public Port, private ClientSocket::Owner {
         logger_(logger),
         listener_(std::move(listener)),
         secure_listener_(std::move(secure_listener)) {
+    if (options.certificates != nullptr) {
+      watcher_.emplace(
+          options.certificates,
+          [](const TlsCredentials&, const TlsCredentials& renewed) {
+            return renewed.CheckServable();
+          },
+          logger);
+    }
     context.login = std::move(login);
+    context.derives_passwords = options.derives_passwords;
     context.max_frame_bytes = options.max_frame_bytes;
     context.random_bits = &server::RandomBits;
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
@@ -139,7 +148,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       };
     };
     listener.Start(accept(false),
-                   gatekeeper_.has_tls() ? accept(true) : nullptr);
+                   Credentials() != nullptr ? accept(true) : nullptr);
   }
 
   void Run() {
@@ -250,10 +259,15 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return false;
   }
 
+  // Returns null without TLS. Thread-safe.
+  std::shared_ptr<const TlsCredentials> Credentials() const {
+    return watcher_ ? watcher_->source().current() : gatekeeper_.credentials();
+  }
+
   asio::ssl::context& TlsContext() {
-    const auto newest = gatekeeper_.credentials();
+    const auto newest = Credentials();
     if (std::exchange(credentials_, newest) != newest || !tls_)
-      tls_ = MakeTlsContext(*newest);
+      tls_ = MakeTlsContext(*newest, options_.client_auth != ClientAuth::kNone);
     return *tls_;
   }
 
@@ -269,10 +283,13 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     absl::Status verdict;
     if (!chain.ok()) {
       verdict = gatekeeper_.Deny(kZooKeeperSession, remote, chain.status());
-    } else if (!chain->empty() ||
-               (options_.secure_address ? options_.secure_tls : options_.tls) !=
-                   TlsMode::kOn) {
-      verdict = gatekeeper_.Judge(kZooKeeperSession, remote);
+    } else if (!chain->empty()) {
+      absl::StatusOr<Principal> holder = Credentials()->Identify(*chain);
+      verdict = holder.status();
+      if (holder.ok()) remote.principal = *std::move(holder);
+    } else if (options_.client_auth == ClientAuth::kNeed) {
+      verdict = absl::UnauthenticatedError(
+          "expected a client certificate on this port; found no certificate");
     }
     return {std::move(remote), std::move(verdict)};
   }
@@ -302,15 +319,24 @@ class AsioPort final : public Port, private ClientSocket::Owner {
 
   void OnWord(ClientSocket& client) override {
     const std::string& word = client.connection().word();
-    if (word == "dump" && !options_.login.required_schemes.empty())
-      return client.AnswerWord("dump is off, because a login is required\n");
+    if (std::ranges::count(options_.words, "*") == 0 &&
+        std::ranges::count(options_.words, word) == 0) {
+      client.AnswerWord(
+          word + " is not executed because it is not in the whitelist.\n");
+      return;
+    }
+    if (word == "dump" && !options_.login.required_schemes.empty()) {
+      client.AnswerWord("dump is off, because a login is required\n");
+      return;
+    }
     host_.Post([this, word, id = client.id()](replica::Replica& replica) {
-      asio::post(
-          io_, [this, word, id, summary = ReplicaSummary(replica, word)] {
-            if (const auto asker = Find(id)) {
-              asker->AnswerWord(AnswerWord(word, summary, Summarize(word)));
-            }
-          });
+      asio::post(io_, [this, word, id,
+                       summary = ReplicaSummary(replica, word,
+                                                options_.appears_standalone)] {
+        if (const auto asker = Find(id)) {
+          asker->AnswerWord(AnswerWord(word, summary, Summarize(word)));
+        }
+      });
     });
   }
 
@@ -326,7 +352,11 @@ class AsioPort final : public Port, private ClientSocket::Owner {
         .uptime_ms = MonotonicMs() - started_ms_,
         .release = Release(),
         .built = built_,
-        .clock_offset_ms = absl::ToUnixMillis(absl::Now()) - MonotonicMs()};
+        .clock_offset_ms = absl::ToUnixMillis(absl::Now()) - MonotonicMs(),
+        .secure_port =
+            options_.secure_address ? options_.secure_address->port : -1,
+        .directory = options_.directory,
+        .heartbeat_ms = options_.heartbeat_ms};
     for (const auto& [name, histogram] : options_.timings)
       summary.durations.push_back({name, histogram->total(), histogram->sum()});
     if (rlimit files = {};
@@ -378,6 +408,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   rpc::ReplicaHost& host_;
   Gatekeeper& gatekeeper_;
   server::Logger& logger_;
+  std::optional<CertificateWatcher> watcher_;  // of the port's own files
   asio::io_context io_{1};
 
   // Used only on `thread_`.

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "coord/host/host.h"
@@ -29,16 +30,29 @@ namespace quorate::zookeeper {
 // What a port demands of its clients.
 enum class TlsMode : uint8_t { kAsEnsemble, kOff, kOn, kMutual };
 
+// Whether a TLS client is asked for a certificate, as with ssl.clientAuth.
+enum class ClientAuth : uint8_t { kNone, kWant, kNeed };
+
 struct PortOptions {
   server::HostPort address;
   TlsMode tls = TlsMode::kAsEnsemble;
   // A second port, for TLS only.
   std::optional<server::HostPort> secure_address = {};
   TlsMode secure_tls = TlsMode::kMutual;
+  ClientAuth client_auth = ClientAuth::kNeed;
+  // The certificate and the CAs for clients; null: those of the member.
+  std::shared_ptr<TlsSource> certificates = nullptr;
   LoginOptions login = {};  // without its functions
   SaslOptions sasl = {};
   uint64_t max_connections_per_address = 60;  // 0: no limit
   size_t max_frame_bytes = consensus::kDefaultZnodeBytes;
+  // Hands out the passwords with which ZooKeeper could resume the sessions.
+  bool derives_passwords = false;
+  std::vector<std::string> words = {"*"};  // those that are answered
+  // What the words report about the member.
+  bool appears_standalone = false;
+  std::string directory = {};
+  int64_t heartbeat_ms = 0;
   // The replica's bounds, which the word "conf" reports.
   int32_t min_session_ms = 0;
   int32_t max_session_ms = 0;

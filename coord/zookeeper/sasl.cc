@@ -4,6 +4,7 @@
 #include <sasl/saslplug.h>
 
 #include <filesystem>
+#include <string>
 #include <system_error>
 #include <utility>
 
@@ -102,6 +103,26 @@ int InitLibrary() {
 // The client's principal decides, not the name that it asks to act as.
 int IgnoreAuthorizationId() { return SASL_OK; }
 
+// Notes the client's name before the library removes the blanks around it.
+int NoteName(sasl_conn_t* /*connection*/, void* noted, const char* name,
+             unsigned size, unsigned flags, const char* /*realm*/, char* out,
+             unsigned capacity, unsigned* out_size) {
+  if (size >= capacity) return SASL_BUFOVER;
+  const std::string text = size == 0 ? name : std::string(name, size);
+  if ((flags & SASL_CU_AUTHID) != 0) *static_cast<std::string*>(noted) = text;
+  *out_size = text.copy(out, capacity - 1);
+  out[*out_size] = '\0';
+  return SASL_OK;
+}
+
+// The plug-in only logs why Kerberos has refused a ticket.
+int NoteFailure(void* noted, int level, const char* message) {
+  std::string& first = *static_cast<std::string*>(noted);
+  if (level <= SASL_LOG_FAIL && first.empty() && message != nullptr)
+    first = message;
+  return SASL_OK;
+}
+
 // A client that speaks first uses GSSAPI. In DIGEST-MD5 the server does, so the
 // client's first token is empty.
 class CyrusExchange final : public SaslExchange {
@@ -147,6 +168,8 @@ class CyrusExchange final : public SaslExchange {
     callbacks_[0] = uses_kerberos
                         ? Callback(SASL_CB_PROXY_POLICY, &IgnoreAuthorizationId)
                         : Callback(SASL_CB_GETOPT, &GetOption, users_.get());
+    callbacks_[1] = Callback(SASL_CB_CANON_USER, &NoteName, &name_);
+    callbacks_[2] = Callback(SASL_CB_LOG, &NoteFailure, &failure_);
     int result =
         sasl_server_new(kService, kServerName, nullptr, nullptr, nullptr,
                         callbacks_, SASL_SUCCESS_DATA, &connection_);
@@ -161,27 +184,26 @@ class CyrusExchange final : public SaslExchange {
   }
 
   absl::StatusOr<std::string> User() {
-    const void* value = nullptr;
-    const int result = sasl_getprop(connection_, SASL_AUTHUSER, &value);
-    if (result != SASL_OK) return Failure(result);
-    const std::string name = static_cast<const char*>(value);
-    return UsesKerberos() ? kerberos_->UserOf(name) : name;
+    if (UsesKerberos()) return kerberos_->UserOf(name_);
+    if (!users_->contains(name_)) return Failure(SASL_NOUSER);
+    return name_;
   }
 
   absl::Status Failure(int result) const {
+    std::string reason = sasl_errstring(result, nullptr, nullptr);
     // The details of DIGEST-MD5 would repeat what the client has typed.
+    if (UsesKerberos() && connection_ != nullptr)
+      reason = failure_.empty() ? sasl_errdetail(connection_) : failure_;
     return absl::UnauthenticatedError(
-        absl::StrCat("SASL ", mechanism_, " failed: ",
-                     UsesKerberos() && connection_ != nullptr
-                         ? sasl_errdetail(connection_)
-                         : sasl_errstring(result, nullptr, nullptr)));
+        absl::StrCat("SASL ", mechanism_, " failed: ", reason));
   }
 
   const std::shared_ptr<SaslUsers> users_;
   const std::shared_ptr<const Kerberos> kerberos_;
   const char* mechanism_ = nullptr;
-  sasl_callback_t callbacks_[2] = {{SASL_CB_LIST_END, nullptr, nullptr},
-                                   {SASL_CB_LIST_END, nullptr, nullptr}};
+  std::string name_;
+  std::string failure_;
+  sasl_callback_t callbacks_[4] = {};  // the zeros end the list
   sasl_conn_t* connection_ = nullptr;
 };
 
@@ -200,16 +222,21 @@ absl::Status CheckMechanism(absl::string_view mechanism,
 
 }  // namespace
 
+absl::Status CheckSaslLibrary(const SaslOptions& options) {
+  if (!options.users_file.empty())
+    RETURN_IF_ERROR(CheckMechanism(kDigestMd5, "libsasl2-modules"));
+  if (options.kerberos == nullptr) return absl::OkStatus();
+  return CheckMechanism(kGssapi, "libsasl2-modules-gssapi-mit");
+}
+
 absl::StatusOr<std::function<std::unique_ptr<SaslExchange>()>> MakeSaslServer(
     const SaslOptions& options, server::Logger& logger) {
+  RETURN_IF_ERROR(CheckSaslLibrary(options));
   std::shared_ptr<SaslUsersFile> file;
   if (!options.users_file.empty()) {
-    RETURN_IF_ERROR(CheckMechanism(kDigestMd5, "libsasl2-modules"));
     file = std::make_shared<SaslUsersFile>(options.users_file, options.users,
                                            logger);
   }
-  if (options.kerberos != nullptr)
-    RETURN_IF_ERROR(CheckMechanism(kGssapi, "libsasl2-modules-gssapi-mit"));
   return [file, kerberos = options.kerberos] {
     return std::make_unique<CyrusExchange>(file ? file->users() : nullptr,
                                            kerberos);

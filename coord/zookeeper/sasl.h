@@ -21,6 +21,9 @@ struct SaslOptions {
   std::shared_ptr<const Kerberos> kerberos;  // null: GSSAPI is refused
 };
 
+// Names the package to install if the system's library lacks a mechanism.
+absl::Status CheckSaslLibrary(const SaslOptions& options);
+
 // Returns a function that starts an exchange with one client, or an error if
 // the system's library lacks a mechanism. Use all exchanges on one thread.
 absl::StatusOr<std::function<std::unique_ptr<SaslExchange>()>> MakeSaslServer(

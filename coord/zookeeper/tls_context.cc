@@ -9,7 +9,8 @@
 
 namespace quorate::zookeeper {
 
-asio::ssl::context MakeTlsContext(const TlsCredentials& own) {
+asio::ssl::context MakeTlsContext(const TlsCredentials& own,
+                                  bool asks_for_certificate) {
   asio::ssl::context context(asio::ssl::context::tls_server);
   SSL_CTX* const native = context.native_handle();
   SSL_CTX_set_min_proto_version(native, TLS1_2_VERSION);
@@ -17,16 +18,23 @@ asio::ssl::context MakeTlsContext(const TlsCredentials& own) {
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_options(native, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_num_tickets(native, 0);
-  // The handshake only proves that the client holds the key of what it shows.
-  // The gatekeeper judges it afterwards, so that anyone can ask "ruok".
-  SSL_CTX_set_verify(native, SSL_VERIFY_PEER,
-                     [](int, X509_STORE_CTX*) { return 1; });
   // The files were checked. Should one fail here, so does every handshake.
   asio::error_code ignored;
   context.use_certificate_chain(asio::buffer(own.pem().cert), ignored);
   context.use_private_key(asio::buffer(own.pem().key), asio::ssl::context::pem,
                           ignored);
-  context.add_certificate_authority(asio::buffer(own.pem().ca), ignored);
+  if (!own.pem().ca.empty())
+    context.add_certificate_authority(asio::buffer(own.pem().ca), ignored);
+  if (!asks_for_certificate) return context;
+  // The handshake only proves that the client holds the key of what it shows.
+  // It is judged afterwards, so that anyone can ask "ruok".
+  SSL_CTX_set_verify(native, SSL_VERIFY_PEER,
+                     [](int, X509_STORE_CTX*) { return 1; });
+  // Java picks the key of its store by these names.
+  for (const openssl::Certificate& authority :
+       openssl::ParseCertificates(own.pem().ca)) {
+    SSL_CTX_add_client_CA(native, authority.get());
+  }
   return context;
 }
 

@@ -10,8 +10,9 @@
 
 namespace quorate::zookeeper {
 
-// Like ZooKeeper's default, it demands a client certificate from the CA.
-asio::ssl::context MakeTlsContext(const TlsCredentials& own);
+// The caller judges the certificate that a client shows, or its absence.
+asio::ssl::context MakeTlsContext(const TlsCredentials& own,
+                                  bool asks_for_certificate);
 
 // The client's certificates in PEM form, after the handshake.
 std::string ChainOf(SSL& connection);

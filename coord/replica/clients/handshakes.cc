@@ -338,7 +338,8 @@ void Handshakes::ServeReadOnly(Connection& connection) {
   } else if (const tree::Session* session =
                  member_.state().sessions().Find(connection.session);
              session == nullptr || session->is_closing ||
-             !PasswordMatches(session->password, connection.password)) {
+             !PasswordMatches(connection.session, session->password,
+                              connection.password)) {
     return queues_.Close(
         connection, Error(ErrorKind::kNoLeader,
                           "this read-only member does not know the session"));

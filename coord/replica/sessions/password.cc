@@ -3,6 +3,7 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 
+#include <cstdint>
 #include <string>
 
 #include "absl/strings/match.h"
@@ -36,7 +37,28 @@ std::string HashOfStored(const std::string& stored) {
   return IsPasswordHash(stored) ? stored : HashPassword(stored);
 }
 
-bool PasswordMatches(const std::string& stored, absl::string_view password) {
+// ZooKeeper takes the first bytes of a java.util.Random that it seeds with the
+// id and a constant. Java's specification fixes that generator.
+std::string DerivedPassword(tree::SessionId id) {
+  constexpr uint64_t kZooKeeperSecret = 0xb3415c00;
+  constexpr uint64_t kMultiplier = 0x5deece66d;
+  constexpr uint64_t kIncrement = 11;
+  uint64_t state =
+      static_cast<uint64_t>(id.value) ^ kZooKeeperSecret ^ kMultiplier;
+  std::string password;
+  while (password.size() < tree::kSessionPasswordBytes) {
+    state = state * kMultiplier + kIncrement;
+    for (int shift = 16; shift < 48; shift += 8) {
+      password.push_back(static_cast<char>(state >> shift));
+    }
+  }
+  return password;
+}
+
+bool PasswordMatches(tree::SessionId id, const std::string& stored,
+                     absl::string_view password) {
+  if (absl::StartsWith(stored, kDerivedTag) && password == DerivedPassword(id))
+    return true;
   const std::string expected = HashOfStored(stored);
   const std::string found = HashPassword(password);
   return expected.size() == found.size() &&

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
+#include "coord/tree/session_id.h"
 
 namespace quorate::replica {
 
@@ -21,8 +22,18 @@ bool IsPasswordHash(absl::string_view stored);
 // Returns the hash of a session's password, in whichever form it is stored.
 std::string HashOfStored(const std::string& stored);
 
+// Returns the password that ZooKeeper derives from a session's id, and the only
+// one that it accepts. Anyone can compute it.
+std::string DerivedPassword(tree::SessionId id);
+
+// A session's id is not known before it is opened. So a session that is to have
+// the derived password is opened with a random one that begins with this tag,
+// and that is stored as it is.
+inline constexpr absl::string_view kDerivedTag = "\xffQD1";
+
 // Compares in constant time. A stored hash is not accepted as the password.
-bool PasswordMatches(const std::string& stored, absl::string_view password);
+bool PasswordMatches(tree::SessionId id, const std::string& stored,
+                     absl::string_view password);
 
 }  // namespace quorate::replica
 

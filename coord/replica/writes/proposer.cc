@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
@@ -251,7 +252,8 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
   const std::string hash = HashPassword(create->password);
   // A password that looks like a hash must not be taken for one later.
   if (IsPasswordHash(create->password) ||
-      (forwarded.accepts_hash && MayHashPasswords())) {
+      (forwarded.accepts_hash && MayHashPasswords() &&
+       !absl::StartsWith(create->password, kDerivedTag))) {
     create->password = hash;
   }
   Propose(zxid, request, true).IgnoreError();
@@ -341,7 +343,8 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
                           "being opened or closed");
   } else if (session == nullptr) {
     answer.status = tree::Error(tree::ErrorCode::kSessionExpired, "");
-  } else if (!PasswordMatches(session->password, attach.password)) {
+  } else if (!PasswordMatches(attach.session, session->password,
+                              attach.password)) {
     answer.status = Error(ErrorKind::kWrongPassword,
                           "the session was opened with another password");
   } else if (answer.status = Move(attach); answer.status.ok()) {
@@ -410,7 +413,9 @@ void Proposer::PublishMembers() {
   const absl::string_view present =
       state_.tree().Find(tree::kConfigPath)->data();
   const std::string data =
-      directory_.ConfigData(*newest.configuration, present);
+      options_.appears_standalone && newest.configuration->members().size() == 1
+          ? ""
+          : directory_.ConfigData(*newest.configuration, present);
   const uint32_t format = std::min(CommonFormat(), tree::kZooKeeperFormat);
   const bool raises = !data.empty() && format > state_.format();
   if (!raises && data == present) return;

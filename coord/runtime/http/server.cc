@@ -72,6 +72,12 @@ bool NamesLoopback(MHD_Connection* connection) {
   return named.ok() && named->IsLoopback();
 }
 
+absl::string_view AccessMethodOf(absl::string_view path) {
+  if (path == "/livez" || path == "/readyz" || path == "/commands/ruok")
+    return kHttpProbe;
+  return path == "/api/znode" ? kHttpZnode : kHttpPage;
+}
+
 MHD_Result Send(HttpAnswer answer, MHD_Connection* connection) {
   MHD_Response* response = MHD_create_response_from_buffer(
       answer.text.size(), answer.text.data(), MHD_RESPMEM_MUST_COPY);
@@ -178,10 +184,8 @@ class HttpServer::Daemon {
         (method != "GET" && method != "HEAD"))
       return {MHD_HTTP_NOT_FOUND, ""};
     Remote remote = RemoteOf(connection, credentials_ != nullptr);
-    const bool is_probe =
-        path == "/livez" || path == "/readyz" || path == "/commands/ruok";
     const absl::Status admitted =
-        server_.gatekeeper_.Admit(is_probe ? kHttpProbe : kHttpPage, remote);
+        server_.gatekeeper_.Admit(AccessMethodOf(path), remote);
     if (!admitted.ok())
       return {MHD_HTTP_FORBIDDEN, absl::StrCat(admitted.message(), "\n")};
     if (server_.is_on_loopback_ && !remote.uses_tls &&

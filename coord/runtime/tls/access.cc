@@ -26,7 +26,9 @@ constexpr Access kTable[] = {
     {"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", kOpen},
     {kHttpProbe, kOpen},
     {kHttpPage, kAnyRole},
-    {kZooKeeperSession, kUsers | kBroker},
+    {kHttpZnode, kAnyRole},
+    // On that port a certificate is only an identity.
+    {kZooKeeperSession, kAnyRole},
 
     {"/quorate.coord.v1.Coord/Session", kUsers | kBroker},
     {"/quorate.coord.v1.Coord/Call", kUsers | kBroker},

@@ -25,6 +25,7 @@ struct Access {
 // Methods are gRPC's paths, and these for the other ports.
 inline constexpr absl::string_view kHttpProbe = "HTTP probe";
 inline constexpr absl::string_view kHttpPage = "HTTP";
+inline constexpr absl::string_view kHttpZnode = "HTTP /api/znode";
 inline constexpr absl::string_view kZooKeeperSession = "ZooKeeper";
 
 absl::Span<const Access> AccessTable();

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
@@ -28,8 +27,8 @@ std::string ExpiryOf(const TlsCredentials& credentials) {
 }  // namespace
 
 CertificateWatcher::CertificateWatcher(std::shared_ptr<TlsSource> source,
-                                       server::Logger& logger)
-    : source_(std::move(source)), logger_(logger) {
+                                       Check check, server::Logger& logger)
+    : source_(std::move(source)), check_(check), logger_(logger) {
   source_->StopRefreshing();
   timer_.Run([this] { Poll(); });
 }
@@ -49,14 +48,7 @@ void CertificateWatcher::Poll() {
 absl::Status CertificateWatcher::Reload() {
   ASSIGN_OR_RETURN(const auto changed, source_->ReadChanged());
   if (changed == nullptr) return absl::OkStatus();
-  const Principal self = source_->current()->principal();
-  RETURN_IF_ERROR(changed->CheckServer(self.role));
-  if (changed->principal().id != self.id && !changed->principal().has_any_id &&
-      !self.has_any_id) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("expected a certificate for ", self.ToString(),
-                     "; found one for ", changed->principal().ToString()));
-  }
+  RETURN_IF_ERROR(check_(*source_->current(), *changed));
   source_->Use(changed);
   next_warning_ = absl::InfinitePast();
   logger_.Log(LogLevel::kInfo, "loaded new TLS files",

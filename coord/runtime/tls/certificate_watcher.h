@@ -16,8 +16,13 @@ namespace quorate {
 
 class CertificateWatcher {
  public:
+  // Returns why renewed files must not be used.
+  using Check = absl::Status (*)(const TlsCredentials& old,
+                                 const TlsCredentials& renewed);
+
   // `logger` must outlive the watcher.
-  CertificateWatcher(std::shared_ptr<TlsSource> source, server::Logger& logger);
+  CertificateWatcher(std::shared_ptr<TlsSource> source, Check check,
+                     server::Logger& logger);
 
   const TlsSource& source() const { return *source_; }
 
@@ -27,6 +32,7 @@ class CertificateWatcher {
   void WarnOfExpiry();
 
   const std::shared_ptr<TlsSource> source_;
+  const Check check_;
   server::Logger& logger_;
   absl::Status last_reload_;
   absl::Time next_warning_ = absl::InfinitePast();

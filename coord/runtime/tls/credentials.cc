@@ -103,22 +103,6 @@ absl::Status CheckKey(const std::string& pem, X509& certificate,
       names.key, " is not the key of the first certificate in ", names.cert));
 }
 
-// The system's security level may forbid a key or a signature that verifies.
-absl::Status CheckServable(absl::string_view pem) {
-  const openssl::Owned<SSL_CTX, SSL_CTX_free> context(
-      SSL_CTX_new(TLS_server_method()));
-  for (const Certificate& each : openssl::ParseCertificates(pem)) {
-    if (SSL_CTX_use_certificate(context.get(), each.get()) == 1) continue;
-    const char* const reason = ERR_reason_error_string(ERR_peek_last_error());
-    ERR_clear_error();
-    return absl::InvalidArgumentError(
-        absl::StrCat("OpenSSL refuses to serve this certificate (",
-                     absl::NullSafeStringView(reason),
-                     "); issue one with a stronger key or signature"));
-  }
-  return absl::OkStatus();
-}
-
 absl::Status CheckRole(const Principal& found, Role role) {
   if (found.role == role) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(
@@ -139,8 +123,10 @@ absl::StatusOr<std::shared_ptr<const TlsCredentials>> TlsCredentials::Parse(
     TlsPem pem, const TlsFiles& names) {
   ASSIGN_OR_RETURN(const Certificates chain,
                    CertificatesIn(pem.cert, names.cert));
-  ASSIGN_OR_RETURN(const Certificates authorities,
-                   CertificatesIn(pem.ca, names.ca));
+  Certificates authorities;
+  if (!names.ca.empty() || !pem.ca.empty()) {
+    ASSIGN_OR_RETURN(authorities, CertificatesIn(pem.ca, names.ca));
+  }
   X509& leaf = *chain.front();
   RETURN_IF_ERROR(CheckKey(pem.key, leaf, names));
 
@@ -231,9 +217,38 @@ absl::Status TlsCredentials::CheckPeer(absl::string_view chain, Role role,
   return CheckRole(roles_.Apply(verified.principal, member_hosts), role);
 }
 
+// The system's security level may forbid a key or a signature that verifies.
+absl::Status TlsCredentials::CheckServable() const {
+  const openssl::Owned<SSL_CTX, SSL_CTX_free> context(
+      SSL_CTX_new(TLS_server_method()));
+  for (const Certificate& each : openssl::ParseCertificates(pem_.cert)) {
+    if (SSL_CTX_use_certificate(context.get(), each.get()) == 1) continue;
+    const char* const reason = ERR_reason_error_string(ERR_peek_last_error());
+    ERR_clear_error();
+    return absl::InvalidArgumentError(
+        absl::StrCat("OpenSSL refuses to serve this certificate (",
+                     absl::NullSafeStringView(reason),
+                     "); issue one with a stronger key or signature"));
+  }
+  return absl::OkStatus();
+}
+
+void TlsCredentials::InheritIntermediates(const TlsCredentials& old) const {
+  std::unique_lock old_lock(old.mutex_);
+  const std::set<std::string> known = old.intermediates_;
+  old_lock.unlock();
+  const std::scoped_lock lock(mutex_);
+  for (const std::string& each : known) {
+    const Certificates parsed = openssl::ParseCertificates(each);
+    if (!parsed.empty() && ExpiryOf(*parsed.front()) > absl::Now() &&
+        intermediates_.size() < kMaxIntermediates)
+      intermediates_.insert(each);
+  }
+}
+
 absl::Status TlsCredentials::CheckServer(Role role) const {
   RETURN_IF_ERROR(CheckRole(principal_, role));
-  RETURN_IF_ERROR(CheckServable(pem_.cert));
+  RETURN_IF_ERROR(CheckServable());
   RETURN_IF_ERROR(Verify(pem_.cert, X509_PURPOSE_SSL_SERVER).status());
   return Verify(pem_.cert, X509_PURPOSE_SSL_CLIENT).status();
 }
@@ -248,6 +263,11 @@ absl::StatusOr<std::shared_ptr<TlsSource>> TlsSource::Open(
                      : files.key.empty() ? "--tls-key"
                                          : "--tls-ca"));
   }
+  return OpenWithOptionalCa(files);
+}
+
+absl::StatusOr<std::shared_ptr<TlsSource>> TlsSource::OpenWithOptionalCa(
+    const TlsFiles& files) {
   std::shared_ptr<TlsSource> source(new TlsSource(files));
   ASSIGN_OR_RETURN(source->current_, source->ReadChanged());
   return source;
@@ -275,13 +295,16 @@ absl::StatusOr<std::shared_ptr<const TlsCredentials>> TlsSource::ReadChanged()
   TlsPem pem;
   ASSIGN_OR_RETURN(pem.cert, ReadTextFile(files_.cert, kMaxFileBytes));
   ASSIGN_OR_RETURN(pem.key, ReadTextFile(files_.key, kMaxFileBytes));
-  ASSIGN_OR_RETURN(pem.ca, ReadTextFile(files_.ca, kMaxFileBytes));
+  if (!files_.ca.empty()) {
+    ASSIGN_OR_RETURN(pem.ca, ReadTextFile(files_.ca, kMaxFileBytes));
+  }
   if (const auto known = current(); known != nullptr && known->pem() == pem)
     return nullptr;
   return TlsCredentials::Parse(std::move(pem), files_);
 }
 
 void TlsSource::Use(std::shared_ptr<const TlsCredentials> credentials) {
+  credentials->InheritIntermediates(*current());
   const std::scoped_lock lock(mutex_);
   current_ = std::move(credentials);
 }

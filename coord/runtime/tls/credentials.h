@@ -52,6 +52,11 @@ class TlsCredentials : public std::enable_shared_from_this<TlsCredentials> {
                          const std::string& host) const;
   // Whether the other servers would accept these credentials as a server's.
   absl::Status CheckServer(Role role) const;
+  // Whether OpenSSL would show the certificate to a client.
+  absl::Status CheckServable() const;
+  // Copies the intermediate certificates that clients have shown to `old`, so
+  // that their resumed sessions stay valid. They are verified again.
+  void InheritIntermediates(const TlsCredentials& old) const;
 
   const TlsPem& pem() const { return pem_; }
   const Principal& principal() const { return principal_; }
@@ -87,6 +92,9 @@ class TlsSource {
  public:
   // Returns null for empty `files`, and InvalidArgument for unusable ones.
   static absl::StatusOr<std::shared_ptr<TlsSource>> Open(const TlsFiles& files);
+  // The same for a port that only serves. Without a CA it trusts no client.
+  static absl::StatusOr<std::shared_ptr<TlsSource>> OpenWithOptionalCa(
+      const TlsFiles& files);
 
   std::shared_ptr<const TlsCredentials> current() const;
   // Reads the files at most once a second, so it may block on the disk. Files

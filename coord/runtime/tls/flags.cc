@@ -23,7 +23,8 @@ void AddTlsFlags(Verb& verb, TlsFiles& files) {
           "--tls-roles", &files.roles, "RULES",
           "Roles for certificates whose common name has none, such as "
           "'member=DNS:*.q.example;operator=CN:alice'. Names are CN, DNS, IP "
-          "or URI. member=host accepts the hosts of members' addresses.");
+          "or URI. member=host accepts the hosts of members' addresses, "
+          "and member=any every certificate of the CA.");
 }
 
 absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,

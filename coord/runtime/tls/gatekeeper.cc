@@ -1,5 +1,6 @@
 #include "coord/runtime/tls/gatekeeper.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -14,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/tls/access.h"
@@ -38,12 +40,43 @@ std::string Needs(const Access& access, absl::string_view found) {
                       access.DescribeRoles(), "; found ", found);
 }
 
+absl::Status CheckReserved(absl::string_view method, const Remote& remote) {
+  const Role role = remote.principal ? remote.principal->role : Role::kClient;
+  if (role == Role::kOperator || role == Role::kBroker) return absl::OkStatus();
+  return absl::PermissionDeniedError(absl::StrCat(
+      "clients must log in on the ZooKeeper port, so ", ShortName(method),
+      " needs an operator's certificate; found ", Who(remote)));
+}
+
+absl::Status CheckRenewedServer(const TlsCredentials& old,
+                                const TlsCredentials& renewed) {
+  const Principal& self = old.principal();
+  const Principal& named = renewed.principal();
+  RETURN_IF_ERROR(renewed.CheckServer(self.role));
+  if (named.id == self.id || named.has_any_id || self.has_any_id)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("expected a certificate for ", self.ToString(),
+                   "; found one for ", named.ToString()));
+}
+
 }  // namespace
 
 Gatekeeper::Gatekeeper(std::shared_ptr<TlsSource> source,
                        server::Logger& logger)
     : logger_(logger) {
-  if (source != nullptr) watcher_.emplace(std::move(source), logger);
+  if (source != nullptr)
+    watcher_.emplace(std::move(source), &CheckRenewedServer, logger);
+}
+
+void Gatekeeper::Reserve(absl::string_view method) {
+  const std::scoped_lock lock(mutex_);
+  reserved_.emplace_back(method);
+}
+
+bool Gatekeeper::IsReserved(absl::string_view method) {
+  const std::scoped_lock lock(mutex_);
+  return std::count(reserved_.begin(), reserved_.end(), method) > 0;
 }
 
 void Gatekeeper::SetMemberHosts(std::vector<std::string> hosts) {
@@ -74,8 +107,10 @@ absl::Status Gatekeeper::Judge(absl::string_view method, Remote& remote) {
 }
 
 absl::Status Gatekeeper::Admit(absl::string_view method, Remote& remote) {
-  if (!remote.uses_tls && !requires_tls_) return absl::OkStatus();
-  const absl::Status verdict = Judge(method, remote);
+  absl::Status verdict;
+  if (remote.uses_tls || requires_tls_) verdict = Judge(method, remote);
+  if (verdict.ok() && IsReserved(method))
+    verdict = CheckReserved(method, remote);
   return verdict.ok() ? verdict : Deny(method, remote, verdict);
 }
 

@@ -50,6 +50,10 @@ class Gatekeeper {
     return requires_tls_.exchange(required) != required;
   }
 
+  // Admits only operators and brokers to `method`, even while plaintext is
+  // allowed, because other clients must log in on the ZooKeeper port.
+  void Reserve(absl::string_view method);
+
   // For the rule member=host.
   void SetMemberHosts(std::vector<std::string> hosts);
 
@@ -74,10 +78,13 @@ class Gatekeeper {
   void WarnIfExposed(std::vector<std::string> addresses);
 
  private:
+  bool IsReserved(absl::string_view method);
+
   server::Logger& logger_;
   std::optional<CertificateWatcher> watcher_;
   std::atomic<bool> requires_tls_ = false;
   std::mutex mutex_;
+  std::vector<std::string> reserved_;  // guarded by mutex_
   std::shared_ptr<const std::vector<std::string>> member_hosts_ =
       std::make_shared<std::vector<std::string>>();       // guarded by mutex_
   server::RateLimiter denials_{/*period_us=*/1'000'000};  // guarded by mutex_

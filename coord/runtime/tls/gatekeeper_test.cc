@@ -47,6 +47,15 @@ TEST_F(GatekeeperTest, AdmitsPlaintextUntilTlsIsRequired) {
   EXPECT_THAT(gatekeeper->Exposed({"0.0.0.0:2"}), ElementsAre());
 }
 
+TEST_F(GatekeeperTest, AReservedMethodIsClosedToPlaintextAndToClients) {
+  constexpr char kCall[] = "/quorate.coord.v1.Coord/Call";
+  gatekeeper->Reserve(kCall);
+  for (Remote remote : {Remote{"127.0.0.1:1"}, Showing("kafka")})
+    EXPECT_TRUE(absl::IsPermissionDenied(gatekeeper->Admit(kCall, remote)));
+  for (Remote remote : {Showing("operator:a"), Showing("broker:1")})
+    EXPECT_TRUE(gatekeeper->Admit(kCall, remote).ok());
+}
+
 TEST_F(GatekeeperTest, DeniesWhatTheTableDoesNotList) {
   Remote remote = Showing("operator:a");
   EXPECT_TRUE(gatekeeper->Admit(kDump, remote).ok());

@@ -17,6 +17,7 @@ namespace quorate {
 namespace {
 
 constexpr char kHost[] = "host";
+constexpr char kAny[] = "any";
 
 // A star stands for a part of one label of a host name, or segment of a URI.
 bool MatchesPattern(absl::string_view name, absl::string_view pattern) {
@@ -58,11 +59,12 @@ absl::StatusOr<RoleMap> RoleMap::Parse(absl::string_view text) {
     const std::pair<std::string, std::string> name =
         absl::StrSplit(pattern, absl::MaxSplits(':', 1));
     const std::string kind = absl::AsciiStrToUpper(name.first);
-    if (pattern != kHost || role != "member") {
+    if ((pattern != kHost && pattern != kAny) || role != "member") {
       if ((kind != "CN" && kind != "DNS" && kind != "IP" && kind != "URI") ||
           name.second.empty() || std::ranges::count(pattern, '*') > 1) {
         return error(
-            "member=host, or a name after CN:, DNS:, IP: or URI: with at most "
+            "member=host, member=any, or a name after CN:, DNS:, IP: or URI: "
+            "with at most "
             "one *");
       }
       pattern = absl::StrCat(
@@ -87,7 +89,8 @@ Principal RoleMap::Apply(Principal holder,
         return NamesHost(name, host);
       });
     };
-    if (std::ranges::none_of(holder.names, matches)) continue;
+    if (rule.pattern != kAny && std::ranges::none_of(holder.names, matches))
+      continue;
     holder.role = rule.role;
     holder.id = rule.id.value_or(0);
     holder.has_any_id = !rule.id && rule.role >= Role::kBroker;

@@ -31,7 +31,7 @@ class RoleMap {
   struct Rule {
     Role role = Role::kClient;
     std::optional<uint64_t> id;
-    std::string pattern;  // "host", or like an entry of Principal::names
+    std::string pattern;  // "host", "any", or like an entry of Principal::names
   };
 
   std::vector<Rule> rules_;

@@ -17,6 +17,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/format.h"
 #include "coord/tree/node_kind.h"
@@ -122,7 +123,8 @@ class Converter {
     tree::SessionTable sessions;
     for (const auto& [id, timeout_ms] : sessions_) {
       if (!tree::IsValidSessionId({id})) continue;
-      sessions.Open({id}, std::max(timeout_ms, 1), SessionPassword(id));
+      sessions.Open({id}, std::max(timeout_ms, 1),
+                    replica::DerivedPassword({id}));
     }
     report_.sessions = sessions.sessions().size();
     report_.znodes = tree_->size();
@@ -247,24 +249,6 @@ absl::StatusOr<std::unique_ptr<tree::StateMachine>> Convert(
     converter.Add(next->first, std::move(next->second));
   }
   return converter.Finish(zxid);
-}
-
-// ZooKeeper takes the first bytes of a java.util.Random that it seeds with the
-// id and a constant. Java's specification fixes that generator.
-std::string SessionPassword(int64_t session_id) {
-  constexpr uint64_t kZooKeeperSecret = 0xb3415c00;
-  constexpr uint64_t kMultiplier = 0x5deece66d;
-  constexpr uint64_t kIncrement = 11;
-  uint64_t state =
-      static_cast<uint64_t>(session_id) ^ kZooKeeperSecret ^ kMultiplier;
-  std::string password;
-  while (password.size() < tree::kSessionPasswordBytes) {
-    state = state * kMultiplier + kIncrement;
-    for (int shift = 16; shift < 48; shift += 8) {
-      password.push_back(static_cast<char>(state >> shift));
-    }
-  }
-  return password;
 }
 
 }  // namespace quorate::zookeeper::importer

@@ -22,9 +22,6 @@ absl::StatusOr<std::unique_ptr<tree::StateMachine>> Convert(
     Database database, Zxid zxid, const ProgressCallback& progress,
     Report& report, size_t max_data_bytes = tree::kFirstFormatDataBytes);
 
-// Returns the password that ZooKeeper gave to the session's client.
-std::string SessionPassword(int64_t session_id);
-
 }  // namespace quorate::zookeeper::importer
 
 #endif  // QUORATE_COORD_ZOOKEEPER_IMPORT_CONVERT_H_

@@ -265,9 +265,11 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
   } else {
     ASSIGN_OR_RETURN(epoch, reader.ReadEpoch(data, "acceptedEpoch"));
     ASSIGN_OR_RETURN(recovery, reader.ReadNewestSnapshot(data, logs));
-    RETURN_IF_ERROR(reader.ReplayLogs(
-        logs, /*must_exist=*/directories.log.empty() || logs != data,
-        recovery));
+    // ZooKeeper always creates version-2, so without that the path is wrong.
+    const bool must_exist =
+        (directories.log.empty() || logs != data) &&
+        !(directories.may_lack_logs && logs.ends_with("/version-2"));
+    RETURN_IF_ERROR(reader.ReplayLogs(logs, must_exist, recovery));
   }
   CompareDigest(recovery, report);
   report.last_zxid = recovery.applied;

@@ -16,6 +16,8 @@ namespace quorate::zookeeper::importer {
 struct Directories {
   std::string data;      // dataDir, or a single snapshot file
   std::string log = {};  // dataLogDir; empty: the same
+  // Both are from zoo.cfg, so missing logs are no sign of a wrong path.
+  bool may_lack_logs = false;
 };
 
 // Reads the newest snapshot that ZooKeeper finished writing, and replays the

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/replica/error.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/request_size.h"
 #include "coord/zookeeper/protocol/replies.h"
 
@@ -203,11 +205,13 @@ void Connection::ReadHandshake(absl::string_view frame) {
   has_read_only_ = handshake->has_read_only;
   replica::Hello& hello = handshake->hello;
   if (hello.session.IsNone()) {
-    hello.password.clear();
+    hello.password =
+        context_.derives_passwords ? std::string(replica::kDerivedTag) : "";
     while (hello.password.size() < replica::kPasswordBytes) {
       JuteWriter(hello.password)
           .Long(static_cast<int64_t>(context_.random_bits()));
     }
+    hello.password.resize(replica::kPasswordBytes);
   } else if (hello.password.size() != replica::kPasswordBytes) {
     return AnswerExpired();
   }
@@ -318,6 +322,8 @@ void Connection::Deliver(const replica::ServerMessage& message) {
     stats_.replied_us = context_.now_us;
     is_read_only_ = welcome->read_only;
     max_pending_ = welcome->max_outstanding;
+    if (absl::StartsWith(password_, replica::kDerivedTag))
+      password_ = replica::DerivedPassword(welcome->session);
     EncodeHandshakeReply(*welcome, password_, has_read_only_, output_.tail());
     CountSent();
   } else if (const auto* goodbye = std::get_if<replica::Goodbye>(&message)) {

@@ -66,6 +66,7 @@ struct ConnectionContext {
 
   LoginOptions login;
   std::function<uint64_t()> random_bits;  // for session passwords
+  bool derives_passwords = false;
   int64_t now_us = 0;
   size_t max_frame_bytes = consensus::kDefaultZnodeBytes;
   std::vector<ReplicaInput> inputs;  // for the port to pass on, in order

@@ -138,23 +138,31 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
 }
 
 std::string Settings(const ReplicaSummary& replica, const PortSummary& port) {
-  return absl::StrFormat(
-      "clientPort=%d\nmaxClientCnxns=%d\nminSessionTimeout=%d\n"
-      "maxSessionTimeout=%d\nserverId=%d\nmembership: \n%s",
-      port.port, port.max_connections_per_address, port.min_session_ms,
-      port.max_session_ms, replica.id.value, replica.config);
+  std::string text = absl::StrFormat(
+      "clientPort=%d\nsecureClientPort=%d\ndataDir=%s\ndataLogDir=%s\n"
+      "tickTime=%d\nmaxClientCnxns=%d\nminSessionTimeout=%d\n"
+      "maxSessionTimeout=%d\nserverId=%d\n",
+      port.port, port.secure_port, port.directory, port.directory,
+      port.heartbeat_ms, port.max_connections_per_address, port.min_session_ms,
+      port.max_session_ms, replica.id.value);
+  if (replica.mode == "standalone") return text;
+  return absl::StrCat(text, "quorumPort=",
+                      replica.address.substr(replica.address.rfind(':') + 1),
+                      "\npeerType=", replica.mode == "observer" ? 1 : 0,
+                      "\nmembership: \n", replica.config);
 }
 
 }  // namespace
 
 ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
-                               absl::string_view word)
+                               absl::string_view word, bool may_stand_alone)
     : id(replica.core().key().id),
       zxid(replica.state().applied()),
       counters(replica.counters()),
       ephemerals(replica.state().tree().CountEphemerals()),
       data_bytes(replica.state().tree().root().subtree_bytes()),
       config(replica.state().tree().Find(tree::kConfigPath)->data()),
+      address(replica.core().options().address),
       dump(word == "dump" ? Dump(replica.state()) : ""),
       voters(replica.core().configuration().voters().size()) {
   if (replica.IsReadOnly()) mode = "read-only";
@@ -164,7 +172,8 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
   mode = members.IsVoter(core.key()) ? "follower" : "observer";
   const auto* leader = std::get_if<consensus::Leader>(&core.role());
   if (leader == nullptr) return;
-  mode = "leader";
+  mode = may_stand_alone && members.members().size() == 1 ? "standalone"
+                                                          : "leader";
   pending_syncs = leader->reads.size();
   leader_uptime_ms = core.now_ms() - leader->since_ms;
   for (const auto& [peer_id, peer] : leader->peers) {

@@ -19,7 +19,8 @@ namespace quorate::zookeeper {
 // What the words report about the replica. Copied on the replica's thread.
 struct ReplicaSummary {
   // Leaves out what is costly unless `word` needs it.
-  ReplicaSummary(const replica::Replica& replica, absl::string_view word);
+  ReplicaSummary(const replica::Replica& replica, absl::string_view word,
+                 bool may_stand_alone);
 
   MemberId id;
   std::string mode;  // as ZooKeeper names it; empty if not serving
@@ -27,7 +28,8 @@ struct ReplicaSummary {
   replica::Counters counters;
   size_t ephemerals = 0;
   uint64_t data_bytes = 0;
-  std::string config;  // the data of /zookeeper/config
+  std::string config;   // the data of /zookeeper/config
+  std::string address;  // of the member
   std::string dump;
   size_t voters = 0;
   // On the leader: the other members that are in contact, and those of them
@@ -65,6 +67,9 @@ struct PortSummary {
   std::string release = {};
   absl::Time built = {};
   int64_t clock_offset_ms = 0;  // turns the port's times into those since 1970
+  int secure_port = -1;         // -1: none
+  std::string directory = {};
+  int64_t heartbeat_ms = 0;
   std::vector<Duration> durations = {};
   uint64_t open_files = 0;
   uint64_t max_open_files = 0;

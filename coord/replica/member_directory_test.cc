@@ -1,0 +1,30 @@
+#include "coord/replica/member_directory.h"
+
+#include <string>
+
+#include "coord/tree/format.h"
+#include "gtest/gtest.h"
+
+namespace quorate::replica {
+namespace {
+
+TEST(MemberDirectoryTest, ClientAddressesAreListedForAllMembersOrForNone) {
+  const auto members = consensus::Configuration::Found(
+      {1, 1}, {{{1}, {1}, "a:1", true}, {{2}, {2}, "b:1", true}},
+      {.min_voters = 1});
+  const std::string unlisted =
+      "server.1=a:1:0:participant\nserver.2=b:1:0:participant\nversion=1";
+  MemberDirectory directory;
+  directory.Add({2}, {tree::kNewestFormat, "b:2181", false}, 0);
+  // A new leader has not heard from member 1 yet.
+  EXPECT_EQ(directory.ConfigData(members, unlisted), unlisted);
+  directory.Add({1}, {tree::kNewestFormat, "", true}, 0);
+  EXPECT_EQ(directory.ConfigData(members, ""), unlisted);
+  directory.Add({1}, {tree::kNewestFormat, "a:2181", false}, 0);
+  EXPECT_EQ(directory.ConfigData(members, unlisted),
+            "server.1=a:1:0:participant;a:2181\n"
+            "server.2=b:1:0:participant;b:2181\nversion=1");
+}
+
+}  // namespace
+}  // namespace quorate::replica

@@ -1,0 +1,21 @@
+// Keeps clients from evading the logins of the ZooKeeper port on other ports.
+
+#ifndef QUORATE_COORD_SERVER_LOGIN_GUARD_H_
+#define QUORATE_COORD_SERVER_LOGIN_GUARD_H_
+
+#include "coord/consensus/core.h"
+#include "coord/runtime/tls/gatekeeper.h"
+#include "coord/server/settings.h"
+
+namespace quorate::server {
+
+// Call it before the metrics port is opened.
+void GuardStatusPage(const Settings& settings, Gatekeeper& gatekeeper);
+
+// Call it before the member's own port is opened.
+void GuardMemberPort(const Settings& settings, const consensus::Core& core,
+                     Gatekeeper& gatekeeper);
+
+}  // namespace quorate::server
+
+#endif  // QUORATE_COORD_SERVER_LOGIN_GUARD_H_
