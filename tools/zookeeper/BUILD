@@ -5,17 +5,22 @@ folder_library(
     level = 1,
     deps = [
         "//coord/base",
+        "//coord/client",
         "//coord/consensus",
         "//coord/offline",
+        "//coord/replica",
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/runtime/tls",
+        "//coord/storage",
         "//coord/tree",
         "//coord/zookeeper/export",
         "//coord/zookeeper/import",
         "//coord/zookeeper/protocol",
+        "//tools/cluster:process",
         "//tools/common",
         "@openssl//:crypto",
+        "@openssl//:ssl",
     ],
 )
 

@@ -17,12 +17,16 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/offline/restore.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/zookeeper/import/marks.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/zookeeper/account.h"
 #include "tools/zookeeper/data_check.h"
+#include "tools/zookeeper/export.h"
 #include "tools/zookeeper/java_syntax.h"
 #include "tools/zookeeper/logins.h"
+#include "tools/zookeeper/running_server.h"
 #include "tools/zookeeper/servers.h"
 #include "tools/zookeeper/settings.h"
 #include "tools/zookeeper/tls.h"
@@ -33,8 +37,14 @@ namespace {
 
 using replica::kFoundingOrderName;
 
+bool IsRetired(const std::string& directory) {
+  return zookeeper::importer::IsRetired(*storage::MakePosixFileSystem(),
+                                        directory);
+}
+
 absl::Status CheckUnused(const Plan& plan) {
   const std::string& directory = plan.options.directory;
+  if (IsRetired(directory)) return absl::OkStatus();
   std::error_code error;
   for (const auto& entry :
        std::filesystem::directory_iterator(directory, error)) {
@@ -98,13 +108,12 @@ absl::Status ConvertSettings(const Account& owner, Plan& plan) {
   absl::StatusOr<Properties> flags = ParseJvmFlags(plan.options.jvm_flags);
   if (!flags.ok())
     return UsageError(absl::StrCat("--jvm-flags: ", flags.status().message()));
-  if (plan.options.jvm_flags.empty()) {
-    plan.Add(Verdict::kWarning, "--jvm-flags",
-             "not given; ZooKeeper's command line may set jute.maxbuffer, "
-             "logins or TLS");
-  }
-  Settings settings(std::move(file), *std::move(flags));
+  std::optional<Properties> known = *std::move(flags);
+  if (plan.options.jvm_flags.empty())
+    known = FindJvmFlags(plan.options.zoo_cfg);
+  Settings settings(std::move(file), known.value_or(Properties()));
   RETURN_IF_ERROR(ConvertServers(settings, plan));
+  if (!known) ReportUnknownJvmFlags(plan);
   ConvertTls(settings, owner, plan);
   RETURN_IF_ERROR(ConvertLogins(settings, plan));
   return ConvertTuning(settings, plan);
@@ -174,11 +183,15 @@ absl::StatusOr<std::vector<WrittenFile>> WriteConversion(const Plan& plan) {
   const Account owner = AccountFor(directory);
   RETURN_IF_ERROR(CheckUnused(plan));
   RETURN_IF_ERROR(CheckCanWrite(plan.options.out));
+  std::vector<WrittenFile> done;
+  if (IsRetired(directory)) {
+    ASSIGN_OR_RETURN(const std::string old, SetAside(directory));
+    done.push_back({directory, old});
+  }
   RETURN_IF_ERROR(MakeDataDirectory(directory, owner));
   std::vector<Plan::File> files = plan.files;
   files.push_back({plan.options.out, plan.Config(/*shows_secrets=*/true),
                    std::ranges::any_of(plan.flags, &Plan::Flag::is_secret)});
-  std::vector<WrittenFile> done;
   for (const Plan::File& file : files) {
     ASSIGN_OR_RETURN(done.emplace_back(), Replace(file, owner));
   }

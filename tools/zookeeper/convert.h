@@ -25,8 +25,9 @@ struct WrittenFile {
 };
 
 // Writes coordd.conf and the files beside it, and prepares a voter's data
-// directory for the founding. May be repeated. Local: a file cannot
-// be written, or the data directory is in use.
+// directory for the founding. One that the way back has retired is set aside.
+// May be repeated. Local: a file cannot be written, or the data directory is in
+// use.
 absl::StatusOr<std::vector<WrittenFile>> WriteConversion(const Plan& plan);
 
 }  // namespace quorate::tools::zk

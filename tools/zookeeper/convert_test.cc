@@ -35,10 +35,17 @@ using ::testing::Not;
 
 constexpr char kThree[] =
     "clientPort=2181\nserver.1=A:2888:3888\nserver.2=b:2888:3888\n"
-    "server.3=[0:0:0:0:0:0:0:3]:2888:3888:participant\n";
+    "server.3=c:2888:3888:participant\n";
 
 absl::Status NoProgress(absl::string_view, uint64_t, uint64_t) {
   return absl::OkStatus();
+}
+
+std::string Resolve(const std::string& host) {
+  const std::map<std::string, std::string> hosts = {
+      {"a", "10.0.0.1"}, {"b", "10.0.0.2"},         {"b.example", "10.0.0.2"},
+      {"c", "::3"},      {"shadowed", "127.0.1.1"}, {"unknown", ""}};
+  return hosts.contains(host) ? hosts.at(host) : host;
 }
 
 // In all texts, "~" stands for the test's directory.
@@ -75,10 +82,12 @@ class ConvertTest : public ::testing::Test {
     Put("zoo.cfg", At("dataDir=~/zk\ndataLogDir=~/zk/\n" + lines));
     const absl::StatusOr<Plan> plan =
         PlanConversion({.zoo_cfg = At("~/zoo.cfg"),
-                        .jvm_flags = At(flags),
+                        .jvm_flags = At("java " + flags),
                         .host = host_,
                         .directory = At("~/data"),
-                        .out = At("~/coordd.conf")},
+                        .out = At("~/coordd.conf"),
+                        .certificates = certificates_,
+                        .resolve = &Resolve},
                        NoProgress);
     if (plan.ok()) plan_ = *plan;
     return plan.status();
@@ -139,6 +148,7 @@ class ConvertTest : public ::testing::Test {
 
   const std::string home_ = AbsolutePath(::testing::TempDir() + "/convert");
   std::string host_;
+  std::string certificates_;
   Plan plan_;
 };
 
@@ -153,7 +163,7 @@ TEST_F(ConvertTest, AParticipantKeepsItsIdPortsAndBounds) {
            {"id", "2"},
            {"listen", "b:2888"},
            {"advertise", "b:2888"},
-           {"founders", "1=a:2888,2=b:2888,3=[::3]:2888"},
+           {"founders", "1=a:2888,2=b:2888,3=c:2888"},
            {"from-zookeeper", "~/zk"},
            {"from-zookeeper-logs", "~/zk"},
            {"zookeeper-listen", "0.0.0.0:2181"},
@@ -161,7 +171,9 @@ TEST_F(ConvertTest, AParticipantKeepsItsIdPortsAndBounds) {
            {"min-session-ms", "4000"},
            {"max-session-ms", "90000"},
            {"zookeeper-max-connections-per-address", "0"},
-           {"max-znode-bytes", "4194304"},
+           {"from-zookeeper-max-znode-bytes", "4194304"},
+           {"zookeeper-words", "isro,srvr"},
+           {"zookeeper-derived-passwords", "true"},
            {"zookeeper-read-only", "true"},
            {"metrics", "unset"}}) {
     EXPECT_EQ(Flag(name), value) << name;
@@ -193,8 +205,8 @@ TEST_F(ConvertTest, AStandaloneServerIsOneFounder) {
   fs::remove(At("~/zk/myid"));
   EXPECT_THAT(Run("clientPort=2181\nstandaloneEnabled=false").message(),
               HasSubstr("expected server.ID lines"));
-  EXPECT_THAT(Breaks("clientPort=2181\nclientPortAddress=localhost"),
-              IsEmpty());
+  EXPECT_THAT(Breaks("clientPort=2181"), IsEmpty());
+  EXPECT_EQ(Flag("listen"), "127.0.0.1:7400");
   EXPECT_EQ(Flag("founders"), "1=127.0.0.1:7400");
   host_ = "a.example";
   EXPECT_THAT(Breaks("clientPort=2181"), IsEmpty());
@@ -208,7 +220,36 @@ TEST_F(ConvertTest, AWildcardInTheOwnLineNeedsTheHost) {
   host_ = "b";
   EXPECT_THAT(Breaks(lines), IsEmpty());
   EXPECT_EQ(Flag("listen"), "0.0.0.0:2888");
-  EXPECT_EQ(Flag("founders"), "1=a:2888,2=b:2888,3=[::3]:2888");
+  EXPECT_EQ(Flag("founders"), "1=a:2888,2=b:2888,3=c:2888");
+}
+
+TEST_F(ConvertTest, ListsThatAreSpelledDifferentlyGiveTheSameFounders) {
+  for (const char* line :
+       {"server.1=10.0.0.1:2888:3888", "server.2=b.example:2888:3888",
+        "server.3=[0:0:0:0:0:0:0:3]:2888:3888"}) {
+    EXPECT_THAT(Breaks(absl::StrCat(kThree, line)), IsEmpty());
+    EXPECT_EQ(Flag("founders"), "1=10.0.0.1:2888,2=10.0.0.2:2888,3=[::3]:2888");
+    EXPECT_EQ(Flag("advertise"), "10.0.0.2:2888");
+  }
+  for (const char* host : {"shadowed", "unknown"}) {
+    EXPECT_THAT(Breaks(absl::StrCat(
+                    kThree, "server.1=10.0.0.1:1:2\nserver.2=", host, ":1:2")),
+                ElementsAre("server.2"));
+  }
+}
+
+TEST_F(ConvertTest, SaslBetweenServersIsReplacedByCertificates) {
+  const std::string lines =
+      absl::StrCat(kThree, "quorum.auth.serverRequireSasl=true");
+  EXPECT_THAT(Breaks(lines), ElementsAre("quorum.auth.serverRequireSasl"));
+  EXPECT_THAT(Report(), HasSubstr("quorate cert issue member:ID"));
+  for (const char* name : {"ca.pem", "member-2.pem", "member-2.key"})
+    Put(name, name);
+  certificates_ = home_;
+  EXPECT_THAT(Breaks(lines), IsEmpty());
+  EXPECT_EQ(Flag("zookeeper-tls"), "off");
+  ASSERT_TRUE(WriteConversion(plan_).ok());
+  EXPECT_EQ(Get("coordd.key"), "member-2.key");
 }
 
 TEST_F(ConvertTest, WhatZooKeeperWouldRefuseIsAnError) {
@@ -244,7 +285,6 @@ TEST_F(ConvertTest, AGuardWithoutACounterpartBreaks) {
 TEST_F(ConvertTest, AServerOfAnEnsembleNeedsNoLogs) {
   fs::create_directories(At("~/logs/version-2"));
   EXPECT_THAT(Breaks(absl::StrCat(kThree, "dataLogDir=~/logs")), IsEmpty());
-  EXPECT_THAT(Report(), HasSubstr("has no file log."));
 }
 
 TEST_F(ConvertTest, KeysOfTheFileAreZooKeepersPropertiesAndOverrideFlags) {
@@ -254,7 +294,7 @@ TEST_F(ConvertTest, KeysOfTheFileAreZooKeepersPropertiesAndOverrideFlags) {
              "-Dzookeeper.tickTime=1"),
       IsEmpty());
   EXPECT_EQ(Flag("super-users"), "sasl:a;sasl:c");
-  EXPECT_EQ(Flag("max-znode-bytes"), "unset");
+  EXPECT_EQ(Flag("from-zookeeper-max-znode-bytes"), "unset");
   EXPECT_EQ(Flag("min-session-ms"), "6000");
   EXPECT_THAT(Report(), HasSubstr("jute.maxbuffer: ZooKeeper ignores this"));
 }
@@ -276,7 +316,7 @@ TEST_F(ConvertTest, ALargeZnodeNeedsTheServersLimit) {
   PutZnode(tree::OpenAcl(), std::string(2 << 20, 'x'));
   EXPECT_THAT(Breaks(kThree), ElementsAre("the data"));
   EXPECT_THAT(Breaks(kThree, "-Djute.maxbuffer=50000000"), IsEmpty());
-  EXPECT_EQ(Flag("max-znode-bytes"), "16777216");
+  EXPECT_EQ(Flag("from-zookeeper-max-znode-bytes"), "16777216");
 }
 
 TEST_F(ConvertTest, PasswordsGoOnlyIntoPrivateFiles) {
@@ -290,6 +330,7 @@ TEST_F(ConvertTest, PasswordsGoOnlyIntoPrivateFiles) {
              "-Dzookeeper.SASLAuthenticationProvider.superPassword=hush2"),
       IsEmpty());
   EXPECT_EQ(Flag("zookeeper-require-login"), "sasl");
+  EXPECT_EQ(Flag("zookeeper-clients-only"), "true");
   EXPECT_EQ(Flag("zookeeper-sasl-users"), "~/coordd.users");
   EXPECT_EQ(Flag("zookeeper-super-digest"), "s:" + hash);
   EXPECT_THAT(Report(),
@@ -325,26 +366,25 @@ TEST_F(ConvertTest, PemStoresAreUsedInPlace) {
   EXPECT_EQ(Flag("limit"), "unset");
   MakeStores("zk", {});
   EXPECT_THAT(Breaks(lines), IsEmpty());
-  EXPECT_EQ(Flag("tls-roles"), "member=CN:zk");
+  EXPECT_EQ(Flag("tls-roles"), "member=any");
   Put("ca.pem", MakeAuthority("other", absl::Now() + absl::Hours(1))->cert);
   EXPECT_THAT(Breaks(lines), ElementsAre("ssl.quorum.keyStore.location"));
 }
 
-TEST_F(ConvertTest, Pkcs12IsConvertedAndJksIsNamed) {
+TEST_F(ConvertTest, Pkcs12IsConvertedForClientsAlone) {
   MakeStores("zk", {"b"});
-  const std::string lines = absl::StrCat(
-      kThree, "secureClientPort=2281\nssl.clientAuth=none\n",
-      "ssl.keyStore.location=~/own.p12\nssl.trustStore.location=~/ca.pem\n");
+  const std::string lines =
+      absl::StrCat(kThree, "secureClientPort=2281\nssl.clientAuth=none\n",
+                   "ssl.keyStore.location=~/own.p12\n");
   EXPECT_THAT(Breaks(lines), ElementsAre("ssl.keyStore.location"));
   EXPECT_THAT(Breaks(lines + "ssl.keyStore.password=changeit"), IsEmpty());
   EXPECT_EQ(Flag("zookeeper-secure-listen"), "0.0.0.0:2281");
   EXPECT_EQ(Flag("zookeeper-tls"), "on");
-  EXPECT_EQ(Flag("limit"), "require_tls=false");
+  EXPECT_EQ(Flag("zookeeper-client-auth"), "none");
+  EXPECT_EQ(Flag("tls-cert"), "unset");
   ASSERT_TRUE(WriteConversion(plan_).ok());
-  EXPECT_EQ(Get("coordd.key") + Get("coordd.pem"), Get("own.pem"));
-  Put("own.p12", "\xfe\xed\xfe\xed");
-  EXPECT_THAT(Breaks(lines), ElementsAre("ssl.keyStore.location"));
-  EXPECT_THAT(Report(), HasSubstr("keytool -importkeystore"));
+  EXPECT_EQ(Get("coordd-clients.key") + Get("coordd-clients.pem"),
+            Get("own.pem"));
 }
 
 TEST_F(ConvertTest, WritingKeepsTheOldFileAndRefusesADirectoryInUse) {

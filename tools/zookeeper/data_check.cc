@@ -61,11 +61,13 @@ std::string LockOutBy(const tree::Acl& acl, const Plan& plan) {
 absl::StatusOr<std::unique_ptr<tree::StateMachine>> LoadState(
     storage::FileSystem& files, const Plan& plan,
     const importer::ProgressCallback& progress, importer::Report& report) {
+  importer::Directories directories = plan.zookeeper;
+  directories.may_lack_logs = true;
   // A running server may purge a file, or write the log where it is being read.
   for (int attempts_left = 2;; --attempts_left) {
     report = {};
     absl::StatusOr<importer::Database> database =
-        importer::RecoverDatabase(files, plan.zookeeper, progress, report);
+        importer::RecoverDatabase(files, directories, progress, report);
     if (database.ok()) {
       return importer::Convert(*std::move(database), report.zxid, progress,
                                report, plan.max_znode_bytes);
@@ -79,8 +81,7 @@ std::string WithOwnAdvice(const absl::Status& status) {
   const absl::string_view message = status.message();
   if (absl::StrContains(message, "--log-dir")) {
     return absl::StrCat(message.substr(0, message.find(';')),
-                        "; check dataDir and dataLogDir. If the server has "
-                        "logged nothing yet, connect a client first");
+                        "; check dataDir and dataLogDir");
   }
   return absl::StrReplaceAll(
       message, {{"as --max-znode-bytes", "in --jvm-flags"},
@@ -143,16 +144,8 @@ void CheckData(const importer::ProgressCallback& progress, Plan& plan) {
   const auto state = LoadState(*files, plan, progress, report);
   ListDataFiles(*files, plan);
   if (!state.ok()) {
-    // A server without logs leaves the founding to another one. ZooKeeper
-    // always creates version-2, so without that the path is wrong.
-    const std::string& logs = plan.zookeeper.log;
-    const bool is_spared =
-        plan.voters.size() > 1 &&
-        absl::StrContains(state.status().message(), "has no file log.") &&
-        (logs.empty() ||
-         files->List(storage::JoinPath(logs, "version-2")).ok());
-    return plan.Add(is_spared ? Verdict::kWarning : Verdict::kBreaks, kData,
-                    WithOwnAdvice(state.status()));
+    plan.Add(Verdict::kBreaks, kData, WithOwnAdvice(state.status()));
+    return;
   }
   plan.Add(Verdict::kCarried, kData,
            absl::StrCat(report.znodes, " znodes and ", report.sessions,

@@ -19,11 +19,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/tree/tree.h"
 #include "coord/zookeeper/export/data_files.h"
-#include "coord/zookeeper/import/convert.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/zookeeper/account.h"
@@ -36,9 +36,6 @@ namespace {
 namespace exporter = zookeeper::exporter;
 using zookeeper::importer::ProgressCallback;
 
-// The ensemble may have held elections after the snapshot was saved, and a
-// server refuses a client that has seen a higher zxid than its own.
-constexpr uint64_t kEpochMargin = 1000;
 constexpr size_t kDefaultJuteMaxBuffer = 0xfffff;
 
 absl::Status MakeDirectories(const std::string& path) {
@@ -53,12 +50,16 @@ absl::Status MakeDirectories(const std::string& path) {
   return absl::OkStatus();
 }
 
-void Describe(const tree::StateMachine& state, ExportReport& report) {
+}  // namespace
+
+ExportReport DescribeExport(const tree::StateMachine& state) {
+  ExportReport report;
   const tree::Tree& tree = state.tree();
   report.znodes = tree.size();
   report.sessions = state.sessions().sessions().size();
   for (const auto& [id, session] : state.sessions().sessions()) {
-    if (session->password == zookeeper::importer::SessionPassword(id.value))
+    if (replica::PasswordMatches(id, session->password,
+                                 replica::DerivedPassword(id)))
       continue;
     const tree::Tree::PathSet* owned = tree.EphemeralsOf(id);
     report.expiring.push_back({id, owned == nullptr ? 0 : owned->size()});
@@ -81,12 +82,19 @@ void Describe(const tree::StateMachine& state, ExportReport& report) {
         "start ZooKeeper with a -Djute.maxbuffer above ",
         largest->data().size(), ", the size of ", Printable(largest->Path())));
   }
-  report.warnings.emplace_back(
-      "if zoo.cfg has a dataLogDir, move the version-2 there away too, because "
-      "its logs belong to the old data");
+  return report;
 }
 
-}  // namespace
+absl::StatusOr<std::string> SetAside(const std::string& path) {
+  std::string aside;
+  for (int number = 1; aside.empty() || FileExists(aside); ++number)
+    aside = absl::StrCat(path, ".old", number);
+  if (std::rename(path.c_str(), aside.c_str()) != 0)
+    return SystemError(absl::StrCat("cannot rename ", path, " to ", aside),
+                       errno);
+  RETURN_IF_ERROR(SyncDirectory(DirectoryOf(path)));
+  return aside;
+}
 
 absl::Status HandOverFiles(const std::string& directory) {
   const Account owner = AccountFor(DirectoryOf(directory));
@@ -116,11 +124,13 @@ absl::StatusOr<ExportReport> ExportToZooKeeper(
     return LocalError(absl::StrCat("expected no files in ", target,
                                    "; stop ZooKeeper and move it away"));
   }
-  ExportReport report;
+  ExportReport report = DescribeExport(state);
   report.zxid = consensus::Zxid(static_cast<consensus::Epoch>(epoch), 0);
   report.snapshot =
       storage::JoinPath(target, exporter::SnapshotName(report.zxid));
-  Describe(state, report);
+  report.warnings.emplace_back(
+      "if zoo.cfg has a dataLogDir, move the version-2 there away too, because "
+      "its logs belong to the old data");
 
   RETURN_IF_ERROR(MakeDirectories(parent));
   std::string partial = target + ".XXXXXX";

@@ -16,6 +16,10 @@
 
 namespace quorate::tools::zk {
 
+// The ensemble may have held elections after the snapshot was saved, and a
+// server refuses a client that has seen a higher zxid than its own.
+inline constexpr uint64_t kEpochMargin = 1000;
+
 struct ExportReport {
   struct ExpiringSession {
     tree::SessionId id;
@@ -37,6 +41,12 @@ struct ExportReport {
 absl::StatusOr<ExportReport> ExportToZooKeeper(
     const tree::StateMachine& state, const std::string& directory,
     const zookeeper::importer::ProgressCallback& progress);
+
+// Fills in the counts, the sessions and the warnings.
+ExportReport DescribeExport(const tree::StateMachine& state);
+
+// Renames a directory durably to `path`.oldN, and returns that.
+absl::StatusOr<std::string> SetAside(const std::string& path);
 
 // Gives `directory` and its files to the owner of its parent.
 absl::Status HandOverFiles(const std::string& directory);

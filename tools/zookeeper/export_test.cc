@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/tree/format.h"
 #include "coord/tree/node_kind.h"
@@ -71,7 +72,7 @@ tree::StateMachine RandomState(uint64_t seed) {
     }
   }
   tree::SessionTable sessions;
-  sessions.Open(kImported, 18'000, importer::SessionPassword(kImported.value));
+  sessions.Open(kImported, 18'000, replica::DerivedPassword(kImported));
   sessions.Open(kNative, 4'000, "sixteen bytes!!!");
   return {zxid, std::move(tree), std::move(sessions), tree::kNewestFormat};
 }

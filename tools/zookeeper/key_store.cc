@@ -8,14 +8,17 @@
 #include <openssl/x509.h>
 
 #include <string>
+#include <vector>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/tls/openssl.h"
+#include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
+#include "tools/zookeeper/scratch_directory.h"
 #include "tools/zookeeper/settings.h"
 
 namespace quorate::tools::zk {
@@ -60,6 +63,27 @@ absl::StatusOr<KeyStore> ParsePkcs12Store(BIO& input,
   return store;
 }
 
+// The copy is private, but keytool insists on a password.
+constexpr char kCopyPassword[] = "private";
+
+absl::Status ConvertJks(const std::string& path, const std::string& password,
+                        const std::string& copy) {
+  // A trust store can be read without its password. keytool then asks for it,
+  // and finds its input empty.
+  std::vector<std::string> arguments = {
+      "keytool",    "-importkeystore", "-noprompt",   "-srckeystore",
+      path,         "-destkeystore",   copy,          "-deststoretype",
+      "PKCS12",     "-deststorepass",  kCopyPassword, "-destkeypass",
+      kCopyPassword};
+  if (!password.empty())
+    arguments.insert(arguments.end(), {"-srcstorepass:env", "STORE_PASSWORD"});
+  return ChildProcess::Run({.executable = "/usr/bin/env",
+                            .arguments = arguments,
+                            .environment = {"STORE_PASSWORD=" + password},
+                            .log_path = copy + ".log"},
+                           absl::Minutes(2));
+}
+
 }  // namespace
 
 absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
@@ -67,10 +91,10 @@ absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
   ASSIGN_OR_RETURN(const std::string bytes, ReadFile(path, kMaxSettingsBytes));
   if (absl::StartsWith(bytes, "\xfe\xed\xfe\xed") ||
       absl::StartsWith(bytes, "\xce\xce\xce\xce")) {
-    return LocalError(absl::StrCat(
-        "Quorate cannot read JKS. Run `keytool -importkeystore -srckeystore ",
-        Printable(path), " -destkeystore ", Printable(path),
-        ".p12 -deststoretype PKCS12`, and name the new file in this setting"));
+    ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::Create());
+    const std::string copy = scratch->path() + "/store.p12";
+    RETURN_IF_ERROR(ConvertJks(path, password, copy));
+    return ReadKeyStore(copy, kCopyPassword);
   }
   const absl::Cleanup clear_errors = [] { ERR_clear_error(); };
   const openssl::Owned<BIO, BIO_free> input(

@@ -1,4 +1,4 @@
-// Reads a Java key store or trust store, in PEM or PKCS 12 form.
+// Reads a Java key store or trust store, in PEM, PKCS 12 or JKS form.
 
 #ifndef QUORATE_TOOLS_ZOOKEEPER_KEY_STORE_H_
 #define QUORATE_TOOLS_ZOOKEEPER_KEY_STORE_H_
@@ -16,7 +16,7 @@ struct KeyStore {
 };
 
 // The content decides the form, as Java reads PKCS 12 under the type JKS too.
-// An error says what to do, and for JKS names the command that converts it.
+// JKS needs Java's keytool on the PATH.
 absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
                                       const std::string& password);
 

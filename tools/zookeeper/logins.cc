@@ -12,6 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
@@ -78,17 +79,20 @@ void ConvertKerberos(Settings& settings, Properties options, Plan& plan) {
                   "zookeeper-remove-realm-from-principal")}) {
     if (settings.TakeProperty(key) == "true") plan.Set(key, flag, "true");
   }
-  if (settings.TakeProperty("security.auth_to_local").value_or("DEFAULT") !=
-      "DEFAULT") {
-    plan.Add(Verdict::kBreaks, "security.auth_to_local",
-             "Quorate ignores these rules, so clients may get other names "
-             "than the ACLs have");
+  constexpr char kRules[] = "security.auth_to_local";
+  if (const Settings::Value rules = settings.TakeProperty(kRules)) {
+    plan.Set(kRules, "zookeeper-auth-to-local",
+             absl::StrReplaceAll(*rules, {{"\n", " "}}));
   }
-  const Settings::Value krb5 = settings.TakeJvmFlag("java.security.krb5.conf");
-  plan.Add(Verdict::kWarning, "Kerberos",
-           absl::StrCat("install the package libsasl2-modules-gssapi-mit",
-                        krb5 ? ", and start coordd with KRB5_CONFIG=" : "",
-                        Printable(krb5.value_or(""))));
+  constexpr char kKrb5[] = "java.security.krb5.conf";
+  if (const Settings::Value path = settings.TakeJvmFlag(kKrb5)) {
+    plan.reads.push_back(AbsolutePath(*path));
+    plan.Set(kKrb5, "zookeeper-krb5-config", plan.reads.back());
+  }
+  if (settings.TakeJvmFlag("java.security.krb5.realm")) {
+    plan.Add(Verdict::kWarning, "java.security.krb5.realm",
+             "check that default_realm in krb5.conf is the same");
+  }
 }
 
 absl::Status ConvertJaas(Settings& settings, Plan& plan) {
@@ -202,7 +206,9 @@ void ConvertRequiredLogin(Settings& settings, bool has_sasl, Plan& plan) {
   const std::string& scheme = schemes.front();
   if ((scheme == "sasl" && has_sasl) || scheme == "digest" ||
       (scheme == "x509" && plan.has_client_tls)) {
-    return plan.Set(key, "zookeeper-require-login", scheme);
+    plan.requires_login = true;
+    plan.Set(key, "zookeeper-require-login", scheme);
+    return;
   }
   plan.Add(Verdict::kBreaks, key,
            absl::StrCat("no client could log in by ", Printable(scheme),
@@ -217,6 +223,8 @@ absl::Status ConvertLogins(Settings& settings, Plan& plan) {
   ConvertProviders(settings, has_sasl, plan);
   ConvertSuperUsers(settings, plan);
   ConvertRequiredLogin(settings, has_sasl, plan);
+  if (plan.requires_login)
+    plan.Set("the required login", "zookeeper-clients-only", "true");
   const std::string names =
       settings.TakeProperty("ensembleAuthName").value_or("");
   if (!names.empty())

@@ -1,6 +1,10 @@
 #include "tools/zookeeper/plan.h"
 
+#include <netdb.h>
+
+#include <array>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -40,6 +44,11 @@ void Plan::Set(absl::string_view source, const std::string& name,
       absl::StrCat(name, " = ", is_secret ? kHidden : value));
 }
 
+std::string Plan::Get(const std::string& name) const {
+  const auto flag = std::ranges::find(flags, name, &Flag::name);
+  return flag == flags.end() ? "" : flag->values.front();
+}
+
 std::string Plan::Config(bool shows_secrets) const {
   std::string text =
       "# Written by `quorate zookeeper convert`; `man coordd` lists all "
@@ -61,6 +70,21 @@ std::string Plan::AddFile(absl::string_view suffix, std::string content,
       {absl::StrCat(absl::StripSuffix(options.out, ".conf"), suffix),
        std::move(content), is_secret});
   return files.back().path;
+}
+
+std::string ResolveHost(const std::string& host) {
+  addrinfo* found = nullptr;
+  if (getaddrinfo(host.c_str(), nullptr, nullptr, &found) != 0) return "";
+  std::set<std::pair<bool, std::string>> addresses;
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    std::array<char, NI_MAXHOST> text = {};
+    if (getnameinfo(each->ai_addr, each->ai_addrlen, text.data(), text.size(),
+                    nullptr, 0, NI_NUMERICHOST) == 0) {
+      addresses.emplace(each->ai_family != AF_INET, text.data());
+    }
+  }
+  freeaddrinfo(found);
+  return addresses.empty() ? "" : addresses.begin()->second;
 }
 
 std::string AbsolutePath(const std::string& path) {

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,13 +23,20 @@ namespace quorate::tools::zk {
 inline constexpr char kPackagedConfig[] = "/etc/quorate/coordd.conf";
 inline constexpr char kPackagedDirectory[] = "/var/lib/quorate/coordd";
 
+// Returns the host's lowest IP address, preferably of IPv4, or "".
+std::string ResolveHost(const std::string& host);
+
 struct ConvertOptions {
   std::string zoo_cfg = {};
   std::string jaas = {};       // empty: the file that the JVM's flags name
-  std::string jvm_flags = {};  // a command line
+  std::string jvm_flags = {};  // a command line; empty: the running server's
   std::string host = {};       // this machine's name, if zoo.cfg lacks it
   std::string directory = kPackagedDirectory;
   std::string out = kPackagedConfig;
+  // Of `quorate cert`, for members whose servers had no TLS between them.
+  std::string certificates = {};
+  bool lists_ip_addresses = false;  // even if the file spells all hosts alike
+  std::function<std::string(const std::string&)> resolve = &ResolveHost;
 };
 
 enum class Verdict : uint8_t { kCarried, kIgnored, kWarning, kBreaks };
@@ -58,6 +67,8 @@ struct Plan {
   // is empty for a flag that the report leaves out.
   void Set(absl::string_view source, const std::string& name,
            const std::string& value, bool is_secret = false);
+  // Returns "" for a flag that is not set.
+  std::string Get(const std::string& name) const;
   // Returns the text of coordd.conf.
   std::string Config(bool shows_secrets) const;
   // Adds a file beside coordd.conf, and returns its path.
@@ -75,12 +86,17 @@ struct Plan {
 
   zookeeper::importer::Directories zookeeper = {};
   bool is_voter = true;
-  server::HostPort address = {};  // of this member
+  int64_t id = 1;                 // of this member
+  server::HostPort address = {};  // likewise
   std::vector<server::HostPort> voters = {};
+  std::vector<int64_t> voter_ids = {};  // in the same order
+  std::set<std::string> hosts = {};     // in every spelling
   std::vector<server::HostPort> learners = {};
   server::HostPort client_address = {};  // ZooKeeper's, as seen from here
-  bool has_plain_port = false;
-  bool has_secure_port = false;
+  std::optional<server::HostPort> plain_port = {};  // likewise
+  std::optional<server::HostPort> secure_port = {};
+  // Of the other participants. Unless their lines say, it is a guess.
+  std::vector<server::HostPort> other_client_addresses = {};
   uint64_t max_znode_bytes = consensus::kDefaultZnodeBytes;
 
   // How clients can prove who they are.
@@ -88,6 +104,7 @@ struct Plan {
   bool has_kerberos = false;
   bool has_client_tls = false;
   bool skips_acls = false;
+  bool requires_login = false;  // also by a certificate
 };
 
 // Returns `path` from the root, without a slash at its end.

@@ -2,11 +2,9 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <climits>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -210,8 +208,11 @@ absl::Status ConvertClientPorts(Settings& settings, ClientPorts ports,
         ": expected clientPort, secureClientPort, or a client port in this "
         "server's server.ID line; found none"));
   }
-  plan.has_plain_port = ports.plain.has_value();
-  plan.has_secure_port = ports.secure.has_value();
+  plan.plain_port = ports.plain;
+  plan.secure_port = ports.secure;
+  for (std::optional<HostPort>* port : {&plan.plain_port, &plan.secure_port}) {
+    if (*port && (*port)->IsWildcard()) (*port)->host = kLoopback;
+  }
   plan.client_address = ports.plain ? *ports.plain : *ports.secure;
   plan.Set(ports.plain ? "clientPort" : "secureClientPort", "zookeeper-listen",
            plan.client_address.ToString());
@@ -225,18 +226,18 @@ absl::Status ConvertClientPorts(Settings& settings, ClientPorts ports,
 }
 
 absl::Status ConvertStandalone(Plan& plan) {
-  HostPort listen = {plan.client_address.host, kStandalonePort};
-  if (listen.IsLoopback()) listen.host = kLoopback;
-  std::string host =
-      plan.options.host.empty() ? listen.host : plan.options.host;
-  if (host == kWildcard) {
-    std::array<char, HOST_NAME_MAX + 1> name = {};
-    gethostname(name.data(), name.size() - 1);
-    host = name.data();
-  }
-  ASSIGN_OR_RETURN(plan.address,
-                   MakeAddress("--host", host, absl::StrCat(kStandalonePort)));
+  // ZooKeeper had no such port, so it stays closed unless the operator asks.
+  const bool is_local = plan.options.host.empty();
+  ASSIGN_OR_RETURN(
+      plan.address,
+      MakeAddress("--host", is_local ? kLoopback : plan.options.host,
+                  absl::StrCat(kStandalonePort)));
+  const HostPort listen = {plan.address.IsLoopback() ? kLoopback : kWildcard,
+                           kStandalonePort};
   plan.voters = {plan.address};
+  plan.voter_ids = {1};
+  plan.hosts = {plan.address.host};
+  plan.Set("", "zookeeper-standalone", "true");
   plan.Set("", "id", "1");
   plan.Set("", "listen", listen.ToString());
   plan.Set("", "advertise", plan.address.ToString());
@@ -266,7 +267,10 @@ void ConvertMembers(const Servers& servers, int64_t own, Plan& plan) {
                             "member ",
                             member));
     }
-    if (id == own) plan.Set("myid", "id", absl::StrCat(member));
+    if (id == own) {
+      plan.id = member;
+      plan.Set("myid", "id", absl::StrCat(member));
+    }
     if (server.address.IsWildcard()) {
       plan.Add(Verdict::kBreaks, key,
                "its host is a wildcard, but all members need the same list of "
@@ -281,6 +285,11 @@ void ConvertMembers(const Servers& servers, int64_t own, Plan& plan) {
     if (server.is_observer) continue;
     founders[member] = address;
     seeds.push_back(address);
+    plan.voter_ids.push_back(member);
+    if (id == own) continue;
+    const HostPort clients = server.clients.plain.value_or(
+        server.clients.secure.value_or(plan.client_address));
+    plan.other_client_addresses.push_back({server.address.host, clients.port});
   }
   if (founders.empty() || founders.size() > consensus::kMaxVoters ||
       plan.learners.size() > consensus::kMaxLearners) {
@@ -300,6 +309,53 @@ void ConvertMembers(const Servers& servers, int64_t own, Plan& plan) {
   }
 }
 
+enum class Spelling : uint8_t { kAddress, kShortName, kFullName };
+
+Spelling SpellingOf(const std::string& host) {
+  if (absl::StrContains(host, ':') ||
+      host.find_first_not_of("0123456789.") == host.npos)
+    return Spelling::kAddress;
+  return absl::StrContains(host, '.') ? Spelling::kFullName
+                                      : Spelling::kShortName;
+}
+
+// All founders need the same list. A list that mixes spellings usually names
+// its own server in another way than the rest, and so differs on each machine.
+// Addresses are the one spelling that every machine can find by itself.
+void SpellAlike(Servers& servers, Plan& plan) {
+  std::set<Spelling> spellings;
+  for (const auto& [id, server] : servers) {
+    plan.hosts.insert(server.address.host);
+    if (!server.is_observer) spellings.insert(SpellingOf(server.address.host));
+  }
+  if (spellings.size() == 1 && !plan.options.lists_ip_addresses) return;
+  for (auto& [id, server] : servers) {
+    if (server.address.IsWildcard()) continue;
+    const std::string address = plan.options.resolve(server.address.host);
+    const bool is_shadowed =
+        HostPort{address}.IsLoopback() &&
+        std::ranges::any_of(servers, [&](const auto& other) {
+          return !HostPort{plan.options.resolve(other.second.address.host)}
+                      .IsLoopback();
+        });
+    if (!address.empty() && !is_shadowed) {
+      server.address.host = address;
+      plan.hosts.insert(address);
+    } else if (!server.is_observer) {
+      plan.Add(Verdict::kBreaks, absl::StrCat("server.", id),
+               absl::StrCat("expected an address of ",
+                            Printable(server.address.host),
+                            " that all servers can reach; found ",
+                            address.empty() ? "none" : address,
+                            ". Correct /etc/hosts, or pass this machine's "
+                            "address with --host"));
+    }
+  }
+  plan.Add(Verdict::kWarning, "server.ID",
+           "the members are listed by IP address, so that all machines agree; "
+           "pass --ip-addresses on any machine that does not report this");
+}
+
 absl::Status ConvertEnsemble(Settings& settings, Servers servers, int64_t own,
                              Plan& plan) {
   HostPort& address = servers.at(own).address;
@@ -309,6 +365,7 @@ absl::Status ConvertEnsemble(Settings& settings, Servers servers, int64_t own,
     ASSIGN_OR_RETURN(address, MakeAddress("--host", plan.options.host,
                                           absl::StrCat(address.port)));
   }
+  SpellAlike(servers, plan);
   plan.address = address;
   plan.is_voter = !servers.at(own).is_observer;
   plan.Set(absl::StrCat("server.", own), "listen", listen.ToString());

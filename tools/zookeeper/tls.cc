@@ -1,7 +1,9 @@
 #include "tools/zookeeper/tls.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -11,7 +13,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/tls/credentials.h"
@@ -33,7 +34,7 @@ struct NamedStore {
 
 struct Stores {
   NamedStore own;
-  NamedStore trusted;
+  std::optional<NamedStore> trusted;
 };
 
 // `name` is such as "ssl.quorum.keyStore".
@@ -61,7 +62,7 @@ absl::StatusOr<NamedStore> TakeStore(Settings& settings,
 
 // `prefix` is "ssl." or "ssl.quorum.".
 std::optional<Stores> TakeStores(Settings& settings, const std::string& prefix,
-                                 Plan& plan) {
+                                 bool needs_trust, Plan& plan) {
   for (const char* check : {"crl", "ocsp"}) {
     if (!settings.TakeBoolProperty(prefix + check)) continue;
     plan.Add(Verdict::kBreaks, prefix + check,
@@ -80,158 +81,164 @@ std::optional<Stores> TakeStores(Settings& settings, const std::string& prefix,
     return store;
   };
   const absl::StatusOr<NamedStore> own = take(prefix + "keyStore");
+  if (own.ok() && !needs_trust) return Stores{*own, std::nullopt};
   const absl::StatusOr<NamedStore> trusted = take(prefix + "trustStore");
   if (!own.ok() || !trusted.ok()) return std::nullopt;
   return Stores{*own, *trusted};
 }
 
-void CompareStores(const Stores& client, const Stores& quorum, Plan& plan) {
-  if (client.trusted.content.certificates !=
-      quorum.trusted.content.certificates) {
-    plan.Add(Verdict::kBreaks, quorum.trusted.key,
-             "a member has one list of CAs, so the clients' CAs would also "
-             "vouch for members; name the same trust store in both settings");
-  } else if (client.own.content.key != quorum.own.content.key) {
-    plan.Add(Verdict::kWarning, quorum.own.key,
-             "a member has one certificate, and uses that of ssl.keyStore");
-  }
-}
-
 // Returns the narrowest rules that accept this certificate and, presumably,
 // those of the other members.
-std::string MemberRules(const Principal& own, Plan& plan) {
-  // The rule "host" does not know a learner before it has joined.
+std::string MemberRules(const Principal& own, bool verifies_hosts, Plan& plan) {
+  // The rule "host" knows neither a learner that has not joined, nor the name
+  // of a member that is listed by its address.
   std::string by_host = "member=host";
   std::vector<std::string> by_common_name;
-  by_common_name.reserve(plan.voters.size() + plan.learners.size());
-  for (const server::HostPort& voter : plan.voters)
-    by_common_name.push_back("member=CN:" + voter.host);
-  for (const server::HostPort& learner : plan.learners) {
-    absl::StrAppend(&by_host, ";member=DNS:", learner.host,
-                    ";member=IP:", learner.host);
-    by_common_name.push_back("member=CN:" + learner.host);
+  for (const std::string& host : plan.hosts) {
+    by_common_name.push_back("member=CN:" + host);
+    if (std::ranges::count(plan.voters, host, &server::HostPort::host) == 0)
+      absl::StrAppend(&by_host, ";member=DNS:", host, ";member=IP:", host);
   }
-  const auto accepts = [&](const std::string& rules) {
-    const absl::StatusOr<RoleMap> map = RoleMap::Parse(rules);
-    return map.ok() &&
-           map->Apply(own, {plan.address.host}).role == Role::kMember;
-  };
   for (const std::string& rules :
        {by_host, absl::StrJoin(by_common_name, ";")}) {
-    if (accepts(rules)) return rules;
+    const absl::StatusOr<RoleMap> map = RoleMap::Parse(rules);
+    if (verifies_hosts && map.ok() &&
+        map->Apply(own, {plan.address.host}).role == Role::kMember)
+      return rules;
   }
-  std::string shared = own.names.empty() ? "" : own.names.front();
-  for (const std::string& name : own.names) {
-    if (absl::string_view domain = name;
-        absl::ConsumePrefix(&domain, "DNS:*") &&
-        absl::EndsWith(plan.address.host, domain)) {
-      shared = name;
-    }
-  }
-  if (plan.voters.size() + plan.learners.size() > 1) {
-    plan.Add(Verdict::kWarning, "tls-roles",
-             absl::StrCat("the certificate does not name ", plan.address.host,
-                          ", so members are recognised by ", Printable(shared),
-                          "; check that every member's certificate has this "
-                          "name, and no client's"));
-  }
-  return "member=" + shared;
+  plan.Add(Verdict::kWarning, "tls-roles",
+           "as in ZooKeeper, every certificate from the CAs of "
+           "ssl.quorum.trustStore lets its holder join; narrow the rule if "
+           "these CAs also sign for others");
+  return "member=any";
 }
 
-absl::Status CheckAsMember(const Stores& stores, const std::string& rules,
-                           const Plan& plan) {
-  ASSIGN_OR_RETURN(const auto credentials,
-                   TlsCredentials::Parse(
-                       {stores.own.content.certificates, stores.own.content.key,
-                        stores.trusted.content.certificates},
-                       {.cert = stores.own.path,
-                        .key = stores.own.path,
-                        .ca = stores.trusted.path,
-                        .roles = rules,
-                        .own_host = plan.address.host}));
+absl::Status CheckAsMember(const NamedStore& own, const NamedStore& trusted,
+                           const std::string& rules, const Plan& plan) {
+  ASSIGN_OR_RETURN(
+      const auto credentials,
+      TlsCredentials::Parse({own.content.certificates, own.content.key,
+                             trusted.content.certificates},
+                            {.cert = own.path,
+                             .key = own.path,
+                             .ca = trusted.path,
+                             .roles = rules,
+                             .own_host = plan.address.host}));
   return credentials->CheckServer(Role::kMember);
 }
 
-void UseStores(const Stores& stores, const Account& owner, Plan& plan) {
+// Sets the flags `prefix`-cert and so on. Copies have `infix` in their names.
+void UseStores(const Stores& stores, const std::string& prefix,
+               const std::string& infix, const Account& owner, Plan& plan) {
   const auto use = [&](const NamedStore& store, const char* flag,
                        const char* suffix, bool is_key) {
     if (store.content.is_plain_pem && CanRead(owner, store.path) == true) {
       plan.reads.push_back(store.path);
-      return plan.Set(store.key, flag, store.path);
+      plan.Set(store.key, prefix + flag, store.path);
+      return;
     }
     plan.Set(
-        store.key + " (a copy)", flag,
-        plan.AddFile(suffix,
+        store.key + " (a copy)", prefix + flag,
+        plan.AddFile(infix + suffix,
                      is_key ? store.content.key : store.content.certificates,
                      /*is_secret=*/is_key));
   };
-  use(stores.own, "tls-cert", ".pem", /*is_key=*/false);
-  use(stores.own, "tls-key", ".key", /*is_key=*/true);
-  use(stores.trusted, "tls-ca", "-ca.pem", /*is_key=*/false);
-  const std::string rules =
-      MemberRules(NamedIn(stores.own.content.certificates), plan);
-  plan.Set("", "tls-roles", rules);
-  if (plan.has_client_tls) {
-    plan.Add(
-        Verdict::kWarning, "tls-roles",
-        absl::StrCat(
-            "a certificate that matches ", Printable(rules),
-            " is a member's, and is refused on the client port; check that no "
-            "client uses one, as on a machine that it shares with a server"));
-  }
-  if (const absl::Status usable = CheckAsMember(stores, rules, plan);
+  use(stores.own, "-cert", ".pem", /*is_key=*/false);
+  use(stores.own, "-key", ".key", /*is_key=*/true);
+  if (stores.trusted) use(*stores.trusted, "-ca", "-ca.pem", /*is_key=*/false);
+}
+
+void ConvertClientTls(Settings& settings, const Account& owner, Plan& plan) {
+  constexpr char kKey[] = "ssl.clientAuth";
+  std::string demand =
+      absl::AsciiStrToLower(settings.TakeProperty(kKey).value_or("need"));
+  if (demand != "none" && demand != "want") demand = "need";
+  if (const auto stores = TakeStores(settings, "ssl.", demand != "none", plan))
+    UseStores(*stores, "zookeeper-tls", "-clients", owner, plan);
+  plan.Set(kKey, "zookeeper-client-auth", demand);
+  plan.Set("", "zookeeper-tls",
+           !plan.secure_port  ? "off"
+           : demand == "need" ? "mutual"
+                              : "on");
+  plan.requires_login = !plan.plain_port && demand == "need";
+}
+
+void ConvertQuorumTls(Settings& settings, const Account& owner, Plan& plan) {
+  const bool verifies_hosts = absl::EqualsIgnoreCase(
+      settings.TakeProperty("ssl.quorum.hostnameVerification").value_or("true"),
+      "true");
+  const std::optional<Stores> stores =
+      TakeStores(settings, "ssl.quorum.", /*needs_trust=*/true, plan);
+  if (!stores || !stores->trusted) return;
+  const std::string rules = MemberRules(
+      NamedIn(stores->own.content.certificates), verifies_hosts, plan);
+  if (const absl::Status usable =
+          CheckAsMember(stores->own, *stores->trusted, rules, plan);
       !usable.ok()) {
-    plan.Add(Verdict::kBreaks, stores.own.key,
+    plan.Add(Verdict::kBreaks, stores->own.key,
              absl::StrCat("coordd would not start: ", usable.message()));
   }
+  UseStores(*stores, "tls", "", owner, plan);
+  plan.Set("", "tls-roles", rules);
+  plan.Add(Verdict::kWarning, "sslQuorum",
+           "changing members and saving a snapshot need a certificate with the "
+           "common name operator:NAME, or an operator rule in tls-roles");
 }
 
-void ConvertClientTls(Settings& settings, Plan& plan) {
-  if (!plan.has_secure_port) return plan.Set("", "zookeeper-tls", "off");
-  const std::string demand = absl::AsciiStrToLower(
-      settings.TakeProperty("ssl.clientAuth").value_or("need"));
-  plan.Set("ssl.clientAuth", "zookeeper-tls",
-           demand == "none" || demand == "want" ? "on" : "mutual");
+void CopyOwnCertificates(Plan& plan) {
+  const std::string member = absl::StrCat("member-", plan.id);
+  for (const auto& [name, flag, suffix, is_key] :
+       {std::tuple(member + ".pem", "tls-cert", ".pem", false),
+        std::tuple(member + ".key", "tls-key", ".key", true),
+        std::tuple(std::string("ca.pem"), "tls-ca", "-ca.pem", false)}) {
+    const absl::StatusOr<std::string> pem = ReadFile(
+        absl::StrCat(plan.options.certificates, "/", name), kMaxSettingsBytes);
+    if (pem.ok()) {
+      plan.Set(name + " (a copy)", flag, plan.AddFile(suffix, *pem, is_key));
+    } else {
+      plan.Add(Verdict::kBreaks, "--certificates", pem.status().message());
+    }
+  }
 }
 
-void ReportMemberPort(bool requires_tls, bool requires_sasl, Plan& plan) {
-  if (requires_tls) {
-    plan.Add(Verdict::kWarning, "sslQuorum",
-             "changing members and saving a snapshot, also for the way back, "
-             "need a certificate with the common name operator:NAME, or an "
-             "operator rule in tls-roles");
-  } else if (requires_sasl) {
-    plan.Add(Verdict::kBreaks, "quorum.auth.serverRequireSasl",
-             "members authenticate each other only by TLS, so anyone who "
-             "reaches the quorum port could join; turn on sslQuorum first");
+void ReportOpenMemberPort(bool requires_sasl, Plan& plan) {
+  const std::string commands = absl::StrCat(
+      "Run `quorate cert init ca` once, and `quorate cert issue member:ID --ca "
+      "ca` for each server's id. Copy ca.pem, member-",
+      plan.id, ".pem and member-", plan.id,
+      ".key to a directory here, and convert with --certificates DIRECTORY");
+  if (requires_sasl) {
+    plan.Add(
+        Verdict::kBreaks, "quorum.auth.serverRequireSasl",
+        "members authenticate each other only by certificates. " + commands);
   } else if (!plan.address.IsLoopback()) {
     plan.Add(Verdict::kWarning, plan.address.ToString(),
-             "anyone who reaches this port can save a snapshot of all znodes "
-             "and change the members, without a login; let only members and "
-             "operators reach it");
+             "anyone who reaches this port can copy all znodes and change the "
+             "members; let only members and operators reach it, or give them "
+             "certificates. " +
+                 commands);
   }
 }
 
 }  // namespace
 
 void ConvertTls(Settings& settings, const Account& owner, Plan& plan) {
-  const bool between_servers = settings.TakeBool("sslQuorum");
+  const bool requires_sasl = settings.TakeBool("quorum.auth.serverRequireSasl");
+  const bool has_quorum_tls = settings.TakeBool("sslQuorum");
+  if (!plan.options.certificates.empty()) {
+    CopyOwnCertificates(plan);
+  } else if (has_quorum_tls) {
+    ConvertQuorumTls(settings, owner, plan);
+  } else {
+    ReportOpenMemberPort(requires_sasl, plan);
+  }
   plan.has_client_tls = settings.TakeBoolProperty("client.portUnification") ||
-                        plan.has_secure_port;
-  ReportMemberPort(between_servers,
-                   settings.TakeBool("quorum.auth.serverRequireSasl"), plan);
-  if (!between_servers && !plan.has_client_tls) return;
-  std::optional<Stores> client;
-  std::optional<Stores> quorum;
-  if (plan.has_client_tls) client = TakeStores(settings, "ssl.", plan);
-  if (between_servers) quorum = TakeStores(settings, "ssl.quorum.", plan);
-  if (client && quorum) CompareStores(*client, *quorum, plan);
-  // Clients cannot be changed, so the certificate that they know wins.
-  if (const auto& used = client ? client : quorum)
-    UseStores(*used, owner, plan);
-  ConvertClientTls(settings, plan);
-  if (!between_servers && plan.is_voter)
-    plan.Set("sslQuorum is off", "limit", "require_tls=false");
+                        plan.secure_port.has_value();
+  if (plan.has_client_tls) {
+    ConvertClientTls(settings, owner, plan);
+  } else if (!plan.Get("tls-cert").empty()) {
+    plan.Set("", "zookeeper-tls", "off");
+  }
 }
 
 }  // namespace quorate::tools::zk

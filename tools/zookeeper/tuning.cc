@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
@@ -66,7 +69,6 @@ constexpr char kOnlyFlag[] =
     "ZooKeeper ignores this in zoo.cfg too; it works only as a flag of the JVM";
 
 constexpr Reason kReasons[] = {
-    {"4lw.", "Quorate always answers a fixed set of four-letter words"},
     {"admin.",
      "there is no admin server; the flag metrics opens a status page"},
     {"autopurge.", kOwnSnapshots},
@@ -141,8 +143,21 @@ void ConvertSize(Settings& settings, Plan& plan) {
                     "it is not a number, so ZooKeeper ignores it too");
   }
   const auto min_bytes = static_cast<int64_t>(plan.max_znode_bytes);
-  SetWithin(kName, "max-znode-bytes", bytes, min_bytes, kMaxBytes, plan);
+  SetWithin(kName, "from-zookeeper-max-znode-bytes", bytes, min_bytes,
+            kMaxBytes, plan);
   plan.max_znode_bytes = std::clamp(bytes, min_bytes, kMaxBytes);
+}
+
+void ConvertWords(Settings& settings, bool has_read_only_mode, Plan& plan) {
+  constexpr char kKey[] = "4lw.commands.whitelist";
+  std::vector<std::string> words =
+      server::SplitList(settings.TakeProperty(kKey).value_or(""));
+  // ZooKeeper adds these by itself.
+  words.emplace_back("srvr");
+  if (has_read_only_mode) words.emplace_back("isro");
+  plan.Set(
+      kKey, "zookeeper-words",
+      absl::StrJoin(std::set<std::string>(words.begin(), words.end()), ","));
 }
 
 // Only on ZooKeeper's own port: any other may be taken.
@@ -163,6 +178,11 @@ absl::Status ConvertMetrics(Settings& settings, Plan& plan) {
   plan.Add(Verdict::kWarning, "metricsProvider.className",
            "Quorate's metrics have other names, and their port also serves a "
            "status page");
+  if (!plan.Get("tls-cert").empty()) {
+    plan.Add(
+        Verdict::kWarning, "metricsProvider.httpPort",
+        "with TLS between the members, Prometheus needs a certificate too");
+  }
   return absl::OkStatus();
 }
 
@@ -179,10 +199,12 @@ const char* ReasonToIgnore(absl::string_view name) {
 absl::Status ConvertTuning(Settings& settings, Plan& plan) {
   RETURN_IF_ERROR(ConvertSessions(settings, plan));
   ConvertSize(settings, plan);
-  if (absl::EqualsIgnoreCase(
-          settings.TakeJvmFlag("readonlymode.enabled").value_or(""), "true")) {
+  const bool has_read_only_mode = absl::EqualsIgnoreCase(
+      settings.TakeJvmFlag("readonlymode.enabled").value_or(""), "true");
+  if (has_read_only_mode)
     plan.Set("readonlymode.enabled", "zookeeper-read-only", "true");
-  }
+  ConvertWords(settings, has_read_only_mode, plan);
+  plan.Set("the way back", "zookeeper-derived-passwords", "true");
   RETURN_IF_ERROR(ConvertMetrics(settings, plan));
   for (const Risk& risk : kRisks) {
     const Settings::Value value = settings.TakeProperty(risk.key);

@@ -1,10 +1,10 @@
 #include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -15,8 +15,10 @@
 #include "coord/base/zxid.h"
 #include "coord/offline/saved_state.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/host_port.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
+#include "tools/cluster/find_program.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -26,14 +28,29 @@
 #include "tools/quorate/context.h"
 #include "tools/zookeeper/convert.h"
 #include "tools/zookeeper/export.h"
+#include "tools/zookeeper/go_back.h"
 #include "tools/zookeeper/plan.h"
+#include "tools/zookeeper/rehearsal.h"
+#include "tools/zookeeper/trial.h"
 
 namespace quorate::tools {
 namespace {
 
 struct ConvertArguments {
   zk::ConvertOptions options = {.directory = "", .out = ""};
+  std::string coordd;
   bool force = false;
+};
+
+struct RehearseArguments {
+  ConvertArguments convert;
+  zk::RehearsalOptions rehearsal;
+};
+
+struct GoBackArguments {
+  zk::GoBackOptions options;
+  std::string others;
+  bool no_wait = false;
 };
 
 struct ReportSection {
@@ -52,8 +69,28 @@ constexpr std::array<ReportSection, 4> kReportSections = {{
 
 std::string InTenths(absl::string_view activity, uint64_t done,
                      uint64_t total) {
-  return absl::StrCat(activity, ": ",
-                      10 * (10 * done / std::max<uint64_t>(total, 1)), "%");
+  if (total == 0) return std::string(activity);
+  return absl::StrCat(activity, ": ", 10 * (10 * done / total), "%");
+}
+
+// Shows progress while `work` runs, and cancels it at a signal.
+template <typename Work>
+auto Interruptibly(const Console& console, const Work& work) {
+  Progress progress(console, "reading");
+  const Interrupt interrupt;
+  return work([&](absl::string_view activity, uint64_t done, uint64_t all) {
+    progress.Update(InTenths(activity, done, all));
+    return interrupt.HasCome() ? absl::CancelledError("interrupted")
+                               : absl::OkStatus();
+  });
+}
+
+std::string DataDirectory(Context& context, const std::string& given) {
+  if (!given.empty()) return given;
+  // Before the command, --dir is parsed as the global option.
+  if (!context.in_shell() && !context.options().directory.empty())
+    return context.options().directory;
+  return zk::kPackagedDirectory;
 }
 
 void PrintPlan(const Console& console, const zk::Plan& plan,
@@ -86,24 +123,57 @@ void PrintPlan(const Console& console, const zk::Plan& plan,
   console.Print(json, text);
 }
 
-absl::Status RunConvert(Context& context, ConvertArguments arguments) {
-  const Console& console = context.console();
+absl::StatusOr<zk::Plan> MakePlan(Context& context,
+                                  ConvertArguments arguments) {
   zk::ConvertOptions& options = arguments.options;
-  const bool writes = !options.out.empty();
-  if (!writes) options.out = zk::kPackagedConfig;
-  // Before the command, --dir is parsed as the global option.
-  if (options.directory.empty() && !context.in_shell())
-    options.directory = context.options().directory;
-  if (options.directory.empty()) options.directory = zk::kPackagedDirectory;
-  const auto make_plan = [&] {
-    Progress progress(console, "reading");
-    return zk::PlanConversion(
-        options, [&](absl::string_view activity, uint64_t done, uint64_t all) {
-          progress.Update(InTenths(activity, done, all));
-          return absl::OkStatus();
-        });
-  };
-  ASSIGN_OR_RETURN(const zk::Plan plan, make_plan());
+  if (options.out.empty()) options.out = zk::kPackagedConfig;
+  options.directory = DataDirectory(context, options.directory);
+  Progress progress(context.console(), "reading");
+  ASSIGN_OR_RETURN(
+      zk::Plan plan,
+      zk::PlanConversion(options, [&](absl::string_view activity, uint64_t done,
+                                      uint64_t all) {
+        progress.Update(InTenths(activity, done, all));
+        return absl::OkStatus();
+      }));
+  const absl::StatusOr<std::string> coordd =
+      FindProgram(context.options().program, "coordd", arguments.coordd);
+  if (!coordd.ok()) {
+    plan.Add(zk::Verdict::kWarning, "coordd --check",
+             absl::StrCat("it was not run: ", coordd.status().message()));
+  } else if (plan.Count(zk::Verdict::kBreaks) == 0) {
+    RETURN_IF_ERROR(zk::CheckWithCoordd(*coordd, plan));
+  }
+  return plan;
+}
+
+absl::Status RunRehearse(Context& context, RehearseArguments arguments) {
+  const Console& console = context.console();
+  zk::RehearsalOptions& options = arguments.rehearsal;
+  options.timeout = context.timeout(options.timeout);
+  ASSIGN_OR_RETURN(options.coordd,
+                   FindProgram(context.options().program, "coordd",
+                               arguments.convert.coordd));
+  ASSIGN_OR_RETURN(zk::Plan plan, MakePlan(context, arguments.convert));
+  if (plan.Count(zk::Verdict::kBreaks) == 0) {
+    RETURN_IF_ERROR(AsLocal(Interruptibly(console, [&](const auto& progress) {
+      return zk::Rehearse(options, progress, plan);
+    })));
+  }
+  PrintPlan(console, plan, {});
+  if (plan.Count(zk::Verdict::kBreaks) > 0)
+    return LocalError(
+        "not ready; correct what would break, and rehearse again");
+  console.Remark(
+      "ready; if every machine says so, run `quorate zookeeper convert` with "
+      "--out and the same options");
+  return absl::OkStatus();
+}
+
+absl::Status RunConvert(Context& context, const ConvertArguments& arguments) {
+  const Console& console = context.console();
+  const bool writes = !arguments.options.out.empty();
+  ASSIGN_OR_RETURN(const zk::Plan plan, MakePlan(context, arguments));
   const int64_t breaks = plan.Count(zk::Verdict::kBreaks);
   std::vector<zk::WrittenFile> written;
   if (writes && (breaks == 0 || arguments.force)) {
@@ -125,31 +195,76 @@ absl::Status RunConvert(Context& context, ConvertArguments arguments) {
   return absl::OkStatus();
 }
 
-void PrintExport(const Console& console, const zk::ExportReport& report) {
+Json ToJson(const zk::ExportReport& report) {
   Json expiring = Json::array();
-  Table table({"SESSION THAT WILL EXPIRE", "EPHEMERALS"});
   for (const auto& [id, ephemerals] : report.expiring) {
-    const std::string session = FormatSession(id.value);
-    expiring.push_back({{"session", session}, {"ephemerals", ephemerals}});
-    table.Add({session, absl::StrCat(ephemerals)});
+    expiring.push_back(
+        {{"session", FormatSession(id.value)}, {"ephemerals", ephemerals}});
   }
-  if (console.json) {
-    return console.Print({{"zookeeper_snapshot", report.snapshot},
-                          {"zookeeper_zxid", ToString(report.zxid)},
-                          {"znodes", report.znodes},
-                          {"sessions", report.sessions},
-                          {"expiring_sessions", expiring},
-                          {"warnings", report.warnings}});
-  }
-  PrintPairs(console, {{"ZooKeeper's snapshot", report.snapshot},
-                       {"znodes", absl::StrCat(report.znodes)},
-                       {"sessions",
-                        absl::StrCat(report.sessions, " (ZooKeeper can resume ",
-                                     report.sessions - expiring.size(), ")")}});
-  if (!expiring.empty()) table.Print(console);
+  return {{"zookeeper_snapshot", report.snapshot},
+          {"zookeeper_zxid", ToString(report.zxid)},
+          {"znodes", report.znodes},
+          {"sessions", report.sessions},
+          {"expiring_sessions", expiring},
+          {"warnings", report.warnings}};
+}
+
+void PrintExport(const Console& console, const zk::ExportReport& report) {
+  PrintPairs(console,
+             {{"ZooKeeper's snapshot",
+               report.snapshot.empty() ? "not written" : report.snapshot},
+              {"znodes", absl::StrCat(report.znodes)},
+              {"sessions",
+               absl::StrCat(report.sessions, " (ZooKeeper can resume ",
+                            report.sessions - report.expiring.size(), ")")}});
+  Table table({"SESSION THAT WILL EXPIRE", "EPHEMERALS"});
+  for (const auto& [id, ephemerals] : report.expiring)
+    table.Add({FormatSession(id.value), absl::StrCat(ephemerals)});
+  if (!report.expiring.empty()) table.Print(console);
   for (const std::string& warning : report.warnings) console.Warn(warning);
-  console.Remark(
-      "next: do this with the same file on every server, and start ZooKeeper");
+}
+
+void PrintWayBack(const Console& console, const zk::GoBackReport& report) {
+  if (console.json) {
+    Json json = ToJson(report.exported);
+    json["already_done"] = report.was_done;
+    json["lacks_data"] = report.lacks_data;
+    json["set_aside"] = report.set_aside;
+    console.Print(json);
+  } else if (report.was_done) {
+    console.out << "this machine has already gone back; nothing was changed\n";
+  } else if (!report.lacks_data.empty()) {
+    console.out << "ZooKeeper will copy its data from the other servers: "
+                << report.lacks_data << "\n";
+  } else {
+    PrintExport(console, report.exported);
+  }
+  for (const std::string& path : report.set_aside)
+    console.Remark("ZooKeeper's old files are in " + path);
+}
+
+absl::Status RunGoBack(Context& context, GoBackArguments arguments) {
+  const Console& console = context.console();
+  zk::GoBackOptions& options = arguments.options;
+  options.directory =
+      zk::AbsolutePath(DataDirectory(context, options.directory));
+  options.timeout = context.timeout(options.timeout);
+  options.waits = !arguments.no_wait;
+  for (const std::string& each : server::SplitList(arguments.others)) {
+    const absl::StatusOr<server::HostPort> other = server::ParseHostPort(each);
+    if (!other.ok())
+      return UsageError(absl::StrCat("--others: ", other.status().message()));
+    options.others.push_back(*other);
+  }
+  const absl::StatusOr<zk::GoBackReport> report = Interruptibly(
+      console,
+      [&](const auto& progress) { return zk::GoBack(options, progress); });
+  if (!report.ok()) return AsLocal(report.status());
+  PrintWayBack(console, *report);
+  console.Remark(options.only_reports
+                     ? "nothing was changed, because of --dry-run"
+                     : "next: start ZooKeeper on this machine");
+  return absl::OkStatus();
 }
 
 absl::StatusOr<zk::ExportReport> ExportWithProgress(
@@ -170,30 +285,42 @@ absl::StatusOr<zk::ExportReport> ExportWithProgress(
       });
 }
 
-}  // namespace
-
-void AddZooKeeperVerbs(CommandLine& line, Context& context) {
-  auto arguments = std::make_shared<ConvertArguments>();
-  zk::ConvertOptions& options = arguments->options;
-  line.AddVerb("zookeeper", "replace a ZooKeeper ensemble where it stands")
-      .AddVerb("convert",
-               "make this machine's coordd.conf from a ZooKeeper server's "
-               "files, and report what would break; ZooKeeper may keep running")
-      .Positional("ZOO_CFG", &options.zoo_cfg, "the server's zoo.cfg")
-      .Option("--out", &options.out, "FILE",
-              "write the configuration to FILE, keeping a copy of the old one, "
-              "and prepare DATA_DIR (default: only report)")
+Verb& AddConvertOptions(Verb& verb, ConvertArguments& arguments) {
+  zk::ConvertOptions& options = arguments.options;
+  return verb.Positional("ZOO_CFG", &options.zoo_cfg, "the server's zoo.cfg")
       .Option("--dir", &options.directory, "DATA_DIR",
               absl::StrCat("coordd's data directory, which must be empty "
                            "(default: ",
                            zk::kPackagedDirectory, ")"))
       .Option("--jvm-flags", &options.jvm_flags, "FLAGS",
-              "the server's command line, or its -D flags")
+              "the server's command line, or its -D flags (default: those of "
+              "the running server)")
       .Option("--jaas", &options.jaas, "FILE",
               "the server's JAAS file (default: the one that FLAGS name)")
       .Option("--host", &options.host, "NAME",
               "this machine's name as the other servers list it, if its own "
-              "line has 0.0.0.0")
+              "line has 0.0.0.0; for a standalone server, open the member's "
+              "port to other machines under this name")
+      .Flag("--ip-addresses", &options.lists_ip_addresses,
+            "list the members by IP address, if the machines spell the "
+            "server.ID lines differently")
+      .Option("--certificates", &options.certificates, "DIR",
+              "secure the members with ca.pem, member-ID.pem and member-ID.key "
+              "of `quorate cert` in DIR")
+      .Option("--coordd", &arguments.coordd, "PATH",
+              "the coordd program (default: the one beside quorate)");
+}
+
+void AddConvertVerb(Verb& group, Context& context) {
+  auto arguments = std::make_shared<ConvertArguments>();
+  Verb verb = group.AddVerb(
+      "convert",
+      "make this machine's coordd.conf from a ZooKeeper server's files, and "
+      "report what would break; ZooKeeper may keep running");
+  AddConvertOptions(verb, *arguments)
+      .Option("--out", &arguments->options.out, "FILE",
+              "write the configuration to FILE, keeping a copy of the old one, "
+              "and prepare DATA_DIR (default: only report)")
       .Flag("--force", &arguments->force,
             "write even if something would break; the exit code is still 5")
       .Needs("--force", "--out")
@@ -202,6 +329,62 @@ void AddZooKeeperVerbs(CommandLine& line, Context& context) {
           "quorate zookeeper convert zoo.cfg --out /etc/quorate/coordd.conf "
           "--jvm-flags=-Djute.maxbuffer=4194304")
       .Does([arguments, &context] { return RunConvert(context, *arguments); });
+}
+
+void AddRehearseVerb(Verb& group, Context& context) {
+  auto arguments = std::make_shared<RehearseArguments>();
+  Verb verb = group.AddVerb(
+      "rehearse",
+      "try the move on spare ports and a scratch directory while ZooKeeper "
+      "serves; run it on all machines at once");
+  AddConvertOptions(verb, arguments->convert)
+      .Option("--port-offset",
+              Number{&arguments->rehearsal.port_offset, 1, 32'000}, "N",
+              "use the ports N and 2 N above each quorum port (default: 10000)")
+      .Example("quorate zookeeper rehearse /etc/zookeeper/conf/zoo.cfg")
+      .Does([arguments, &context] { return RunRehearse(context, *arguments); });
+}
+
+void AddGoBackVerb(Verb& group, Context& context) {
+  auto arguments = std::make_shared<GoBackArguments>();
+  zk::GoBackOptions& options = arguments->options;
+  group
+      .AddVerb("go-back",
+               "give the stopped member's data to this machine's ZooKeeper "
+               "server, and retire the member; run it on every machine")
+      .Positional("ZOO_CFG", &options.zoo_cfg, "the server's zoo.cfg")
+      .Option("--dir", &options.directory, "DATA_DIR",
+              absl::StrCat("coordd's data directory (default: ",
+                           zk::kPackagedDirectory, ")"))
+      .Flag("--dry-run", &options.only_reports,
+            "only name the sessions that would not survive, and what stands in "
+            "the way; the member may be running")
+      .Option("--snapshot", &options.snapshot, "FILE",
+              "use this saved snapshot instead of the member's log; pass the "
+              "same one on every machine")
+      .Option("--others", &arguments->others, "HOST:PORT,...",
+              "the client ports of ZooKeeper's other servers (default: as in "
+              "their server.ID lines, or else like this server's)")
+      .Flag(
+          "--no-wait", &arguments->no_wait,
+          "do not wait for the other servers, because you have seen them serve")
+      .Flag("--force", &options.overwrites,
+            "go on even if ZooKeeper has served since the move, and give up "
+            "those writes")
+      .Example(
+          "quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg --dry-run")
+      .Example("quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg")
+      .Does([arguments, &context] { return RunGoBack(context, *arguments); });
+}
+
+}  // namespace
+
+void AddZooKeeperVerbs(CommandLine& line, Context& context) {
+  Verb group =
+      line.AddVerb("zookeeper", "replace a ZooKeeper ensemble where it stands");
+  AddRehearseVerb(group, context);
+  AddConvertVerb(group, context);
+  AddGoBackVerb(group, context);
 }
 
 void AddToZooKeeperVerb(Verb& group, Context& context) {
@@ -218,8 +401,17 @@ void AddToZooKeeperVerb(Verb& group, Context& context) {
       .Does([file, directory, &context] {
         const auto report =
             ExportWithProgress(context.console(), *file, *directory);
-        if (report.ok()) PrintExport(context.console(), *report);
-        return AsLocal(report.status());
+        if (!report.ok()) return AsLocal(report.status());
+        const Console& console = context.console();
+        if (console.json) {
+          console.Print(ToJson(*report));
+        } else {
+          PrintExport(console, *report);
+        }
+        console.Remark(
+            "next: do this with the same file on every server, and start "
+            "ZooKeeper");
+        return absl::OkStatus();
       });
 }
 

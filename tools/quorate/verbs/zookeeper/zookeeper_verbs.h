@@ -1,4 +1,4 @@
-// The commands `quorate zookeeper convert` and `quorate snapshot to-zookeeper`.
+// The commands below `quorate zookeeper`, and `quorate snapshot to-zookeeper`.
 //
 // `context` must outlive the command line.
 
@@ -11,7 +11,7 @@
 namespace quorate::tools {
 
 void AddZooKeeperVerbs(CommandLine& line, Context& context);
-// Adds the second command to the group `snapshot`.
+// Adds to-zookeeper to the group `snapshot`.
 void AddToZooKeeperVerb(Verb& group, Context& context);
 
 }  // namespace quorate::tools

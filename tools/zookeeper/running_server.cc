@@ -1,0 +1,144 @@
+#include "tools/zookeeper/running_server.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "coord/runtime/listener.h"
+#include "tools/common/atomic_file.h"
+#include "tools/zookeeper/settings.h"
+
+namespace quorate::tools::zk {
+namespace {
+
+namespace fs = std::filesystem;
+using Words = std::vector<std::string>;
+
+std::optional<Words> ReadWords(const fs::path& path) {
+  const absl::StatusOr<std::string> text =
+      ReadFile(path.string(), kMaxSettingsBytes);
+  if (!text.ok()) return std::nullopt;
+  Words words = absl::StrSplit(*text, '\0', absl::SkipEmpty());
+  return words;
+}
+
+// The process may have another root or working directory than this one.
+fs::path AsSeenBy(const fs::path& process, const std::string& path) {
+  return absl::StartsWith(path, "/") ? process / ("root" + path)
+                                     : process / "cwd" / path;
+}
+
+bool IsMainClass(const std::string& word) {
+  return absl::StartsWith(word, "org.apache.zookeeper.server.") &&
+         absl::EndsWith(word, "Main");
+}
+
+bool AddLine(absl::string_view line, Properties& flags) {
+  absl::StatusOr<Properties> later = ParseJvmFlags(line);
+  if (!later.ok()) return false;
+  later->merge(flags);
+  flags = *std::move(later);
+  return true;
+}
+
+bool AddVariable(const Words& environment, const char* name,
+                 Properties& flags) {
+  for (absl::string_view entry : environment) {
+    if (absl::ConsumePrefix(&entry, absl::StrCat(name, "=")))
+      return AddLine(entry, flags);
+  }
+  return true;
+}
+
+bool AddArgument(const fs::path& process, absl::string_view word,
+                 Properties& flags) {
+  if (absl::ConsumePrefix(&word, "@")) {
+    const absl::StatusOr<std::string> text = ReadText(
+        AsSeenBy(process, std::string(word)).string(), kMaxSettingsBytes);
+    return text.ok() && AddLine(*text, flags);
+  }
+  if (absl::ConsumePrefix(&word, "-D")) {
+    const std::pair<std::string, std::string> parts =
+        absl::StrSplit(word, absl::MaxSplits('=', 1));
+    flags[parts.first] = parts.second;
+  }
+  return true;
+}
+
+// The sources are in the order in which the JVM lets them override each other.
+std::optional<Properties> FlagsOf(const fs::path& process,
+                                  const Words& arguments) {
+  const std::optional<Words> environment = ReadWords(process / "environ");
+  Properties flags;
+  bool is_read = environment &&
+                 AddVariable(*environment, "JAVA_TOOL_OPTIONS", flags) &&
+                 AddVariable(*environment, "JDK_JAVA_OPTIONS", flags);
+  for (const std::string& word : arguments)
+    is_read = is_read && AddArgument(process, word, flags);
+  if (!is_read || !AddVariable(*environment, "_JAVA_OPTIONS", flags))
+    return std::nullopt;
+  return flags;
+}
+
+// Returns a file of ZooKeeper's start scripts that sets flags, or "".
+std::string ScriptWithFlags(const std::string& zoo_cfg) {
+  for (const char* name : {"java.env", "zookeeper-env.sh", "environment"}) {
+    std::string path = absl::StrCat(DirectoryOf(zoo_cfg), "/", name);
+    const std::string text = ReadFile(path, kMaxSettingsBytes).value_or("");
+    for (const char* flag : {"-Dzookeeper.", "-Djava.security.", "-Djute."}) {
+      if (absl::StrContains(text, flag)) return path;
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+std::optional<Properties> FindJvmFlags(const std::string& zoo_cfg,
+                                       const std::string& proc) {
+  std::error_code error;
+  for (fs::directory_iterator next(proc, error), end; next != end;
+       next.increment(error)) {
+    const fs::path& process = next->path();
+    const Words words = ReadWords(process / "cmdline").value_or(Words());
+    const auto main_class = std::ranges::find_if(words, IsMainClass);
+    // A shell or sudo may have the same words, but not as its own arguments.
+    if (words.end() - main_class < 2 ||
+        !absl::StrContains(words.front(), "java") ||
+        !fs::equivalent(AsSeenBy(process, main_class[1]), zoo_cfg, error)) {
+      continue;
+    }
+    return FlagsOf(process, {words.begin(), main_class});
+  }
+  return std::nullopt;
+}
+
+void ReportUnknownJvmFlags(Plan& plan) {
+  constexpr char kRisk[] =
+      ", and its flags may demand logins or TLS; pass its command line with "
+      "--jvm-flags";
+  if (!Listener::Open(plan.client_address).ok()) {
+    plan.Add(Verdict::kBreaks, "--jvm-flags",
+             absl::StrCat("a server uses ", plan.client_address.ToString(),
+                          ", but its process cannot be read", kRisk,
+                          ", or run this command as root"));
+  } else if (const std::string script = ScriptWithFlags(plan.options.zoo_cfg);
+             !script.empty()) {
+    plan.Add(Verdict::kBreaks, "--jvm-flags",
+             absl::StrCat("ZooKeeper is not running, but is started with ",
+                          Printable(script), kRisk));
+  } else {
+    plan.Add(Verdict::kWarning, "--jvm-flags",
+             absl::StrCat("ZooKeeper is not running", kRisk));
+  }
+}
+
+}  // namespace quorate::tools::zk
