@@ -22,6 +22,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "cluster logs" "cluster apply" "cluster export" "cluster grow" \
   "cluster shrink" "cluster replace" "cluster rolling-restart" \
   "cluster connect-string" "snapshot from-zookeeper" bench put deleteall \
+  "zookeeper rehearse" "zookeeper convert" "zookeeper go-back" \
   export import undo lock elect health help version; do
   # The words of a verb are arguments of their own.
   # shellcheck disable=SC2086

@@ -2,12 +2,26 @@
 # before, during and after the commands of the page.
 # shellcheck shell=bash
 
+# await TEXT FILE
+await() {
+  until grep --quiet "$1" "$2"; do sleep 0.1; done
+}
+export -f await
+
 systemctl() {
   if [[ "${*: -1}" != zookeeper ]]; then
     # Going back waits for the client, which would otherwise miss Quorate.
-    [[ "$1" != disable ]] ||
-      timeout 100 sh -c 'until grep -q Quorate ../client.log; do sleep 0.1; done'
-    coordd_unit "$@"
+    [[ "$1" != disable ]] || await Quorate ../client.log
+    if [[ "${PWD}" != */c.example ]]; then
+      coordd_unit "$@"
+    elif [[ "$1" != disable ]]; then
+      # This member is stopped before it has stored the leader's snapshot.
+      coordd_unit "$@"
+      await 'msg="serving"' ../a.example/log
+      await 'msg="serving"' ../b.example/log
+      coordd_unit stop
+      rm -f /var/lib/quorate/coordd/{snapshot,received}-*
+    fi
   elif [[ "$1" == disable ]]; then
     kill "$(< zookeeper.pid)"
     tail --pid="$(< zookeeper.pid)" --sleep-interval=0.05 --follow /dev/null
@@ -38,7 +52,7 @@ client = KazooClient("a.example,b.example,c.example", timeout=40,
 client.start(120)
 client.create("/holder", ephemeral=True)
 session, written, systems = client.client_id, set(), []
-deadline = time.monotonic() + 200
+deadline = time.monotonic() + 280
 while len(systems) < 3:
     assert time.monotonic() < deadline, "the client did not see both moves"
     try:
@@ -82,5 +96,7 @@ prepare() {
 }
 
 verify() {
+  [[ "$(grep --count "znodes equal the live server's" output)" == 3 ]]
+  grep 'ZooKeeper will copy its data from the other servers' output
   wait "${client_pid}" || { tail client.log ./*.example/log && return 1; }
 }

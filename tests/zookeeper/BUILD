@@ -36,6 +36,8 @@ PROGRAMS = [
         "import_test": [],
         "logins_test": [],
         "move_test": [],
+        "secured_test": ["Verdicts.java"],
         "tls_test": [],
+        "way_back_test": [],
     }.items()
 ]

@@ -157,7 +157,8 @@ class MembersTest(unittest.TestCase):
                 self.quorate(*tls(name), "snapshot", "take"), reason)
             self.assertEqual(self.ask(b"ruok", name), b"imok")
         self.assertEqual(self.ask(b"ruok"), b"imok")
-        for name in ["a", "eve", None]:
+        self.assertIn(b"Mode:", self.ask(b"srvr", "a"))
+        for name in ["eve", None]:
             self.assertEqual(self.ask(b"srvr", name), b"")
         self.assertRefused(
             self.quorate(*tls("app", roles="member=CN:x"), "--timeout=1s", "ls",
@@ -231,6 +232,41 @@ class MembersTest(unittest.TestCase):
         self.assertEqual(self.ask(b"srvr", secure=False, port=port), b"")
         self.assertRefused(self.quorate("get", "/plain"), "without TLS")
 
+    def test_the_port_has_a_certificate_of_its_own(self):
+        issue("web", "/CN=web", "sibling", "extendedKeyUsage=serverAuth")
+        own = ["--zookeeper-tls=on", "--zookeeper-tls-cert=web.pem",
+               "--zookeeper-tls-key=web.key"]
+        check = [COORDD, "--check", "--dir=unused", "--join=b:1",
+                 "--listen=127.0.0.1:1", "--zookeeper-listen=127.0.0.1:2", *own]
+        self.assertRefused(run(*check), "needs --zookeeper-tls-ca")
+        self.assertEqual(run(*check, "--zookeeper-client-auth=none"), (0, ""))
+        self.assertFalse(Path("unused").exists())
+        self.start([*tls("a"), *own, "--zookeeper-tls-ca=sibling.pem"])
+        self.assertIn(b"Mode:", self.ask(b"srvr", "eve"))
+        self.assertEqual(self.ask(b"srvr", "app"), b"")
+
+        issue("web", "/CN=renewed", "sibling", "extendedKeyUsage=serverAuth")
+        wait_until(lambda: Path("web.pem").read_text() ==
+                   ssl.get_server_certificate(("127.0.0.1", self.zookeeper)),
+                   "the port shows the renewed certificate")
+
+    def test_a_converted_standalone_server(self):
+        self.start(["--zookeeper-standalone", "--zookeeper-words=srvr,conf",
+                    "--zookeeper-derived-passwords",
+                    "--zookeeper-clients-only"])
+        self.assertIn(b"Mode: standalone", self.ask(b"srvr", secure=False))
+        self.assertIn(b"dataDir=", self.ask(b"conf", secure=False))
+        self.assertIn(b"not in the whitelist", self.ask(b"cons", secure=False))
+        self.assertEqual(self.connect().get("/zookeeper/config")[0], b"")
+        self.assertRefused(self.quorate("ls", "/"), "must log in")
+        joiner = subprocess.Popen(
+            [COORDD, "--dir=stranger", f"--join={self.addresses[0]}",
+             f"--listen=127.0.0.1:{servers.free_ports(1)[0]}",
+             "--segment-bytes=4194304"])
+        self.addCleanup(joiner.wait)
+        self.addCleanup(joiner.kill)
+        self.await_log("Peer/Messages needs an operator's certificate")
+
     def test_a_renewal_that_cannot_be_served_is_not_used(self):
         names = "subjectAltName=DNS:d.q.example"
         issue("d", "/", "issuing", names)
@@ -238,6 +274,25 @@ class MembersTest(unittest.TestCase):
         issue("d", "/", "issuing", names, key="rsa:512")
         self.await_log("OpenSSL refuses to serve")
         self.assertEqual(self.ask(b"ruok"), b"imok")
+
+    def test_a_renewal_ends_no_resumed_session(self):
+        for name, issuer, extension in [
+                ("renewed", "issuing", "subjectAltName=DNS:r.q.example"),
+                ("far", "sibling", "subjectAltName=DNS:far")]:
+            issue(name, "/", issuer, extension)
+        with open("renewed.pem", "a") as chain:
+            chain.write(Path("issuing.pem").read_text())
+        Path("far-chain.pem").write_text(
+            Path("far.pem").read_text() + Path("sibling.pem").read_text())
+        Path("far-chain.key").write_text(Path("far.key").read_text())
+        self.start(tls("renewed", ca="root"))
+        # Like a resumed session, "far" shows no intermediate certificate.
+        self.assertEqual(self.ask(b"srvr", "far"), b"")
+        self.assertIn(b"Mode:", self.ask(b"srvr", "far-chain"))
+        with open("renewed.pem", "a") as chain:
+            chain.write(Path("root.pem").read_text())
+        self.await_log("loaded new TLS files")
+        self.assertIn(b"Mode:", self.ask(b"srvr", "far"))
 
     def test_kerberos(self):
         port, = servers.free_ports(1)
@@ -278,6 +333,8 @@ class MembersTest(unittest.TestCase):
                 "--zookeeper-keytab=hbase.keytab"), "expected a key of")
         self.start([service, "--zookeeper-keytab=zookeeper.keytab",
                     "--zookeeper-remove-host-from-principal",
+                    "--zookeeper-auth-to-local=RULE:[2:$1-rule] DEFAULT",
+                    f"--zookeeper-krb5-config={here}/krb5.conf",
                     "--zookeeper-require-login=sasl"])
         code, output = self.zkcli(
             "create", "/hbase", "x", "auth::ra,world:anyone:r",
@@ -285,8 +342,17 @@ class MembersTest(unittest.TestCase):
             jvm=["-Djava.security.auth.login.config=jaas.conf",
                  "-Djava.security.krb5.conf=krb5.conf"])
         self.assertEqual(code, 0, output)
-        self.assertIn("sasl:hbase@TEST:",
+        self.assertIn("sasl:hbase-rule@TEST:",
                       self.quorate("acl", "get", "/hbase")[1])
+
+        # The service gets a new key, which its keytab lacks.
+        run("/usr/sbin/kadmin.local", input="cpw -randkey zookeeper/localhost")
+        self.zkcli("ls", "/",
+                   settings={"server.principal": "zookeeper/localhost"},
+                   jvm=["-Djava.security.auth.login.config=jaas.conf",
+                        "-Djava.security.krb5.conf=krb5.conf"])
+        self.await_log("SASL GSSAPI failed")
+        self.assertRegex(self.log.read_text(), "GSSAPI failed: .*keytab")
 
 
 if __name__ == "__main__":

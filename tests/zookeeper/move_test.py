@@ -49,6 +49,7 @@ class MoveTest(unittest.TestCase):
             [QUORATE, "zookeeper", "convert",
              self.scratch / f"{number}/zoo.cfg",
              "--dir", self.scratch / f"q{number}",
+             "--coordd", COORDD, "--jvm-flags=java",
              "--out", self.scratch / f"{number}.conf"], check=True)
 
     def start(self, number):

@@ -81,10 +81,10 @@ class TlsTest(unittest.TestCase):
         self.cluster.run("cert", "init", str(self.scratch / "other"))
         self.assertEqual(self.ask(b"ruok"), b"imok")
         self.assertIn(b"version", self.ask(b"srvr", self.issue("good")))
+        self.assertIn(b"version", self.ask(b"srvr", self.issue("member:9")))
         log = self.ca.parent / "member-1/log"
         for files, reason in [
             (None, "without TLS"),
-            (self.issue("member:9"), "found member:9"),
             (self.issue("eve", self.scratch / "other"), "local issuer"),
         ]:
             self.assertEqual(self.ask(b"srvr", files), b"", reason)
