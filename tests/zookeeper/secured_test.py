@@ -31,9 +31,10 @@ TRUST = ["ssl.trustStore.location=ca.jks", "ssl.trustStore.password=secret",
 # A client is a list of the Java client's properties.
 PLAIN = {
     "anonymous": [],
+    # Before any login, because ZooKeeper would try the last user's password.
+    "padded name": ["sasl.clientconfig=Padded"],
     "password": ["sasl.clientconfig=Alice"],
     "wrong password": ["sasl.clientconfig=Guess"],
-    "padded name": ["sasl.clientconfig=Padded"],
 }
 TLS = {
     name: ["client.secure=true", "ssl.trustStore.location=ca.crt",
