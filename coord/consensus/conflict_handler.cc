@@ -33,13 +33,21 @@ Standing StandingIn(const Message& message) {
 
 Standing StandingOf(const Core& core) {
   const Configuration& configuration = core.configuration();
+  const auto* follower = std::get_if<Follower>(&core.role());
+  // A follower that is catching up knows less than its leader.
+  if (follower != nullptr &&
+      follower->standing.version >= configuration.version()) {
+    return follower->standing;
+  }
   Standing standing;
-  if (configuration.parent().IsNone()) {
+  // A newcomer to a successor first replays the configurations of the parent.
+  if (configuration.parent().IsNone() &&
+      configuration.ensemble() == core.hard_state().ensemble) {
     standing.founders_hash = core.profile().founders_hash;
   }
   standing.version = configuration.version();
   standing.replaced = configuration.replaced();
-  if (const auto* follower = std::get_if<Follower>(&core.role())) {
+  if (follower != nullptr) {
     standing.quorum_epoch = follower->standing.quorum_epoch;
     standing.quorum_ms = follower->standing.quorum_ms;
   } else if (const auto* leader = std::get_if<Leader>(&core.role());
