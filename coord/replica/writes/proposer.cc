@@ -389,7 +389,8 @@ void Proposer::OnReport(MemberId member, const MemberReport& report) {
           consensus::kDefaultZnodeBytes ||
       std::max(state_.format(), CommonFormat()) >= tree::kLargeZnodesFormat;
   all_read_fourth_format_ =
-      std::max(state_.format(), CommonFormat()) >= tree::kFourthFormat;
+      std::max({state_.format(), core_.configuration().format(),
+                CommonFormat()}) >= tree::kFourthFormat;
 }
 
 // The configuration's format also vouches for members that are down.
