@@ -72,6 +72,16 @@ class StyleTest(unittest.TestCase):
     def test_clean_file_passes(self):
         self.assertEqual(self.cxx("int F() { return 1; }\n"), [])
 
+    def test_every_flag_and_route_is_in_a_test(self):
+        self.assertCountEqual(self.findings({
+            "docs/reference/servers.md":
+                "- `--a N`: x\n- `--b`: y\n\n## brokerd\n\n- `--c`: z\n",
+            "coord/server/BUILD": 'srcs = ["a.cc"]',
+            "coord/server/a.cc": 'auto h = {{"/x", [] {}},\n{"/y", [] {}}};\n',
+            "tests/a_test.sh": "coordd --a=1 --b-more; curl host/x\n",
+        }), ["coord/server/a.cc:2: untested",
+             "docs/reference/servers.md:2: untested"])
+
     def test_layers(self):
         for path, name in (
                 ("coord/tree/a.cc", "coord/consensus/core.h"),

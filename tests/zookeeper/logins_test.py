@@ -345,6 +345,20 @@ class MembersTest(unittest.TestCase):
         self.assertIn("sasl:hbase-rule@TEST:",
                       self.quorate("acl", "get", "/hbase")[1])
 
+        self.log.unlink()  # The next ensemble starts a log of its own.
+        self.start([service, "--zookeeper-keytab=zookeeper.keytab",
+                    "--zookeeper-remove-realm-from-principal",
+                    f"--zookeeper-krb5-config={here}/krb5.conf",
+                    "--zookeeper-require-login=sasl"])
+        code, output = self.zkcli(
+            "create", "/hbase", "x", "auth::ra,world:anyone:r",
+            settings={"server.principal": "zookeeper/localhost"},
+            jvm=["-Djava.security.auth.login.config=jaas.conf",
+                 "-Djava.security.krb5.conf=krb5.conf"])
+        self.assertEqual(code, 0, output)
+        self.assertIn("sasl:hbase/localhost:",
+                      self.quorate("acl", "get", "/hbase")[1])
+
         # The service gets a new key, which its keytab lacks.
         run("/usr/sbin/kadmin.local", input="cpw -randkey zookeeper/localhost")
         self.zkcli("ls", "/",
