@@ -162,7 +162,7 @@ class RandomMessages {
 };
 
 TEST(ConflictTest, NoMessageAbortsAMemberOrTakesBackWhatItCommitted) {
-  SeededRandom random(TestSeed());
+  SeededRandom random{TestSeed()};
   RandomMessages messages(random);
   int committing = 0;
   for (int round = 0; round < 1000; ++round) {

@@ -1,5 +1,6 @@
 #include "tools/quorate/verbs/member/statuses.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
