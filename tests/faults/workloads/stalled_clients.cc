@@ -67,7 +67,7 @@ void StalledClients::Add(const std::string& address) {
   writer.String(Handshake());
   if (random_.Below(5) > 0) {
     writer.Int(kUploadBytes);
-    client.padding_bytes = kUploadBytes / 10 * 6;
+    client.padding_bytes = size_t{kUploadBytes} / 10 * 6;
     return;
   }
   for (int i = 0; i < 30; ++i) writer.String(GetData(path_));
