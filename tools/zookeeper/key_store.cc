@@ -63,25 +63,33 @@ absl::StatusOr<KeyStore> ParsePkcs12Store(BIO& input,
   return store;
 }
 
-// The copy is private, but keytool insists on a password.
-constexpr char kCopyPassword[] = "private";
-
-absl::Status ConvertJks(const std::string& path, const std::string& password,
-                        const std::string& copy) {
+// Writes the store as PKCS 12, and returns the password of that copy.
+absl::StatusOr<std::string> ConvertJks(const std::string& path,
+                                       const std::string& password,
+                                       const std::string& copy) {
   // A trust store can be read without its password. keytool then asks for it,
-  // and finds its input empty.
-  std::vector<std::string> arguments = {
-      "keytool",    "-importkeystore", "-noprompt",   "-srckeystore",
-      path,         "-destkeystore",   copy,          "-deststoretype",
-      "PKCS12",     "-deststorepass",  kCopyPassword, "-destkeypass",
-      kCopyPassword};
+  // and finds its input empty. It insists on one for the copy.
+  std::string copy_password = password.empty() ? "private" : password;
+  std::vector<std::string> arguments = {"keytool",
+                                        "-importkeystore",
+                                        "-noprompt",
+                                        "-srckeystore",
+                                        path,
+                                        "-destkeystore",
+                                        copy,
+                                        "-deststoretype",
+                                        "PKCS12",
+                                        "-deststorepass:env",
+                                        "STORE_PASSWORD"};
   if (!password.empty())
     arguments.insert(arguments.end(), {"-srcstorepass:env", "STORE_PASSWORD"});
-  return ChildProcess::Run({.executable = "/usr/bin/env",
-                            .arguments = arguments,
-                            .environment = {"STORE_PASSWORD=" + password},
-                            .log_path = copy + ".log"},
-                           absl::Minutes(2));
+  RETURN_IF_ERROR(
+      ChildProcess::Run({.executable = "/usr/bin/env",
+                         .arguments = arguments,
+                         .environment = {"STORE_PASSWORD=" + copy_password},
+                         .log_path = copy + ".log"},
+                        absl::Minutes(2)));
+  return copy_password;
 }
 
 }  // namespace
@@ -93,8 +101,9 @@ absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
       absl::StartsWith(bytes, "\xce\xce\xce\xce")) {
     ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::Create());
     const std::string copy = scratch->path() + "/store.p12";
-    RETURN_IF_ERROR(ConvertJks(path, password, copy));
-    return ReadKeyStore(copy, kCopyPassword);
+    ASSIGN_OR_RETURN(const std::string copy_password,
+                     ConvertJks(path, password, copy));
+    return ReadKeyStore(copy, copy_password);
   }
   const absl::Cleanup clear_errors = [] { ERR_clear_error(); };
   const openssl::Owned<BIO, BIO_free> input(
