@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@
 #include "coord/offline/past_state.h"
 #include "coord/runtime/listener.h"
 #include "coord/runtime/posix_file_system.h"
+#include "coord/storage/file_names.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
@@ -83,13 +85,19 @@ absl::Status MoveToSparePorts(int32_t offset, Plan& trial) {
 // Returns the state that the member was founded with, before sessions expired.
 absl::StatusOr<replica::PastState> ImportedState(const std::string& directory) {
   const auto files = storage::MakePosixFileSystem();
-  ASSIGN_OR_RETURN(replica::PastState past,
-                   replica::RebuildState(*files, directory, {}));
-  if (past.last > past.oldest) {
-    past.state.reset();
-    ASSIGN_OR_RETURN(past, replica::RebuildState(*files, directory,
-                                                 {.zxid = past.oldest.Next()}));
+  ASSIGN_OR_RETURN(const std::vector<std::string> names,
+                   files->List(directory));
+  std::set<consensus::Zxid> snapshots;
+  for (const std::string& name : names) {
+    if (const auto own = storage::ParseSnapshotName(name))
+      snapshots.insert(*own);
+    if (const auto sent = storage::ParseReceivedName(name))
+      snapshots.insert(*sent);
   }
+  if (snapshots.empty()) return LocalError("the member has stored no snapshot");
+  ASSIGN_OR_RETURN(replica::PastState past,
+                   replica::RebuildState(*files, directory,
+                                         {.zxid = snapshots.begin()->Next()}));
   if (past.state == nullptr) return LocalError("the member has no data");
   return past;
 }
@@ -159,8 +167,14 @@ class Rehearsal {
   }
 
   absl::Status CompareTrees(consensus::Zxid before) {
-    ASSIGN_OR_RETURN(const replica::PastState imported,
-                     ImportedState(trial_.plan().options.directory));
+    // A follower may serve before it has stored all that it has received.
+    absl::StatusOr<replica::PastState> stored;
+    const auto is_stored = [&] {
+      stored = ImportedState(trial_.plan().options.directory);
+      return stored.ok();
+    };
+    RETURN_IF_ERROR(Await("reading the member's data", is_stored).status());
+    ASSIGN_OR_RETURN(const replica::PastState imported, std::move(stored));
     const std::unique_ptr<Probe> live = ReadLiveServer();
     if (live == nullptr) {
       plan_.Add(Verdict::kWarning, kTree,
