@@ -101,7 +101,9 @@ TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
     const bool founds = core.address == "b:1";
     const MemberId id = ChooseMemberId(core, 5);
     EXPECT_EQ(id.value, founds ? 2u : 1'000'005u);
-    consensus::Founder::FoundOrJoin(id, core);
+    consensus::HardState state;
+    state.member = id;
+    consensus::Founder::FoundOrJoin(state, core);
     EXPECT_EQ(core.manifest.has_value(), founds);
     EXPECT_EQ(core.seeds.size(), 2u) << "a founder asks them too";
   }
