@@ -75,6 +75,14 @@ TEST(FlagsTest, HistoryIsKeptForADayUnlessToldOtherwise) {
   EXPECT_EQ(history.max_bytes, 4096u);
 }
 
+TEST(FlagsTest, TheLimitsOnWatches) {
+  const ParsedFlags read =
+      Parse({"--dir=d", "--max-watch-bytes=2097152", "--max-watches=7"});
+  ASSERT_TRUE(read.settings.has_value()) << read.text;
+  EXPECT_EQ(read.settings->replica.max_watch_bytes, 2u << 20);
+  EXPECT_EQ(read.settings->replica.max_watches, 7u);
+}
+
 TEST(FlagsTest, AFounderThatReplacesAZooKeeperServer) {
   const ParsedFlags read = Parse(
       {"--dir=d", "--listen=a:1", "--founders=1=a:1", "--from-zookeeper=data",
