@@ -76,7 +76,7 @@ script_test(
 
 sh_test(
     name = "replace_zookeeper_test",
-    size = "medium",
+    size = "large",
     srcs = ["deploy_test.sh"],
     args = [
         "$(rootpath //docs:zookeeper.md)",

@@ -73,6 +73,10 @@ for host in "abc":
 END
 }
 
+serves() {
+  (exec 3<> "/dev/tcp/$1/2181" && printf srvr >&3 && grep --quiet Mode: <&3)
+}
+
 prepare() {
   local number=0 host
   JAVA=$(realpath "$(command -v java)")
@@ -86,6 +90,9 @@ prepare() {
       > "${host}/etc/zookeeper/conf/zoo.cfg"
     on "${host}" "mkdir /var/lib/zookeeper
       echo $((++number)) > /var/lib/zookeeper/myid; systemctl start zookeeper"
+  done
+  for host in {a,b,c}.example; do
+    until serves "${host}" 2> /dev/null; do sleep 0.1; done
   done
   client > client.log &
   client_pid=$!
