@@ -18,7 +18,7 @@ namespace {
 
 using zookeeper::JuteWriter;
 
-constexpr size_t kClients = 200;
+constexpr size_t kStalledClients = 200;
 constexpr int32_t kUploadBytes = 1'000'000;
 
 std::string Handshake() {
@@ -77,7 +77,7 @@ void StalledClients::Add(const std::string& address) {
 void StalledClients::TakeTurn(const std::string& address) {
   static const std::array<char, 256 << 10> zeros = {};
   Add(address);
-  if (clients_.size() > kClients) {
+  if (clients_.size() > kStalledClients) {
     close(clients_.front().socket);
     clients_.pop_front();
   }
