@@ -75,7 +75,7 @@ script_test(
 
 script_test(
     name = "mutations_test",
-    size = "small",
+    size = "medium",
     arguments = [":mutations"],
     data = ["//tests/scenarios:files"],
 )
