@@ -144,5 +144,29 @@ TEST_F(ClosingTest, ACheapWritePassesManyCostlyCloses) {
   }
 }
 
+TEST(ClosingWithAFullLogTest, AStepWaitsForRoom) {
+  Options options;
+  options.core.max_uncommitted_bytes = 3 << 20;
+  Harness harness(1, options);
+  const ConnectionId owner = harness.Open(harness.Elect(), 60'000);
+  const ConnectionId writer = harness.Open(1, 60'000);
+  harness.Advance(1'000);
+  for (size_t i = 1; i <= ClosingTest::PerStep() + 1; ++i) {
+    harness.Write(owner, static_cast<int64_t>(i),
+                  CreateOf(absl::StrCat("/", std::string(4'000, 'e'), i), "",
+                           tree::CreateMode::kEphemeral));
+  }
+  harness.Settle();
+  harness.HoldDisk(1);
+  harness.Write(writer, 1, CreateOf("/a", std::string(1'000'000, 'x')));
+  harness.Settle();
+  const tree::SessionId session = harness.SessionOf(owner);
+  EXPECT_FALSE(harness.member(1).EndSession(session).ok());
+  harness.LetDiskGo(1);
+  EXPECT_TRUE(harness.member(1).EndSession(session).ok());
+  harness.Advance(200);
+  EXPECT_FALSE(harness.member(1).state().sessions().Has(session));
+}
+
 }  // namespace
 }  // namespace quorate::replica

@@ -42,6 +42,10 @@ constexpr int64_t kCutOffHeartbeats = 5;
 constexpr size_t kPayloadsBytes = 4'000;
 // How many containers and TTL nodes a sweep looks at.
 constexpr size_t kSweepNodes = 10'000;
+// No DrainSessionTxn is longer: a unit of work covers at most 256 bytes of
+// path.
+constexpr size_t kMaxDrainBytes =
+    tree::kStepWork * 260 + 2 * tree::kMaxPathBytes;
 // A member that is heard but misses this many reports does not send any.
 constexpr int64_t kMissedReports = 6;
 
@@ -107,7 +111,9 @@ Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   request.max_path_bytes = all_read_large_znodes_ ? tree::kMaxPathBytes
                                                   : tree::kFirstFormatPathBytes;
   request.may_restore = all_read_fourth_format_;
-  request.may_drain = MayDrain();
+  request.may_drain =
+      std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
+      MayDrain();
   const absl::Status sense = CheckSense(request);
   if (!sense.ok()) return Refused(sense);
   if (!ready_) {
@@ -291,8 +297,14 @@ absl::Status Proposer::CheckRoom(const tree::Request& request) const {
       CheckTxnSize(request.identities, request.body, request.max_bytes);
   if (!fits.ok()) return fits;
   if (disk_full_) return LeaderDiskFull();
-  const absl::Status status =
-      core_.CanPropose(TxnSizeBound(request.identities, request.body));
+  // A large session waits until the log has room for a step of its close.
+  const bool needs_drain =
+      std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
+      core_.configuration().format() >= tree::kFourthFormat &&
+      tree::ExpectedWork(state_.tree(), request) > tree::kStepWork;
+  const absl::Status status = core_.CanPropose(
+      needs_drain ? kMaxDrainBytes
+                  : TxnSizeBound(request.identities, request.body));
   if (status.ok()) return status;
   return Error(absl::IsResourceExhausted(status) ? ErrorKind::kOverloaded
                                                  : ErrorKind::kNoLeader,
@@ -395,7 +407,8 @@ void Proposer::OnReport(MemberId member, const MemberReport& report) {
 
 // The configuration's format also vouches for members that are down.
 bool Proposer::MayDrain() const {
-  return core_.configuration().format() >= tree::kFourthFormat;
+  return core_.configuration().format() >= tree::kFourthFormat &&
+         core_.CanPropose(kMaxDrainBytes).ok();
 }
 
 uint32_t Proposer::CommonFormat() const {
