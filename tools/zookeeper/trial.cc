@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -16,6 +17,8 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/offline/restore.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/zookeeper/import/marks.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
@@ -42,6 +45,10 @@ absl::StatusOr<Trial> Trial::Prepare(const Plan& plan, std::string coordd,
   if (mkdir(directory.c_str(), 0700) != 0)
     return SystemError("cannot create " + directory, errno);
   RETURN_IF_ERROR(GiveTo(trial.owner_, directory));
+  // ZooKeeper's files keep moving on, and that must not stop this member.
+  RETURN_IF_ERROR(zookeeper::importer::MarkImport(
+      *storage::MakePosixFileSystem(), directory,
+      consensus::Zxid::FromValue(UINT64_MAX)));
   return trial;
 }
 
