@@ -18,7 +18,8 @@ PROGRAMS = [
 [
     sh_test(
         name = name,
-        size = "medium",
+        # These two start many JVMs, one after the other.
+        size = "large" if name in ("secured_test", "way_back_test") else "medium",
         srcs = ["//tests/style:python_test.sh"],
         args = ["$(rootpath %s)" % file for file in [name + ".py"] + PROGRAMS + more],
         data = [
