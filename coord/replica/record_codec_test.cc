@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "coord/base/byte_codec.h"
 #include "coord/base/bytes.h"
 #include "coord/base/lineage.h"
 #include "coord/base/seeded_random.h"
@@ -219,9 +220,10 @@ TEST(RecordCodecTest, TheUpgradeKeepsADisplacedVoterAndItsStandIn) {
 TEST(RecordCodecTest, AMemberThatGaveWayInAnOlderFormatStillHas) {
   std::string bytes = EncodeHardState(SomeHardState());
   bytes[0] = 2;
-  PutString(&bytes,
-            "this member gave way to the older ensemble 1f, which lists this "
-            "address");
+  const std::string refusal =
+      "this member gave way to the older ensemble 1f, which lists this address";
+  PutU32(&bytes, static_cast<uint32_t>(refusal.size()));
+  bytes += refusal;
   EXPECT_EQ(DecodeHardState(kEnsemble, bytes)->stop_cause,
             consensus::StopCause::kGaveWay);
 }
