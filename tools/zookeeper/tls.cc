@@ -81,7 +81,10 @@ std::optional<Stores> TakeStores(Settings& settings, const std::string& prefix,
     return store;
   };
   const absl::StatusOr<NamedStore> own = take(prefix + "keyStore");
-  if (own.ok() && !needs_trust) return Stores{*own, std::nullopt};
+  if (!needs_trust) {
+    if (!own.ok()) return std::nullopt;
+    return Stores{*own, std::nullopt};
+  }
   const absl::StatusOr<NamedStore> trusted = take(prefix + "trustStore");
   if (!own.ok() || !trusted.ok()) return std::nullopt;
   return Stores{*own, *trusted};
