@@ -222,7 +222,7 @@ TEST(RecordCodecTest, AMemberThatGaveWayInAnOlderFormatStillHas) {
   bytes[0] = 2;
   const std::string refusal =
       "this member gave way to the older ensemble 1f, which lists this address";
-  PutU32(&bytes, static_cast<uint32_t>(refusal.size()));
+  storage::PutU32(&bytes, static_cast<uint32_t>(refusal.size()));
   bytes += refusal;
   EXPECT_EQ(DecodeHardState(kEnsemble, bytes)->stop_cause,
             consensus::StopCause::kGaveWay);
