@@ -205,8 +205,8 @@ TEST_F(OneMemberTest, TellsOfItselfOverHttp) {
   EXPECT_EQ(member_.Http("/livez").first, 200);
   EXPECT_EQ(member_.Http("/none").first, 404);
   EXPECT_EQ(member_.Http("/api/znode").first, 400);
-  EXPECT_TRUE(
-      absl::StrContains(member_.Http("/api/znode?path=/a").second, "hello"));
+  EXPECT_TRUE(absl::StrContains(member_.Http("/api/znode?path=/a").second,
+                                "aGVsbG8="));  // "hello" in base64
   EXPECT_EQ(member_.Http("/commands/ruok").first, 200);
   EXPECT_TRUE(
       absl::StrContains(member_.Http("/commands/ruok").second, "\"ruok\""));
