@@ -75,10 +75,9 @@ for file in "${SCRATCH}/backup"/*; do
   cat "${file}" > "${data}/${file##*/}"
 done
 ends "a disk copied back in place" 5 "rule 4 (incarnation)" "had acknowledged" \
-  "is lost for good: quorate member remove ${id} --endpoints" \
-  "coordd --dir EMPTY_DIR --id NEW_ID" -- "${FLAGS[@]}"
+  "start it with --rejoin" "quorate member replace ${id} --endpoints" -- "${FLAGS[@]}"
 ends "the same disk once more" 3 "rule 4 (incarnation)" "had acknowledged" \
-  "is lost for good: quorate member remove ${id} --endpoints" -- "${FLAGS[@]}"
+  "start it with --rejoin" -- "${FLAGS[@]}"
 
 # --- A copy of the directory ----------------------------------------------------
 rm -r "${data}"

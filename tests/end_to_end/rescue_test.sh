@@ -99,12 +99,13 @@ await_text "${SCRATCH}/old" "a peer refuses this member"
 await_text "${SCRATCH}/old" "from which it was rescued"
 await_text "${dir}/member-3/log" "refused a message"
 await_text "${dir}/member-3/log" "can never come back"
-# The new ensemble is untouched, and the old one, which has its majority again,
-# is another one.
+# The new ensemble is untouched. The old one has its majority again, and stops.
 equal "${new}" "$(ensemble_id)" "the ensemble at member 3"
 expect 0 "{3} removed {1 2}" member list
 expect 0 "rescue" get /after
-expect 1 "NoNode" get /after --endpoints "$(address_in "${dir}" 1)" --timeout 30s
+for id in 1 2; do
+  await 3 "gave way" get /after --endpoints "$(address_in "${dir}" "${id}")" --timeout 2s
+done
 kill "${old_pids[@]}"
 wait "${old_pids[@]}" || true
 

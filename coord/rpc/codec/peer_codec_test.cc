@@ -102,7 +102,15 @@ TEST(PeerCodecTest, EveryFieldIsCarried) {
   for (size_t kind = 0; kind < kMessageKinds; ++kind) {
     for (int round = 0; round < 50; ++round) {
       std::string unset;
-      const v1::PeerBatch batch = Encode(RandomEnvelope(kind, random));
+      v1::PeerBatch batch = Encode(RandomEnvelope(kind, random));
+      batch.set_from_first_id(1);  // The link adds this.
+      if (kind >= kConsensusKinds) {
+        // Only the core's envelopes have these.
+        v1::PeerMessage& message = *batch.mutable_messages(0);
+        message.set_stamp(1);
+        message.set_to_first_id(1);
+        message.set_to_displaced(true);
+      }
       FindUnset(batch, "", unset);
       // What not all errors, records and checks have.
       for (const char* optional :

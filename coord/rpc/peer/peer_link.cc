@@ -24,6 +24,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
+#include "coord/consensus/snapshot_window.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/rpc/byte_buffer.h"
@@ -220,6 +221,11 @@ bool Link::Keep(AnyEnvelope envelope) {
   if (closed_) {
     context_->counts.peer_dropped.fetch_add(1);
     return false;
+  }
+  // Beyond one window, what waits for a stalled link has been repeated since.
+  if (method_ == PeerMethod::kSnapshots &&
+      kept_.size() == consensus::SnapshotWindow::kMaxChunks) {
+    DropOldest();
   }
   kept_bytes_ += bytes;
   kept_.push_back({.envelope = std::move(envelope), .bytes = bytes});

@@ -12,6 +12,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
+#include "coord/consensus/snapshot_window.h"
 #include "coord/host/host.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/server_options.h"
@@ -54,8 +55,10 @@ std::vector<size_t> WaitingPieces(PeerMethod method) {
   return waiting;
 }
 
-TEST(PeerLinkTest, OfASnapshotOnlyTheNewestPieceWaits) {
-  EXPECT_EQ(WaitingPieces(PeerMethod::kSnapshots), std::vector<size_t>{99});
+TEST(PeerLinkTest, OfASnapshotOnlyTheNewestWindowWaits) {
+  const std::vector<size_t> waiting = WaitingPieces(PeerMethod::kSnapshots);
+  ASSERT_EQ(waiting.size(), consensus::SnapshotWindow::kMaxChunks);
+  EXPECT_EQ(waiting.back(), 99u);
   EXPECT_EQ(WaitingPieces(PeerMethod::kMessages).size(), 100u);
 }
 

@@ -101,18 +101,27 @@ class Maker {
     return acl;
   }
 
+  tree::Restoration AnyRestoration() {
+    return {.counters = {I32(), I32(), I32()},
+            .null_data = true,
+            .counted_by_parent = true};
+  }
   tree::CreateRequest Create() {
     return {.path = Text(),
             .data = Data(),
             .acl = Acl(),
             .mode = static_cast<tree::CreateMode>(1 + random_.Below(6)),
             .ttl_ms = I32(),
-            .null_data = true};
+            .null_data = true,
+            .restoration = AnyRestoration()};
   }
   tree::DeleteRequest Delete() { return {.path = Text(), .version = I32()}; }
   tree::SetDataRequest SetData() {
-    return {
-        .path = Text(), .data = Data(), .version = I32(), .null_data = true};
+    return {.path = Text(),
+            .data = Data(),
+            .version = I32(),
+            .null_data = true,
+            .restoration = AnyRestoration()};
   }
   tree::CheckRequest Check() {
     return {.path = Text(), .version = I32(), .czxid = AnyZxid()};
@@ -159,23 +168,37 @@ class Maker {
     return request;
   }
 
+  consensus::EpochHistory Epochs() {
+    consensus::EpochHistory epochs;
+    epochs.Append({.epoch = 9, .stamp = U64(), .preceding = Zxid(7, U32())});
+    return epochs;
+  }
+  consensus::Standing AnyStanding() {
+    return {U64(), U64(), {{U64(), U64()}}, U32(), I64()};
+  }
+  consensus::Profile AnyProfile() { return {U32(), {U64()}, U64()}; }
+
   consensus::Message Election(size_t kind) {
     switch (kind) {
       case 0:
-        return consensus::PreVote{.epoch = U32(), .last_zxid = AnyZxid()};
+        return consensus::PreVote{
+            .epoch = U32(), .last_zxid = AnyZxid(), .epochs = Epochs()};
       case 1:
         return consensus::PreVoteReply{
             .epoch = U32(), .granted = true, .accepted_epoch = U32()};
       case 2:
-        return consensus::Vote{
-            .epoch = U32(), .last_zxid = AnyZxid(), .transfer_of = U32()};
+        return consensus::Vote{.epoch = U32(),
+                               .last_zxid = AnyZxid(),
+                               .transfer_of = U32(),
+                               .epochs = Epochs()};
       case 3:
         return consensus::VoteReply{
             .epoch = U32(), .granted = true, .accepted_epoch = U32()};
       case 4:
         return consensus::TransferNow{.epoch = U32()};
       default:
-        return consensus::HistoryRequest{.epoch = U32(), .ask = U64()};
+        return consensus::HistoryRequest{
+            .epoch = U32(), .ask = U64(), .epochs = Epochs()};
     }
   }
 
@@ -209,14 +232,16 @@ class Maker {
                                     .commit = AnyZxid(),
                                     .read_round = U64(),
                                     .sent_ms = I64(),
-                                    .missed_ms = I64()};
+                                    .missed_ms = I64(),
+                                    .standing = AnyStanding()};
       case 10:
         return consensus::HeartbeatAck{.epoch = U32(),
                                        .read_round = U64(),
                                        .sent_ms = I64(),
                                        .received = AnyZxid(),
                                        .durable = AnyZxid(),
-                                       .fsync_ms = I64()};
+                                       .fsync_ms = I64(),
+                                       .profile = AnyProfile()};
       default:
         return consensus::StaleEpoch{.epoch = U32(), .accepted_epoch = U32()};
     }
@@ -230,7 +255,8 @@ class Maker {
         .meta = {.zxid = AnyZxid(),
                  .configuration = AnyConfiguration(),
                  .configuration_zxid = AnyZxid(),
-                 .size_bytes = offset + data->size() + random_.Below(100)},
+                 .size_bytes = offset + data->size() + random_.Below(100),
+                 .epochs = Epochs()},
         .offset = offset,
         .length = data->size(),
         .data = data};
@@ -252,16 +278,17 @@ class Maker {
         return consensus::FoundingConfirm{.manifest_hash = U64(),
                                           .heard = {U64()},
                                           .ordered = true,
-                                          .copy = AnyZxid()};
+                                          .copy = AnyZxid(),
+                                          .profile = AnyProfile()};
       case 17:
         return consensus::Founded{.manifest_hash = U64(),
                                   .incarnation = {U64()},
                                   .configuration = AnyConfiguration()};
       case 18:
-        return consensus::FoundingVeto{.manifest_hash = U64(),
-                                       .refusal = Refusal()};
+        return consensus::FoundingVeto{
+            .manifest_hash = U64(), .refusal = Refusal(), .founders = Text()};
       case 19:
-        return consensus::JoinRequest{};
+        return consensus::JoinRequest{AnyProfile()};
       case 20:
         return consensus::JoinReply{.incarnation = {U64()},
                                     .admitted = true,
@@ -269,7 +296,10 @@ class Maker {
                                     .refusal = Refusal()};
       default:
         return consensus::Refused{.refusal = Refusal(),
-                                  .acknowledged = AnyZxid()};
+                                  .acknowledged = AnyZxid(),
+                                  .standing = AnyStanding(),
+                                  .conflict = consensus::Conflict::kEnsemble,
+                                  .winner_address = Text()};
     }
   }
 
@@ -345,7 +375,11 @@ AnyEnvelope RandomEnvelope(size_t kind, SeededRandom& random) {
                                : kind < 12 ? maker.Broadcast(kind)
                                            : maker.Other(kind);
   QUORATE_CHECK(message.index() == kind);
-  return maker.InEnvelope<consensus::Envelope>(std::move(message));
+  auto envelope = maker.InEnvelope<consensus::Envelope>(std::move(message));
+  envelope.stamp = maker.U64();
+  envelope.to_first_id = {maker.U64()};
+  envelope.to_displaced = true;
+  return envelope;
 }
 
 consensus::ConfigurationPtr RandomConfiguration(SeededRandom& random) {
