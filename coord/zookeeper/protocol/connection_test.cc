@@ -319,8 +319,10 @@ TEST_F(CrowdedPortTest, AFrozenUploadIsClosedWhenALargeOneWaits) {
   Connection& large = Open();
   large.Read(most);
   EXPECT_TRUE(large.is_stalled());
-  EXPECT_EQ(ClosedAfter(400), 1);
-  EXPECT_EQ(connections.front().state(), State::kClosed);
+  // The uploads have overshot the limit, so it takes two to make room.
+  EXPECT_EQ(ClosedAfter(400), 2);
+  EXPECT_EQ(connections[0].state(), State::kClosed);
+  EXPECT_EQ(connections[1].state(), State::kClosed);
   large.Read(most);
   EXPECT_FALSE(large.is_stalled());
 }
