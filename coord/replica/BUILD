@@ -23,6 +23,7 @@ folder_library(
 )
 
 folder_tests(
+    size = "large",
     alone = ["recovery_test.cc"],
     deps = [
         ":replica",
