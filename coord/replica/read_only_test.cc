@@ -68,13 +68,18 @@ TEST_F(ReadOnlyTest, AfterARestartItServesNothingOlderThanBefore) {
     harness.Restart(member);
     harness.Advance(4'000);
   };
-  harness.Write(client, 1, CreateOf("/newer"));
   harness.Advance(2'000);
+  // The commit point is stored only now and then, so it misses the last write.
+  harness.Write(client, 1, CreateOf("/older"));
+  harness.Advance(100);
+  harness.Write(client, 2, CreateOf("/newer"));
+  harness.Advance(200);
   ASSERT_NE(harness.member(member).state().tree().Find("/newer"), nullptr);
   restart_alone();
-  EXPECT_FALSE(harness.WelcomeOf(Connect(true)));
+  const ConnectionId reader = Connect(true);
+  EXPECT_TRUE(!harness.WelcomeOf(reader) || Answers(reader, "/newer"));
 
-  // It takes a snapshot as it enters the mode, and that holds all of its log.
+  // Once it knows that all of its log is committed, it does serve.
   harness.Heal();
   harness.Advance(4'000);
   harness.Isolate(member);
