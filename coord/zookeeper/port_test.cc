@@ -74,7 +74,8 @@ class PortTest : public testing::Test, private rpc::PeerSink {
         60'000, timings_);
     port_ = Port::Start({.address = {"127.0.0.1", 0},
                          .secure_address = {{"127.0.0.1", 0}},
-                         .secure_tls = TlsMode::kOn},
+                         .secure_tls = TlsMode::kOn,
+                         .client_auth = ClientAuth::kWant},
                         *host_, gatekeeper_, logger_)
                 .value();
     const auto ignore = [](const auto&...) {};
