@@ -191,7 +191,9 @@ void Core::FollowCommit(Follower& follower, Zxid commit) {
   // What lies beyond the matched part may be another history's.
   const Zxid known =
       On(Guard::kCommitWithinMatch) ? follower.matched : log_.last();
-  commit_ = std::max(commit_, std::min(commit, known));
+  commit = std::min(commit, known);
+  // A commit point outside the log would be stored, and stop the next start.
+  if (commit > commit_ && log_.Contains(commit)) commit_ = commit;
 }
 
 Zxid Core::AckZxid(const Follower& follower) const {
