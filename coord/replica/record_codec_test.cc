@@ -321,7 +321,7 @@ TEST(RecordCodecTest, RefusesRecordsThatAreNone) {
   EXPECT_EQ(code(Zxid(1, 1), 4, "\x01"), kInvalidArgument);
   EXPECT_EQ(code(Zxid(1, 1), 4, EncodeConfiguration(Configuration())),
             kInvalidArgument);
-  EXPECT_EQ(code(Zxid(1, 1), 4, "\x04"), kUnimplemented);
+  EXPECT_EQ(code(Zxid(1, 1), 4, "\x05"), kUnimplemented);
   EXPECT_EQ(code(Zxid(1, 1), 6, ""), kUnimplemented);
   EXPECT_EQ(code(Zxid(1, 1), 255, "x"), kUnimplemented);
   EXPECT_FALSE(FromLogRecord({Zxid(1, 1), 3, nullptr}).ok());

@@ -288,7 +288,7 @@ TEST_F(RecoveryTest, TellsWhatDoesNotFit) {
     TakeSnapshot(Zxid(1, 4), content, its_meta);
   };
   ExpectRefused(kDataLoss, "hard state", [&] { hard_state("\x01"); });
-  ExpectRefused(kUnimplemented, "hard state", [&] { hard_state("\x03"); });
+  ExpectRefused(kUnimplemented, "hard state", [&] { hard_state("\x04"); });
   ExpectRefused(kDataLoss, "member 3/",
                 [&] { hard_state(EncodeHardState(HardState())); });
   ExpectRefused(kDataLoss, "record 1:9", [&] { record(3, "\x01"); });
