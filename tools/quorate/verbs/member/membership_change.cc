@@ -68,7 +68,6 @@ bool IsRefused(const ChangeMembershipResponse& response) {
 // True if the change is to promote a member that may still join.
 bool AwaitsNewcomer(client::AdminClient& admin,
                     const ChangeMembershipRequest& request) {
-  if (request.promote().empty()) return false;
   const absl::StatusOr<coord::v1::MembersResponse> members = admin.Members();
   if (!members.ok()) return false;
   return std::any_of(
@@ -90,6 +89,9 @@ absl::StatusOr<ChangeMembershipResponse> Ask(
     const Console& console, client::AdminClient& admin,
     const ChangeMembershipRequest& request, absl::Time deadline) {
   Progress progress(console, "asking the leader");
+  // A newcomer may join between an answer and the look at the members, so only
+  // an answer that follows the look is final.
+  bool may_be_joining = !request.promote().empty();
   while (true) {
     absl::StatusOr<ChangeMembershipResponse> response = Send(admin, request);
     absl::Duration pause = absl::Milliseconds(100);
@@ -100,9 +102,9 @@ absl::StatusOr<ChangeMembershipResponse> Ask(
       progress.Update("no member answers; retrying");
     } else if (response->outcome() ==
                    ChangeMembershipResponse::OUTCOME_INVALID &&
-               absl::Now() + pause <= deadline &&
-               AwaitsNewcomer(admin, request)) {
-      progress.Update("waiting for the new member to join");
+               absl::Now() + pause <= deadline && may_be_joining) {
+      may_be_joining = AwaitsNewcomer(admin, request);
+      if (may_be_joining) progress.Update("waiting for the new member to join");
     } else if (!IsRefused(*response) ||
                !response->refusal().has_retry_after_ms()) {
       return response;
