@@ -1,5 +1,6 @@
 #include "tests/simulation/core/liveness.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <set>
 #include <string>
@@ -77,6 +78,12 @@ class LivenessPhase {
     for (size_t left = intact.size(); left > 1; --left) {
       std::swap(intact[left - 1], intact[scene_.random().Below(left)]);
     }
+    // A displaced voter and the newcomer at its address cannot both run.
+    std::ranges::stable_partition(intact, [&](int index) {
+      const MemberId id =
+          cluster_.member(index).disk().durable().hard_state.member;
+      return !configuration.Find(id)->displaced;
+    });
     const size_t majority = voters.size() / 2 + 1;
     if (intact.size() < majority) {
       return cluster_.Report("fault_budget",

@@ -25,6 +25,8 @@ class Machines {
 
   bool Wipe(int index) {
     if (scene_.plan(index).foreign) return false;
+    // With another list of founders, it would found an unrelated ensemble.
+    if (scene_.plan(index).wrong_options) scene_.PutRight(index);
     cluster_.Wipe(index);
     if (index < founders()) {
       MemberSpec& spec = cluster_.member(index).spec();

@@ -74,6 +74,8 @@ void LeaderStickiness::OnMessageDone(const MemberView& member,
     // A late message of the same leader's earlier reign is not heard.
     if (core.leader() != envelope.from.id || core.IsLeader()) return;
     if (epoch != core.epoch()) return;
+    // Neither is one for the member that had this address before.
+    if (envelope.to != core.key().id) return;
     listener.leader = envelope.from.id;
     listener.heard_ms = core.now_ms();
     return;

@@ -65,6 +65,15 @@ TEST_F(LeaderStickinessTest, DoesNotCountLateMessagesOfAnEarlierReign) {
   EXPECT_EQ(Violations(), 0u);
 }
 
+TEST_F(LeaderStickinessTest, DoesNotCountMessagesForAnotherMember) {
+  core_->Tick(400);
+  Deliver(Message(2, 7, consensus::Heartbeat{3, {}, 0, 0}));
+  core_->Tick(100);
+  Deliver(Message(3, 1, consensus::PreVote{4, {9, 9}}));
+  Grant();
+  EXPECT_EQ(Violations(), 0u);
+}
+
 TEST_F(LeaderStickinessTest, AcceptsARightfulGrantThatLeavesLate) {
   core_->Tick(500);
   Deliver(Message(3, 1, consensus::PreVote{4, {9, 9}}));  // rightly granted
