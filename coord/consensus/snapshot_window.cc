@@ -7,7 +7,8 @@ namespace quorate::consensus {
 
 void SnapshotWindow::Sent(uint64_t length, int64_t now_ms) {
   sent_ += length;
-  if (!timed_.has_value()) timed_ = {sent_, now_ms};
+  // Only the chunk that fills the window meets the whole queue.
+  if (!timed_.has_value() && !IsOpen()) timed_ = {sent_, now_ms};
 }
 
 void SnapshotWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
@@ -31,7 +32,9 @@ void SnapshotWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
 void SnapshotWindow::GoBack() {
   sent_ = acknowledged_;
   chunks_ = 1;
-  if (timed_.has_value()) timed_->was_repeated = true;
+  if (!timed_.has_value()) return;
+  timed_->end = std::min(timed_->end, acknowledged_ + chunk_bytes_);
+  timed_->was_repeated = true;
 }
 
 }  // namespace quorate::consensus
