@@ -6,9 +6,15 @@
 // Prints the data of /app.
 
 #include <iostream>
+#include <memory>
+#include <type_traits>
 #include <utility>
 
 #include "tests/compatibility/installed_headers.inc"
+
+static_assert(std::is_constructible_v<quorate::CertificateWatcher,
+                                      std::shared_ptr<quorate::TlsSource>,
+                                      quorate::server::Logger&>);
 
 int main(int argc, char** argv) {
   QUORATE_CHECK(argc == 5);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
@@ -24,7 +25,23 @@ std::string ExpiryOf(const TlsCredentials& credentials) {
   return absl::FormatTime("%FT%TZ", credentials.expiry(), absl::UTCTimeZone());
 }
 
+absl::Status CheckRenewedServer(const TlsCredentials& old,
+                                const TlsCredentials& renewed) {
+  const Principal& self = old.principal();
+  const Principal& named = renewed.principal();
+  RETURN_IF_ERROR(renewed.CheckServer(self.role));
+  if (named.id == self.id || named.has_any_id || self.has_any_id)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("expected a certificate for ", self.ToString(),
+                   "; found one for ", named.ToString()));
+}
+
 }  // namespace
+
+CertificateWatcher::CertificateWatcher(std::shared_ptr<TlsSource> source,
+                                       server::Logger& logger)
+    : CertificateWatcher(std::move(source), &CheckRenewedServer, logger) {}
 
 CertificateWatcher::CertificateWatcher(std::shared_ptr<TlsSource> source,
                                        Check check, server::Logger& logger)

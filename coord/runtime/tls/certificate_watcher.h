@@ -20,7 +20,9 @@ class CertificateWatcher {
   using Check = absl::Status (*)(const TlsCredentials& old,
                                  const TlsCredentials& renewed);
 
-  // `logger` must outlive the watcher.
+  // `logger` must outlive the watcher. Without a check, renewed files must be
+  // for the same member or broker.
+  CertificateWatcher(std::shared_ptr<TlsSource> source, server::Logger& logger);
   CertificateWatcher(std::shared_ptr<TlsSource> source, Check check,
                      server::Logger& logger);
 

@@ -48,25 +48,12 @@ absl::Status CheckReserved(absl::string_view method, const Remote& remote) {
       " needs an operator's certificate; found ", Who(remote)));
 }
 
-absl::Status CheckRenewedServer(const TlsCredentials& old,
-                                const TlsCredentials& renewed) {
-  const Principal& self = old.principal();
-  const Principal& named = renewed.principal();
-  RETURN_IF_ERROR(renewed.CheckServer(self.role));
-  if (named.id == self.id || named.has_any_id || self.has_any_id)
-    return absl::OkStatus();
-  return absl::InvalidArgumentError(
-      absl::StrCat("expected a certificate for ", self.ToString(),
-                   "; found one for ", named.ToString()));
-}
-
 }  // namespace
 
 Gatekeeper::Gatekeeper(std::shared_ptr<TlsSource> source,
                        server::Logger& logger)
     : logger_(logger) {
-  if (source != nullptr)
-    watcher_.emplace(std::move(source), &CheckRenewedServer, logger);
+  if (source != nullptr) watcher_.emplace(std::move(source), logger);
 }
 
 void Gatekeeper::Reserve(absl::string_view method) {
