@@ -4,7 +4,7 @@
 #
 # Usage: short_test.sh FAULTS COORDD BROKERD LIBFAULTY [--more]
 #
-# It runs three rounds, or with --more the six others.
+# It runs three rounds, or with --more the others.
 
 set -euo pipefail
 
@@ -18,7 +18,7 @@ done
 
 # run SEED WORKLOADS FAULTS
 run() {
-  "${bin}/faults" --seed "$1" --rounds 1 --round 15s --workloads "$2" \
+  "${bin}/faults" --seed "$1" --rounds 1 --round "${ROUND:-15s}" --workloads "$2" \
     --faults "$3" "${@:4}" --json > "${TEST_TMPDIR}/$1.json" || {
     cat -- "${TEST_TMPDIR}/$1.json"
     echo "seed $1: violated"
@@ -35,6 +35,9 @@ if [[ "${5:-}" == --more ]]; then
   run 6 registers,membership new-address
   run 7 registers,never-back stale-names
   run 9 registers,membership reprovision
+  run 10 registers,never-back,membership clone,leftover
+  ROUND=25s run 11 registers,never-back,membership reverted-disk,removed-member
+  run 12 registers,membership parent
   run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
   exit
 fi

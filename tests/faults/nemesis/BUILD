@@ -9,12 +9,15 @@ folder_library(
         "//broker/image",
         "//coord/base",
         "//coord/client",
+        "//coord/offline",
+        "//coord/runtime",
         "//proto/coord/v1:admin_proto",
         "//tests/faults/checkers",
         "//tests/faults/links",
         "//tests/faults/preload",
         "//tests/faults/site",
         "//tests/faults/workloads",
+        "//tools/common",
     ],
 )
 

@@ -43,6 +43,9 @@ struct Fault {
   // FailedPrecondition: it would be too much now, or there is nobody to strike.
   std::function<absl::StatusOr<Begun>(Stage& stage, SeededRandom& random)>
       begin = nullptr;
+  // Called once, after the founding and before any client or broker starts.
+  std::function<absl::Status(Stage& stage)> prepare = nullptr;
+  bool only_if_named = false;
 };
 
 std::vector<Fault> LinkFaults();
@@ -51,6 +54,7 @@ std::vector<Fault> DiskFaults();
 std::vector<Fault> ClockFaults();
 std::vector<Fault> BrokerLogFaults();
 std::vector<Fault> MemberFaults();  // who belongs to the ensemble, and its data
+std::vector<Fault> ImageFaults();
 
 const std::vector<Fault>& AllFaults();
 

@@ -64,12 +64,6 @@ absl::Status SetBorder(Stage& stage, const std::vector<Node>& inside,
   return absl::OkStatus();
 }
 
-// Leaves no unsynced write that a later power cut would undo on another disk.
-absl::Status SwitchOff(Stage& stage, Node node, uint64_t seed) {
-  RETURN_IF_ERROR(stage.site.Kill(node));
-  return stage.site.ControlOf(node).LoseUnsynced(seed).status();
-}
-
 // The disks return in the end, so the run can go on even if all were taken.
 absl::StatusOr<Begun> Reprovision(Stage& stage, SeededRandom& random) {
   std::vector<Node> victims =
@@ -79,7 +73,7 @@ absl::StatusOr<Begun> Reprovision(Stage& stage, SeededRandom& random) {
   }
   victims.resize(1 + random.Below(victims.size()));
   for (const Node victim : victims) {
-    RETURN_IF_ERROR(SwitchOff(stage, victim, random.Next()));
+    RETURN_IF_ERROR(stage.SwitchOff(victim, random.Next()));
     RETURN_IF_ERROR(stage.site.TakeDiskOut(victim));
   }
   const bool is_cut = random.Below(2) == 0;
@@ -90,7 +84,7 @@ absl::StatusOr<Begun> Reprovision(Stage& stage, SeededRandom& random) {
                                     is_cut ? ", cut off from the others" : ""),
                .end = [&stage, victims, is_cut] {
                  for (const Node victim : victims) {
-                   RETURN_IF_ERROR(SwitchOff(stage, victim, /*seed=*/1));
+                   RETURN_IF_ERROR(stage.SwitchOff(victim, /*seed=*/1));
                    RETURN_IF_ERROR(stage.site.PutDiskBack(victim));
                  }
                  if (is_cut) RETURN_IF_ERROR(SetBorder(stage, victims, {}));

@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/site/site.h"
 
@@ -95,6 +96,11 @@ absl::Status Stage::Start(const std::vector<Node>& nodes) {
     if (!started.ok()) return started;
   }
   return absl::OkStatus();
+}
+
+absl::Status Stage::SwitchOff(Node node, uint64_t seed) {
+  RETURN_IF_ERROR(site.Kill(node));
+  return site.ControlOf(node).LoseUnsynced(seed).status();
 }
 
 std::vector<Node> Stage::Shuffled(std::vector<Node> nodes,

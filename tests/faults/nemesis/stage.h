@@ -5,6 +5,7 @@
 #ifndef QUORATE_TESTS_FAULTS_NEMESIS_STAGE_H_
 #define QUORATE_TESTS_FAULTS_NEMESIS_STAGE_H_
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -45,6 +46,9 @@ class Stage {
   std::vector<Node> Mortals(std::vector<Node> nodes) const;
   // Starts those that do not run and have their data.
   absl::Status Start(const std::vector<Node>& nodes);
+  // Cuts its power. That leaves no unsynced write which a later power cut would
+  // undo on another disk.
+  absl::Status SwitchOff(Node node, uint64_t seed);
   // In random order.
   static std::vector<Node> Shuffled(std::vector<Node> nodes,
                                     SeededRandom& random);

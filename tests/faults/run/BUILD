@@ -6,6 +6,7 @@ folder_library(
     grpc = True,
     level = 0,
     deps = [
+        "//coord/base",
         "//tests/faults/checkers",
         "//tests/faults/links",
         "//tests/faults/nemesis",

@@ -18,6 +18,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/links/namespace_links.h"
 #include "tests/faults/links/node.h"
@@ -92,16 +93,29 @@ absl::StatusOr<Choices> ChoicesOf(const RunOptions& options) {
   std::erase_if(*workloads, [&](const WorkloadKind& kind) {
     return options.tls && absl::StartsWith(kind.name, "zookeeper-");
   });
-  const auto faults =
-      Choose(AllFaults(), options.faults, "fault", brokers,
-             [](const Fault& fault) { return fault.kind.name; });
+  auto faults = Choose(AllFaults(), options.faults, "fault", brokers,
+                       [](const Fault& fault) { return fault.kind.name; });
   if (!faults.ok()) return faults.status();
+  std::erase_if(*faults, [&](const Fault& fault) {
+    return fault.only_if_named && options.faults.empty();
+  });
   Choices choices = {.workloads = *std::move(workloads)};
   for (const Fault& fault : *faults) choices.faults.push_back(fault.kind);
   return choices;
 }
 
-// Made, opened, and serving.
+absl::Status Prepare(const Choices& choices, Stage& stage) {
+  for (const Fault& fault : AllFaults()) {
+    if (fault.prepare != nullptr &&
+        std::ranges::count(choices.faults, fault.kind.name, &FaultKind::name) >
+            0) {
+      RETURN_IF_ERROR(fault.prepare(stage));
+    }
+  }
+  return stage.site.OpenBrokers(kToOpen);
+}
+
+// Its members serve; its brokers do not run yet.
 absl::StatusOr<std::unique_ptr<Site>> OpenSite(const RunOptions& options) {
   absl::StatusOr<std::unique_ptr<Links>> links =
       options.namespaces ? MakeNamespaceLinks() : MakeProxyLinks(options.seed);
@@ -116,7 +130,7 @@ absl::StatusOr<std::unique_ptr<Site>> OpenSite(const RunOptions& options) {
                   .tls = options.tls},
                  *std::move(links));
   if (!site.ok()) return site;
-  const absl::Status opened = (*site)->Open(kToOpen);
+  const absl::Status opened = (*site)->Found(kToOpen);
   if (!opened.ok()) return opened;
   return site;
 }
@@ -178,6 +192,7 @@ absl::StatusOr<RunFacts> PlayRun(const RunOptions& options,
     steward.Spare(kClients + 1);
     stage.spared = {kClients + 1, kFirstBroker + 1};
   }
+  RETURN_IF_ERROR(Prepare(*choices, stage));
   RunFacts facts = {.seed = options.seed,
                     .members = options.members,
                     .brokers = options.brokers};

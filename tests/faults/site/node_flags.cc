@@ -45,7 +45,7 @@ std::vector<std::string> MemberFlags(Node node, const std::string& directory,
           "--election-ms=1000",
           "--disk-stall-ms=2000",
           "--min-session-ms=500",
-          "--segment-bytes=4194304",
+          absl::StrCat("--segment-bytes=", kSegmentBytes),
           "--snapshot-log-bytes=524288",
           "--retained-log-bytes=262144"};
 }

@@ -7,6 +7,7 @@
 #ifndef QUORATE_TESTS_FAULTS_SITE_NODE_FLAGS_H_
 #define QUORATE_TESTS_FAULTS_SITE_NODE_FLAGS_H_
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,8 @@
 #include "tests/faults/links/node.h"
 
 namespace quorate::faults {
+
+inline constexpr uint64_t kSegmentBytes = 4 << 20;  // of the members' logs
 
 // A founder: `founders` is "1=HOST:PORT,2=...", the same for each.
 std::vector<std::string> FounderFlags(const std::string& founders);

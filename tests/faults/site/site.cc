@@ -95,7 +95,7 @@ TlsFiles Site::TlsOf(const std::string& name) const {
                       : TlsFiles();
 }
 
-absl::Status Site::Add(Node node) {
+absl::Status Site::Add(Node node, bool is_forgotten) {
   if (options_.tls)
     RETURN_IF_ERROR(
         tools::IssueFiles(options_.directory, CommonName(node), {}).status());
@@ -110,14 +110,22 @@ absl::Status Site::Add(Node node) {
       Control::Make(absl::StrCat(HomeOf(node), "/control"));
   if (!control.ok()) return control.status();
   const absl::MutexLock lock(&mutex_);
-  entries_[node] = {
-      .place = *std::move(place), .control = *std::move(control), .flags = {}};
+  entries_[node] = {.runs_as = node,
+                    .place = *std::move(place),
+                    .control = *std::move(control),
+                    .flags = {},
+                    .is_forgotten = is_forgotten};
   return absl::OkStatus();
+}
+
+Node Site::RunsAs(Node node) const {
+  const absl::MutexLock lock(&mutex_);
+  return entries_.at(node).runs_as;
 }
 
 tools::StartOptions Site::OptionsOf(Node node,
                                     std::vector<std::string> flags) const {
-  for (std::string& flag : tools::TlsArguments(TlsOf(CommonName(node))))
+  for (std::string& flag : tools::TlsArguments(TlsOf(CommonName(RunsAs(node)))))
     flags.push_back(std::move(flag));
   return {.executable = IsBroker(node) ? options_.brokerd : options_.coordd,
           .arguments = std::move(flags),
@@ -136,7 +144,7 @@ absl::Status Site::Start(Node node) {
   std::vector<std::string> flags =
       IsBroker(node)
           ? BrokerFlags(DataDirectoryOf(node), place, MemberEndpoints())
-          : MemberFlags(node, DataDirectoryOf(node), place);
+          : MemberFlags(RunsAs(node), DataDirectoryOf(node), place);
   {
     const absl::MutexLock lock(&mutex_);
     const std::vector<std::string>& more = entries_.at(node).flags;
@@ -161,11 +169,15 @@ absl::Status Site::FormatBroker(Node node) {
       node, [&] { return ChildProcess::Run(options, kFormatPatience); });
 }
 
-absl::Status Site::Open(absl::Duration patience) {
+absl::Status Site::Found(absl::Duration patience) {
   absl::Status status;
   for (const Node member : Members()) status.Update(Start(member));
   if (status.ok()) status = OrderFounding(patience);
-  if (status.ok()) status = AwaitServing(Members(), patience);
+  return status.ok() ? AwaitServing(Members(), patience) : status;
+}
+
+absl::Status Site::OpenBrokers(absl::Duration patience) {
+  absl::Status status;
   for (const Node broker : Brokers()) {
     if (status.ok()) status = FormatBroker(broker);
     if (status.ok()) status = Start(broker);
@@ -185,6 +197,16 @@ absl::StatusOr<Node> Site::Join() {
   }
   status = Start(node);
   if (!status.ok()) return status;
+  return node;
+}
+
+absl::StatusOr<Node> Site::AddMachineLike(Node member) {
+  const Node node = ++last_member_;
+  QUORATE_CHECK(node < kFirstBroker);
+  RETURN_IF_ERROR(Add(node, /*is_forgotten=*/true));
+  const absl::MutexLock lock(&mutex_);
+  entries_.at(node).runs_as = member;
+  entries_.at(node).flags = entries_.at(member).flags;
   return node;
 }
 
@@ -249,6 +271,7 @@ absl::Status Site::Readdress(Node member) {
   const absl::MutexLock lock(&mutex_);
   entries_.at(member).place.advertise = std::move(address);
   entries_.at(member).flags = std::move(flags);
+  entries_.at(member).has_moved = true;
   return absl::OkStatus();
 }
 

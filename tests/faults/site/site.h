@@ -64,9 +64,11 @@ class Site {
   Site(const Site&) = delete;
   Site& operator=(const Site&) = delete;
 
-  // Founds the ensemble, formats the brokers and starts them. Returns when all
-  // serve. Timeout: they did not within `patience`; says who.
-  absl::Status Open(absl::Duration patience);
+  // Starts the members, founds their ensemble, and returns when all serve.
+  // Timeout: they did not within `patience`; says who.
+  absl::Status Found(absl::Duration patience);
+  // Formats the brokers and starts them; returns likewise.
+  absl::Status OpenBrokers(absl::Duration patience);
   // Waits until each of the nodes serves: members clients, and brokers with a
   // controller that they know. Timeout: as above. Local: one has ended.
   absl::Status AwaitServing(const std::vector<Node>& nodes,
@@ -76,6 +78,9 @@ class Site {
   // their leader once the rules allow it. Returns when its process runs, so
   // that a burst of them is a loop.
   absl::StatusOr<Node> Join();
+  // A machine at a new address, with the id, the certificate and the flags of
+  // `member`. It is not started, and is never among Members().
+  absl::StatusOr<Node> AddMachineLike(Node member);
 
   // Starts a node again, on what its directory holds. REQUIRES: it is stopped
   // or has ended. Returns when its process runs.
@@ -105,8 +110,10 @@ class Site {
   Links& links() const;
   // Disk and clock of a node, whether it runs or not.
   Control& ControlOf(Node node) const;
-  std::vector<Node> Members() const;  // joined ones too, until Forget()
+  std::vector<Node> Members() const;   // joined ones too, until Forget()
+  std::vector<Node> Founders() const;  // whatever became of them
   std::vector<Node> Brokers() const;
+  bool HasMoved(Node member) const;  // see Readdress()
   NodeState StateOf(Node node) const;
   // Nothing unless it is kEnded.
   std::optional<End> EndOf(Node node) const;
@@ -133,6 +140,7 @@ class Site {
 
  private:
   struct Entry {
+    Node runs_as;  // itself, or what AddMachineLike() was given
     Links::Place place;
     std::unique_ptr<Control> control;
     std::vector<std::string> flags;  // beside those that change
@@ -140,6 +148,7 @@ class Site {
     std::shared_ptr<tools::ChildProcess> process = nullptr;
     bool may_end = true;  // nobody is surprised if it is gone
     bool is_forgotten = false;
+    bool has_moved = false;
   };
 
   Site(SiteOptions options, std::unique_ptr<Links> links)
@@ -148,7 +157,8 @@ class Site {
         last_member_(options_.members) {}
 
   TlsFiles TlsOf(const std::string& name) const;
-  absl::Status Add(Node node);
+  absl::Status Add(Node node, bool is_forgotten = false);
+  Node RunsAs(Node node) const;
   tools::StartOptions OptionsOf(Node node,
                                 std::vector<std::string> flags) const;
   absl::Status FormatBroker(Node node);

@@ -1,6 +1,7 @@
 // What can be seen of a site, from any thread.
 
 #include <memory>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <utility>
@@ -85,6 +86,17 @@ std::vector<Node> Site::NodesBetween(Node first, Node last) const {
 
 std::vector<Node> Site::Members() const {
   return NodesBetween(kClients + 1, kFirstBroker - 1);
+}
+
+std::vector<Node> Site::Founders() const {
+  std::vector<Node> founders(options_.members);
+  std::iota(founders.begin(), founders.end(), kClients + 1);
+  return founders;
+}
+
+bool Site::HasMoved(Node member) const {
+  const absl::MutexLock lock(&mutex_);
+  return entries_.at(member).has_moved;
 }
 
 std::vector<Node> Site::Brokers() const {

@@ -72,7 +72,8 @@ class SiteTest : public testing::Test {
                    *std::move(links));
     ASSERT_TRUE(site.ok()) << site.status();
     site_ = *std::move(site);
-    const absl::Status status = site_->Open(kPatience);
+    absl::Status status = site_->Found(kPatience);
+    if (status.ok()) status = site_->OpenBrokers(kPatience);
     ASSERT_TRUE(status.ok()) << status;
   }
 
