@@ -64,7 +64,9 @@ class ForeignMembers : public Actor {
     if (victim < 0 || scene_.ensemble().IsNone()) return;
     scene_.cluster.Crash(victim);
     scene_.plan(victim).restart_at = until_ + 10 * kMillisecond;
-    const bool same_id = scene_.random().Below(2) == 0;
+    // The same list of founders would make it related; see Reprovisioning.
+    const bool is_only_founder = scene_.options.founders == 1 && victim == 0;
+    const bool same_id = scene_.random().Below(2) == 0 && !is_only_founder;
     Add({.id = same_id ? scene_.cluster.member(victim).spec().id : MemberId{},
          .address = scene_.cluster.member(victim).spec().address});
     StartAll(scene_.cluster.ManifestOf(foreign_, scene_.options.limits));
