@@ -203,7 +203,7 @@ class WayBack {
     if (state_ != nullptr) {
       // A server that is ahead of the elected one, by writes that were never
       // acknowledged, copies its snapshot too. But if it arrives while that one
-      // is not yet serving, it is told to cut its log, has none, and exits.
+      // is not yet serving, it is ordered to cut its log, has none, and exits.
       const auto place =
           static_cast<size_t>(std::ranges::find(plan_.voter_ids, plan_.id) -
                               plan_.voter_ids.begin());

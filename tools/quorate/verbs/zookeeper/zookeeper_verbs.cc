@@ -357,8 +357,8 @@ void AddGoBackVerb(Verb& group, Context& context) {
               absl::StrCat("coordd's data directory (default: ",
                            zk::kPackagedDirectory, ")"))
       .Flag("--dry-run", &options.only_reports,
-            "only name the sessions that would not survive, and what stands in "
-            "the way; the member may be running")
+            "only name the sessions that would not survive, and any obstacles; "
+            "the member may be running")
       .Option("--snapshot", &options.snapshot, "FILE",
               "use this saved snapshot instead of the member's log; pass the "
               "same one on every machine")
