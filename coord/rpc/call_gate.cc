@@ -35,6 +35,8 @@ std::unique_ptr<ServerCall::Parts> CallGate::Admit(
     absl::string_view method, std::unique_ptr<ServerCall::Parts> call) {
   call->method = method;
   call->remote = RemoteOf(call->context);
+  call->upload = uploads_.MeterOf(call->remote.address);
+  call->upload->CountCall();
   // Under the lock, so that no plaintext call slips past
   // CancelPlaintextCalls().
   const absl::MutexLock lock(&mutex_);

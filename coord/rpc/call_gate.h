@@ -12,13 +12,15 @@
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/rpc/server_call.h"
+#include "coord/rpc/uploads.h"
 #include "coord/runtime/tls/gatekeeper.h"
 
 namespace quorate::rpc {
 
 class CallGate {
  public:
-  explicit CallGate(Gatekeeper& gatekeeper) : gatekeeper_(gatekeeper) {}
+  CallGate(Gatekeeper& gatekeeper, Uploads& uploads)
+      : gatekeeper_(gatekeeper), uploads_(uploads) {}
 
   // Returns the call if it may proceed. Otherwise answers it, and returns null.
   std::unique_ptr<ServerCall::Parts> Admit(
@@ -33,6 +35,7 @@ class CallGate {
 
  private:
   Gatekeeper& gatekeeper_;
+  Uploads& uploads_;
   mutable absl::Mutex mutex_;
   // Empty on a member without a certificate.
   absl::flat_hash_set<ServerCall::Parts*> open_ ABSL_GUARDED_BY(mutex_);

@@ -18,6 +18,7 @@
 #include "coord/rpc/one_request_call.h"
 #include "coord/rpc/open_calls.h"
 #include "coord/rpc/server_options.h"
+#include "coord/rpc/uploads.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/monotonic_clock.h"
@@ -45,7 +46,7 @@ class Context {
         inbox(replica_host),
         snapshots(snapshot_source),
         logger(the_logger),
-        gate(gatekeeper) {}
+        gate(gatekeeper, uploads) {}
 
   int64_t UptimeMs() const { return MonotonicMs() - started_ms; }
 
@@ -54,6 +55,7 @@ class Context {
   Inbox inbox;
   SnapshotSource& snapshots;
   server::Logger& logger;
+  Uploads uploads{options.max_upload_bytes};
   CallGate gate;
   Counts counts;
   OpenCalls open_calls;  // without a session

@@ -23,12 +23,18 @@
 #include "coord/rpc/service.h"
 #include "coord/rpc/services.h"
 #include "coord/runtime/grpc/server.h"
+#include "coord/runtime/idle_connections.h"
+#include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/rate_limiter.h"
 
 namespace quorate::rpc {
 namespace {
 
 constexpr char kCoordService[] = "quorate.coord.v1.Coord";
 constexpr int64_t kFollowSessionsMs = 250;
+constexpr int64_t kBoundUploadsMs = 25;
+// For the members' messages, and for what arrives between two checks.
+constexpr size_t kSpareBytes = size_t{384} << 20;
 
 class ServerImpl final : public Server {
  public:
@@ -49,7 +55,12 @@ class ServerImpl final : public Server {
         .address = context_->options.listen_address,
         .max_receive_bytes = static_cast<int>(
             std::min<size_t>(context_->options.max_message_bytes, INT_MAX)),
-        .closes_idle_connections = true,
+        .on_connection =
+            [this](int socket) {
+              AddClosableConnection(socket);
+              context_->uploads.Add(socket);
+            },
+        .max_memory_bytes = context_->options.max_upload_bytes + kSpareBytes,
         .gatekeeper = &context_->gate.gatekeeper()};
     std::unique_ptr<grpc::ServerCompletionQueue> queue;
     const auto add_services = [&](grpc::ServerBuilder& builder) {
@@ -60,6 +71,7 @@ class ServerImpl final : public Server {
     };
     ASSIGN_OR_RETURN(server_, GrpcServer::Start(options, add_services));
     FollowSessions();
+    BoundUploads();
     Context& context = *context_;
     context.loop.Start(std::move(queue), [&context] { context.inbox.Flush(); });
     context.loop.Add([this] {
@@ -116,6 +128,22 @@ class ServerImpl final : public Server {
     context_->timer.After(kFollowSessionsMs, [this] { FollowSessions(); });
   }
 
+  void BoundUploads() {
+    for (const auto& closed : context_->uploads.Enforce(MonotonicMs())) {
+      const auto skipped = log_limiter_.Admit(0, MonotonicUs());
+      if (!skipped) continue;
+      context_->logger.Log(server::LogLevel::kWarn,
+                           "closed a gRPC connection to free memory",
+                           {{"limit", "arriving_messages"},
+                            {"client", closed.peer},
+                            {"held_bytes", closed.held_bytes},
+                            {"stalled_ms", closed.stalled_ms},
+                            {"similar", *skipped}});
+    }
+    context_->timer.After(kBoundUploadsMs, [this] { BoundUploads(); });
+  }
+
+  server::RateLimiter log_limiter_{/*period_us=*/5'000'000};
   const std::shared_ptr<Context> context_;
   const std::shared_ptr<Health> health_;
   const std::shared_ptr<PeerTransport> peers_;

@@ -30,7 +30,13 @@ ServerCall::ServerCall(std::unique_ptr<Parts> parts)
 
 void ServerCall::StartRead(grpc::ByteBuffer* message) {
   open_.fetch_add(1);
+  reading_ = message;
   parts_->stream.Read(message, &read_);
+}
+
+void ServerCall::HandleRead(bool ok) {
+  if (ok) parts_->upload->CountMessage(reading_->Length());
+  OnReadDone(ok);
 }
 
 void ServerCall::StartWrite(const grpc::ByteBuffer& message) {

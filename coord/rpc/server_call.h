@@ -22,6 +22,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/rpc/loop.h"
+#include "coord/rpc/uploads.h"
 #include "coord/runtime/idle_connections.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/tree/acl.h"
@@ -45,6 +46,7 @@ class ServerCall {
     CallGate& gate;
     absl::string_view method;
     Remote remote;
+    std::shared_ptr<UploadMeter> upload;  // of its connection
     // The id that a peer claims; several members may share a certificate.
     mutable std::atomic<uint64_t> claimed_member = 0;
     bool is_audited = false;
@@ -101,7 +103,7 @@ class ServerCall {
     ServerCall& call;
   };
 
-  void HandleRead(bool ok) { OnReadDone(ok); }
+  void HandleRead(bool ok);
   void HandleWrite(bool ok) { OnWriteDone(ok); }
   void HandleFinish(bool) {}
   // One of those that it waits for has ended.
@@ -109,6 +111,7 @@ class ServerCall {
 
   const std::unique_ptr<Parts> parts_;
   std::optional<ConnectionInUse> in_use_;
+  const grpc::ByteBuffer* reading_ = nullptr;
   Operation<&ServerCall::HandleRead> read_{*this};
   Operation<&ServerCall::HandleWrite> write_{*this};
   Operation<&ServerCall::HandleFinish> finish_{*this};

@@ -31,6 +31,8 @@ struct ServerOptions {
   // stream with ResourceExhausted. At least what the tree allows in one
   // request.
   size_t max_message_bytes = kMaxMessageBytes;
+  // Memory for the messages that clients have begun to send; see Uploads.
+  size_t max_upload_bytes = 256 << 20;
   // A stream of a client that has not said hello after this time is ended.
   int64_t hello_timeout_ms = 10'000;
   // Another call whose request has not come after this time, or twice that at

@@ -111,6 +111,7 @@ class PeerStream final : public ServerCall,
   static void Start(std::shared_ptr<Context> context,
                     std::shared_ptr<PeerTransport> peers,
                     std::unique_ptr<Parts> parts) {
+    parts->upload->Exempt();
     auto stream = std::make_shared<PeerStream>(
         std::move(context), std::move(peers), std::move(parts));
     stream->self_ = stream;

@@ -15,7 +15,6 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/grpc/credentials.h"
 #include "coord/runtime/host_port.h"
-#include "coord/runtime/idle_connections.h"
 #include "google/protobuf/stubs/logging.h"
 #include "grpc/grpc.h"
 #include "grpcpp/resource_quota.h"
@@ -26,8 +25,6 @@ namespace {
 
 // For each connection. A call whose request never arrives holds 12 KiB.
 constexpr int kMaxStreams = 1'000;
-// gRPC gathers a whole message before it checks its size.
-constexpr size_t kMaxMemoryBytes = size_t{256} << 20;
 constexpr size_t kBytesPerStream = size_t{32} << 10;
 // Only reflection is synchronous: it takes a thread for each open stream.
 constexpr int kMaxSynchronousThreads = 8;
@@ -66,9 +63,10 @@ std::unique_ptr<Acceptor> AddAcceptor(
       std::move(credentials));
 }
 
-Listener::Handler HandlerFor(Acceptor* acceptor, bool is_closable) {
-  return [acceptor, is_closable](int socket) {
-    if (is_closable) AddClosableConnection(socket);
+Listener::Handler HandlerFor(Acceptor* acceptor,
+                             const GrpcServerOptions& options) {
+  return [acceptor, on_connection = options.on_connection](int socket) {
+    if (on_connection) on_connection(socket);
     Acceptor::NewConnectionParameters connection;
     connection.fd = socket;
     acceptor->HandleNewConnection(&connection);
@@ -102,6 +100,7 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   auto started = absl::WrapUnique(new GrpcServer());
   ASSIGN_OR_RETURN(started->listener_, Listener::Open(address));
   started->port_ = started->listener_->port();
+  started->max_memory_bytes_ = options.max_memory_bytes;
 
   // Otherwise anyone could fill our log by sending invalid UTF-8.
   google::protobuf::SetLogHandler(nullptr);
@@ -118,16 +117,15 @@ absl::StatusOr<std::unique_ptr<GrpcServer>> GrpcServer::Start(
   started->server_ = builder.BuildAndStart();
   // Without a port of its own, only a mistake in the services can fail.
   QUORATE_CHECK(started->server_ != nullptr);
-  const bool is_closable = options.closes_idle_connections;
   started->listener_->Start(
-      HandlerFor(started->plaintext_.get(), is_closable),
-      started->tls_ ? OneAtATime(HandlerFor(started->tls_.get(), is_closable))
+      HandlerFor(started->plaintext_.get(), options),
+      started->tls_ ? OneAtATime(HandlerFor(started->tls_.get(), options))
                     : nullptr);
   return started;
 }
 
 void GrpcServer::MakeRoomForStreams(size_t count) {
-  quota_.Resize(kMaxMemoryBytes + count * kBytesPerStream);
+  quota_.Resize(max_memory_bytes_ + count * kBytesPerStream);
 }
 
 void GrpcServer::Shutdown() {

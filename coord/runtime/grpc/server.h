@@ -5,6 +5,7 @@
 #define QUORATE_COORD_RUNTIME_GRPC_SERVER_H_
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -29,9 +30,11 @@ struct GrpcServerOptions {
   // bandwidth with pings, two for each ping of an idle session. Without it, a
   // message above 64 KiB takes one more round trip.
   bool grow_windows = false;
-  // Lists connections in idle_connections.h. The services must mark those that
-  // are in use.
-  bool closes_idle_connections = false;
+  // If set, it sees each new socket before gRPC does, on the listener's thread.
+  std::function<void(int socket)> on_connection = nullptr;
+  // gRPC gathers a whole message before it checks its size, and resets
+  // arbitrary streams when it holds more than this.
+  size_t max_memory_bytes = size_t{256} << 20;
   // If it has a certificate, the port also serves TLS. The services must have
   // it judge every call.
   const Gatekeeper* gatekeeper = nullptr;  // required
@@ -60,6 +63,7 @@ class GrpcServer {
   GrpcServer() = default;
 
   int port_ = 0;
+  size_t max_memory_bytes_ = 0;
   grpc::ResourceQuota quota_;
   std::unique_ptr<grpc::Server> server_;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> plaintext_;
