@@ -29,6 +29,7 @@ folder_tests(
         ":replica",
         "//coord/replica/testing",
         "//coord/storage/testing",
+        "//coord/tree/testing",
         "//tests/support",
     ],
 )

@@ -56,8 +56,12 @@ Reply ClientReads::AnswerRead(Connection& connection, const ReadRequest& read) {
         watch_dispatcher_.CheckCapacity(connection.session);
     if (!capacity.ok()) return NotTaken(capacity);
   }
-  Answer answer = AnswerQuery(member_.state(), connection.identities,
-                              connection.session, read.query, cache_);
+  const consensus::Core& core = member_.core();
+  const size_t max_names = MaxListedNames(
+      core.options().election_ms, core.configuration().voters().size() == 1);
+  Answer answer =
+      AnswerQuery(member_.state(), connection.identities, connection.session,
+                  read.query, max_names, cache_);
   if (answer.watch.has_value()) {
     const absl::Status share = watch_dispatcher_.CheckShare(connection.session);
     if (!share.ok()) return Failed(share);

@@ -7,8 +7,11 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "coord/replica/client_message.h"
+#include "coord/replica/error.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/error.h"
 #include "coord/tree/reads.h"
@@ -24,12 +27,22 @@ using Kind = tree::ReadOp::Kind;
 // What one entry of a list is expected to take, where that is not known.
 constexpr size_t kEntryBytes = 128;
 
+// A name counts once more for each so many bytes.
+constexpr size_t kBytesPerListedName = 128;
+// The path of an ephemeral is copied more often than the name of a child.
+constexpr size_t kNamesPerEphemeral = 3;
+constexpr size_t kListedNamesPerMs = 5'000;
+
 class Answerer {
  public:
   Answerer(const tree::StateMachine& state,
            absl::Span<const tree::Identity> identities, tree::SessionId session,
-           AnswerCache& cache)
-      : reads_(state, identities), session_(session), cache_(cache) {}
+           size_t max_names, AnswerCache& cache)
+      : tree_(state.tree()),
+        reads_(state, identities),
+        session_(session),
+        max_names_(max_names),
+        cache_(cache) {}
 
   Answer operator()(const GetData& get) const {
     Answer answer = FromNode(Kind::kGetData, get.path);
@@ -62,6 +75,8 @@ class Answerer {
     return From(reads_.GetAllChildrenNumber(count.path));
   }
   Answer operator()(const GetEphemerals& get) const {
+    const size_t names = CostOfEphemerals(get.prefix);
+    if (names > max_names_) return TooLong("name a longer prefix");
     return {absl::OkStatus(), reads_.GetEphemerals(session_, get.prefix), {}};
   }
   Answer operator()(const MultiRead& multi) const {
@@ -79,24 +94,67 @@ class Answerer {
   Answer FromNode(Kind kind, const std::string& path) const {
     const auto node = reads_.FindFor(tree::kRead, path);
     if (!node.ok()) return {node.status(), {}, {}};
+    if (kind == Kind::kGetChildren) {
+      const size_t names = (*node)->num_children() +
+                           (*node)->child_name_bytes() / kBytesPerListedName;
+      if (names > max_names_) {
+        return TooLong(absl::StrCat("ask a member with --election-ms ",
+                                    names / kListedNamesPerMs + 1, " or more"));
+      }
+    }
     if (auto shared = cache_.Get(kind, path, **node))
       return {absl::OkStatus(), {}, {}, std::move(shared)};
     return kind == Kind::kGetData ? From(reads_.GetData(path))
                                   : From(reads_.GetChildren(path));
   }
 
+  // Stops counting above the limit.
+  size_t CostOfEphemerals(const std::string& prefix) const {
+    const tree::Tree::PathSet* paths = tree_.EphemeralsOf(session_);
+    if (paths == nullptr) return 0;
+    size_t names = 0;
+    for (auto path = paths->lower_bound(prefix);
+         path != paths->end() && names <= max_names_ &&
+         path->starts_with(prefix);
+         ++path) {
+      names += kNamesPerEphemeral * (1 + path->size() / kBytesPerListedName);
+    }
+    return names;
+  }
+
+  Answer TooLong(absl::string_view advice) const {
+    return {tree::OverLimit(
+                "listing",
+                Error(ErrorKind::kBadRequest,
+                      absl::StrCat("a list may take as long as ", max_names_,
+                                   " short names; this one would take longer; ",
+                                   advice))),
+            {},
+            {}};
+  }
+
+  const tree::Tree& tree_;
   const tree::Reads reads_;
   const tree::SessionId session_;
+  const size_t max_names_;
   AnswerCache& cache_;
 };
 
 }  // namespace
 
+size_t MaxListedNames(int64_t election_ms, bool is_sole_voter) {
+  // The lower one covers any list of 16 MiB, the largest max_znode_bytes.
+  const size_t at_least = is_sole_voter ? 10'000'000 : 2'500'000;
+  return std::max(at_least,
+                  kListedNamesPerMs * static_cast<size_t>(election_ms));
+}
+
 Answer AnswerQuery(const tree::StateMachine& state,
                    absl::Span<const tree::Identity> identities,
                    tree::SessionId session, const Query& query,
-                   AnswerCache& cache) {
-  return std::visit(Answerer(state, identities, session, cache), query);
+                   size_t max_names, AnswerCache& cache) {
+  return std::visit(Answerer(state, identities, session, max_names, cache),
+                    query);
 }
 
 size_t ExpectedAnswerBytes(const tree::StateMachine& state,

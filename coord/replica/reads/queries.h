@@ -5,6 +5,7 @@
 #define QUORATE_COORD_REPLICA_READS_QUERIES_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,12 +33,17 @@ struct Answer {
   std::shared_ptr<const SharedAnswer> shared = nullptr;  // see Reply
 };
 
+// Returns how many names a member can list without missing its heartbeats for
+// an election timeout. A sole voter cannot be deposed, and may take longer.
+size_t MaxListedNames(int64_t election_ms, bool is_sole_voter);
+
 // For a requester with `identities`, whose session (none: without) owns what
-// GetEphemerals names.
+// GetEphemerals names. A list that costs more than `max_names` short names is
+// refused with BadRequest.
 Answer AnswerQuery(const tree::StateMachine& state,
                    absl::Span<const tree::Identity> identities,
                    tree::SessionId session, const Query& query,
-                   AnswerCache& cache);
+                   size_t max_names, AnswerCache& cache);
 
 // Returns about how large that answer would be, without making it.
 size_t ExpectedAnswerBytes(const tree::StateMachine& state,

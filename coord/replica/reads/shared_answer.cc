@@ -1,7 +1,9 @@
 #include "coord/replica/reads/shared_answer.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <iterator>
 
 namespace quorate::replica {
 namespace {
@@ -17,7 +19,14 @@ SharedAnswer::SharedAnswer(tree::ReadOp::Kind of_kind, const tree::Znode& node)
   if (is_data() || node.children() == nullptr) return;
   bytes.resize(SizeFor(kind, node));
   char* next = bytes.data();
-  for (const tree::Znode* child : *node.children()) {
+  // The children of a large parent are all over the memory.
+  constexpr size_t kPrefetched = 16;
+  const tree::Znode::Children& children = *node.children();
+  auto ahead = std::next(
+      children.begin(),
+      static_cast<ptrdiff_t>(std::min(kPrefetched, node.num_children())));
+  for (const tree::Znode* child : children) {
+    if (ahead != children.end()) __builtin_prefetch((*ahead++)->name().data());
     const absl::string_view name = child->name();
     next[2] = static_cast<char>(name.size() >> 8);
     next[3] = static_cast<char>(name.size());
