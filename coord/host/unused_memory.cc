@@ -28,15 +28,18 @@ size_t FreeHeapBytes() {
 
 }  // namespace
 
+UnusedMemory::UnusedMemory()
+    : heap_{FreeHeapBytes, MallocExtension_ReleaseToSystem} {}
+
 void UnusedMemory::Check(int64_t now_ms) {
-  least_free_bytes_ = std::min(least_free_bytes_, FreeHeapBytes());
+  least_free_bytes_ = std::min(least_free_bytes_, heap_.free_bytes());
   if (now_ms < period_end_ms_) return;
   for (size_t step = least_free_bytes_ / kReleaseStepBytes; step > 0; --step) {
-    MallocExtension_ReleaseToSystem(kReleaseStepBytes);
+    heap_.release(kReleaseStepBytes);
     std::this_thread::sleep_for(std::chrono::microseconds(100));
   }
   period_end_ms_ = now_ms + kPeriodMs;
-  least_free_bytes_ = FreeHeapBytes();
+  least_free_bytes_ = heap_.free_bytes();
 }
 
 }  // namespace quorate::server

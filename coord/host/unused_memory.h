@@ -9,6 +9,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <utility>
 
 namespace quorate::server {
 
@@ -16,10 +18,20 @@ class UnusedMemory {
  public:
   static constexpr int64_t kPeriodMs = 5'000;
 
+  struct Heap {
+    std::function<size_t()> free_bytes;
+    std::function<void(size_t bytes)> release;
+  };
+
+  // Looks after this process's heap.
+  UnusedMemory();
+  explicit UnusedMemory(Heap heap) : heap_(std::move(heap)) {}
+
   // Call it several times in each period, on a thread that may wait.
   void Check(int64_t now_ms);
 
  private:
+  Heap heap_;
   int64_t period_end_ms_ = 0;
   size_t least_free_bytes_ = 0;  // in this period
 };
