@@ -11,7 +11,6 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
 #include "absl/strings/string_view.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
@@ -76,19 +75,6 @@ absl::StatusOr<std::unique_ptr<tree::StateMachine>> LoadState(
   }
 }
 
-// The importer's advice names options that this command does not have.
-std::string WithOwnAdvice(const absl::Status& status) {
-  const absl::string_view message = status.message();
-  if (absl::StrContains(message, "--log-dir")) {
-    return absl::StrCat(message.substr(0, message.find(';')),
-                        "; check dataDir and dataLogDir");
-  }
-  return absl::StrReplaceAll(
-      message, {{"as --max-znode-bytes", "in --jvm-flags"},
-                {"Start ZooKeeper, change them, stop it and import",
-                 "Change them, and convert"}});
-}
-
 void ListDataFiles(storage::FileSystem& files, Plan& plan) {
   for (const std::string& parent : {plan.zookeeper.data, plan.zookeeper.log}) {
     if (parent.empty()) continue;
@@ -144,7 +130,7 @@ void CheckData(const importer::ProgressCallback& progress, Plan& plan) {
   const auto state = LoadState(*files, plan, progress, report);
   ListDataFiles(*files, plan);
   if (!state.ok()) {
-    plan.Add(Verdict::kBreaks, kData, WithOwnAdvice(state.status()));
+    plan.Add(Verdict::kBreaks, kData, state.status().message());
     return;
   }
   plan.Add(Verdict::kCarried, kData,

@@ -115,8 +115,8 @@ class Converter {
   absl::StatusOr<std::unique_ptr<tree::StateMachine>> Finish(Zxid zxid) {
     if (!refused_.empty()) {
       return absl::FailedPreconditionError(absl::StrCat(
-          "Quorate cannot hold these znodes. Start ZooKeeper, change them, "
-          "stop it and import again:\n  ",
+          "Quorate cannot hold these znodes. Change them in ZooKeeper, and "
+          "try again:\n  ",
           refused_.List("\n  ")));
     }
     for (const std::string& path : quotas_) RecountQuota(path);
@@ -156,7 +156,8 @@ class Converter {
       return absl::StrCat(
           "it has ", znode.data->size(), " bytes of data; store at most ",
           max_data_bytes_,
-          ", or pass the value of jute.maxbuffer as --max-znode-bytes");
+          ", or pass the value of jute.maxbuffer: as --max-znode-bytes to an "
+          "import, or in --jvm-flags to a conversion");
     }
     const int64_t owner = znode.ephemeral_owner;
     if (!tree::IsValidOwner(owner) ||

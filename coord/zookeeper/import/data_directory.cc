@@ -100,15 +100,16 @@ class DirectoryReader {
   }
 
   absl::Status ReplayLogs(const std::string& directory, bool must_exist,
-                          Recovery& recovery) {
+                          bool is_from_zoo_cfg, Recovery& recovery) {
     ASSIGN_OR_RETURN(const std::vector<NamedFile> logs,
                      List(directory, "log."));
     if (logs.empty() && must_exist) {
       return absl::FailedPreconditionError(absl::StrCat(
-          directory,
-          " has no file log.ZXID; pass the dataLogDir of zoo.cfg with "
-          "--log-dir. If the server really has no logs, pass its dataDir "
-          "there"));
+          directory, " has no file log.ZXID; ",
+          is_from_zoo_cfg
+              ? "check dataDir and dataLogDir"
+              : "pass the dataLogDir of zoo.cfg with --log-dir. If the server "
+                "really has no logs, pass its dataDir there"));
     }
     for (size_t i = 0; i < logs.size(); ++i) {
       // A log is named after its first txn.
@@ -124,9 +125,10 @@ class DirectoryReader {
     if (recovery.newest_seen <= recovery.applied) return absl::OkStatus();
     return absl::FailedPreconditionError(absl::StrFormat(
         "the snapshots show zxid 0x%x, but %s and the logs in %s are complete "
-        "only up to 0x%x; check --log-dir, or import another server's files",
+        "only up to 0x%x; check %s, or import another server's files",
         recovery.newest_seen.value(), report_.snapshot, directory,
-        recovery.applied.value()));
+        recovery.applied.value(),
+        is_from_zoo_cfg ? "dataDir and dataLogDir" : "--log-dir"));
   }
 
   absl::StatusOr<Zxid> Rank(const std::string& data, const std::string& log) {
@@ -259,7 +261,8 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
       files.Open(directories.data, storage::OpenMode::kRead).ok()) {
     if (!directories.log.empty()) {
       return absl::FailedPreconditionError(absl::StrCat(
-          "--log-dir needs a dataDir; found the file ", directories.data));
+          "expected a dataDir beside a directory of logs; found the file ",
+          directories.data));
     }
     ASSIGN_OR_RETURN(recovery, reader.ReadBackup(directories.data));
   } else {
@@ -269,7 +272,8 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
     const bool must_exist =
         (directories.log.empty() || logs != data) &&
         !(directories.may_lack_logs && logs.ends_with("/version-2"));
-    RETURN_IF_ERROR(reader.ReplayLogs(logs, must_exist, recovery));
+    RETURN_IF_ERROR(reader.ReplayLogs(logs, must_exist,
+                                      directories.may_lack_logs, recovery));
   }
   CompareDigest(recovery, report);
   report.last_zxid = recovery.applied;
