@@ -319,6 +319,13 @@ TEST_F(ConvertTest, ALargeZnodeNeedsTheServersLimit) {
   EXPECT_EQ(Flag("from-zookeeper-max-znode-bytes"), "16777216");
 }
 
+TEST_F(ConvertTest, TheLargestMultiGetsTimeToBeApplied) {
+  EXPECT_THAT(Breaks(kThree, "-Djute.maxbuffer=2000000"), IsEmpty());
+  EXPECT_EQ(Flag("election-ms"), "unset");
+  EXPECT_THAT(Breaks(kThree, "-Djute.maxbuffer=10000000"), IsEmpty());
+  EXPECT_EQ(Flag("election-ms"), "1852");
+}
+
 TEST_F(ConvertTest, PasswordsGoOnlyIntoPrivateFiles) {
   const std::string hash = "D/InIHSb7yEEbrWz8b9l71RjZJU=";
   Put("jaas", R"(Server { a.B required user_a="hush:${p}" user_super="x"; };)");

@@ -14,6 +14,7 @@
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/replica/writes/txn_bound.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/server_flags.h"
 #include "tools/common/failure.h"
@@ -146,6 +147,13 @@ void ConvertSize(Settings& settings, Plan& plan) {
   SetWithin(kName, "from-zookeeper-max-znode-bytes", bytes, min_bytes,
             kMaxBytes, plan);
   plan.max_znode_bytes = std::clamp(bytes, min_bytes, kMaxBytes);
+  // Otherwise members would refuse the largest multis that ZooKeeper takes.
+  const int64_t election_ms =
+      replica::ElectionMsForFrames(plan.max_znode_bytes);
+  if (election_ms > 0 && plan.voters.size() > 1) {
+    plan.Set("multis as large as jute.maxbuffer", "election-ms",
+             absl::StrCat(election_ms));
+  }
 }
 
 void ConvertWords(Settings& settings, bool has_read_only_mode, Plan& plan) {

@@ -164,6 +164,13 @@ absl::Status CheckWork(const tree::RequestBody& body, int64_t election_ms,
                          work / kWorkPerMs + 1, " on every member")));
 }
 
+int64_t ElectionMsForFrames(size_t frame_bytes) {
+  // A header, the path "/" and a version.
+  constexpr size_t kSmallestOpBytes = 18;
+  const size_t work = frame_bytes / kSmallestOpBytes;
+  return work <= kMinMaxWork ? 0 : static_cast<int64_t>(work / kWorkPerMs + 1);
+}
+
 absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body) {
   if (format >= tree::kZooKeeperFormat ||
       !std::visit(NeedsZooKeeperFormat(), body)) {

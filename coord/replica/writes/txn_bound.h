@@ -40,6 +40,10 @@ absl::Status CheckTxnSize(absl::Span<const tree::Identity> requester,
 absl::Status CheckWork(const tree::RequestBody& body, int64_t election_ms,
                        bool is_sole_voter);
 
+// Returns the election timeout with which CheckWork() admits as many simple
+// operations as a frame of the ZooKeeper port can hold, or 0 if any will do.
+int64_t ElectionMsForFrames(size_t frame_bytes);
+
 // Unimplemented if the request needs a newer data format than `format`.
 absl::Status CheckFormat(uint32_t format, const tree::RequestBody& body);
 // The same for a multi of the ZooKeeper port that an older member could not
