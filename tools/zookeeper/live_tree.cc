@@ -1,12 +1,17 @@
 #include "tools/zookeeper/live_tree.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/zookeeper/protocol/jute.h"
 
@@ -100,6 +105,43 @@ absl::StatusOr<TreeComparison> CompareWithLiveTree(
     }
   }
   return result;
+}
+
+std::optional<TreeSummary> ParseSummary(absl::string_view answer) {
+  std::optional<Zxid> zxid;
+  uint64_t nodes = 0;
+  for (absl::string_view line : absl::StrSplit(answer, '\n')) {
+    uint64_t number = 0;
+    if (absl::ConsumePrefix(&line, "Zxid: 0x") &&
+        absl::SimpleHexAtoi(line, &number)) {
+      zxid = Zxid::FromValue(number);
+    } else if (absl::ConsumePrefix(&line, "Node count: ") &&
+               absl::SimpleAtoi(line, &number)) {
+      nodes = number;
+    }
+  }
+  if (!zxid || nodes == 0) return std::nullopt;
+  // ZooKeeper counts its root twice.
+  return TreeSummary{*zxid, nodes - 1};
+}
+
+Finding CompareSummaries(const TreeSummary& before, const TreeSummary& copy,
+                         const TreeSummary& after) {
+  // The copy has a log's uncommitted end too, and moves epoch 0 to epoch 1.
+  const bool is_current =
+      copy.zxid >= before.zxid &&
+      copy.zxid.epoch() <= std::max<consensus::Epoch>(after.zxid.epoch(), 1);
+  const bool was_idle =
+      before.zxid == after.zxid && before.znodes == after.znodes;
+  const std::string seen = absl::StrFormat(
+      "ZooKeeper demands a login, so only totals were compared: the member has "
+      "%d znodes at zxid 0x%x, and the live server had %d at 0x%x",
+      copy.znodes, copy.zxid.value(), before.znodes, before.zxid.value());
+  if (!is_current || (was_idle && copy.znodes != before.znodes)) {
+    return {Verdict::kBreaks, kTreeSubject,
+            seen + "; check dataDir and dataLogDir"};
+  }
+  return {Verdict::kCarried, kTreeSubject, seen};
 }
 
 }  // namespace quorate::tools::zk

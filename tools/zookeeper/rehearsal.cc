@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -36,8 +37,6 @@ namespace {
 
 using server::HostPort;
 using zookeeper::importer::ProgressCallback;
-
-constexpr char kTree[] = "the tree";
 
 HostPort Shifted(HostPort address, int32_t offset) {
   address.port = static_cast<uint16_t>(address.port + offset);
@@ -117,7 +116,9 @@ class Rehearsal {
                                      plan_.client_address.ToString()));
     }
     consensus::Zxid before;
-    if (const auto live = ReadLiveServer()) before = live->zxid();
+    if (const auto live = Probe::OpenSession(LiveServer()))
+      before = live->zxid();
+    summary_before_ = ReadLiveSummary();
     RETURN_IF_ERROR(MoveToSparePorts(options_.port_offset, trial_.plan()));
     ASSIGN_OR_RETURN(member_, trial_.Start());
     ASSIGN_OR_RETURN(const bool serves,
@@ -160,10 +161,29 @@ class Rehearsal {
   }
 
   // Over TLS, the server's own certificate may pass for a client's.
-  std::unique_ptr<Probe> ReadLiveServer() {
-    return Probe::OpenSession({plan_.client_address, !plan_.plain_port,
-                               trial_.plan().Get("zookeeper-tls-cert"),
-                               trial_.plan().Get("zookeeper-tls-key")});
+  ProbeTarget LiveServer() {
+    return {plan_.client_address, !plan_.plain_port,
+            trial_.plan().Get("zookeeper-tls-cert"),
+            trial_.plan().Get("zookeeper-tls-key")};
+  }
+
+  std::optional<TreeSummary> ReadLiveSummary() {
+    return ParseSummary(Probe::Exchange(LiveServer(), "srvr"));
+  }
+
+  void CompareTotals(const tree::StateMachine& imported) {
+    const std::optional<TreeSummary> after = ReadLiveSummary();
+    if (summary_before_ && after) {
+      plan_.findings.push_back(CompareSummaries(
+          *summary_before_, {imported.applied(), imported.tree().size()},
+          *after));
+      return;
+    }
+    plan_.Add(Verdict::kWarning, kTreeSubject,
+              absl::StrCat("ZooKeeper accepts no connection from this command, "
+                           "so the member's ",
+                           imported.tree().size(),
+                           " znodes were not compared with the live ones"));
   }
 
   absl::Status CompareTrees(consensus::Zxid before) {
@@ -175,25 +195,22 @@ class Rehearsal {
     };
     RETURN_IF_ERROR(Await("reading the member's data", is_stored).status());
     ASSIGN_OR_RETURN(const replica::PastState imported, std::move(stored));
-    const std::unique_ptr<Probe> live = ReadLiveServer();
+    const std::unique_ptr<Probe> live = Probe::OpenSession(LiveServer());
     if (live == nullptr) {
-      plan_.Add(Verdict::kWarning, kTree,
-                absl::StrCat("ZooKeeper demands a login, so the member's ",
-                             imported.state->tree().size(),
-                             " znodes were not compared with the live ones"));
+      CompareTotals(*imported.state);
       return absl::OkStatus();
     }
     ASSIGN_OR_RETURN(
         const TreeComparison seen,
         CompareWithLiveTree(*live, before, imported.state->tree(), progress_));
     if (seen.different > 0) {
-      plan_.Add(Verdict::kBreaks, kTree,
+      plan_.Add(Verdict::kBreaks, kTreeSubject,
                 absl::StrCat(seen.different,
                              " znodes differ from the live server's, such as ",
                              Printable(seen.first_different),
                              "; check dataDir and dataLogDir"));
     } else {
-      plan_.Add(Verdict::kCarried, kTree,
+      plan_.Add(Verdict::kCarried, kTreeSubject,
                 absl::StrCat(seen.equal, " znodes equal the live server's; ",
                              seen.skipped,
                              " have changed meanwhile or are hidden by ACLs"));
@@ -227,6 +244,7 @@ class Rehearsal {
   const ProgressCallback& progress_;
   Plan& plan_;
   Trial trial_;
+  std::optional<TreeSummary> summary_before_;
   std::unique_ptr<ChildProcess> member_;  // after `trial_`, so it ends first
 };
 
