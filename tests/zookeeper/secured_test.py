@@ -36,6 +36,12 @@ PLAIN = {
     "password": ["sasl.clientconfig=Alice"],
     "wrong password": ["sasl.clientconfig=Guess"],
 }
+DIGEST = {
+    "anonymous": [],
+    "user": ["digest=bob:word"],
+    "super user": ["digest=super:word"],
+    "wrong password": ["digest=super:guess"],
+}
 TLS = {
     name: ["client.secure=true", "ssl.trustStore.location=ca.crt",
            "ssl.trustStore.type=PEM", "ssl.keyStore.password=secret",
@@ -58,9 +64,21 @@ KERBEROS = {
 SERVERS = {
     "a required password": (
         [SASL], ["zookeeper.sessionRequireClientSASLAuth=true"], PLAIN),
+    "an optional password, of a super user": (
+        [SASL], ["zookeeper.superUser=alice"], PLAIN),
+    "a required digest, and a super user": (
+        ["enforce.auth.enabled=true", "enforce.auth.schemes=digest",
+         "DigestAuthenticationProvider.superDigest="
+         "super:LSb/9CV5f0Hw078RkGAvb26JCdE="], [], DIGEST),
+    "TLS and plaintext on one port": (
+        [NETTY, *KEY, *TRUST, "client.portUnification=true",
+         "authProvider.x509="
+         "org.apache.zookeeper.server.auth.X509AuthenticationProvider"], [],
+        {"anonymous": [], **TLS}),
     "no certificates": ([NETTY, *KEY, "ssl.clientAuth=none"], [], TLS),
-    "optional certificates": (
-        [NETTY, *KEY, *TRUST, "ssl.clientAuth=want"], [], TLS),
+    "optional certificates, and a super user": (
+        [NETTY, *KEY, *TRUST, "ssl.clientAuth=want"],
+        ["zookeeper.X509AuthenticationProvider.superUser=CN=app"], TLS),
     "required certificates, also between servers": (
         [NETTY, *KEY, *TRUST, "sslQuorum=true",
          "ssl.quorum.keyStore.location=member.p12",
@@ -243,6 +261,10 @@ class SecuredTest(unittest.TestCase):
         expected = observe()
         print(expected)
         self.assertIn("served", str(expected))
+        if expected.get("anonymous") == "refused":
+            self.assertIn("only totals were compared", run(
+                QUORATE, "zookeeper", "rehearse", home / "zoo.cfg", "--coordd",
+                COORDD, "--dir", home / "member", "--port-offset=5000"))
         run(QUORATE, "zookeeper", "convert", home / "zoo.cfg", "--coordd",
             COORDD, "--dir", home / "member", "--out", home / "coordd.conf")
         zookeeper.kill()

@@ -18,6 +18,12 @@ constexpr size_t kMaxIdentities = 60;
 
 }  // namespace
 
+void Login::AddCertificate(const std::string& subject) {
+  identities_.push_back({"x509", subject});
+  if (std::ranges::count(options_.super_users, identities_.back()) > 0)
+    identities_.push_back({"super", ""});
+}
+
 absl::Status Login::Auth(JuteReader& in, EnsembleId ensemble) {
   in.Int();  // an unused type
   const absl::string_view scheme = in.String();

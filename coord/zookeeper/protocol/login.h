@@ -55,9 +55,7 @@ class Login {
   // Only grows at its end.
   const std::vector<tree::Identity>& identities() const { return identities_; }
 
-  void AddCertificate(const std::string& subject) {
-    identities_.push_back({"x509", subject});
-  }
+  void AddCertificate(const std::string& subject);
 
   // Each takes the body of a request. On an error the client gets AuthFailed
   // and its connection is closed. FailedPrecondition means that it has named
