@@ -34,6 +34,8 @@
 #include "coord/runtime/tls/access.h"
 #include "coord/version/version.h"
 #include "coord/zookeeper/client_socket.h"
+#include "coord/zookeeper/machine.h"
+#include "coord/zookeeper/protocol/dumps.h"
 #include "coord/zookeeper/protocol/words.h"
 #include "coord/zookeeper/tls_context.h"
 
@@ -325,9 +327,15 @@ class AsioPort final : public Port, private ClientSocket::Owner {
           word + " is not executed because it is not in the whitelist.\n");
       return;
     }
-    if (word == "dump" && !options_.login.required_schemes.empty()) {
-      client.AnswerWord("dump is off, because a login is required\n");
+    if (NamesZnodes(word) && !options_.login.required_schemes.empty()) {
+      client.AnswerWord(word + " is off, because a login is required\n");
       return;
+    }
+    if (word == "srst") {
+      context.stats.received = context.stats.sent = 0;
+      context.stats.latency = {};
+    } else if (word == "crst") {
+      for (const auto& [id, each] : clients_) each->connection().ResetStats();
     }
     host_.Post([this, word, id = client.id()](replica::Replica& replica) {
       asio::post(io_, [this, word, id,
@@ -364,7 +372,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       summary.open_files = server::ReadProcessStats().open_files;
       summary.max_open_files = files.rlim_cur;
     }
-    if (word != "stat" && word != "cons") return summary;
+    if (word == "envi") summary.environment = environment_;
+    if (word == "conf" || word == "dirs")
+      summary.directory_bytes = BytesOfFilesIn(options_.directory);
+    if (word != "stat" && word != "cons" && word != "dump") return summary;
     for (const auto& [id, client] : clients_) {
       const Connection& connection = client->connection();
       summary.clients.push_back({ToString(client->peer()),
@@ -405,6 +416,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   const int port_;
   const int64_t started_ms_ = MonotonicMs();
   const absl::Time built_ = BuildTime();
+  const std::string environment_ = DescribeEnvironment();
   rpc::ReplicaHost& host_;
   Gatekeeper& gatekeeper_;
   server::Logger& logger_;

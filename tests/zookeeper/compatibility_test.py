@@ -87,15 +87,33 @@ class CompatibilityTest(unittest.TestCase):
             ask(self.first, "cons"),
             rf"sid={session},lop=(CREA|PING),est=\d{{13}},to=60000,lcxid=0x\w+,"
             r"lzxid=0x\w+,lresp=\d+,llat=\d+,minlat=\d+,avglat=\d+,maxlat=\d+")
-        self.assertTrue(ask(self.first, "dump").endswith(
-            f"Sessions with Ephemerals (1):\n{session}:\n\t/open\n"))
+        dump = ask(self.first, "dump")
+        self.assertIn(f"Sessions with Ephemerals (1):\n{session}:\n\t/open\n"
+                      "Connections dump:\n", dump)
+        self.assertRegex(dump, rf"\tip: /\S+:\d+ sessionId: {session}\n")
+        for path in "/open", "/closed/secret":
+            client.exists(path, watch=lambda event: None)
+        self.assertEqual(ask(self.first, "wchc"), f"{session}\n\t/open\n\n")
+        self.assertEqual(ask(self.first, "wchp"), f"/open\n\t{session}\n\n")
+        self.assertRegex(ask(self.first, "dirs"), r"^datadir_size: [1-9]")
+        self.assertRegex(ask(self.first, "conf"),
+                         r"(?s)\ndataDirSize=[1-9].*\nsyncLimit=[1-9]")
+        self.assertIn(f"\nhost.name={socket.gethostname()}\n",
+                      ask(self.first, "envi"))
         self.assertRegex(ask(self.first, "srvr"),
                          r"built on \d\d/\d\d/\d{4} \d\d:\d\d UTC\n")
         monitors = "".join(ask(address, "mntr")
                            for address in self.ensemble.addresses)
         for line in ["quorum_size\t3", "followers\t2", r"leader_uptime\t\d+",
-                     "cnt_fsynctime\t[1-9]", "cnt_election_time\t[1-9]"]:
+                     "cnt_fsynctime\t[1-9]", "cnt_election_time\t[1-9]",
+                     "peer_state\tleading - broadcast", "cnt_readlatency\t2",
+                     "cnt_updatelatency\t3", "response_bytes\t[1-9]"]:
             self.assertRegex(monitors, f"zk_{line}")
+        # The client's next ping is due in many seconds, but one may come.
+        ask(self.first, "srst")
+        self.assertRegex(ask(self.first, "srvr"), "\nReceived: [01]\n")
+        ask(self.first, "crst")
+        self.assertRegex(ask(self.first, "cons"), "recved=[01],sent=[01],sid")
 
 
 if __name__ == "__main__":

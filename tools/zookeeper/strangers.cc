@@ -32,8 +32,8 @@ bool CompareClientPort(const HostPort& before, const HostPort& after,
            absl::StrCat("ZooKeeper ", verdict(was_served),
                         " a client without a login, and the member ",
                         verdict(is_served), " it"));
-  for (const char* word : {"conf", "cons", "dump", "envi", "isro", "mntr",
-                           "srvr", "stat", "wchs"}) {
+  for (const char* word : {"conf", "cons", "dirs", "dump", "envi", "isro",
+                           "mntr", "srvr", "stat", "wchc", "wchp", "wchs"}) {
     const bool was_answered = Answers({before, uses_tls}, word);
     if (was_answered == Answers({after, uses_tls}, word)) continue;
     plan.Add(was_answered ? Verdict::kWarning : Verdict::kBreaks, port,

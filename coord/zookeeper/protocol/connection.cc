@@ -105,6 +105,7 @@ size_t Connection::Read(absl::string_view input) {
     ReleaseReservation();
     ++stats_.received;
     ++context_.stats.received;
+    context_.stats.received_bytes += kLengthBytes + size;
     const absl::string_view frame = rest.substr(kLengthBytes, size);
     is_new ? ReadHandshake(frame) : ReadRequest(frame);
     rest.remove_prefix(kLengthBytes + size);
@@ -202,6 +203,7 @@ void Connection::Reclaim(
 void Connection::ReadHandshake(absl::string_view frame) {
   std::optional<Handshake> handshake = DecodeHandshake(frame);
   if (!handshake) return Reject("the handshake is incomplete");
+  ++context_.stats.handshakes;
   has_read_only_ = handshake->has_read_only;
   replica::Hello& hello = handshake->hello;
   if (hello.session.IsNone()) {
@@ -270,6 +272,7 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
       return replica::Ping();
     }
   }
+  if (!login.ok()) ++context_.stats.failed_logins;
   if (absl::IsFailedPrecondition(login)) {
     Close(login);
     return replica::Ping();
@@ -283,11 +286,13 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
 
 void Connection::Submit(std::optional<ReplyForm> form, RequestBody body) {
   const bool is_read = std::holds_alternative<replica::ReadRequest>(body);
+  const bool is_write = std::holds_alternative<replica::WriteRequest>(body);
   replica::ClientRequest request = {.body = std::move(body)};
   const size_t bytes =
       replica::SizeOf(request) + (form ? form->body.size() : 0);
   context_.inputs.push_back({id_, std::move(request)});
-  pending_.push_back({std::move(form), bytes, is_read, context_.now_us});
+  pending_.push_back(
+      {std::move(form), bytes, is_read, is_write, context_.now_us});
   pending_reads_ += is_read ? 1 : 0;
   pending_bytes_ += bytes;
   ++context_.stats.outstanding;
@@ -335,6 +340,7 @@ void Connection::Deliver(const replica::ServerMessage& message) {
 
 void Connection::OnSent(size_t bytes) {
   if (bytes > 0) progress_ms_ = context_.now_ms();
+  context_.stats.sent_bytes += bytes;
   output_.Consume(bytes);
   if (output_.consumed_cost() < replica::kReportBytes) return;
   context_.inputs.push_back(
@@ -359,8 +365,11 @@ void Connection::OnReply(const replica::Reply& reply) {
   stats_.zxid = std::max(stats_.zxid, reply.zxid);
   EncodeReply(*pending.form, stats_.zxid, reply, output_);
   CountSent();
-  context_.stats.latency.Add(context_.now_us - pending.received_us);
-  stats_.latency.Add(context_.now_us - pending.received_us);
+  const int64_t latency_us = context_.now_us - pending.received_us;
+  context_.stats.latency.Add(latency_us);
+  if (pending.is_read) context_.stats.read_latency.Add(latency_us);
+  if (pending.is_write) context_.stats.update_latency.Add(latency_us);
+  stats_.latency.Add(latency_us);
   stats_.opcode = pending.form->opcode;
   if (pending.form->xid >= 0) stats_.xid = pending.form->xid;
   stats_.replied_us = context_.now_us;

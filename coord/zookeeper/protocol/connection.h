@@ -142,6 +142,10 @@ class Connection {
   const std::string& word() const { return word_; }
   size_t outstanding() const { return pending_.size(); }
   const ClientStats& stats() const { return stats_; }
+  void ResetStats() {
+    stats_.received = stats_.sent = 0;
+    stats_.latency = {};
+  }
 
  private:
   struct Pending {
@@ -149,6 +153,7 @@ class Connection {
     std::optional<ReplyForm> form;
     size_t bytes = 0;
     bool is_read = false;
+    bool is_write = false;
     int64_t received_us = 0;
   };
 

@@ -55,8 +55,14 @@ struct Stats {
   uint64_t sent = 0;
   uint64_t malformed = 0;  // frames
   uint64_t refused_connections = 0;
+  uint64_t received_bytes = 0;
+  uint64_t sent_bytes = 0;
+  uint64_t handshakes = 0;
+  uint64_t failed_logins = 0;
 
   Latency latency;
+  Latency read_latency;
+  Latency update_latency;
 
   // The present state.
   size_t connections = 0;

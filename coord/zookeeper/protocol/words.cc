@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 #include <variant>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "coord/tree/path.h"
+#include "coord/zookeeper/protocol/dumps.h"
 
 namespace quorate::zookeeper {
 namespace {
@@ -59,47 +61,55 @@ std::string Clients(const PortSummary& port, bool in_detail) {
   return text + "\n";
 }
 
-// Anybody may ask, so it names only znodes that anybody may list. It runs on
-// the replica's thread, so its length is bounded.
-std::string Dump(const tree::StateMachine& state) {
-  constexpr size_t kMaxBytes = 1 << 20;
-  const tree::Tree& tree = state.tree();
-  std::string sessions;
-  std::string ephemerals;
-  size_t owners = 0;
-  size_t path_bytes = 0;
-  const auto is_full = [&] { return sessions.size() + path_bytes > kMaxBytes; };
-  for (const auto& [id, session] : state.sessions().sessions()) {
-    if (is_full()) break;
-    absl::StrAppendFormat(&sessions, "0x%x\t%dms\n", id.value,
-                          session->timeout_ms);
-    const tree::Tree::PathSet* paths = tree.EphemeralsOf(id);
-    if (paths == nullptr) continue;
-    ++owners;
-    absl::StrAppendFormat(&ephemerals, "0x%x:\n", id.value);
-    for (const std::string& path : *paths) {
-      if (is_full()) break;
-      path_bytes += path.size();
-      if (tree::Permits(*tree.AclOf(*tree.Find(path)->parent()), tree::kRead,
-                        {}))
-        absl::StrAppend(&ephemerals, "\t", path, "\n");
-    }
+std::string ConnectionsDump(const PortSummary& port) {
+  std::string text = absl::StrCat("Connections dump:\nConnections Sets (1)/(",
+                                  port.clients.size(), "):\n");
+  for (const ClientSummary& client : port.clients) {
+    absl::StrAppendFormat(&text, "\tip: /%s sessionId: 0x%x\n", client.address,
+                          client.stats.session);
   }
-  return absl::StrCat(
-      "SessionTracker dump:\nGlobal Sessions(",
-      state.sessions().sessions().size(), "):\n", sessions,
-      "ephemeral nodes dump:\nSessions with Ephemerals (", owners, "):\n",
-      ephemerals,
-      is_full() ? "The rest is left out; use `quorate dump`.\n" : "");
+  return text;
+}
+
+void AddLine(std::string& text, absl::string_view key,
+             const absl::AlphaNum& value) {
+  absl::StrAppend(&text, "zk_", key, "\t", value, "\n");
+}
+
+std::string PeerState(const std::string& mode) {
+  if (mode == "leader") return "leading - broadcast";
+  if (mode == "follower") return "following - broadcast";
+  return mode == "observer" ? "observing - broadcast" : "looking";
+}
+
+std::string Traffic(const Stats& stats) {
+  std::string text;
+  AddLine(text, "bytes_received_count", stats.received_bytes);
+  AddLine(text, "response_bytes", stats.sent_bytes);
+  AddLine(text, "connection_request_count", stats.handshakes);
+  AddLine(text, "connection_rejected", stats.refused_connections);
+  AddLine(text, "auth_failed_count", stats.failed_logins);
+  for (const auto& [name, latency] :
+       {std::pair("readlatency", stats.read_latency),
+        std::pair("updatelatency", stats.update_latency)}) {
+    AddLine(text, absl::StrCat("avg_", name),
+            absl::StrFormat("%.4f", latency.AverageMs()));
+    AddLine(text, absl::StrCat("min_", name), latency.min_us / 1000);
+    AddLine(text, absl::StrCat("max_", name), latency.max_us / 1000);
+    AddLine(text, absl::StrCat("cnt_", name), latency.replies);
+    AddLine(text, absl::StrCat("sum_", name), latency.total_us / 1000);
+  }
+  return text;
 }
 
 std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
   std::string text;
   const auto add = [&text](absl::string_view key, const absl::AlphaNum& value) {
-    absl::StrAppend(&text, "zk_", key, "\t", value, "\n");
+    AddLine(text, key, value);
   };
   add("version", Version(port));
   add("server_state", replica.mode);
+  if (replica.mode != "standalone") add("peer_state", PeerState(replica.mode));
   add("uptime", port.uptime_ms);
   add("avg_latency", absl::StrFormat("%.4f", port.stats.latency.AverageMs()));
   add("min_latency", port.stats.latency.min_us / 1000);
@@ -109,6 +119,12 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
   add("num_alive_connections", port.stats.connections);
   add("outstanding_requests", port.stats.outstanding);
   add("global_sessions", replica.counters.sessions);
+  add("local_sessions", 0);
+  add("stale_sessions_expired", replica.counters.sessions_expired);
+  add("commit_count", replica.counters.txns);
+  add("snapshot_error_count", replica.counters.snapshots_failed);
+  // A member stops at its first mismatch.
+  add("digest_mismatches_count", 0);
   add("znode_count", replica.counters.znodes);
   add("watch_count", replica.counters.watches);
   add("ephemerals_count", replica.ephemerals);
@@ -116,6 +132,7 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
   add("open_file_descriptor_count", port.open_files);
   add("max_file_descriptor_count", port.max_open_files);
   add("quorum_size", replica.voters);
+  text += Traffic(port.stats);
   for (const Duration& each : port.durations) {
     const double total_ms = static_cast<double>(each.total_us) / 1000;
     const auto count = static_cast<double>(std::max<uint64_t>(each.count, 1));
@@ -132,6 +149,7 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
     add("leader_uptime", replica.leader_uptime_ms);
     add("learners", replica.learners);
     add("synced_followers", replica.synced_followers);
+    add("synced_non_voting_followers", 0);
     add("synced_observers", replica.synced_observers);
   }
   return text;
@@ -139,15 +157,21 @@ std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
 
 std::string Settings(const ReplicaSummary& replica, const PortSummary& port) {
   std::string text = absl::StrFormat(
-      "clientPort=%d\nsecureClientPort=%d\ndataDir=%s\ndataLogDir=%s\n"
-      "tickTime=%d\nmaxClientCnxns=%d\nminSessionTimeout=%d\n"
-      "maxSessionTimeout=%d\nserverId=%d\n",
-      port.port, port.secure_port, port.directory, port.directory,
-      port.heartbeat_ms, port.max_connections_per_address, port.min_session_ms,
+      "clientPort=%d\nsecureClientPort=%d\ndataDir=%s\ndataDirSize=%d\n"
+      "dataLogDir=%s\ndataLogSize=%d\ntickTime=%d\nmaxClientCnxns=%"
+      "d\nminSessionTimeout=%d\n"
+      "maxSessionTimeout=%d\nclientPortListenBacklog=-1\nserverId=%d\n",
+      port.port, port.secure_port, port.directory, port.directory_bytes,
+      port.directory, port.directory_bytes, port.heartbeat_ms,
+      port.max_connections_per_address, port.min_session_ms,
       port.max_session_ms, replica.id.value);
   if (replica.mode == "standalone") return text;
-  return absl::StrCat(text, "quorumPort=",
-                      replica.address.substr(replica.address.rfind(':') + 1),
+  // Elections use the same port as everything else between members.
+  const std::string member_port =
+      replica.address.substr(replica.address.rfind(':') + 1);
+  return absl::StrCat(text, "syncLimit=", replica.election_ticks,
+                      "\nelectionPort=", member_port,
+                      "\nquorumPort=", member_port,
                       "\npeerType=", replica.mode == "observer" ? 1 : 0,
                       "\nmembership: \n", replica.config);
 }
@@ -163,8 +187,10 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
       data_bytes(replica.state().tree().root().subtree_bytes()),
       config(replica.state().tree().Find(tree::kConfigPath)->data()),
       address(replica.core().options().address),
-      dump(word == "dump" ? Dump(replica.state()) : ""),
-      voters(replica.core().configuration().voters().size()) {
+      dump(NamesZnodes(word) ? DumpFor(word, replica) : ""),
+      voters(replica.core().configuration().voters().size()),
+      election_ticks(replica.core().options().election_ms /
+                     replica.core().options().heartbeat_ms) {
   if (replica.IsReadOnly()) mode = "read-only";
   if (!replica.IsServing()) return;
   const consensus::Core& core = replica.core();
@@ -197,14 +223,23 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
   if (word == "isro" && replica.mode == "read-only") return "ro";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")
-    return "Environment:\nzookeeper.version=" + Version(port) + "\n";
+    return "Environment:\nzookeeper.version=" + Version(port) + "\n" +
+           port.environment;
   if (word == "srvr") return if_serving(heading + Summary(replica, port.stats));
   if (word == "stat") {
     return if_serving(heading + "Clients:\n" + Clients(port, false) +
                       Summary(replica, port.stats));
   }
   if (word == "cons") return if_serving(Clients(port, true));
-  if (word == "dump") return if_serving(replica.dump);
+  if (word == "dump") return if_serving(replica.dump + ConnectionsDump(port));
+  if (NamesZnodes(word)) return if_serving(replica.dump);
+  if (word == "dirs") {
+    return if_serving(absl::StrFormat("datadir_size: %d\nlogdir_size: %d\n",
+                                      port.directory_bytes,
+                                      port.directory_bytes));
+  }
+  if (word == "srst") return "Server stats reset.\n";
+  if (word == "crst") return "Connection stats reset.\n";
   if (word == "mntr") return if_serving(Monitor(replica, port));
   if (word == "conf") return if_serving(Settings(replica, port));
   if (word == "wchs") {
@@ -213,9 +248,10 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
         "%d connections watching %d paths\nTotal watches:%d\n",
         counters.watching_sessions, counters.watched_paths, counters.watches));
   }
-  return absl::StrCat(word,
-                      " is not supported; use ruok, isro, envi, srvr, stat, "
-                      "cons, dump, mntr, conf or wchs\n");
+  return absl::StrCat(
+      word,
+      " is not supported; use ruok, isro, envi, srvr, stat, "
+      "cons, dump, mntr, conf, dirs, wchs, wchc, wchp, srst or crst\n");
 }
 
 }  // namespace quorate::zookeeper

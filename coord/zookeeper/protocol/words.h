@@ -30,8 +30,9 @@ struct ReplicaSummary {
   uint64_t data_bytes = 0;
   std::string config;   // the data of /zookeeper/config
   std::string address;  // of the member
-  std::string dump;
+  std::string dump;     // see dumps.h
   size_t voters = 0;
+  int64_t election_ticks = 0;  // the election timeout, in heartbeats
   // On the leader: the other members that are in contact, and those of them
   // that receive its log.
   size_t learners = 0;
@@ -73,6 +74,8 @@ struct PortSummary {
   std::vector<Duration> durations = {};
   uint64_t open_files = 0;
   uint64_t max_open_files = 0;
+  uint64_t directory_bytes = 0;
+  std::string environment = {};  // lines of NAME=VALUE
 };
 
 std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
