@@ -47,6 +47,8 @@ for server in coordd brokerd; do
   [[ -e "${root}${etc}/${server}.conf" ]] ||
     fill "packaging/etc/${server}.conf" "${root}${etc}/${server}.conf"
 done
+fill packaging/systemd/zookeeper-guard.conf \
+  "${to}/lib/systemd/system/zookeeper.service.d/quorate.conf"
 fill packaging/systemd/sysusers.conf "${to}/lib/sysusers.d/quorate.conf"
 fill packaging/systemd/tmpfiles.conf "${to}/lib/tmpfiles.d/quorate.conf"
 

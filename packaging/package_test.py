@@ -87,6 +87,22 @@ class PackageTest(Scratch):
         run("lintian", "--fail-on", "error", self.library, self.programs,
             HOME=str(self.data))
 
+    def test_zookeeper_cannot_start_on_outdated_files(self):
+        guard, = self.root.rglob("zookeeper.service.d/quorate.conf")
+        member = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        checks = re.findall("^Assert.*", guard.read_text().replace(
+            "/var/lib/quorate/coordd", str(member)), re.MULTILINE)
+
+        def may_start():
+            return subprocess.run(["systemd-analyze", "condition", *checks],
+                                  capture_output=True).returncode == 0
+
+        self.assertTrue(may_start())
+        (member / "imported-from-zookeeper-100000002").touch()
+        self.assertFalse(may_start())
+        (member / "went-back-to-zookeeper").touch()
+        self.assertTrue(may_start())
+
     def test_dependencies_name_the_libraries(self):
         for package, needed in ((self.programs, "libsystemd0"),
                                 (self.library, "libgrpc++-dev")):
@@ -181,7 +197,7 @@ class PrefixTest(Scratch):
         self.assertRegex(run(prefix / "bin/coordd", "--version"),
                          r"\Acoordd [\d.]+\n\Z")
         # Here the programs are where the units say. Warnings are only printed.
-        units = sorted(prefix.glob("lib/systemd/system/*"))
+        units = sorted(prefix.glob("lib/systemd/system/*.service"))
         self.assertEqual(len(units), 2)
         self.assertEqual(run("systemd-analyze", "verify", *units,
                              MANPATH=str(prefix / "share/man")), "")
