@@ -39,6 +39,7 @@ if [[ "${5:-}" == --more ]]; then
   ROUND=25s run 11 registers,never-back,membership reverted-disk,removed-member
   run 12 registers,membership parent
   run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
+  run 13 zookeeper-stalls restart
   exit
 fi
 
