@@ -144,6 +144,20 @@ TEST(CoreSnapshotTest, ASnapshotDropsNothingThatWasAcknowledged) {
   }
 }
 
+TEST(CoreSnapshotTest, PiecesMayOvertakeEachOther) {
+  Core core(OptionsOf(2), MemberDisk(2, 3), 1);
+  for (const uint64_t offset : {0u, 9u, 6u, 3u}) {
+    core.Step(From(1, 2, kEnsemble, PieceOf(Zxid(1, 5), 12, offset)));
+  }
+  const Output output = core.TakeOutput();
+  std::vector<uint64_t> stored;
+  stored.reserve(output.snapshot_chunks.size());
+  for (const SnapshotChunk& chunk : output.snapshot_chunks)
+    stored.push_back(chunk.offset);
+  EXPECT_EQ(stored, (std::vector<uint64_t>{0, 3, 6, 9}));
+  EXPECT_TRUE(output.install_snapshot.has_value());
+}
+
 // On a slow link, copies of a piece would come faster than they leave.
 TEST(CoreSnapshotTest, PiecesOfASnapshotAreRepeatedWithPatience) {
   Options options = OptionsOf(1);

@@ -18,7 +18,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/snapshot_window.h"
+#include "coord/consensus/transfer_window.h"
 
 namespace quorate::consensus {
 
@@ -49,7 +49,7 @@ struct Progress {
 
   // kSnapshotting.
   SnapshotMeta snapshot;
-  SnapshotWindow window;
+  TransferWindow window;
   int64_t advanced_ms = 0;  // when the transfer began, or last got further
   bool was_stuck = false;   // its last transfer was abandoned
 

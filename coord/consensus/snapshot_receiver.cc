@@ -6,17 +6,18 @@
 #include "coord/base/bytes.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/transfer_window.h"
 
 namespace quorate::consensus {
 
 void SnapshotReceiver::OnChunk(const SnapshotChunk& chunk) {
-  const std::optional<uint64_t> next_offset = Store(chunk);
+  const std::optional<uint64_t> next_offset = Take(chunk);
   if (!next_offset.has_value()) return;
   actions_.SendDurably(follower_.leader, follower_.leader_address,
                        SnapshotAck{chunk.epoch, chunk.meta.zxid, *next_offset});
 }
 
-std::optional<uint64_t> SnapshotReceiver::Store(const SnapshotChunk& chunk) {
+std::optional<uint64_t> SnapshotReceiver::Take(const SnapshotChunk& chunk) {
   const SnapshotMeta& meta = chunk.meta;
   // Late Proposals may have brought all that the snapshot holds, and more.
   // Installing it would drop what was acknowledged since.
@@ -26,24 +27,44 @@ std::optional<uint64_t> SnapshotReceiver::Store(const SnapshotChunk& chunk) {
   if (chunk.offset == 0 && follower_.snapshot != meta.zxid) {
     follower_.snapshot = meta.zxid;
     follower_.snapshot_offset = 0;
+    follower_.early_chunks.clear();
   }
   if (follower_.snapshot != meta.zxid) return 0;
+  auto& early = follower_.early_chunks;
   if (chunk.offset != follower_.snapshot_offset &&
       On(Guard::kSnapshotChunkOrder)) {
-    return follower_.snapshot_offset;
+    // Chunks travel on several connections, and so overtake each other.
+    if (chunk.offset < follower_.snapshot_offset ||
+        early.size() == TransferWindow::kMaxChunks) {
+      return follower_.snapshot_offset;
+    }
+    early.emplace(chunk.offset, chunk);
+    return std::nullopt;
   }
+  if (!Store(chunk)) return std::nullopt;
+  uint64_t next_offset = chunk.offset + chunk.length;
+  while (const auto next = early.extract(next_offset)) {
+    if (!Store(next.mapped())) break;
+    next_offset += next.mapped().length;
+  }
+  return next_offset;
+}
+
+bool SnapshotReceiver::Store(const SnapshotChunk& chunk) {
+  const SnapshotMeta& meta = chunk.meta;
   if (SizeOf(chunk.data) != chunk.length ||
       chunk.length > meta.size_bytes - follower_.snapshot_offset) {
-    return std::nullopt;
+    return false;
   }
   actions_.StoreChunk(chunk);
   follower_.snapshot_offset += chunk.length;
   if (follower_.snapshot_offset == meta.size_bytes) {
     follower_.snapshot = Zxid();
+    follower_.early_chunks.clear();
     follower_.matched = meta.zxid;
     actions_.InstallSnapshot(meta);
   }
-  return chunk.offset + chunk.length;
+  return true;
 }
 
 }  // namespace quorate::consensus

@@ -24,18 +24,18 @@ constexpr uint64_t kInstalledBytesPerMs = 10'000;
 constexpr uint64_t kMostLogPerSnapshot = 4;
 
 // On a slow link, a chunk is late rather than lost, and copies would hold up
-// the next one. So it may take twice as long as the last, and each copy doubles
-// the time.
+// the next one. So it may take three times as long as the last, and each copy
+// doubles the time.
 int64_t ResendMs(const Progress& peer, int64_t heartbeat_ms) {
   const int64_t waited_ms = peer.asked_ms - peer.advanced_ms;
-  const int64_t due_ms = std::max(2 * peer.window.round_trip_ms(), waited_ms);
+  const int64_t due_ms = std::max(3 * peer.window.round_trip_ms(), waited_ms);
   return std::max(4 * heartbeat_ms, std::min(due_ms, kMaxResendMs));
 }
 
 int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
   const uint64_t size_bytes = peer.snapshot.size_bytes;
   const bool is_last = size_bytes - peer.window.acknowledged() <=
-                       SnapshotWindow::kMaxChunks * chunk_bytes;
+                       TransferWindow::kMaxChunks * chunk_bytes;
   if (!is_last) return kStuckMs;
   return kStuckMs + static_cast<int64_t>(size_bytes / kInstalledBytesPerMs);
 }
@@ -55,7 +55,7 @@ void SnapshotSender::Start(Progress& peer) {
   }
   peer.state = Progress::State::kSnapshotting;
   peer.snapshot = *core_.snapshot();
-  peer.window = SnapshotWindow(core_.options().snapshot_chunk_bytes,
+  peer.window = TransferWindow(core_.options().snapshot_chunk_bytes,
                                core_.options().heartbeat_ms);
   peer.advanced_ms = core_.now_ms();
   actions_.Emit({EventKind::kSyncSnapshot, peer.key.id, Rule::kNone, 0,
@@ -85,7 +85,7 @@ bool SnapshotSender::TakeSlot(const Progress& peer) {
 }
 
 void SnapshotSender::SendChunks(Progress& peer) {
-  SnapshotWindow& window = peer.window;
+  TransferWindow& window = peer.window;
   const uint64_t size_bytes = peer.snapshot.size_bytes;
   // An empty snapshot has one chunk too.
   while (window.IsOpen()) {
@@ -161,14 +161,14 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
     Synchroniser(core_, actions_).AskHistory(peer);
     return;
   }
-  SnapshotWindow& window = peer.window;
+  TransferWindow& window = peer.window;
   const bool starts_again = ack.next_offset == 0 && window.acknowledged() > 0;
   if (ack.next_offset > window.acknowledged() || starts_again) {
     window.Acknowledged(ack.next_offset, core_.now_ms());
     peer.advanced_ms = core_.now_ms();
   } else if (ack.next_offset == window.acknowledged() &&
              window.HasSeveralInFlight()) {
-    window.GoBack();  // A chunk has arrived without the one before it.
+    window.GoBack();  // The follower could not use a chunk.
   }
   SendChunks(peer);
 }

@@ -24,7 +24,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
-#include "coord/consensus/snapshot_window.h"
+#include "coord/consensus/transfer_window.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/rpc/byte_buffer.h"
@@ -224,7 +224,7 @@ bool Link::Keep(AnyEnvelope envelope) {
   }
   // Beyond one window, what waits for a stalled link has been repeated since.
   if (method_ == PeerMethod::kSnapshots &&
-      kept_.size() == consensus::SnapshotWindow::kMaxChunks) {
+      kept_.size() == consensus::TransferWindow::kMaxChunks) {
     DropOldest();
   }
   kept_bytes_ += bytes;

@@ -27,7 +27,7 @@ class PeerLink {
   virtual ~PeerLink() = default;
 
   // Keeps a message, and drops the oldest ones beyond the bound; of snapshots,
-  // all but the newest piece. True: call Flush() on a worker; the link counts
+  // all but the newest window. True: call Flush() on a worker; the link counts
   // on it.
   virtual bool Keep(AnyEnvelope envelope) = 0;
   virtual void Flush() = 0;

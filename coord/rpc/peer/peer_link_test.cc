@@ -12,7 +12,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/message.h"
-#include "coord/consensus/snapshot_window.h"
+#include "coord/consensus/transfer_window.h"
 #include "coord/host/host.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/server_options.h"
@@ -57,7 +57,7 @@ std::vector<size_t> WaitingPieces(PeerMethod method) {
 
 TEST(PeerLinkTest, OfASnapshotOnlyTheNewestWindowWaits) {
   const std::vector<size_t> waiting = WaitingPieces(PeerMethod::kSnapshots);
-  ASSERT_EQ(waiting.size(), consensus::SnapshotWindow::kMaxChunks);
+  ASSERT_EQ(waiting.size(), consensus::TransferWindow::kMaxChunks);
   EXPECT_EQ(waiting.back(), 99u);
   EXPECT_EQ(WaitingPieces(PeerMethod::kMessages).size(), 100u);
 }

@@ -1,5 +1,6 @@
 #include "coord/rpc/peer/peer_transport.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -26,6 +27,9 @@ namespace {
 constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
 constexpr size_t kMaxChunksWaiting = 256;
+// gRPC lets one stream carry at most 1 MiB in each round trip, unless the
+// server widens the windows of all its clients. So a snapshot uses several.
+constexpr uint64_t kSnapshotLanes = 8;
 constexpr int64_t kIdleMs = 60'000;
 constexpr int64_t kLookForIdleMs = 10'000;
 
@@ -56,29 +60,29 @@ void PeerTransport::SendAll(std::vector<Envelope> messages) {
         continue;
       }
     }
-    Keep(std::move(envelope), PeerMethod::kMessages, flushes);
+    Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
   }
   // Whoever sends from the loop itself may have much to do yet.
   if (!flushes.empty()) context_->loop.RunSoon(std::move(flushes));
 }
 
-void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method,
+void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
                          std::vector<Loop::Task>& flushes) {
-  std::shared_ptr<PeerLink> link = LinkTo(DestinationOf(envelope), method);
+  std::shared_ptr<PeerLink> link =
+      LinkTo({DestinationOf(envelope), method, lane});
   if (link == nullptr) return CountDropped();
   if (!link->Keep(std::move(envelope))) return;
   flushes.push_back([link = std::move(link)] { link->Flush(); });
 }
 
-std::shared_ptr<PeerLink> PeerTransport::LinkTo(const std::string& address,
-                                                PeerMethod method) {
+std::shared_ptr<PeerLink> PeerTransport::LinkTo(const Key& key) {
   absl::MutexLock lock(&mutex_);
-  if (closed_ || address.empty()) return nullptr;
-  const auto it = links_.find({address, method});
+  if (closed_ || key.address.empty()) return nullptr;
+  const auto it = links_.find(key);
   if (it != links_.end()) return it->second;
   if (links_.size() >= kMaxLinks) return nullptr;
-  auto link = PeerLink::Make(context_, address, method);
-  links_.emplace(Key(address, method), link);
+  auto link = PeerLink::Make(context_, key.address, key.method);
+  links_.emplace(key, link);
   return link;
 }
 
@@ -118,7 +122,18 @@ void PeerTransport::ReadChunk(consensus::Envelope envelope) {
   if (!data.ok()) return CountDropped();
   chunk.data = *std::move(data);
   std::vector<Loop::Task> flushes;
-  Keep(std::move(envelope), PeerMethod::kSnapshots, flushes);
+  if (chunk.offset == 0 && chunk.length < chunk.meta.size_bytes) {
+    // A later handshake would look like a queue, and slow the transfer down.
+    for (uint64_t lane = 1; lane < kSnapshotLanes; ++lane) {
+      if (auto link =
+              LinkTo({envelope.to_address, PeerMethod::kSnapshots, lane})) {
+        flushes.push_back([link = std::move(link)] { link->Probe(); });
+      }
+    }
+  }
+  const uint64_t lane =
+      chunk.offset / std::max<uint64_t>(chunk.length, 1) % kSnapshotLanes;
+  Keep(std::move(envelope), PeerMethod::kSnapshots, lane, flushes);
   context_->loop.Add(std::move(flushes));
 }
 

@@ -3,7 +3,9 @@
 #ifndef QUORATE_COORD_RPC_PEER_PEER_TRANSPORT_H_
 #define QUORATE_COORD_RPC_PEER_PEER_TRANSPORT_H_
 
+#include <compare>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -42,16 +44,21 @@ class PeerTransport : public PeerSink,
   void Shutdown() ABSL_LOCKS_EXCLUDED(mutex_);
 
  private:
-  using Key = std::pair<std::string, PeerMethod>;
+  // Snapshots use several links to one address, which `lane` tells apart.
+  struct Key {
+    std::string address;
+    PeerMethod method = PeerMethod::kMessages;
+    uint64_t lane = 0;
+
+    auto operator<=>(const Key&) const = default;
+  };
 
   template <typename Envelope>
   void SendAll(std::vector<Envelope> messages);
   // nullptr: shut down, or too many addresses.
-  std::shared_ptr<PeerLink> LinkTo(const std::string& address,
-                                   PeerMethod method)
-      ABSL_LOCKS_EXCLUDED(mutex_);
+  std::shared_ptr<PeerLink> LinkTo(const Key& key) ABSL_LOCKS_EXCLUDED(mutex_);
   // Keeps a message, and adds what flushes it, if need be.
-  void Keep(AnyEnvelope envelope, PeerMethod method,
+  void Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
             std::vector<Loop::Task>& flushes);
   // Reads a piece of a snapshot on the disk's thread, then keeps it.
   void SendChunk(consensus::Envelope envelope) ABSL_LOCKS_EXCLUDED(mutex_);

@@ -1,19 +1,22 @@
-#include "coord/consensus/snapshot_window.h"
+#include "coord/consensus/transfer_window.h"
 
 #include <algorithm>
 #include <cstdint>
 
 namespace quorate::consensus {
 
-void SnapshotWindow::Sent(uint64_t length, int64_t now_ms) {
+// A larger window would make the sender take late chunks for lost ones.
+constexpr int64_t kLongestRoundTripMs = 2'000;
+
+void TransferWindow::Sent(uint64_t length, int64_t now_ms) {
   sent_ += length;
   // Only the chunk that fills the window meets the whole queue.
   if (!timed_.has_value() && !IsOpen()) timed_ = {sent_, now_ms};
 }
 
-void SnapshotWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
+void TransferWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
   if (offset < acknowledged_) {
-    *this = SnapshotWindow(chunk_bytes_, queue_ms_);
+    *this = TransferWindow(chunk_bytes_, queue_ms_);
   }
   acknowledged_ = offset;
   sent_ = std::max(sent_, offset);
@@ -22,14 +25,17 @@ void SnapshotWindow::Acknowledged(uint64_t offset, int64_t now_ms) {
   if (!timed_->was_repeated) {
     fastest_ms_ =
         std::min(round_trip_ms_, fastest_ms_.value_or(round_trip_ms_));
-    const bool queues = round_trip_ms_ > *fastest_ms_ + queue_ms_;
+    const bool queues =
+        round_trip_ms_ >
+        std::min(*fastest_ms_ + std::max(queue_ms_, *fastest_ms_ / 2),
+                 kLongestRoundTripMs);
     chunks_ =
         std::clamp<uint64_t>(queues ? chunks_ / 2 : chunks_ * 2, 1, kMaxChunks);
   }
   timed_.reset();
 }
 
-void SnapshotWindow::GoBack() {
+void TransferWindow::GoBack() {
   sent_ = acknowledged_;
   chunks_ = 1;
   if (!timed_.has_value()) return;

@@ -1,25 +1,25 @@
-// SnapshotWindow: how much of a snapshot may be in flight to one follower.
+// TransferWindow: how much may be in flight to a follower that catches up.
 //
 // It starts at one chunk, and doubles with each round trip until the chunks
 // begin to queue. So a long link is kept busy, and heartbeats on a slow one
 // wait only briefly.
 
-#ifndef QUORATE_COORD_CONSENSUS_SNAPSHOT_WINDOW_H_
-#define QUORATE_COORD_CONSENSUS_SNAPSHOT_WINDOW_H_
+#ifndef QUORATE_COORD_CONSENSUS_TRANSFER_WINDOW_H_
+#define QUORATE_COORD_CONSENSUS_TRANSFER_WINDOW_H_
 
 #include <cstdint>
 #include <optional>
 
 namespace quorate::consensus {
 
-class SnapshotWindow {
+class TransferWindow {
  public:
-  static constexpr uint64_t kMaxChunks = 32;
+  static constexpr uint64_t kMaxChunks = 64;
 
-  SnapshotWindow() = default;
+  TransferWindow() = default;
   // The window shrinks while a round trip takes `queue_ms` more than the
-  // fastest.
-  SnapshotWindow(uint64_t chunk_bytes, int64_t queue_ms)
+  // fastest, and half as long again.
+  TransferWindow(uint64_t chunk_bytes, int64_t queue_ms)
       : chunk_bytes_(chunk_bytes), queue_ms_(queue_ms) {}
 
   bool IsOpen() const { return sent_ - acknowledged_ < chunks_ * chunk_bytes_; }
@@ -58,4 +58,4 @@ class SnapshotWindow {
 
 }  // namespace quorate::consensus
 
-#endif  // QUORATE_COORD_CONSENSUS_SNAPSHOT_WINDOW_H_
+#endif  // QUORATE_COORD_CONSENSUS_TRANSFER_WINDOW_H_

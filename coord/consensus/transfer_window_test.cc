@@ -1,4 +1,4 @@
-#include "coord/consensus/snapshot_window.h"
+#include "coord/consensus/transfer_window.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -18,7 +18,7 @@ struct Transfer {
 
 // Sends 500 chunks over a link that carries one in `chunk_ms`.
 Transfer SendOver(int64_t chunk_ms, int64_t round_trip_ms) {
-  SnapshotWindow window(kChunkBytes, /*queue_ms=*/100);
+  TransferWindow window(kChunkBytes, /*queue_ms=*/100);
   std::deque<int64_t> answers_ms;
   Transfer transfer;
   int64_t& now_ms = transfer.took_ms;
@@ -38,12 +38,12 @@ Transfer SendOver(int64_t chunk_ms, int64_t round_trip_ms) {
   return transfer;
 }
 
-TEST(SnapshotWindowTest, KeepsALongLinkBusy) {
+TEST(TransferWindowTest, KeepsALongLinkBusy) {
   EXPECT_LT(SendOver(/*chunk_ms=*/4, /*round_trip_ms=*/60).took_ms,
             500 * 4 * 5 / 4);
 }
 
-TEST(SnapshotWindowTest, LeavesAShortQueueOnASlowLink) {
+TEST(TransferWindowTest, LeavesAShortQueueOnASlowLink) {
   const Transfer transfer = SendOver(/*chunk_ms=*/100, /*round_trip_ms=*/2);
   EXPECT_LE(transfer.longest_queue_ms, 500);
   EXPECT_LT(transfer.took_ms, 500 * 100 * 5 / 4);
