@@ -1,6 +1,7 @@
 // History: log segments and snapshots that compaction has given up, kept under
 // other names so that an operator can go back in time (offline/past_state.h).
-// A member never reads them. FORMAT.md has the names.
+// A member reads them only for a follower (log_cursor.h). FORMAT.md has the
+// names.
 
 #ifndef QUORATE_COORD_STORAGE_HISTORY_H_
 #define QUORATE_COORD_STORAGE_HISTORY_H_

@@ -41,6 +41,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/history.h"
+#include "coord/storage/log_cursor.h"
 #include "coord/storage/log_record.h"
 #include "coord/storage/snapshot_reader.h"
 #include "coord/storage/snapshot_store.h"
@@ -139,6 +140,11 @@ class MemberStorage {
   void AddSnapshot(const SnapshotInfo& info) { snapshots_->Add(info); }
   absl::StatusOr<std::unique_ptr<SnapshotReader>> ReadSnapshot(
       consensus::Zxid zxid) const;
+
+  // Thread-safe.
+  absl::StatusOr<LogCursor> ReadLog(const LogRange& range) const {
+    return LogCursor::Open(files_, directory_, range);
+  }
 
   // Gives up snapshots but the newest and those in `snapshots_in_use`, then
   // whole segments of records up to `zxid`; returns their files, which are to
