@@ -16,7 +16,8 @@ namespace quorate::server {
 SnapshotThread::SnapshotThread(const storage::MemberStorage& storage,
                                SnapshotReport& report, Timings& timings,
                                SnapshotWorker::Threads threads)
-    : worker_(storage, report, timings, MonotonicUs, std::move(threads),
+    : timings_(timings),
+      worker_(storage, report, timings, MonotonicUs, std::move(threads),
               [this] { Rest(); }),
       thread_([this] { Run(); }) {}
 
@@ -55,6 +56,14 @@ void SnapshotThread::Run() {
 }
 
 void SnapshotThread::Rest() {
+  constexpr int64_t kLogBusyUs = 100'000;  // after each of its syncs
+  const uint64_t syncs = timings_.fsync_us.total();
+  if (std::exchange(syncs_seen_, syncs) != syncs) {
+    log_busy_until_us_ = MonotonicUs() + kLogBusyUs;
+  } else if (MonotonicUs() > log_busy_until_us_) {
+    working_since_us_ = MonotonicUs();
+    return;
+  }
   const int64_t rest_us = RestUs(MonotonicUs() - working_since_us_);
   if (rest_us == 0) return;
   std::unique_lock lock(mutex_);

@@ -2,7 +2,8 @@
 // snapshot_worker.h for what it does.
 //
 // While it writes one, it rests for half of the time: commits wait for the same
-// disk, and a snapshot of a million znodes keeps that busy for seconds.
+// disk, and a snapshot of a million znodes keeps that busy for seconds. It does
+// not rest while the log is idle.
 
 #ifndef QUORATE_COORD_HOST_DISK_SNAPSHOT_THREAD_H_
 #define QUORATE_COORD_HOST_DISK_SNAPSHOT_THREAD_H_
@@ -41,8 +42,11 @@ class SnapshotThread {
   // Between pieces of work with the disk; until Stop() at the latest.
   void Rest();
 
-  SnapshotWorker worker_;         // the thread's
-  int64_t working_since_us_ = 0;  // the thread's
+  const Timings& timings_;
+  uint64_t syncs_seen_ = 0;        // the thread's
+  int64_t log_busy_until_us_ = 0;  // the thread's
+  SnapshotWorker worker_;          // the thread's
+  int64_t working_since_us_ = 0;   // the thread's
   std::mutex mutex_;
   std::condition_variable wanted_;
   std::deque<SnapshotJob> jobs_;  // guarded by mutex_
