@@ -31,6 +31,7 @@ class CoreActions {
   virtual void Count(Rule rule, MemberId peer, const std::string& reason) = 0;
   virtual void CountRefusedChange(Rule rule) = 0;
   virtual void AnswerRead(ReadResult result) = 0;
+  virtual void ReadLog(const LogRead& read) = 0;
   // Returns the other members' addresses in turn.
   virtual std::string NextAddress() = 0;
   virtual uint64_t DrawRandom() = 0;

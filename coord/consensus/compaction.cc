@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <cstdint>
 #include <set>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "coord/base/check.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/leader/old_log_sender.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/roles.h"
 
@@ -66,6 +69,12 @@ void Core::ForgetLog(Zxid zxid) {
   // configuration of then.
   const Zxid newest = snapshot_.has_value() ? snapshot_->zxid : Zxid();
   history_.CompactTo(std::min(log_.base(), newest));
+}
+
+void Core::LogWasRead(const LogRead& read, std::vector<Record> records) {
+  if (auto* leader = std::get_if<Leader>(&role_)) {
+    OldLogSender(*this, *this, *leader).OnRead(read, std::move(records));
+  }
 }
 
 void Core::SnapshotLost(Zxid zxid) {

@@ -147,6 +147,9 @@ class Core final : private CoreActions {
   // Snapshots that chunks are being sent of: the driver keeps their files.
   std::set<Zxid> SnapshotsInUse() const;
 
+  // Answers one of Output::log_reads. No records mean that it has failed.
+  void LogWasRead(const LogRead& read, std::vector<Record> records);
+
   // Lets the next output store the commit point. Tick() does that once in an
   // election timeout; call it before an orderly shutdown.
   void StoreCommit();
@@ -233,6 +236,9 @@ class Core final : private CoreActions {
   void CountRefusedChange(Rule rule) override;
   void AnswerRead(ReadResult result) override {
     output_.reads.push_back(result);
+  }
+  void ReadLog(const LogRead& read) override {
+    output_.log_reads.push_back(read);
   }
   uint64_t DrawRandom() override { return random_.Next(); }
   void Emit(Event event) override { output_.events.push_back(event); }

@@ -93,6 +93,9 @@ struct Options {
   // short while gets a DIFF instead of a SNAP. A leader keeps more for a
   // follower that lacks more, until that counts as dead.
   uint64_t retained_log_bytes = 8 << 20;
+  // Whether the driver answers Output::log_reads. If not, a follower that lacks
+  // more than the log in memory always gets a snapshot.
+  bool driver_reads_log = false;
 
   // Counter at which a leader moves to a fresh epoch. Below 2^32 by a wide
   // margin; tests make it small.

@@ -44,6 +44,21 @@ struct ReadResult {
   Zxid zxid;           // apply up to here, then read locally
 };
 
+// Asks the driver for committed records that are no longer in memory. It
+// answers each with Core::LogWasRead().
+struct LogRead {
+  MemberId peer;  // that lacks them
+  // Of this leader. It is durable, and nothing is truncated after it.
+  Zxid newleader;
+  // The peer lacks the records after `after`, up to `last`. The read fails if
+  // the log does not contain `after`, or if they exceed `max_missed_bytes`.
+  Zxid after;
+  Zxid last;
+  uint64_t max_missed_bytes = 0;
+  // So many bytes of them are wanted now, and at least one record.
+  uint64_t batch_bytes = 0;
+};
+
 // News for logs, metrics and traces; data, never a side effect of the core.
 enum class EventKind : uint8_t {
   kCampaign,                // number: epoch
@@ -97,6 +112,7 @@ struct Output {
 
   // 2. To send.
   std::vector<Envelope> messages;
+  std::vector<LogRead> log_reads;
 
   // 3. To apply.
   // Unsafe static membership alone: what was applied behind the newest snapshot

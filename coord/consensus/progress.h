@@ -8,6 +8,7 @@
 #define QUORATE_COORD_CONSENSUS_PROGRESS_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -24,11 +25,12 @@ namespace quorate::consensus {
 
 struct Progress {
   enum class State {
-    kAsking,        // its history is unknown: HistoryRequest goes out
-    kStreaming,     // records flow behind `sent`
-    kSnapshotDue,   // it needs a snapshot and waits for a free transfer
-    kSnapshotting,  // chunks flow
-    kShunned,       // it lost what it had acknowledged: not fed without that
+    kAsking,         // its history is unknown: HistoryRequest goes out
+    kStreaming,      // records flow behind `sent`
+    kSendingOldLog,  // the same, from the leader's disk
+    kSnapshotDue,    // it needs a snapshot and waits for a free transfer
+    kSnapshotting,   // chunks flow
+    kShunned,        // it lost what it had acknowledged: not fed without that
   };
 
   Progress(const MemberKey& member, std::string peer_address, int64_t now_ms);
@@ -47,9 +49,14 @@ struct Progress {
   uint64_t ask = 0;      // number of the newest HistoryRequest
   Zxid match_when_asked;
 
+  TransferWindow window;  // kSendingOldLog and kSnapshotting
+
+  // kSendingOldLog.
+  std::map<Zxid, uint64_t> batch_ends;  // in `window`, by a batch's last record
+  bool awaits_read = false;
+
   // kSnapshotting.
   SnapshotMeta snapshot;
-  TransferWindow window;
   int64_t advanced_ms = 0;  // when the transfer began, or last got further
   bool was_stuck = false;   // its last transfer was abandoned
 
@@ -70,6 +77,12 @@ struct Progress {
 
   // A message of the member arrived.
   void Heard(int64_t now_ms, const Limits& limits);
+
+  // Whether records may be on their way to it.
+  bool IsSentRecords() const {
+    return state == State::kStreaming ||
+           (state == State::kSendingOldLog && !batch_ends.empty());
+  }
 
   // Bytes sent and not acknowledged, as of `log`.
   uint64_t InflightBytes(const LogView& log) const;

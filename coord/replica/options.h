@@ -28,6 +28,10 @@ struct Options {
   // Bytes of a snapshot that are made at once, on the thread that drives the
   // replica; small, so that commits need not wait.
   size_t snapshot_piece_bytes = 128 << 10;
+  // A snapshot from the leader is loaded beside the old state up to this size,
+  // so that clients can stay. For a larger one, they and the old state go
+  // first.
+  uint64_t max_snapshot_beside_state_bytes = 4 << 20;
 
   // Bounds of memory. Of one connection: requests and their bytes that are
   // unanswered; the bytes only while the member's are more than half used. Of

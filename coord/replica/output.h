@@ -19,6 +19,7 @@
 #define QUORATE_COORD_REPLICA_OUTPUT_H_
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
@@ -30,6 +31,7 @@
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/storage/member_storage.h"
+#include "coord/tree/state_machine.h"
 
 namespace quorate::replica {
 
@@ -70,6 +72,12 @@ struct LoadSnapshot {
   consensus::Zxid zxid;
 };
 
+// A state that is no longer needed. The driver destroys it before it carries
+// out a later LoadSnapshot, and not on the replica's thread. No answer.
+struct FreeState {
+  std::shared_ptr<tree::StateMachine> state;
+};
+
 // MemberStorage::Compact(), then, on any thread, RemoveFiles(). On kDiskFull
 // each is tried again now and then. No answer unless it fails: StorageFailed().
 struct Compact {
@@ -77,9 +85,11 @@ struct Compact {
   std::vector<consensus::Zxid> snapshots_in_use;
 };
 
-using Job =
-    std::variant<WriteBatch, SnapshotBegin, SnapshotPiece, SnapshotFinish,
-                 SnapshotAbandon, LoadSnapshot, Compact>;
+// A LogRead may be done on any thread, and is answered with
+// Replica::LogWasRead().
+using Job = std::variant<WriteBatch, SnapshotBegin, SnapshotPiece,
+                         SnapshotFinish, SnapshotAbandon, LoadSnapshot,
+                         FreeState, Compact, consensus::LogRead>;
 
 struct Output {
   std::vector<Job> jobs;

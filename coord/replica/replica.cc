@@ -273,6 +273,9 @@ void Replica::Impl::Absorb(consensus::Output output) {
     outbox_.output().jobs.emplace_back(
         WriteBatch{output.persist_id, ToBatch(output)});
   }
+  for (const consensus::LogRead& read : output.log_reads) {
+    outbox_.output().jobs.emplace_back(read);
+  }
   if (output.install_snapshot.has_value()) {
     BeginInstall(output.persist_id, *output.install_snapshot);
   }
@@ -492,6 +495,10 @@ void Replica::SetDiskFull(bool full) { impl_->SetDiskFull(full); }
 void Replica::SetFilesMissing(bool missing) { impl_->SetFilesMissing(missing); }
 void Replica::SnapshotLost(consensus::Zxid zxid) {
   impl_->core().SnapshotLost(zxid);
+}
+void Replica::LogWasRead(const consensus::LogRead& read,
+                         std::vector<consensus::Record> records) {
+  impl_->core().LogWasRead(read, std::move(records));
 }
 void Replica::ReportFsync(int64_t fsync_ms) {
   impl_->core().ReportFsync(fsync_ms);

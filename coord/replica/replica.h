@@ -110,6 +110,9 @@ class Replica {
   void SnapshotPieceWritten();
   void SnapshotPublished(consensus::Zxid zxid, uint64_t size_bytes);
   void SnapshotFailed(const absl::Status& status);
+  // See consensus::Core::LogWasRead().
+  void LogWasRead(const consensus::LogRead& read,
+                  std::vector<consensus::Record> records);
   // See consensus::Core::SnapshotLost().
   void SnapshotLost(consensus::Zxid zxid);
   void SnapshotLoaded(

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
+#include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/tree/state_machine.h"
@@ -152,6 +153,13 @@ void Replica::Impl::BeginInstall(uint64_t batch,
   ForgetCommitted();
   proposer_.reset();
   handshakes_.CloseFencedConnections();
+  if (meta.size_bytes <= options_.max_snapshot_beside_state_bytes) return;
+  // The snapshot replaces the log too, so nothing can go back to the old state.
+  // New clients wait for the new one.
+  queues_.CloseAll(Error(ErrorKind::kNotServing,
+                         "the member is loading a snapshot; use another"));
+  outbox_.output().jobs.emplace_back(
+      FreeState{std::exchange(state_, std::make_unique<tree::StateMachine>())});
 }
 
 // Once that is more than the snapshot that is being loaded, and than what a

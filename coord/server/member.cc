@@ -173,6 +173,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
 
   replica::Options options = settings_.replica;
+  options.core.driver_reads_log = true;
   options.core.fresh_ensemble_id = {RandomBits(), RandomBits()};
   consensus::HardState& founded = recovered->durable.hard_state;
   founded.first_id = ChooseFirstId(settings_, founded);

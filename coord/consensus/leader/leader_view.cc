@@ -38,15 +38,6 @@ AdmissionDecision DecideBeside(const UnconfirmedChange& waiting,
   return decision;
 }
 
-// A returning member would load a snapshot beside its old tree. The records
-// that it has missed are kept instead, while they are small beside a snapshot.
-bool IsCheapToKeep(const Core& core, Zxid after) {
-  constexpr uint64_t kShareOfSnapshot = 4;
-  return core.snapshot().has_value() && core.log().Contains(after) &&
-         core.log().BytesAfter(after) <=
-             core.snapshot()->size_bytes / kShareOfSnapshot;
-}
-
 }  // namespace
 
 int64_t LeaderView::QuorumSilenceMs() const {
@@ -158,8 +149,7 @@ Zxid LeaderView::WantedAfter() const {
   for (const auto& [id, peer] : leader_.peers) {
     const int64_t silent_ms =
         core_.now_ms() - peer.last_heard_ms.value_or(leader_.since_ms);
-    if (silent_ms <= core_.configuration().limits().dead_ms ||
-        IsCheapToKeep(core_, peer.match)) {
+    if (silent_ms <= core_.configuration().limits().dead_ms) {
       wanted = std::min(wanted, peer.match);
     }
   }

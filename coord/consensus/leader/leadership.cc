@@ -6,6 +6,7 @@
 #include "coord/consensus/leader/broadcaster.h"
 #include "coord/consensus/leader/hand_over.h"
 #include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/leader/old_log_sender.h"
 #include "coord/consensus/leader/read_confirmer.h"
 #include "coord/consensus/leader/reconfigurer.h"
 #include "coord/consensus/leader/snapshot_sender.h"
@@ -56,6 +57,7 @@ void Leadership::TickPeer(Progress& peer) {
       Use<SnapshotSender>().Tick(peer);
       break;
     case Progress::State::kStreaming:
+    case Progress::State::kSendingOldLog:
     case Progress::State::kShunned:
       break;
   }
@@ -64,6 +66,11 @@ void Leadership::TickPeer(Progress& peer) {
 void Leadership::Flush() {
   Use<ReadConfirmer>().StartRoundIfDue();
   Use<Broadcaster>().SendRecords();
+  for (auto& [id, peer] : leader_.peers) {
+    if (peer.state == Progress::State::kSendingOldLog) {
+      Use<OldLogSender>().Continue(peer);
+    }
+  }
 }
 
 void Leadership::OnConfiguration() {
@@ -120,7 +127,7 @@ void Leadership::Handle(const Envelope& envelope, const HistoryReply& reply) {
   Progress* peer = PeerOf(envelope, reply.epoch);
   if (peer != nullptr &&
       Synchroniser(core_, actions_).OnHistoryReply(*peer, reply)) {
-    Use<SnapshotSender>().Start(*peer);
+    Use<OldLogSender>().Start(*peer, reply);
   }
 }
 
@@ -146,8 +153,8 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
     peer->profile = ack.profile;
   }
   peer->read_round = std::max(peer->read_round, ack.read_round);
-  if (peer->state == Progress::State::kStreaming &&
-      ack.sent_ms > peer->sent_ms && ack.received < peer->sent) {
+  if (peer->IsSentRecords() && ack.sent_ms > peer->sent_ms &&
+      ack.received < peer->sent) {
     // All that was sent before that heartbeat and is not there is lost.
     Synchroniser(core_, actions_).AskHistory(*peer);
   } else if (core_.log().Contains(ack.received)) {

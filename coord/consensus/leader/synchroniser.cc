@@ -44,7 +44,7 @@ void Synchroniser::AskHistoryAgain(Progress& peer) {
 }
 
 bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
-  if (peer.state == Progress::State::kStreaming && reply.ask == 0) {
+  if (peer.IsSentRecords() && reply.ask == 0) {
     AskHistory(peer);  // Proposals did not fit.
     return false;
   }

@@ -44,6 +44,7 @@ Disk::Disk(storage::MemberStorage& storage, rpc::ReplicaHost& host,
               [this](consensus::Zxid zxid, const absl::Status& why) {
                 SnapshotLost(zxid, why);
               }),
+      log_source_(storage),
       housekeeping_(storage,
                     [this](const absl::Status& s) { StorageFailed(s); }),
       log_(storage, *this, timings),
@@ -60,6 +61,7 @@ Disk::Disk(storage::MemberStorage& storage, rpc::ReplicaHost& host,
 Disk::~Disk() { Stop().IgnoreError(); }
 
 absl::Status Disk::Stop() {
+  log_reads_.Stop();
   snapshots_.Stop();
   housekeeping_.Stop();
   return log_.Stop();
@@ -76,6 +78,10 @@ void Disk::Do(std::vector<replica::Job> jobs) {
       for_log.push_back(MakeJob(std::move(*compact), now_us));
     } else if (auto* load = std::get_if<replica::LoadSnapshot>(&job)) {
       snapshots_.Post({0, *load});
+    } else if (auto* old = std::get_if<replica::FreeState>(&job)) {
+      snapshots_.Post({0, std::move(*old)});
+    } else if (auto* read = std::get_if<consensus::LogRead>(&job)) {
+      log_reads_.Run([this, read = *read] { ReadLog(read); });
     } else if (auto* begin = std::get_if<replica::SnapshotBegin>(&job)) {
       snapshots_.Post({++turn_, *begin});
     } else if (auto* piece = std::get_if<replica::SnapshotPiece>(&job)) {
@@ -97,6 +103,7 @@ LogJob Disk::MakeJob(replica::Compact compact, int64_t now_us) {
         absl::StatusOr<std::vector<std::string>> files =
             storage.Compact(compact.zxid, compact.snapshots_in_use);
         if (files.ok()) {
+          log_reads_.Run([this] { log_source_.Close(); });
           housekeeping_.Post(
               [this, files = *std::move(files)](storage::MemberStorage& same) {
                 source_.Close();  // may wait for a reader
@@ -111,6 +118,22 @@ LogJob Disk::MakeJob(replica::Compact compact, int64_t now_us) {
         }
         return files.status();
       }};
+}
+
+void Disk::ReadLog(const consensus::LogRead& read) {
+  absl::StatusOr<std::vector<consensus::Record>> records =
+      log_source_.Read(read);
+  if (!records.ok()) {
+    logger_.Log(
+        absl::IsDataLoss(records.status()) ? LogLevel::kWarn : LogLevel::kInfo,
+        "a member needs a snapshot instead of the log",
+        {{"member", read.peer.value},
+         {"why", std::string(records.status().message())}});
+    records.emplace();
+  }
+  host_.Post([read, records = *std::move(records)](Replica& replica) {
+    replica.LogWasRead(read, records);
+  });
 }
 
 void Disk::PostToLog(LogWork work) {

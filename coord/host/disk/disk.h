@@ -11,7 +11,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/output.h"
 #include "coord/host/disk/housekeeping_thread.h"
+#include "coord/host/disk/log_source.h"
 #include "coord/host/disk/log_thread.h"
 #include "coord/host/disk/log_worker.h"
 #include "coord/host/disk/snapshot_source.h"
@@ -20,6 +22,7 @@
 #include "coord/host/host.h"
 #include "coord/host/timings.h"
 #include "coord/replica/output.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
 #include "coord/storage/member_storage.h"
 #include "coord/tree/state_machine.h"
@@ -62,12 +65,15 @@ class Disk final : private LogReport, private SnapshotReport {
   void Loaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state) override;
 
+  void ReadLog(const consensus::LogRead& read);
   void PostToLog(LogWork work);
   LogJob MakeJob(replica::Compact compact, int64_t now_us);
 
   rpc::ReplicaHost& host_;
   Logger& logger_;
   DiskSnapshotSource source_;
+  LogSource log_source_;  // used on log_reads_ alone
+  Executor log_reads_{1};
   // Of the snapshot under way, or given up last. The replica's thread's.
   uint64_t turn_ = 0;
   HousekeepingThread housekeeping_;

@@ -42,7 +42,8 @@ void SnapshotWorker::Do(const SnapshotJob& job) {
     Finish(job.turn, *finish);
   } else if (const auto* load = std::get_if<replica::LoadSnapshot>(&job.work)) {
     Load(*load);
-  } else if (writer_ != nullptr) {  // SnapshotAbandon
+  } else if (std::holds_alternative<replica::SnapshotAbandon>(job.work) &&
+             writer_ != nullptr) {
     // What cannot be removed now is removed at the next start.
     writer_->Discard().IgnoreError();
     writer_ = nullptr;

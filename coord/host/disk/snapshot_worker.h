@@ -43,10 +43,10 @@ class SnapshotReport {
 };
 
 struct SnapshotJob {
-  uint64_t turn = 0;  // none for LoadSnapshot
+  uint64_t turn = 0;  // none for LoadSnapshot and FreeState
   std::variant<replica::SnapshotBegin, replica::SnapshotPiece,
                replica::SnapshotFinish, replica::SnapshotAbandon,
-               replica::LoadSnapshot>
+               replica::LoadSnapshot, replica::FreeState>
       work;
 };
 

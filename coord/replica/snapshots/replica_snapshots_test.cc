@@ -469,6 +469,35 @@ TEST_F(InstallAtAFollower, AbandonsTheMembersOwnSnapshot) {
             harness.member(harness.Leader()).state().digest());
 }
 
+TEST(Install, OfALargeSnapshotFreesTheOldStateFirst) {
+  Options options = SmallOptions();
+  options.max_snapshot_beside_state_bytes = 100;
+  options.read_only_mode = true;
+  Harness harness(3, options);
+  const int leader = harness.Elect();
+  const int away = harness.Follower();
+  const ConnectionId client = harness.Open(away, 600'000);
+  LeaveBehind(harness, away);
+  harness.HoldSnapshots(away);
+  harness.Heal();
+  harness.Advance(1'000);
+  const Replica& member = harness.member(away);
+  EXPECT_TRUE(member.state().applied().IsNone());
+  EXPECT_EQ(member.counters().connections, 0u);
+
+  // Not even a member without a quorum serves the empty tree.
+  harness.Isolate(away);
+  harness.Advance(5'000);
+  EXPECT_FALSE(member.IsReadOnly());
+  EXPECT_FALSE(member.IsServing());
+
+  harness.Heal();
+  harness.LetSnapshotsGo(away);
+  harness.Advance(2'000);
+  EXPECT_EQ(member.state().digest(), harness.member(leader).state().digest());
+  EXPECT_TRUE(harness.WelcomeOf(harness.Resume(away, client)).has_value());
+}
+
 TEST(Install, BringsANewcomerIn) {
   Harness harness(1, SmallOptions());
   harness.Elect();

@@ -193,8 +193,8 @@ void TestMember::DoJob(replica::Replica& replica, replica::Job& job) {
     disk_.Abandon();
   } else if (const auto* load = std::get_if<replica::LoadSnapshot>(&job)) {
     replica.SnapshotLoaded(disk_.Load(load->zxid));
-  } else {
-    disk_.Drop(std::get<replica::Compact>(job));
+  } else if (const auto* compact = std::get_if<replica::Compact>(&job)) {
+    disk_.Drop(*compact);
   }
 }
 

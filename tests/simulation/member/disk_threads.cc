@@ -51,6 +51,8 @@ void DiskThreads::Add(replica::Job job) {
                }});
   } else if (auto* load = std::get_if<replica::LoadSnapshot>(&job)) {
     PostToSnapshots({0, *load});
+  } else if (auto* read = std::get_if<consensus::LogRead>(&job)) {
+    Post(read_tasks_, [this, read = *read] { ReadLog(read); });
   } else if (auto* begin = std::get_if<replica::SnapshotBegin>(&job)) {
     PostToSnapshots({++turn_, *begin});
   } else if (auto* piece = std::get_if<replica::SnapshotPiece>(&job)) {
@@ -113,6 +115,16 @@ void DiskThreads::StartLog() {
   listener_.Later(is_full ? kDiskFullPause : Duration(), [this] {
     log_.Work();
     if (HasPower()) StartLog();
+  });
+}
+
+void DiskThreads::ReadLog(const consensus::LogRead& read) {
+  auto records = log_source_.Read(read);
+  ++world_.statistics.outcomes[records.ok() ? "batches read from the disk"
+                                            : "reads of the log refused"];
+  if (!records.ok()) records.emplace();
+  listener_.Later(0, [this, read, records = *std::move(records)] {
+    listener_.LogWasRead(read, records);
   });
 }
 

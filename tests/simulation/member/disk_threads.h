@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/zxid.h"
+#include "coord/host/disk/log_source.h"
 #include "coord/host/disk/log_worker.h"
 #include "coord/host/disk/snapshot_worker.h"
 #include "coord/host/timings.h"
@@ -46,6 +47,8 @@ class DiskListener {
   virtual void SnapshotFailed(const absl::Status& status) = 0;
   virtual void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state) = 0;
+  virtual void LogWasRead(const consensus::LogRead& read,
+                          std::vector<consensus::Record> records) = 0;
   // The disk has lost its power. The threads do nothing any more.
   virtual void PowerLost() = 0;
 };
@@ -72,6 +75,7 @@ class DiskThreads final : private server::LogReport,
   void PostToHousekeeping(server::LogWork work);
   void PostToLog(server::LogJob job);
   void StartLog();
+  void ReadLog(const consensus::LogRead& read);
   absl::Status Compact(const replica::Compact& compact);
   // Calls `report` soon, unless the snapshot of `turn` was abandoned by then.
   void ReportOf(uint64_t turn, std::function<void()> report);
@@ -97,6 +101,8 @@ class DiskThreads final : private server::LogReport,
   server::Timings timings_;
   server::LogWorker log_;
   server::SnapshotWorker snapshots_;
+  server::LogSource log_source_{storage_};
+  Tasks read_tasks_;
   std::vector<server::LogJob> log_jobs_;
   bool log_is_busy_ = false;
   Tasks snapshot_tasks_;

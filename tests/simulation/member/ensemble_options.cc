@@ -56,6 +56,7 @@ consensus::Options DrawCore(SeededRandom& random) {
   core.snapshot_chunk_bytes = static_cast<uint64_t>(random.Between(200, 8'000));
   core.retained_log_bytes = Sometimes<uint64_t>(
       random, 70, static_cast<uint64_t>(random.Between(0, 8'000)), 16 << 20);
+  core.driver_reads_log = true;
   // What is written at once must fit into a segment of the log.
   core.max_batch_bytes = 8 << 10;
   core.max_inflight_bytes = 16 << 10;
@@ -83,6 +84,9 @@ replica::Options DrawReplica(SeededRandom& random) {
       random, 75, static_cast<uint64_t>(random.Between(1'000, 20'000)),
       64 << 20);
   options.snapshot_piece_bytes = static_cast<size_t>(random.Between(50, 4'000));
+  // Half of the worlds, without a draw that would change every seed's world.
+  if (options.snapshot_piece_bytes % 2 == 0)
+    options.max_snapshot_beside_state_bytes = 0;
   options.max_outstanding = Sometimes<uint32_t>(random, 50, 8, 64);
   options.max_outstanding_bytes =
       Sometimes<uint64_t>(random, 20, 4'000, 8 << 20);

@@ -41,7 +41,8 @@ void Ledger::Observe(int index, Zxid commit, const consensus::LogView& log,
     }
     seen.commit = commit;
   }
-  if (state.applied() != seen.applied) {
+  // A member may have no state while it loads a snapshot.
+  if (state.applied() != seen.applied && !state.applied().IsNone()) {
     seen.applied = state.applied();
     NoteState(index, state);
   }

@@ -314,6 +314,14 @@ void WholeMember::SnapshotLoaded(
     storage_failed_ = true;
   }
 }
+
+void WholeMember::LogWasRead(const consensus::LogRead& read,
+                             std::vector<consensus::Record> records) {
+  Feed([&](replica::Replica& replica) {
+    replica.LogWasRead(read, std::move(records));
+  });
+}
+
 void WholeMember::PowerLost() { Crash(AnyLoss()); }
 
 }  // namespace quorate::simulation

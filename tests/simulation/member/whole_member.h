@@ -140,6 +140,8 @@ class WholeMember final : private DiskListener {
   void SnapshotFailed(const absl::Status& status) override;
   void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state) override;
+  void LogWasRead(const consensus::LogRead& read,
+                  std::vector<consensus::Record> records) override;
   void PowerLost() override;
 
   storage::CrashLoss AnyLoss();

@@ -1,0 +1,106 @@
+#include "coord/consensus/leader/old_log_sender.h"
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "coord/base/bytes.h"
+#include "coord/consensus/testing/test_core.h"
+#include "gtest/gtest.h"
+
+namespace quorate::consensus {
+namespace {
+
+// Member 2 has missed 100 records, which the leader no longer has in memory.
+class OldLogSenderTest : public testing::Test {
+ protected:
+  static Options ReadingOptions() {
+    Options options = OptionsOf(1);
+    options.retained_log_bytes = 0;
+    options.max_batch_bytes = Record::kOverheadBytes + 1;
+    options.driver_reads_log = true;
+    return options;
+  }
+
+  void SetUp() override {
+    Lead(core_);
+    for (int i = 0; i < 100; ++i)
+      ASSERT_TRUE(core_.Propose(MakeBytes("x")).ok());
+    Settle(core_);
+    core_.Step(From(3, 1, kEnsemble, Ack{1, core_.log().last()}));
+    Settle(core_);
+    TakeSnapshot(core_);
+    ASSERT_EQ(core_.log().base(), Zxid(1, 100));
+  }
+
+  void Returns(Zxid last) {
+    core_.Tick(100);
+    const uint64_t ask = LastAsk(Settle(core_), {2});
+    core_.Step(From(
+        2, 1, kEnsemble,
+        HistoryReply{
+            1, ask, kFoundingZxid, last, {{last.epoch(), 0, last.counter()}}}));
+  }
+
+  // Answers each read with one record. Returns the last that member 2 is sent.
+  Zxid ServeReads() {
+    Zxid sent;
+    for (bool asks = true; asks;) {
+      const Output output = core_.TakeOutput();
+      for (const Envelope& envelope : output.messages) {
+        const auto* proposals = std::get_if<Proposals>(&envelope.message);
+        if (proposals != nullptr && envelope.to == MemberId{2} &&
+            !proposals->records.empty()) {
+          sent = proposals->records.back().zxid;
+        }
+      }
+      for (const LogRead& read : output.log_reads) {
+        core_.LogWasRead(read, {{read.after.Next(), RecordKind::kTxn,
+                                 MakeBytes("x"), nullptr}});
+      }
+      asks = !output.log_reads.empty();
+    }
+    return sent;
+  }
+
+  Progress::State StateOfPeer() const {
+    return std::get<Leader>(core_.role()).peers.at({2}).state;
+  }
+
+  Core core_{ReadingOptions(), MemberDisk(1, 3), 1};
+};
+
+TEST_F(OldLogSenderTest, SendsWhatWasMissedNoFasterThanItIsAcknowledged) {
+  Returns(Zxid(1, 10));
+  Zxid sent = ServeReads();
+  EXPECT_EQ(sent, Zxid(1, 11));
+  for (int round = 0; round < 10 && sent < Zxid(1, 100); ++round) {
+    core_.Step(From(2, 1, kEnsemble, Ack{1, sent}));
+    sent = ServeReads();
+  }
+  EXPECT_EQ(sent, Zxid(1, 100));
+  EXPECT_EQ(StateOfPeer(), Progress::State::kStreaming);
+  EXPECT_TRUE(core_.SnapshotsInUse().empty());
+}
+
+TEST_F(OldLogSenderTest, SendsALostBatchAgain) {
+  Returns(Zxid(1, 10));
+  ASSERT_EQ(ServeReads(), Zxid(1, 11));
+  core_.Tick(100);
+  core_.Step(From(2, 1, kEnsemble,
+                  HeartbeatAck{1, 0, core_.now_ms(), Zxid(), Zxid(), 0}));
+  Returns(Zxid(1, 10));
+  EXPECT_EQ(ServeReads(), Zxid(1, 11));
+}
+
+TEST_F(OldLogSenderTest, SendsASnapshotIfTheDiskCannotHelp) {
+  Returns(Zxid(1, 10));
+  const Output output = core_.TakeOutput();
+  ASSERT_EQ(output.log_reads.size(), 1u);
+  core_.LogWasRead(output.log_reads[0], {});
+  EXPECT_EQ(StateOfPeer(), Progress::State::kSnapshotting);
+}
+
+}  // namespace
+}  // namespace quorate::consensus
