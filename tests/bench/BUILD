@@ -12,6 +12,7 @@ sh_test(
     data = [
         "bench_works_test.py",
         "compare",
+        "compare_catch_up.py",
         "compare_report.py",
         "compare_systems.py",
         "compare_works.py",
@@ -24,6 +25,7 @@ sh_test(
     srcs = ["//tests/style:python_test.sh"],
     args = ["$(rootpath compare_report_test.py)"],
     data = [
+        "compare_catch_up.py",
         "compare_report.py",
         "compare_report_test.py",
         "compare_systems.py",

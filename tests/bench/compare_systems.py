@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
-from typing import Any
+from typing import Any, Callable
 
 MEMBERS = 3
 # How long a member may take to start or to come back.
@@ -74,7 +74,8 @@ def post(port, path):
         return json.load(answer)
 
 
-def wait_until(what, condition, patience_s=PATIENCE_S):
+def wait_until(what: str, condition: Callable[[], object],
+               patience_s: float = PATIENCE_S) -> float:
     """Returns how many seconds it took until `condition` returned a value."""
     begin = time.monotonic()
     while not condition():
@@ -108,7 +109,7 @@ class System:
         """Sessions take turns among the members."""
         return self.load_at(self.endpoints().values(), *words)
 
-    def load_leader(self, *words):
+    def load_leader(self, *words: str) -> Any:
         """All sessions are with the leader."""
         return self.load_at([self.endpoints()[self.leader()]], *words)
 
@@ -165,7 +166,7 @@ class Quorate(System):
             raise Failed("quorate %s: %s" % (" ".join(words), done.stderr))
         return [json.loads(line) for line in done.stdout.splitlines()]
 
-    def coordd(self):
+    def coordd(self) -> str:
         return os.path.join(self.binaries, "coordd")
 
     def start(self) -> None:
@@ -243,7 +244,7 @@ def baseline(program):
     class Baseline(QuorateZk):
         name = "baseline"
 
-        def coordd(self):
+        def coordd(self) -> str:
             return os.path.abspath(program)
     return Baseline
 
@@ -251,20 +252,20 @@ def baseline(program):
 class Peer(System):
     """A system whose members are children of this process."""
 
-    def __init__(self, binaries, scratch):
+    def __init__(self, binaries: str, scratch: str | None) -> None:
         super().__init__(binaries, scratch)
         self.children = {}
         self.ports = {}
 
-    def home(self, member):
+    def home(self, member: int) -> str:
         path = os.path.join(self.directory, str(member))
         os.makedirs(path, exist_ok=True)
         return path
 
-    def configure(self, member):
+    def configure(self, member: int) -> None:
         """Writes the files that a member needs to start."""
 
-    def spawn(self, member):
+    def spawn(self, member: int) -> None:
         with open(os.path.join(self.home(member), "log"), "ab") as log:
             # In a session of its own, like Quorate's members: Linux may share
             # out the CPU by session.
@@ -292,7 +293,7 @@ class Peer(System):
                 return member
         raise Failed("%s has no leader" % self.name)
 
-    def endpoints(self):
+    def endpoints(self) -> dict[int, str]:
         return {member: "127.0.0.1:%d" % ports[0]
                 for member, ports in self.ports.items()}
 
@@ -301,7 +302,7 @@ class Peer(System):
         child.kill()
         child.wait()
 
-    def restart(self, member):
+    def restart(self, member: int) -> float:
         begin = time.monotonic()
         self.spawn(member)
         wait_until("%s: member %d serves" % (self.name, member),
@@ -328,7 +329,11 @@ class ZooKeeper(Peer):
             return missing_program(binaries, "peer_load")
         return "apt-get install libzookeeper-java default-jre-headless"
 
-    def configure(self, member):
+    def peer_ports(self, member: int, other: int) -> list[int]:
+        """Where `member` finds the quorum and election ports of `other`."""
+        return list(self.ports[other][1:])
+
+    def configure(self, member: int) -> None:
         # ZooKeeper's own defaults, and what has none.
         settings = ["tickTime=2000", "initLimit=10", "syncLimit=5",
                     "maxClientCnxns=0", "admin.enableServer=false",
@@ -336,9 +341,9 @@ class ZooKeeper(Peer):
                     "clientPortAddress=127.0.0.1",
                     "clientPort=%d" % self.ports[member][0],
                     "dataDir=%s/data" % self.home(member)]
-        for other, ports in self.ports.items():
-            settings.append("server.%d=127.0.0.1:%d:%d" % (other, ports[1],
-                                                           ports[2]))
+        for other in self.ports:
+            settings.append("server.%d=127.0.0.1:%d:%d" % (
+                other, *self.peer_ports(member, other)))
         os.makedirs(self.home(member) + "/data", exist_ok=True)
         with open(self.home(member) + "/zoo.cfg", "w") as file:
             file.write("\n".join(settings) + "\n")

@@ -6,8 +6,9 @@ import signal
 import statistics
 import threading
 import time
-from typing import Any
+from typing import Any, Callable
 
+from compare_catch_up import catch_up
 from compare_report import above
 from compare_systems import MEMBERS, Failed, LeftOut, Quorate, System, \
     most_connections, wait_until
@@ -249,6 +250,12 @@ def restart(system, sizes):
     return {"seconds": system.restart(member)}
 
 
+def catching_up(
+        round_trip_ms: int) -> Callable[[System, Sizes], dict[str, float]]:
+    """Of an empty member, with 60 MB in znodes of 100 kB."""
+    return lambda system, _: {"seconds": catch_up(system, round_trip_ms, 600)}
+
+
 def take_snapshot(system, member):
     """Returns how many seconds that took."""
     def taken():
@@ -448,7 +455,7 @@ def applies(work, system, is_table):
                         "one_write", "failover")
     if work in ("fan_out", "idle", "idle_sessions"):
         return system.protocol == "grpc"
-    return work not in ("multi_64x1", "herd")
+    return work not in ("multi_64x1", "herd", "catch_up_0ms", "catch_up_60ms")
 
 
 # On one warmed ensemble of each system. All rounds of a stage come before the
@@ -463,7 +470,7 @@ WARM_STAGES = (
 )
 # A load leaves traces in memory, most of all in a JVM's. So these get an
 # ensemble that has had no other load,
-UNLOADED = ("idle_sessions",)
+UNLOADED = ("idle_sessions", "catch_up_0ms", "catch_up_60ms")
 # and these a new one in each round.
 FRESH = ("memory", "restart", "snapshot", "membership")
 WORKS = {
@@ -489,6 +496,8 @@ WORKS = {
     "memory": memory,
     "snapshot": snapshot,
     "restart": restart,
+    "catch_up_0ms": catching_up(0),
+    "catch_up_60ms": catching_up(60),
     "failover": failover,
     "kill_leader": kill_leader,
     "pause_leader": pause_leader,
