@@ -11,6 +11,7 @@
 #include "coord/replica/recovery.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/storage/set_aside.h"
 
 namespace quorate::replica {
 namespace {
@@ -42,9 +43,10 @@ absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
                    storage::ReadHardState(files, directory));
   std::string aside;
   if (!slot.state.ensemble.IsNone()) {
-    aside = JoinPath(directory,
-                     absl::StrCat("removed-", ToString(slot.member.id), "-",
-                                  ToString(slot.member.incarnation)));
+    aside =
+        JoinPath(directory,
+                 absl::StrCat(storage::kRemovedPrefix, ToString(slot.member.id),
+                              "-", ToString(slot.member.incarnation)));
     RETURN_IF_ERROR(files.CreateDirectory(aside));
   }
   ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));

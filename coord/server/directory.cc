@@ -26,6 +26,7 @@
 #include "coord/server/settings.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"
+#include "coord/storage/set_aside.h"
 #include "coord/zookeeper/import/marks.h"
 
 namespace quorate::server {
@@ -39,10 +40,12 @@ absl::Status Refuse(absl::string_view what) {
   return absl::FailedPreconditionError(what);
 }
 
-// What an interrupted attempt to format leaves; anything else belongs to
-// somebody.
+// What an interrupted attempt to format leaves, and data that was set aside;
+// anything else belongs to somebody.
 bool MayBeOurs(absl::string_view name) {
-  return name == "lock" || name == replica::kFoundingOrderName ||
+  return name == "lock" || name == storage::kDamagedName ||
+         absl::StartsWith(name, storage::kRemovedPrefix) ||
+         name == replica::kFoundingOrderName ||
          absl::StartsWith(name, zookeeper::importer::kImportPrefix) ||
          absl::EndsWith(name, ".tmp") || absl::StartsWith(name, "log-");
 }

@@ -107,7 +107,8 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "them whether an ensemble exists.")
       .Flag("--rejoin", &raw.settings.rejoin,
             "If this member was removed, move its data to a subdirectory and "
-            "join again under a new id, instead of exiting.",
+            "join again under a new id, instead of exiting. The same if its "
+            "data is damaged and the other members have a quorum.",
             /*negatable=*/true)
       .Option("--limit", &raw.limits, "NAME=VALUE ...",
               "With --founders: set a limit of the membership rules. Give "

@@ -40,6 +40,7 @@
 #include "coord/runtime/tls/flags.h"
 #include "coord/server/directory.h"
 #include "coord/server/founders.h"
+#include "coord/server/healing.h"
 #include "coord/server/login_guard.h"
 #include "coord/server/replica_facts.h"
 #include "coord/server/settings.h"
@@ -154,13 +155,11 @@ absl::Status Member::StartHttp() {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
-  RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
+absl::StatusOr<replica::Recovered> Member::LoadState() {
   absl::StatusOr<storage::OpenedStorage> opened =
       OpenDirectory(*files_, settings_, logger_);
   if (!opened.ok()) return opened.status();
   storage_ = std::move(opened->storage);
-  const MemberId member_id = opened->state.member.id;
 
   const int64_t begin_us = MonotonicUs();
   absl::StatusOr<replica::Recovered> recovered = replica::Recover(
@@ -171,6 +170,20 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   if (!recovered.ok()) return recovered.status();
   logger_.Log(LogLevel::kInfo, "state loaded",
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
+  return recovered;
+}
+
+absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
+  RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
+  absl::StatusOr<replica::Recovered> recovered = LoadState();
+  if (settings_.rejoin && absl::IsDataLoss(recovered.status())) {
+    storage_.reset();
+    monitor_.SetPhase("damaged: waiting for the others' quorum");
+    RETURN_IF_ERROR(HealDamagedDirectory(recovered.status(), *files_, settings_,
+                                         gatekeeper_, logger_));
+    recovered = LoadState();
+  }
+  if (!recovered.ok()) return recovered.status();
 
   replica::Options options = settings_.replica;
   options.core.driver_reads_log = true;
@@ -182,7 +195,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
         *files_, settings_, !founded.ensemble.IsNone(), options.core, logger_));
   } else if (options.core.manifest && !recovered->durable.snapshot &&
              recovered->durable.log.empty()) {
-    PrepareFounding(member_id, options.core);
+    PrepareFounding(founded.member, options.core);
   }
   auto replica = absl::make_unique<replica::Replica>(
       options, *std::move(recovered), RandomBits());

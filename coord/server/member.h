@@ -20,6 +20,7 @@
 #include "coord/host/replica_thread.h"
 #include "coord/host/timings.h"
 #include "coord/host/watchdog.h"
+#include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server.h"
 #include "coord/runtime/exit_code.h"
@@ -76,6 +77,7 @@ class Member : private rpc::DeliverySink {
 
  private:
   absl::Status StartHttp();
+  absl::StatusOr<replica::Recovered> LoadState();
   absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
   void WarnOfStaticMembership(const consensus::Core& core);
   void WarnOfAddress(const consensus::Core& core);

@@ -36,6 +36,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "broker_recovery": BROKERD,
         "broker_verbs": BROKERD,
         "brokers": BROKERD,
+        "catching_up": [],
         "cli": [],
         "cluster": [],
         "demo": BROKERD + DRILL,
