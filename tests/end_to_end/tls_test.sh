@@ -39,6 +39,8 @@ QUORATE_DIR='' expect 1 "without TLS" watch /a --for 1s --endpoints "${members}"
 expect 2 "expected member:ID" cert issue opertor:eve --ca "${ca}"
 expect 2 "belongs to CN=member:1" cert issue member-1 --ca "${ca}"
 expect 5 "exists" cert init "${ca}"
+quorate cert issue shared --ca "${ca}" --host '*.q.example'
+openssl verify -purpose sslserver -CAfile "${ca}/ca.pem" "${ca}/shared.pem"
 
 quorate cert init other
 quorate cert issue operator:eve --ca other

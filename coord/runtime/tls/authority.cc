@@ -119,7 +119,9 @@ absl::StatusOr<CertificateAndKey> IssueCertificate(
         "expected a CA's certificate and its unencrypted key, both in PEM "
         "form");
   }
-  const bool is_server = Principal::Named(name, "").role >= Role::kBroker;
+  // Servers that share a wildcard name get their role from --tls-roles.
+  bool is_server = Principal::Named(name, "").role >= Role::kBroker;
+  for (const std::string& host : hosts) is_server |= host.starts_with("*.");
   Extensions extensions = {
       {NID_basic_constraints, "critical,CA:FALSE"},
       {NID_key_usage, "critical,digitalSignature"},

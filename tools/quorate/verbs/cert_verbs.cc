@@ -94,7 +94,9 @@ void AddCertVerbs(CommandLine& line, Context& context) {
           "issue",
           "issue or renew a certificate and its key, beside the CA's files")
       .Positional("NAME", &issue->name,
-                  "member:ID, broker:ID, operator:NAME or client:NAME")
+                  "member:ID, broker:ID, operator:NAME or client:NAME; or with "
+                  "a wildcard --host a plain name, which the members can "
+                  "share by --tls-roles")
       .Option("--ca", &issue->directory, "DIRECTORY", "the CA's directory")
       .Require("--ca")
       .Option("--host", &issue->hosts, "HOST,...",
@@ -103,6 +105,8 @@ void AddCertVerbs(CommandLine& line, Context& context) {
       .Option("--valid-for", &issue->lifetime, "TIME",
               "its lifetime (default 365d)")
       .Example("quorate cert issue member:1 --ca ca --host a.example")
+      .Example(
+          "quorate cert issue zk --ca ca --host '*.zk-members.default.svc'")
       .Example("quorate cert issue operator:alice --ca ca --valid-for 30d")
       .Does([issue, &context] { return Issue(context.console(), *issue); });
 }
