@@ -45,7 +45,15 @@ uint64_t Sum(absl::string_view bytes) {
   return hash.Value();
 }
 
-std::string EncodeHeader(const SavedSnapshotInfo& info) {
+absl::string_view DirectoryOf(absl::string_view path) {
+  const size_t slash = path.rfind('/');
+  if (slash == absl::string_view::npos) return ".";
+  return slash == 0 ? "/" : path.substr(0, slash);
+}
+
+}  // namespace
+
+std::string EncodeSavedHeader(const SavedSnapshotInfo& info) {
   std::string covered(kMagic);
   PutU32(&covered, kVersion);
   PutU32(&covered, static_cast<uint32_t>(info.meta.size()));
@@ -59,13 +67,11 @@ std::string EncodeHeader(const SavedSnapshotInfo& info) {
   return bytes + covered;
 }
 
-absl::string_view DirectoryOf(absl::string_view path) {
-  const size_t slash = path.rfind('/');
-  if (slash == absl::string_view::npos) return ".";
-  return slash == 0 ? "/" : path.substr(0, slash);
+std::string EncodeSavedFooter(uint64_t sum) {
+  std::string footer(kEndMagic);
+  PutU64(&footer, sum);
+  return footer;
 }
-
-}  // namespace
 
 absl::StatusOr<std::unique_ptr<SavedSnapshotWriter>> SavedSnapshotWriter::Begin(
     FileSystem& files, absl::string_view path, const SavedSnapshotInfo& info) {
@@ -88,7 +94,8 @@ absl::StatusOr<std::unique_ptr<SavedSnapshotWriter>> SavedSnapshotWriter::Begin(
       files.Open(temporary, OpenMode::kCreate);
   if (!file.ok()) return file.status();
   writer->file_ = *std::move(file);
-  if (absl::Status s = writer->Write(EncodeHeader(info)); !s.ok()) return s;
+  if (absl::Status s = writer->Write(EncodeSavedHeader(info)); !s.ok())
+    return s;
   return writer;
 }
 
@@ -123,8 +130,7 @@ absl::Status SavedSnapshotWriter::Finish() {
     return MisuseError(absl::StrCat("the snapshot is shorter than announced: ",
                                     content_left_, " bytes are missing"));
   }
-  std::string footer(kEndMagic);
-  PutU64(&footer, sum_.Value());
+  const std::string footer = EncodeSavedFooter(sum_.Value());
   if (absl::Status s = Write(footer); !s.ok()) return s;
   if (absl::Status s = file_->SyncData(); !s.ok()) return s;
   if (absl::Status s = files_.Rename(TemporaryPath(), path_); !s.ok()) return s;

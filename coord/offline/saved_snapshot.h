@@ -43,6 +43,11 @@ struct SavedSnapshotInfo {
   bool operator==(const SavedSnapshotInfo&) const = default;
 };
 
+// For writing to a stream: the bytes before and after the content. `sum` is the
+// StreamHash of the header and the content.
+std::string EncodeSavedHeader(const SavedSnapshotInfo& info);
+std::string EncodeSavedFooter(uint64_t sum);
+
 class SavedSnapshotWriter {
  public:
   // Begins a file that gets its name `path` only when it is whole; until then

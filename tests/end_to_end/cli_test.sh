@@ -282,6 +282,8 @@ quorate delete /none/c > /dev/null
 # An ensemble that lets nobody read its root serves all the same.
 quorate "${mine[@]}" acl set / auth::cdrwa > /dev/null
 expect 0 '"quorum_answered":true' snapshot save "${SCRATCH}/saved" --json
+quorate snapshot save - > "${SCRATCH}/streamed"
+expect 0 "is intact" snapshot inspect "${SCRATCH}/streamed"
 quorate cluster down > /dev/null
 expect 0 "" cluster up
 quorate "${mine[@]}" acl set / world:anyone:cdrwa > /dev/null

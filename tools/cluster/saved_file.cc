@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <ostream>
 #include <string>
 #include <utility>
 
@@ -36,24 +38,39 @@ constexpr size_t kPieceBytes = 1 << 20;
 constexpr size_t kIdBytes = 16;
 constexpr absl::Duration kPause = absl::Milliseconds(100);
 
+// Where a Receiver puts the snapshot.
+struct SnapshotSink {
+  std::function<absl::Status(const replica::SavedSnapshotInfo&)> begin;
+  std::function<absl::Status(absl::string_view)> append;
+};
+
 // Takes the parts of one snapshot as they arrive.
 class Receiver {
  public:
   // `pinned`: the bytes of the only ensemble id that will do; empty: any.
-  Receiver(storage::FileSystem& files, const std::string& path,
-           const std::string& pinned,
+  Receiver(SnapshotSink sink, const std::string& pinned,
            const std::function<absl::Status(uint64_t, uint64_t)>& progress)
-      : files_(files), path_(path), pinned_(pinned), progress_(progress) {}
+      : sink_(std::move(sink)), pinned_(pinned), progress_(progress) {}
 
+  // Returns OK only if the whole snapshot has arrived unchanged.
+  absl::Status Fetch(client::AdminClient& admin, const std::string& endpoint) {
+    RETURN_IF_ERROR(admin.SaveSnapshot(
+        endpoint,
+        [this](const coord::v1::SnapshotPart& part) { return Take(part); }));
+    if (complete_ && done_ == all_) return absl::OkStatus();
+    return LocalError("the member did not send the whole snapshot");
+  }
+
+ private:
   absl::Status Take(const coord::v1::SnapshotPart& part) {
     switch (part.part_case()) {
       case coord::v1::SnapshotPart::kHead:
         return Begin(part.head());
       case coord::v1::SnapshotPart::kData:
-        if (writer_ == nullptr) break;
+        if (!has_begun_) break;
         return TakeData(part.data());
       case coord::v1::SnapshotPart::kXxh3:
-        if (writer_ == nullptr) break;
+        if (!has_begun_) break;
         if (part.xxh3() != sum_.Value()) {
           return LocalError("the snapshot was corrupted in transit; try again");
         }
@@ -65,16 +82,8 @@ class Receiver {
     return LocalError("the member sent data that is not a snapshot");
   }
 
-  absl::Status Finish() {
-    if (!complete_) {
-      return LocalError("the member did not send the whole snapshot");
-    }
-    return AsLocal(writer_->Finish());
-  }
-
- private:
   absl::Status Begin(const coord::v1::SnapshotPart::Head& head) {
-    if (writer_ != nullptr || head.ensemble_id().size() != kIdBytes) {
+    if (has_begun_ || head.ensemble_id().size() != kIdBytes) {
       return LocalError("the member sent data that is not a snapshot");
     }
     // The client itself checks only what answers its reads and writes.
@@ -84,31 +93,27 @@ class Receiver {
           ", but the snapshot is from ensemble ",
           ToString(EnsembleIdOf(head.ensemble_id()))));
     }
-    absl::StatusOr<std::unique_ptr<replica::SavedSnapshotWriter>> writer =
-        replica::SavedSnapshotWriter::Begin(
-            files_, path_,
-            {.ensemble = EnsembleIdOf(head.ensemble_id()),
-             .zxid = consensus::Zxid::FromValue(head.zxid()),
-             .size_bytes = head.size_bytes(),
-             .meta = head.meta()});
-    if (!writer.ok()) return AsLocal(writer.status());
-    writer_ = *std::move(writer);
+    RETURN_IF_ERROR(
+        sink_.begin({.ensemble = EnsembleIdOf(head.ensemble_id()),
+                     .zxid = consensus::Zxid::FromValue(head.zxid()),
+                     .size_bytes = head.size_bytes(),
+                     .meta = head.meta()}));
+    has_begun_ = true;
     all_ = head.size_bytes();
     return progress_(0, all_);
   }
 
   absl::Status TakeData(const std::string& data) {
     sum_.Add(data);
-    if (absl::Status s = writer_->Append(data); !s.ok()) return AsLocal(s);
+    RETURN_IF_ERROR(sink_.append(data));
     done_ += data.size();
     return progress_(done_, all_);
   }
 
-  storage::FileSystem& files_;
-  const std::string path_;
+  const SnapshotSink sink_;
   const std::string pinned_;
   const std::function<absl::Status(uint64_t, uint64_t)>& progress_;
-  std::unique_ptr<replica::SavedSnapshotWriter> writer_;
+  bool has_begun_ = false;
   uint64_t done_ = 0;
   uint64_t all_ = 0;
   replica::StreamHash sum_;
@@ -185,12 +190,19 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
   remove();  // of an attempt that was cut short
   absl::Status status;
   {
-    Receiver receiver(files, unverified, admin.pin().ensemble_id, progress);
-    status = admin.SaveSnapshot(
-        endpoint, [&receiver](const coord::v1::SnapshotPart& part) {
-          return receiver.Take(part);
-        });
-    if (status.ok()) status = receiver.Finish();
+    std::unique_ptr<replica::SavedSnapshotWriter> writer;
+    const auto begin = [&](const replica::SavedSnapshotInfo& head) {
+      auto begun = replica::SavedSnapshotWriter::Begin(files, unverified, head);
+      if (!begun.ok()) return AsLocal(begun.status());
+      writer = *std::move(begun);
+      return absl::OkStatus();
+    };
+    const auto append = [&](absl::string_view data) {
+      return AsLocal(writer->Append(data));
+    };
+    status = Receiver({begin, append}, admin.pin().ensemble_id, progress)
+                 .Fetch(admin, endpoint);
+    if (status.ok()) status = AsLocal(writer->Finish());
   }
   if (!status.ok()) return status;
   absl::StatusOr<replica::SavedSnapshotInfo> info =
@@ -205,6 +217,32 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
   }
   if (!info.ok()) remove();
   return info;
+}
+
+absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
+    client::AdminClient& admin, const std::string& endpoint, std::ostream& out,
+    const std::function<absl::Status(uint64_t, uint64_t)>& progress) {
+  std::optional<replica::SavedSnapshotInfo> info;
+  replica::StreamHash sum;
+  const auto append = [&](absl::string_view bytes) {
+    sum.Add(bytes);
+    if (out << bytes << std::flush) return absl::OkStatus();
+    return LocalError("cannot write the snapshot");
+  };
+  const auto begin = [&](const replica::SavedSnapshotInfo& head) {
+    info = head;
+    return append(replica::EncodeSavedHeader(head));
+  };
+  const absl::Status status =
+      Receiver({begin, append}, admin.pin().ensemble_id, progress)
+          .Fetch(admin, endpoint);
+  if (!info) return status;
+  if (!status.ok()) {
+    return LocalError(absl::StrCat(
+        status.message(), "; the output is incomplete, so discard it"));
+  }
+  RETURN_IF_ERROR(append(replica::EncodeSavedFooter(sum.Value())));
+  return *info;
 }
 
 absl::StatusOr<replica::SavedSnapshotInfo> VerifySavedSnapshot(

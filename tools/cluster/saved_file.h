@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <ostream>
 #include <string>
 
 #include "absl/status/status.h"
@@ -47,6 +48,12 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
 absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
     client::AdminClient& admin, const std::string& endpoint,
     storage::FileSystem& files, const std::string& path,
+    const std::function<absl::Status(uint64_t done, uint64_t all)>& progress);
+
+// The same into a stream. Every failure after the first byte is Local, and
+// leaves an output that no reader accepts.
+absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
+    client::AdminClient& admin, const std::string& endpoint, std::ostream& out,
     const std::function<absl::Status(uint64_t done, uint64_t all)>& progress);
 
 // Reads all of a saved snapshot. Local: it is damaged, or none.

@@ -1,5 +1,7 @@
 // snapshot take, save, inspect, restore
 
+#include <unistd.h>
+
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -130,18 +132,30 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
   RETURN_IF_ERROR(
       TakeFreshSnapshot(admin, endpoint, at_least, context.timeout()));
   const Interrupt interrupt;
-  return SaveSnapshot(admin, endpoint, *files, file,
-                      [&](uint64_t done, uint64_t all) -> absl::Status {
-                        progress.Update(absl::StrCat(
-                            "fetching the snapshot of ", endpoint, ": ",
-                            FormatBytes(done), " of ", FormatBytes(all)));
-                        if (!interrupt.HasCome()) return absl::OkStatus();
-                        return LocalError("interrupted; nothing was saved");
-                      });
+  const auto on_progress = [&](uint64_t done, uint64_t all) -> absl::Status {
+    progress.Update(absl::StrCat("fetching the snapshot of ", endpoint, ": ",
+                                 FormatBytes(done), " of ", FormatBytes(all)));
+    if (!interrupt.HasCome()) return absl::OkStatus();
+    return LocalError("interrupted; nothing was saved");
+  };
+  if (file == "-")
+    return StreamSnapshot(admin, endpoint, context.console().out, on_progress);
+  return SaveSnapshot(admin, endpoint, *files, file, on_progress);
 }
 
 absl::Status RunSave(Context& context, const SaveOptions& options) {
-  if (FileExists(options.file) && !options.force) {
+  const Console& console = context.console();
+  const bool streams = options.file == "-";
+  if (streams && isatty(STDOUT_FILENO) != 0) {
+    return UsageError(
+        "standard output is a terminal, which would damage the snapshot; "
+        "redirect it, and run docker exec or kubectl exec without -t");
+  }
+  const Console report = {.out = streams ? console.err : console.out,
+                          .err = console.err,
+                          .json = console.json,
+                          .out_is_terminal = console.out_is_terminal};
+  if (!streams && FileExists(options.file) && !options.force) {
     return LocalError(absl::StrCat(
         options.file, " already exists; choose another name, or use --force"));
   }
@@ -154,7 +168,7 @@ absl::Status RunSave(Context& context, const SaveOptions& options) {
     const absl::StatusOr<replica::SavedSnapshotInfo> info =
         SaveFrom(context, *admin, endpoint, at_least, options.file);
     if (info.ok()) {
-      PrintInfo(context.console(), options.file, *info, at_least != 0);
+      PrintInfo(report, options.file, *info, at_least != 0);
       return absl::OkStatus();
     }
     // No other member could help with our own disk, and the failure of one that
@@ -283,11 +297,13 @@ void AddSnapshotVerbs(CommandLine& line, Context& context) {
       .AddVerb(
           "save",
           "save the state of the running ensemble to a file, and verify it")
-      .Positional("FILE", &save->file, "the file to create")
+      .Positional("FILE", &save->file,
+                  "the file to create; - writes to standard output")
       .Option("--from", &save->from, "HOST:PORT",
               "the member to fetch from (default: the first that succeeds)")
       .Flag("--force", &save->force, "overwrite the file if it exists")
       .Example("quorate snapshot save backup.snap")
+      .Example("quorate snapshot save - | gzip > backup.snap.gz")
       .Does([save, &context] { return RunSave(context, *save); });
   auto file = std::make_shared<std::string>();
   group.AddVerb("inspect", "verify and describe a snapshot file")
