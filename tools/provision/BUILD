@@ -2,7 +2,10 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "provision",
-    alone = ["contact.cc"],
+    alone = [
+        "contact.cc",
+        "set_limit.cc",
+    ],
     grpc = True,
     level = 1,
     deps = [
@@ -14,6 +17,7 @@ folder_library(
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/common",
+        "@com_google_protobuf//:protobuf",
     ],
 )
 

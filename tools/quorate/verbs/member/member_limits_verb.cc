@@ -7,27 +7,21 @@
 #include <google/protobuf/message.h>
 
 #include <cstdint>
-#include <limits>
 #include <memory>
 #include <ostream>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
-#include "coord/runtime/units.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
-#include "tools/common/failure.h"
 #include "tools/common/table.h"
-#include "tools/common/text.h"
+#include "tools/provision/set_limit.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -95,59 +89,6 @@ std::string ValueOf(const MembershipLimits& limits,
   }
 }
 
-// False: the text is no value of this field. Ranges are the leader's to judge.
-bool SetValue(MembershipLimits& limits, const FieldDescriptor& field,
-              const std::string& text) {
-  const google::protobuf::Reflection& values = *limits.GetReflection();
-  if (field.cpp_type() == FieldDescriptor::CPPTYPE_BOOL) {
-    bool value = false;
-    if (!absl::SimpleAtob(text, &value)) return false;
-    values.SetBool(&limits, &field, value);
-    return true;
-  }
-  const int64_t value =
-      ParseQuantity(text, UnitOfName(field.name())).value_or(-1);
-  if (value < 0) return false;
-  switch (field.cpp_type()) {
-    case FieldDescriptor::CPPTYPE_INT64:
-      values.SetInt64(&limits, &field, value);
-      return true;
-    case FieldDescriptor::CPPTYPE_UINT64:
-      values.SetUInt64(&limits, &field, value);
-      return true;
-    case FieldDescriptor::CPPTYPE_UINT32:
-      if (value > std::numeric_limits<uint32_t>::max()) return false;
-      values.SetUInt32(&limits, &field, static_cast<uint32_t>(value));
-      return true;
-    default:
-      return false;
-  }
-}
-
-// Usage: no NAME=VALUE, no such limit, or no value of it.
-absl::Status SetOne(const std::string& text, MembershipLimits& limits) {
-  const std::pair<std::string, std::string> parts =
-      absl::StrSplit(text, absl::MaxSplits('=', 1));
-  const google::protobuf::Descriptor& all = *MembershipLimits::descriptor();
-  const FieldDescriptor* field = all.FindFieldByName(parts.first);
-  if (field == nullptr) {
-    std::string names;
-    for (int i = 0; i < all.field_count(); ++i) {
-      absl::StrAppend(&names, i == 0 ? "" : ", ", all.field(i)->name());
-    }
-    return UsageError(absl::StrCat("there is no limit \"",
-                                   Printable(parts.first, 100),
-                                   "\"; the limits are ", names));
-  }
-  if (!SetValue(limits, *field, parts.second)) {
-    const bool is_switch = field->cpp_type() == FieldDescriptor::CPPTYPE_BOOL;
-    return UsageError(absl::StrCat("expected ", parts.first, "=",
-                                   is_switch ? "true or false" : "NUMBER",
-                                   "; found \"", Printable(text, 200), "\""));
-  }
-  return absl::OkStatus();
-}
-
 void Print(const Console& console, uint64_t version,
            const MembershipLimits& limits) {
   const google::protobuf::Descriptor& all = *MembershipLimits::descriptor();
@@ -173,7 +114,7 @@ void Print(const Console& console, uint64_t version,
 absl::Status RunLimits(Context& context, const LimitsOptions& options) {
   MembershipLimits tried;
   for (const std::string& text : options.set) {
-    RETURN_IF_ERROR(SetOne(text, tried));
+    RETURN_IF_ERROR(SetLimit(text, tried));
   }
   ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
@@ -186,7 +127,7 @@ absl::Status RunLimits(Context& context, const LimitsOptions& options) {
   request.set_change_id(change_id);
   *request.mutable_limits() = all.limits();
   for (const std::string& text : options.set) {
-    RETURN_IF_ERROR(SetOne(text, *request.mutable_limits()));
+    RETURN_IF_ERROR(SetLimit(text, *request.mutable_limits()));
   }
   ChangeOptions change = options.change;
   // The leader refuses an empty change, but scripts need to repeat a setting.
