@@ -103,7 +103,7 @@ void CheckReadable(const Account& owner, Plan& plan) {
   }
 }
 
-absl::Status ConvertSettings(const Account& owner, Plan& plan) {
+absl::Status ConvertFiles(const Account& owner, Plan& plan) {
   ASSIGN_OR_RETURN(Properties file, ReadProperties(plan.options.zoo_cfg));
   absl::StatusOr<Properties> flags = ParseJvmFlags(plan.options.jvm_flags);
   if (!flags.ok())
@@ -112,11 +112,9 @@ absl::Status ConvertSettings(const Account& owner, Plan& plan) {
   if (plan.options.jvm_flags.empty())
     known = FindJvmFlags(plan.options.zoo_cfg);
   Settings settings(std::move(file), known.value_or(Properties()));
-  RETURN_IF_ERROR(ConvertServers(settings, plan));
+  RETURN_IF_ERROR(ConvertSettings(settings, owner, plan));
   if (!known) ReportUnknownJvmFlags(plan);
-  ConvertTls(settings, owner, plan);
-  RETURN_IF_ERROR(ConvertLogins(settings, plan));
-  return ConvertTuning(settings, plan);
+  return absl::OkStatus();
 }
 
 // Returns the second name that it gave to the file.
@@ -156,6 +154,14 @@ absl::Status MakeDataDirectory(const std::string& path, const Account& owner) {
 
 }  // namespace
 
+absl::Status ConvertSettings(Settings& settings, const Account& owner,
+                             Plan& plan) {
+  RETURN_IF_ERROR(ConvertServers(settings, plan));
+  ConvertTls(settings, owner, plan);
+  RETURN_IF_ERROR(ConvertLogins(settings, plan));
+  return ConvertTuning(settings, plan);
+}
+
 absl::StatusOr<Plan> PlanConversion(
     ConvertOptions options,
     const zookeeper::importer::ProgressCallback& progress) {
@@ -169,7 +175,7 @@ absl::StatusOr<Plan> PlanConversion(
   }
   const Account owner = AccountFor(options.directory);
   Plan plan = {.options = std::move(options)};
-  RETURN_IF_ERROR(ConvertSettings(owner, plan));
+  RETURN_IF_ERROR(ConvertFiles(owner, plan));
   // A learner gets its data from the ensemble.
   if (plan.is_voter) CheckData(progress, plan);
   CheckReadable(owner, plan);

@@ -7,9 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/zookeeper/import/report.h"
+#include "tools/zookeeper/account.h"
 #include "tools/zookeeper/plan.h"
+#include "tools/zookeeper/settings.h"
 
 namespace quorate::tools::zk {
 
@@ -18,6 +21,11 @@ namespace quorate::tools::zk {
 absl::StatusOr<Plan> PlanConversion(
     ConvertOptions options,
     const zookeeper::importer::ProgressCallback& progress);
+
+// The part of PlanConversion() that looks at neither the data nor the member's
+// directory.
+absl::Status ConvertSettings(Settings& settings, const Account& owner,
+                             Plan& plan);
 
 struct WrittenFile {
   std::string path;

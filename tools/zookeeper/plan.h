@@ -36,6 +36,7 @@ struct ConvertOptions {
   // Of `quorate cert`, for members whose servers had no TLS between them.
   std::string certificates = {};
   bool lists_ip_addresses = false;  // even if the file spells all hosts alike
+  bool keeps_host_names = false;    // even if it does not
   std::function<std::string(const std::string&)> resolve = &ResolveHost;
 };
 

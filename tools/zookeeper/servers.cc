@@ -328,6 +328,7 @@ void SpellAlike(Servers& servers, Plan& plan) {
     plan.hosts.insert(server.address.host);
     if (!server.is_observer) spellings.insert(SpellingOf(server.address.host));
   }
+  if (plan.options.keeps_host_names) return;
   if (spellings.size() == 1 && !plan.options.lists_ip_addresses) return;
   for (auto& [id, server] : servers) {
     if (server.address.IsWildcard()) continue;
