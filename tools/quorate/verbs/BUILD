@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "verbs",
+    alone = ["container/container_verbs.cc"],
     apart = [
         [
             "broker/broker_verbs.cc",
@@ -62,6 +63,8 @@ folder_library(
         "//tools/bench",
         "//tools/cluster",
         "//tools/common",
+        "//tools/image",
+        "//tools/kubernetes",
         "//tools/provision",
         "//tools/quorate:context",
         "//tools/zookeeper",

@@ -6,6 +6,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/tls/flags.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/container/container_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
 #include "tools/quorate/verbs/zookeeper/zookeeper_verbs.h"
 
@@ -76,6 +77,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddWalVerbs(line, context);
   AddClusterVerbs(line, context);
   AddCertVerbs(line, context);
+  AddContainerVerbs(line, context);
   AddTopicVerbs(line, context);
   AddProduceVerb(line, context);
   AddConsumeVerb(line, context);

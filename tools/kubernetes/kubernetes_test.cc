@@ -1,0 +1,240 @@
+#include <filesystem>
+#include <map>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "coord/runtime/json.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "proto/coord/v1/admin.pb.h"
+#include "tools/kubernetes/api.h"
+#include "tools/kubernetes/convergence.h"
+#include "tools/kubernetes/pod.h"
+#include "tools/kubernetes/release.h"
+#include "tools/kubernetes/volume.h"
+
+namespace quorate::tools::kubernetes {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::StartsWith;
+
+Pod PodAt(int ordinal) {
+  return *Pod::FromAddress(absl::StrCat("my-zk-", ordinal, ".a-b.svc:7400"));
+}
+
+TEST(PodTest, RecognisesOnlyAddressesOfItsStatefulSet) {
+  EXPECT_EQ(PodAt(2).AddressOf(11), "my-zk-11.a-b.svc:7400");
+  EXPECT_EQ(PodAt(2).OrdinalOf("my-zk-4.a-b.svc:07400"), 4);
+  for (const char* other :
+       {"zk-4.a-b.svc:7400", "my-zk-4.c.svc:7400", "a:1", ""})
+    EXPECT_FALSE(PodAt(2).OrdinalOf(other).has_value()) << other;
+}
+
+// Member N runs in pod N - 1.
+coord::v1::MembersResponse MembersOf(int voters, int learners, int leader) {
+  coord::v1::MembersResponse members;
+  members.set_leader_id(leader);
+  members.mutable_limits()->set_min_voters(3);
+  for (int ordinal = 0; ordinal < voters + learners; ++ordinal) {
+    coord::v1::MemberInfo& member = *members.add_members();
+    member.set_id(ordinal + 1);
+    member.set_address(PodAt(0).AddressOf(ordinal));
+    member.set_voter(ordinal < voters);
+    member.set_last_heard_ms(0);
+  }
+  return members;
+}
+
+std::vector<std::string> Describe(const Wanted& wanted,
+                                  const coord::v1::MembersResponse& members) {
+  std::vector<std::string> texts;
+  for (const Proposal& each : ProposeChanges(PodAt(0), wanted, members).changes)
+    texts.push_back(each.description);
+  return texts;
+}
+
+TEST(ConvergenceTest, LeavesASettledOrStoppedEnsembleAlone) {
+  EXPECT_THAT(Describe({3}, MembersOf(3, 0, 1)), IsEmpty());
+  EXPECT_THAT(Describe({0}, MembersOf(3, 1, 1)), IsEmpty());
+}
+
+TEST(ConvergenceTest, RemovesTheSilentVoterFirstAndTheLeaderLast) {
+  auto members = MembersOf(6, 0, /*leader=*/4);
+  members.mutable_members(5)->clear_last_heard_ms();
+  EXPECT_THAT(
+      Describe({3}, members),
+      ElementsAre(StartsWith("remove voter 6"), StartsWith("remove voter 5"),
+                  StartsWith("remove voter 4")));
+}
+
+TEST(ConvergenceTest, PromotesOnlyLearnersThatStayAndReplaceNobody) {
+  auto members = MembersOf(3, 4, 1);
+  members.mutable_members(3)->set_stands_in_for(9);
+  members.mutable_members(6)->set_address("elsewhere:7400");
+  EXPECT_THAT(Describe({5}, members),
+              ElementsAre(StartsWith("promote learner 5"),
+                          StartsWith("remove learner 6")));
+}
+
+TEST(ConvergenceTest, ABadLimitDoesNotPreventScalingBelowTheFloor) {
+  const Proposals proposals = ProposeChanges(
+      PodAt(0), {1, {"min_voters=3", "dead=1"}}, MembersOf(3, 0, 1));
+  EXPECT_THAT(std::string(proposals.bad_limit.message()), HasSubstr("dead"));
+  EXPECT_EQ(proposals.changes.front().request.limits().min_voters(), 1);
+  EXPECT_THAT(proposals.changes.back().description, StartsWith("remove"));
+}
+
+class FakeApi : public Api {
+ public:
+  absl::StatusOr<Json> Send(const std::string& method, const std::string&,
+                            const std::string& resource,
+                            const Json& body) override {
+    if (method == "GET") {
+      if (!objects.contains(resource)) return absl::NotFoundError(resource);
+      return objects[resource];
+    }
+    if (refuses_writes) return absl::UnavailableError("down");
+    if (method == "DELETE") {
+      objects.erase(resource);
+      return Json();
+    }
+    const std::string path =
+        "configmaps/" + body["metadata"]["name"].get<std::string>();
+    if (method == "POST" && objects.contains(path))
+      return absl::AbortedError("exists");
+    objects[path] = body;
+    objects[path]["metadata"]["resourceVersion"] = "1";
+    return body;
+  }
+
+  std::map<std::string, Json> objects;
+  bool refuses_writes = false;
+};
+
+class ReleaseTest : public ::testing::Test {
+ protected:
+  static constexpr char kRecord[] = "configmaps/my-zk-founding";
+
+  ReleaseTest() {
+    Json& set = api_.objects["statefulsets/my-zk"];
+    set["spec"]["replicas"] = 3U;
+    set["status"]["updateRevision"] = "new";
+    std::filesystem::remove_all(root_);
+    std::filesystem::create_directory(root_);
+  }
+
+  std::string Directory(int ordinal) const {
+    return absl::StrCat(root_, "/", ordinal);
+  }
+  std::string Recorded() {
+    return api_.objects.at(kRecord)["data"]["ensemble"].get<std::string>();
+  }
+  void OrderRescue(const std::string& pod) {
+    api_.objects[kRecord]["metadata"]["annotations"]["quorate/rescue"] = pod;
+  }
+
+  // Returns what the pod waits for, or "".
+  std::string Prepare(int ordinal, const std::string& snapshot = "") {
+    Release release(api_, PodAt(ordinal));
+    const auto ask = [&](const std::vector<std::string>& addresses) {
+      Answers answers;
+      for (const std::string& address : addresses) {
+        coord::v1::StatusResponse status;
+        status.set_address(address);
+        status.set_ensemble_id(others_ensemble_);
+        answers[address] = status;
+        if (!others_run_) answers[address] = absl::UnavailableError("down");
+      }
+      return answers;
+    };
+    Volume volume(console_, release,
+                  {Directory(ordinal), snapshot, false, ask});
+    return std::string(volume.Prepare().message());
+  }
+
+  const std::string root_ = ::testing::TempDir() + "/volumes";
+  std::ostringstream output_;
+  Console console_{output_, output_};
+  FakeApi api_;
+  bool others_run_ = true;
+  std::string others_ensemble_;
+};
+
+TEST_F(ReleaseTest, OnlyTheFirstPodFoundsAndOnlyOnce) {
+  EXPECT_EQ(Prepare(1), "");
+  EXPECT_FALSE(api_.objects.contains(kRecord));
+  EXPECT_EQ(Prepare(0), "");
+  const std::string ensemble = Recorded();
+  EXPECT_EQ(Prepare(0), "");
+  std::filesystem::remove_all(Directory(0));
+  EXPECT_EQ(Prepare(0), "");
+  EXPECT_FALSE(std::filesystem::exists(Directory(0)));
+  EXPECT_EQ(Recorded(), ensemble);
+}
+
+TEST_F(ReleaseTest, FoundsNothingWhileAnotherVolumeMayHoldAnEnsemble) {
+  others_run_ = false;
+  EXPECT_THAT(Prepare(0), HasSubstr("waiting for my-zk-1"));
+  others_run_ = true;
+  others_ensemble_ = std::string(16, '\x11');
+  EXPECT_EQ(Prepare(0), "");
+  EXPECT_EQ(Recorded(), std::string(32, '1'));
+  EXPECT_FALSE(std::filesystem::exists(Directory(0)));
+}
+
+TEST_F(ReleaseTest, WaitsForItsSnapshotInsteadOfFoundingAnEmptyTree) {
+  EXPECT_THAT(Prepare(0, root_ + "/late"),
+              HasSubstr("waiting for the snapshot"));
+  EXPECT_FALSE(api_.objects.contains(kRecord));
+}
+
+TEST_F(ReleaseTest, DoesNotStartWithAnEnsembleThatIsNotTheRecordedOne) {
+  api_.refuses_writes = true;
+  EXPECT_EQ(Prepare(0), "down");
+  api_.objects[kRecord]["data"]["ensemble"] = "another";
+  EXPECT_THAT(Prepare(0), HasSubstr("expected the data of ensemble another"));
+}
+
+TEST_F(ReleaseTest, RescuesOneCopyAndSetsTheOthersAside) {
+  ASSERT_EQ(Prepare(0), "");
+  const std::string old = Recorded();
+  for (const int ordinal : {1, 2})
+    std::filesystem::copy(Directory(0), Directory(ordinal));
+  OrderRescue("my-zk-2");
+  EXPECT_THAT(Prepare(1), HasSubstr("waiting until"));
+  EXPECT_THAT(Prepare(2), HasSubstr("needs all members stopped"));
+  others_run_ = false;
+  api_.refuses_writes = true;
+  EXPECT_EQ(Prepare(2), "down");
+  api_.refuses_writes = false;
+  EXPECT_EQ(Prepare(2), "");
+  const std::string rescued = Recorded();
+  EXPECT_NE(rescued, old);
+  EXPECT_EQ(Prepare(2), "");
+  EXPECT_EQ(Recorded(), rescued);
+  EXPECT_EQ(Prepare(1), "");
+  EXPECT_FALSE(std::filesystem::exists(Directory(1)));
+  EXPECT_TRUE(std::filesystem::exists(Directory(1) + "." + old));
+}
+
+TEST_F(ReleaseTest, DeletesOnlyOutdatedPodsWhoseMemberDoesNotRun) {
+  ASSERT_EQ(Prepare(0), "");
+  for (const int ordinal : {0, 1, 2}) {
+    api_.objects["pods/" + PodAt(0).NameOf(ordinal)]["metadata"]["labels"]
+                ["controller-revision-hash"] = ordinal == 2 ? "new" : "old";
+  }
+  api_.objects["pods/my-zk-1"]["status"] = *Json::Parse(
+      R"({"containerStatuses":[{"name":"coordd","state":{"running":{}}}]})");
+  EXPECT_THAT(*Release(api_, PodAt(1)).DeleteStuckPods(), IsEmpty());
+  EXPECT_THAT(*Release(api_, PodAt(2)).DeleteStuckPods(),
+              ElementsAre("my-zk-0"));
+}
+
+}  // namespace
+}  // namespace quorate::tools::kubernetes

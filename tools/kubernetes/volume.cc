@@ -1,0 +1,204 @@
+#include "tools/kubernetes/volume.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/offline/rescue.h"
+#include "coord/offline/saved_state.h"
+#include "coord/replica/record_codec.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/runtime/storage_error.h"
+#include "coord/storage/hard_state_file.h"
+#include "coord/tree/state_machine.h"
+#include "tools/cluster/restore_file.h"
+#include "tools/cluster/saved_file.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/failure.h"
+#include "tools/common/text.h"
+
+namespace quorate::tools::kubernetes {
+namespace {
+
+absl::Status RemoveAll(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  if (error) return SystemError("cannot remove " + path, error.value());
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+Volume::Volume(const Console& console, Release& release, Options options)
+    : console_(console),
+      release_(release),
+      options_(std::move(options)),
+      files_(storage::MakePosixFileSystem()) {}
+
+absl::Status Volume::Prepare() {
+  const Pod& pod = release_.pod();
+  const std::string map = "the ConfigMap " + release_.RecordName();
+  ASSIGN_OR_RETURN(const auto record, release_.ReadRecord());
+  if (record && record->rescue == pod.NameOf(pod.ordinal))
+    return Rescue(*record);
+  if (record && !record->rescue.empty()) {
+    return LocalError(absl::StrCat(
+        "waiting until the pod that the annotation quorate/rescue of ", map,
+        " names is rescued; to cancel, remove that annotation"));
+  }
+  ASSIGN_OR_RETURN(const std::string ensemble, ReadEnsemble());
+  if (!record) {
+    if (!ensemble.empty()) return release_.WriteRecord({ensemble});
+    return pod.ordinal == 0 ? Found() : absl::OkStatus();
+  }
+  if (ensemble.empty()) {
+    console_.Remark(
+        absl::StrCat("this volume is empty, so the member joins ensemble ",
+                     record->ensemble, ". If all its volumes are lost, delete ",
+                     map, " and the pods to found a new one"));
+    return absl::OkStatus();
+  }
+  if (ensemble == record->ensemble) return absl::OkStatus();
+  if (std::ranges::count(record->replaced, ensemble) > 0) {
+    const std::string aside = absl::StrCat(options_.directory, ".", ensemble);
+    console_.Remark("the ensemble was rescued; moving the old data to " +
+                    aside);
+    return Rename(options_.directory, aside);
+  }
+  // A majority of such volumes would serve beside the recorded ensemble.
+  return LocalError(absl::StrCat(
+      "expected the data of ensemble ", record->ensemble, ", which ", map,
+      " names; found that of ", ensemble,
+      ". Delete this pod and its claim, or delete the ConfigMap if it is "
+      "outdated"));
+}
+
+absl::StatusOr<std::string> Volume::ReadEnsemble() {
+  if (!FileExists(options_.directory)) return "";
+  const auto slot = storage::ReadHardState(*files_, options_.directory);
+  if (storage::StorageErrorOf(slot.status()).kind ==
+      storage::StorageErrorKind::kUnused) {
+    return "";
+  }
+  RETURN_IF_ERROR(AsLocal(slot.status()));
+  return slot->state.ensemble.IsNone() ? "" : ToString(slot->state.ensemble);
+}
+
+absl::StatusOr<Answers> Volume::AskOtherPods() {
+  const Pod& pod = release_.pod();
+  ASSIGN_OR_RETURN(const Wanted wanted, release_.ReadWanted());
+  if (pod.ordinal >= wanted.replicas) return LocalError("this pod is leaving");
+  std::vector<std::string> addresses;
+  for (int ordinal = 0; ordinal < wanted.replicas; ++ordinal) {
+    if (ordinal != pod.ordinal) addresses.push_back(pod.AddressOf(ordinal));
+  }
+  return options_.ask(addresses);
+}
+
+absl::Status Volume::Found() {
+  // Release 0.3.0 kept no record, so any other volume may hold an ensemble.
+  ASSIGN_OR_RETURN(const Answers answers, AskOtherPods());
+  for (const auto& [address, answer] : answers) {
+    if (!answer.ok() || answer->address() != address) {
+      return LocalError(absl::StrCat(
+          "the ensemble is founded once all pods run; waiting for ", address,
+          answer.ok() ? "" : ": ", answer.status().message()));
+    }
+    if (!answer->ensemble_id().empty())
+      return release_.WriteRecord({FormatId(answer->ensemble_id())});
+  }
+  std::string snapshot = options_.snapshot;
+  const std::string empty_tree = options_.directory + ".empty";
+  if (snapshot.empty()) {
+    snapshot = empty_tree;
+    RETURN_IF_ERROR(SaveEmptyTree(snapshot));
+  } else if (!FileExists(snapshot)) {
+    return LocalError("waiting for the snapshot " + snapshot);
+  }
+  const std::string fresh = options_.directory + ".new";
+  RETURN_IF_ERROR(RemoveAll(fresh));
+  ASSIGN_OR_RETURN(
+      const Restored restored,
+      RestoreFile(console_, {.file = snapshot,
+                             .directory = fresh,
+                             .address = release_.pod().AddressOf(0),
+                             .require_tls = options_.require_tls}));
+  RETURN_IF_ERROR(RemoveAll(empty_tree));
+  const std::string ensemble = ToString(restored.ensemble);
+  if (FileExists(options_.directory)) {
+    RETURN_IF_ERROR(
+        Rename(options_.directory,
+               absl::StrCat(options_.directory, ".before-", ensemble)));
+  }
+  RETURN_IF_ERROR(Rename(fresh, options_.directory));
+  console_.Remark("founded ensemble " + ensemble);
+  // The member starts only after this, so a loser of the race never serves.
+  return release_.WriteRecord({ensemble});
+}
+
+absl::Status Volume::SaveEmptyTree(const std::string& file) {
+  RETURN_IF_ERROR(RemoveAll(file));
+  tree::StateMachine state;
+  const auto zxid = consensus::Zxid::FromValue(uint64_t{1} << 32);
+  RETURN_IF_ERROR(state.Skip(zxid));
+  // A restore takes only the limits from this configuration.
+  consensus::Member member;
+  member.id = {1};
+  member.incarnation = {1};
+  member.address = "empty-tree:7400";
+  member.voter = true;
+  const EnsembleId origin = DrawEnsembleId();
+  consensus::SnapshotMeta meta;
+  meta.zxid = meta.configuration_zxid = zxid;
+  meta.configuration = std::make_shared<const consensus::Configuration>(
+      consensus::Configuration::Found(origin, {member}, {}));
+  return AsLocal(replica::SaveState(*files_, file, state,
+                                    {.ensemble = origin,
+                                     .zxid = zxid,
+                                     .meta = replica::EncodeSnapshotMeta(meta)},
+                                    nullptr)
+                     .status());
+}
+
+// If the record cannot be written, the next attempt rescues once more. That is
+// harmless, because no member has run in between.
+absl::Status Volume::Rescue(FoundingRecord record) {
+  ASSIGN_OR_RETURN(const Answers answers, AskOtherPods());
+  for (const auto& [address, answer] : answers) {
+    if (answer.ok() && answer->address() == address) {
+      return LocalError(absl::StrCat(
+          "a rescue needs all members stopped, but one runs at ", address,
+          "; delete its pod, or remove the annotation quorate/rescue"));
+    }
+  }
+  constexpr uint64_t kSegmentBytes = uint64_t{4} << 20;
+  const auto member = replica::StoppedMember::Open(
+      *files_, options_.directory, {.segment_bytes = kSegmentBytes}, nullptr);
+  RETURN_IF_ERROR(AsLocal(member.status()));
+  const EnsembleId fresh = DrawEnsembleId();
+  RETURN_IF_ERROR(AsLocal((*member)->Rescue(fresh)));
+  console_.Remark("rescued as ensemble " + ToString(fresh));
+  record.replaced.push_back(std::exchange(record.ensemble, ToString(fresh)));
+  return release_.WriteRecord(record);
+}
+
+absl::Status Volume::Rename(const std::string& from, const std::string& to) {
+  std::error_code error;
+  std::filesystem::rename(from, to, error);
+  if (error) return SystemError("cannot rename " + from, error.value());
+  return SyncDirectory(DirectoryOf(to));
+}
+
+}  // namespace quorate::tools::kubernetes

@@ -1,0 +1,59 @@
+// Volume: prepares a pod's data directory before its member starts.
+//
+// The chart's members only ever join. An ensemble begins here instead, on the
+// first pod's volume, and only while there is no founding record.
+//
+// Blocks; not thread-safe.
+
+#ifndef QUORATE_TOOLS_KUBERNETES_VOLUME_H_
+#define QUORATE_TOOLS_KUBERNETES_VOLUME_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "coord/runtime/file_system.h"
+#include "tools/common/console.h"
+#include "tools/kubernetes/release.h"
+#include "tools/provision/target.h"
+
+namespace quorate::tools::kubernetes {
+
+class Volume {
+ public:
+  struct Options {
+    std::string directory;
+    std::string snapshot = {};  // to found from; empty: an empty tree
+    bool require_tls = false;
+    // Returns the status of the members at these addresses.
+    std::function<Answers(const std::vector<std::string>&)> ask = {};
+  };
+
+  // `console` and `release` must outlive it.
+  Volume(const Console& console, Release& release, Options options);
+
+  // Returns OK once the member may start, and otherwise what it waits for. It
+  // can be repeated, also after a crash at any point.
+  absl::Status Prepare();
+
+ private:
+  // Returns "" if the directory belongs to no ensemble.
+  absl::StatusOr<std::string> ReadEnsemble();
+  absl::StatusOr<Answers> AskOtherPods();
+  absl::Status Found();
+  absl::Status SaveEmptyTree(const std::string& file);
+  absl::Status Rescue(FoundingRecord record);
+  absl::Status Rename(const std::string& from, const std::string& to);
+
+  const Console& console_;
+  Release& release_;
+  const Options options_;
+  const std::unique_ptr<storage::FileSystem> files_;
+};
+
+}  // namespace quorate::tools::kubernetes
+
+#endif  // QUORATE_TOOLS_KUBERNETES_VOLUME_H_
