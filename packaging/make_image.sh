@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds an OCI image from the portable archive and this machine's glibc and
-# BusyBox, and
-# puts it beside the archive. It needs no container engine, and no root.
+# BusyBox, and puts it beside the archive. It needs no container engine, and no
+# root.
 # Usage: packaging/make_image.sh FOLDER/quorate-VERSION-linux-ARCH.tar.gz
 
 set -euo pipefail
@@ -33,39 +33,59 @@ for package in libc6 busybox; do
 done
 files="$(dirname -- "$0")/image"
 install --mode=644 -- "${files}/coordd.conf" "${root}/etc/quorate"
-install -- "${files}"/{quorate-start,zkServer.sh} "${root}/opt/quorate/bin"
+install -- "${files}"/{quorate-*,zkServer.sh} "${root}/opt/quorate/bin"
 echo 'hosts: files dns' > "${root}/etc/nsswitch.conf"
 echo 'quorate:x:65532:65532::/data:' > "${root}/etc/passwd"
 echo 'quorate:x:65532:' > "${root}/etc/group"
-# Any user may write here, because some platforms choose the user themselves.
-chmod 1777 -- "${root}"/{data,tmp}
+# Any user may write here, because some platforms choose the user themselves. A
+# new volume takes this mode, also at the paths of ZooKeeper's images.
+install --directory --mode=1777 -- "${root}"/{data,datalog,tmp,bitnami{,/zookeeper{,/data}}} \
+  "${root}"/var/lib/zookeeper/{data,log}
 
 tar --create --owner=0 --group=0 --sort=name --file="${scratch}/layer.tar" \
   --directory="${root}" .
 umoci init --layout "${layout}"
 umoci new --image "${image}"
 umoci raw add-layer --image "${image}" "${scratch}/layer.tar"
-# image/Containerfile has the same settings.
+# image/Containerfile has the same settings. Compose hands a replaced container's
+# anonymous volumes only to an image that declares the same paths.
 umoci config --image "${image}" --config.user 65532:65532 \
-  --config.env PATH=/opt/quorate/bin:/bin --config.volume /data \
+  --config.env PATH=/opt/quorate/bin:/bin --config.env KRB5RCACHEDIR=/data \
+  --config.volume /data --config.volume /datalog \
+  --config.volume /var/lib/zookeeper/data --config.volume /var/lib/zookeeper/log \
   --config.exposedports 2181/tcp --config.exposedports 7400/tcp \
   --config.exposedports 7401/tcp \
   --config.cmd quorate-start \
   --config.label "org.opencontainers.image.version=${release}"
 umoci gc --layout "${layout}"
 
-# Docker takes the image's name from manifest.json, and others from index.json.
+# umoci knows no health checks. Docker takes the image's name from manifest.json,
+# and others from index.json.
 /usr/bin/python3 - "${layout}" "quorate:${release}" << 'END'
-import json, os, sys
+import hashlib, json, os, sys
 os.chdir(sys.argv[1])
 def blob(entry): return "blobs/" + entry["digest"].replace(":", "/")
+def rewrite(entry, value):
+    data = json.dumps(value).encode()
+    os.remove(blob(entry))
+    entry.update(digest="sha256:" + hashlib.sha256(data).hexdigest(), size=len(data))
+    with open(blob(entry), "wb") as file:
+        file.write(data)
 index = json.load(open("index.json"))
-index["manifests"][0]["annotations"] = {
+entry, = index["manifests"]
+manifest = json.load(open(blob(entry)))
+config = json.load(open(blob(manifest["config"])))
+second = 10**9
+config["config"]["Healthcheck"] = {
+    "Test": ["CMD", "quorate-healthcheck"], "Interval": 5 * second,
+    "Timeout": 10 * second, "StartPeriod": 300 * second}
+rewrite(manifest["config"], config)
+rewrite(entry, manifest)
+entry["annotations"] = {
     "org.opencontainers.image.ref.name": sys.argv[2],
     "io.containerd.image.name": "docker.io/library/" + sys.argv[2]}
 with open("index.json", "w") as file:
     json.dump(index, file)
-manifest = json.load(open(blob(index["manifests"][0])))
 with open("manifest.json", "w") as file:
     json.dump([{"Config": blob(manifest["config"]), "RepoTags": [sys.argv[2]],
                 "Layers": [blob(each) for each in manifest["layers"]]}], file)

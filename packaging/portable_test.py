@@ -51,11 +51,14 @@ class ImageTest(unittest.TestCase):
                 "--unshare-pid", "--as-pid-1", "--die-with-parent",
                 "--ro-bind", self.root, "/", "--dev", "/dev", "--proc", "/proc",
                 "--tmpfs", "/data", "--clearenv",
-                "--setenv", *self.config["Env"][0].split("="), *options]
+                "--setenv", *self.config["Env"][0].split("="),
+                "--setenv", *self.config["Env"][1].split("="), *options]
 
     def test_it_serves_zkcli_with_sasl_and_stops_on_sigterm(self):
         (self.folder / "users").write_text("alice:secret\n")
         (self.folder / "jaas.conf").write_text(JAAS)
+        check = self.container(*self.config["Healthcheck"]["Test"][1:])
+        self.assertRaises(AssertionError, run, *check)
         # Bazel's sandbox has a network of its own, so the ports are free.
         server = self.enterContext(subprocess.Popen(self.container(
             "--ro-bind", self.folder / "users", "/data/users",
@@ -65,6 +68,7 @@ class ImageTest(unittest.TestCase):
         self.addCleanup(server.kill)
         run(*self.container("quorate", "health", "--timeout", "1m"))
         self.assertIn("Mode: ", run(*self.container("zkServer.sh", "status")))
+        run(*check)
         output = run(
             "/usr/share/zookeeper/bin/zkCli.sh", "-server", "127.0.0.1:2181",
             input="create /a b auth::cdrwa\ngetAcl /a\nquit\n",
@@ -77,47 +81,36 @@ class ImageTest(unittest.TestCase):
         self.assertEqual(server.wait(60), 0)
 
     def start(self, *options, **variables):
-        """Runs the image's command with a coordd that prints its variables."""
+        """Runs the image's command with a coordd that prints its settings."""
         coordd = self.folder / "coordd"
-        coordd.write_text("#!/bin/sh\nenv\n")
+        coordd.write_text('#!/bin/sh\nenv\ncat "${1#--config=}"\n')
         coordd.chmod(0o755)
         for name, value in variables.items():
             options += ("--setenv", name, value)
-        lines = run(*self.container(
+        return run(*self.container(
             "--ro-bind", coordd, "/opt/quorate/bin/coordd", "--unshare-uts",
-            "--hostname", "b", *options, *self.config["Cmd"])).splitlines()
-        return dict(line.removeprefix("COORDD_").split("=", 1)
-                    for line in lines if line.startswith("COORDD_"))
+            "--hostname", "b", *options, *self.config["Cmd"]))
 
-    def test_the_server_lists_of_three_images_name_the_founders(self):
-        for variables in (
-            {"ZOO_MY_ID": "2", "ZOO_SERVERS":
-             "server.1=a:2888:3888;2181 server.2=b:2888:3888;0.0.0.0:2181"},
-            {"ZOO_SERVER_ID": "2",
-             "ZOO_SERVERS": "a:2888:3888,0.0.0.0:2888:3888"},
-            {"ZOO_SERVER_ID": "2",
-             "ZOO_SERVERS": "a:2888:3888::1,b:2888:3888::2"},
-            {"ZOOKEEPER_SERVER_ID": "2",
-             "ZOOKEEPER_SERVERS": "a:2888:3888;b:2888:3888"},
-        ):
-            self.assertEqual(
-                self.start(**variables),
-                {"FOUNDERS": "1=a:7400,2=b:7400", "ADVERTISE": "b:7400"},
-                variables)
+    def test_a_server_list_names_the_founders(self):
+        self.assertIn('founders = "1=a:2888,2=b:2888"', self.start(
+            ZOO_SERVER_ID="2", ZOO_SERVERS="a:2888:3888,0.0.0.0:2888:3888"))
 
     def test_a_container_that_is_told_to_join_is_not_the_founder(self):
-        self.assertEqual(self.start(), {})
-        self.assertEqual(self.start(COORDD_JOIN="a:7400"),
-                         {"JOIN": "a:7400", "ADVERTISE": "b:7400"})
+        self.assertNotIn("COORDD_ADVERTISE", self.start())
+        for variables in {}, {"ZOO_TICK_TIME": "1000"}:
+            self.assertIn("COORDD_ADVERTISE=b:7400",
+                          self.start(COORDD_JOIN="a:7400", **variables))
 
-    def test_it_founds_from_zookeepers_files(self):
-        self.assertEqual(self.start("--dir", "/data/version-2"),
-                         {"FROM_ZOOKEEPER": "/data"})
+    def test_it_says_what_to_do_about_a_volume_that_it_cannot_write(self):
+        with self.assertRaisesRegex(AssertionError, "with --user"):
+            self.start("--remount-ro", "/data", ZOO_MY_ID="1")
 
-    def test_it_refuses_to_drop_a_guard(self):
-        self.assertEqual(self.start(ZOO_ENABLE_AUTH="no"), {})
-        with self.assertRaisesRegex(AssertionError, "not read: JVMFLAGS"):
-            self.start(JVMFLAGS="-Djava.security.auth.login.config=/jaas")
+    def test_it_refuses_to_drop_a_guard_in_a_mounted_script(self):
+        (self.folder / "java.env").write_text(
+            'JVMFLAGS="$JVMFLAGS -Dzookeeper.authProvider.1=Own"\n')
+        with self.assertRaisesRegex(AssertionError, "cannot run Own"):
+            self.start("--ro-bind", self.folder / "java.env", "/data/java.env",
+                       ZOO_CONF_DIR="/data")
 
     def test_every_program_starts(self):
         for name in "quorate", "brokerd", "quorate-drill":

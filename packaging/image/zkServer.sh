@@ -1,12 +1,13 @@
 #!/bin/sh
-# Answers the health checks that were written for ZooKeeper's image.
+# Answers the commands and health checks that were written for ZooKeeper's image.
 
-if [ "${1:-}" != status ]; then
-  echo "zkServer.sh: expected 'status'; the command quorate-start starts the server" >&2
-  exit 2
-fi
-port=${ZOOKEEPER_CLIENT_PORT:-${ZOO_PORT_NUMBER:-2181}}
-address=${COORDD_ZOOKEEPER_LISTEN:-:${port}}
-echo srvr | nc -w 5 127.0.0.1 "${address##*:}" | grep '^Mode: ' && exit
-echo "Error contacting service. It is probably not running."
-exit 1
+case "${1:-}" in
+  start-foreground) exec quorate-start ;;
+  status)
+    quorate-healthcheck mode && exit
+    echo "Error contacting service. It is probably not running."
+    exit 1
+    ;;
+esac
+echo "zkServer.sh: expected 'status' or 'start-foreground'; found '${1:-}'" >&2
+exit 2
