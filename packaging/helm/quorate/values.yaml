@@ -1,9 +1,15 @@
-# Required: the image that tools/package built, in a registry of yours.
-image: ""
+# Required: the image that tools/package built, in a registry of yours. Give
+# either its whole name, or {repository: NAME, tag: TAG, pullPolicy: POLICY},
+# where the tag defaults to the chart's appVersion.
+image:
 imagePullSecrets: []
 
-# The number of members, at least three. All of them vote.
+# The number of members. All of them vote. Three survive the loss of one, and
+# five the loss of two. Zero stops the ensemble and keeps its data.
 replicas: 3
+# Whether members may share a node, whose loss then takes several votes. The
+# default is false, except for members of release 0.3.0 that share one already.
+shareNodes:
 
 storage:
   size: 10Gi
@@ -14,7 +20,8 @@ flags: {}
 # A Secret to mount at /secrets, for flags such as zookeeper-sasl-users.
 filesSecret: ""
 
-# Membership limits, which every installation and upgrade sets.
+# Membership limits. The members keep them at these values, without a restart.
+# They promote learners themselves, so auto_promote has no effect.
 limits:
   # The member of a lost volume is replaced after this time.
   dead_ms: 30s
@@ -23,14 +30,32 @@ limits:
 tls:
   # The members' certificate. It must name *.NAME-members.NAMESPACE.svc.
   memberSecret: ""
-  # The certificate of the chart's Jobs, with a common name like operator:helm.
+  # The certificate of the agents and backups, with a common name like
+  # operator:chart.
   operatorSecret: ""
 
-# How long a pod that is told to stop waits for the others to be a quorum.
+# A new ensemble starts from the saved snapshot at this path in the first pod,
+# and waits until it is there. It has no effect once the ensemble is founded.
+fromSnapshot: ""
+
+# Saves snapshots on a schedule, such as "0 * * * *".
+backup:
+  schedule: ""
+  # An existing PersistentVolumeClaim for the files.
+  claim: ""
+  # How many of the newest files to keep.
+  keep: 24
+
+# How long a pod that is told to stop waits until the others can do without it.
 stopWaitSeconds: 300
 
-# Refuses to scale in without Helm. Installing it needs cluster-wide rights.
-scaleGuard: true
+# The Service for clients.
+service:
+  type: ClusterIP
+  annotations: {}
+  # Whether it also has port 7400, which serves gRPC clients and operators. The
+  # default is false, except in a release that was upgraded from 0.3.0.
+  grpc:
 
 # A ServiceMonitor and the alert rules, for the Prometheus operator.
 monitoring:
@@ -39,8 +64,24 @@ monitoring:
   # With TLS, this must name the CA and a client certificate.
   tlsConfig: {}
 
+# The objects are named after the release, or RELEASE-quorate in a dependency.
+# Choose when you install, because another name is another ensemble.
+nameOverride: ""
+fullnameOverride: ""
+commonLabels: {}
+commonAnnotations: {}
+podLabels: {}
+podAnnotations: {}
+priorityClassName: ""
+# Further volumes, which every container of a member's pod mounts.
+extraVolumes: []
+extraVolumeMounts: []
+
 resources:
   requests: {cpu: 250m, memory: 256Mi}
+# For the other containers. A restore or rescue loads the whole tree.
+agentResources:
+  requests: {cpu: 10m, memory: 64Mi}
 nodeSelector: {}
 tolerations: []
 affinity: {}

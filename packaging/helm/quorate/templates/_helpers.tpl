@@ -1,21 +1,58 @@
-{{- define "quorate.labels" -}}
+{{/*
+`helm upgrade --reuse-values` leaves out the defaults of values that are newer
+than the installed chart, so the templates must accept their absence.
+*/}}
+
+{{/* The StatefulSet's annotations as JSON, if release 0.3.0 once installed it. */}}
+{{- define "quorate.upgraded" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name -}}
+{{- $annotations := dig "metadata" "annotations" dict $set -}}
+{{- if or (hasKey $annotations "quorate/prepared") (hasKey $annotations "quorate/upgraded-from") -}}
+{{ toJson $annotations }}
+{{- end -}}
+{{- end }}
+
+{{- define "quorate.name" -}}
+{{- if .Values.fullnameOverride -}}
+{{ .Values.fullnameOverride }}
+{{- else if .Values.nameOverride -}}
+{{ .Release.Name }}-{{ .Values.nameOverride }}
+{{- else if and (contains "/charts/" .Template.BasePath) (not (include "quorate.upgraded" .)) -}}
+{{ .Release.Name }}-{{ .Chart.Name }}
+{{- else -}}
+{{ .Release.Name }}
+{{- end -}}
+{{- end }}
+
+{{- define "quorate.selector" -}}
 app.kubernetes.io/name: quorate
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "quorate.name" . | quote }}
+{{- end }}
+
+{{/* The labels of an object. Takes (list $ FURTHER_LABELS). */}}
+{{- define "quorate.labels" -}}
+{{- $top := first . -}}
+{{ merge (include "quorate.selector" $top | fromYaml) (last . | default dict) ($top.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{/* The metadata of an object. Takes (list $ SUFFIX FURTHER_ANNOTATIONS). */}}
+{{- define "quorate.metadata" -}}
+{{- $top := first . -}}
+name: {{ include "quorate.name" $top }}{{ index . 1 }}
+namespace: {{ quote $top.Release.Namespace }}
+labels: {{ include "quorate.labels" (list $top (dict "app.kubernetes.io/version" $top.Chart.AppVersion)) }}
+annotations: {{ merge dict (last . | default dict) ($top.Values.commonAnnotations | default dict) | toJson }}
 {{- end }}
 
 {{/* The domain below which each member has its pod's name. */}}
 {{- define "quorate.domain" -}}
-{{ .Release.Name }}-members.{{ .Release.Namespace }}.svc
+{{ include "quorate.name" . }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{/* The address of a member. Takes (list $ ORDINAL). */}}
-{{- define "quorate.address" -}}
-{{ (first .).Release.Name }}-{{ last . }}.{{ include "quorate.domain" (first .) }}:7400
-{{- end }}
-
-{{/* The addresses of the first three pods, which exist at every size. */}}
+{{/* The first three pods, and a name that leads to all. */}}
 {{- define "quorate.seeds" -}}
-{{ range $i := until 3 }}{{ if $i }},{{ end }}{{ include "quorate.address" (list $ $i) }}{{ end }}
+{{- $domain := include "quorate.domain" . -}}
+{{ range $i := until 3 }}{{ include "quorate.name" $ }}-{{ $i }}.{{ $domain }}:7400,{{ end }}{{ $domain }}:7400
 {{- end }}
 
 {{/* The TLS variables of a program. Takes (list $ PREFIX). */}}
@@ -28,13 +65,23 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- end }}
 
-{{/* What the members' pods and the Jobs' pods have in common. */}}
+{{- define "quorate.operatorVolume" -}}
+{{- if .Values.tls.memberSecret -}}
+- name: operator-tls
+  secret:
+    secretName: {{ required "tls.memberSecret also needs tls.operatorSecret" .Values.tls.operatorSecret | quote }}
+{{- end }}
+{{- end }}
+
+{{/* What the members' pods and the backups' pods have in common. */}}
 {{- define "quorate.pod" -}}
-automountServiceAccountToken: false
 enableServiceLinks: false
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 securityContext:
   runAsNonRoot: true
   seccompProfile: {type: RuntimeDefault}
@@ -46,59 +93,54 @@ securityContext:
 {{- end }}
 
 {{- define "quorate.container" -}}
-image: {{ required "name the image with --set image=REGISTRY/quorate:VERSION" .Values.image | quote }}
+{{- $image := required "name the image with --set image=REGISTRY/quorate:VERSION" .Values.image -}}
+{{- if kindIs "string" $image -}}
+image: {{ quote $image }}
+{{- else -}}
+image: "{{ required "image.tag also needs image.repository" $image.repository }}:{{ $image.tag | default .Chart.AppVersion }}"
+{{- with $image.pullPolicy }}
+imagePullPolicy: {{ quote . }}
+{{- end }}
+{{- end }}
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
   capabilities: {drop: [ALL]}
 {{- end }}
 
-{{/*
-The spec of a Job that runs commands of quorate one after another. They can read
-the wanted membership from /wanted/members.json. Takes (list $ COMMAND...).
-*/}}
-{{- define "quorate.job" -}}
-{{- $top := first . -}}
-{{- $members := list -}}
-{{- range $i := until (int $top.Values.replicas) -}}
-{{- $members = append $members (dict "address" (include "quorate.address" (list $top $i)) "role" "voter") -}}
+{{/* The mounts of a container in a member's pod. Takes (list $ TLS_VOLUME). */}}
+{{- define "quorate.mounts" -}}
+- {name: data, mountPath: /data}
+{{- if (first .).Values.tls.memberSecret }}
+- {name: {{ last . }}, mountPath: /tls}
+{{- end }}
+{{- range (first .).Values.extraVolumeMounts }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* What the containers beside coordd have in common. */}}
+{{- define "quorate.helper" -}}
+{{ include "quorate.container" . }}
+resources: {{ .Values.agentResources | default dict | toJson }}
+env:
+  - name: POD
+    valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  {{- include "quorate.tlsEnv" (list . "QUORATE") | nindent 2 }}
+volumeMounts: {{- include "quorate.mounts" (list . "operator-tls") | nindent 2 }}
+{{- end }}
+
+{{/* "true" if the pods of an upgraded release could not all be placed apart. */}}
+{{- define "quorate.inheritsSharedNodes" -}}
+{{- $upgraded := include "quorate.upgraded" . | default "{}" | fromJson -}}
+{{- if hasKey $upgraded "quorate/prepared" -}}
+  {{- $nodes := list -}}
+  {{- range $i := until (int .Values.replicas) -}}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $.Release.Name $i) -}}
+    {{- $nodes = append $nodes (dig "spec" "nodeName" (toString $i) $pod) -}}
+  {{- end -}}
+  {{- if ne (len $nodes) (len (uniq $nodes)) }}true{{ end -}}
+{{- else -}}
+  {{- get $upgraded "quorate/shares-nodes" -}}
 {{- end -}}
-backoffLimit: 10
-template:
-  metadata:
-    annotations:
-      quorate/members: {{ dict "format" 1 "members" $members | toJson | quote }}
-  spec:
-    {{- include "quorate.pod" $top | nindent 4 }}
-    restartPolicy: Never
-    volumes:
-      - name: wanted
-        downwardAPI:
-          items:
-            - path: members.json
-              fieldRef: {fieldPath: "metadata.annotations['quorate/members']"}
-      {{- if $top.Values.tls.memberSecret }}
-      - name: tls
-        secret:
-          secretName: {{ required "tls.memberSecret also needs tls.operatorSecret" $top.Values.tls.operatorSecret | quote }}
-      {{- end }}
-    initContainers:
-    {{- range $i, $command := rest . }}
-    {{- if eq (add $i 2) (len $) }}
-    containers:
-    {{- end }}
-      - name: step-{{ add1 $i }}
-        {{- include "quorate.container" $top | nindent 8 }}
-        command: {{ printf "quorate %s" $command | splitList " " | toJson }}
-        resources:
-          requests: {cpu: 10m, memory: 64Mi}
-        env:
-          - {name: QUORATE_ENDPOINTS, value: {{ include "quorate.seeds" $top | quote }}}
-          {{- include "quorate.tlsEnv" (list $top "QUORATE") | nindent 10 }}
-        volumeMounts:
-          - {name: wanted, mountPath: /wanted}
-          {{- if $top.Values.tls.memberSecret }}
-          - {name: tls, mountPath: /tls}
-          {{- end }}
-    {{- end }}
 {{- end }}

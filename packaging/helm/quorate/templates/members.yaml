@@ -1,29 +1,54 @@
-{{- if lt (int .Values.replicas) 3 }}
-{{- fail (printf "expected at least 3 replicas, so that one can restart; found %v" .Values.replicas) }}
+{{- $name := include "quorate.name" . }}
+{{- $selector := include "quorate.selector" . | fromYaml }}
+{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.memberSecret) }}
+{{- $address := printf "$(POD).%s:7400" (include "quorate.domain" .) }}
+
+{{- $limits := list "auto_remove_dead=true" "min_voters=3" "dead_ms=30s" }}
+{{- range $limit, $value := .Values.limits }}
+{{- $limits = append $limits (printf "%s=%s" $limit (toJson $value | trimAll "\"" | nospace)) }}
 {{- end }}
-{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.memberSecret) -}}
+{{- $annotations := dict "quorate/limits" (join " " $limits) }}
+
+{{- $sharesNodes := .Values.shareNodes }}
+{{- with include "quorate.upgraded" . }}
+{{- $_ := set $annotations "quorate/upgraded-from" "0.3.0" }}
+{{- if and (kindIs "invalid" $sharesNodes) (include "quorate.inheritsSharedNodes" $) }}
+{{- $sharesNodes = true }}
+{{- $_ := set $annotations "quorate/shares-nodes" "true" }}
+{{- end }}
+{{- $before := (lookup "apps/v1" "StatefulSet" $.Release.Namespace $.Release.Name).spec.replicas }}
+{{- if and (hasKey (fromJson .) "quorate/prepared") (lt (int $.Values.replicas) (int $before)) }}
+{{- fail (printf "the pods of release 0.3.0 cannot leave by themselves; upgrade with --set replicas=%v first" $before) }}
+{{- end }}
+{{- end }}
+
+{{- $affinity := deepCopy (.Values.affinity | default dict) }}
+{{- if not $sharesNodes }}
+{{- $key := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+{{- $_ := set $affinity "podAntiAffinity" (set $apart $key (append (get $apart $key | default list) $term)) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
-  annotations:
-    # A change tells the scale guard that Helm's hooks have run.
-    quorate/prepared: "revision {{ .Release.Revision }}, {{ .Values.replicas }} members"
+metadata: {{- include "quorate.metadata" (list . "" $annotations) | nindent 2 }}
 spec:
   replicas: {{ .Values.replicas }}
-  serviceName: {{ .Release.Name }}-members
+  serviceName: {{ $name }}-members
   # No member is ready without a quorum, so they must start together.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {{- include "quorate.labels" . | nindent 6 }}
+    matchLabels: {{ toJson $selector }}
+  # Nothing below depends on the number of replicas, so scaling restarts no pod.
   template:
     metadata:
-      labels: {{- include "quorate.labels" . | nindent 8 }}
+      labels: {{ include "quorate.labels" (list . .Values.podLabels) }}
+      annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "coordd") (.Values.podAnnotations | default dict) | toJson }}
     spec:
       {{- include "quorate.pod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}-members
       terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 30 }}
-      affinity: {{ toJson .Values.affinity }}
+      affinity: {{ toJson $affinity }}
       topologySpreadConstraints:
         {{- range $key, $otherwise := dict "kubernetes.io/hostname" "DoNotSchedule" "topology.kubernetes.io/zone" "ScheduleAnyway" }}
         - topologyKey: {{ $key }}
@@ -31,35 +56,48 @@ spec:
           maxSkew: 1
           nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {{- include "quorate.labels" $ | nindent 14 }}
+            matchLabels: {{ toJson $selector }}
         {{- end }}
+      initContainers:
+        # A sidecar: it runs until coordd has stopped.
+        - name: agent
+          restartPolicy: Always
+          {{- include "quorate.helper" . | nindent 10 }}
+          command: [quorate, container, agent, {{ quote $address }}]
+          # The pod is ready only while its member votes.
+          readinessProbe:
+            httpGet: {path: /readyz, port: 7402}
+            periodSeconds: 2
+        - name: prepare
+          {{- include "quorate.helper" . | nindent 10 }}
+          command:
+            - quorate
+            - container
+            - prepare
+            - {{ quote $address }}
+            {{- with .Values.fromSnapshot }}
+            - {{ printf "--from-snapshot=%s" . | quote }}
+            {{- end }}
       containers:
         - name: coordd
           {{- include "quorate.container" . | nindent 10 }}
+          # It only ever joins. The container `prepare` founds the ensemble.
           command:
             - coordd
             - --dir=/data/coordd
             - --listen=0.0.0.0:7400
             - --zookeeper-listen=0.0.0.0:2181
             - --metrics=0.0.0.0:7401
-            - --advertise=$(POD).{{ include "quorate.domain" . }}:7400
-            # Further pods join. coordd refuses other founders or limits than
-            # those of its first start, so never change these.
-            - --founders={{ range $i := until 3 }}{{ if $i }},{{ end }}{{ add1 $i }}={{ include "quorate.address" (list $ $i) }}{{ end }}
+            - --advertise={{ $address }}
             - --join={{ include "quorate.seeds" . }}
-            - --await-init
             - --rejoin
-            - --limit=auto_promote=true
-            - --limit=auto_remove_dead=true
-            - --limit=min_voters=3
-            - --limit=dead_ms=30s
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             {{- include "quorate.tlsEnv" (list . "COORDD") | nindent 12 }}
             {{- include "quorate.tlsEnv" (list . "QUORATE") | nindent 12 }}
-            {{- range $name, $value := .Values.flags }}
-            - name: COORDD_{{ upper $name | replace "-" "_" }}
+            {{- range $flag, $value := .Values.flags }}
+            - name: COORDD_{{ upper $flag | replace "-" "_" }}
               value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
             {{- end }}
           ports:
@@ -78,18 +116,17 @@ spec:
             httpGet: {path: /livez, port: metrics, scheme: {{ $scheme }}}
             timeoutSeconds: 10
             failureThreshold: 6
-          # A rolling update ignores the disruption budget, and a ready pod may
-          # not vote yet. The leader knows whether this member can be spared.
+          # Scaling and rolling updates ignore the disruption budget.
           lifecycle:
             preStop:
               exec:
-                command: [quorate, member, can-stop, "127.0.0.1:7400", --retry-for={{ .Values.stopWaitSeconds }}s]
+                command:
+                  - sh
+                  - -c
+                  - exec quorate container leave {{ replace "$(POD)" "${POD}" $address }} --timeout={{ max 1 .Values.stopWaitSeconds }}s
           resources: {{ toJson .Values.resources }}
           volumeMounts:
-            - {name: data, mountPath: /data}
-            {{- if .Values.tls.memberSecret }}
-            - {name: tls, mountPath: /tls}
-            {{- end }}
+            {{- include "quorate.mounts" (list . "tls") | nindent 12 }}
             {{- if .Values.filesSecret }}
             - {name: secrets, mountPath: /secrets}
             {{- end }}
@@ -97,8 +134,12 @@ spec:
         {{- with .Values.tls.memberSecret }}
         - {name: tls, secret: {secretName: {{ quote . }}}}
         {{- end }}
+        {{- include "quorate.operatorVolume" . | nindent 8 }}
         {{- with .Values.filesSecret }}
         - {name: secrets, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
@@ -112,10 +153,8 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+metadata: {{- include "quorate.metadata" (list . "" dict) | nindent 2 }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{- include "quorate.labels" . | nindent 6 }}
+    matchLabels: {{ toJson $selector }}

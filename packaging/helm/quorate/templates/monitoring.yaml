@@ -1,13 +1,12 @@
 {{- if .Values.monitoring.enabled }}
-{{- $labels := merge (include "quorate.labels" . | fromYaml) .Values.monitoring.labels -}}
+{{- $metadata := include "quorate.metadata" (list . "" dict) | fromYaml }}
+{{- $_ := merge $metadata.labels .Values.monitoring.labels }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{ toJson $labels }}
+metadata: {{ toJson $metadata }}
 spec:
   selector:
-    matchLabels: {{- include "quorate.labels" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   endpoints:
     - port: metrics
       {{- if .Values.tls.memberSecret }}
@@ -17,12 +16,10 @@ spec:
       # The alerts expect one job per ensemble, named quorate-something.
       relabelings:
         - targetLabel: job
-          replacement: quorate-{{ .Release.Namespace }}-{{ .Release.Name }}
+          replacement: quorate-{{ .Release.Namespace }}-{{ include "quorate.name" . }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{ toJson $labels }}
+metadata: {{ toJson $metadata }}
 spec: {{ .Files.Get "alerts.yml" | fromYaml | toJson }}
 {{- end }}

@@ -1,25 +1,27 @@
+{{- $service := .Values.service | default dict }}
 # For clients: the members that serve.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ .Release.Name }}
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+metadata: {{- include "quorate.metadata" (list . "" $service.annotations) | nindent 2 }}
 spec:
-  selector: {{- include "quorate.labels" . | nindent 4 }}
+  {{- with $service.type }}
+  type: {{ . }}
+  {{- end }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
     - {name: zookeeper, port: 2181}
+    {{- if or $service.grpc (and (kindIs "invalid" $service.grpc) (include "quorate.upgraded" .)) }}
     - {name: grpc, port: 7400}
+    {{- end }}
 ---
 # Gives each member its name. Members must find each other to become ready.
 apiVersion: v1
 kind: Service
-metadata:
-  name: {{ .Release.Name }}-members
-  labels: {{- include "quorate.labels" . | nindent 4 }}
+metadata: {{- include "quorate.metadata" (list . "-members" dict) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "quorate.labels" . | nindent 4 }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports:
     - {name: zookeeper, port: 2181}
     - {name: grpc, port: 7400}
