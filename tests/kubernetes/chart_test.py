@@ -1,284 +1,383 @@
 """Installs the Helm chart, and disturbs the ensemble while a client writes.
 
-Usage: tools/test kubernetes, which gives this script namespaces of its own.
+Usage: tools/test kubernetes, which runs this script in ./sandbox. Each test has
+a namespace, and installs with no rights outside it.
 """
 
 import collections
 import contextlib
 import json
-import logging
 import os
-import signal
 import ssl
 import tempfile
 import threading
-import time
 import unittest
 import urllib.request
 from pathlib import Path
 
-import control_plane
-from cluster_dns import RESOLV_CONF
-from control_plane import api, run, wait_until
-from kazoo.client import KazooClient
-from kazoo.exceptions import ConnectionLoss
-from kubelet import HERE, Kubelet
+from support import (ARCHIVE, IMAGE, PACKAGES, ROOT, Writer, connect, run, step,
+                     wait_until)
 
-PACKAGES = Path("out/package").absolute()
+SANDBOX = Path(os.environ["SANDBOX"])
 CHART = PACKAGES / "quorate-chart.tgz"
-QUORATE = "image/rootfs/opt/quorate/bin/quorate"
-# Short limits make the test quicker.
-VALUES = ("--set image=quorate,limits.dead_ms=8s,limits.stabilisation_ms=3s,"
-          "limits.promotion_distance_ms=3s,flags.log-format=json")
-TLS = "--set tls.memberSecret=member,tls.operatorSecret=operator"
-kubelet = None
+# Short waits make the test quicker, and long timeouts let it run on two cores.
+VALUES = {
+    "image": IMAGE,
+    "limits": {"dead_ms": "8s", "stabilisation_ms": "2s", "contact_ms": "2s",
+               "promotion_distance_ms": "2s", "max_fsync_ms": "5s"},
+    "flags": {"heartbeat-ms": 250, "election-ms": 2000},
+    "resources": {"requests": {"cpu": "10m"}},
+}
+TLS = {"memberSecret": "member", "operatorSecret": "operator"}
 
 
 def setUpModule():
-    global kubelet
-    logging.getLogger("kazoo").setLevel(logging.CRITICAL)
-    os.chdir(tempfile.mkdtemp(prefix="quorate-kubernetes-"))
-    print(f"The logs are in {os.getcwd()}", flush=True)
-    os.environ["HOME"] = os.getcwd()
-    run(f"mkdir layout && tar xf {PACKAGES}/*.oci.tar -C layout && "
-        "umoci unpack --image layout:$(umoci list --layout layout) image && "
-        "chmod 755 . image && touch image/rootfs/etc/resolv.conf && "
-        "cat > resolv.conf && mount --bind resolv.conf /etc/resolv.conf && "
-        "mkdir -p /run/netns && mount -t tmpfs none /run/netns", RESOLV_CONF)
-    unittest.addModuleCleanup(run, "rm -r layout image volumes etcd || true")
-    for process in control_plane.start():
-        unittest.addModuleCleanup(process.wait)
-        unittest.addModuleCleanup(process.kill)
-    kubelet = Kubelet(nodes=3)
-    kubelet.start()
-    run("kubectl label namespace default "
-        "pod-security.kubernetes.io/enforce=restricted")
-    run(f"{QUORATE} cert init ca && "
-        f"{QUORATE} cert issue operator:helm --ca ca && "
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=q -CA ca/ca.pem "
-        "-CAkey ca/ca.key -keyout ca/member.key -out ca/member.pem "
-        "-addext basicConstraints=CA:FALSE -addext "
-        "'subjectAltName=DNS:*.q-members.default.svc,DNS:q.default.svc'")
-    for name, file in ("member", "member"), ("operator", "operator-helm"):
-        run(f"kubectl create secret generic {name} --from-file=ca.crt=ca/ca.pem"
-            f" --from-file=tls.crt=ca/{file}.pem,tls.key=ca/{file}.key")
-
-
-def pods(release):
-    """Returns the members' pods that the kubelet runs, by name."""
-    return {pod.name: pod for pod in list(kubelet.pods.values())
-            if pod.is_alive()
-            and pod.name.removeprefix(release + "-").isdigit()}
+    os.chdir(tempfile.mkdtemp(dir=SANDBOX / "state"))
+    run(f"tar xf {PACKAGES}/*.tar.gz --strip-components=1")
+    os.environ["PATH"] += f":{os.getcwd()}/bin"
 
 
 class Observer(threading.Thread):
-    """Polls the members of release q, and records who leads and who votes."""
+    """Asks the members themselves who leads."""
 
-    def __init__(self):
+    def __init__(self, test):
         super().__init__(daemon=True)
-        self.tls = ssl.create_default_context(cafile="ca/ca.pem")
-        self.tls.check_hostname = False
-        self.tls.load_cert_chain("ca/operator-helm.pem", "ca/operator-helm.key")
+        self.test = test
         self.leaders = collections.defaultdict(set)  # By ensemble and epoch.
-        self.members = []  # As the latest leader lists them.
-        self.sizes = []  # Each number of voters that differed from the last.
-
-    def run(self):
-        while True:
-            for pod in pods("q").values():
-                with contextlib.suppress(OSError, KeyError), \
-                        urllib.request.urlopen(
-                            f"https://{pod.address}:7401/api/status",
-                            timeout=1, context=self.tls) as response:
-                    self.record(json.load(response))
-            time.sleep(0.2)
-
-    def record(self, answer):
-        status = answer["status"]
-        if status["role"] != "leader":
-            return
-        self.leaders[status["ensemble_id"], status["epoch"]].add(
-            status["member_id"])
-        self.members = answer["membership"]["members"]
-        size = sum(member["voter"] for member in self.members)
-        if self.sizes[-1:] != [size]:
-            self.sizes.append(size)
-
-    def ids(self):
-        return {member["id"] for member in self.members}
-
-
-class Writer(threading.Thread):
-    """Creates znodes in one session, and records which were acknowledged."""
-
-    def __init__(self):
-        super().__init__(daemon=True)
-        self.client = KazooClient(
-            "q.default.svc:2181", timeout=30, use_ssl=True, ca="ca/ca.pem",
-            certfile="ca/operator-helm.pem", keyfile="ca/operator-helm.key",
-            connection_retry={"max_tries": -1, "max_delay": 0.5})
-        self.client.start()
-        self.client.create("/session", ephemeral=True)
-        self.acknowledged = {}  # From a znode's name to the time.
         self.done = threading.Event()
+        self.start()
 
     def run(self):
-        while not self.done.wait(0.05):
-            with contextlib.suppress(ConnectionLoss):
-                path = self.client.create("/n", sequence=True)
-                self.acknowledged[path[1:]] = time.monotonic()
+        while not self.done.wait(0.5):
+            for ordinal in range(5):
+                status = self.test.ask(ordinal).get("status", {})
+                if status.get("role") == "leader":
+                    self.leaders[status["ensemble_id"], status["epoch"]].add(
+                        status["member_id"])
+
+    def finish(self):
+        self.done.set()
+        self.join()
+        self.test.assertEqual(len({each for each, _ in self.leaders}), 1)
+        self.test.assertEqual({len(ids) for ids in self.leaders.values()}, {1})
+        step(f"one ensemble; one leader in each of {len(self.leaders)} epochs")
 
 
-class ChartTest(unittest.TestCase):
-    def step(self, text):
-        print(f"{time.strftime('%X')} {text}", flush=True)
+class ReleaseTest(unittest.TestCase):
+    """Drives the release zk through Helm."""
+
+    def setUp(self):
+        self.namespace = run("openssl rand -hex 3").strip() + "n"
+        self.name, self.chart, self.tls = "zk", CHART, None
+        self.values = dict(VALUES)
+        step(f"{self.id()} in namespace {self.namespace}")
+        run(f"kubectl create namespace {self.namespace}")
+        run(f"kubectl label namespace {self.namespace} "
+            "pod-security.kubernetes.io/enforce=restricted")
+        self.kubectl(
+            "create rolebinding tenant --clusterrole=admin --user=tenant")
+        self.addCleanup(run, f"kubectl delete namespace {self.namespace}")
+        self.addCleanup(self.kubectl, "delete statefulsets --all")
+
+    def kubectl(self, words, stdin=None):
+        return run(f"kubectl --namespace {self.namespace} {words}", stdin)
+
+    def helm(self, words, user="tenant"):
+        return run(
+            f"helm --namespace {self.namespace} --kube-token {user} {words}",
+            json.dumps(self.values))
+
+    def get(self, what):
+        return json.loads(self.kubectl(f"get {what} --output=json"))
+
+    def deploy(self, **values):
+        self.values.update(values)
+        self.helm(f"upgrade --install zk {self.chart} --force-conflicts -f -")
+
+    def uninstall(self):
+        self.helm("uninstall zk")
+        self.await_no_pods()
+
+    def await_no_pods(self):
+        self.kubectl("wait --for=delete pods --all --timeout=2m")
+
+    def quorate(self, words, ordinal=0):
+        return self.kubectl(
+            f"exec {self.name}-{ordinal} -c agent -- quorate {words}")
+
+    def ask(self, ordinal):
+        """Returns what a member's status page says, or {}."""
+        url = (f"http{'s' if self.tls else ''}://{self.name}-{ordinal}."
+               f"{self.name}-members.{self.namespace}.svc:7401/api/status")
+        with contextlib.suppress(OSError, ValueError), urllib.request.urlopen(
+                url, timeout=1, context=self.tls) as response:
+            return json.load(response)
+        return {}
+
+    def connect(self):
+        ca = self.namespace
+        options = {"use_ssl": True, "ca": f"{ca}/ca.pem",
+                   "certfile": f"{ca}/operator-chart.pem",
+                   "keyfile": f"{ca}/operator-chart.key"} if self.tls else {}
+        address = self.get(f"service {self.name}")["spec"]["clusterIP"]
+        return connect(f"{address}:2181", **options)
+
+    def use_tls(self):
+        ca = self.namespace
+        run(f"""quorate cert init {ca}
+            quorate cert issue operator:chart --ca {ca}
+            quorate cert issue zk --ca {ca} --host '*.zk-members.{ca}.svc'""")
+        for name, file in ("member", "zk"), ("operator", "operator-chart"):
+            self.kubectl(
+                f"create secret generic {name} --from-file=ca.crt={ca}/ca.pem,"
+                f"tls.crt={ca}/{file}.pem,tls.key={ca}/{file}.key")
+        self.values["tls"] = TLS
+        self.tls = ssl.create_default_context(cafile=f"{ca}/ca.pem")
+        self.tls.load_cert_chain(f"{ca}/operator-chart.pem",
+                                 f"{ca}/operator-chart.key")
 
     def await_voters(self, count):
-        """Waits until `count` ready pods, and no other members, all vote."""
+        """Waits until `count` ready, current pods, and no others, all vote."""
         def is_settled():
-            status = api(f"/apis/apps/v1/{HERE}/statefulsets/q")["status"]
-            members = self.observer.members
-            return (status.get("readyReplicas") == status["replicas"] == count
-                    and [m["voter"] for m in members] == [True] * count)
+            found = self.get(f"statefulset {self.name}")
+            status = found["status"]
+            generation = found["metadata"]["generation"]
+            if status.get("observedGeneration") != generation:
+                return False
+            if any(status.get(key) != count for key in (
+                    "replicas", "readyReplicas", "updatedReplicas")):
+                return False
+            members = json.loads(self.quorate("member list --json"))["members"]
+            return [each["voter"] for each in members] == [True] * count
         wait_until(f"{count} members vote", is_settled)
+        step(f"{count} members vote")
 
-    def resize(self, count):
-        run(f"helm upgrade q {CHART} --reuse-values --wait --force-conflicts "
-            f"--set replicas={count}")
-        self.await_voters(count)
+    def await_log(self, ordinal, container, text):
+        wait_until(f"{container} says {text}", lambda: text in self.kubectl(
+            f"logs {self.name}-{ordinal} -c {container}"))
 
-    def evict(self, name):
-        api(f"{HERE}/pods/{name}/eviction", "POST", {
-            "apiVersion": "policy/v1", "kind": "Eviction",
-            "metadata": {"name": name}})
+    def volume(self, ordinal):
+        claim = self.get(f"pvc data-{self.name}-{ordinal}")
+        return SANDBOX / "state/volumes" / claim["metadata"]["uid"]
 
-    def test_the_ensemble_survives_scaling_and_restarts(self):
-        self.observer = Observer()
-        self.observer.start()
-        self.step("install with TLS")
-        run(f"helm install q {CHART} --wait {VALUES} {TLS}")
+    def assert_has(self, names):
+        client = self.connect()
+        self.assertLessEqual(names, set(client.get_children("/")))
+        client.stop()
+
+    def play_scaling(self):
+        step("install with a mistyped image, and correct it")
+        self.deploy(image="mistyped:1", shareNodes=True)
+        wait_until("the pods exist",
+                   lambda: len(self.get("pods")["items"]) == 3)
+        self.deploy(image=IMAGE)
         self.await_voters(3)
+        self.assertEqual([2181], [
+            each["port"] for each in self.get("service zk")["spec"]["ports"]])
+        observer, writer = Observer(self), Writer(self.connect())
+        first_pod = self.get("pod zk-0")["metadata"]["uid"]
+        step("scale with the chart's values and with kubectl")
+        self.deploy(replicas=5)
+        self.await_voters(5)
+        self.quorate("member transfer " + str(self.ask_id(4)))
+        self.kubectl("scale statefulset zk --replicas=1")
+        self.await_voters(1)
+        writer.await_write()
+        self.kubectl("scale statefulset zk --replicas=5")
+        self.await_voters(5)
+        self.assertEqual(first_pod, self.get("pod zk-0")["metadata"]["uid"])
+        step("scale in and restart in one change")
+        self.deploy(replicas=3, podAnnotations={"restarted": "once"})
+        self.await_voters(3)
+        step("lose the first pod's volume")
+        self.kubectl("delete pvc data-zk-0 --wait=false")
+        self.kubectl("delete pod zk-0")
+        self.await_voters(3)
+        written = writer.finish()
+        step("scale to zero and back")
+        self.deploy(replicas=0)
+        self.await_no_pods()
+        self.deploy(replicas=3)
+        self.await_voters(3)
+        observer.finish()
+        self.assert_has(written)
+        return written
+
+    def ask_id(self, ordinal):
+        return json.loads(self.quorate("status --json", ordinal))["member_id"]
+
+    def play_rescue(self, written):
+        step("reinstall with only one volume, which was restored file by file")
+        self.uninstall()
+        self.kubectl("delete pvc data-zk-0 data-zk-1")
+        run(f"cd {self.volume(2)}; mv coordd old; cp -a old coordd; rm -r old")
+        record = self.get("configmap zk-founding")["data"]
+        self.deploy()
+        self.await_log(0, "prepare", "joins ensemble " + record["ensemble"])
+        self.await_log(2, "coordd", "this is a copy")
+        for ordinal in 0, 1:
+            self.await_log(ordinal, "coordd", "waiting to be admitted")
+        step("rescue it")
+        self.kubectl("annotate configmap zk-founding quorate/rescue=undecided")
+        self.kubectl("delete pods --selector app.kubernetes.io/instance=zk")
+        self.await_log(2, "prepare", "waiting until")
+        self.assertIn("last zxid",
+                      self.quorate("rescue /data/coordd --dry-run", 2))
+        self.kubectl(
+            "annotate configmap zk-founding --overwrite quorate/rescue=zk-2")
+        self.await_voters(3)
+        self.assert_has(written)
+        step("the volumes of the old ensemble join the new one")
+        self.deploy(replicas=5)
+        self.await_voters(5)
+
+    def play_restore(self, written):
+        step("save a snapshot, and start a release of one member from it")
+        saved = f"{self.namespace}.snap"
+        self.quorate(f"snapshot save - > {saved}")
+        self.uninstall()
+        self.kubectl("delete pvc --all")
+        self.kubectl("delete configmap zk-founding")
+        self.start_from(saved, replicas=1)
+        self.assert_has(written)
+
+    def start_from(self, file, replicas):
+        self.deploy(fromSnapshot="/data/first.snap", replicas=replicas)
+        self.await_log(0, "prepare", "waiting for the snapshot")
+        self.kubectl(f"cp {file} {self.name}-0:/data/first.snap -c agent")
+        self.await_voters(replicas)
+
+    def play_everything(self):
+        written = self.play_scaling()
+        self.play_rescue(written)
+        self.play_restore(written)
+
+
+class HelmTest(ReleaseTest):
+    def test_the_whole_life_with_tls(self):
+        self.use_tls()
+        self.play_everything()
+        step("save snapshots on a schedule")
+        self.kubectl("create -f -", json.dumps({
+            "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+            "metadata": {"name": "data-zk-backups"},
+            "spec": {"accessModes": ["ReadWriteOnce"],
+                     "resources": {"requests": {"storage": "1Gi"}}}}))
+        backups = self.volume("backups")
+        wait_until("the volume exists", backups.exists)
+        for name in "zk.1999.snap", "zk.2000.snap", "other":
+            (backups / name).touch()
+        self.deploy(backup={"schedule": "* * * * *", "claim": "data-zk-backups",
+                            "keep": 2})
+        wait_until("the oldest is removed",
+                   lambda: not (backups / "zk.1999.snap").exists())
+        self.assertTrue((backups / "other").exists())
+        run(f"quorate snapshot inspect {max(backups.glob('*.snap'))}")
+
+    def test_a_dependency_imports_zookeeper_and_keeps_voters_apart(self):
+        run(f"""mkdir -p parent/charts; cp {CHART} parent/charts
+            echo '{{apiVersion: v2, name: parent, version: 1.0.0}}' \\
+              > parent/Chart.yaml""")
+        self.name, self.chart = "zk-quorate", "parent"
+        self.values = {"quorate": VALUES | {
+            "image": {"repository": "quorate"},
+            "fromSnapshot": "/data/first.snap",
+            "priorityClassName": "coordination", "podLabels": {"team": "a"}}}
+        run("kubectl create priorityclass coordination --value=10")
+        self.addCleanup(run, "kubectl delete priorityclass coordination")
+        self.start_from(import_from_zookeeper(), replicas=3)
+        self.assert_has({"from-zookeeper"})
+        observer, writer = Observer(self), Writer(self.connect())
+        step("drain a node")
+        node = self.get("pod zk-quorate-1")["spec"]["nodeName"]
+        self.addCleanup(run, f"kubectl uncordon {node}")
+        run(f"kubectl drain {node} --pod-selector team=a")
+        wait_until("no node is free", lambda: "anti-affinity" in self.kubectl(
+            "get pod zk-quorate-1 --output=json"))
+        writer.await_write()
+        run(f"kubectl uncordon {node}")
+        self.await_voters(3)
+        self.assertEqual(3, len({
+            pod["spec"]["nodeName"] for pod in self.get("pods")["items"]}))
+        writer.finish()
+        observer.finish()
+
+    def test_an_upgrade_from_0_3_0_keeps_serving(self):
+        self.values.update(image=load_old_image())
+        run(f"git -C {ROOT} archive bcef3c85 packaging | tar x")
+        # The fourth member shares a node.
+        for replicas in 3, 4:
+            self.helm("upgrade --install zk packaging/helm/quorate -f - --wait "
+                      f"--timeout=10m --set replicas={replicas}", "admin")
+        observer, writer = Observer(self), Writer(self.connect())
+        upgrade = f"upgrade zk {CHART} --reuse-values --set image={IMAGE}"
+        with self.assertRaisesRegex(RuntimeError, "--set replicas=4 first"):
+            self.helm(f"{upgrade},replicas=3", "admin")
+        step("upgrade")
+        self.helm(upgrade, "admin")
+        self.await_voters(4)
+        self.assertEqual([2181, 7400], [
+            each["port"] for each in self.get("service zk")["spec"]["ports"]])
+        self.helm(f"{upgrade},replicas=3")
+        self.await_voters(3)
+        writer.finish()
+        observer.finish()
         self.assertEqual(
-            len({pod.spec["nodeName"] for pod in pods("q").values()}), 3)
-        writer = Writer()
-        writer.start()
-        self.scale()
-        self.lose_a_volume()
-        self.restart_while_a_member_is_down()
-
-        self.assertTrue(writer.is_alive())
-        writer.done.set()
-        writer.join()
-        writer.client.sync("/")
-        self.assertLessEqual({"session", *writer.acknowledged},
-                             set(writer.client.get_children("/")))
-        writer.client.stop()
-        times = list(writer.acknowledged.values())
-        pause = max(b - a for a, b in zip(times, times[1:]))
-        leaders = self.observer.leaders
-        self.step(f"{len(times)} writes, longest pause {pause:.1f} s, "
-                  f"{len(leaders)} epochs")
-        self.assertEqual(len({ensemble for ensemble, _ in leaders}), 1)
-        self.assertEqual({len(ids) for ids in leaders.values()}, {1})
-        self.assertEqual({pod.restarts for pod in kubelet.pods.values()}, {0})
-
-    def scale(self):
-        self.step("kubectl scale from 3 to 7")
-        run("kubectl scale statefulset q --replicas=7")
-        self.await_voters(7)
-        self.assertEqual(self.observer.sizes, [3, 4, 5, 6, 7])
-        for command in ("scale statefulset q --replicas=3",
-                        "scale statefulset q --replicas=0",
-                        """patch statefulset q -p '{"spec":{"replicas":3}}'"""):
-            with self.assertRaisesRegex(RuntimeError, "helm upgrade q"):
-                run(f"kubectl {command}")
-        self.step("Helm from 7 to 3, after an upgrade that fails halfway")
-        with self.assertRaisesRegex(RuntimeError, "conflict"):
-            run(f"helm upgrade q {CHART} --reuse-values --wait")
-        self.resize(3)
-        self.step("Helm from 3 to 5, on the kept volumes")
-        self.resize(5)
-        self.step("Helm's rollback from 5 to 3")
-        run("helm rollback q --wait")
-        self.await_voters(3)
-
-    def lose_a_volume(self):
-        self.step("lose a volume, and stop another member at once")
-        before = self.observer.ids()
-        run("kubectl delete pvc data-q-1 --wait=false")
-        pods("q")["q-1"].send(signal.SIGKILL)
-        run("kubectl delete pod q-1")
-        wait_until("the new pod joins", lambda: self.observer.ids() > before)
-        other = pods("q")["q-0"]
-        kubelet.held.add("q-0")
-        run("kubectl delete pod q-0 --wait=false")
-        other.join()
-        # Had q-0 not waited, the rest would lack a quorum for this change.
-        wait_until("member 2 is gone", lambda: "2" not in self.observer.ids())
-        kubelet.held.clear()
-        self.await_voters(3)
-
-    def restart_while_a_member_is_down(self):
-        self.step("evict a member, and start a rolling restart meanwhile")
-        before = pods("q")
-        kubelet.held.add("q-0")
-        wait_until("the budget allows an eviction", lambda: api(
-            f"/apis/policy/v1/{HERE}/poddisruptionbudgets/q"
-        )["status"]["disruptionsAllowed"])
-        self.evict("q-0")
-        with self.assertRaisesRegex(OSError, "429"):
-            self.evict("q-1")
-        before["q-0"].join()
-        run("kubectl rollout restart statefulset q")
-        wait_until("q-2 waits", lambda: "waiting for rule 15" in Path(
-            "q-2.log").read_text())
-        self.assertIsNone(before["q-2"].process.poll())
-        kubelet.held.clear()
-        run("kubectl rollout status statefulset q --timeout=5m")
-        self.await_voters(3)
-        self.assertFalse(set(before.values()) & set(pods("q").values()))
-
-    def test_empty_volumes_found_nothing(self):
-        self.step("install without TLS, with monitoring")
-        for kind in "ServiceMonitor", "PrometheusRule":
-            define_resource(kind)
-        run(f"helm install p {CHART} {VALUES} --set monitoring.enabled=true")
-        self.assertIn("QuorateNoLeader", run("kubectl get prometheusrule p "
-                                             "--output=json"))
-        quorate = f"{QUORATE} --endpoints " + ",".join(
-            f"p-{number}.p-members.default.svc:7400" for number in range(3))
-        run(f"{quorate} create /kept")
-        self.step("restart all pods at once")
-        members = "--selector app.kubernetes.io/instance=p"
-        for pod in pods("p").values():
-            pod.send(signal.SIGKILL)
-        run(f"kubectl delete pod {members}")
-        run(f"{quorate} get /kept --timeout 2m")
-        self.step("lose all volumes")
-        run(f"kubectl delete pvc {members} --wait=false")
-        for pod in pods("p").values():
-            pod.send(signal.SIGKILL)
-        run(f"kubectl delete pod {members}")
-        wait_until("all founders wait for an order", lambda: run(
-            f"{quorate} status --json || true").count("quorate init") == 3)
-        with self.assertRaises(RuntimeError):
-            run(f"{quorate} health --timeout 15s")
-        run("helm uninstall p --wait")
+            self.get("configmap zk-founding")["data"]["ensemble"],
+            json.loads(self.quorate("status --json"))["ensemble_id"])
 
 
-def define_resource(kind):
-    """Stands in for one of the Prometheus operator's definitions."""
-    plural, group = kind.lower() + "s", "monitoring.coreos.com"
-    api("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "POST", {
-        "metadata": {"name": f"{plural}.{group}"},
-        "spec": {"group": group, "scope": "Namespaced",
-                 "names": {"kind": kind, "plural": plural},
-                 "versions": [{
-                     "name": "v1", "served": True, "storage": True,
-                     "schema": {"openAPIV3Schema": {
-                         "type": "object",
-                         "x-kubernetes-preserve-unknown-fields": True}}}]}})
-    run(f"kubectl wait --for condition=established crd/{plural}.{group}")
+class ApplyTest(ReleaseTest):
+    """Drives the release through `helm template | kubectl apply`."""
+
+    def send(self, verb):
+        self.kubectl(f"--token tenant {verb} -f -", self.helm(
+            f"template zk {self.chart} --kube-version 1.34.0 -f -"))
+
+    def deploy(self, **values):
+        self.values.update(values)
+        self.send("apply")
+
+    def uninstall(self):
+        self.send("delete")
+        self.await_no_pods()
+
+    def test_the_whole_life(self):
+        self.play_everything()
+
+
+def import_from_zookeeper():
+    """Returns a saved snapshot of a real ZooKeeper's data."""
+    server = run("""java -cp /usr/share/java/zookeeper.jar \\
+        -Dzookeeper.admin.enableServer=false \\
+        org.apache.zookeeper.server.ZooKeeperServerMain 2181 zookeeper \\
+        &> zookeeper.log & echo $!""").strip()
+    client = connect("127.0.0.1:2181")
+    client.create("/from-zookeeper")
+    client.stop()
+    run(f"kill {server}")
+    run("quorate snapshot from-zookeeper zookeeper imported.snap")
+    return "imported.snap"
+
+
+def load_old_image():
+    """Gives the nodes an image with the programs of release 0.3.0."""
+    run(f"""mkdir -p layout old/opt/quorate/bin; tar xf {ARCHIVE} -C layout
+        install {os.environ["QUORATE_OLD_BIN"]}/{{coordd,quorate}} \\
+          old/opt/quorate/bin
+        patchelf --force-rpath --set-rpath /opt/quorate/lib/quorate \\
+          old/opt/quorate/bin/*
+        tar cf old.tar -C old opt
+        umoci raw add-layer --image layout:{IMAGE} --tag old old.tar
+        jq '.manifests = [.manifests[-1] | .annotations = {{
+          "io.containerd.image.name": "docker.io/library/quorate:old"}}]' \\
+          layout/index.json > index.json
+        tar cf old.oci.tar index.json -C layout blobs oci-layout
+        for file in {SANDBOX}/node?.pid; do
+          nsenter --mount --target $(cat $file) \\
+            ctr --namespace k8s.io images import - < old.oci.tar
+        done""")
+    return "quorate:old"
 
 
 if __name__ == "__main__":
