@@ -351,9 +351,11 @@ class ZooKeeper(Peer):
             file.write("%d\n" % member)
 
     def argv(self, member):
+        # The jars of another release go first; Debian's supply its libraries.
+        jars = [os.environ.get("ZOOKEEPER_JARS", ""), self.JAR, self.LOGGER]
         return ["java", "-Xmx2g", "-Dzookeeper.jmx.log4j.disable=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
-                self.JAR + ":" + self.LOGGER,
+                ":".join(filter(None, jars)),
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 self.home(member) + "/zoo.cfg"]
 
