@@ -112,11 +112,11 @@ class WayBack {
     const absl::Status unchanged =
         importer::CheckUnchanged(*files_, plan_.zookeeper, *imported);
     if (unchanged.ok()) return unchanged;
-    return LocalError(absl::StrCat(
-        unchanged.message(),
-        ". To keep ZooKeeper's data, just start ZooKeeper. To replace it by "
-        "the "
-        "member's, stop ZooKeeper on all machines and pass --force"));
+    return LocalError(
+        absl::StrCat(unchanged.message(),
+                     ". To keep ZooKeeper's data, move the member's directory "
+                     "away and start ZooKeeper. To replace it by the member's, "
+                     "stop ZooKeeper on all machines and pass --force"));
   }
 
   absl::Status Load() {
