@@ -8,8 +8,8 @@ import socket
 import threading
 import time
 
-from compare_systems import MEMBERS, Quorate, System, ZooKeeper, free_ports, \
-    wait_until
+from compare_systems import MEMBERS, Failed, Quorate, System, ZooKeeper, \
+    free_ports, wait_until
 
 HOST = "127.0.0.1"
 ZNODE_BYTES = 100_000
@@ -23,6 +23,7 @@ class Relay:
 
     def __init__(self, port: int, delay_s: float) -> None:
         self.target, self.delay_s = port, delay_s
+        self.carried_bytes = 0
         self.listener = socket.create_server((HOST, 0))
         self.port: int = self.listener.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
@@ -73,6 +74,7 @@ class Relay:
         delivery.start()
         with contextlib.suppress(OSError):
             while piece := source.recv(PIECE_BYTES):
+                self.carried_bytes += len(piece)
                 pieces.put((time.monotonic() + self.delay_s, piece))
         pieces.put((0, b""))
         delivery.join()
@@ -121,12 +123,14 @@ def catch_up(like: System, round_trip_ms: int, znodes: int) -> float:
         system.coordd = like.coordd()
     else:
         system = DistantZooKeeper(like.binaries, like.directory)
+    relays: list[Relay] = []
     with contextlib.ExitStack() as stack:
         def public(port: int) -> int:
             if not round_trip_ms:
                 return port
-            relay = Relay(port, round_trip_ms / 2000)
-            return stack.enter_context(contextlib.closing(relay)).port
+            relays.append(Relay(port, round_trip_ms / 2000))
+            stack.callback(relays[-1].close)
+            return relays[-1].port
 
         stack.callback(system.remove)
         ports = free_ports(3 * MEMBERS)
@@ -143,5 +147,10 @@ def catch_up(like: System, round_trip_ms: int, znodes: int) -> float:
         system.load_leader("--op", "idle", "--duration", "10ms", "--sessions",
                            "4", "--outstanding", "8", "--keys", str(znodes),
                            "--size", str(ZNODE_BYTES))
+        before = sum(relay.carried_bytes for relay in relays)
         seconds = system.restart(MEMBERS)
+        carried = sum(relay.carried_bytes for relay in relays) - before
+    if relays and carried < 0.9 * znodes * ZNODE_BYTES:
+        raise Failed(f"the member served after only {carried} bytes had passed "
+                     "the relays")
     return seconds
