@@ -20,20 +20,39 @@
 namespace quorate::rpc {
 namespace {
 
-constexpr int kStatusTimeoutMs = 2'000;
+constexpr int kProbeTimeoutMs = 2'000;
 constexpr absl::Duration kProbePause = absl::Milliseconds(200);
 
-bool ServesEnsemble(PeerChannel& channel, EnsembleId ensemble) {
+// A leader goes on for a while after it has lost its quorum, so only voters
+// that it has heard within `recent_ms` count.
+bool HasHeardQuorum(const coord::v1::MembersResponse& response,
+                    int64_t recent_ms) {
+  int lead = 0;  // of those heard over the others
+  int outgoing_lead = 0;
+  for (const coord::v1::MemberInfo& member : response.members()) {
+    const int vote =
+        member.has_last_heard_ms() && member.last_heard_ms() < recent_ms ? 1
+                                                                         : -1;
+    if (member.voter()) lead += vote;
+    if (member.outgoing_voter()) outgoing_lead += vote;
+  }
+  return lead > 0 && (!response.joint() || outgoing_lead > 0);
+}
+
+bool ReportsQuorum(PeerChannel& channel, EnsembleId ensemble,
+                   int64_t recent_ms) {
   grpc::ClientContext context;
   context.set_deadline(
       gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                   gpr_time_from_millis(kStatusTimeoutMs, GPR_TIMESPAN)));
+                   gpr_time_from_millis(kProbeTimeoutMs, GPR_TIMESPAN)));
   grpc::ByteBuffer request;
-  SerializeToBuffer(coord::v1::StatusRequest(), request).IgnoreError();
+  coord::v1::MembersRequest members;
+  members.set_ask_leader(true);
+  SerializeToBuffer(members, request).IgnoreError();
   grpc::CompletionQueue queue;
   grpc::GenericStub stub(channel.Get());
   const auto call = stub.PrepareUnaryCall(
-      &context, "/quorate.coord.v1.Admin/Status", request, &queue);
+      &context, "/quorate.coord.v1.Admin/Members", request, &queue);
   grpc::ByteBuffer bytes;
   grpc::Status status;
   call->StartCall();
@@ -42,9 +61,9 @@ bool ServesEnsemble(PeerChannel& channel, EnsembleId ensemble) {
   bool ok = false;
   queue.Next(&tag, &ok);
   channel.Ended(status);
-  coord::v1::StatusResponse response;
+  coord::v1::MembersResponse response;
   return status.ok() && ParseBuffer(bytes, response).ok() &&
-         response.serving() &&
+         HasHeardQuorum(response, recent_ms) &&
          (ensemble.IsNone() ||
           response.ensemble_id() == EncodeEnsembleId(ensemble));
 }
@@ -56,18 +75,17 @@ bool AwaitQuorum(const QuorumProbe& probe, const Gatekeeper& gatekeeper) {
   for (const std::string& address : probe.addresses) {
     channels.emplace_back(address, ChannelKind::kBetweenMembers, gatekeeper);
   }
-  const auto serves = [&](PeerChannel& channel) {
-    return ServesEnsemble(channel, probe.ensemble);
+  const int64_t begin_us = MonotonicUs();
+  // The caller has been silent for longer than this, so it is never counted.
+  const auto elapsed_ms = [begin_us] {
+    return (MonotonicUs() - begin_us) / 1'000;
   };
-  const int64_t until_us = MonotonicUs() + probe.timeout_ms * 1'000;
-  while (!channels.empty() && MonotonicUs() < until_us) {
-    const auto serving = std::ranges::find_if(channels, serves);
-    if (serving == channels.end()) {
-      absl::SleepFor(kProbePause);
-      continue;
-    }
-    absl::SleepFor(absl::Milliseconds(probe.steady_ms));
-    if (serves(*serving)) return true;
+  const auto reports_quorum = [&](PeerChannel& channel) {
+    return ReportsQuorum(channel, probe.ensemble, elapsed_ms() / 2);
+  };
+  while (!channels.empty() && elapsed_ms() < probe.timeout_ms) {
+    absl::SleepFor(kProbePause);
+    if (std::ranges::any_of(channels, reports_quorum)) return true;
   }
   return false;
 }

@@ -16,10 +16,7 @@ namespace quorate::rpc {
 struct QuorumProbe {
   std::vector<std::string> addresses;
   EnsembleId ensemble;  // none: any
-  // A member still serves for a moment after the quorum is lost, so one must be
-  // seen to serve for this long.
-  int64_t steady_ms = 0;
-  int64_t timeout_ms = 0;  // for the first such answer
+  int64_t timeout_ms = 0;
 };
 
 // Blocks until it knows, or the time is up.

@@ -15,7 +15,6 @@ namespace {
 
 // In election timeouts. The others may be starting too.
 constexpr int64_t kElectionsToWait = 60;
-constexpr int64_t kElectionsToServe = 4;
 
 }  // namespace
 
@@ -27,7 +26,6 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
   const consensus::Options& core = settings.replica.core;
   rpc::QuorumProbe probe = {.addresses = core.seeds,
                             .ensemble = {},
-                            .steady_ms = kElectionsToServe * core.election_ms,
                             .timeout_ms = kElectionsToWait * core.election_ms};
   if (core.manifest) {
     for (const auto& founder : core.manifest->founders)

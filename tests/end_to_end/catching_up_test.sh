@@ -63,7 +63,6 @@ for id in 2 3; do
   stop "${id}"
   for file in "m${id}"/log-*; do damage "${file}"; done
 done
-await 0 '"serving":false' status --json --endpoints 127.0.0.1:7400
 cksum m[23]/log-* m[23]/state > before
 for id in 2 3; do start "${id}" --heartbeat-ms 10 --election-ms 50; done
 for id in 2 3; do
