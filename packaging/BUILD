@@ -73,6 +73,7 @@ sh_test(
     args = ["$(rootpath portable_test.py)"],
     data = [
         "image/coordd.conf",
+        "image/nc",
         "image/quorate-healthcheck",
         "image/quorate-start",
         "image/zkServer.sh",

@@ -33,7 +33,7 @@ for package in libc6 busybox; do
 done
 files="$(dirname -- "$0")/image"
 install --mode=644 -- "${files}/coordd.conf" "${root}/etc/quorate"
-install -- "${files}"/{quorate-*,zkServer.sh} "${root}/opt/quorate/bin"
+install -- "${files}"/{nc,quorate-*,zkServer.sh} "${root}/opt/quorate/bin"
 echo 'hosts: files dns' > "${root}/etc/nsswitch.conf"
 echo 'quorate:x:65532:65532::/data:' > "${root}/etc/passwd"
 echo 'quorate:x:65532:' > "${root}/etc/group"

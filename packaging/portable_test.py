@@ -69,6 +69,9 @@ class ImageTest(unittest.TestCase):
         run(*self.container("quorate", "health", "--timeout", "1m"))
         self.assertIn("Mode: ", run(*self.container("zkServer.sh", "status")))
         run(*check)
+        run(*self.container("nc", "-vz", "127.0.0.1", "2181", "-w", "9"))
+        self.assertRaises(
+            AssertionError, run, *self.container("nc", "-z", "127.0.0.1", "1"))
         output = run(
             "/usr/share/zookeeper/bin/zkCli.sh", "-server", "127.0.0.1:2181",
             input="create /a b auth::cdrwa\ngetAcl /a\nquit\n",
