@@ -294,7 +294,13 @@ class HelmTest(ReleaseTest):
         run(f"kubectl drain {node} --pod-selector team=a")
         wait_until("no node is free", lambda: "anti-affinity" in self.kubectl(
             "get pod zk-quorate-1 --output=json"))
-        writer.await_write()
+        step("a rolling restart meanwhile waits for the missing member")
+        self.kubectl("rollout restart statefulset zk-quorate")
+        wait_until("the last pod is told to stop", lambda: "deletionTimestamp"
+                   in self.get("pod zk-quorate-2")["metadata"])
+        for _ in range(10):
+            writer.await_write()
+        self.assertTrue(self.ask(2)["status"]["serving"])
         run(f"kubectl uncordon {node}")
         self.await_voters(3)
         self.assertEqual(3, len({

@@ -85,6 +85,10 @@ class ComposeTest(unittest.TestCase):
         self.use(image="zookeeper")
         self.addCleanup(self.compose, "down --volumes")
         self.compose("up --detach")
+        self.addCleanup(lambda: self.compose("logs > ../swap.log"))
+        # Two servers are a quorum, but all three must have ZooKeeper's files.
+        for host in HOSTS.split(","):
+            connect(host).stop()
         writer = Writer(connect(HOSTS))
         writer.await_write()
         step("swap the image")
