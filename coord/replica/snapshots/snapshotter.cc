@@ -32,11 +32,13 @@ void Snapshotter::MakePiece(std::vector<Job>& jobs) {
   if (snapshot_ == nullptr || in_flight_ >= kMaxInFlight) return;
   std::string data;
   const bool more = snapshot_->Next(piece_bytes_, data);
-  if (!data.empty()) {
+  // A piece is empty if the walk has only passed over newer znodes. Its answer
+  // is still needed, as it asks for the next one.
+  if (more) {
     ++in_flight_;
     jobs.emplace_back(SnapshotPiece{*zxid_, std::move(data)});
+    return;
   }
-  if (more) return;
   snapshot_ = nullptr;
   jobs.emplace_back(SnapshotFinish{*zxid_, EncodeSnapshotMeta(meta_)});
 }
