@@ -166,7 +166,11 @@ absl::string_view FrameBuilder::Encode(const FramePlace& place,
   StoreNumber(&body_[4], entries_);
   StoreNumber(&body_[8], place.chain);
   const size_t count = SectorCount();
-  sectors_.assign(std::max(count, min_sectors) * kSectorBytes, '\0');
+  const size_t size = std::max(count, min_sectors) * kSectorBytes;
+  if (sectors_.size() < size) sectors_.resize(size);
+  // The body overwrites all sectors before its last.
+  const size_t last = (count - 1) * kSectorBytes;
+  std::fill_n(&sectors_[last], size - last, '\0');
   for (size_t i = 0; i < count; ++i) {
     char* sector = &sectors_[i * kSectorBytes];
     const size_t from = i * kSectorPayloadBytes;
@@ -176,7 +180,7 @@ absl::string_view FrameBuilder::Encode(const FramePlace& place,
     const uint64_t seed = SectorSeed(place.seed, place.sector + i);
     StoreNumber(sector, Checksum(payload, seed));
   }
-  return sectors_;
+  return absl::string_view(sectors_).substr(0, size);
 }
 
 FrameHeader DecodeFrameHeader(absl::string_view first_sector) {

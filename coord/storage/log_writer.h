@@ -1,9 +1,9 @@
 // LogWriter: appends frames to one prepared segment.
 //
-// AppendFrame() is one write and one fdatasync; the file was written before, to
-// its end, so that neither changes its size or blocks. There is
-// never more than one frame under way: the next is written only after the sync
-// of the one before has returned. Recovery relies on it.
+// AppendFrame() is one write and one fdatasync; the file was allocated before,
+// so that neither changes its size. There is never more than one frame under
+// way: the next is written only after the sync of the one before has returned.
+// Recovery relies on it.
 //
 // Not thread-safe.
 

@@ -107,6 +107,7 @@ absl::StatusOr<std::string> SnapshotReader::Read(uint64_t offset, size_t size) {
   std::string content;
   const uint64_t end =
       offset + std::min<uint64_t>(size, info_.size_bytes - offset);
+  content.reserve(end - offset);
   while (offset < end) {
     const absl::StatusOr<absl::string_view> block =
         Block(offset / kBlockPayloadBytes);

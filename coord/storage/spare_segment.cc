@@ -35,8 +35,8 @@ SpareSegment::SpareSegment(FileSystem& files, absl::string_view directory,
   Follow(0);
 }
 
-void SpareSegment::Follow(uint64_t written_bytes) {
-  wanted_ = std::min(segment_bytes_, 2 * written_bytes + kHeadStartBytes);
+void SpareSegment::Follow(uint64_t small_frame_bytes) {
+  wanted_ = std::min(segment_bytes_, 2 * small_frame_bytes + kHeadStartBytes);
 }
 
 void SpareSegment::Offer(const std::string& path, const SegmentHeader& header) {
@@ -144,8 +144,8 @@ absl::Status SpareSegment::Use(
                                                   uint64_t stale_key)>
                        use) {
   const std::scoped_lock lock(mutex_);
-  absl::Status s = Fill(segment_bytes_);
-  if (s.ok() && size > filled_) s = WriteZerosUpTo(size);
+  absl::Status s = Fill(wanted_ - std::min<uint64_t>(wanted_, filled_));
+  if (s.ok() && size > segment_bytes_) s = WriteZerosUpTo(size);
   if (!s.ok()) return s;
   prepared_ = filled_ = 0;
   Follow(0);

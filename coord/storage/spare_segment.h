@@ -1,11 +1,11 @@
 // SpareSegment: prepares the file of the next log segment ahead of time.
 //
-// A segment was written to its end before its use: then a sync of it need not
-// write metadata, and recovery can tell an untouched sector from any other. The
-// file of a segment that the log has given up is so already, and is used again.
-// If there is none, a new one is filled with zeros. That is as much writing as
-// the log itself does; in one go it would hold up the log's syncs, so it is
-// done in pieces, in step with the log.
+// A sync need not write metadata if the file was written before. The file of a
+// segment that the log has given up is so already, and is used again. If there
+// is none, a new one is allocated and filled with zeros. That is as much
+// writing as the log itself does; in one go it would hold up the log's syncs,
+// so it is done in pieces, in step with the log. For large frames the metadata
+// costs less than the zeros, so only small ones count.
 //
 // Thread-safe: one thread prepares while the log's goes on writing, and has to
 // wait for it only if it needs the file before it is ready.
@@ -40,9 +40,9 @@ class SpareSegment {
   // Any other error is final.
   absl::Status Prepare(uint64_t max_bytes);
 
-  // The log has written so much of its present segment. The next one is to be
-  // whole when that is half full.
-  void Follow(uint64_t written_bytes);
+  // Small frames take so much of the log's present segment. The next one is to
+  // be whole when they fill half of it.
+  void Follow(uint64_t small_frame_bytes);
   // It is as far as it has to be by now. Does not wait for a preparation under
   // way.
   bool IsPrepared() const { return prepared_ >= wanted_; }

@@ -31,6 +31,8 @@ using consensus::Zxid;
 
 // Header and seal.
 constexpr uint64_t kReservedSectors = 2;
+// From this size on, a frame gains nothing from a segment filled with zeros.
+constexpr uint64_t kLargeFrameBytes = 64 << 10;
 
 absl::Status CheckOptions(const LogOptions& options) {
   if (options.segment_bytes % kSectorBytes == 0 &&
@@ -99,6 +101,7 @@ absl::Status WriteAheadLog::Create(FileSystem& files,
                                    const LogOptions& options) {
   if (absl::Status s = CheckOptions(options); !s.ok()) return s;
   SpareSegment spare(files, directory, options.segment_bytes);
+  spare.Follow(options.segment_bytes);
   SegmentHeader header;
   header.owner = owner;
   header.segment_bytes = options.segment_bytes;
@@ -261,8 +264,10 @@ absl::Status WriteAheadLog::MakeRoom(uint64_t bytes) {
 absl::Status WriteAheadLog::WriteFrame() {
   if (frame_.empty()) return absl::OkStatus();
   if (absl::Status s = writer_.AppendFrame(frame_); !s.ok()) return s;
+  const uint64_t bytes = frame_.SectorCount() * kSectorBytes;
+  if (bytes >= kLargeFrameBytes) large_frame_bytes_ += bytes;
   frame_.Clear();
-  spare_.Follow(writer_.WrittenBytes());
+  spare_.Follow(writer_.WrittenBytes() - large_frame_bytes_);
   return absl::OkStatus();
 }
 
@@ -288,6 +293,7 @@ absl::Status WriteAheadLog::Roll(uint64_t segment_bytes) {
   closed_.push_back({writer_path_, writer_.header(), last()});
   writer_ = *std::move(next_);
   next_.reset();
+  large_frame_bytes_ = 0;
   writer_path_ = JoinPath(directory_, SegmentName(number));
   return absl::OkStatus();
 }

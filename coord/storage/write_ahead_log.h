@@ -141,6 +141,7 @@ class WriteAheadLog {
   std::string writer_path_;
   std::optional<LogWriter> next_;  // made; the seal that leads to it is not
   SpareSegment spare_;
+  uint64_t large_frame_bytes_ = 0;  // in the segment of `writer_`
   FrameBuilder frame_;
 
   std::deque<ClosedSegment> closed_;  // oldest first

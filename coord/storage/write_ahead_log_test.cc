@@ -349,16 +349,29 @@ TEST_F(WriteAheadLogTest, TheNextSegmentIsFilledInStepWithTheLog) {
     }
     EXPECT_GE(filled, 2 * written * kPiece);
     EXPECT_LE(filled, 2 * written * kPiece + 5 * kPiece);
-    LogChange change;
-    const std::vector<LogRecord> records = {
-        {.zxid = Zxid(1, written + 1),
-         .kind = 1,
-         .payload = MakeBytes(std::string(kPiece - 20'000, 'r'))}};
-    change.append = records;
-    ASSERT_TRUE(log_->Stage(change).ok());
-    ASSERT_TRUE(log_->Sync().ok());
+    for (uint32_t i = 1; i <= 32; ++i) {
+      ASSERT_TRUE(Stage(Zxid(1, 32 * written + i), 1, 32'000).ok());
+      ASSERT_TRUE(log_->Sync().ok());
+    }
   }
   EXPECT_EQ(filled, options_.segment_bytes);
+}
+
+TEST_F(WriteAheadLogTest, LargeRecordsAreNotWrittenTwice) {
+  constexpr uint64_t kPiece = 1 << 20;
+  constexpr uint32_t kRecords = 40;
+  BeginAnew(16 * kPiece);
+  const uint64_t before = disk_.written_bytes();
+  for (uint32_t i = 1; i <= kRecords; ++i) {
+    while (!log_->spare().IsPrepared()) {
+      ASSERT_TRUE(log_->spare().Prepare(kPiece / 4).ok());
+    }
+    ASSERT_TRUE(Stage(Zxid(1, i), 1, kPiece).ok());
+    ASSERT_TRUE(log_->Sync().ok());
+  }
+  EXPECT_LT(disk_.written_bytes() - before, kRecords * kPiece * 3 / 2);
+  Reopen();
+  EXPECT_EQ(replayed_.records.size(), kRecords);
 }
 
 TEST_F(WriteAheadLogTest, ATornTailIsCutAndItsPlaceUsedAgain) {

@@ -40,6 +40,7 @@ class FaultFile final : public File {
 
   absl::Status Write(uint64_t offset, absl::string_view data) override {
     if (IsDead()) return disk_.Dead("pwrite", path_);
+    disk_.written_bytes_ += data.size();
     return disk_.WriteTo(*node_, path_, offset, data);
   }
 

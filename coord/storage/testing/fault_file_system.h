@@ -68,6 +68,7 @@ class FaultFileSystem final : public FileSystem {
   // --- Counters -------------------------------------------------------------
   uint64_t calls() const { return calls_; }
   uint64_t syncs() const { return syncs_; }  // of files
+  uint64_t written_bytes() const { return written_bytes_; }
   // Writes that ended within a page of a file that goes on behind it. A system
   // that does not have that page in memory reads it first.
   uint64_t parted_pages() const { return parted_pages_; }
@@ -148,6 +149,7 @@ class FaultFileSystem final : public FileSystem {
   SeededRandom random_;
   uint64_t calls_ = 0;
   uint64_t syncs_ = 0;
+  uint64_t written_bytes_ = 0;
   uint64_t parted_pages_ = 0;
   uint64_t failed_ = 0;
   uint64_t crash_at_ = 0;
