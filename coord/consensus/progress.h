@@ -56,7 +56,7 @@ struct Progress {
   bool awaits_read = false;
 
   // kSnapshotting.
-  SnapshotMeta snapshot;
+  SnapshotMeta snapshot;    // kept until the member streams again
   int64_t advanced_ms = 0;  // when the transfer began, or last got further
   bool was_stuck = false;   // its last transfer was abandoned
 

@@ -95,7 +95,10 @@ void OldLogSender::OnRead(const LogRead& read, std::vector<Record> records) {
   peer.sent_ms = core_.now_ms();
   peer.commit_sent = core_.commit();
   peer.batch_ends[peer.sent] = peer.window.sent();
-  if (core_.log().Contains(peer.sent)) peer.state = Progress::State::kStreaming;
+  if (core_.log().Contains(peer.sent)) {
+    peer.state = Progress::State::kStreaming;
+    peer.snapshot = {};
+  }
   actions_.SendTo(
       read.peer, peer.address,
       Proposals{core_.epoch(), read.after, core_.commit(), std::move(records)});

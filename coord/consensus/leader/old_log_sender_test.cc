@@ -1,6 +1,7 @@
 #include "coord/consensus/leader/old_log_sender.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -100,6 +101,61 @@ TEST_F(OldLogSenderTest, SendsASnapshotIfTheDiskCannotHelp) {
   ASSERT_EQ(output.log_reads.size(), 1u);
   core_.LogWasRead(output.log_reads[0], {});
   EXPECT_EQ(StateOfPeer(), Progress::State::kSnapshotting);
+}
+
+// The log in memory begins long after the snapshot, and member 2 is empty.
+class OlderSnapshotTest : public OldLogSenderTest {
+ protected:
+  void SetUp() override {
+    OldLogSenderTest::SetUp();
+    for (int i = 0; i < 100; ++i) {
+      ASSERT_TRUE(core_.Propose(MakeBytes("x")).ok());
+      Settle(core_);
+      core_.Step(From(3, 1, kEnsemble, Ack{1, core_.log().last()}));
+      core_.Tick(100);
+      Settle(core_);
+    }
+    ASSERT_GT(core_.log().base(), kSnapshot);
+    core_.Tick(100);
+    AnswerAsEmpty(core_, 2, LastAsk(Settle(core_), {2}));
+  }
+
+  void InstallSnapshot() {
+    core_.Tick(100);
+    Settle(core_);
+    ASSERT_EQ(core_.SnapshotsInUse(), std::set{kSnapshot});
+    ASSERT_FALSE(core_.NeedsSnapshot());
+    core_.Step(From(2, 1, kEnsemble,
+                    SnapshotAck{1, kSnapshot, core_.snapshot()->size_bytes}));
+    const uint64_t ask = LastAsk(Settle(core_), {2});
+    core_.Step(
+        From(2, 1, kEnsemble, HistoryReply{1, ask, kSnapshot, kSnapshot, {}}));
+  }
+
+  static constexpr Zxid kSnapshot{1, 100};
+};
+
+TEST_F(OlderSnapshotTest, IsSentAtOnceAndContinuedFromTheDisk) {
+  InstallSnapshot();
+  Zxid sent = ServeReads();
+  EXPECT_EQ(sent, kSnapshot.Next());
+  for (int round = 0; round < 10 && sent < core_.log().last(); ++round) {
+    core_.Step(From(2, 1, kEnsemble, Ack{1, sent}));
+    sent = ServeReads();
+  }
+  EXPECT_EQ(sent, core_.log().last());
+}
+
+TEST_F(OlderSnapshotTest, IsFollowedByANewOneIfTheDiskCannotHelp) {
+  InstallSnapshot();
+  const Output output = core_.TakeOutput();
+  ASSERT_EQ(output.log_reads.size(), 1u);
+  core_.LogWasRead(output.log_reads[0], {});
+  EXPECT_TRUE(core_.SnapshotsInUse().empty());
+  ASSERT_TRUE(core_.NeedsSnapshot());
+  TakeSnapshot(core_);
+  core_.Tick(100);
+  EXPECT_EQ(core_.SnapshotsInUse(), std::set{core_.log().last()});
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/leader_view.h"
@@ -22,6 +23,25 @@ constexpr uint64_t kInstalledBytesPerMs = 10'000;
 // The log after a snapshot may grow to this multiple of its size while it is
 // sent. A slower follower could not keep up with the log either.
 constexpr uint64_t kMostLogPerSnapshot = 4;
+// A snapshot of this many times the log in memory takes longer to write again
+// than the log after it takes to send.
+constexpr uint64_t kLargeSnapshotPerRetainedLog = 16;
+
+// Whether the records after `snapshot` may come from the leader's disk.
+bool MayContinueFromDisk(const Core& core, const SnapshotMeta& snapshot) {
+  return core.options().driver_reads_log && !core.IsUnsafe() &&
+         snapshot.size_bytes / kLargeSnapshotPerRetainedLog >=
+             core.options().retained_log_bytes;
+}
+
+// The disk may not have the records, or too many of them. So a member that
+// needs a second snapshot gets one that the log in memory continues.
+bool MaySendOlderSnapshot(const Core& core, const Progress& peer) {
+  const std::optional<SnapshotMeta>& newest = core.snapshot();
+  return peer.snapshot.zxid.IsNone() && newest.has_value() &&
+         !core.IsSnapshotLost(newest->zxid) &&
+         MayContinueFromDisk(core, *newest);
+}
 
 // On a slow link, a chunk is late rather than lost, and copies would hold up
 // the next one. So it may take three times as long as the last, and each copy
@@ -45,7 +65,8 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
 void SnapshotSender::Start(Progress& peer) {
   peer.state = Progress::State::kSnapshotDue;
   if (!TakeSlot(peer)) return;
-  if (!LeaderView(core_, leader_).SnapshotIsFit()) {
+  if (!LeaderView(core_, leader_).SnapshotIsFit() &&
+      !MaySendOlderSnapshot(core_, peer)) {
     // The driver takes one of what is committed. If all UNSAFE members wait for
     // it, nothing ever is, so the elected history counts, as in ZooKeeper.
     if (core_.IsUnsafe() && core_.durable() >= leader_.newleader) {
@@ -133,7 +154,9 @@ bool SnapshotSender::IsInTheWay(const Progress& peer) const {
 // The log that the follower needs next is gone, or is too long although a newer
 // snapshot exists.
 bool SnapshotSender::IsOutgrown(const Progress& peer) const {
-  if (!core_.log().Contains(peer.snapshot.zxid)) return true;
+  if (!core_.log().Contains(peer.snapshot.zxid)) {
+    return !MayContinueFromDisk(core_, peer.snapshot);
+  }
   const uint64_t most =
       std::max(core_.options().max_uncommitted_bytes,
                kMostLogPerSnapshot * peer.snapshot.size_bytes);

@@ -64,6 +64,7 @@ bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
   }
   if (!common.has_value()) return true;
   peer.state = Progress::State::kStreaming;
+  peer.snapshot = {};
   peer.sent = *common;
   peer.received = std::max(peer.match, *common);
   // The member acknowledges nothing until one message has shown it how far its
