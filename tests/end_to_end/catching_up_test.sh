@@ -11,12 +11,7 @@ source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
 cd "${SCRATCH}"
 PATH="${PATH}:/usr/sbin" ip link set lo up
 
-quorate cert init ca > /dev/null
-for name in operator:test member:1 member:2 member:3; do
-  quorate cert issue "${name}" --ca ca > /dev/null
-done
-export QUORATE_TLS_CERT=ca/operator-test.pem QUORATE_TLS_KEY=ca/operator-test.key
-export QUORATE_TLS_CA=ca/ca.pem
+issue_certificates
 export QUORATE_ENDPOINTS=127.0.0.1:7400,127.0.0.2:7400,127.0.0.3:7400
 
 # start ID FLAG...

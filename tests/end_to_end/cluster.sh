@@ -194,6 +194,17 @@ start_drill() {
   done
 }
 
+# Writes certificates for members 1 to 3 into ca/, and uses an operator's.
+issue_certificates() {
+  local name
+  quorate cert init ca > /dev/null
+  for name in operator:test member:1 member:2 member:3; do
+    quorate cert issue "${name}" --ca ca > /dev/null
+  done
+  export QUORATE_TLS_CERT=ca/operator-test.pem QUORATE_TLS_KEY=ca/operator-test.key
+  export QUORATE_TLS_CA=ca/ca.pem
+}
+
 # At the end of a test.
 report() {
   if ((failures != 0)); then
