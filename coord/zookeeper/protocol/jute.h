@@ -6,6 +6,8 @@
 #ifndef QUORATE_COORD_ZOOKEEPER_PROTOCOL_JUTE_H_
 #define QUORATE_COORD_ZOOKEEPER_PROTOCOL_JUTE_H_
 
+#include <endian.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -88,11 +90,8 @@ class JuteWriter {
  private:
   template <size_t kSize>
   void Number(uint64_t value) {
-    char bytes[kSize];
-    for (size_t i = 0; i < kSize; ++i) {
-      bytes[i] = static_cast<char>(value >> (8 * (kSize - 1 - i)));
-    }
-    out_.append(bytes, kSize);
+    const uint64_t bytes = htobe64(value << (64 - 8 * kSize));
+    out_.append(reinterpret_cast<const char*>(&bytes), kSize);
   }
 
   std::string& out_;
