@@ -36,6 +36,8 @@ class LagTimer {
   void Reset() { *this = LagTimer(max_lag_ms_); }
 
   bool is_behind() const { return is_behind_; }
+  // The zxid that is being timed.
+  consensus::Zxid awaited() const { return awaited_; }
 
  private:
   int64_t max_lag_ms_;

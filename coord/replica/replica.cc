@@ -435,7 +435,10 @@ absl::string_view Replica::Impl::Impairment() const {
   if (!lag_.is_behind()) return "";
   if (disk_full_) return "it has fallen behind, because its disk is full";
   if (snapshots_.IsInstalling()) return "it is loading a snapshot";
-  return core_.durable() < core_.commit()
+  // A member that catches up always has some records on their way to its disk.
+  const bool waits_for_disk =
+      core_.durable() < lag_.awaited() && lag_.awaited() <= core_.commit();
+  return waits_for_disk
              ? "it has fallen behind, because its disk is slow or hung"
              : "it has fallen behind the leader";
 }
