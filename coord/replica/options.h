@@ -13,6 +13,11 @@
 
 namespace quorate::replica {
 
+// The log beside a large tree is kept this much smaller than its snapshot. A
+// member that starts or loads a snapshot holds that log in memory, and applying
+// it takes several times as long as loading as many bytes of a snapshot.
+inline constexpr uint64_t kSnapshotBytesPerLogByte = 8;
+
 struct Options {
   consensus::Options core;
 
@@ -21,9 +26,7 @@ struct Options {
   int32_t max_session_ms = 600'000;
 
   // A snapshot is taken when so many bytes of log have been applied since the
-  // last one, and at least half as many as that one had: a restart applies them
-  // again, which takes several times as long as loading as many bytes of a
-  // snapshot.
+  // last one, or more if that was large; see kSnapshotBytesPerLogByte.
   uint64_t snapshot_log_bytes = 64 << 20;
   // Bytes of a snapshot that are made at once, on the thread that drives the
   // replica; small, so that commits need not wait.

@@ -28,7 +28,8 @@ using consensus::Record;
 using consensus::SnapshotMeta;
 using tree::StateMachine;
 
-constexpr size_t kPieceBytes = 1 << 20;
+// A piece stays in the processor's cache while it is copied and parsed.
+constexpr size_t kPieceBytes = 128 << 10;
 
 // Checksums hold good, so what is malformed was written so.
 absl::Status AsDataLoss(const absl::Status& status, absl::string_view what) {

@@ -162,12 +162,12 @@ void Replica::Impl::BeginInstall(uint64_t batch,
       FreeState{std::exchange(state_, std::make_unique<tree::StateMachine>())});
 }
 
-// Once that is more than the snapshot that is being loaded, and than what a
-// leader sends to a slow disk, it must send less. Not earlier, as a quorum may
-// need this member's acks.
+// Records wait in memory while a snapshot is loaded. Acks are held back only
+// when they are many, as a quorum may need this member.
 void Replica::Impl::BoundWaiting() {
   core_.HoldAcks(to_apply_bytes_ > std::max(options_.core.max_uncommitted_bytes,
-                                            core_.snapshot()->size_bytes));
+                                            core_.snapshot()->size_bytes /
+                                                kSnapshotBytesPerLogByte));
 }
 
 void Replica::Impl::BeginRollBack() {

@@ -167,7 +167,8 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
                  "--max-watch-bytes limits them.");
   line.AddNumber("--snapshot-log-bytes",
                  {&replica.snapshot_log_bytes, 64 << 10, kMaxBytes},
-                 "Bytes of log written between two snapshots.");
+                 "Bytes of log written between two snapshots, or an eighth of "
+                 "the last snapshot if that is more.");
   line.AddNumber(
       "--retained-log-bytes", {&replica.core.retained_log_bytes, 0, kMaxBytes},
       "Bytes of log older than the snapshot to keep, so that a member that was "

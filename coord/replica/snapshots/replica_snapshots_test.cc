@@ -66,8 +66,10 @@ TEST(Snapshots, AreTakenWhenTheLogHasGrown) {
   EXPECT_EQ(harness.WelcomeOf(again)->last_request_id, 200);
 }
 
-TEST(Snapshots, OfABigStateWaitForHalfAsMuchLog) {
-  Harness harness(1, SmallOptions());
+TEST(Snapshots, OfABigStateWaitForAnEighthAsMuchLog) {
+  Options options = SmallOptions();
+  options.snapshot_log_bytes = 2 << 10;
+  Harness harness(1, options);
   const int leader = harness.Elect();
   const ConnectionId client = harness.Open(leader);
   // As many znodes as there were writes, which take about as much in the log.
@@ -80,8 +82,8 @@ TEST(Snapshots, OfABigStateWaitForHalfAsMuchLog) {
   ASSERT_GE(taken_at.size(), 4u);
   for (size_t i = taken_at.size() - 2; i < taken_at.size(); ++i) {
     const int64_t before = taken_at[i - 1];
-    EXPECT_GT(taken_at[i] - before, before / 3);
-    EXPECT_LT(taken_at[i] - before, before * 2 / 3);
+    EXPECT_GT(taken_at[i] - before, before / 12);
+    EXPECT_LT(taken_at[i] - before, before / 6);
   }
 }
 
@@ -111,6 +113,20 @@ TEST(Snapshots, AreMadeInFewPiecesAtOnce) {
   harness.Restart(leader);
   harness.Elect();
   EXPECT_NE(harness.member(leader).state().tree().Find("/meanwhile"), nullptr);
+}
+
+TEST(Snapshots, PassOverNewerZnodesWithoutWaitingForTicks) {
+  Options options;
+  options.snapshot_piece_bytes = 256;
+  Harness harness(1, options);
+  const int leader = harness.Elect();
+  const ConnectionId client = harness.Open(leader);
+  Fill(harness, client, 1, 50, "/a");
+  harness.HoldSnapshots(leader);
+  ASSERT_TRUE(harness.member(leader).TakeSnapshot().ok());
+  Fill(harness, client, 51, 500, "/b");
+  harness.LetSnapshotsGo(leader);
+  EXPECT_EQ(harness.member(leader).counters().snapshots_taken, 1u);
 }
 
 TEST(Snapshots, OfNothingNewAreRefused) {

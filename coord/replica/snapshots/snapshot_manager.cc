@@ -25,8 +25,9 @@ void SnapshotManager::TakeIfDue(tree::StateMachine& state, int64_t now_ms) {
       core_.snapshot().has_value() ? core_.snapshot()->size_bytes : 0;
   // A follower finds in the log what comes behind it.
   const bool would_fit = state.applied() >= core_.log().base();
-  if (applied_bytes_ < std::max(options_.snapshot_log_bytes, last_size / 2) &&
-      !(core_.NeedsSnapshot() && would_fit)) {
+  const uint64_t due_bytes = std::max(options_.snapshot_log_bytes,
+                                      last_size / kSnapshotBytesPerLogByte);
+  if (applied_bytes_ < due_bytes && !(core_.NeedsSnapshot() && would_fit)) {
     return;
   }
   if (!Take(state).ok()) snapshot_after_ms_ = now_ms + kRetryMs;
@@ -79,9 +80,11 @@ void SnapshotManager::Failed(const absl::Status& status, int64_t now_ms) {
 // What the newest snapshot, which is on the disk, makes superfluous there.
 void SnapshotManager::GiveUpSuperseded(consensus::Zxid newest) {
   auto in_use = core_.SnapshotsInUse();
+  consensus::Zxid last_dropped = std::min(core_.log().base(), newest);
+  // A follower that is being sent a snapshot needs the log after it next.
+  if (!in_use.empty()) last_dropped = std::min(last_dropped, *in_use.begin());
   if (savers_ > 0) in_use.insert(saved_);
-  jobs_.emplace_back(Compact{std::min(core_.log().base(), newest),
-                             {in_use.begin(), in_use.end()}});
+  jobs_.emplace_back(Compact{last_dropped, {in_use.begin(), in_use.end()}});
 }
 
 void SnapshotManager::BeginSave(consensus::Zxid snapshot) {
