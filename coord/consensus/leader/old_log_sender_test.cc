@@ -117,7 +117,8 @@ class OlderSnapshotTest : public OldLogSenderTest {
     }
     ASSERT_GT(core_.log().base(), kSnapshot);
     core_.Tick(100);
-    AnswerAsEmpty(core_, 2, LastAsk(Settle(core_), {2}));
+    const uint64_t ask = LastAsk(Settle(core_), {2});
+    core_.Step(From(2, 1, kEnsemble, HistoryReply{1, ask, Zxid(), Zxid(), {}}));
   }
 
   void InstallSnapshot() {
