@@ -67,6 +67,10 @@ TARGETS = [
 TABLE = [Target(what, of, [check], "quorate-zk") for what, of, check in (
     ("writes/s, 64 x 4", "writes_64x4.rate", at_least(4, "zookeeper")),
     ("writes/s, 64 x 1", "writes_64x1.rate", at_least(3, "zookeeper")),
+    ("writes/s of 100 kB at a follower, 15 x 1", "writes_100k.rate",
+     at_least(1, "zookeeper")),
+    ("writes/s of 1 MB at a follower, 15 x 1", "writes_1m.rate",
+     at_least(1, "zookeeper")),
     ("reads/s, 64 x 4", "reads_local.rate", at_least(5, "zookeeper")),
     ("reads/s, 64 x 1", "reads_64x1.rate", at_least(0.7, "echo")),
     ("multis of ten/s, 64 x 1", "multi_64x1.rate", at_least(3, "zookeeper")),

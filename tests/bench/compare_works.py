@@ -193,6 +193,18 @@ def herd(system: System, sizes: Sizes) -> dict[str, float]:
             "reader_max_ms": reader.end()["latency_us"]["max"] / 1000}
 
 
+def large_writes(size: int) -> Callable[[System, Sizes], dict[str, float]]:
+    """Fifteen sessions at one follower each set a znode of their own."""
+    def work(system: System, sizes: Sizes) -> dict[str, float]:
+        followers = system.endpoints()
+        del followers[system.leader()]
+        result = system.load_at([*followers.values()][:1], *flags(
+            sizes.seconds, op="set", sessions=15, outstanding=1, keys=15,
+            size=size, root="/large"))
+        return {"rate": result["requests_per_second"]}
+    return work
+
+
 def after_burst(system: System, sizes: Sizes) -> dict[str, float]:
     """Lone writes that follow a burst of writes, beside a steady reader."""
     reader = Background(system.load_leader, *flags(
@@ -455,7 +467,8 @@ def applies(work, system, is_table):
                         "one_write", "failover")
     if work in ("fan_out", "idle", "idle_sessions"):
         return system.protocol == "grpc"
-    return work not in ("multi_64x1", "herd", "catch_up_0ms", "catch_up_60ms")
+    return work not in ("multi_64x1", "herd", "writes_100k", "writes_1m",
+                        "catch_up_0ms", "catch_up_60ms")
 
 
 # On one warmed ensemble of each system. All rounds of a stage come before the
@@ -467,6 +480,7 @@ WARM_STAGES = (
     ("writes_fixed_rate",),
     ("after_burst", "herd", "fan_out", "idle", "steady_leader"),
     ("failover", "kill_leader", "pause_leader"),
+    ("writes_100k", "writes_1m"),
 )
 # A load leaves traces in memory, most of all in a JVM's. So these get an
 # ensemble that has had no other load,
@@ -479,6 +493,8 @@ WORKS = {
     "writes_64x1": throughput("set", 1),
     "writes_64x16": throughput("set", 16),
     "writes_1k_64x4": throughput("set", 4, size=1024),
+    "writes_100k": large_writes(100_000),
+    "writes_1m": large_writes(1_000_000),
     "reads_local": throughput("get-local", 4),
     "reads_64x1": throughput("get-local", 1),
     "reads_linearizable": throughput("get-linearizable", 4),
