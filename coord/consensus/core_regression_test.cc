@@ -429,6 +429,27 @@ TEST(CoreRegressionTest, LateHeartbeatAckTellsNoFsyncTime) {
   EXPECT_EQ(fsync_of_2(), 7);
 }
 
+TEST(CoreRegressionTest, SlowFsyncBetweenTwoTicksEndsStability) {
+  Core core(OptionsOf(1), MemberDisk(1, 3), 1);
+  Lead(core);
+  auto stable_since = [&] { return core.Facts()->members[1].proven_since_ms; };
+  auto report_fsync = [&](int64_t sent_ms, int64_t fsync_ms) {
+    const Zxid last = core.log().last();
+    core.Step(From(2, 1, kEnsemble,
+                   HeartbeatAck{1, 0, sent_ms, last, last, fsync_ms}));
+  };
+  core.Step(From(2, 1, kEnsemble, Ack{1, core.log().last()}));
+  report_fsync(900, 5);
+  core.Tick(100);
+  const auto before = stable_since();
+  ASSERT_TRUE(before.has_value());
+
+  report_fsync(910, 800);
+  report_fsync(920, 5);
+  core.Tick(100);
+  EXPECT_GT(stable_since(), before);
+}
+
 TEST(CoreRegressionTest, LeavingLeaderRefusesFurtherChanges) {
   Core core(OptionsOf(1), MemberDisk(1, 3), 1);
   Lead(core);

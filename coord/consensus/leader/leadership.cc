@@ -151,6 +151,10 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
     peer->answered_ms = ack.sent_ms;
     peer->fsync_ms = ack.fsync_ms;
     peer->profile = ack.profile;
+    // The next answer may replace this one before a tick has seen it.
+    if (ack.fsync_ms > core_.configuration().limits().max_fsync_ms) {
+      peer->proven_since_ms.reset();
+    }
   }
   peer->read_round = std::max(peer->read_round, ack.read_round);
   if (peer->IsSentRecords() && ack.sent_ms > peer->sent_ms &&

@@ -14,6 +14,8 @@ first=$(fingerprint)
 
 # A leader that removed a voter by itself once overdrew the fault budget.
 "${swarm}" --seed=1373
+# A learner's slow fsync, reported between two ticks, once went unnoticed.
+"${swarm}" --seed=2115670
 
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do
