@@ -54,14 +54,22 @@ bool MayHelpElsewhere(const absl::Status& status) {
 
 // gRPC reveals why a channel has failed only in the status of a call, which
 // then fails at once.
-std::string WhyNotConnected(const std::shared_ptr<grpc::Channel>& channel) {
+absl::Status WhyNotConnected(const std::shared_ptr<grpc::Channel>& channel) {
   grpc::ClientContext context;
   context.set_deadline(absl::ToChronoTime(absl::Now() + kPause));
   coord::v1::StatusResponse ignored;
   const absl::Status status = FromGrpc(
       coord::v1::Admin::NewStub(channel)->Status(&context, {}, &ignored));
-  return absl::IsUnavailable(status) ? std::string(status.message())
-                                     : "cannot connect";
+  return absl::IsUnavailable(status) ? status
+                                     : absl::UnavailableError("cannot connect");
+}
+
+absl::Status AtEndpoint(absl::string_view endpoint, const absl::Status& why) {
+  absl::Status status(why.code(), absl::StrCat(endpoint, ": ", why.message()));
+  why.ForEachPayload([&](absl::string_view type, const absl::Cord& payload) {
+    status.SetPayload(type, payload);
+  });
+  return status;
 }
 
 }  // namespace
@@ -106,15 +114,16 @@ absl::Status Caller::TryToConnect(const std::string& endpoint,
                         state == GRPC_CHANNEL_SHUTDOWN;
     if (failed ||
         !channel->WaitForStateChange(state, absl::ToChronoTime(deadline))) {
-      const std::string why =
-          failed ? WhyNotConnected(channel) : "no connection in time";
+      const absl::Status why =
+          failed ? WhyNotConnected(channel)
+                 : absl::UnavailableError("no connection in time");
       // The next call makes a new one, which need not wait before it tries.
       absl::MutexLock lock(&mutex_);
       const auto kept = channels_.find(endpoint);
       if (kept != channels_.end() && kept->second == channel) {
         channels_.erase(kept);
       }
-      return absl::UnavailableError(absl::StrCat(endpoint, ": ", why));
+      return AtEndpoint(endpoint, why);
     }
     state = channel->GetState(/*try_to_connect=*/true);
   }
@@ -140,7 +149,7 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
     return MakeError(absl::StatusCode::kInvalidArgument, why, info);
   }
   if (kind == CallKind::kOnce) return UnknownOutcomeError(why);
-  return absl::Status(status.code(), why);
+  return AtEndpoint(endpoint, status);
 }
 
 absl::Status Caller::CallAny(absl::Time deadline, CallKind kind,

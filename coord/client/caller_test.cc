@@ -122,7 +122,8 @@ TEST(Caller, SaysThatANameIsUnknown) {
       StatusOfCall(grpc::StatusCode::UNAVAILABLE,
                    "DNS resolution failed for a:1: Domain name not found", "")
           .message(),
-      "cannot connect: the host name is unknown");
+      "cannot connect: the host name is unknown (check it with `getent hosts "
+      "NAME`)");
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
@@ -40,26 +41,44 @@ std::optional<Message> Find(const coord::v1::RpcStatus& status) {
   return std::nullopt;
 }
 
-// Rewords gRPC's most common reasons for failing to connect.
-absl::string_view InPlainWords(absl::string_view message) {
+constexpr char kTlsFailureType[] = "quorate.client.TlsFailure";
+
+absl::Status TlsFailure(absl::StatusCode code, absl::string_view message) {
+  absl::Status status(code, message);
+  status.SetPayload(kTlsFailureType, absl::Cord());
+  return status;
+}
+
+// Rewords gRPC's most common reasons for failing to connect. It reports them
+// only as text, even the verdict of our own check of a certificate.
+absl::Status InPlainWords(absl::StatusCode code, absl::string_view message) {
   if (absl::StrContains(message, "DNS resolution failed")) {
-    return absl::StrContains(message, "not found")
-               ? "cannot connect: the host name is unknown"
-               : "cannot connect: the host name could not be resolved";
+    return {code, absl::StrCat("cannot connect: the host name ",
+                               absl::StrContains(message, "not found")
+                                   ? "is unknown"
+                                   : "could not be resolved",
+                               " (check it with `getent hosts NAME`)")};
   }
   if (absl::StrContains(message, "Connection refused")) {
-    return "cannot connect: nothing listens on this port (Connection refused)";
+    return {
+        code,
+        "cannot connect: nothing listens on this port (Connection refused)"};
   }
   if (const size_t at = message.find("TLS failed: "); at != message.npos)
-    return message.substr(at);
+    return TlsFailure(code, message.substr(at));
   if (absl::StrContains(message, "wrong version number")) {
-    return "TLS failed: the server has no certificate; omit the --tls flags, "
-           "or give it one";
+    return TlsFailure(code,
+                      "TLS failed: the server has no certificate; omit the "
+                      "--tls flags, or give it one");
   }
-  return message;
+  return {code, message};
 }
 
 }  // namespace
+
+bool IsTlsFailure(const absl::Status& status) {
+  return status.GetPayload(kTlsFailureType).has_value();
+}
 
 absl::Status StatusOf(const coord::v1::ErrorDetail& detail,
                       std::vector<int32_t> op_codes) {
@@ -89,7 +108,7 @@ absl::Status StatusOfCall(int32_t code, absl::string_view message,
                                 static_cast<int>(details.size()))) {
     detail = Find<coord::v1::ErrorDetail>(rpc_status);
   }
-  if (!detail) return absl::Status(CodeOf(code), InPlainWords(message));
+  if (!detail) return InPlainWords(CodeOf(code), message);
   // The status itself is what gRPC's own tools show: it decides.
   detail->set_code(code);
   if (detail->message().empty()) detail->set_message(std::string(message));

@@ -24,6 +24,10 @@ absl::Status StatusOf(const coord::v1::ErrorDetail& detail,
 absl::Status StatusOfCall(int32_t code, absl::string_view message,
                           absl::string_view details);
 
+// Whether a call to one endpoint has reached a server, but failed in the TLS
+// handshake.
+bool IsTlsFailure(const absl::Status& status);
+
 }  // namespace quorate::client
 
 #endif  // QUORATE_COORD_CLIENT_ERROR_DETAIL_H_

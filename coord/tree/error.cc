@@ -101,6 +101,10 @@ ErrorCode ErrorCodeOf(const absl::Status& status) {
   return static_cast<ErrorCode>(number);
 }
 
+bool HasErrorCode(const absl::Status& status) {
+  return status.GetPayload(kPayloadType).has_value();
+}
+
 std::string ErrorPathOf(const absl::Status& status) {
   const absl::optional<absl::Cord> payload =
       status.GetPayload(kPathPayloadType);

@@ -57,6 +57,9 @@ absl::Status ErrorWithMessage(ErrorCode code, absl::string_view path,
 // status that Error() did not make.
 ErrorCode ErrorCodeOf(const absl::Status& status);
 
+// Whether Error() has made `status`.
+bool HasErrorCode(const absl::Status& status);
+
 // The path that Error() was given; "" if none.
 std::string ErrorPathOf(const absl::Status& status);
 

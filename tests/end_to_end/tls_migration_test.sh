@@ -85,5 +85,10 @@ start member-3
 await_text member-3.log "the ensemble requires TLS"
 # Without a certificate, a rescue cannot see that the others still serve.
 expect 4 "cannot tell whether" rescue member-3
+# Nor can it if it trusts another CA.
+quorate cert init other
+quorate cert issue operator:bob --ca other
+expect 4 "cannot tell whether*TLS failed" rescue member-3 --tls-ca other/ca.pem \
+  --tls-cert other/operator-bob.pem --tls-key other/operator-bob.key
 
 report

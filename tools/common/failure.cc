@@ -273,12 +273,6 @@ ExitCode ExitCodeOf(const absl::Status& status) {
 std::string HintFor(const absl::Status& status) {
   const auto own = status.GetPayload(kHintPayload);
   if (own) return std::string(*own);
-  if (KindOf(status) == kUnreachableKind &&
-      (absl::StrContains(status.message(), "the host name") ||
-       absl::StrContains(status.message(), "DNS resolution failed"))) {
-    return "check the spelling of the host name, and that this machine can "
-           "resolve it: getent hosts NAME";
-  }
   const KindFacts* facts = FactsOf(KindOf(status));
   return facts != nullptr ? facts->hint : "";
 }

@@ -6,7 +6,6 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/cord.h"
-#include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
@@ -80,14 +79,6 @@ void FillTreeError(const absl::Status& status, v1::ErrorDetail& detail) {
   detail.set_path(CleanUtf8(tree::ErrorPathOf(status), kMaxErrorPathBytes));
 }
 
-bool HasTreeError(const absl::Status& status) {
-  // ErrorCodeOf() says kSystemError for what the tree did not make; whoever
-  // makes a real one makes it kInternal.
-  return tree::ErrorCodeOf(status) != tree::ErrorCode::kSystemError ||
-         absl::StartsWith(status.message(),
-                          tree::ErrorName(tree::ErrorCode::kSystemError));
-}
-
 absl::StatusCode CodeOf(const v1::ErrorDetail& detail) {
   const bool is_code = detail.code() > 0 && detail.code() <= 16;
   return is_code ? static_cast<absl::StatusCode>(detail.code())
@@ -152,7 +143,7 @@ v1::ErrorDetail ToErrorDetail(const absl::Status& status) {
         CleanUtf8(transport.leader_address, consensus::kMaxAddressBytes));
   } else if (kind != replica::ErrorKind::kNone) {
     detail.set_kind(std::string(replica::ErrorKindName(kind)));
-  } else if (HasTreeError(status)) {
+  } else if (tree::HasErrorCode(status)) {
     FillTreeError(status, detail);
   } else {
     detail.set_kind(std::string(PlainKind(status.code())));

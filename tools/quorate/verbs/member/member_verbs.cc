@@ -108,7 +108,8 @@ absl::Status RunUpdate(Context& context, const UpdateOptions& options) {
   request.mutable_update()->set_id(id);
   request.mutable_update()->set_address(*address);
   const auto response = CarryOut(context, request, options.change);
-  // A leader that does not know the field sees an empty change.
+  // A leader of release 0.1.0 does not know the field, and sees an empty
+  // change. Its answer has no kind of its own.
   if (absl::StrContains(response.status().message(), "nothing to do")) {
     return KindError(
         absl::StatusCode::kFailedPrecondition, "LeaderTooOld",

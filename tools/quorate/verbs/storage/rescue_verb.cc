@@ -16,13 +16,13 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
+#include "coord/client/error_detail.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/command_line.h"
@@ -175,7 +175,7 @@ absl::Status CheckQuorumIsLost(Context& context,
     // Someone is there, and without a valid certificate we cannot ask who.
     if (absl::IsUnauthenticated(answer.status()) ||
         absl::IsInvalidArgument(answer.status()) ||
-        absl::StrContains(answer.status().message(), "TLS failed")) {
+        client::IsTlsFailure(answer.status())) {
       return Refused(
           absl::StrCat("not rescued: cannot tell whether ", address,
                        " still serves: ", answer.status().message()));
