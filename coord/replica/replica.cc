@@ -425,8 +425,13 @@ Counters Replica::Impl::CountersNow() const {
 }
 
 bool Replica::Impl::IsServing() const {
-  return stop_reason_.ok() && CanSend() && Impairment().empty() &&
-         state_->applied() >= logged_at_start_ &&
+  // A newcomer may first get a state from before its admission, which does not
+  // show whether it replaces a lost voter.
+  const consensus::Configuration& configuration = core_.configuration();
+  const bool knows_its_role = configuration.Find(core_.key()) != nullptr ||
+                              configuration.WasRemoved(core_.key().id);
+  return stop_reason_.ok() && CanSend() && knows_its_role &&
+         Impairment().empty() && state_->applied() >= logged_at_start_ &&
          LeaderlessMs() < 2 * core_.election_timeout_ms();
 }
 

@@ -529,6 +529,27 @@ TEST(Install, BringsANewcomerIn) {
   EXPECT_TRUE(harness.LastReply(there).status.ok());
 }
 
+TEST(Install, ASnapshotFromBeforeItsAdmissionDoesNotMakeANewcomerReady) {
+  Harness harness(1, SmallOptions());
+  harness.Elect();
+  Fill(harness, harness.Open(1, 600'000), 1, 20);
+  ASSERT_TRUE(harness.member(1).TakeSnapshot().ok());
+  harness.Advance(1'000);
+  harness.drop = [](const consensus::Envelope& envelope) {
+    return std::holds_alternative<consensus::Proposals>(envelope.message);
+  };
+  harness.Join(2);
+  harness.Advance(500);
+  const Replica& newcomer = harness.member(2);
+  ASSERT_EQ(newcomer.counters().snapshots_installed, 1u);
+  ASSERT_EQ(newcomer.Impairment(), "");
+  EXPECT_FALSE(newcomer.IsServing());
+
+  harness.drop = nullptr;
+  harness.Advance(500);
+  EXPECT_TRUE(newcomer.IsServing());
+}
+
 TEST(Digests, ThatDifferStopTheMember) {
   Harness harness(3);
   const int leader = harness.Elect();
