@@ -90,6 +90,8 @@ absl::Status History::ListOnce() {
     if (absl::IsNotFound(file.status())) continue;
     RETURN_IF_ERROR(file.status());
     ASSIGN_OR_RETURN(const uint64_t size, (*file)->Size());
+    // History is rarely read, and would keep a gigabyte of the page cache.
+    (*file)->DropCache();
     sizes_[name] = size;
     bytes_ += size;
   }
