@@ -145,36 +145,52 @@ uint64_t FrameSeed(const SegmentHeader& header, uint64_t key, uint64_t chain,
 }
 
 void FrameBuilder::Clear() {
-  body_.assign(kFrameHeaderBytes, '\0');
+  body_bytes_ = kFrameHeaderBytes;
   entries_ = 0;
 }
 
+void FrameBuilder::Reserve(size_t sectors) {
+  const size_t size = sectors * kSectorBytes;
+  if (sectors_.size() < size) sectors_.resize(size);
+}
+
+void FrameBuilder::Append(absl::string_view bytes) {
+  Reserve(SectorCountWith(bytes.size()));
+  while (!bytes.empty()) {
+    const size_t used = body_bytes_ % kSectorPayloadBytes;
+    char* sector = &sectors_[body_bytes_ / kSectorPayloadBytes * kSectorBytes];
+    const size_t size = std::min(bytes.size(), kSectorPayloadBytes - used);
+    std::copy_n(bytes.data(), size, sector + kChecksumBytes + used);
+    bytes.remove_prefix(size);
+    body_bytes_ += size;
+  }
+}
+
 void FrameBuilder::Add(EntryType type, const LogRecord& record) {
-  PutU8(&body_, static_cast<uint8_t>(type));
-  PutU8(&body_, record.kind);
-  PutU16(&body_, 0);
-  PutU32(&body_, static_cast<uint32_t>(SizeOf(record.payload)));
-  PutU64(&body_, record.zxid.value());
-  if (record.payload) absl::StrAppend(&body_, *record.payload);
+  char header[kEntryHeaderBytes] = {static_cast<char>(type),
+                                    static_cast<char>(record.kind)};
+  StoreNumber(&header[4], static_cast<uint32_t>(SizeOf(record.payload)));
+  StoreNumber(&header[8], record.zxid.value());
+  Append({header, sizeof(header)});
+  if (record.payload) Append(*record.payload);
   ++entries_;
 }
 
 absl::string_view FrameBuilder::Encode(const FramePlace& place,
                                        size_t min_sectors) {
-  QUORATE_CHECK(body_.size() <= kMaxSegmentBytes);
-  StoreNumber(&body_[0], static_cast<uint32_t>(body_.size()));
-  StoreNumber(&body_[4], entries_);
-  StoreNumber(&body_[8], place.chain);
+  QUORATE_CHECK(body_bytes_ <= kMaxSegmentBytes);
   const size_t count = SectorCount();
   const size_t size = std::max(count, min_sectors) * kSectorBytes;
-  if (sectors_.size() < size) sectors_.resize(size);
-  // The body overwrites all sectors before its last.
-  const size_t last = (count - 1) * kSectorBytes;
-  std::fill_n(&sectors_[last], size - last, '\0');
+  Reserve(size / kSectorBytes);
+  char* header = &sectors_[kChecksumBytes];
+  StoreNumber(&header[0], static_cast<uint32_t>(body_bytes_));
+  StoreNumber(&header[4], entries_);
+  StoreNumber(&header[8], place.chain);
+  // An earlier frame may have left bytes after this one's end.
+  const size_t end = count * kChecksumBytes + body_bytes_;
+  std::fill_n(sectors_.data() + end, size - end, '\0');
   for (size_t i = 0; i < count; ++i) {
     char* sector = &sectors_[i * kSectorBytes];
-    const size_t from = i * kSectorPayloadBytes;
-    body_.copy(sector + kChecksumBytes, kSectorPayloadBytes, from);
     const absl::string_view payload(sector + kChecksumBytes,
                                     kSectorPayloadBytes);
     const uint64_t seed = SectorSeed(place.seed, place.sector + i);

@@ -111,9 +111,9 @@ class FrameBuilder {
 
   bool empty() const { return entries_ == 0; }
   // Sectors that the frame takes, an empty one too.
-  size_t SectorCount() const { return SectorsFor(body_.size()); }
+  size_t SectorCount() const { return SectorsFor(body_bytes_); }
   size_t SectorCountWith(size_t more_bytes) const {
-    return SectorsFor(body_.size() + more_bytes);
+    return SectorsFor(body_bytes_ + more_bytes);
   }
   // The frame as it is written at `place`, and zeros up to `min_sectors`. Valid
   // until the next call.
@@ -128,8 +128,12 @@ class FrameBuilder {
   }
 
  private:
-  std::string body_;
+  void Append(absl::string_view bytes);
+  void Reserve(size_t sectors);
+
+  // The body is written straight between the sectors' checksums.
   std::string sectors_;
+  size_t body_bytes_ = 0;
   uint32_t entries_ = 0;
 };
 

@@ -72,7 +72,9 @@ absl::Status SnapshotWriter::Append(absl::string_view data) {
   QUORATE_CHECK(!finished_);
   if (!broken_.ok()) return broken_;
   // Nothing of this object changes before all is written.
-  std::string rest = rest_;
+  std::string rest;
+  rest.reserve(kBlockBytes);
+  rest = rest_;
   uint64_t blocks = blocks_;
   uint64_t chain = chain_;
   const uint64_t size = data.size();
@@ -81,7 +83,8 @@ absl::Status SnapshotWriter::Append(absl::string_view data) {
     rest.append(data.data(), taken);
     data.remove_prefix(taken);
     const uint64_t sum = BlockChecksum(rest, key_, blocks);
-    absl::Status s = Write(BlockOffset(blocks), WithChecksum(rest, sum));
+    PutU64(&rest, sum);
+    absl::Status s = Write(BlockOffset(blocks), rest);
     if (!s.ok()) return s;
     chain = ChainChecksum(chain, sum);
     ++blocks;
