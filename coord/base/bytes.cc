@@ -32,6 +32,17 @@ size_t BytesPacker::RoomFor(size_t size) {
   return sizeof(absl::string_view) + words * sizeof(Word);
 }
 
+bool BytesPacker::IsTakenOver(const std::string& text) {
+  constexpr size_t kLongBytes = 8 << 10;
+  // The limits on memory count sizes, so spare capacity must be small.
+  return text.capacity() >= kLongBytes &&
+         text.capacity() - text.size() <= text.size() / 8;
+}
+
+Bytes BytesPacker::Take(std::string text) {
+  return IsTakenOver(text) ? MakeBytes(std::move(text)) : Pack(text);
+}
+
 Bytes BytesPacker::Pack(absl::string_view text) {
   static_assert(alignof(absl::string_view) <= alignof(Word));
   const size_t room = RoomFor(text.size());

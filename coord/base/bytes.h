@@ -36,9 +36,13 @@ class BytesPacker {
   explicit BytesPacker(size_t buffer_bytes) : buffer_bytes_(buffer_bytes) {}
 
   Bytes Pack(absl::string_view text);
+  // The same, but a long text is taken over instead of copied.
+  Bytes Take(std::string text);
 
   // What a run of `size` bytes takes of a buffer.
   static size_t RoomFor(size_t size);
+  // Whether Take() needs no buffer for `text`.
+  static bool IsTakenOver(const std::string& text);
 
  private:
   using Word = uint64_t;

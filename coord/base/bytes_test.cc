@@ -45,5 +45,17 @@ TEST(BytesPackerTest, SharesABufferAsLongAsThereIsRoom) {
   EXPECT_FALSE(share(next, beyond));
 }
 
+TEST(BytesPacker, TakesALongTextOverUnlessThatWastesMemory) {
+  BytesPacker packer(64);
+  for (const size_t capacity : {100'000, 200'000}) {
+    std::string text(100'000, 'x');
+    text.reserve(capacity);
+    const char* const before = text.data();
+    const Bytes bytes = packer.Take(std::move(text));
+    EXPECT_EQ(*bytes, std::string(100'000, 'x'));
+    EXPECT_EQ(bytes->data() == before, capacity == 100'000);
+  }
+}
+
 }  // namespace
 }  // namespace quorate

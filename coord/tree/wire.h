@@ -40,10 +40,16 @@ class WireWriter {
   }
   // A znode's data, which may be null instead of empty.
   void Data(absl::string_view value, bool is_null) {
+    // Otherwise the next field would make the string grow, and copy the data.
+    if (value.size() > out_.capacity()) {
+      out_.reserve(out_.size() + value.size() + kSpareBytes);
+    }
     is_null ? U32(kNullLength) : String(value);
   }
 
  private:
+  static constexpr size_t kSpareBytes = 256;
+
   template <typename Number>
   void Fixed(Number value) {
     char bytes[sizeof(value)];

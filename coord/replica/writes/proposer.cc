@@ -337,7 +337,7 @@ absl::Status Proposer::Propose(consensus::Zxid zxid,
 
 void Proposer::Log(const tree::Txn& txn) {
   const bool proposed =
-      core_.Propose(payloads_.Pack(tree::EncodeTxn(txn))).ok();
+      core_.Propose(payloads_.Take(tree::EncodeTxn(txn))).ok();
   QUORATE_CHECK(proposed);
 }
 

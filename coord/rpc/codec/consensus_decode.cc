@@ -55,7 +55,7 @@ absl::StatusOr<consensus::Refusal> TakeRefusal(v1::PeerRefusal& proto) {
   return refusal;
 }
 
-absl::StatusOr<consensus::Record> TakeRecord(const v1::LogRecord& proto,
+absl::StatusOr<consensus::Record> TakeRecord(v1::LogRecord& proto,
                                              BytesPacker& payloads) {
   if (proto.kind() > UINT8_MAX) {
     return MalformedError(
@@ -65,7 +65,7 @@ absl::StatusOr<consensus::Record> TakeRecord(const v1::LogRecord& proto,
   record.zxid = Zxid::FromValue(proto.zxid());
   record.kind = static_cast<uint8_t>(proto.kind());
   if (!proto.payload().empty()) {
-    record.payload = payloads.Pack(proto.payload());
+    record.payload = payloads.Take(std::move(*proto.mutable_payload()));
   }
   return replica::FromLogRecord(std::move(record));
 }
@@ -153,7 +153,7 @@ absl::StatusOr<Message> Take(const v1::HistoryReply& m) {
   }
   return Message(std::move(reply));
 }
-absl::StatusOr<Message> Take(const v1::Proposals& m) {
+absl::StatusOr<Message> Take(v1::Proposals& m) {
   consensus::Proposals proposals{.epoch = m.epoch(),
                                  .preceding = Zxid::FromValue(m.preceding()),
                                  .commit = Zxid::FromValue(m.commit()),
@@ -161,10 +161,11 @@ absl::StatusOr<Message> Take(const v1::Proposals& m) {
   proposals.records.reserve(static_cast<size_t>(m.records_size()));
   size_t room = 0;
   for (const v1::LogRecord& proto : m.records()) {
+    if (BytesPacker::IsTakenOver(proto.payload())) continue;
     room += BytesPacker::RoomFor(proto.payload().size());
   }
   BytesPacker payloads(room);
-  for (const v1::LogRecord& proto : m.records()) {
+  for (v1::LogRecord& proto : *m.mutable_records()) {
     absl::StatusOr<consensus::Record> record = TakeRecord(proto, payloads);
     if (!record.ok()) return record.status();
     proposals.records.push_back(*std::move(record));
@@ -313,7 +314,7 @@ absl::StatusOr<consensus::Message> TakeMessage(v1::PeerMessage& proto) {
     case v1::PeerMessage::kHistoryReply:
       return Take(*proto.mutable_history_reply());
     case v1::PeerMessage::kProposals:
-      return Take(proto.proposals());
+      return Take(*proto.mutable_proposals());
     case v1::PeerMessage::kAck:
       return Take(*proto.mutable_ack());
     case v1::PeerMessage::kHeartbeat:
