@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <variant>
 
 #include "coord/tree/quota.h"
@@ -23,6 +24,18 @@ size_t SumOverOps(const RequestBody& body, const Work& work) {
   return sum;
 }
 
+// In blocks of a fixed size, which the compiler vectorises.
+size_t CountSlashes(absl::string_view path) {
+  constexpr size_t kBlockBytes = 64;
+  size_t count = 0;
+  for (; path.size() >= kBlockBytes; path.remove_prefix(kBlockBytes)) {
+    uint8_t in_block = 0;
+    for (size_t i = 0; i < kBlockBytes; ++i) in_block += path[i] == '/' ? 1 : 0;
+    count += in_block;
+  }
+  return count + static_cast<size_t>(std::ranges::count(path, '/'));
+}
+
 size_t DescendantsOf(const Tree& tree, absl::string_view path) {
   const Znode* node = tree.Find(path);
   return node == nullptr ? 0 : node->descendants();
@@ -34,7 +47,7 @@ size_t DescendantsOf(const Tree& tree, absl::string_view path) {
 // quotas and recursive watches.
 size_t PathWork(absl::string_view path) {
   if (path.size() < kPathBytesPerWork) return 1;
-  const auto names = static_cast<size_t>(std::ranges::count(path, '/'));
+  const size_t names = CountSlashes(path);
   return 1 + path.size() / kPathBytesPerWork +
          path.size() * std::min(names, kMaxPathNames) / kPrefixBytesPerWork;
 }

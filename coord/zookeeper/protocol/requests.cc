@@ -1,5 +1,6 @@
 #include "coord/zookeeper/protocol/requests.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "utf8cpp/utf8.h"
@@ -171,7 +172,10 @@ RequestBody Read(replica::Query query) {
 }  // namespace
 
 bool IsText(absl::string_view bytes) {
-  return utf8::is_valid(bytes.begin(), bytes.end());
+  // Most paths are ASCII, which needs no decoding.
+  const auto is_ascii = [](unsigned char byte) { return byte < 0x80; };
+  return utf8::is_valid(std::find_if_not(bytes.begin(), bytes.end(), is_ascii),
+                        bytes.end());
 }
 
 std::optional<Handshake> DecodeHandshake(absl::string_view frame) {
