@@ -61,6 +61,7 @@ test(
 folder_tests(
     # The message Founded clashes with the function in test_members.h.
     alone = [
+        "catching_up_test.cc",
         "conflict_test.cc",
         "core_regression_test.cc",
         "core_snapshot_test.cc",

@@ -12,6 +12,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/leader/old_log_sender.h"
+#include "coord/consensus/leader/snapshot_sender.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/roles.h"
 
@@ -89,7 +90,9 @@ bool Core::NeedsSnapshot() const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return false;
   const LeaderView view(*this, *leader);
-  return view.AwaitsSnapshot() && !view.SnapshotIsFit() &&
+  const bool is_wanted = view.AwaitsSnapshot() ||
+                         SnapshotSender::IsNeededForJoiner(*this, *leader);
+  return is_wanted && !view.SnapshotIsFit() &&
          (!IsUnsafe() || applied_ >= leader->newleader);
 }
 

@@ -116,6 +116,9 @@ struct Heartbeat {
   // leader of an earlier version, which does not tell.
   int64_t missed_ms = 0;
   Standing standing = {};
+  // Asks the driver to send it on another connection than the records. This is
+  // not on the wire.
+  bool overtakes = false;
 };
 struct HeartbeatAck {
   Epoch epoch = 0;

@@ -36,6 +36,11 @@ void Progress::Heard(int64_t now_ms, const Limits& limits) {
   last_heard_ms = now_ms;
 }
 
+bool Progress::HasBacklog(const LogView& log, uint64_t bytes) const {
+  return IsSentRecords() && received < sent &&
+         (!log.Contains(received) || InflightBytes(log) >= bytes);
+}
+
 uint64_t Progress::InflightBytes(const LogView& log) const {
   const Zxid from = Held(log, std::min(sent, std::max(match, received)));
   return log.BytesAfter(from) - log.BytesAfter(Held(log, sent));

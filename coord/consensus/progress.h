@@ -38,6 +38,8 @@ struct Progress {
   MemberKey key;
   std::string address;
   State state = State::kAsking;
+  // It has asked this leader to join, and that is not committed yet.
+  bool awaits_admission = false;
 
   // Replication. Invariant: match <= received, and match never goes back.
   Zxid match;     // durable there and part of our log
@@ -84,6 +86,8 @@ struct Progress {
            (state == State::kSendingOldLog && !batch_ends.empty());
   }
 
+  // Whether `bytes` of records, or any from the disk, are in flight.
+  bool HasBacklog(const LogView& log, uint64_t bytes) const;
   // Bytes sent and not acknowledged, as of `log`.
   uint64_t InflightBytes(const LogView& log) const;
   // Bytes sent and not known durable there; without end if `log` does not reach

@@ -30,6 +30,7 @@ struct Joining {
   int64_t ask_at_ms = 0;
   std::string redirect;  // address of a leader that somebody named
   Refusal last_refusal;  // the newest answer, for the operator
+  bool was_redirected = false;
 };
 
 // Empty disk and a bootstrap order: waits for all founders (rule 3).

@@ -1,8 +1,7 @@
 // TransferWindow: how much may be in flight to a follower that catches up.
 //
-// It starts at one chunk, and doubles with each round trip until the chunks
-// begin to queue. So a long link is kept busy, and heartbeats on a slow one
-// wait only briefly.
+// It starts at one chunk, and grows with each round trip until the chunks begin
+// to queue. So a long link is kept busy, and a slow one is not flooded.
 
 #ifndef QUORATE_COORD_CONSENSUS_TRANSFER_WINDOW_H_
 #define QUORATE_COORD_CONSENSUS_TRANSFER_WINDOW_H_
@@ -36,7 +35,8 @@ class TransferWindow {
   bool HasSeveralInFlight() const {
     return sent_ - acknowledged_ > chunk_bytes_;
   }
-  int64_t round_trip_ms() const { return round_trip_ms_; }
+  // How long the next acknowledgement may take, judged by the last round trip.
+  int64_t timeout_ms() const { return timeout_ms_; }
 
  private:
   // One chunk of each round trip is timed.
@@ -46,13 +46,17 @@ class TransferWindow {
     bool was_repeated = false;
   };
 
+  void Resize(int64_t round_trip_ms);
+  int64_t Growth(int64_t round_trip_ms, int64_t queued_ms) const;
+
   uint64_t chunk_bytes_ = 0;
   int64_t queue_ms_ = 0;
   uint64_t chunks_ = 1;
   uint64_t sent_ = 0;
   uint64_t acknowledged_ = 0;
   std::optional<Timed> timed_;
-  int64_t round_trip_ms_ = 0;
+  int64_t timeout_ms_ = 0;
+  bool has_met_limit_ = false;  // chunks have queued, or were lost
   std::optional<int64_t> fastest_ms_;
 };
 

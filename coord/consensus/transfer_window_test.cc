@@ -43,6 +43,21 @@ TEST(TransferWindowTest, KeepsALongLinkBusy) {
             500 * 4 * 5 / 4);
 }
 
+TEST(TransferWindowTest, SpendsTwoRoundTripsOnGrowingOverAFastLink) {
+  constexpr int64_t kFullWindows = 500 / TransferWindow::kMaxChunks + 1;
+  EXPECT_LE(SendOver(/*chunk_ms=*/0, /*round_trip_ms=*/60).took_ms,
+            (2 + kFullWindows) * 60);
+}
+
+TEST(TransferWindowTest, FloodsNoLinkWhileItGrows) {
+  for (const int64_t round_trip_ms : {2, 60, 200}) {
+    for (int64_t chunk_ms = 1; chunk_ms <= 100; ++chunk_ms) {
+      EXPECT_LE(SendOver(chunk_ms, round_trip_ms).longest_queue_ms, 600)
+          << chunk_ms << " ms a chunk, " << round_trip_ms << " ms away";
+    }
+  }
+}
+
 TEST(TransferWindowTest, LeavesAShortQueueOnASlowLink) {
   const Transfer transfer = SendOver(/*chunk_ms=*/100, /*round_trip_ms=*/2);
   EXPECT_LE(transfer.longest_queue_ms, 500);

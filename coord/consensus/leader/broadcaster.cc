@@ -62,11 +62,22 @@ void Broadcaster::SendHeartbeats() {
     }
     const int64_t due_ms = core_.options().heartbeat_ms +
                            peer.last_heard_ms.value_or(peer.heard_since_ms);
-    actions_.SendTo(
-        id, peer.address,
-        Heartbeat{core_.epoch(), core_.commit(), leader_.reads.round(),
-                  core_.now_ms(), std::max<int64_t>(core_.now_ms() - due_ms, 0),
-                  standing});
+    Heartbeat heartbeat = {
+        .epoch = core_.epoch(),
+        .commit = core_.commit(),
+        .read_round = leader_.reads.round(),
+        .sent_ms = core_.now_ms(),
+        .missed_ms = std::max<int64_t>(core_.now_ms() - due_ms, 0),
+        .standing = standing};
+    actions_.SendTo(id, peer.address, heartbeat);
+    if (!peer.HasBacklog(core_.log(), core_.options().max_batch_bytes)) {
+      continue;
+    }
+    // That one waits behind the records, and so reveals lost ones. This copy
+    // has the records' time, so that its answer is not mistaken for a loss.
+    heartbeat.overtakes = true;
+    heartbeat.sent_ms = peer.sent_ms;
+    actions_.SendTo(id, peer.address, std::move(heartbeat));
   }
 }
 

@@ -7,10 +7,20 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/leader/reconfigurer.h"
+#include "coord/consensus/leader/synchroniser.h"
 #include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
+namespace {
+
+bool IsAdmitted(const Core& core, const MemberKey& member) {
+  const Configuration& committed =
+      *core.configurations().At(core.commit()).configuration;
+  return committed.Find(member) != nullptr;
+}
+
+}  // namespace
 
 JoinReply JoinHandler::Answer(const Envelope& envelope,
                               const Profile& profile) {
@@ -35,9 +45,7 @@ JoinReply JoinHandler::Answer(const Envelope& envelope,
       actions_.Count(reply.refusal.rule, envelope.from.id,
                      reply.refusal.reason);
     } else {
-      const Configuration& committed =
-          *core_.configurations().At(core_.commit()).configuration;
-      reply.admitted = committed.Find(known->Key()) != nullptr;
+      reply.admitted = IsAdmitted(core_, known->Key());
     }
     return reply;
   }
@@ -56,7 +64,22 @@ JoinReply JoinHandler::Answer(const Envelope& envelope,
     return reply;
   }
   reply.refusal = AddLearner(envelope, profile);
+  if (const auto added = leader_.peers.find(envelope.from.id);
+      added != leader_.peers.end()) {
+    added->second.awaits_admission = true;
+  }
   return reply;
+}
+
+void JoinHandler::NotifyAdmitted() {
+  for (auto& [id, peer] : leader_.peers) {
+    if (!peer.awaits_admission || !IsAdmitted(core_, peer.key)) continue;
+    peer.awaits_admission = false;
+    actions_.SendTo(id, peer.address,
+                    JoinReply{peer.key.incarnation, /*admitted=*/true, "", {}});
+    // Without an ensemble, it has ignored the earlier requests.
+    Synchroniser(core_, actions_).AskHistory(peer);
+  }
 }
 
 Refusal JoinHandler::AddLearner(const Envelope& envelope,

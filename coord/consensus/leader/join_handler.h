@@ -16,6 +16,9 @@ class JoinHandler {
       : core_(core), actions_(actions), leader_(leader) {}
 
   JoinReply Answer(const Envelope& envelope, const Profile& profile);
+  // Answers the joiners whose admission is now committed. One that misses this
+  // asks again.
+  void NotifyAdmitted();
 
  private:
   // Returns the refusal, if there is one.

@@ -5,6 +5,7 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/broadcaster.h"
 #include "coord/consensus/leader/hand_over.h"
+#include "coord/consensus/leader/join_handler.h"
 #include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/leader/old_log_sender.h"
 #include "coord/consensus/leader/read_confirmer.h"
@@ -103,7 +104,9 @@ void Leadership::OnConfiguration() {
 }
 
 void Leadership::AdvanceCommit() {
-  if (Use<Broadcaster>().AdvanceCommit()) Use<Reconfigurer>().OnCommit();
+  if (!Use<Broadcaster>().AdvanceCommit()) return;
+  Use<JoinHandler>().NotifyAdmitted();
+  Use<Reconfigurer>().OnCommit();
 }
 
 Progress* Leadership::PeerOf(const Envelope& envelope, Epoch answered) {

@@ -44,11 +44,10 @@ bool MaySendOlderSnapshot(const Core& core, const Progress& peer) {
 }
 
 // On a slow link, a chunk is late rather than lost, and copies would hold up
-// the next one. So it may take three times as long as the last, and each copy
-// doubles the time.
+// the next one. So each copy doubles the time.
 int64_t ResendMs(const Progress& peer, int64_t heartbeat_ms) {
   const int64_t waited_ms = peer.asked_ms - peer.advanced_ms;
-  const int64_t due_ms = std::max(3 * peer.window.round_trip_ms(), waited_ms);
+  const int64_t due_ms = std::max(peer.window.timeout_ms(), waited_ms);
   return std::max(4 * heartbeat_ms, std::min(due_ms, kMaxResendMs));
 }
 
@@ -61,6 +60,14 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
 }
 
 }  // namespace
+
+bool SnapshotSender::IsNeededForJoiner(const Core& core, const Leader& leader) {
+  return !core.log().base().IsNone() &&
+         std::ranges::any_of(leader.peers, [&](const auto& entry) {
+           const Progress& peer = entry.second;
+           return peer.awaits_admission && !MaySendOlderSnapshot(core, peer);
+         });
+}
 
 void SnapshotSender::Start(Progress& peer) {
   peer.state = Progress::State::kSnapshotDue;

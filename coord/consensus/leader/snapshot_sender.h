@@ -25,6 +25,10 @@ class SnapshotSender {
   void Tick(Progress& peer);
   void OnAck(Progress& peer, const SnapshotAck& ack);
 
+  // Whether a member that is being admitted will need a snapshot that the log
+  // in memory continues. It can be written in the meantime.
+  static bool IsNeededForJoiner(const Core& core, const Leader& leader);
+
  private:
   bool TakeSlot(const Progress& peer);
   void SendChunks(Progress& peer);

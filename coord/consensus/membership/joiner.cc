@@ -51,7 +51,15 @@ void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
                    reply.refusal.reason});
   }
   joining_.redirect = reply.leader_address;
-  joining_.last_refusal = reply.refusal;
+  // A follower's redirect must not hide the leader's reason from the operator.
+  if (reply.leader_address.empty()) joining_.last_refusal = reply.refusal;
+  // Only once without a pause, because two members may name each other.
+  if (!reply.leader_address.empty() &&
+      !std::exchange(joining_.was_redirected, true)) {
+    joining_.ask_at_ms = core_.now_ms();
+    Tick();
+    return;
+  }
   const int64_t soonest = core_.options().heartbeat_ms;
   const int64_t latest = 10 * core_.options().heartbeat_ms;
   joining_.ask_at_ms =

@@ -109,11 +109,11 @@ class PeerStream final : public ServerCall,
                          public std::enable_shared_from_this<PeerStream> {
  public:
   static void Start(std::shared_ptr<Context> context,
-                    std::shared_ptr<PeerTransport> peers,
+                    std::shared_ptr<PeerTransport> peers, PeerMethod method,
                     std::unique_ptr<Parts> parts) {
     parts->upload->Exempt();
     auto stream = std::make_shared<PeerStream>(
-        std::move(context), std::move(peers), std::move(parts));
+        std::move(context), std::move(peers), method, std::move(parts));
     stream->self_ = stream;
     if (stream->context_->deliveries.Add(stream->id_, stream)) {
       stream->StartRead(&stream->in_);
@@ -124,10 +124,12 @@ class PeerStream final : public ServerCall,
   }
 
   PeerStream(std::shared_ptr<Context> context,
-             std::shared_ptr<PeerTransport> peers, std::unique_ptr<Parts> parts)
+             std::shared_ptr<PeerTransport> peers, PeerMethod method,
+             std::unique_ptr<Parts> parts)
       : ServerCall(std::move(parts)),
         context_(std::move(context)),
         peers_(std::move(peers)),
+        method_(method),
         id_(context_->deliveries.MintId()) {}
 
   void OnReadDone(bool ok) override {
@@ -151,7 +153,9 @@ class PeerStream final : public ServerCall,
         parts().method, parts().remote, Role::kMember, certified.value);
     if (!is_sender.ok()) return End(is_sender);
     parts().claimed_member.store(batch->from_id(), std::memory_order_relaxed);
-    if (!sender_.has_value() && !envelopes->empty()) {
+    // A new stream for snapshots does not mean that messages were lost.
+    if (method_ == PeerMethod::kMessages && !sender_.has_value() &&
+        !envelopes->empty()) {
       const BatchSender sender = SenderOf(envelopes->front());
       sender_ = sender.from_address;
       context_->inbox.Hold([sender](replica::Replica& replica) {
@@ -232,6 +236,7 @@ class PeerStream final : public ServerCall,
 
   const std::shared_ptr<Context> context_;
   const std::shared_ptr<PeerTransport> peers_;
+  const PeerMethod method_;
   const replica::ConnectionId id_;
   std::shared_ptr<PeerStream> self_;   // until OnDone()
   std::optional<std::string> sender_;  // its address, once it has spoken
@@ -249,12 +254,13 @@ std::shared_ptr<Service> MakePeerService(
     const std::shared_ptr<Context>& context,
     const std::shared_ptr<PeerTransport>& peers) {
   auto service = std::make_shared<Service>("quorate.coord.v1.Peer");
-  for (const char* method : {"Messages", "Snapshots"}) {
-    service->Add(method,
-                 [context, peers](std::unique_ptr<ServerCall::Parts> parts) {
-                   PeerStream::Start(context, peers, std::move(parts));
-                 });
-  }
+  const auto add = [&](const char* name, PeerMethod method) {
+    service->Add(name, [=](std::unique_ptr<ServerCall::Parts> parts) {
+      PeerStream::Start(context, peers, method, std::move(parts));
+    });
+  };
+  add("Messages", PeerMethod::kMessages);
+  add("Snapshots", PeerMethod::kSnapshots);
   return service;
 }
 

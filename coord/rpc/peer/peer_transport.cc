@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -27,9 +26,11 @@ namespace {
 constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
 constexpr size_t kMaxChunksWaiting = 256;
-// gRPC lets one stream carry at most 1 MiB in each round trip, unless the
-// server widens the windows of all its clients. So a snapshot uses several.
-constexpr uint64_t kSnapshotLanes = 8;
+// gRPC lets one stream carry one large message of at most 1 MiB in each round
+// trip, unless the server widens the windows of all its clients. So a snapshot
+// is striped over several, and each stripe is one message.
+constexpr uint64_t kSnapshotLanes = 16;
+constexpr uint64_t kStripeBytes = 1 << 20;
 constexpr int64_t kIdleMs = 60'000;
 constexpr int64_t kLookForIdleMs = 10'000;
 
@@ -43,26 +44,37 @@ std::shared_ptr<PeerTransport> PeerTransport::Make(
 }
 
 void PeerTransport::Send(std::vector<consensus::Envelope> messages) {
-  SendAll(std::move(messages));
+  std::vector<Loop::Task> flushes;
+  std::vector<consensus::Envelope> chunks;
+  for (consensus::Envelope& envelope : messages) {
+    if (std::holds_alternative<consensus::SnapshotChunk>(envelope.message)) {
+      chunks.push_back(std::move(envelope));
+      continue;
+    }
+    // A new member is likely to need a snapshot next.
+    if (const auto* reply =
+            std::get_if<consensus::JoinReply>(&envelope.message);
+        reply != nullptr && reply->admitted) {
+      OpenLanes(envelope.to_address, /*snapshot_bytes=*/0, flushes);
+    }
+    // A member that is sent records is sent no snapshot, so that link is free.
+    const auto* heartbeat =
+        std::get_if<consensus::Heartbeat>(&envelope.message);
+    const PeerMethod method = heartbeat != nullptr && heartbeat->overtakes
+                                  ? PeerMethod::kSnapshots
+                                  : PeerMethod::kMessages;
+    Keep(std::move(envelope), method, /*lane=*/0, flushes);
+  }
+  if (!chunks.empty()) SendChunks(std::move(chunks));
+  // Whoever sends from the loop itself may have much to do yet.
+  if (!flushes.empty()) context_->loop.RunSoon(std::move(flushes));
 }
 
 void PeerTransport::Send(std::vector<replica::PeerEnvelope> messages) {
-  SendAll(std::move(messages));
-}
-
-template <typename Envelope>
-void PeerTransport::SendAll(std::vector<Envelope> messages) {
   std::vector<Loop::Task> flushes;
-  for (Envelope& envelope : messages) {
-    if constexpr (std::is_same_v<Envelope, consensus::Envelope>) {
-      if (std::holds_alternative<consensus::SnapshotChunk>(envelope.message)) {
-        SendChunk(std::move(envelope));
-        continue;
-      }
-    }
+  for (replica::PeerEnvelope& envelope : messages) {
     Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
   }
-  // Whoever sends from the loop itself may have much to do yet.
   if (!flushes.empty()) context_->loop.RunSoon(std::move(flushes));
 }
 
@@ -75,9 +87,11 @@ void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
   flushes.push_back([link = std::move(link)] { link->Flush(); });
 }
 
-std::shared_ptr<PeerLink> PeerTransport::LinkTo(const Key& key) {
+std::shared_ptr<PeerLink> PeerTransport::LinkTo(Key key) {
   absl::MutexLock lock(&mutex_);
   if (closed_ || key.address.empty()) return nullptr;
+  // Many transfers in a row must leave links for the other members.
+  if (links_.size() >= kMaxLinks / 2) key.lane = 0;
   const auto it = links_.find(key);
   if (it != links_.end()) return it->second;
   if (links_.size() >= kMaxLinks) return nullptr;
@@ -97,44 +111,61 @@ void PeerTransport::Probe(const std::string& address) {
   link->Probe();
 }
 
-void PeerTransport::SendChunk(consensus::Envelope envelope) {
+void PeerTransport::SendChunks(std::vector<consensus::Envelope> chunks) {
   {
     absl::MutexLock lock(&mutex_);
-    if (closed_ || chunks_waiting_ >= kMaxChunksWaiting) return CountDropped();
-    chunks_waiting_ += 1;
+    if (closed_ || chunks_waiting_ >= kMaxChunksWaiting) {
+      context_->counts.peer_dropped.fetch_add(chunks.size());
+      return;
+    }
+    chunks_waiting_ += chunks.size();
   }
-  auto shared = std::make_shared<consensus::Envelope>(std::move(envelope));
-  context_->disk.Run([self = shared_from_this(), shared] {
-    self->ReadChunk(std::move(*shared));
-  });
+  context_->disk.Run(
+      [self = shared_from_this(), chunks = std::move(chunks)]() mutable {
+        self->ReadChunks(std::move(chunks));
+      });
 }
 
-void PeerTransport::ReadChunk(consensus::Envelope envelope) {
+void PeerTransport::ReadChunks(std::vector<consensus::Envelope> chunks) {
   {
     absl::MutexLock lock(&mutex_);
-    chunks_waiting_ -= 1;
-    if (closed_) return CountDropped();
+    chunks_waiting_ -= chunks.size();
+    if (closed_) return;
   }
-  auto& chunk = std::get<consensus::SnapshotChunk>(envelope.message);
-  absl::StatusOr<Bytes> data = context_->snapshots.ReadSnapshot(
-      chunk.meta.zxid, chunk.offset, chunk.length);
-  // The leader asks again, or sends a newer one.
-  if (!data.ok()) return CountDropped();
-  chunk.data = *std::move(data);
   std::vector<Loop::Task> flushes;
-  if (chunk.offset == 0 && chunk.length < chunk.meta.size_bytes) {
-    // A later handshake would look like a queue, and slow the transfer down.
-    for (uint64_t lane = 1; lane < kSnapshotLanes; ++lane) {
-      if (auto link =
-              LinkTo({envelope.to_address, PeerMethod::kSnapshots, lane})) {
-        flushes.push_back([link = std::move(link)] { link->Probe(); });
-      }
+  for (consensus::Envelope& envelope : chunks) {
+    auto& chunk = std::get<consensus::SnapshotChunk>(envelope.message);
+    absl::StatusOr<Bytes> data = context_->snapshots.ReadSnapshot(
+        chunk.meta.zxid, chunk.offset, chunk.length);
+    if (!data.ok()) {
+      CountDropped();  // The leader asks again, or sends a newer one.
+      continue;
+    }
+    chunk.data = *std::move(data);
+    if (chunk.offset == 0) {
+      OpenLanes(envelope.to_address, chunk.meta.size_bytes, flushes);
+    }
+    const uint64_t stripe = chunk.offset / kStripeBytes;
+    const bool ends_stripe =
+        (chunk.offset + chunk.length) / kStripeBytes > stripe;
+    Keep(std::move(envelope), PeerMethod::kSnapshots, stripe % kSnapshotLanes,
+         flushes);
+    if (ends_stripe) context_->loop.Add(std::exchange(flushes, {}));
+  }
+  context_->loop.Add(std::move(flushes));
+}
+
+// A later handshake would look like a queue, and slow the transfer down.
+void PeerTransport::OpenLanes(const std::string& address,
+                              uint64_t snapshot_bytes,
+                              std::vector<Loop::Task>& flushes) {
+  const uint64_t last =
+      std::min(snapshot_bytes / kStripeBytes, kSnapshotLanes - 1);
+  for (uint64_t lane = 0; lane <= last; ++lane) {
+    if (auto link = LinkTo({address, PeerMethod::kSnapshots, lane})) {
+      flushes.push_back([link = std::move(link)] { link->Probe(); });
     }
   }
-  const uint64_t lane =
-      chunk.offset / std::max<uint64_t>(chunk.length, 1) % kSnapshotLanes;
-  Keep(std::move(envelope), PeerMethod::kSnapshots, lane, flushes);
-  context_->loop.Add(std::move(flushes));
 }
 
 void PeerTransport::CloseIdleLater() {

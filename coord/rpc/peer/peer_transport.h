@@ -53,16 +53,18 @@ class PeerTransport : public PeerSink,
     auto operator<=>(const Key&) const = default;
   };
 
-  template <typename Envelope>
-  void SendAll(std::vector<Envelope> messages);
   // nullptr: shut down, or too many addresses.
-  std::shared_ptr<PeerLink> LinkTo(const Key& key) ABSL_LOCKS_EXCLUDED(mutex_);
+  std::shared_ptr<PeerLink> LinkTo(Key key) ABSL_LOCKS_EXCLUDED(mutex_);
   // Keeps a message, and adds what flushes it, if need be.
   void Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
             std::vector<Loop::Task>& flushes);
-  // Reads a piece of a snapshot on the disk's thread, then keeps it.
-  void SendChunk(consensus::Envelope envelope) ABSL_LOCKS_EXCLUDED(mutex_);
-  void ReadChunk(consensus::Envelope envelope) ABSL_LOCKS_EXCLUDED(mutex_);
+  // Reads chunks of snapshots on the disk's thread, then keeps them.
+  void SendChunks(std::vector<consensus::Envelope> chunks)
+      ABSL_LOCKS_EXCLUDED(mutex_);
+  void ReadChunks(std::vector<consensus::Envelope> chunks)
+      ABSL_LOCKS_EXCLUDED(mutex_);
+  void OpenLanes(const std::string& address, uint64_t snapshot_bytes,
+                 std::vector<Loop::Task>& flushes);
   void CloseIdleLater();
   void CloseIdle() ABSL_LOCKS_EXCLUDED(mutex_);
   void CountDropped() { context_->counts.peer_dropped.fetch_add(1); }
