@@ -76,6 +76,7 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool Keep(AnyEnvelope envelope) override ABSL_LOCKS_EXCLUDED(mutex_);
   void Flush() override ABSL_LOCKS_EXCLUDED(mutex_);
   void Probe() override ABSL_LOCKS_EXCLUDED(mutex_);
+  bool IsDown() override ABSL_LOCKS_EXCLUDED(mutex_);
   bool IsIdle(int64_t idle_ms) override ABSL_LOCKS_EXCLUDED(mutex_);
   void Close() override ABSL_LOCKS_EXCLUDED(mutex_);
   void AwaitClosed() override ABSL_LOCKS_EXCLUDED(mutex_);
@@ -400,6 +401,11 @@ void Link::Gone(const grpc::Status& why, Clock::duration age) {
     return;
   }
   ProbeNow();
+}
+
+bool Link::IsDown() {
+  absl::MutexLock lock(&mutex_);
+  return is_lost_ && (stream_ == nullptr || !written_.has_value());
 }
 
 bool Link::IsIdle(int64_t idle_ms) {

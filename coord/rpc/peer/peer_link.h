@@ -33,6 +33,8 @@ class PeerLink {
   virtual void Flush() = 0;
   // Finds out whether anybody serves there: if not, the replica is told.
   virtual void Probe() = 0;
+  // Its stream has broken, and no later one has carried anything.
+  virtual bool IsDown() = 0;
   // Nothing was kept for so long, and nothing is.
   virtual bool IsIdle(int64_t idle_ms) = 0;
   // Drops what is kept and ends the stream, soon; takes nothing any more.

@@ -57,13 +57,13 @@ void PeerTransport::Send(std::vector<consensus::Envelope> messages) {
         reply != nullptr && reply->admitted) {
       OpenLanes(envelope.to_address, /*snapshot_bytes=*/0, flushes);
     }
-    // A member that is sent records is sent no snapshot, so that link is free.
     const auto* heartbeat =
         std::get_if<consensus::Heartbeat>(&envelope.message);
-    const PeerMethod method = heartbeat != nullptr && heartbeat->overtakes
-                                  ? PeerMethod::kSnapshots
-                                  : PeerMethod::kMessages;
-    Keep(std::move(envelope), method, /*lane=*/0, flushes);
+    if (heartbeat != nullptr && heartbeat->overtakes) {
+      Overtake(std::move(envelope), flushes);
+    } else {
+      Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
+    }
   }
   if (!chunks.empty()) SendChunks(std::move(chunks));
   // Whoever sends from the loop itself may have much to do yet.
@@ -76,6 +76,19 @@ void PeerTransport::Send(std::vector<replica::PeerEnvelope> messages) {
     Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
   }
   if (!flushes.empty()) context_->loop.RunSoon(std::move(flushes));
+}
+
+void PeerTransport::Overtake(consensus::Envelope heartbeat,
+                             std::vector<Loop::Task>& flushes) {
+  // A leader that cannot send records must not keep its followers.
+  const auto for_records =
+      LinkTo({heartbeat.to_address, PeerMethod::kMessages});
+  if (for_records == nullptr || for_records->IsDown()) {
+    CountDropped();
+    return;
+  }
+  // A member that is sent records is sent no snapshot, so that link is free.
+  Keep(std::move(heartbeat), PeerMethod::kSnapshots, /*lane=*/0, flushes);
 }
 
 void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,

@@ -58,6 +58,8 @@ class PeerTransport : public PeerSink,
   // Keeps a message, and adds what flushes it, if need be.
   void Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
             std::vector<Loop::Task>& flushes);
+  void Overtake(consensus::Envelope heartbeat,
+                std::vector<Loop::Task>& flushes);
   // Reads chunks of snapshots on the disk's thread, then keeps them.
   void SendChunks(std::vector<consensus::Envelope> chunks)
       ABSL_LOCKS_EXCLUDED(mutex_);

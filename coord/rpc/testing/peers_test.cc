@@ -1,5 +1,6 @@
 // Members that talk to each other over real gRPC.
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -196,19 +197,47 @@ TEST_F(PeersTest, AJoinerGetsASnapshotInPieces) {
             std::string(300 << 10, 'e'));
 }
 
+void SendFrom(TestMember& sender, const std::string& address,
+              consensus::Message message) {
+  consensus::Envelope envelope;
+  envelope.ensemble = {.high = 1, .low = 2};
+  envelope.from = {.id = MemberId{sender.id()}, .incarnation = Incarnation{1}};
+  envelope.from_address = sender.address();
+  envelope.to = MemberId{1};
+  envelope.to_address = address;
+  envelope.message = std::move(message);
+  std::vector<consensus::Envelope> messages;
+  messages.push_back(std::move(envelope));
+  sender.server().peers().Send(std::move(messages));
+}
+
+TEST_F(PeersTest, NoHeartbeatOvertakesRecordsThatCannotBeSent) {
+  TestMember leader(9);
+  const auto dropped = [&] { return leader.server().stats().peer_dropped; };
+  consensus::Heartbeat copy;
+  copy.overtakes = true;
+  ServerOptions options;
+  options.listen_address = TestMember(1).address();
+  SendFrom(leader, options.listen_address, consensus::Proposals());
+  while (dropped() == 0) std::this_thread::yield();
+
+  // Now a copy could get through, but the link for records is still down.
+  TestMember follower(1, options);
+  for (int i = 0; i < 50 && dropped() == 1; ++i) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    SendFrom(leader, options.listen_address, copy);
+  }
+  EXPECT_EQ(dropped(), 2u);
+
+  TestMember other(1);
+  SendFrom(leader, other.address(), copy);
+  while (other.server().stats().peer_batches_in == 0) std::this_thread::yield();
+}
+
 TEST_F(PeersTest, WhatCannotBeSentIsCountedAndDropped) {
   TestMember alone(9);
   const auto send = [&](const std::string& address) {
-    consensus::Envelope envelope;
-    envelope.ensemble = {.high = 1, .low = 2};
-    envelope.from = {.id = MemberId{9}, .incarnation = Incarnation{1}};
-    envelope.from_address = alone.address();
-    envelope.to = MemberId{1};
-    envelope.to_address = address;
-    envelope.message = consensus::TransferNow{.epoch = 1};
-    std::vector<consensus::Envelope> messages;
-    messages.push_back(std::move(envelope));
-    alone.server().peers().Send(std::move(messages));
+    SendFrom(alone, address, consensus::TransferNow{.epoch = 1});
   };
   send("");
   EXPECT_EQ(alone.server().stats().peer_dropped, 1u);
