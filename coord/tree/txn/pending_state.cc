@@ -76,7 +76,8 @@ std::vector<std::string> PendingState::EphemeralsOf(SessionId session,
 }
 
 std::optional<std::vector<std::string>> PendingState::Subtree(
-    absl::string_view path, size_t& work) const {
+    absl::string_view path, size_t& work) {
+  IndexDownTo(0);
   std::vector<std::string> paths;
   const Znode* node = state_.tree().Find(path);
   for (uint32_t left = node ? node->descendants() + 1 : 0; left > 0; --left) {
@@ -142,7 +143,8 @@ bool PendingState::MayHaveQuotas() const {
   return state_.tree().has_quotas() || quotas_ > 0;
 }
 
-QuotaUsage PendingState::UsageOf(absl::string_view path) const {
+QuotaUsage PendingState::UsageOf(absl::string_view path) {
+  IndexDownTo(0);
   QuotaUsage usage = state_.tree().UsageOf(path);
   const auto found = usage_.find(path);
   if (found != usage_.end()) {
@@ -175,15 +177,33 @@ void PendingState::Write(absl::string_view path,
       usage.bytes -= static_cast<int64_t>(applied->data().size());
     }
   }
-  AddUsage(path, usage);
   replaced_.push_back(std::exchange(entry.node, std::move(node)));
   AddOwned(*found);
-  if (usage.count != 0 && !entry.comes_or_goes) {
-    entry.comes_or_goes = true;
-    coming_or_going_.insert(found->first);
-  }
   ++entry.changes;
-  changes_.push_back({zxid_, &*found, usage});
+  const size_t work = usage.count == 0 && usage.bytes == 0 ? 0 : PathWork(path);
+  changes_.push_back({zxid_, &*found, usage, work});
+  index_work_ += work;
+  // The request that next needs the indexes must not inherit unbounded work.
+  IndexDownTo(kStepWork);
+}
+
+void PendingState::IndexDownTo(size_t max_work) {
+  while (index_work_ > max_work) {
+    Change& change = changes_[num_indexed_++];
+    index_work_ -= std::exchange(change.index_work, 0);
+    auto& [path, entry] = *change.entry;
+    AddUsage(path, change.usage);
+    if (change.usage.count != 0 && !entry.comes_or_goes) {
+      entry.comes_or_goes = true;
+      coming_or_going_.insert(path);
+    }
+  }
+}
+
+void PendingState::Unindex(const Change& change) {
+  index_work_ -= change.index_work;
+  if (change.index_work > 0) return;
+  AddUsage(change.entry->first, {-change.usage.count, -change.usage.bytes});
 }
 
 void PendingState::Release(Entries::value_type& entry) {
@@ -221,7 +241,8 @@ void PendingState::RollBack() {
   for (; !replaced_.empty(); replaced_.pop_back()) {
     const Change change = changes_.back();
     changes_.pop_back();
-    AddUsage(change.entry->first, {-change.usage.count, -change.usage.bytes});
+    num_indexed_ = std::min(num_indexed_, changes_.size());
+    Unindex(change);
     RemoveOwned(*change.entry);
     change.entry->second.node = std::move(replaced_.back());
     AddOwned(*change.entry);
@@ -243,7 +264,8 @@ void PendingState::DropUpTo(Zxid zxid) {
   for (; !changes_.empty() && changes_.front().zxid <= zxid;
        changes_.pop_front()) {
     const Change& change = changes_.front();
-    AddUsage(change.entry->first, {-change.usage.count, -change.usage.bytes});
+    if (num_indexed_ > 0) --num_indexed_;
+    Unindex(change);
     Release(*change.entry);
   }
   for (; !session_changes_.empty() && session_changes_.front().zxid <= zxid;

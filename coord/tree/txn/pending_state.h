@@ -66,7 +66,7 @@ class PendingState {
   // Returns `path` and what is below, sorted, or nullopt if `work` would exceed
   // kMaxSubtreeWork.
   std::optional<std::vector<std::string>> Subtree(absl::string_view path,
-                                                  size_t& work) const;
+                                                  size_t& work);
   // Returns whether `holds` is true of the ACL of each znode at or below
   // `path`, or nullopt if `work` would exceed kMaxSubtreeWork.
   std::optional<bool> HoldsForAcls(absl::string_view path,
@@ -75,7 +75,7 @@ class PendingState {
 
   // False: no request can meet a quota.
   bool MayHaveQuotas() const;
-  QuotaUsage UsageOf(absl::string_view path) const;
+  QuotaUsage UsageOf(absl::string_view path);
 
   // Begins the changes of one txn, which end with Keep() or RollBack(); the
   // latter undoes them. REQUIRES: zxids grow from Keep() to Keep().
@@ -108,7 +108,8 @@ class PendingState {
   struct Change {
     Zxid zxid;
     Entries::value_type* entry;
-    QuotaUsage usage;  // what was added
+    QuotaUsage usage;   // what was added
+    size_t index_work;  // 0 once it is indexed, or if it needs no indexing
   };
   struct SessionChange {
     Zxid zxid;
@@ -117,6 +118,9 @@ class PendingState {
   };
 
   void Write(absl::string_view path, std::optional<PendingNode> node);
+  // Indexes the oldest changes until at most `max_work` is left to do.
+  void IndexDownTo(size_t max_work);
+  void Unindex(const Change& change);
   // A change of `entry` is dropped, and with its last one the entry itself.
   void Release(Entries::value_type& entry);
   // Keep `owned_` in step with an entry that has come, or is about to go.
@@ -129,17 +133,22 @@ class PendingState {
   const StateMachine& state_;
   Zxid zxid_;
   Entries entries_;
-  // Paths of those that were created or deleted, in the tree's order.
-  absl::btree_set<absl::string_view, PathLess> coming_or_going_;
   // Of entries_, those that have an owner, and their paths.
   absl::btree_set<std::pair<int64_t, std::string>> owned_;
-  size_t quotas_ = 0;  // of entries_, those at or below kQuotaPath
-  absl::flat_hash_map<std::string, QuotaUsage> usage_;
+  size_t quotas_ = 0;           // of entries_, those at or below kQuotaPath
   std::deque<Change> changes_;  // by zxid
   // What the last changes_, since Begin(), have replaced.
   std::vector<std::optional<PendingNode>> replaced_;
   absl::btree_map<SessionId, SessionChange> sessions_;
   std::deque<SessionChange> session_changes_;  // by zxid
+
+  // Only quotas and recursive deletes read these two indexes, so most changes
+  // are dropped before they have to be indexed.
+  absl::flat_hash_map<std::string, QuotaUsage> usage_;
+  // Paths of entries that were created or deleted, in the tree's order.
+  absl::btree_set<absl::string_view, PathLess> coming_or_going_;
+  size_t num_indexed_ = 0;  // so many of the first changes_ are indexed
+  size_t index_work_ = 0;   // the sum over changes_
 };
 
 }  // namespace quorate::tree
