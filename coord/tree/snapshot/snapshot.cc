@@ -1,6 +1,7 @@
 #include "coord/tree/snapshot/snapshot.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -108,16 +109,20 @@ void Snapshot::WriteNode(const NodeImage& node, std::string& out) {
   SnapshotRecordWriter record(SnapshotRecord::kNode, out);
   record->String(node.path);
   record->Data(node.data, node.null_data);
-  record->U32(number->second);
-  record->U64(node.czxid.value());
-  record->U64(node.mzxid.value());
-  record->U64(node.pzxid.value());
-  record->I64(node.ctime_ms);
-  record->I64(node.mtime_ms);
-  record->I32(node.version);
-  record->I32(node.aversion);
-  record->I32(node.creations);
-  record->I64(node.ephemeral_owner);
+  // One append costs much less than one for each number.
+  std::array<char, 4 * sizeof(int32_t) + 6 * sizeof(int64_t)> bytes;
+  WireFiller numbers(bytes.data());
+  numbers.U32(number->second);
+  numbers.U64(node.czxid.value());
+  numbers.U64(node.mzxid.value());
+  numbers.U64(node.pzxid.value());
+  numbers.I64(node.ctime_ms);
+  numbers.I64(node.mtime_ms);
+  numbers.I32(node.version);
+  numbers.I32(node.aversion);
+  numbers.I32(node.creations);
+  numbers.I64(node.ephemeral_owner);
+  out.append(bytes.data(), bytes.size());
   ++nodes_written_;
 }
 

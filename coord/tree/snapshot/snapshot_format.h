@@ -40,9 +40,7 @@ class SnapshotRecordWriter {
   ~SnapshotRecordWriter() {
     const size_t size = out_.size() - start_ - 4;
     QUORATE_CHECK(size <= kMaxSnapshotRecordBytes);
-    std::string prefix;
-    WireWriter(prefix).U32(static_cast<uint32_t>(size));
-    out_.replace(start_, prefix.size(), prefix);
+    WireFiller(&out_[start_]).U32(static_cast<uint32_t>(size));
   }
   SnapshotRecordWriter(const SnapshotRecordWriter&) = delete;
   SnapshotRecordWriter& operator=(const SnapshotRecordWriter&) = delete;
