@@ -1,6 +1,6 @@
 #include "coord/tree/recent_znodes.h"
 
-#include <cstddef>
+#include <cstdint>
 
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
@@ -20,23 +20,25 @@ bool IsAt(const Znode* node, absl::string_view path) {
   return path.empty();
 }
 
+uint8_t TagOf(uint64_t hash) { return static_cast<uint8_t>(hash >> 56); }
+
 }  // namespace
 
-size_t RecentZnodes::SlotOf(absl::string_view path) {
-  return HashBytes(path) % kSlots;
-}
-
 const Znode* RecentZnodes::Find(absl::string_view path) const {
-  const Znode* node = slots_[SlotOf(path)];
+  const uint64_t hash = HashBytes(path);
+  if (tags_[hash % kSlots] != TagOf(hash)) return nullptr;
+  const Znode* node = slots_[hash % kSlots];
   return node != nullptr && IsAt(node, path) ? node : nullptr;
 }
 
 void RecentZnodes::Remember(absl::string_view path, const Znode& node) {
-  slots_[SlotOf(path)] = &node;
+  const uint64_t hash = HashBytes(path);
+  slots_[hash % kSlots] = &node;
+  tags_[hash % kSlots] = TagOf(hash);
 }
 
 void RecentZnodes::Forget(absl::string_view path) {
-  slots_[SlotOf(path)] = nullptr;
+  slots_[HashBytes(path) % kSlots] = nullptr;
 }
 
 }  // namespace quorate::tree

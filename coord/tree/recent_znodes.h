@@ -8,6 +8,7 @@
 #define QUORATE_COORD_TREE_RECENT_ZNODES_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
 #include "absl/strings/string_view.h"
@@ -28,10 +29,10 @@ class RecentZnodes {
   // A thousand znodes have few of these in common.
   static constexpr size_t kSlots = 16'384;
 
-  static size_t SlotOf(absl::string_view path);
-
   // By hash of the path; another with the same one takes its place.
   std::vector<const Znode*> slots_ = std::vector<const Znode*>(kSlots);
+  // More bits of each hash, so that a miss rarely has to load a znode.
+  std::vector<uint8_t> tags_ = std::vector<uint8_t>(kSlots);
 };
 
 }  // namespace quorate::tree

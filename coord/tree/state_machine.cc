@@ -120,6 +120,7 @@ class StateMachine::Applier {
   absl::Status operator()(const MultiTxn& txn) {
     TxnResult& all = *result_;
     all.multi.reserve(txn.ops.size());
+    applied_.events.reserve(2 * txn.ops.size());
     for (const MultiOpTxn& op : txn.ops) {
       result_ = &all.multi.emplace_back();
       if (absl::Status status = std::visit(*this, op); !status.ok()) {
@@ -199,12 +200,13 @@ class StateMachine::Applier {
 
   bool Delete(absl::string_view path) {
     const Znode* node = tree_.Find(path);
-    if (node == nullptr) return false;
+    if (node == nullptr || node->parent() == nullptr) return false;
     AclPtr acl = tree_.AclOf(*node);
+    AclPtr parent_acl = tree_.AclOf(*node->parent());
     if (!tree_.Delete(path, zxid_)) return false;
     AddEvent(EventType::kDeleted, path, std::move(acl));
-    const absl::string_view parent = ParentPath(path);
-    AddEvent(EventType::kChildrenChanged, parent, *tree_.Find(parent));
+    AddEvent(EventType::kChildrenChanged, ParentPath(path),
+             std::move(parent_acl));
     return true;
   }
 

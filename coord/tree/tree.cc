@@ -74,6 +74,18 @@ const Znode* Tree::Find(absl::string_view path) const {
   if (path == kRootPath) return root_.get();
   if (path.empty() || path[0] != '/') return nullptr;
   if (const Znode* recent = recent_.Find(path)) return recent;
+  // Siblings are often used together, so their parent is remembered too.
+  const size_t slash = path.rfind('/');
+  const Znode* parent =
+      slash == 0 ? root_.get() : FindFromRoot(path.substr(0, slash));
+  if (parent == nullptr) return nullptr;
+  const Znode* node = ChildOf(*parent, path.substr(slash + 1));
+  if (node != nullptr) recent_.Remember(path, *node);
+  return node;
+}
+
+const Znode* Tree::FindFromRoot(absl::string_view path) const {
+  if (const Znode* recent = recent_.Find(path)) return recent;
   const Znode* node = root_.get();
   absl::string_view rest = path;
   while (node != nullptr && !rest.empty()) {

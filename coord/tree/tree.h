@@ -123,6 +123,7 @@ class Tree {
   void RemoveObserver(TreeObserver* observer);
 
  private:
+  const Znode* FindFromRoot(absl::string_view path) const;
   Znode* FindMutable(absl::string_view path);
   void Observe(absl::string_view path, const Znode& node);
   // nullptr: there is one of this name.

@@ -80,7 +80,8 @@ void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
   if (watch.kinds == 0 || watch.generation != own.generation) {
     if (watch.kinds & kRecursiveBit) --recursive_;
     watch = {0, own.generation};
-    own.paths.insert(std::string(path));
+    // A cache often watches children in the order in which they are listed.
+    own.paths.insert(own.paths.end(), std::string(path));
     own.path_bytes += path.size();
     path_bytes_ += path.size();
     ++size_;

@@ -14,18 +14,6 @@
 
 namespace quorate::tree {
 
-bool NameLess::operator()(const Znode* a, const Znode* b) const {
-  return a->name() < b->name();
-}
-
-bool NameLess::operator()(const Znode* a, absl::string_view b) const {
-  return a->name() < b;
-}
-
-bool NameLess::operator()(absl::string_view a, const Znode* b) const {
-  return a < b->name();
-}
-
 Znode::Ptr Znode::Make(absl::string_view name, absl::string_view data,
                        Branch* parent) {
   QUORATE_CHECK(name.size() <= kMaxNameBytes && data.size() <= kMaxDataBytes);
@@ -118,7 +106,7 @@ std::string Znode::Path() const {
   for (const Znode* node = this; node->parent_ != nullptr;
        node = node->parent()) {
     size -= node->name_size_;
-    path.replace(size, node->name_size_, node->text(), node->name_size_);
+    std::copy_n(node->text(), node->name_size_, &path[size]);
     --size;
   }
   return path;

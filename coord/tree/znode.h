@@ -143,6 +143,18 @@ class Znode {
   char text_[2];  // name and data, which go on behind the object
 };
 
+inline bool NameLess::operator()(const Znode* a, const Znode* b) const {
+  return a->name() < b->name();
+}
+
+inline bool NameLess::operator()(const Znode* a, absl::string_view b) const {
+  return a->name() < b;
+}
+
+inline bool NameLess::operator()(absl::string_view a, const Znode* b) const {
+  return a < b->name();
+}
+
 }  // namespace quorate::tree
 
 #endif  // QUORATE_COORD_TREE_ZNODE_H_

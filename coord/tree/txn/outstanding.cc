@@ -102,6 +102,7 @@ class Preparer {
     // Each op checks the session; so no op must not mean no check.
     if (multi.ops.empty() && !session_status_.ok()) return session_status_;
     MultiTxn txn;
+    txn.ops.reserve(multi.ops.size());
     for (const MultiOpRequest& op : multi.ops) {
       absl::StatusOr<MultiOpTxn> checked = std::visit(
           [this](const auto& each) -> absl::StatusOr<MultiOpTxn> {

@@ -448,8 +448,10 @@ int64_t RequestChecker::OwnerFor(const CreateRequest& create) const {
 void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   ++parent.num_children;
   if (!txn.counted_by_parent) parent.creations = Increment(parent.creations);
-  pending_.Put(ParentPath(txn.path), std::move(parent));
   PendingNode node;
+  node.acl = *parent.acl == txn.acl ? parent.acl
+                                    : std::make_shared<const Acl>(txn.acl);
+  pending_.Put(ParentPath(txn.path), std::move(parent));
   node.czxid = pending_.zxid();
   if (txn.restored) {
     node.version = txn.restored->version;
@@ -459,7 +461,6 @@ void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   node.ephemeral_owner = txn.ephemeral_owner;
   node.mtime_ms = request_.time_ms;
   node.data_bytes = static_cast<int64_t>(txn.data.size());
-  node.acl = std::make_shared<const Acl>(txn.acl);
   if (!PathOfQuotaLimits(txn.path).empty()) {
     node.limits = ParseQuotaLimits(txn.data);
   }

@@ -292,10 +292,9 @@ MultiTxn ReadBody(WireReader& reader) {
   MultiTxn txn;
   const uint32_t count = reader.Count(5);
   if (count > kMaxMultiOps) reader.Fail();
+  if (reader.ok()) txn.ops.reserve(count);
   for (uint32_t i = 0; i < count && reader.ok(); ++i) {
-    MultiOpTxn op;
-    if (!ReadKind(reader.U8(), reader, op)) reader.Fail();
-    txn.ops.push_back(std::move(op));
+    if (!ReadKind(reader.U8(), reader, txn.ops.emplace_back())) reader.Fail();
   }
   return txn;
 }
