@@ -105,7 +105,13 @@ void ClientSocket::Begin(const Admission& admission) {
   Advance();
 }
 
+bool ClientSocket::Deliver(const replica::ServerMessage& message) {
+  connection_.Deliver(message);
+  return !std::exchange(has_new_messages_, true);
+}
+
 void ClientSocket::Advance() {
+  has_new_messages_ = false;
   if (!is_open_) return;
   if (connection_.is_stalled()) Parse("");
   if (writer_ == Writer::kIdle &&

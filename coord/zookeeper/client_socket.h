@@ -69,6 +69,8 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   // Does whatever has become possible: parsing, writing, reading, closing. Call
   // it after a change to connection().
   void Advance();
+  // Returns whether this is the first message since the last Advance().
+  bool Deliver(const replica::ServerMessage& message);
   // Returns how many bytes it has written.
   size_t WriteInTurn();
   void AnswerWord(const std::string& text);
@@ -114,6 +116,7 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   bool is_on_handshake_thread_ = false;
 
   std::string input_;  // not parsed yet
+  bool has_new_messages_ = false;
   bool is_reading_ = false;
   bool has_eof_ = false;
 

@@ -34,6 +34,7 @@
 #include "coord/runtime/tls/access.h"
 #include "coord/version/version.h"
 #include "coord/zookeeper/client_socket.h"
+#include "coord/zookeeper/delivery_queue.h"
 #include "coord/zookeeper/machine.h"
 #include "coord/zookeeper/protocol/dumps.h"
 #include "coord/zookeeper/protocol/words.h"
@@ -108,7 +109,9 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   }
 
   void Deliver(std::vector<replica::Delivery> deliveries) override {
-    asio::post(io_, [this, all = std::move(deliveries)] { DeliverNow(all); });
+    if (deliveries_.Push(std::move(deliveries))) {
+      asio::post(io_, [this] { DeliverQueued(); });
+    }
   }
 
   void SetMaxFrameBytes(size_t bytes) override {
@@ -156,15 +159,20 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   void Run() {
     const auto keep_running = asio::make_work_guard(io_);
     while (!io_.stopped()) {
-      if (large_outputs_.empty()) io_.run_one();
+      if (!HasWork()) io_.run_one();
       for (int i = 1; i < kMaxEventsInRound && io_.poll_one() > 0; ++i) {
       }
       WriteLargeOutputs();
       while (const std::optional<ConnectionId> id = context.NextWaiting())
         Find(*id)->Advance();
-      if (!context.waiting.empty()) ReclaimLater();
       PassInputsOn();
+      if (!context.waiting.empty()) ReclaimLater();
     }
+  }
+
+  bool HasWork() const {
+    return !large_outputs_.empty() || !context.inputs.empty() ||
+           context.NextWaiting().has_value();
   }
 
   void ReclaimLater() {
@@ -204,7 +212,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       for (ReplicaInput& input : inputs) input.MoveInto(replica);
     });
     host_.Queue(std::move(works));
+    // Replies that this thread makes itself need no pass through epoll.
+    deliveries_.PromiseToTake();
     host_.RunQueued(kMaxReplicaTurns);
+    DeliverQueued();
   }
 
   void Accept(int descriptor, TlsMode mode, bool uses_tls) {
@@ -301,16 +312,17 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return found == clients_.end() ? nullptr : found->second;
   }
 
-  void DeliverNow(const std::vector<replica::Delivery>& deliveries) {
+  void DeliverQueued() {
     context.now_us = MonotonicUs();
     std::vector<std::shared_ptr<ClientSocket>> changed;
-    for (const replica::Delivery& delivery : deliveries) {
-      if (changed.empty() || changed.back()->id() != delivery.connection) {
-        std::shared_ptr<ClientSocket> client = Find(delivery.connection);
-        if (client == nullptr) continue;
-        changed.push_back(std::move(client));
+    for (const DeliveryQueue::Batch& batch : deliveries_.TakeAll()) {
+      for (const replica::Delivery& delivery : batch) {
+        const auto found = clients_.find(delivery.connection);
+        if (found != clients_.end() &&
+            found->second->Deliver(delivery.message)) {
+          changed.push_back(found->second);
+        }
       }
-      changed.back()->connection().Deliver(delivery.message);
     }
     for (const auto& client : changed) client->Advance();
   }
@@ -421,6 +433,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   Gatekeeper& gatekeeper_;
   server::Logger& logger_;
   std::optional<CertificateWatcher> watcher_;  // of the port's own files
+  DeliveryQueue deliveries_;
   asio::io_context io_{1};
 
   // Used only on `thread_`.
