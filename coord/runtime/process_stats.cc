@@ -1,6 +1,7 @@
 #include "coord/runtime/process_stats.h"
 
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -17,7 +18,14 @@ double Seconds(const timeval& time) {
          static_cast<double>(time.tv_usec) / 1e6;
 }
 
-uint64_t CountFiles(const char* directory) {
+uint64_t CountOpenFiles() {
+  const char* const directory = "/proc/self/fd";
+  // Listing thousands of sockets takes milliseconds. Newer kernels give their
+  // number as the directory's size; older ones give 0.
+  if (struct stat found = {};
+      stat(directory, &found) == 0 && found.st_size > 0) {
+    return static_cast<uint64_t>(found.st_size);
+  }
   std::error_code error;
   uint64_t count = 0;
   for (std::filesystem::directory_iterator at(directory, error), end;
@@ -42,7 +50,7 @@ ProcessStats ReadProcessStats() {
   if (getrusage(RUSAGE_SELF, &usage) == 0) {
     stats.cpu_seconds = Seconds(usage.ru_utime) + Seconds(usage.ru_stime);
   }
-  stats.open_files = CountFiles("/proc/self/fd");
+  stats.open_files = CountOpenFiles();
   return stats;
 }
 
