@@ -1,11 +1,10 @@
 #include "coord/base/checksum.h"
 
-#include <xxhash.h>
-
 #include <cstdint>
 
 #include "absl/strings/string_view.h"
 #include "coord/base/byte_codec.h"
+#include "coord/base/xxh3.h"
 
 namespace quorate::storage {
 

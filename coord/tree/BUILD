@@ -12,14 +12,8 @@ exports_files(GUARDED)
 
 folder_library(
     name = "tree",
-    alone = GUARDED + [
-        "digest.cc",
-        "txn/outstanding.cc",
-    ],
-    deps = [
-        "//coord/base",
-        "@com_github_cyan4973_xxhash//:xxhash",
-    ],
+    alone = GUARDED + ["txn/outstanding.cc"],
+    deps = ["//coord/base"],
 )
 
 folder_tests(

@@ -2,11 +2,8 @@
 
 #include <cstdint>
 
-// Header only: nothing of the library is linked.
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include "absl/strings/string_view.h"
+#include "coord/base/xxh3.h"
 
 namespace quorate::tree {
 

@@ -83,6 +83,10 @@ TEST(DigestTest, HashIsFixedForEver) {
   // The XXH3 specification's values for no input and seed 0.
   EXPECT_EQ(HashBytes(""), 0x2d06800538d394c2u);
   EXPECT_NE(HashBytes("a"), HashBytes("b"));
+  // Long inputs use vector instructions. This value is from the scalar code.
+  std::string digits;
+  for (int i = 0; i < 2'000; ++i) digits += std::to_string(i);
+  EXPECT_EQ(HashBytes(digits), 0xff2e86bd58546b5au);
 }
 
 }  // namespace
