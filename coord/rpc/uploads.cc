@@ -82,8 +82,12 @@ bool Uploads::Measure(Connection& connection, int64_t now_ms) {
   socklen_t size = sizeof(info);
   const int64_t before = std::exchange(connection.held_bytes, 0);
   held_bytes_ -= before;
-  if (connection.meter->is_exempt() ||
-      ioctl(socket, FIONREAD, &unread_bytes) != 0 ||
+  if (connection.meter->is_exempt()) {
+    // Otherwise the kernel would report every packet between members.
+    (void)epoll_ctl(epoll_, EPOLL_CTL_DEL, socket, nullptr);
+    return false;
+  }
+  if (ioctl(socket, FIONREAD, &unread_bytes) != 0 ||
       getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
       !connection.socket.IsOpen()) {
     return false;
