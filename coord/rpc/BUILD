@@ -58,5 +58,8 @@ cc_library(
 
 folder_tests(
     grpc = True,
-    deps = [":rpc"],
+    deps = [
+        ":rpc",
+        "//coord/rpc/codec/testing",
+    ],
 )

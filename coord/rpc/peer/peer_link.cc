@@ -1,6 +1,5 @@
 #include "coord/rpc/peer/peer_link.h"
 
-#include <google/protobuf/arena.h>
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
 #include <grpcpp/completion_queue.h>
@@ -27,17 +26,13 @@
 #include "coord/consensus/transfer_window.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/writes/txn_bound.h"
-#include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"
+#include "coord/rpc/peer/batch_buffer.h"
 #include "coord/rpc/server_options.h"
 #include "coord/runtime/grpc/peer_channel.h"
-#include "proto/coord/v1/peer.pb.h"
 
 namespace quorate::rpc {
-
-namespace v1 = coord::v1;
-
 namespace {
 
 using Clock = std::chrono::steady_clock;
@@ -104,7 +99,6 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   void ProbeNow() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // The stream to write to; nullptr: not now.
   Stream* OpenStream() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void Encode(const std::vector<AnyEnvelope>& batch);
 
   const std::shared_ptr<Context> context_;
   const PeerMethod method_;
@@ -278,7 +272,9 @@ void Link::Flush() {
     }
     batch = TakeBatch();
   }
-  Encode(batch);
+  out_messages_ = batch.size();
+  context_->counts.peer_dropped +=
+      EncodePeerBatch(std::move(batch), context_->options.first_id, out_);
   // `writing_` keeps the stream.
   stream->Write(out_);
 }
@@ -316,24 +312,6 @@ void Link::ProbeNow() {
   if (writing_ || closed_) return;
   open_from_ = Clock::now();
   OpenStream();
-}
-
-void Link::Encode(const std::vector<AnyEnvelope>& batch) {
-  out_messages_ = batch.size();
-  google::protobuf::Arena arena;
-  auto* proto = google::protobuf::Arena::CreateMessage<v1::PeerBatch>(&arena);
-  PutSender(SenderOf(batch[0]), *proto);
-  proto->set_from_first_id(context_->options.first_id);
-  for (const AnyEnvelope& envelope : batch) {
-    if (!PutEnvelope(envelope, *proto).ok()) {
-      context_->counts.peer_dropped.fetch_add(1);
-    }
-  }
-  if (!SerializeToBuffer(*proto, out_).ok()) {
-    context_->counts.peer_dropped.fetch_add(batch.size());
-    proto->clear_messages();
-    SerializeToBuffer(*proto, out_).IgnoreError();  // a short one fits
-  }
 }
 
 void Link::Written(bool ok) {

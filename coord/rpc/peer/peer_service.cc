@@ -5,6 +5,7 @@
 #include <grpcpp/support/slice.h>
 #include <grpcpp/support/status.h>
 
+#include <array>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -136,7 +137,8 @@ class PeerStream final : public ServerCall,
     if (!ok) return End(absl::OkStatus());
     context_->counts.peer_batches_in.fetch_add(1, std::memory_order_relaxed);
     const size_t bytes = in_.Length();
-    google::protobuf::Arena arena;
+    alignas(std::max_align_t) std::array<char, 4'096> first_block;
+    google::protobuf::Arena arena(first_block.data(), first_block.size());
     auto* batch = google::protobuf::Arena::CreateMessage<v1::PeerBatch>(&arena);
     // A forwarded multi may fill the largest frame of the ZooKeeper port.
     constexpr size_t kMaxElements = 3'000'000;
