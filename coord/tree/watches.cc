@@ -186,21 +186,22 @@ void Watches::Collect(absl::string_view path, Kinds firing, Kinds spent,
   ByPath& shard = ShardOf(path);
   const auto found = shard.find(path);
   if (found == shard.end()) return;
-  OnPath left;  // only if something is taken away; built in order
   bool changed = false;
+  for (const auto& [session, watch] : found->second) {
+    if (IsRemoved(session, watch)) continue;
+    if (watch.kinds & firing) fired.push_back(session);
+    changed |= (watch.kinds & spent) != 0;
+  }
+  if (!changed) return;
+  OnPath left;  // built in order
   for (auto [session, watch] : found->second) {
-    if (!IsRemoved(session, watch)) {
-      if (watch.kinds & firing) fired.push_back(session);
-      changed |= (watch.kinds & spent) != 0;
-      watch.kinds &= static_cast<Kinds>(~spent);
-    }
+    if (!IsRemoved(session, watch)) watch.kinds &= static_cast<Kinds>(~spent);
     if (watch.kinds == 0) {
       Forget(session, path);
-    } else if (spent != 0) {
+    } else {
       left.emplace_hint(left.end(), session, watch);
     }
   }
-  if (!changed) return;
   if (left.empty()) {
     shard.erase(found);
     --num_paths_;
