@@ -111,6 +111,7 @@ std::vector<std::string> Reads::GetEphemerals(SessionId session,
   std::vector<std::string> paths;
   const Tree::PathSet* all = state_.tree().EphemeralsOf(session);
   if (all == nullptr) return paths;
+  if (prefix.empty() || prefix == "/") return {all->begin(), all->end()};
   for (auto path = all->lower_bound(prefix);
        path != all->end() && absl::StartsWith(*path, prefix); ++path) {
     paths.push_back(*path);

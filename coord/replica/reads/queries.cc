@@ -33,6 +33,10 @@ constexpr size_t kBytesPerListedName = 128;
 constexpr size_t kNamesPerEphemeral = 3;
 constexpr size_t kListedNamesPerMs = 5'000;
 
+size_t CostOfEphemeral(size_t path_bytes) {
+  return kNamesPerEphemeral * (1 + path_bytes / kBytesPerListedName);
+}
+
 class Answerer {
  public:
   Answerer(const tree::StateMachine& state,
@@ -75,8 +79,7 @@ class Answerer {
     return From(reads_.GetAllChildrenNumber(count.path));
   }
   Answer operator()(const GetEphemerals& get) const {
-    const size_t names = CostOfEphemerals(get.prefix);
-    if (names > max_names_) return TooLong("name a longer prefix");
+    if (!CanListEphemerals(get.prefix)) return TooLong("name a longer prefix");
     return {absl::OkStatus(), reads_.GetEphemerals(session_, get.prefix), {}};
   }
   Answer operator()(const MultiRead& multi) const {
@@ -109,17 +112,21 @@ class Answerer {
   }
 
   // Stops counting above the limit.
-  size_t CostOfEphemerals(const std::string& prefix) const {
+  bool CanListEphemerals(const std::string& prefix) const {
     const tree::Tree::PathSet* paths = tree_.EphemeralsOf(session_);
-    if (paths == nullptr) return 0;
+    // Most sessions have too few for the lengths of their paths to matter.
+    if (paths == nullptr ||
+        paths->size() * CostOfEphemeral(tree::kMaxPathBytes) <= max_names_) {
+      return true;
+    }
     size_t names = 0;
     for (auto path = paths->lower_bound(prefix);
          path != paths->end() && names <= max_names_ &&
          path->starts_with(prefix);
          ++path) {
-      names += kNamesPerEphemeral * (1 + path->size() / kBytesPerListedName);
+      names += CostOfEphemeral(path->size());
     }
-    return names;
+    return names <= max_names_;
   }
 
   Answer TooLong(absl::string_view advice) const {
