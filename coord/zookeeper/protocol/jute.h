@@ -8,10 +8,14 @@
 
 #include <endian.h>
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
+#include <vector>
 
 #include "absl/strings/string_view.h"
 
@@ -77,21 +81,44 @@ class JuteWriter {
   explicit JuteWriter(std::string& out) : out_(out) {}
 
   void Bool(bool value) { out_.push_back(value ? 1 : 0); }
-  void Int(int32_t value) { Number<4>(static_cast<uint32_t>(value)); }
-  void Long(int64_t value) { Number<8>(static_cast<uint64_t>(value)); }
-  void Count(size_t count) { Number<4>(count); }
+  void Int(int32_t value) { Numbers(value); }
+  void Long(int64_t value) { Numbers(value); }
+  // Writes an int for each int32_t and a long for each int64_t, in one append.
+  void Numbers(auto... values) {
+    std::array<char, (sizeof(values) + ...)> bytes;
+    char* at = bytes.data();
+    ((at = Store(values, at)), ...);
+    out_.append(bytes.data(), bytes.size());
+  }
+  void Count(size_t count) { Int(static_cast<int32_t>(count)); }
   void Null() { Int(-1); }
   void String(absl::string_view value) {
     Count(value.size());
     Raw(value);
   }
+  void Strings(const std::vector<std::string>& values) {
+    Count(values.size());
+    size_t size = 0;
+    for (const std::string& value : values)
+      size += sizeof(int32_t) + value.size();
+    out_.resize(out_.size() + size);
+    char* at = out_.data() + out_.size() - size;
+    for (const std::string& value : values) {
+      at = Store(static_cast<int32_t>(value.size()), at);
+      at = std::copy_n(value.data(), value.size(), at);
+    }
+  }
   void Raw(absl::string_view bytes) { out_.append(bytes.data(), bytes.size()); }
 
  private:
-  template <size_t kSize>
-  void Number(uint64_t value) {
-    const uint64_t bytes = htobe64(value << (64 - 8 * kSize));
-    out_.append(reinterpret_cast<const char*>(&bytes), kSize);
+  template <typename Number>
+  static char* Store(Number value, char* at) {
+    static_assert(std::is_same_v<Number, int32_t> ||
+                  std::is_same_v<Number, int64_t>);
+    const uint64_t bytes =
+        htobe64(static_cast<uint64_t>(value) << (64 - 8 * sizeof(value)));
+    return std::copy_n(reinterpret_cast<const char*>(&bytes), sizeof(value),
+                       at);
   }
 
   std::string& out_;

@@ -31,25 +31,20 @@ class FrameWriter : public JuteWriter {
   const size_t start_;
 };
 
-void WriteZxid(consensus::Zxid zxid, JuteWriter& out) {
-  out.Long(static_cast<int64_t>(zxid.value()));
+constexpr int32_t kNoError = 0;
+
+int64_t AsLong(consensus::Zxid zxid) {
+  return static_cast<int64_t>(zxid.value());
 }
 
 void WriteStat(const tree::Stat& stat, JuteWriter& out) {
-  WriteZxid(stat.czxid, out);
-  WriteZxid(stat.mzxid, out);
-  out.Long(stat.ctime_ms);
-  out.Long(stat.mtime_ms);
-  out.Int(stat.version);
-  out.Int(stat.cversion);
-  out.Int(stat.aversion);
   // ZooKeeper does not show that a znode is a container or has a TTL.
   const bool has_owner =
       tree::KindOf(stat.ephemeral_owner) == tree::NodeKind::kEphemeral;
-  out.Long(has_owner ? stat.ephemeral_owner : 0);
-  out.Int(stat.data_length);
-  out.Int(stat.num_children);
-  WriteZxid(stat.pzxid, out);
+  out.Numbers(AsLong(stat.czxid), AsLong(stat.mzxid), stat.ctime_ms,
+              stat.mtime_ms, stat.version, stat.cversion, stat.aversion,
+              has_owner ? stat.ephemeral_owner : 0, stat.data_length,
+              stat.num_children, AsLong(stat.pzxid));
 }
 
 int32_t ErrorOf(const absl::Status& status) {
@@ -120,8 +115,7 @@ struct BodyWriter {
   }
 
   void operator()(const std::vector<std::string>& names) const {
-    out.Count(names.size());
-    for (const std::string& name : names) out.String(name);
+    out.Strings(names);
   }
 
   void operator()(const tree::ChildrenAnswer& answer) const {
@@ -165,9 +159,7 @@ void EncodeSharedReply(const ReplyForm& form, consensus::Zxid zxid,
       answer.is_data() || form.opcode == Opcode::kGetChildren2;
   JuteWriter tail(out.tail());
   tail.Count(kHeadBytes + answer.bytes.size() + (has_stat ? kStatBytes : 0));
-  tail.Int(form.xid);
-  WriteZxid(zxid, tail);
-  tail.Int(0);  // no error
+  tail.Numbers(form.xid, AsLong(zxid), kNoError);
   tail.Int(answer.is_data() ? answer.stat.data_length
                             : answer.stat.num_children);
   out.Append(reply.shared);
@@ -198,9 +190,7 @@ void EncodeReply(const ReplyForm& form, consensus::Zxid zxid,
   const bool is_login =
       form.opcode == Opcode::kAuth || form.opcode == Opcode::kSasl;
   FrameWriter frame(out.tail());
-  frame.Int(form.xid);
-  WriteZxid(is_login ? consensus::Zxid() : zxid, frame);
-  frame.Int(error);
+  frame.Numbers(form.xid, AsLong(is_login ? consensus::Zxid() : zxid), error);
   if (error == 0) std::visit(BodyWriter{form, frame}, reply.result);
   // The Java client reads a token whatever the error is.
   if (error != 0 && form.opcode == Opcode::kSasl) frame.Null();
@@ -210,11 +200,9 @@ void EncodeEvent(const replica::WatchEvent& event, std::string& out) {
   constexpr int32_t kEventXid = -1;
   constexpr int32_t kSyncConnected = 3;
   FrameWriter frame(out);
-  frame.Int(kEventXid);
-  event.zxid.IsNone() ? frame.Long(-1) : WriteZxid(event.zxid, frame);
-  frame.Int(0);  // no error
-  frame.Int(static_cast<int32_t>(event.type));
-  frame.Int(kSyncConnected);
+  const int64_t zxid = event.zxid.IsNone() ? -1 : AsLong(event.zxid);
+  frame.Numbers(kEventXid, zxid, kNoError, static_cast<int32_t>(event.type),
+                kSyncConnected);
   frame.String(event.path);
 }
 

@@ -218,16 +218,19 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
     if (!replica.mode.empty()) return text;
     return "This ZooKeeper instance is not currently serving requests\n";
   };
-  const std::string heading = "Zookeeper version: " + Version(port) + "\n";
+  const auto heading = [&port] {
+    return "Zookeeper version: " + Version(port) + "\n";
+  };
   if (word == "ruok") return "imok";
   if (word == "isro" && replica.mode == "read-only") return "ro";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")
     return "Environment:\nzookeeper.version=" + Version(port) + "\n" +
            port.environment;
-  if (word == "srvr") return if_serving(heading + Summary(replica, port.stats));
+  if (word == "srvr")
+    return if_serving(heading() + Summary(replica, port.stats));
   if (word == "stat") {
-    return if_serving(heading + "Clients:\n" + Clients(port, false) +
+    return if_serving(heading() + "Clients:\n" + Clients(port, false) +
                       Summary(replica, port.stats));
   }
   if (word == "cons") return if_serving(Clients(port, true));
