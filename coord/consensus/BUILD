@@ -7,7 +7,7 @@ exports_files(GUARDED)
 
 folder_library(
     name = "consensus",
-    alone = glob(["**/*.cc"]),
+    alone = GUARDED + ["membership/admission_rules.cc"],
     exclude = ["guard.*"],
     deps = [
         ":guard",

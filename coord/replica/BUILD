@@ -11,7 +11,10 @@ exports_files(GUARDED)
 
 folder_library(
     name = "replica",
-    alone = glob(["**/*.cc"]),
+    alone = GUARDED + [
+        "record_codec.cc",
+        "writes/txn_bound.cc",
+    ],
     deps = [
         "//coord/base",
         "//coord/consensus",
