@@ -51,9 +51,11 @@ absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
   }
   ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
   for (const std::string& name : names) {
-    if (name == storage::kLockName || name == storage::kStateName) continue;
     // An empty member has only a log; any other file is not ours to delete.
-    if (aside.empty() && !IsSegment(name)) continue;
+    if (name == storage::kStateName ||
+        !(aside.empty() ? IsSegment(name) : storage::IsMemberData(name))) {
+      continue;
+    }
     RETURN_IF_ERROR(ClearAway(files, directory, name, aside));
   }
   // The hard state goes last, because it shows that the work must continue.

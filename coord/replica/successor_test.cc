@@ -81,6 +81,17 @@ TEST(SuccessorTest, ACrashAtAnyStepLeavesAUsableDirectoryAndTheOldData) {
   }
 }
 
+TEST(SuccessorTest, LeavesMarksAndEarlierDataWhereTheyAre) {
+  FaultFileSystem disk(1);
+  MakeOldMember(disk, /*removed=*/true);
+  const std::string mark = "member/imported-from-zookeeper-5";
+  ASSERT_TRUE(disk.Open(mark, storage::OpenMode::kCreate).ok());
+  ASSERT_TRUE(disk.CreateDirectory("member/removed-1-1").ok());
+  ASSERT_TRUE(FormatSuccessor(disk, kDirectory, kNew, SmallLog()).ok());
+  EXPECT_TRUE(disk.Open(mark, storage::OpenMode::kRead).ok());
+  EXPECT_TRUE(disk.List("member/removed-1-1").ok());
+}
+
 TEST(SuccessorTest, ARemovedMemberStaysUnlessItIsToRejoin) {
   FaultFileSystem disk(1);
   MakeOldMember(disk, /*removed=*/true);

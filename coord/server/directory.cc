@@ -1,5 +1,6 @@
 #include "coord/server/directory.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -43,8 +44,7 @@ absl::Status Refuse(absl::string_view what) {
 // What an interrupted attempt to format leaves, and data that was set aside;
 // anything else belongs to somebody.
 bool MayBeOurs(absl::string_view name) {
-  return name == "lock" || name == storage::kDamagedName ||
-         absl::StartsWith(name, storage::kRemovedPrefix) ||
+  return name == "lock" || absl::StartsWith(name, storage::kRemovedPrefix) ||
          name == replica::kFoundingOrderName ||
          absl::StartsWith(name, zookeeper::importer::kImportPrefix) ||
          absl::EndsWith(name, ".tmp") || absl::StartsWith(name, "log-");
@@ -66,6 +66,9 @@ absl::Status CheckMayFormat(storage::FileSystem& files,
   absl::StatusOr<std::vector<std::string>> names =
       files.List(settings.directory);
   if (!names.ok()) return names.status();
+  // It was a member's, whatever else has been put there since.
+  if (std::ranges::count(*names, storage::kDamagedName) > 0)
+    return absl::OkStatus();
   for (const std::string& name : *names) {
     if (MayBeOurs(name)) continue;
     return Refuse(

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "coord/base/status_macros.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/history.h"
@@ -28,8 +27,7 @@ MoveOrder MoveOrderOf(absl::string_view name) {
 absl::Status DeleteMemberData(FileSystem& files, const std::string& directory) {
   ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
   for (const std::string& name : names) {
-    if (MoveOrderOf(OriginalName(name)) != MoveOrder::kOther ||
-        IsTemporaryName(name)) {
+    if (IsMemberData(name)) {
       RETURN_IF_ERROR(files.Remove(JoinPath(directory, name)));
     }
   }
@@ -37,6 +35,11 @@ absl::Status DeleteMemberData(FileSystem& files, const std::string& directory) {
 }
 
 }  // namespace
+
+bool IsMemberData(absl::string_view name) {
+  return MoveOrderOf(OriginalName(name)) != MoveOrder::kOther ||
+         IsTemporaryName(name);
+}
 
 absl::Status SetDamagedFilesAside(FileSystem& files,
                                   absl::string_view directory) {
@@ -48,10 +51,7 @@ absl::Status SetDamagedFilesAside(FileSystem& files,
   ASSIGN_OR_RETURN(std::vector<std::string> names, files.List(directory));
   std::ranges::stable_sort(names, {}, MoveOrderOf);
   for (const std::string& name : names) {
-    if (name == kLockName || name == kDamagedName ||
-        absl::StartsWith(name, kRemovedPrefix)) {
-      continue;
-    }
+    if (!IsMemberData(name)) continue;
     RETURN_IF_ERROR(
         files.Rename(JoinPath(directory, name), JoinPath(aside, name)));
     RETURN_IF_ERROR(files.SyncDirectory(aside));

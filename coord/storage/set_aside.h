@@ -13,10 +13,15 @@ inline constexpr absl::string_view kDamagedName = "damaged";
 // Of the subdirectories with the data of earlier members.
 inline constexpr absl::string_view kRemovedPrefix = "removed-";
 
-// Moves the files of `directory`, which must not be open, to its subdirectory
-// kDamagedName. The data of an earlier call is deleted, so that a failing disk
-// does not fill up. After a crash, the directory is as before, or counts as
-// damaged, or as never used.
+// Whether this is the name of the hard state, or of a log or snapshot file.
+// Other files, such as the marks of a move from ZooKeeper, concern the machine
+// and are never set aside.
+bool IsMemberData(absl::string_view name);
+
+// Moves the member's data in `directory`, which must not be open, to its
+// subdirectory kDamagedName. The data of an earlier call is deleted, so that a
+// failing disk does not fill up. After a crash, the directory is as before, or
+// counts as damaged, or as never used.
 absl::Status SetDamagedFilesAside(FileSystem& files,
                                   absl::string_view directory);
 
