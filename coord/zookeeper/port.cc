@@ -89,6 +89,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     context.derives_passwords = options.derives_passwords;
     context.max_frame_bytes = options.max_frame_bytes;
     context.random_bits = &server::RandomBits;
+    context.on_reconfig = std::bind_front(&AsioPort::LogReconfig, this);
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
     thread_ = std::thread([this] { Run(); });
     Listen(*listener_, options.tls);
@@ -422,6 +423,17 @@ class AsioPort final : public Port, private ClientSocket::Owner {
                 {{"client", ToString(peer)},
                  {"why", reason.message()},
                  {"similar", *skipped}});
+  }
+
+  void LogReconfig(const std::string& client) {
+    // No connection is logged as closed with this code.
+    constexpr auto kKey = static_cast<uint64_t>(absl::StatusCode::kOk);
+    if (!log_limiter_.Admit(kKey, MonotonicUs())) return;
+    logger_.Log(server::LogLevel::kWarn, "refused a reconfig request",
+                {{"client", client},
+                 {"advice",
+                  "to add a server, start it and run `quorate member promote "
+                  "ID`; to remove one, run `quorate member remove ID`"}});
   }
 
   const PortOptions options_;

@@ -278,7 +278,10 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
     return replica::Ping();
   }
   if (form.opcode == Opcode::kWhoAmI) login_.WhoAmI(form);
-  if (form.opcode == Opcode::kReconfig) login_.Reconfig(in, form);
+  if (form.opcode == Opcode::kReconfig) {
+    login_.Reconfig(in, form);
+    context_.on_reconfig(address_);
+  }
   if (!login.ok()) form.error = kAuthFailed;
   if (!login.ok() || form.opcode == Opcode::kCloseSession) Drain(login);
   return DecodeRequest(in, form);

@@ -70,6 +70,8 @@ struct ConnectionContext {
   int64_t now_us = 0;
   size_t max_frame_bytes = consensus::kDefaultZnodeBytes;
   std::vector<ReplicaInput> inputs;  // for the port to pass on, in order
+  // Called with the client's address when a reconfig request is refused.
+  std::function<void(const std::string&)> on_reconfig = [](const auto&) {};
   Stats stats;
   uint64_t arriving_bytes = 0;
   replica::WaitingLine waiting;

@@ -165,10 +165,13 @@ TEST_F(ConnectionTest, ExistsNeedsNoPermissionAndSuperHasAll) {
           .xid,
       -4);
   EXPECT_EQ(Ask(get).body.substr(0, 4), Frame().Int(-1).body());
+  bool is_logged = false;
+  client.context.on_reconfig = [&](const auto&) { is_logged = true; };
   EXPECT_EQ(
       Ask(Frame(4, Opcode::kReconfig).Int(-1).String("2").Int(-1).Long(-1))
           .error,
       kReconfigDisabled);
+  EXPECT_TRUE(is_logged);
   // That is "super:hash" in Base64, which only the leader may be shown.
   EXPECT_EQ(Ask(Frame(5, Opcode::kWhoAmI)).body.find("c3VwZXI6aGFzaA=="),
             std::string::npos);
