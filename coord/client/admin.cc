@@ -82,6 +82,18 @@ class GrpcAdminClient final : public AdminClient {
     return One<v1::ResumeResponse>(endpoint, request, &v1::Admin::Stub::Resume);
   }
 
+  absl::StatusOr<v1::MembersResponse> MembersAt(
+      const std::string& endpoint) override {
+    return One<v1::MembersResponse>(endpoint, v1::MembersRequest(),
+                                    &v1::Admin::Stub::Members);
+  }
+
+  absl::Status Retire(const std::string& endpoint,
+                      const v1::RetireRequest& request) override {
+    return One<v1::RetireResponse>(endpoint, request, &v1::Admin::Stub::Retire)
+        .status();
+  }
+
   absl::Status Init(const std::string& endpoint,
                     const v1::InitRequest& request) override {
     return One<v1::InitResponse>(endpoint, request, &v1::Admin::Stub::Init)

@@ -90,6 +90,15 @@ class AdminClient {
       const coord::v1::ResumeRequest& /*request*/) {
     return absl::UnimplementedError("this client cannot resume a member");
   }
+  // What the member at `endpoint` knows; no other is asked.
+  virtual absl::StatusOr<coord::v1::MembersResponse> MembersAt(
+      const std::string& /*endpoint*/) {
+    return absl::UnimplementedError("this client cannot ask one member");
+  }
+  virtual absl::Status Retire(const std::string& /*endpoint*/,
+                              const coord::v1::RetireRequest& /*request*/) {
+    return absl::UnimplementedError("this client cannot retire a member");
+  }
   virtual absl::Status EndSession(int64_t /*session_id*/) {
     return absl::UnimplementedError("this client cannot end a session");
   }

@@ -45,6 +45,7 @@ class CoreActions {
 
   // These end the role, and destroy its state.
   virtual void EnterEnsemble(EnsembleId ensemble) = 0;
+  virtual void JoinInsteadOfFounding() = 0;
   virtual void StepDown() = 0;
   // Campaigns for an epoch above `above`.
   virtual void MoveToFreshEpoch(Epoch above) = 0;

@@ -1,16 +1,21 @@
 #include "coord/consensus/conflict_handler.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/leader_view.h"
+#include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/membership/relation.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/successor_check.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/roles.h"
 
@@ -20,42 +25,86 @@ namespace {
 constexpr size_t kMaxClaims = 64;
 // Two claims prove a quorum only within this many election timeouts.
 constexpr int64_t kClaimElections = 10;
+// An ensemble that has no leader for longer than this has stopped serving.
+constexpr int64_t kGapElections = 8;
 
 Standing StandingIn(const Message& message) {
-  if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) {
-    return heartbeat->standing;
-  }
-  const auto* refused = std::get_if<Refused>(&message);
-  return refused == nullptr ? Standing() : refused->standing;
+  return std::visit(
+      [](const auto& body) {
+        if constexpr (requires { body.standing; }) {
+          return body.standing;
+        } else {
+          return Standing();
+        }
+      },
+      message);
+}
+
+// Only a leader sends heartbeats, and only to the addresses of its members.
+bool IsCallFromLeader(const Envelope& envelope, const Core& core) {
+  return std::holds_alternative<Heartbeat>(envelope.message) &&
+         WithoutAlias(envelope.to_address) == core.options().address;
 }
 
 }  // namespace
 
 Standing StandingOf(const Core& core) {
-  const Configuration& configuration = core.configuration();
-  const auto* follower = std::get_if<Follower>(&core.role());
   // A follower that is catching up knows less than its leader.
-  if (follower != nullptr &&
-      follower->standing.version >= configuration.version()) {
+  if (const auto* follower = std::get_if<Follower>(&core.role());
+      follower != nullptr && follower->standing.quorum_epoch != 0) {
     return follower->standing;
   }
+  const Configuration& configuration = core.configuration();
   Standing standing;
+  standing.is_stopped = core.IsStopped();
   // A newcomer to a successor first replays the configurations of the parent.
-  if (configuration.parent().IsNone() &&
-      configuration.ensemble() == core.hard_state().ensemble) {
-    standing.founders_hash = core.profile().founders_hash;
-  }
-  standing.version = configuration.version();
+  if (configuration.ensemble() != core.hard_state().ensemble) return standing;
+  standing.parent = configuration.parent();
   standing.replaced = configuration.replaced();
-  if (follower != nullptr) {
-    standing.quorum_epoch = follower->standing.quorum_epoch;
-    standing.quorum_ms = follower->standing.quorum_ms;
-  } else if (const auto* leader = std::get_if<Leader>(&core.role());
-             leader != nullptr && core.commit() >= leader->newleader) {
+  if (standing.parent.IsNone()) {
+    standing.founders_hash = core.profile().founders_hash;
+  } else {
+    if (!standing.replaced.empty())
+      standing.founders_hash = configuration.founders_hash();
+    if (IsUnservedSuccessor(core)) standing.unserved_zxid = core.log().last();
+    standing.successor_age_ms = core.conflicts().age.AgeMs(core.now_ms());
+  }
+  standing.serving_ms = core.conflicts().age.ServingMs(core.now_ms());
+  if (const auto* leader = std::get_if<Leader>(&core.role());
+      leader != nullptr && core.commit() >= leader->newleader) {
     standing.quorum_epoch = core.epoch();
     standing.quorum_ms = LeaderView(core, *leader).QuorumAnsweredMs();
   }
   return standing;
+}
+
+const Conflicts::Rival* RecentRival(const Core& core) {
+  const std::optional<Conflicts::Rival>& rival = core.conflicts().rival;
+  const bool is_recent =
+      rival.has_value() && core.now_ms() - rival->heard_ms <=
+                               kClaimElections * core.options().election_ms;
+  return is_recent ? &*rival : nullptr;
+}
+
+void ConflictHandler::Tick(int64_t elapsed_ms) {
+  const Options& options = core_.options();
+  EnsembleAge& age = conflicts_.age;
+  if (const auto* founding = std::get_if<Founding>(&core_.role())) {
+    // Another founder can use a confirmation at any later time. The one that
+    // mints the id leaves this role at that very moment.
+    conflicts_.has_confirmed |= founding->confirms;
+    const bool mints = !options.manifest->from_copies &&
+                       options.manifest->founders.front().id == core_.key().id;
+    if (mints || !conflicts_.has_confirmed) age.Begin(core_.now_ms());
+  } else if (core_.leader().IsNone()) {
+    // A process that was paused has not listened meanwhile.
+    age.ObserveNoLeader(std::min(elapsed_ms, options.heartbeat_ms),
+                        kGapElections * options.election_ms);
+  } else {
+    const auto* follower = std::get_if<Follower>(&core_.role());
+    age.ObserveLeader(follower == nullptr ? 0 : follower->standing.serving_ms,
+                      core_.now_ms());
+  }
 }
 
 void ConflictHandler::OnOtherEnsemble(const Envelope& envelope) {
@@ -94,30 +143,83 @@ void ConflictHandler::RefuseEnsemble(const Envelope& envelope) {
 void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
   const Standing theirs = StandingIn(envelope.message);
   const Standing ours = StandingOf(core_);
-  const Relation relation =
+  const bool is_unserved = !ours.unserved_zxid.IsNone();
+  Relation relation =
       RelationOf(envelope.ensemble, theirs, core_.hard_state().ensemble, ours);
-  if (relation == Relation::kUnrelated) return;
-  const std::string other = ToString(envelope.ensemble);
-  Note(Conflict::kEnsemble,
-       absl::StrCat("the related ensemble ", other, " has a member at ",
-                    envelope.from_address));
-  if (relation != Relation::kSuccessor && relation != Relation::kSenior) return;
-  conflicts_.winner_address = envelope.from_address;
-  if (core_.IsStopped() || !On(Guard::kGiveWay) ||
-      !ProvesQuorum(envelope, theirs)) {
+  // The original's clients would take a copy at its address for a member.
+  if (relation == Relation::kUnrelated && is_unserved &&
+      envelope.ensemble == ours.parent && IsCallFromLeader(envelope, core_)) {
+    relation = Relation::kRival;
+  }
+  if (relation == Relation::kUnrelated) {
+    const bool knows_its_origin =
+        theirs.founders_hash != 0 || !theirs.parent.IsNone();
+    if (knows_its_origin &&
+        conflicts_.unrelated_addresses.size() < kMaxClaims) {
+      conflicts_.unrelated_addresses.insert(envelope.from_address);
+    }
     return;
   }
+  Note(Conflict::kEnsemble,
+       absl::StrCat("the related ensemble ", ToString(envelope.ensemble),
+                    " has a member at ", envelope.from_address,
+                    theirs.is_stopped ? ", which has stopped" : ""));
+  if (theirs.is_stopped) return;
+  conflicts_.rival = {envelope.ensemble, envelope.from_address, core_.now_ms()};
+  if (core_.IsStopped() || !On(Guard::kGiveWay)) return;
+  // Neither of these has acknowledged a write, so no proof is needed.
+  if (relation == Relation::kRival && is_unserved &&
+      std::tuple(theirs.unserved_zxid, envelope.ensemble) >
+          std::tuple(ours.unserved_zxid, core_.hard_state().ensemble)) {
+    GiveWay(envelope,
+            "which was restored or rescued too, from data that is no older");
+    return;
+  }
+  const std::string why = WhyGiveWay(envelope, relation, theirs, ours);
+  if (why.empty() || !ProvesQuorum(envelope, theirs)) return;
+  if (relation != Relation::kSuccessor)
+    conflicts_.proven_senior = envelope.ensemble;
+  GiveWay(envelope, why);
+}
+
+std::string ConflictHandler::WhyGiveWay(const Envelope& envelope,
+                                        Relation relation,
+                                        const Standing& theirs,
+                                        const Standing& ours) const {
+  if (relation == Relation::kSuccessor) {
+    // The operator then took this ensemble for stopped, but it was not.
+    const bool has_served_throughout =
+        theirs.successor_age_ms.has_value() &&
+        ours.serving_ms > *theirs.successor_age_ms;
+    return has_served_throughout
+               ? ""
+               : "which has replaced its own by a rescue or a restore";
+  }
+  if (relation == Relation::kRival && !ours.unserved_zxid.IsNone()) {
+    return "which serves already";
+  }
+  // Every packaged member has the same founders, so a founded ensemble must
+  // also be called at its founding address.
+  const bool has_own_proof =
+      (conflicts_.age.BeganDuring(theirs.serving_ms, core_.now_ms()) ||
+       !On(Guard::kOnlyProofStops)) &&
+      (!ours.parent.IsNone() || IsCallFromLeader(envelope, core_));
+  if (!has_own_proof && envelope.ensemble != conflicts_.proven_senior)
+    return "";
+  return ours.parent.IsNone()
+             ? "which was serving when its own was founded from the same list"
+             : "which was serving when its own was first started after a "
+               "restore or a rescue";
+}
+
+void ConflictHandler::GiveWay(const Envelope& envelope,
+                              const std::string& why) {
   actions_.StopDurably(
       StopCause::kGaveWay,
-      absl::StrCat(
-          "this member gave way to ensemble ", other,
-          relation == Relation::kSuccessor
-              ? ", which has replaced its own by a rescue or a restore"
-              : absl::StrCat(", which has the same founders and is at "
-                             "configuration version ",
-                             theirs.version, " against ", ours.version),
-          "; its data is kept; the other one has a quorum, and a member at ",
-          envelope.from_address));
+      absl::StrCat("this member gave way to ensemble ",
+                   ToString(envelope.ensemble), ", ", why,
+                   "; its data is kept; the other one has a member at ",
+                   envelope.from_address));
 }
 
 bool ConflictHandler::ProvesQuorum(const Envelope& envelope,
@@ -156,12 +258,14 @@ void ConflictHandler::SendNotice(const Envelope& to, Conflict conflict,
                                  const std::string& reason) {
   const bool gave_way = conflict == Conflict::kEnsemble;
   const Rule rule = gave_way ? Rule::kUnanimousBootstrap : Rule::kBadStorage;
-  actions_.SendTo(
-      to.from.id, to.from_address,
-      Refused{.refusal = {rule, reason, {}, {}},
-              .acknowledged = Zxid(),
-              .conflict = conflict,
-              .winner_address = gave_way ? conflicts_.winner_address : ""});
+  Refused notice = {.refusal = {rule, reason, {}, {}},
+                    .acknowledged = Zxid(),
+                    .conflict = conflict};
+  if (gave_way && conflicts_.rival.has_value()) {
+    notice.winner_address = conflicts_.rival->address;
+    notice.proven_senior = conflicts_.proven_senior;
+  }
+  actions_.SendTo(to.from.id, to.from_address, std::move(notice));
 }
 
 void ConflictHandler::OnNotice(const Envelope& envelope,
@@ -169,10 +273,12 @@ void ConflictHandler::OnNotice(const Envelope& envelope,
   Note(notice.conflict,
        absl::StrCat("member ", ToString(envelope.from.id), " reports: ",
                     notice.refusal.reason.substr(0, kMaxRefusalBytes)));
+  if (!notice.proven_senior.IsNone())
+    conflicts_.proven_senior = notice.proven_senior;
   // The winner refuses the request, and its refusal carries its standing.
   if (!notice.winner_address.empty() && On(Guard::kReferToWinner)) {
     actions_.SendTo(MemberId(), notice.winner_address,
-                    JoinRequest{core_.profile()});
+                    JoinRequest{core_.profile(), StandingOf(core_)});
   }
 }
 

@@ -1,19 +1,25 @@
 // ConflictHandler: what a member does when it meets another ensemble, or a
 // leader with another history (PROTOCOL.md, 4.10).
 //
-// It stops only after the other side has proved a quorum to it directly: by two
-// claims, of which the second names a newer heartbeat. A machine that was
-// resumed from a snapshot of its memory can repeat a claim, but not renew it.
+// A member that has served stops for another ensemble only if an operator has
+// replaced its own, or on proof that its own began while the other one served.
+// In every other case both sides only raise the alert.
+//
+// The other side must also prove a quorum to it directly: by two claims, of
+// which the second names a newer heartbeat. A machine that was resumed from a
+// snapshot of its memory can repeat a claim, but not renew it.
 
 #ifndef QUORATE_COORD_CONSENSUS_CONFLICT_HANDLER_H_
 #define QUORATE_COORD_CONSENSUS_CONFLICT_HANDLER_H_
 
+#include <cstdint>
 #include <string>
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/actions.h"
 #include "coord/consensus/conflicts.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/relation.h"
 #include "coord/consensus/message.h"
 
 namespace quorate::consensus {
@@ -21,10 +27,17 @@ namespace quorate::consensus {
 // Returns what this member tells others about its ensemble.
 Standing StandingOf(const Core& core);
 
+// Returns the related ensemble that the member has heard in the last seconds;
+// nullptr if there is none, or if it has stopped.
+const Conflicts::Rival* RecentRival(const Core& core);
+
 class ConflictHandler {
  public:
   ConflictHandler(const Core& core, CoreActions& actions, Conflicts& conflicts)
       : core_(core), actions_(actions), conflicts_(conflicts) {}
+
+  // Keeps Conflicts::age up to date.
+  void Tick(int64_t elapsed_ms);
 
   // Takes any message of another ensemble, or of a member that has none. May
   // stop the member. REQUIRES: this member belongs to an ensemble.
@@ -46,6 +59,11 @@ class ConflictHandler {
 
  private:
   void JudgeEnsemble(const Envelope& envelope);
+  // Returns why this member must give way once the sender has proved a quorum;
+  // empty if it need not.
+  std::string WhyGiveWay(const Envelope& envelope, Relation relation,
+                         const Standing& theirs, const Standing& ours) const;
+  void GiveWay(const Envelope& envelope, const std::string& why);
   void RefuseEnsemble(const Envelope& envelope);
   bool ProvesQuorum(const Envelope& envelope, const Standing& standing);
   std::string DescribeHistories(const Envelope& envelope, Epoch epoch) const;

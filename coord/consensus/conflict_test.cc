@@ -6,6 +6,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/testing/test_core.h"
@@ -46,6 +47,116 @@ TEST(ConflictTest, TheAlertEndsAfterTheOtherSideIsGone) {
   ASSERT_NE(core.DescribeConflict(Conflict::kEnsemble), "");
   core.Tick(61'000);
   EXPECT_EQ(core.DescribeConflict(Conflict::kEnsemble), "");
+}
+
+// A member that has founded an ensemble of one, `age_ms` ago.
+Core FounderOfAge(int64_t age_ms) {
+  Options options = OptionsOf(1);
+  options.manifest = ManifestOf(1);
+  Core core(options, EmptyDisk(1), 1);
+  for (int64_t ms = 0; ms < age_ms; ms += 50) {
+    core.Tick(50);
+    Settle(core);
+  }
+  EXPECT_TRUE(core.IsLeader());
+  return core;
+}
+
+// The leader of kOther calls `address` twice, and so proves a quorum.
+void Call(Core& core, Standing standing, uint64_t address = 1) {
+  standing.quorum_epoch = 2;
+  for (const int64_t ms : {100, 200}) {
+    standing.quorum_ms = ms;
+    core.Step(From(3, address, kOther,
+                   Heartbeat{.commit = Zxid(), .standing = standing}));
+  }
+}
+
+Standing SameFounders(int64_t serving_ms) {
+  return {.founders_hash = ManifestOf(1).FoundersHash(),
+          .serving_ms = serving_ms};
+}
+
+TEST(ConflictTest, AFounderGivesWayOnlyToWhatServedAtItsFounding) {
+  Core core = FounderOfAge(10'000);
+  Call(core, SameFounders(/*serving_ms=*/9'000));
+  Call(core, SameFounders(/*serving_ms=*/10'500));  // a fast clock
+  Call(core, SameFounders(/*serving_ms=*/60'000), /*address=*/2);
+  EXPECT_TRUE(core.IsLeader());
+  EXPECT_NE(RecentRival(core), nullptr);
+  Call(core, SameFounders(/*serving_ms=*/60'000));
+  EXPECT_TRUE(core.IsStoppedInConflict());
+}
+
+TEST(ConflictTest, AFounderThatWasRestartedDoesNotKnowItsAge) {
+  DurableState disk = MemberDisk(1, 1);
+  Options options = OptionsOf(1);
+  options.manifest = ManifestOf(1);
+  disk.hard_state.manifest_hash = options.manifest->Hash();
+  Core core(options, disk, 1);
+  Call(core, SameFounders(/*serving_ms=*/1'000'000));
+  EXPECT_FALSE(core.IsStopped());
+  EXPECT_NE(RecentRival(core), nullptr);
+}
+
+TEST(ConflictTest, ARivalCountsWithoutAQuorumButNotOnceItHasStopped) {
+  Core core = FounderOfAge(2'000);
+  Standing stopped = SameFounders(0);
+  stopped.is_stopped = true;
+  core.Step(
+      From(3, 1, kOther, PreVote{.last_zxid = Zxid(), .standing = stopped}));
+  EXPECT_EQ(RecentRival(core), nullptr);
+  core.Step(From(3, 1, kOther,
+                 PreVote{.last_zxid = Zxid(), .standing = SameFounders(0)}));
+  EXPECT_NE(RecentRival(core), nullptr);
+}
+
+// As `snapshot restore` leaves a member: kEnsemble has replaced kOther.
+Core RestoredMember() {
+  Configuration::Parts parts = Founders(1).parts();
+  parts.parent = kOther;
+  parts.replaced = {kOther};
+  DurableState disk = MemberDisk(1, 1);
+  disk.log.clear();
+  disk.log_base = Zxid(5, 5);
+  disk.hard_state.accepted_epoch = 5;
+  disk.snapshot = SnapshotMeta{disk.log_base,
+                               std::make_shared<const Configuration>(
+                                   Configuration::FromParts(parts).value()),
+                               disk.log_base, 0};
+  return {OptionsOf(1), disk, 1};
+}
+
+// The operator took the parent for stopped, because a firewall hid it.
+TEST(ConflictTest, ARestoreGivesWayToAParentThatHasServedThroughout) {
+  Core restored = RestoredMember();
+  for (int tick = 0; tick < 100; ++tick) {
+    restored.Tick(50);
+    Settle(restored);
+  }
+  ASSERT_TRUE(restored.IsLeader());
+  Standing claim = StandingOf(restored);
+  Call(restored, {.serving_ms = 4'000});
+  EXPECT_TRUE(restored.IsLeader());
+  Call(restored, {.serving_ms = 60'000});
+  EXPECT_TRUE(restored.IsStoppedInConflict());
+
+  for (const int64_t serving_ms : {10'000, 4'000}) {
+    Core parent = FounderOfAge(serving_ms);
+    claim.replaced = {parent.hard_state().ensemble};
+    Call(parent, claim);
+    EXPECT_EQ(parent.IsStopped(), serving_ms < 5'000);
+  }
+}
+
+TEST(ConflictTest, OnlyTheNamedEnsembleIsRetired) {
+  Core core(OptionsOf(1), MemberDisk(1, 3), 1);
+  EXPECT_TRUE(core.Retire(kOther).has_value());
+  EXPECT_FALSE(core.IsStopped());
+  EXPECT_FALSE(core.Retire(kEnsemble).has_value());
+  DurableState disk = MemberDisk(1, 3);
+  disk.hard_state = core.TakeOutput().hard_state.value();
+  EXPECT_TRUE(Core(OptionsOf(1), disk, 1).IsStoppedInConflict());
 }
 
 // Draws well-formed messages whose numbers are close enough to a member's own

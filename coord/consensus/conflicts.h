@@ -7,11 +7,13 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/membership/ensemble_age.h"
 #include "coord/consensus/message.h"
 
 namespace quorate::consensus {
@@ -34,8 +36,20 @@ struct Conflicts {
   };
   std::optional<Leadership> distrusted;
 
-  // Where an ensemble that outranks this one was last heard.
-  std::string winner_address;
+  // The related ensemble that was last heard and had not stopped.
+  struct Rival {
+    EnsembleId ensemble;
+    std::string address;
+    int64_t heard_ms = 0;
+  };
+  std::optional<Rival> rival;
+
+  EnsembleAge age;
+  // This founder has confirmed its manifest, perhaps before it was restarted.
+  bool has_confirmed = false;
+  // A founder of this member's ensemble has proved that this other ensemble was
+  // serving at the founding.
+  EnsembleId proven_senior;
 
   // The newest sign of each kind of conflict.
   struct Sighting {
@@ -48,6 +62,11 @@ struct Conflicts {
   std::string reached_address;  // a listed address that leads to this process
   std::optional<int64_t> original_heard_ms;
   int64_t probe_at_ms = 0;
+
+  // For successor_check.h.
+  bool was_restored = false;  // and has first served in this process
+  int64_t ask_flags_at_ms = 0;
+  std::set<std::string> unrelated_addresses;  // which are not asked again
 };
 
 }  // namespace quorate::consensus

@@ -34,6 +34,7 @@
 #include "coord/consensus/membership/placement.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/membership/static_membership.h"
+#include "coord/consensus/membership/successor_check.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/roles.h"
@@ -188,19 +189,13 @@ void Core::StartRole() {
 }
 
 void Core::StartAsMember() {
-  // A successor starts with whatever flags its machine has.
+  // Rule 6: any other list of founders is ignored.
   if (Founder::HasFoundedFromManifest(*this)) {
     hard_state_.fixed_manifest_hash = options_.manifest->FixedHash();
-  } else if (options_.manifest.has_value() &&
-             configuration().parent().IsNone() && On(Guard::kRule6OneTruth)) {
-    return Stop({Rule::kOneTruth,
-                 absl::StrCat("the data directory belongs to ensemble ",
-                              ToString(hard_state_.ensemble),
-                              ", which was not founded from this manifest; "
-                              "start without it, membership is in the log"),
-                 {},
-                 {}});
+  } else if (options_.manifest.has_value() && !On(Guard::kRule6OneTruth)) {
+    return StartFounding();
   }
+  SuccessorCheck(*this, *this, conflicts_).Start();
   BecomeFollower(MemberId(), "");
   ResetElectionTimer();
 }
@@ -239,6 +234,23 @@ std::optional<Refusal> Core::OrderFounding(bool skip_listening) {
                  {}};
 }
 
+std::optional<Refusal> Core::Retire(EnsembleId ensemble) {
+  if (ensemble.IsNone() || ensemble != hard_state_.ensemble || IsUnsafe()) {
+    return Refusal{Rule::kEnsembleId,
+                   absl::StrCat("expected a member of the safe ensemble ",
+                                ToString(ensemble), "; found one of ",
+                                ToString(hard_state_.ensemble)),
+                   {},
+                   {}};
+  }
+  if (!IsStopped()) {
+    StopDurably(StopCause::kGaveWay,
+                "an operator has retired this member's ensemble; its data is "
+                "kept");
+  }
+  return std::nullopt;
+}
+
 bool Core::Admissible(const Envelope& envelope) {
   const Message& message = envelope.message;
   // A founder must learn of an ensemble, whichever member it expects here.
@@ -261,7 +273,7 @@ bool Core::Admissible(const Envelope& envelope) {
                        ", to belong to member ", ToString(envelope.to),
                        "; it belongs to member ", ToString(hard_state_.member),
                        IsForSameMachine(envelope, hard_state_)
-                           ? ": run `quorate member replace` with the old id"
+                           ? ": the machine has another disk now"
                            : ": correct the list of one of them"));
     return false;
   }
@@ -304,7 +316,8 @@ bool Core::AdmissibleSender(const Envelope& envelope) {
   // says counts: it may have been started from an old image.
   if (!asks && (from.id == leader() || !On(Guard::kIgnoreRemoved))) return true;
   if (asks || std::holds_alternative<Heartbeat>(message)) {
-    Refuse(envelope, WasRemovedRefusal(configuration(), from.id));
+    Refuse(envelope,
+           RefuseRemoved(configuration(), from.id, envelope.from_address));
   }
   return false;
 }
@@ -313,6 +326,8 @@ void Core::StartFounding() {
   if (auto refusal = Founder::CheckManifest(*this)) {
     return Stop(*std::move(refusal));
   }
+  conflicts_.has_confirmed = hard_state_.manifest_hash != 0;
+  if (!conflicts_.has_confirmed) conflicts_.age.Begin(now_ms_);
   hard_state_.manifest_hash = options_.manifest->Hash();
   hard_state_.fixed_manifest_hash = options_.manifest->FixedHash();
   SaveHardState();
@@ -327,6 +342,13 @@ void Core::EnterEnsemble(EnsembleId ensemble) {
   SaveHardState();
   BecomeFollower(MemberId(), "");
   ResetElectionTimer();
+}
+
+void Core::JoinInsteadOfFounding() {
+  hard_state_.manifest_hash = hard_state_.fixed_manifest_hash = 0;
+  SaveHardState();
+  conflicts_.age.ForgetBeginning();
+  role_ = Joining{};
 }
 
 // The addresses that this member was told about, in turn, but its own.
@@ -413,8 +435,8 @@ void Core::OnJoinRequest(const Envelope& envelope, const JoinRequest& request) {
                 JoinReply{incarnation, false, "", UnsafeEnsembleRefusal()});
   }
   if (SettledAway(envelope.from.id) && !envelope.ensemble.IsNone()) {
-    return Refuse(envelope,
-                  WasRemovedRefusal(configuration(), envelope.from.id));
+    return Refuse(envelope, RefuseRemoved(configuration(), envelope.from.id,
+                                          envelope.from_address));
   }
   if (auto* leader = std::get_if<Leader>(&role_)) {
     Send(envelope,
@@ -437,6 +459,8 @@ void Core::OnRefused(const Envelope& envelope, const Refused& refused) {
   }
   if (refused.conflict != Conflict::kNone) {
     ConflictHandler(*this, *this, conflicts_).OnNotice(envelope, refused);
+  } else if (NeedsNewId(refused.refusal)) {
+    Stop(refused.refusal);
   } else if (refused.refusal.rule == Rule::kOrderlyExit) {
     hard_state_.removed = true;
     SaveHardState();
@@ -469,6 +493,8 @@ void Core::Tick(int64_t elapsed_ms) {
   ProbeDisk();
   if (now_ms_ >= store_commit_at_ms_) StoreCommit();
   Placement(*this, *this, conflicts_).Tick();
+  ConflictHandler(*this, *this, conflicts_).Tick(elapsed_ms);
+  SuccessorCheck(*this, *this, conflicts_).Tick();
   if (auto* founding = std::get_if<Founding>(&role_)) {
     Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
@@ -777,7 +803,7 @@ MemberId Core::leader() const {
 
 Profile Core::profile() const {
   return {kLifeCycleFormat, FirstIdOf(hard_state_),
-          Founder::FoundersHash(*this)};
+          Founder::FoundersHash(*this), options_.is_observer};
 }
 
 bool Core::IsStoppedInConflict() const {

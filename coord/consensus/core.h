@@ -124,6 +124,10 @@ class Core final : private CoreActions {
   // Refused if this member is no founder, or has heard of an ensemble.
   std::optional<Refusal> OrderFounding(bool skip_listening);
 
+  // An operator gives up this member's ensemble, which must be `ensemble`. The
+  // member stops as if it had given way in a conflict.
+  std::optional<Refusal> Retire(EnsembleId ensemble);
+
   // Hands leadership to `target`, or to the voter that is furthest if none.
   // FailedPrecondition: not the leader. InvalidArgument: no such other voter.
   absl::Status TransferLeadership(MemberId target);
@@ -263,6 +267,7 @@ class Core final : private CoreActions {
   bool SettledAway(MemberId id) const;
   void StartFounding();
   void EnterEnsemble(EnsembleId ensemble) override;
+  void JoinInsteadOfFounding() override;
   std::string NextAddress() override;
 
   // election.cc: campaigns and votes.

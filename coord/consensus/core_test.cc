@@ -505,7 +505,7 @@ TEST(CoreTest, StopsWithAReasonIfTheDiskContradictsTheOptions) {
   options.manifest = ManifestOf(3);
   DurableState member = EmptyDisk(1);
   member.hard_state.ensemble = {7, 7};
-  EXPECT_EQ(Core(options, member, 1).stop_reason()->rule, Rule::kOneTruth);
+  EXPECT_FALSE(Core(options, member, 1).IsStopped());  // rule 6
   DurableState confirmed = EmptyDisk(1);
   confirmed.hard_state.manifest_hash = 5;
   EXPECT_EQ(Core(options, confirmed, 1).stop_reason()->rule,

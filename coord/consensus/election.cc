@@ -12,6 +12,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/leader_view.h"
@@ -20,6 +21,7 @@
 #include "coord/consensus/membership/placement.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/membership/successor_check.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 #include "coord/consensus/roles.h"
@@ -86,7 +88,8 @@ void Core::PeerGone(const std::string& address) {
 }
 
 void Core::CampaignOrAsk() {
-  if (MayCampaign() && Placement(*this, *this, conflicts_).AllowsCampaign()) {
+  if (MayCampaign() && Placement(*this, *this, conflicts_).AllowsCampaign() &&
+      SuccessorCheck(*this, *this, conflicts_).AllowsCampaign()) {
     const bool pre = On(Guard::kPreVote) && On(Guard::kRule19NoDisturbance);
     return StartCampaign(pre, NextEpoch(), 0);
   }
@@ -120,7 +123,7 @@ void Core::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
   ResetElectionTimer();
   if (pre) {
     std::get<Candidate>(role_).votes[hard_state_.member] = true;
-    SendToVoters(PreVote{aim, log_.last(), epochs_});
+    SendToVoters(PreVote{aim, log_.last(), epochs_, StandingOf(*this)});
     return DecideCampaign();
   }
   AwaitElection();

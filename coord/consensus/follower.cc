@@ -255,7 +255,8 @@ void Core::OnSnapshotChunk(const Envelope& envelope,
 // was away; nobody would tell it unless it asks.
 void Core::AskWhetherMember() {
   const std::string address = NextAddress();
-  if (!address.empty()) SendTo(MemberId(), address, JoinRequest{profile()});
+  if (address.empty()) return;
+  SendTo(MemberId(), address, JoinRequest{profile(), StandingOf(*this)});
 }
 
 void Core::FailReads(const std::vector<uint64_t>& tokens) {

@@ -75,6 +75,10 @@ enum class Guard {
   kIgnoreRemoved,
   kListedAddress,
   kRemoveDeadLearners,
+  kOnlyProofStops,
+  kSuccessorAsks,
+  kReplaceLostDisk,
+  kReturnedDisk,
   kCount,
 };
 

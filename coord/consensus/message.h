@@ -8,6 +8,7 @@
 #define QUORATE_COORD_CONSENSUS_MESSAGE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -30,16 +31,25 @@ struct EpochRun {
   bool operator==(const EpochRun&) const = default;
 };
 
-// What relates the sender's ensemble to another one, and shows whether it has a
-// quorum (membership/relation.h). Release 0.3.0 leaves it empty.
+// What relates the sender's ensemble to another one (membership/relation.h),
+// and shows whether it serves. Release 0.3.0 leaves it empty.
 struct Standing {
-  uint64_t founders_hash = 0;  // 0 if unknown, or if the ensemble has a parent
-  uint64_t version = 0;        // of the configuration
+  uint64_t founders_hash = 0;  // 0 if unknown, and in an unrelated copy
   std::vector<EnsembleId> replaced = {};  // see Configuration::replaced()
   // The newest heartbeat that a quorum has answered, by its epoch and the
   // leader's clock. The epoch is 0 if the sender knows of none.
   Epoch quorum_epoch = 0;
   int64_t quorum_ms = 0;
+  // Release 0.4.0 sends none of the rest.
+  int64_t serving_ms = 0;  // see EnsembleAge::ServingMs()
+  EnsembleId parent = {};
+  // The end of the log, if the sender was restored or rescued and has never
+  // served since.
+  Zxid unserved_zxid = {};
+  // Set while such a member would give way to an ensemble that has served for
+  // longer than this.
+  std::optional<int64_t> successor_age_ms = {};
+  bool is_stopped = false;
 };
 
 // What a member reports about itself. Release 0.3.0 reports zeros.
@@ -47,6 +57,7 @@ struct Profile {
   uint32_t newest_format = kLifeCycleFormat;  // of those that it can read
   MemberId first_id = {};                     // see HardState::first_id
   uint64_t founders_hash = 0;  // see Manifest::FoundersHash(); 0 if unknown
+  bool is_observer = false;    // see Options::is_observer
 };
 
 // --- Election ---------------------------------------------------------------
@@ -56,6 +67,7 @@ struct PreVote {
   Epoch epoch = 0;  // the one the sender would campaign in
   Zxid last_zxid;   // rank of the sender's history
   EpochHistory epochs = {};
+  Standing standing = {};
 };
 struct PreVoteReply {
   Epoch epoch = 0;  // as asked
@@ -187,11 +199,15 @@ struct FoundingVeto {
   Refusal refusal;
   // The sender's list, if its manifest differs; see DescribeFounders().
   std::string founders = {};
+  // Of the sender's ensemble, if that is the reason.
+  ConfigurationPtr configuration = nullptr;
 };
 // Asks a leader to be admitted as a learner; also how a learner that hears no
-// leader asks whether it still belongs.
+// leader asks whether it still belongs. Another ensemble refuses it, and so
+// reveals its standing.
 struct JoinRequest {
   Profile profile = {};
+  Standing standing = {};
 };
 struct JoinReply {
   Incarnation incarnation;  // of the joiner that is answered
@@ -217,6 +233,8 @@ struct Refused {
   Conflict conflict = Conflict::kNone;
   // With kEnsemble: where it has last heard the ensemble that it gave way to.
   std::string winner_address = {};
+  // See Conflicts::proven_senior.
+  EnsembleId proven_senior = {};
 };
 
 using Message =

@@ -51,17 +51,20 @@ struct Options {
 
   // For a member with an empty disk, at least one of these. A founder asks the
   // seeds whether an ensemble exists; any other member joins. Both are ignored
-  // once it belongs to an ensemble, except that a manifest other than the one
-  // the ensemble was founded from is an error.
+  // once it belongs to an ensemble, except that a restored or rescued member
+  // asks them for other ensembles (successor_check.h).
   std::optional<Manifest> manifest;  // bootstrap order
   std::vector<std::string> seeds;    // addresses to ask for admission (rule 2)
-  // How long a founder listens for an existing ensemble before it confirms. It
-  // must exceed the time that members take to dial a voter again.
+  // How long a founder listens for an existing ensemble before it confirms,
+  // and a restored or rescued member before it first serves. It must exceed the
+  // time that members take to dial a voter again.
   int64_t listen_ms = 0;
   // A founder confirms only after Core::OrderFounding() at one of the founders.
   bool await_order = false;
   // With Manifest::from_copies: how far this founder's copy reaches.
   Zxid copy;
+  // A leader never promotes this member by itself.
+  bool is_observer = false;
 
   // UNSAFE, to show the outage: if not empty, the member believes this list
   // and nothing else (static_membership.h). Ascending by id; with neither

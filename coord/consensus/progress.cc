@@ -68,6 +68,7 @@ MemberFacts Progress::Facts(const LogView& log) const {
   facts.lag_records = log.RecordsAfter(from) + (unknown ? 1'000'000 : 0);
   facts.lag_bytes = log.BytesAfter(from) + (unknown ? uint64_t{1} << 40 : 0);
   facts.fsync_ms = fsync_ms;
+  facts.is_observer = profile.has_value() && profile->is_observer;
   return facts;
 }
 

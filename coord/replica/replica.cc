@@ -575,6 +575,10 @@ absl::Status Replica::OrderFounding(bool skip_listening) {
   const auto refusal = impl_->core().OrderFounding(skip_listening);
   return refusal ? RefusalError(*refusal) : absl::OkStatus();
 }
+absl::Status Replica::Retire(EnsembleId ensemble) {
+  const auto refusal = impl_->core().Retire(ensemble);
+  return refusal ? RefusalError(*refusal) : absl::OkStatus();
+}
 void Replica::StoreCommit() { impl_->core().StoreCommit(); }
 absl::Status Replica::EndSession(tree::SessionId session) {
   Proposer* const proposer = impl_->proposer();

@@ -23,6 +23,7 @@
 #include "coord/rpc/codec/admin_codec.h"
 #include "coord/rpc/codec/dump.h"
 #include "coord/rpc/codec/error.h"
+#include "coord/rpc/codec/ids_codec.h"
 #include "coord/rpc/context.h"
 #include "coord/rpc/server_call.h"
 #include "coord/rpc/service.h"
@@ -219,6 +220,15 @@ void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
           context->options.resume(request.rejoin());
         }
         return response;
+      });
+  Add<v1::RetireRequest, v1::RetireResponse>(
+      service, context, "Retire",
+      [](const v1::RetireRequest& request,
+         replica::Replica& replica) -> absl::StatusOr<v1::RetireResponse> {
+        ASSIGN_OR_RETURN(const EnsembleId ensemble,
+                         DecodeEnsembleId(request.ensemble_id()));
+        RETURN_IF_ERROR(replica.Retire(ensemble));
+        return v1::RetireResponse();
       });
   Add<v1::MembersRequest, v1::MembersResponse>(
       service, context, "Members",

@@ -148,13 +148,6 @@ TEST_F(CoorddUsedTest, AnotherMembersDirectory) {
   ExpectEnd(Single(directory_, port_, 2), 3, "member 1");
 }
 
-TEST_F(CoorddUsedTest, AnotherManifest) {
-  End();
-  Flags flags = Single(directory_, port_);
-  flags[7] = absl::StrCat(flags[7], ",2=127.0.0.1:1");
-  ExpectEnd(flags, 3, "manifest");
-}
-
 TEST_F(CoorddUsedTest, ACopiedDirectory) {
   End();
   const std::string copy = FreshDirectory() + "/copy";

@@ -96,7 +96,8 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
       .Option("--founders", &raw.founders, "1=HOST:PORT,2=HOST:PORT,...",
               "Create an ensemble of these members, including this one. Give "
               "every founder the same list. On later starts the list has no "
-              "effect, but a different list is rejected.")
+              "effect, and a different one is only logged. An empty member "
+              "whose list names an existing ensemble joins it as a learner.")
       .Flag("--await-init", &raw.settings.replica.core.await_order,
             "With --founders: create the ensemble only on `quorate init`, so "
             "that founders with wiped disks never create a second one.",
@@ -108,8 +109,13 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
       .Flag("--rejoin", &raw.settings.rejoin,
             "If this member was removed, move its data to a subdirectory and "
             "join again under a new id, instead of exiting. The same if its "
-            "data is damaged and the other members have a quorum.",
+            "disk has lost writes that it had acknowledged.",
             /*negatable=*/true)
+      .Flag(
+          "--observer", &raw.settings.replica.core.is_observer,
+          "Never let a leader promote this member by itself, like an observer "
+          "in ZooKeeper. An operator can still promote it.",
+          /*negatable=*/true)
       .Option("--limit", &raw.limits, "NAME=VALUE ...",
               "With --founders: set a limit of the membership rules. Give "
               "every founder the same limits. Defaults: " +

@@ -108,15 +108,29 @@ MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits) {
   return MemberId{kLowest + random_bits % (9 * kLowest)};
 }
 
+// Members without a leader call their voters within two election timeouts.
+// Between machines, a failed connection and a name each take up to a second to
+// be tried again.
+int64_t ListenMs(const consensus::Options& core) {
+  const absl::StatusOr<HostPort> own = ParseHostPort(core.address);
+  const int64_t redial_ms = own.ok() && own->IsLoopback() ? 200 : 2'000;
+  return 2 * core.election_ms + redial_ms;
+}
+
+void AddSeeds(const std::vector<std::string>& addresses,
+              consensus::Options& core) {
+  for (const std::string& address : addresses) {
+    if (!address.empty() && address != core.address &&
+        std::ranges::count(core.seeds, address) == 0) {
+      core.seeds.push_back(address);
+    }
+  }
+}
+
 void PrepareFounding(MemberId id, consensus::Options& core) {
   if (std::ranges::count(core.manifest->founders, id, &Founder::id) == 0)
     return;
-  // Members without a leader call their voters within two election timeouts.
-  // Between machines, a failed connection and a name each take up to a second
-  // to be tried again.
-  const absl::StatusOr<HostPort> own = ParseHostPort(core.address);
-  const int64_t redial_ms = own.ok() && own->IsLoopback() ? 200 : 2'000;
-  core.listen_ms = 2 * core.election_ms + redial_ms;
+  core.listen_ms = ListenMs(core);
 
   std::set<std::string> names(core.seeds.begin(), core.seeds.end());
   for (const Founder& founder : core.manifest->founders) {

@@ -39,6 +39,13 @@ absl::Status SetLimit(absl::string_view text, consensus::Limits& limits);
 // The names of all limits with their defaults, for help.
 std::string DescribeLimits();
 
+// Returns the value for Options::listen_ms.
+int64_t ListenMs(const consensus::Options& core);
+
+// Adds those of `addresses` to the seeds that are new and not the member's own.
+void AddSeeds(const std::vector<std::string>& addresses,
+              consensus::Options& core);
+
 }  // namespace quorate::server
 
 #endif  // QUORATE_COORD_SERVER_FOUNDERS_H_

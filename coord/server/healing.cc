@@ -2,13 +2,20 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
+#include "coord/consensus/membership/configuration.h"
+#include "coord/offline/inspect.h"
+#include "coord/replica/record_codec.h"
 #include "coord/rpc/quorum_probe.h"
+#include "coord/server/founders.h"
+#include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/set_aside.h"
+#include "coord/storage/snapshot_reader.h"
 
 namespace quorate::server {
 namespace {
@@ -16,14 +23,48 @@ namespace {
 // In election timeouts. The others may be starting too.
 constexpr int64_t kElectionsToWait = 60;
 
+// Returns the addresses in the newest configuration that can still be read,
+// because the flags may name no other member.
+std::vector<std::string> LastKnownAddresses(storage::FileSystem& files,
+                                            const std::string& directory) {
+  consensus::Configuration newest;
+  const auto consider = [&](const consensus::ConfigurationPtr& found) {
+    if (found != nullptr && found->version() > newest.version())
+      newest = *found;
+  };
+  const auto visit = [&](uint64_t /*offset*/, const storage::LogEntry& entry) {
+    if (entry.type != storage::EntryType::kRecord) return;
+    if (const auto record = replica::FromLogRecord(entry.record); record.ok())
+      consider(record->configuration);
+  };
+  for (const std::string& name :
+       files.List(directory).value_or(std::vector<std::string>())) {
+    const std::string path = storage::JoinPath(directory, name);
+    if (storage::ParseSegmentName(name))
+      storage::ReadSegment(files, path, visit);
+    if (!storage::ParseSnapshotName(name)) continue;
+    const auto reader = storage::SnapshotReader::Open(files, path);
+    if (!reader.ok()) continue;
+    const storage::SnapshotInfo& info = (*reader)->info();
+    const auto meta =
+        replica::DecodeSnapshotMeta(info.zxid, info.size_bytes, info.meta);
+    if (meta.ok()) consider(meta->configuration);
+  }
+  std::vector<std::string> addresses;
+  for (const consensus::Member& member : newest.members())
+    addresses.push_back(member.address);
+  return addresses;
+}
+
 }  // namespace
 
 absl::Status HealDamagedDirectory(const absl::Status& damage,
                                   storage::FileSystem& files,
-                                  const Settings& settings,
+                                  Settings& settings,
                                   const Gatekeeper& gatekeeper,
                                   Logger& logger) {
-  const consensus::Options& core = settings.replica.core;
+  consensus::Options& core = settings.replica.core;
+  AddSeeds(LastKnownAddresses(files, settings.directory), core);
   rpc::QuorumProbe probe = {.addresses = core.seeds,
                             .ensemble = {},
                             .timeout_ms = kElectionsToWait * core.election_ms};
@@ -32,6 +73,7 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
       probe.addresses.push_back(founder.address);
   }
   std::erase(probe.addresses, core.address);
+  if (probe.addresses.empty()) return damage;
   if (const auto slot = storage::ReadHardState(files, settings.directory);
       slot.ok()) {
     probe.ensemble = slot->state.ensemble;
@@ -44,7 +86,7 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
     absl::Status noted(
         damage.code(),
         absl::StrCat(damage.message(),
-                     "; --rejoin has left the files in place, because no other "
+                     "; the files were left in place, because no other "
                      "member was found with a quorum"));
     damage.ForEachPayload(
         [&](absl::string_view type, const absl::Cord& payload) {

@@ -11,12 +11,14 @@
 
 namespace quorate::server {
 
-// Sets the files of settings.directory aside, once the members that the flags
-// name are seen to have a quorum. Otherwise these files may hold the last copy
-// of some data: nothing is changed then, and `damage` is returned with a note.
+// Sets the files of settings.directory aside, once the other members are seen
+// to have a quorum. It asks those in the flags, and those that the files still
+// name, which it adds to the seeds. Otherwise these files may hold the last
+// copy of some data: nothing is changed then, and `damage` is returned with a
+// note.
 absl::Status HealDamagedDirectory(const absl::Status& damage,
                                   storage::FileSystem& files,
-                                  const Settings& settings,
+                                  Settings& settings,
                                   const Gatekeeper& gatekeeper, Logger& logger);
 
 }  // namespace quorate::server

@@ -20,6 +20,8 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/founder.h"
+#include "coord/consensus/membership/stand_in.h"
 #include "coord/consensus/output.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
@@ -41,6 +43,7 @@
 #include "coord/server/directory.h"
 #include "coord/server/founders.h"
 #include "coord/server/healing.h"
+#include "coord/server/list_warning.h"
 #include "coord/server/login_guard.h"
 #include "coord/server/replica_facts.h"
 #include "coord/server/settings.h"
@@ -80,6 +83,13 @@ std::vector<std::string> MemberHosts(const consensus::Core& core,
       hosts.push_back(parsed->host);
   }
   return hosts;
+}
+
+std::vector<std::string> MemberAddresses(const consensus::Core& core) {
+  std::vector<std::string> addresses;
+  for (const consensus::Member& member : core.configuration().members())
+    addresses.push_back(member.address);
+  return addresses;
 }
 
 std::optional<consensus::StopCause> StopCauseOf(const consensus::Core& core) {
@@ -176,7 +186,10 @@ absl::StatusOr<replica::Recovered> Member::LoadState() {
 absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
   absl::StatusOr<replica::Recovered> recovered = LoadState();
-  if (settings_.rejoin && absl::IsDataLoss(recovered.status())) {
+  // Without these flags, an empty member could not start either.
+  const consensus::Options& flags = settings_.replica.core;
+  if (absl::IsDataLoss(recovered.status()) &&
+      (flags.manifest || !flags.seeds.empty())) {
     storage_.reset();
     monitor_.SetPhase("damaged: waiting for the others' quorum");
     RETURN_IF_ERROR(HealDamagedDirectory(recovered.status(), *files_, settings_,
@@ -190,6 +203,9 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   options.core.fresh_ensemble_id = {RandomBits(), RandomBits()};
   consensus::HardState& founded = recovered->durable.hard_state;
   founded.first_id = ChooseFirstId(settings_, founded);
+  if (!founded.ensemble.IsNone())
+    options.core.listen_ms = ListenMs(options.core);
+  is_newcomer_ = founded.ensemble.IsNone();
   if (!settings_.from_zookeeper.data.empty()) {
     RETURN_IF_ERROR(PrepareFoundingFromZooKeeper(
         *files_, settings_, !founded.ensemble.IsNone(), options.core, logger_));
@@ -199,13 +215,8 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   }
   auto replica = absl::make_unique<replica::Replica>(
       options, *std::move(recovered), RandomBits());
-  std::vector<std::string> addresses;
-  for (const consensus::Member& member :
-       replica->core().configuration().members()) {
-    addresses.push_back(member.address);
-  }
-  advice_facts_ =
-      FactsForAdvice(settings_, replica->core().key().id, addresses);
+  advice_facts_ = FactsForAdvice(settings_, replica->core().key().id,
+                                 MemberAddresses(replica->core()));
   advice_facts_.stop_cause = StopCauseOf(replica->core());
   // What it finds here contradicts what it is told, or it was removed.
   if (absl::Status why = replica->stop_reason();
@@ -215,6 +226,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   }
   if (replica->core().IsUnsafe()) WarnOfStaticMembership(replica->core());
   WarnOfAddress(replica->core());
+  WarnOfEditedList(replica->core());
   return replica;
 }
 
@@ -246,6 +258,39 @@ void Member::WarnOfAddress(const consensus::Core& core) {
                              "member has moved, run `quorate member update ",
                              ToString(self->id), " ", core.options().address,
                              "` unless you already have")}});
+}
+
+void Member::WarnOfEditedList(const consensus::Core& core) {
+  const std::optional<consensus::Manifest>& manifest = core.options().manifest;
+  if (!manifest || core.configuration().version() == 0 ||
+      consensus::Founder::HasFoundedFromManifest(core)) {
+    return;
+  }
+  const std::string difference =
+      DescribeListDifference(*manifest, core.configuration());
+  if (difference.empty()) return;
+  logger_.Log(
+      LogLevel::kWarn,
+      "the list of founders differs from the membership, and has no "
+      "effect",
+      {{"members", core.configuration().Describe()}, {"advice", difference}});
+}
+
+void Member::AdviseNewcomer(const consensus::Core& core) {
+  const consensus::Member* self = core.configuration().Find(core.key());
+  if (self == nullptr || !std::exchange(is_newcomer_, false) ||
+      !self->IsLearner() || core.options().is_observer) {
+    return;
+  }
+  const MemberId lost = consensus::StandsInFor(core);
+  logger_.Log(
+      LogLevel::kInfo, "this member is a learner, and does not vote yet",
+      {{"advice",
+        lost.IsNone()
+            ? absl::StrCat("to make it a voter, run `quorate member promote ",
+                           ToString(self->id), " --retry-for 5m`")
+            : absl::StrCat("none is needed: the leader lets it replace member ",
+                           ToString(lost), " once the rules allow that")}});
 }
 
 absl::Status Member::CheckTls(const consensus::Core& core) {
@@ -361,6 +406,7 @@ void Member::StartThreads() {
       gatekeeper_.SetMemberHosts(
           MemberHosts(replica.core(), settings_.replica.core));
       FollowLimits(replica.core());
+      AdviseNewcomer(replica.core());
     });
     for (const consensus::Event& event : events) {
       // A newcomer that can never be taken need not go on asking.
@@ -402,6 +448,7 @@ void Member::End(const absl::Status& why) {
 void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
   if (has_ended_) return;
   advice_facts_.stop_cause = StopCauseOf(core);
+  last_members_ = MemberAddresses(core);
   was_admitted_ = !core.hard_state().ensemble.IsNone();
   if (!core.IsStoppedInConflict()) {
     End(why);
@@ -423,14 +470,10 @@ void Member::Resume(const consensus::Core& core, bool rejoin) {
   resumed_->needs_new_id = rejoin;
   resumed_->new_ids = 0;
   // The flags may name no member of the ensemble that it is to join.
-  std::vector<std::string> seeds = {core.conflicts().winner_address};
-  for (const consensus::Member& member : core.configuration().members()) {
-    seeds.push_back(member.address);
-  }
-  std::vector<std::string>& known = resumed_->replica.core.seeds;
-  for (const std::string& seed : seeds) {
-    if (rejoin && !seed.empty() && std::ranges::count(known, seed) == 0)
-      known.push_back(seed);
+  if (rejoin) {
+    if (const auto& rival = core.conflicts().rival)
+      AddSeeds({rival->address}, resumed_->replica.core);
+    AddSeeds(MemberAddresses(core), resumed_->replica.core);
   }
   End(absl::AbortedError("an operator has lifted the stop"));
 }
@@ -443,6 +486,7 @@ std::optional<Settings> Member::NextStart(const absl::Status& why) const {
   next.needs_new_id = ContinuesUnderNewId(why, advice_facts_, settings_);
   next.new_ids = was_admitted_ ? 1 : settings_.new_ids + 1;
   if (!next.needs_new_id && !founding_) return std::nullopt;
+  AddSeeds(last_members_, next.replica.core);
   return next;
 }
 

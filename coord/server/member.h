@@ -81,6 +81,8 @@ class Member : private rpc::DeliverySink {
   absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
   void WarnOfStaticMembership(const consensus::Core& core);
   void WarnOfAddress(const consensus::Core& core);
+  void WarnOfEditedList(const consensus::Core& core);
+  void AdviseNewcomer(const consensus::Core& core);
   absl::Status CheckTls(const consensus::Core& core);
   // Call it whenever the configuration may have changed.
   void FollowLimits(const consensus::Core& core);
@@ -98,7 +100,7 @@ class Member : private rpc::DeliverySink {
   void HandOver();
   void Stop();
 
-  const Settings settings_;
+  Settings settings_;  // changes only before the threads start
   Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
   const GrpcLog grpc_log_;
@@ -115,6 +117,9 @@ class Member : private rpc::DeliverySink {
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
   std::optional<Settings> resumed_;
+  std::vector<std::string> last_members_;  // their addresses when it stopped
+  bool is_newcomer_ =
+      false;  // it began without an ensemble, and is not advised yet
 
   // In the order of their making.
   std::unique_ptr<HttpServer> http_;

@@ -66,11 +66,18 @@ HttpServer::Handlers Monitor::Handlers() {
   return {{"/metrics", [this](const HttpQuery&) { return Metrics(); }},
           {"/livez", [this](const HttpQuery&) { return Live(); }},
           {"/readyz", [this](const HttpQuery&) { return Ready(); }},
-          // What ZooKeeper's admin server answers, for probes that expect it.
-          {"/commands/ruok", [](const HttpQuery&) {
-             return HttpAnswer{200, R"({"command":"ruok","error":null})",
-                               "application/json"};
-           }}};
+          {"/commands/ruok", [this](const HttpQuery&) { return AreYouOk(); }}};
+}
+
+// What ZooKeeper's admin server answers, for probes that expect it.
+HttpAnswer Monitor::AreYouOk() {
+  const absl::MutexLock lock(&mutex_);
+  const std::optional<ReplicaFacts> facts =
+      host_ == nullptr ? std::nullopt : AskForFacts(*host_, kLivePatience);
+  if (facts && !facts->may_be_healing)
+    return {200, R"({"command":"ruok","error":null})", "application/json"};
+  return {503, R"({"command":"ruok","error":"this member is not back yet"})",
+          "application/json"};
 }
 
 HttpAnswer Monitor::Metrics() {
@@ -125,11 +132,10 @@ HttpAnswer Monitor::Ready() {
         Mark(*facts)));
   }
   if (!facts->stands_in_for.IsNone()) {
-    const std::string lost = ToString(facts->stands_in_for);
-    return NotReady(absl::StrCat(
-        "serving, but not voting yet in place of member ", lost,
-        "; wait for auto_remove_dead, or run `quorate member replace ", lost,
-        "`"));
+    return NotReady(
+        absl::StrCat("serving, but not voting yet in place of member ",
+                     ToString(facts->stands_in_for),
+                     "; the leader promotes it once the rules allow that"));
   }
   return {200, absl::StrCat("serving", Mark(*facts), "\n")};
 }

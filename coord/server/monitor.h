@@ -49,6 +49,7 @@ class Monitor {
   HttpAnswer Metrics();
   HttpAnswer Live();
   HttpAnswer Ready();
+  HttpAnswer AreYouOk();
 
   const Timings& timings_;
   const EventLog& events_;

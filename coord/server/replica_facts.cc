@@ -10,8 +10,8 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/quorum.h"
+#include "coord/consensus/membership/stand_in.h"
 #include "coord/host/host.h"
 #include "coord/replica/replica.h"
 
@@ -50,19 +50,6 @@ LeaderFacts LeaderFactsOf(const AdmissionFacts& seen) {
   return {spare, std::ranges::count_if(seen.members, is_unfit_learner)};
 }
 
-// The lost voter counts until the configuration without it is committed.
-MemberId StandsInFor(const consensus::Core& core) {
-  for (const consensus::Configuration* configuration :
-       {&core.configuration(),
-        core.configurations().At(core.commit()).configuration.get()}) {
-    const consensus::Member* self = configuration->Find(core.key());
-    if (self == nullptr || (self->voter && !configuration->IsJoint())) continue;
-    const auto* lost = consensus::DisplacedVoter(*configuration, *self);
-    if (lost != nullptr) return lost->id;
-  }
-  return {};
-}
-
 }  // namespace
 
 ReplicaFacts FactsOf(const replica::Replica& replica) {
@@ -90,7 +77,8 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
   if (const auto seen = core.Facts()) facts.as_leader = LeaderFactsOf(*seen);
   facts.data_format =
       std::max(replica.state().format(), core.configuration().format());
-  facts.stands_in_for = StandsInFor(core);
+  facts.stands_in_for = consensus::StandsInFor(core);
+  facts.may_be_healing = consensus::MayBeHealing(core);
   facts.ensemble_conflict =
       !core.DescribeConflict(consensus::Conflict::kEnsemble).empty();
   facts.history_conflict =

@@ -49,6 +49,7 @@ struct ReplicaFacts {
   bool serving = false;
   // The lost voter that this member is to replace; none once it has.
   MemberId stands_in_for;
+  bool may_be_healing = false;  // see consensus::MayBeHealing()
   bool ensemble_conflict = false;
   bool history_conflict = false;
   std::string impairment;

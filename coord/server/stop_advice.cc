@@ -54,7 +54,8 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
   if (facts.stop_cause == consensus::StopCause::kGaveWay) {
     return "to join the other ensemble and set this data aside: quorate member "
            "resume --rejoin; "
-           "to serve this data again, stop the other ensemble for good, then: "
+           "to serve this data again, end the other ensemble with quorate "
+           "retire, then: "
            "quorate member resume";
   }
   if (facts.stop_cause == consensus::StopCause::kOtherHistory) {
@@ -65,10 +66,8 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
         facts.directory);
   }
   if (facts.stop_cause == consensus::StopCause::kLostWrites) {
-    return absl::StrCat(
-        "start it with --rejoin, which sets its data aside; then: quorate "
-        "member replace ",
-        ToString(facts.member), " --endpoints ", peers);
+    return "start it with --rejoin, which sets its data aside; it then returns "
+           "under a new id, and votes again by itself";
   }
   switch (refusal->rule) {
     case Rule::kIncarnation:
@@ -83,12 +82,6 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
     case Rule::kOrderlyExit:
     case Rule::kNoResurrection:
       return JoinAnew(facts, peers);
-    case Rule::kOneTruth:
-      return absl::StrCat("coordd --dir ", facts.directory, " --listen ",
-                          facts.listen_address,
-                          " (without --founders; to see the members: quorate "
-                          "member list --endpoints ",
-                          peers, ")");
     case Rule::kUnanimousBootstrap:
       return absl::StrCat(
           "if this list of founders is correct and all founders use it: rm -r ",

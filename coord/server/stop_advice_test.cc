@@ -43,7 +43,6 @@ TEST(StopAdviceTest, NamesTheCommandThatHelps) {
        "coordd --dir EMPTY_DIR --id NEW_ID --listen 0.0.0.0:7400 --join "
        "a:7400,c:7400"},
       {Rule::kNoResurrection, "coordd --dir EMPTY_DIR"},
-      {Rule::kOneTruth, "coordd --dir /data --listen 0.0.0.0:7400"},
       {Rule::kUnanimousBootstrap, "rm -r /data"},
   };
   for (const auto& each : cases) {

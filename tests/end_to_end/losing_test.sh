@@ -75,7 +75,7 @@ for file in "${SCRATCH}/backup"/*; do
   cat "${file}" > "${data}/${file##*/}"
 done
 ends "a disk copied back in place" 5 "rule 4 (incarnation)" "had acknowledged" \
-  "start it with --rejoin" "quorate member replace ${id} --endpoints" -- "${FLAGS[@]}"
+  "start it with --rejoin" "votes again by itself" -- "${FLAGS[@]}"
 ends "the same disk once more" 3 "rule 4 (incarnation)" "had acknowledged" \
   "start it with --rejoin" -- "${FLAGS[@]}"
 
@@ -121,7 +121,7 @@ ends "a removed id on an empty disk" 5 "rule 5 (no resurrection)" \
   --join "${left}"
 rm -r "${data}"
 
-# --- Another manifest for a member that has its ensemble ----------------------------
+# --- A list of founders that lacks this member ------------------------------------
 alone="${SCRATCH}/alone"
 port=$(free_port)
 ends "a founders' list without this member" 2 "--founders" \
@@ -134,10 +134,6 @@ await_text "${SCRATCH}/alone.log" 'msg="serving"'
 quorate snapshot save "${SCRATCH}/saved" --endpoints "127.0.0.1:${port}" > /dev/null
 kill "${pid}"
 await_exit "${pid}"
-ends "another list than it was founded from" 3 "rule 6 (one truth)" \
-  "to do: coordd --dir ${alone} --listen 127.0.0.1:${port}" \
-  -- --dir "${alone}" --listen "127.0.0.1:${port}" \
-  --founders "1=127.0.0.1:${port},2=127.0.0.1:1"
 
 # --- A member of another ensemble at the address of one of ours ----------------------
 stranger=$(followers | head --lines=1)

@@ -78,12 +78,13 @@ expect 0 "member 5 runs" cluster add
 
 # --- 6: membership is in the log, whatever a list says -------------------------
 quorate cluster kill 3 > /dev/null
-found=0
-"${QUORATE_COORDD}" --dir "${dir}/member-3/data" --listen "$(address_of 3)" \
-  --founders "3=$(address_of 3),7=127.0.0.1:1" 2> "${SCRATCH}/truth.log" ||
-  found=$?
-equal 3 "${found}" "exit code with another manifest"
-await_text "${SCRATCH}/truth.log" "rule 6 (one truth)"
+start_coordd truth --dir "${dir}/member-3/data" --listen "$(address_of 3)" \
+  --founders "3=$(address_of 3),7=127.0.0.1:1"
+await_text "${log}" "the list of founders differs from the membership"
+await_text "${log}" "127.0.0.1:1 is listed but does not vote"
+await 0 "{1 2 3}" member list --endpoints "$(address_of 3)"
+kill "${started_pids[-1]}"
+await_end "${started_pids[-1]}" "${log}"
 quorate cluster restart 3 > /dev/null
 await 0 "safe" member can-stop 2
 

@@ -299,8 +299,10 @@ void ConvertMembers(const Servers& servers, int64_t own, Plan& plan) {
                           " observers; found ", founders.size(), " and ",
                           plan.learners.size()));
   }
-  if (!plan.is_voter)
-    return plan.Set("participants", "join", absl::StrJoin(seeds, ","));
+  if (!plan.is_voter) {
+    plan.Set("participants", "join", absl::StrJoin(seeds, ","));
+    return plan.Set("", "observer", "true");
+  }
   plan.Set("participants", "founders",
            absl::StrJoin(founders, ",", absl::PairFormatter("=")));
   if (plan.learners.size() > consensus::Limits().max_learners) {

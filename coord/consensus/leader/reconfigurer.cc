@@ -7,8 +7,8 @@
 
 #include "coord/consensus/leader/read_confirmer.h"
 #include "coord/consensus/membership/autopilot.h"
-#include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/output.h"
 
@@ -105,7 +105,10 @@ void Reconfigurer::TickAutopilot() {
     leader_.watching_since_ms = core_.now_ms();
   }
   leader_.ticked_ms = core_.now_ms();
-  if (!limits.auto_promote && !limits.auto_remove_dead) return;
+  if (!limits.auto_promote && !limits.auto_remove_dead &&
+      core_.configuration().LearnerCount() == 0) {
+    return;
+  }
   if (!leader_.transfer_to.IsNone() || View().IsLeaving() ||
       leader_.waiting_change.has_value()) {
     return;
@@ -186,8 +189,9 @@ void Reconfigurer::NotifyRemoved() {
   const Configuration& before = *entries[entries.size() - 2].configuration;
   for (const Member& member : before.members()) {
     if (!newest.WasRemoved(member.id)) continue;
-    actions_.SendTo(member.id, member.address,
-                    Refused{WasRemovedRefusal(newest, member.id), Zxid()});
+    actions_.SendTo(
+        member.id, member.address,
+        Refused{RefuseRemoved(newest, member.id, member.address), Zxid()});
   }
 }
 

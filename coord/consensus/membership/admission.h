@@ -40,6 +40,7 @@ struct MemberFacts {
   uint64_t lag_records = 0;
   uint64_t lag_bytes = 0;
   int64_t fsync_ms = 0;
+  bool is_observer = false;  // see Options::is_observer
 };
 
 // REQUIRES: `members` has one entry per member of the configuration, the

@@ -17,6 +17,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 
@@ -164,6 +165,17 @@ std::optional<Refusal> CheckSeasonedQuorums(const AdmissionCase& c) {
   return refusal;
 }
 
+// Whether the change keeps the machine of the removed member `id`, as the
+// member whose disk that machine has now.
+bool HasOtherDisk(const AdmissionCase& c, MemberId id) {
+  const auto stands_in = [&](MemberId learner, MemberId voter) {
+    const Member* lost = DisplacedVoter(c.present, *c.present.Find(learner));
+    return lost != nullptr && lost->id == voter;
+  };
+  return c.change.promote.empty() ? stands_in(id, c.change.returned)
+                                  : stands_in(c.change.promote.front(), id);
+}
+
 }  // namespace
 
 AdmissionCase::AdmissionCase(const MembershipChange& requested,
@@ -271,6 +283,10 @@ std::optional<Refusal> CheckExpectedVersion(const AdmissionCase& c) {
 std::optional<Refusal> CheckBoundedJoining(const AdmissionCase& c) {
   if (!On(Guard::kRule16BoundedJoining)) return std::nullopt;
   if (c.change.add_learners.empty()) return std::nullopt;
+  if (!c.change.displaced.IsNone() &&
+      IsAddressOfVoter(c.present, c.change.add_learners.front().address)) {
+    return std::nullopt;
+  }
   const auto staying =
       std::count_if(c.present.members().begin(), c.present.members().end(),
                     [&](const Member& member) {
@@ -441,14 +457,15 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
       {"since_removal_ms", passed_ms},
       {"stabilisation_ms", c.limits.stabilisation_ms},
   };
-  if (!c.limits.auto_remove_dead || c.change.remove.size() > 1 ||
-      !Contains(c.present.voters(), id)) {
+  const bool is_asked_for =
+      c.limits.auto_remove_dead && Contains(c.present.voters(), id);
+  if (c.change.remove.size() > 1 || !(is_asked_for || HasOtherDisk(c, id))) {
     refusal.reason =
         "a leader removes one dead voter at a time, and only if "
-        "auto_remove_dead is set";
+        "auto_remove_dead is set or its machine has returned empty";
     return refusal;
   }
-  if (c.change.promote.empty()) {
+  if (c.change.promote.empty() && c.change.returned.IsNone()) {
     refusal.reason = absl::StrCat(
         "voter ", ToString(id),
         " is dead, and there is no learner to replace it; restart it, start a "
@@ -459,12 +476,13 @@ std::optional<Refusal> CheckAutomaticRemoval(const AdmissionCase& c) {
   const int64_t remaining_ms = std::max(c.limits.dead_ms - silent_ms,
                                         c.limits.stabilisation_ms - passed_ms);
   if (remaining_ms <= 0) return std::nullopt;
-  refusal.reason = absl::StrCat("voter ", ToString(id), " has been silent for ",
-                                silent_ms, " ms of ", c.limits.dead_ms,
-                                ", and the last automatic removal, or the "
-                                "start of this leader's epoch, was ",
-                                passed_ms, " ms ago, at least ",
-                                c.limits.stabilisation_ms, " ms must pass");
+  refusal.reason = absl::StrCat(
+      c.change.returned.IsNone() ? "voter " : "learner ", ToString(id),
+      " has been silent for ", silent_ms, " ms of ", c.limits.dead_ms,
+      ", and the last automatic removal, or the "
+      "start of this leader's epoch, was ",
+      passed_ms, " ms ago, at least ", c.limits.stabilisation_ms,
+      " ms must pass");
   refusal.retry_after_ms = remaining_ms;
   return refusal;
 }

@@ -1,9 +1,13 @@
 // Autopilot: which change of membership a leader makes by itself, if any.
 //
-// Off unless the limits ask for it. With auto_remove_dead, the voter that has
-// been dead for the longest time is replaced, in one change, by the learner
-// that has been fit for the longest time. With auto_promote that learner is
-// promoted, unless it is needed as a replacement.
+// A voter whose machine has returned empty is always replaced by its stand-in
+// (lost_disk.h). If the voter's disk returns first, the stand-in is removed.
+//
+// The rest is off unless the limits ask for it. With auto_remove_dead, the
+// voter that has been dead for the longest time is replaced, in one change, by
+// the learner that has been fit for the longest time. With auto_promote that
+// learner is promoted, unless it is needed as a replacement. An observer is
+// never chosen.
 //
 // This only proposes. The proposal passes the same admission as an operator's
 // change, which asks more of it: no growth from one voter to two (rule 14), and

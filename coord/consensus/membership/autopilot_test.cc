@@ -70,6 +70,15 @@ std::string WhyItWaits(const AdmissionFacts& facts) {
       DecideAdmission(ChooseAutomaticChange(facts, 77).value(), facts).refusal);
 }
 
+TEST(AutopilotTest, NeverPromotesAnObserver) {
+  AdmissionFacts facts = Healthy(WithLearners({1, 2, 3}, {4}, Automatic()));
+  ASSERT_EQ(Choose(facts), (Chosen{4, 0}));
+  FactsOf(facts, 4).is_observer = true;
+  EXPECT_EQ(Choose(facts), std::nullopt);
+  Silence(facts, 3, 100'000);
+  EXPECT_EQ(Choose(facts), std::nullopt);
+}
+
 TEST(AutopilotTest, DoesNothingUnlessAsked) {
   Limits limits = Automatic();
   limits.auto_promote = false;

@@ -75,6 +75,8 @@ struct MembershipChange {
   bool automatic = false;
   // The silent member whose address the new learner takes (lost_disk.h).
   MemberId displaced = {};
+  // The displaced voter that gets its address back from the removed learner.
+  MemberId returned = {};
 
   bool ChangesVoters(const class Configuration& configuration) const;
 };

@@ -294,6 +294,7 @@ absl::StatusOr<Configuration> Configuration::Enter(
       member.displaced = false;
     }
     if (member.id == change.displaced) Displace(*this, member);
+    if (member.id == change.returned) member.displaced = false;
   }
   for (Member member : change.add_learners) {
     member.voter = false;

@@ -104,6 +104,17 @@ bool IsLeftBehindByRestore(const Core& core, const Envelope& envelope,
           (manifest.has_value() && hash == manifest->FoundersHash()));
 }
 
+// The list names most voters of that ensemble, with their ids and addresses. So
+// it is an edited list of that ensemble, and no mistyped one of another.
+bool ListsMostVoters(const Manifest& manifest,
+                     const Configuration& configuration) {
+  return configuration.HasQuorum([&](MemberId id) {
+    const Member& voter = *configuration.Find(id);
+    const Manifest::Founder* listed = FindFounder(manifest, voter.FirstId());
+    return listed != nullptr && listed->address == WithoutAlias(voter.address);
+  });
+}
+
 }  // namespace
 
 void Founder::FoundOrJoin(const HardState& state, Options& options) {
@@ -166,7 +177,8 @@ uint64_t Founder::FoundersHash(const Core& core) {
   if (core.configuration().founders_hash() != 0) {
     return core.configuration().founders_hash();
   }
-  if (core.hard_state().fixed_manifest_hash != 0 && core.options().manifest) {
+  if (core.hard_state().fixed_manifest_hash != 0 &&
+      HasFoundedFromManifest(core)) {
     return core.options().manifest->FoundersHash();
   }
   const auto& entries = core.configurations().entries();
@@ -452,11 +464,16 @@ void Founder::AnswerLateFounder(
         Rule::kNoResurrection,
         WasRemovedRefusal(core_.configuration(), envelope.from.id).reason);
   }
-  veto(Rule::kUnanimousBootstrap,
-       absl::StrCat("founder ", ToString(core_.hard_state().member),
-                    " belongs to ensemble ",
-                    ToString(core_.hard_state().ensemble),
-                    " already; join it, or found with empty disks only"));
+  const std::string reason = absl::StrCat(
+      "founder ", ToString(core_.hard_state().member), " belongs to ensemble ",
+      ToString(core_.hard_state().ensemble),
+      " already; join it, or found with empty disks only");
+  actions_.Count(Rule::kUnanimousBootstrap, envelope.from.id, reason);
+  FoundingVeto answer = {confirm.manifest_hash,
+                         {Rule::kUnanimousBootstrap, reason, {}, {}}};
+  if (core_.configuration().ensemble() == core_.hard_state().ensemble)
+    answer.configuration = core_.configurations().Newest().configuration;
+  actions_.SendTo(envelope.from.id, envelope.from_address, std::move(answer));
 }
 
 void Founder::OnFounded(const Envelope& envelope, const Founded& founded) {
@@ -483,6 +500,10 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
     return;
   }
   if (NeedsNewId(veto.refusal)) return actions_.Stop(veto.refusal);
+  if (veto.configuration != nullptr &&
+      ListsMostVoters(*core_.options().manifest, *veto.configuration)) {
+    return actions_.JoinInsteadOfFounding();
+  }
   // Its disk may have been wiped since it confirmed.
   founding->confirmed.erase(envelope.from.id);
   founding->veto = veto.refusal;

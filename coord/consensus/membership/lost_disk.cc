@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/lineage.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/membership/bootstrap.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/older_formats.h"
 
@@ -56,6 +57,20 @@ Refusal RefuseFounderOfSuccessor(const Configuration& configuration,
           {}};
 }
 
+Refusal RefuseRemoved(const Configuration& configuration, MemberId id,
+                      const std::string& address) {
+  const Member* holder = configuration.FindAddress(WithoutAlias(address));
+  if (holder == nullptr || !On(Guard::kReturnedDisk))
+    return WasRemovedRefusal(configuration, id);
+  return {Rule::kIncarnation,
+          absl::StrCat("member ", ToString(id), " was replaced by member ",
+                       ToString(holder->id),
+                       " at the same address while its disk was away; the "
+                       "machine needs a new id"),
+          {{kLostMember, static_cast<int64_t>(id.value)}},
+          {}};
+}
+
 bool NeedsNewId(const Refusal& refusal) {
   return refusal.rule == Rule::kIncarnation && !refusal.numbers.empty() &&
          refusal.numbers.front().first == kLostMember;
@@ -87,14 +102,22 @@ void DisplaceSilentMember(const AdmissionFacts& facts,
   if (holder->IsLearner()) change.remove = {holder->id};
 }
 
+bool IsAddressOfVoter(const Configuration& configuration,
+                      const std::string& address) {
+  return std::ranges::any_of(
+      configuration.members(), [&](const Member& member) {
+        return !member.IsLearner() && WithoutAlias(member.address) == address;
+      });
+}
+
 void MakeRoomForHealing(const AdmissionFacts& facts, MembershipChange& change) {
   const Configuration& configuration = *facts.configuration;
   const Limits& limits = configuration.limits();
-  if (!change.remove.empty() || !On(Guard::kRemoveDeadLearners) ||
+  if (!change.displaced.IsNone() || !On(Guard::kRemoveDeadLearners) ||
       configuration.LearnerCount() < limits.max_learners) {
     return;
   }
-  bool has_lost_voter = !change.displaced.IsNone();
+  bool has_lost_voter = false;
   // Removal is for good, so a learner that merely restarts is left alone.
   int64_t longest_ms = std::max(limits.dead_ms, limits.stabilisation_ms);
   MemberId dead_learner;

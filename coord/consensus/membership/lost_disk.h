@@ -2,13 +2,14 @@
 //
 // It is refused under its old id, takes a new one (coord/base/lineage.h), and
 // joins as a learner at its old address. The voter that it used to be stays in
-// the configuration until it is replaced, marked as displaced. It is still
-// called there, in case its disk reappears.
+// the configuration, marked as displaced, until the leader replaces it by that
+// stand-in (autopilot.h). It is still called there, in case its disk reappears.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_LOST_DISK_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_LOST_DISK_H_
 
 #include <optional>
+#include <string>
 
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
@@ -26,7 +27,12 @@ std::optional<Refusal> RefuseLostDisk(const Configuration& configuration,
 // restored ensemble.
 Refusal RefuseFounderOfSuccessor(const Configuration& configuration,
                                  MemberId founder);
-// Whether `refusal` came from one of these two.
+// Returns the refusal for the removed member `id` at `address`. If a later
+// member has that address, the machine still belongs to the ensemble and has
+// only got an earlier disk back, so it needs a new id too.
+Refusal RefuseRemoved(const Configuration& configuration, MemberId id,
+                      const std::string& address);
+// Whether `refusal` asks for a new id.
 bool NeedsNewId(const Refusal& refusal);
 
 // Whether `envelope` is meant for a member that the machine with this hard
@@ -38,8 +44,13 @@ bool IsForSameMachine(const Envelope& envelope, const HardState& state);
 void DisplaceSilentMember(const AdmissionFacts& facts,
                           MembershipChange& change);
 
-// If the ensemble has lost a voter and dead learners take all places, removes
-// the one that has been silent longest in the same change.
+// Whether a voter has `address`. A newcomer there needs no place among the
+// learners (rule 16).
+bool IsAddressOfVoter(const Configuration& configuration,
+                      const std::string& address);
+
+// If the ensemble has lost a voter's machine and dead learners take all places,
+// removes the one that has been silent longest in the same change.
 void MakeRoomForHealing(const AdmissionFacts& facts, MembershipChange& change);
 
 // Returns the voter whose address `member` has taken; nullptr if there is none.

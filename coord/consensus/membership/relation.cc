@@ -1,7 +1,6 @@
 #include "coord/consensus/membership/relation.h"
 
 #include <algorithm>
-#include <tuple>
 
 #include "coord/consensus/guard.h"
 
@@ -17,12 +16,16 @@ Relation RelationOf(EnsembleId other, const Standing& theirs, EnsembleId own,
   }
   const bool has_same_founders =
       ours.founders_hash != 0 && ours.founders_hash == theirs.founders_hash;
-  if (!has_same_founders && On(Guard::kOnlyRelatedStop)) {
-    return Relation::kUnrelated;
-  }
-  return std::tuple(theirs.version, other) > std::tuple(ours.version, own)
-             ? Relation::kSenior
-             : Relation::kJunior;
+  const bool have_replaced_the_same =
+      std::ranges::find_first_of(ours.replaced, theirs.replaced) !=
+      ours.replaced.end();
+  const bool are_copies_of_the_same =
+      !ours.parent.IsNone() && ours.parent == theirs.parent &&
+      ours.replaced.empty() && theirs.replaced.empty();
+  return has_same_founders || have_replaced_the_same ||
+                 are_copies_of_the_same || !On(Guard::kOnlyRelatedStop)
+             ? Relation::kRival
+             : Relation::kUnrelated;
 }
 
 }  // namespace quorate::consensus

@@ -1,5 +1,5 @@
-// Relation: whether two ensembles exclude each other, and which one continues
-// (rules 3 and 23). No clock takes part in the decision.
+// Relation: whether two ensembles claim the same place (rules 3 and 23). It
+// does not say which of them continues; conflict_handler.h decides that.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_RELATION_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_RELATION_H_
@@ -16,13 +16,9 @@ enum class Relation : uint8_t {
   kUnrelated,
   kSuccessor,    // an operator has replaced this ensemble by it
   kPredecessor,  // the reverse
-  // These two were founded from the same list of founders. A second founding
-  // needs all founders' disks to be gone, so the first ensemble can have a
-  // quorum only if its configuration has changed. The one with the higher
-  // version is therefore the senior, and at equal versions that with the higher
-  // id.
-  kSenior,
-  kJunior,
+  // Both come from the same list of founders, both have replaced the same
+  // ensemble, or both are copies of the same one.
+  kRival,
 };
 
 Relation RelationOf(EnsembleId other, const Standing& theirs, EnsembleId own,

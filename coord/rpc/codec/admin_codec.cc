@@ -12,6 +12,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/can_stop.h"
@@ -222,6 +223,10 @@ void DescribeCore(const Core& core, v1::StatusResponse& status) {
   status.set_ensemble_conflict(
       CleanUtf8(core.DescribeConflict(consensus::Conflict::kEnsemble),
                 kMaxErrorMessageBytes));
+  if (const auto* rival = consensus::RecentRival(core)) {
+    status.set_rival_ensemble_id(EncodeEnsembleId(rival->ensemble));
+    status.set_rival_address(CleanUtf8(rival->address, kMaxErrorMessageBytes));
+  }
   status.set_history_conflict(
       CleanUtf8(core.DescribeConflict(consensus::Conflict::kHistory),
                 kMaxErrorMessageBytes));

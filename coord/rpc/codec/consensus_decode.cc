@@ -85,10 +85,17 @@ absl::StatusOr<consensus::Standing> TakeStanding(const v1::Standing& proto) {
                                        " others; found ",
                                        proto.replaced_size()));
   }
-  consensus::Standing standing = {.founders_hash = proto.founders_hash(),
-                                  .version = proto.version(),
-                                  .quorum_epoch = proto.quorum_epoch(),
-                                  .quorum_ms = proto.quorum_ms()};
+  ASSIGN_OR_RETURN(const EnsembleId parent, DecodeEnsembleId(proto.parent()));
+  consensus::Standing standing = {
+      .founders_hash = proto.founders_hash(),
+      .quorum_epoch = proto.quorum_epoch(),
+      .quorum_ms = proto.quorum_ms(),
+      .serving_ms = proto.serving_ms(),
+      .parent = parent,
+      .unserved_zxid = Zxid::FromValue(proto.unserved_zxid()),
+      .is_stopped = proto.is_stopped()};
+  if (proto.has_successor_age_ms())
+    standing.successor_age_ms = proto.successor_age_ms();
   for (const std::string& bytes : proto.replaced()) {
     ASSIGN_OR_RETURN(const EnsembleId id, DecodeEnsembleId(bytes));
     standing.replaced.push_back(id);
@@ -97,7 +104,10 @@ absl::StatusOr<consensus::Standing> TakeStanding(const v1::Standing& proto) {
 }
 
 consensus::Profile TakeProfile(const v1::Profile& proto) {
-  return {proto.newest_format(), {proto.first_id()}, proto.founders_hash()};
+  return {proto.newest_format(),
+          {proto.first_id()},
+          proto.founders_hash(),
+          proto.is_observer()};
 }
 
 absl::Status CheckAddressLength(const std::string& address) {
@@ -111,9 +121,11 @@ using Message = consensus::Message;
 
 absl::StatusOr<Message> Take(const v1::PreVote& m) {
   ASSIGN_OR_RETURN(auto epochs, replica::DecodeEpochs(m.epochs()));
+  ASSIGN_OR_RETURN(auto standing, TakeStanding(m.standing()));
   return Message(consensus::PreVote{.epoch = m.epoch(),
                                     .last_zxid = Zxid::FromValue(m.last_zxid()),
-                                    .epochs = std::move(epochs)});
+                                    .epochs = std::move(epochs),
+                                    .standing = std::move(standing)});
 }
 absl::StatusOr<Message> Take(const v1::PreVoteReply& m) {
   return Message(consensus::PreVoteReply{.epoch = m.epoch(),
@@ -258,13 +270,17 @@ absl::StatusOr<Message> Take(v1::FoundingVeto& m) {
   absl::StatusOr<consensus::Refusal> refusal =
       TakeRefusal(*m.mutable_refusal());
   if (!refusal.ok()) return refusal.status();
+  ASSIGN_OR_RETURN(auto configuration, TakeConfiguration(m.configuration()));
   return Message(
       consensus::FoundingVeto{.manifest_hash = m.manifest_hash(),
                               .refusal = *std::move(refusal),
-                              .founders = std::move(*m.mutable_founders())});
+                              .founders = std::move(*m.mutable_founders()),
+                              .configuration = std::move(configuration)});
 }
 absl::StatusOr<Message> Take(const v1::JoinRequest& m) {
-  return Message(consensus::JoinRequest{TakeProfile(m.profile())});
+  ASSIGN_OR_RETURN(auto standing, TakeStanding(m.standing()));
+  return Message(
+      consensus::JoinRequest{TakeProfile(m.profile()), std::move(standing)});
 }
 absl::StatusOr<Message> Take(v1::JoinReply& m) {
   absl::StatusOr<consensus::Refusal> refusal =
@@ -283,6 +299,8 @@ absl::StatusOr<Message> Take(v1::Refused& m) {
   if (!refusal.ok()) return refusal.status();
   ASSIGN_OR_RETURN(auto standing, TakeStanding(m.standing()));
   RETURN_IF_ERROR(CheckAddressLength(m.winner_address()));
+  ASSIGN_OR_RETURN(const EnsembleId senior,
+                   DecodeEnsembleId(m.proven_senior()));
   if (m.conflict() > static_cast<uint32_t>(consensus::Conflict::kHistory)) {
     return MalformedError(
         absl::StrCat("a conflict is 0, 1 or 2; found ", m.conflict()));
@@ -292,7 +310,8 @@ absl::StatusOr<Message> Take(v1::Refused& m) {
       .acknowledged = Zxid::FromValue(m.acknowledged()),
       .standing = std::move(standing),
       .conflict = static_cast<consensus::Conflict>(m.conflict()),
-      .winner_address = std::move(*m.mutable_winner_address())});
+      .winner_address = std::move(*m.mutable_winner_address()),
+      .proven_senior = senior});
 }
 
 }  // namespace

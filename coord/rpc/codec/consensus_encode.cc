@@ -35,17 +35,23 @@ v1::PeerRefusal ToProto(const consensus::Refusal& refusal) {
 
 void PutStanding(const consensus::Standing& standing, v1::Standing& proto) {
   proto.set_founders_hash(standing.founders_hash);
-  proto.set_version(standing.version);
   for (const EnsembleId& id : standing.replaced)
     proto.add_replaced(EncodeEnsembleId(id));
   proto.set_quorum_epoch(standing.quorum_epoch);
   proto.set_quorum_ms(standing.quorum_ms);
+  proto.set_serving_ms(standing.serving_ms);
+  proto.set_parent(EncodeEnsembleId(standing.parent));
+  proto.set_unserved_zxid(standing.unserved_zxid.value());
+  if (standing.successor_age_ms)
+    proto.set_successor_age_ms(*standing.successor_age_ms);
+  proto.set_is_stopped(standing.is_stopped);
 }
 
 void PutProfile(const consensus::Profile& profile, v1::Profile& proto) {
   proto.set_newest_format(profile.newest_format);
   proto.set_first_id(profile.first_id.value);
   proto.set_founders_hash(profile.founders_hash);
+  proto.set_is_observer(profile.is_observer);
 }
 
 void PutRecord(const consensus::Record& record, v1::LogRecord& proto) {
@@ -65,6 +71,7 @@ struct Putter {
     out.set_epoch(m.epoch);
     out.set_last_zxid(m.last_zxid.value());
     out.set_epochs(replica::EncodeEpochs(m.epochs));
+    PutStanding(m.standing, *out.mutable_standing());
   }
   void operator()(const consensus::PreVoteReply& m) {
     v1::PreVoteReply& out = *proto.mutable_pre_vote_reply();
@@ -197,9 +204,14 @@ struct Putter {
     out.set_manifest_hash(m.manifest_hash);
     *out.mutable_refusal() = ToProto(m.refusal);
     out.set_founders(m.founders);
+    if (m.configuration) {
+      out.set_configuration(replica::EncodeConfiguration(*m.configuration));
+    }
   }
   void operator()(const consensus::JoinRequest& m) {
-    PutProfile(m.profile, *proto.mutable_join_request()->mutable_profile());
+    v1::JoinRequest& out = *proto.mutable_join_request();
+    PutProfile(m.profile, *out.mutable_profile());
+    PutStanding(m.standing, *out.mutable_standing());
   }
   void operator()(const consensus::JoinReply& m) {
     v1::JoinReply& out = *proto.mutable_join_reply();
@@ -217,6 +229,7 @@ struct Putter {
     PutStanding(m.standing, *out.mutable_standing());
     out.set_conflict(static_cast<uint32_t>(m.conflict));
     out.set_winner_address(m.winner_address);
+    out.set_proven_senior(EncodeEnsembleId(m.proven_senior));
   }
 };
 

@@ -112,11 +112,13 @@ TEST(PeerCodecTest, EveryFieldIsCarried) {
         message.set_to_displaced(true);
       }
       FindUnset(batch, "", unset);
-      // What not all errors, records and checks have.
+      // What not all errors, records and checks have, and what only release
+      // 0.4.0 sends.
       for (const char* optional :
            {".check.path", ".error.zookeeper_code", ".error.path",
             ".error.rule", ".error.rule_name", ".error.numbers",
-            ".error.retry_after_ms", ".error.leader_address"}) {
+            ".error.retry_after_ms", ".error.leader_address",
+            ".standing.version"}) {
         for (;;) {
           const size_t at = unset.find(absl::StrCat(optional, " "));
           if (at == std::string::npos) break;

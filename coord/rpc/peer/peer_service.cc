@@ -21,6 +21,7 @@
 #include "absl/synchronization/mutex.h"
 #include "coord/base/lineage.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
@@ -44,16 +45,21 @@ namespace {
 // Of one stream: bytes that may wait for the replica.
 constexpr size_t kMaxBytesInFlight = 8 << 20;
 
-// The stream to a lost voter also carries the messages of the member that has
-// taken its address, so it must stay open.
-bool IsForDisplacedVoter(const consensus::Core& /*self*/,
-                         const consensus::Envelope& envelope) {
-  return envelope.to_displaced;
+// A machine that has lost a disk is listed as two members for a while. One
+// stream carries the messages of both, so it must stay open whichever runs.
+bool IsForThisMachine(const consensus::Core& self,
+                      const consensus::Envelope& envelope) {
+  const consensus::Member* own = self.configuration().Find(self.key());
+  return envelope.to_displaced ||
+         (own != nullptr &&
+          (own->displaced ||
+           consensus::IsForSameMachine(envelope, self.hard_state())));
 }
-bool IsForDisplacedVoter(const consensus::Core& self,
-                         const replica::PeerEnvelope& envelope) {
+bool IsForThisMachine(const consensus::Core& self,
+                      const replica::PeerEnvelope& envelope) {
   const consensus::Member* to = self.configuration().Find(envelope.to);
-  return to != nullptr && to->displaced;
+  return to != nullptr &&
+         (to->displaced || to->address == self.options().address);
 }
 
 // Returns the id that the sender's certificate must name: its own, or the one
@@ -94,7 +100,7 @@ absl::Status CheckAddressee(const consensus::Core& self,
   } else if (to.IsNone() && own.IsNone()) {
     found = ", which has no ensemble yet";
   } else if (!to.IsNone() && to != self.key().id &&
-             !IsForDisplacedVoter(self, envelope)) {
+             !IsForThisMachine(self, envelope)) {
     found = "";
   } else {
     return absl::OkStatus();

@@ -38,6 +38,7 @@ constexpr Access kTable[] = {
     {"/quorate.coord.v1.Admin/ChangeState", kAnyRole},
     {"/quorate.coord.v1.Admin/Init", kOperator},
     {"/quorate.coord.v1.Admin/Resume", kOperator},
+    {"/quorate.coord.v1.Admin/Retire", kOperator},
     {"/quorate.coord.v1.Admin/ChangeMembership", kOperator},
     {"/quorate.coord.v1.Admin/TransferLeadership", kOperator},
     {"/quorate.coord.v1.Admin/TakeSnapshot", kOperator},

@@ -8,6 +8,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/membership/stand_in.h"
 #include "coord/tree/path.h"
 #include "coord/zookeeper/protocol/dumps.h"
 
@@ -181,6 +183,7 @@ std::string Settings(const ReplicaSummary& replica, const PortSummary& port) {
 ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
                                absl::string_view word, bool may_stand_alone)
     : id(replica.core().key().id),
+      may_be_healing(consensus::MayBeHealing(replica.core())),
       zxid(replica.state().applied()),
       counters(replica.counters()),
       ephemerals(replica.state().tree().CountEphemerals()),
@@ -191,6 +194,7 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
       voters(replica.core().configuration().voters().size()),
       election_ticks(replica.core().options().election_ms /
                      replica.core().options().heartbeat_ms) {
+  if (may_be_healing) return;
   if (replica.IsReadOnly()) mode = "read-only";
   if (!replica.IsServing()) return;
   const consensus::Core& core = replica.core();
@@ -203,9 +207,14 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
   pending_syncs = leader->reads.size();
   leader_uptime_ms = core.now_ms() - leader->since_ms;
   for (const auto& [peer_id, peer] : leader->peers) {
-    if (!consensus::IsInContact(peer.Facts(core.log()), members.limits(),
-                                core.now_ms()))
+    const consensus::MemberFacts facts = peer.Facts(core.log());
+    const bool stands_in =
+        !members.IsVoter(peer.key) && !facts.is_observer &&
+        consensus::DisplacedVoter(members, *members.Find(peer_id)) != nullptr;
+    if (stands_in ||
+        !consensus::IsInContact(facts, members.limits(), core.now_ms())) {
       continue;
+    }
     ++learners;
     if (peer.state != consensus::Progress::State::kStreaming) continue;
     ++(members.IsVoter(peer.key) ? synced_followers : synced_observers);
@@ -221,7 +230,7 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
   const auto heading = [&port] {
     return "Zookeeper version: " + Version(port) + "\n";
   };
-  if (word == "ruok") return "imok";
+  if (word == "ruok") return replica.may_be_healing ? if_serving("") : "imok";
   if (word == "isro" && replica.mode == "read-only") return "ro";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")

@@ -23,7 +23,8 @@ struct ReplicaSummary {
                  bool may_stand_alone);
 
   MemberId id;
-  std::string mode;  // as ZooKeeper names it; empty if not serving
+  std::string mode;             // as ZooKeeper names it; empty if not serving
+  bool may_be_healing = false;  // see consensus::MayBeHealing()
   consensus::Zxid zxid;
   replica::Counters counters;
   size_t ephemerals = 0;

@@ -102,6 +102,7 @@ absl::StatusOr<Begun> Damage(Stage& stage, SeededRandom& random) {
   const absl::StatusOr<std::string> damage =
       random.Below(3) == 0 ? CutShort(directory, part, random.Next())
                            : FlipBits(directory, part, random.Next());
+  stage.site.ExpectDamage(node);
   const absl::Status started = stage.site.Start(node);
   if (!started.ok()) return started;
   // Such as a member that has no snapshot yet.

@@ -147,8 +147,10 @@ absl::Status Site::Start(Node node) {
           : MemberFlags(RunsAs(node), DataDirectoryOf(node), place);
   {
     const absl::MutexLock lock(&mutex_);
-    const std::vector<std::string>& more = entries_.at(node).flags;
-    flags.insert(flags.end(), more.begin(), more.end());
+    const Entry& entry = entries_.at(node);
+    if (entry.has_lost_disk || !entry.may_be_damaged)
+      flags.insert(flags.end(), entry.flags.begin(), entry.flags.end());
+    if (entry.has_lost_disk) flags.emplace_back("--observer");
   }
   return links_->StartIn(node, [&]() -> absl::Status {
     ASSIGN_OR_RETURN(std::unique_ptr<ChildProcess> process,
@@ -278,6 +280,7 @@ absl::Status Site::Readdress(Node member) {
 absl::Status Site::Wipe(Node node) {
   const NodeState state = StateOf(node);
   QUORATE_CHECK(state == NodeState::kStopped || state == NodeState::kEnded);
+  SetLostDisk(node, !IsBroker(node));
   std::error_code error;
   fs::remove_all(DataDirectoryOf(node), error);
   if (!error) return absl::OkStatus();
@@ -285,6 +288,7 @@ absl::Status Site::Wipe(Node node) {
 }
 
 absl::Status Site::TakeDiskOut(Node node) {
+  SetLostDisk(node, true);
   std::error_code error;
   fs::rename(DataDirectoryOf(node), HomeOf(node) + kDiskOut, error);
   if (!error) return absl::OkStatus();
@@ -293,10 +297,21 @@ absl::Status Site::TakeDiskOut(Node node) {
 
 absl::Status Site::PutDiskBack(Node node) {
   RETURN_IF_ERROR(Wipe(node));
+  SetLostDisk(node, false);
   std::error_code error;
   fs::rename(HomeOf(node) + kDiskOut, DataDirectoryOf(node), error);
   if (!error) return absl::OkStatus();
   return LocalError(absl::StrCat(NameOf(node), ": ", error.message()));
+}
+
+void Site::SetLostDisk(Node node, bool is_lost) {
+  const absl::MutexLock lock(&mutex_);
+  entries_.at(node).has_lost_disk = is_lost;
+}
+
+void Site::ExpectDamage(Node node) {
+  const absl::MutexLock lock(&mutex_);
+  entries_.at(node).may_be_damaged = true;
 }
 
 void Site::Forget(Node member) {

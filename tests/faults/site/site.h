@@ -101,6 +101,8 @@ class Site {
   // Gives it an empty disk, and later its own again. REQUIRES: it does not run.
   absl::Status TakeDiskOut(Node node);
   absl::Status PutDiskBack(Node node);
+  // From now on it exits if it finds its files damaged, instead of healing.
+  void ExpectDamage(Node node);
   // It will never be started again, and is no longer among Members().
   // REQUIRES: it does not run.
   void Forget(Node member);
@@ -149,6 +151,9 @@ class Site {
     bool may_end = true;  // nobody is surprised if it is gone
     bool is_forgotten = false;
     bool has_moved = false;
+    // The checkers know a node by one id, so its later ids must never vote.
+    bool has_lost_disk = false;
+    bool may_be_damaged = false;
   };
 
   Site(SiteOptions options, std::unique_ptr<Links> links)
@@ -158,6 +163,7 @@ class Site {
 
   TlsFiles TlsOf(const std::string& name) const;
   absl::Status Add(Node node, bool is_forgotten = false);
+  void SetLostDisk(Node node, bool is_lost);
   Node RunsAs(Node node) const;
   tools::StartOptions OptionsOf(Node node,
                                 std::vector<std::string> flags) const;

@@ -18,6 +18,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/roles.h"
 
 namespace quorate::simulation {
@@ -71,10 +72,13 @@ bool KeepsMajority(const Cluster& cluster, const Configuration& configuration,
 size_t AutomaticLosses(const Cluster& cluster,
                        const Configuration& configuration, int victim) {
   const consensus::Limits& limits = configuration.limits();
-  if (!limits.auto_promote && !limits.auto_remove_dead) return 0;
   size_t losses = 0;
   for (const Member& member : configuration.members()) {
-    if (member.IsLearner() && !KeepsDisk(cluster, member.Key(), victim)) {
+    const bool may_be_promoted =
+        limits.auto_promote || limits.auto_remove_dead ||
+        consensus::DisplacedVoter(configuration, member) != nullptr;
+    if (member.IsLearner() && may_be_promoted &&
+        !KeepsDisk(cluster, member.Key(), victim)) {
       ++losses;
     }
   }

@@ -56,6 +56,10 @@ constexpr const char* kSteps[] = {
     "ignore removed members",
     "listed address",
     "remove dead learners",
+    "only a proof of age stops",
+    "successor asks first",
+    "replace lost disk",
+    "returned disk",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

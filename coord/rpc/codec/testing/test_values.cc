@@ -174,15 +174,18 @@ class Maker {
     return epochs;
   }
   consensus::Standing AnyStanding() {
-    return {U64(), U64(), {{U64(), U64()}}, U32(), I64()};
+    return {U64(),          {{U64(), U64()}}, U32(), I64(), I64(),
+            {U64(), U64()}, AnyZxid(),        I64(), true};
   }
-  consensus::Profile AnyProfile() { return {U32(), {U64()}, U64()}; }
+  consensus::Profile AnyProfile() { return {U32(), {U64()}, U64(), true}; }
 
   consensus::Message Election(size_t kind) {
     switch (kind) {
       case 0:
-        return consensus::PreVote{
-            .epoch = U32(), .last_zxid = AnyZxid(), .epochs = Epochs()};
+        return consensus::PreVote{.epoch = U32(),
+                                  .last_zxid = AnyZxid(),
+                                  .epochs = Epochs(),
+                                  .standing = AnyStanding()};
       case 1:
         return consensus::PreVoteReply{
             .epoch = U32(), .granted = true, .accepted_epoch = U32()};
@@ -285,10 +288,12 @@ class Maker {
                                   .incarnation = {U64()},
                                   .configuration = AnyConfiguration()};
       case 18:
-        return consensus::FoundingVeto{
-            .manifest_hash = U64(), .refusal = Refusal(), .founders = Text()};
+        return consensus::FoundingVeto{.manifest_hash = U64(),
+                                       .refusal = Refusal(),
+                                       .founders = Text(),
+                                       .configuration = AnyConfiguration()};
       case 19:
-        return consensus::JoinRequest{AnyProfile()};
+        return consensus::JoinRequest{AnyProfile(), AnyStanding()};
       case 20:
         return consensus::JoinReply{.incarnation = {U64()},
                                     .admitted = true,
@@ -299,7 +304,8 @@ class Maker {
                                   .acknowledged = AnyZxid(),
                                   .standing = AnyStanding(),
                                   .conflict = consensus::Conflict::kEnsemble,
-                                  .winner_address = Text()};
+                                  .winner_address = Text(),
+                                  .proven_senior = {U64(), U64()}};
     }
   }
 

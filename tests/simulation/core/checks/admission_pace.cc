@@ -128,7 +128,6 @@ std::string WhyTooQuick(const Configuration& before, const Configuration& after,
 std::string WhyTooBold(const Configuration& before, const Configuration& after,
                        const PaceFacts& facts) {
   const Limits& limits = before.limits();
-  if (!limits.auto_remove_dead) return "nobody asked for it (rule 17)";
   if (facts.since_auto_removal_ms + kSlackMs < limits.stabilisation_ms) {
     return "automatic removals follow too quickly (rule 17)";
   }
@@ -140,6 +139,11 @@ std::string WhyTooBold(const Configuration& before, const Configuration& after,
     const Member* stays = after.Find(id);
     if (stays != nullptr && stays->voter) continue;
     ++gone;
+    const bool machine_stays =
+        after.FindAddress(before.Find(id)->address) != nullptr &&
+        before.Find(id)->displaced;
+    if (!limits.auto_remove_dead && !machine_stays)
+      return "nobody asked for it (rule 17)";
     const auto found = facts.members.find(id);
     if (found == facts.members.end() || found->second.shunned) continue;
     if (found->second.silent_ms + kSlackMs < limits.dead_ms) {

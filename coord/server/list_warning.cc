@@ -1,0 +1,50 @@
+#include "coord/server/list_warning.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "coord/base/ids.h"
+#include "coord/consensus/membership/limits.h"
+
+namespace quorate::server {
+
+std::string DescribeListDifference(const consensus::Manifest& manifest,
+                                   const consensus::Configuration& members) {
+  using Founder = consensus::Manifest::Founder;
+  std::vector<std::string> steps;
+  for (const Founder& listed : manifest.founders) {
+    const consensus::Member* member = members.FindAddress(listed.address);
+    if (member != nullptr && !member->IsLearner()) continue;
+    steps.push_back(absl::StrCat(
+        listed.address, " is listed but does not vote: ",
+        member == nullptr ? "start it with an empty directory, then " : "",
+        "run `quorate member promote ",
+        ToString(member == nullptr ? listed.id : member->id), "`"));
+  }
+  for (const consensus::Member& member : members.members()) {
+    if (member.IsLearner() ||
+        std::ranges::count(manifest.founders, member.address,
+                           &Founder::address) > 0) {
+      continue;
+    }
+    steps.push_back(absl::StrCat(
+        member.address,
+        " votes but is not listed: if it should not, run `quorate member "
+        "remove ",
+        ToString(member.id), "`"));
+  }
+  // These two follow from other flags, and min_voters from the founders.
+  consensus::Limits given = manifest.limits;
+  given.require_tls = members.limits().require_tls;
+  given.max_znode_bytes = members.limits().max_znode_bytes;
+  given.min_voters = members.limits().min_voters;
+  if (given != members.limits()) {
+    steps.emplace_back("the limits differ: see `quorate member limits`");
+  }
+  return absl::StrJoin(steps, "; ");
+}
+
+}  // namespace quorate::server
