@@ -1,14 +1,12 @@
 // LifeCycle: one story of disks that return from the past, on machines of its
-// own. Both simulators play one for each seed. The outcomes are:
+// own. Both simulators play one for each seed, beside hurried_operator.h. The
+// stories show what that operator is not asked for:
 //
-// 1. Two related ensembles do not both serve once they reach each other, and a
-//    successor wins.
-// 2. Only a related ensemble with a quorum stops a member, whatever the clocks
-//    say.
-// 3. No member gives up what it has committed, or serves beside another
+// 1. An ensemble does stop if a successor, or the proof of its age, reaches it.
+// 2. No member gives up what it has committed, or serves beside another
 // history.
 //    Both sides raise an alert.
-// 4. Removed members and clones change nothing.
+// 3. Removed members and clones change nothing.
 
 #ifndef QUORATE_TESTS_SIMULATION_COMMON_LIFE_CYCLE_H_
 #define QUORATE_TESTS_SIMULATION_COMMON_LIFE_CYCLE_H_
@@ -94,14 +92,14 @@ class LifeCycle {
     site_.Write(first);
   }
 
-  // One voter of a retired ensemble boots beside the new one.
+  // A retired ensemble, or one voter of it, boots beside the new one.
   void Leftover() {
     Indices fresh;
     const Indices retired = FoundTwice(fresh);
     site_.Crash(retired);
     site_.Run(kSettle);
     machines_.HealNetwork();
-    site_.Start({retired.front()});
+    site_.Start(Sometimes() ? retired : Indices{retired.front()});
     site_.Run(kWatch);
     site_.Write(fresh);
   }
@@ -238,7 +236,7 @@ class LifeCycle {
     site_.Write(members);
   }
 
-  // Dead spares take all places for learners, and then a voter loses its disk.
+  // Dead spares take all places for learners, and then a voter's machine dies.
   void DeadLearners() {
     site_.limits().auto_remove_dead = true;
     site_.limits().max_learners = 2;
@@ -246,10 +244,11 @@ class LifeCycle {
     site_.Write(founders);
     site_.Crash({site_.Join(founders)});
     site_.Crash({site_.Join(founders)});
-    machines_.Wipe(2, site_.flags(2));
-    site_.Start({2});
-    site_.Await("the machine votes again", [&] {
-      return site_.Serves(2) && machines_.CoreOf(2)->RoleName() != "learner";
+    site_.Crash({2});
+    const int spare = site_.Join(founders);
+    site_.Await("the new machine votes", [&] {
+      return site_.Serves(spare) &&
+             machines_.CoreOf(spare)->RoleName() != "learner";
     });
   }
 

@@ -1,5 +1,5 @@
-// Site: the machines of one story in life_cycle.h, and the checks that run
-// while time passes on them.
+// Site: the machines of life_cycle.h or hurried_operator.h, and the checks that
+// run while time passes on them.
 //
 // It is a template because the simulators link different builds of the core.
 
@@ -36,7 +36,8 @@ struct Flags {
 
 // Machines has these functions, which name a machine by its index:
 //   int Add(Flags)      a machine with an empty disk, which is down
-//   Start, Crash, Wipe(i, Flags), TakeNewId, Rescue, SkewClock
+//   Start, Crash, Wipe(i, Flags), SetFlags(i, Flags), TakeNewId, SkewClock
+//   bool Rescue(i)                        false if it is refused
 //   Image Save(i), Restore(i, Image)      its disk, block by block
 //   const Core* CoreOf(i)                 null while it is down
 //   Write(i), Change(i, MembershipChange), OrderFounding(i)
@@ -58,6 +59,16 @@ class Site {
   consensus::Limits& limits() { return limits_; }
   const Flags& flags(int index) const { return flags_[index]; }
 
+  int size() const { return static_cast<int>(flags_.size()); }
+  Micros now() const { return now_; }
+  void Fail(std::string what) {
+    if (wrong_.empty()) wrong_ = std::move(what);
+  }
+  void Explain(const std::string& why) { absl::StrAppend(&wrong_, ": ", why); }
+
+  // By default, every founder that waits gets the order to found.
+  void StopOrderingFoundings() { orders_foundings_ = false; }
+
   // Only these members may stop in a conflict (outcome 2).
   void MayStop(const Indices& some) {
     may_stop_.insert(some.begin(), some.end());
@@ -74,13 +85,28 @@ class Site {
     return index;
   }
 
-  Indices Found(int count) {
+  // The flags of a founder whose list has the first `count` machines.
+  Flags ListFlags(int index, int count) const {
     consensus::Manifest manifest = {.founders = {}, .limits = limits_};
     for (int i = 0; i < count; ++i)
       manifest.founders.push_back({IdOf(i), AddressOf(i)});
+    return {IdOf(index), AddressOf(index), manifest};
+  }
+  static Flags JoinFlags(int index, const Indices& seeds) {
+    Flags flags = {IdOf(index), AddressOf(index)};
+    for (const int seed : seeds) flags.seeds.push_back(AddressOf(seed));
+    return flags;
+  }
+  // REQUIRES: the machine is down.
+  void SetFlags(int index, const Flags& flags) {
+    flags_[index] = flags;
+    machines_.SetFlags(index, flags);
+  }
+
+  Indices Found(int count) {
     Indices founders;
     for (int i = 0; i < count; ++i)
-      founders.push_back(Add({IdOf(i), AddressOf(i), manifest}));
+      founders.push_back(Add(ListFlags(i, count)));
     Start(founders);
     AwaitLeader(founders);
     Run(kSecond);
@@ -88,10 +114,7 @@ class Site {
   }
 
   int Join(const Indices& members) {
-    const int next = static_cast<int>(flags_.size());
-    Flags flags = {IdOf(next), AddressOf(next)};
-    for (const int member : members) flags.seeds.push_back(AddressOf(member));
-    const int index = Add(std::move(flags));
+    const int index = Add(JoinFlags(size(), members));
     Start({index});
     Await("a learner catches up", [&] { return Serves(index); });
     return index;
@@ -167,8 +190,8 @@ class Site {
   void Run(Micros time) {
     for (; time > 0 && wrong_.empty(); time -= kStep) {
       machines_.RunFor(kStep);
-      for (int index = 0; index < static_cast<int>(flags_.size()); ++index)
-        Supervise(index);
+      now_ += kStep;
+      for (int index = 0; index < size(); ++index) Supervise(index);
       for (const auto& [what, holds] : invariants_) {
         if (wrong_.empty() && !holds()) wrong_ = "it is not true that " + what;
       }
@@ -209,7 +232,7 @@ class Site {
     const consensus::Core* core = machines_.CoreOf(index);
     if (core == nullptr) return;
     if (core->RoleName() == "founding") {
-      machines_.OrderFounding(index);
+      if (orders_foundings_) machines_.OrderFounding(index);
     } else if (!core->IsStopped()) {
       return;
     } else if (consensus::NeedsNewId(*core->stop_reason())) {
@@ -227,6 +250,8 @@ class Site {
   std::set<int> may_stop_;
   std::vector<std::pair<std::string, std::function<bool()>>> invariants_;
   std::string wrong_;
+  Micros now_ = 0;
+  bool orders_foundings_ = true;
 };
 
 }  // namespace quorate::simulation

@@ -7,6 +7,7 @@
 #include "coord/base/check.h"
 #include "coord/base/lineage.h"
 #include "coord/consensus/membership/rescue.h"
+#include "tests/simulation/common/hurried_operator.h"
 #include "tests/simulation/common/life_cycle.h"
 #include "tests/simulation/core/cluster.h"
 
@@ -22,6 +23,9 @@ class StoryMachines {
   void Crash(int index) { cluster_.Crash(index); }
   void Wipe(int index, const Flags& flags) {
     cluster_.Wipe(index);
+    SetFlags(index, flags);
+  }
+  void SetFlags(int index, const Flags& flags) {
     cluster_.member(index).spec() = SpecOf(flags);
   }
   void TakeNewId(int index) {
@@ -30,11 +34,12 @@ class StoryMachines {
     id = SuccessorId(id, cluster_.random().Next());
     Start(index);
   }
-  void Rescue(int index) {
+  bool Rescue(int index) {
     Disk& disk = cluster_.member(index).disk();
-    disk.Rewrite(consensus::RescueMember(disk.Recover().value(),
-                                         {cluster_.random().Next(), 1})
-                     .value());
+    auto rescued = consensus::RescueMember(disk.Recover().value(),
+                                           {cluster_.random().Next(), 1});
+    if (rescued.ok()) disk.Rewrite(*std::move(rescued));
+    return rescued.ok();
   }
   // A core has no wall clock, so only its pace can differ.
   void SkewClock(int index) {
@@ -67,9 +72,10 @@ class StoryMachines {
   Cluster& cluster_;
 };
 
-}  // namespace
-
-Story PlayLifeCycle(const SwarmOptions& options, Trace::Sink sink) {
+// Gives `play` machines of its own, and adds the result to `story`.
+template <typename Play>
+void PlayOnCluster(const SwarmOptions& options, Trace::Sink sink, Story& story,
+                   Play play) {
   ClusterOptions steady = options.cluster;
   // The stories count epochs, and their writes must not start new ones.
   steady.core.last_counter = consensus::Options().last_counter;
@@ -77,12 +83,26 @@ Story PlayLifeCycle(const SwarmOptions& options, Trace::Sink sink) {
   cluster.SetTrace(std::move(sink));
   cluster.DropChecks();
   StoryMachines machines(cluster);
-  Story story;
-  story.name = LifeCycle<StoryMachines>::NameOf(options.seed);
-  story.wrong = LifeCycle(machines, cluster.random()).Play(options.seed);
+  story.wrong = play(machines, cluster.random());
   if (!story.wrong.empty())
     absl::StrAppend(&story.wrong, "\n", cluster.Describe());
-  story.fingerprint = cluster.fingerprint();
+  story.fingerprint ^= cluster.fingerprint();
+}
+
+}  // namespace
+
+Story PlayLifeCycle(const SwarmOptions& options, Trace::Sink sink) {
+  Story story;
+  story.name = LifeCycle<StoryMachines>::NameOf(options.seed);
+  PlayOnCluster(options, sink, story, [&](auto& machines, auto& random) {
+    return LifeCycle(machines, random).Play(options.seed);
+  });
+  if (!story.wrong.empty()) return story;
+  PlayOnCluster(options, std::move(sink), story,
+                [](auto& machines, auto& random) {
+                  return HurriedOperator(machines, random).Play();
+                });
+  if (!story.wrong.empty()) story.name = "hurried operator";
   return story;
 }
 

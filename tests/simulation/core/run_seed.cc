@@ -9,7 +9,6 @@
 #include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/life_cycle.h"
 #include "tests/simulation/core/liveness.h"
-#include "tests/simulation/core/reprovisioning.h"
 #include "tests/simulation/core/scene.h"
 #include "tests/simulation/core/workload.h"
 
@@ -43,14 +42,9 @@ SeedResult RunSeed(const SwarmOptions& options, Trace::Sink sink) {
   Cluster cluster(options.cluster);
   cluster.SetTrace(sink);
   cluster.AddFounders(options.founders, options.limits);
-  std::vector<MemberSpec> first_flags;
-  for (int i = 0; i < cluster.size(); ++i) {
-    first_flags.push_back(cluster.member(i).spec());
-  }
   Scene scene(cluster, options);
   RunSafetyPhase(scene);
   if (cluster.violations().empty()) RunLivenessPhase(scene);
-  if (cluster.violations().empty()) RunReprovisioning(scene, first_flags);
 
   SeedResult result;
   result.fingerprint = cluster.fingerprint();

@@ -8,10 +8,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
+#include "coord/base/lineage.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/file_system.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
+#include "tests/simulation/common/hurried_operator.h"
 #include "tests/simulation/common/life_cycle.h"
 #include "tests/simulation/member/ensemble.h"
 
@@ -38,16 +40,24 @@ class StoryMachines {
   }
   void Wipe(int index, const Flags& flags) {
     ensemble_.member(index).Wipe();
+    SetFlags(index, flags);
+  }
+  void SetFlags(int index, const Flags& flags) {
     ensemble_.member(index).spec() = SpecOf(flags);
   }
+  // The old data is not set aside, because an image has no subdirectories.
   void TakeNewId(int index) {
-    QUORATE_CHECK(ensemble_.member(index).TakeNewId().ok());
+    WholeMember& member = ensemble_.member(index);
+    member.spec().id =
+        SuccessorId(CoreOf(index)->key().id, world_.random.Next());
+    member.Wipe();
+    Start(index);
   }
-  void Rescue(int index) {
+  bool Rescue(int index) {
     const auto stopped =
         replica::StoppedMember::Open(Files(index), WholeMember::kDirectory,
                                      ensemble_.options().member.log, nullptr);
-    QUORATE_CHECK(stopped.value()->Rescue({world_.random.Next(), 1}).ok());
+    return stopped.ok() && (*stopped)->Rescue({world_.random.Next(), 1}).ok();
   }
   void SkewClock(int index) {
     constexpr int64_t kDayMs = 86'400'000;
@@ -136,21 +146,32 @@ class StoryMachines {
   EnsembleWorld& world_;
 };
 
-}  // namespace
-
-void PlayLifeCycle(const EnsembleOptions& options, EnsembleWorld& world) {
+// Gives `play` machines of its own, and reports what it finds wrong.
+template <typename Play>
+void PlayOnEnsemble(const EnsembleOptions& options, EnsembleWorld& world,
+                    Play play) {
   EnsembleOptions steady = options;
   steady.clients.clear();
   // The stories count epochs, and their writes must not start new ones.
   steady.member.replica.core.last_counter = consensus::Options().last_counter;
   const auto ensemble = std::make_unique<Ensemble>(steady);
   StoryMachines machines(*ensemble);
-  const std::string wrong =
-      LifeCycle(machines, ensemble->world().random).Play(options.seed);
+  const std::string wrong = play(machines, ensemble->world().random);
   world.trace.Add(ensemble->world().trace.fingerprint());
+  if (!wrong.empty()) world.Report("life_cycle", wrong);
+}
+
+}  // namespace
+
+void PlayLifeCycle(const EnsembleOptions& options, EnsembleWorld& world) {
   ++world.statistics.outcomes[absl::StrCat(
       "story: ", LifeCycle<StoryMachines>::NameOf(options.seed))];
-  if (!wrong.empty()) world.Report("life_cycle", wrong);
+  PlayOnEnsemble(options, world, [&](auto& machines, auto& random) {
+    return LifeCycle(machines, random).Play(options.seed);
+  });
+  PlayOnEnsemble(options, world, [](auto& machines, auto& random) {
+    return HurriedOperator(machines, random).Play();
+  });
 }
 
 }  // namespace quorate::simulation

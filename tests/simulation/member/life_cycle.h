@@ -1,4 +1,5 @@
-// Plays a story of tests/simulation/common/life_cycle.h on whole members.
+// Plays a story of tests/simulation/common/life_cycle.h on whole members, and
+// then the operator of hurried_operator.h.
 
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_LIFE_CYCLE_H_
 #define QUORATE_TESTS_SIMULATION_MEMBER_LIFE_CYCLE_H_

@@ -16,7 +16,6 @@
 #include "tests/simulation/member/ensemble.h"
 #include "tests/simulation/member/life_cycle.h"
 #include "tests/simulation/member/nemesis.h"
-#include "tests/simulation/member/reprovisioning.h"
 
 namespace quorate::simulation {
 namespace {
@@ -37,9 +36,6 @@ class Run {
     nemesis_.Begin();
     const bool clean = Advance(options_.faulty_phase);
     if (clean && Settle() && BeCalm()) Judge();
-    if (world_.violations.empty() && ensemble_.Leader() >= 0) {
-      RunReprovisioning(ensemble_);
-    }
     if (world_.violations.empty()) PlayLifeCycle(options_, world_);
     return Finish();
   }
