@@ -41,6 +41,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "cluster": [],
         "demo": BROKERD + DRILL,
         "drill": DRILL,
+        "hurried_operator": [],
         "input": BROKERD,
         "life_cycle": [],
         "lock": [],

@@ -16,7 +16,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "member change" "member add" "member promote" "member remove" \
   "member transfer" "member replace" "member can-stop" \
   "member change-state" "member limits" snapshot "snapshot take" "snapshot save" \
-  "snapshot inspect" "snapshot restore" rescue wal "wal dump" "wal verify" cluster \
+  "snapshot inspect" "snapshot restore" rescue retire wal "wal dump" "wal verify" cluster \
   "cluster up" "cluster status" "cluster down" "cluster kill" \
   "cluster pause" "cluster resume" "cluster restart" "cluster add" \
   "cluster logs" "cluster apply" "cluster export" "cluster grow" \

@@ -59,11 +59,10 @@ await_page 1 /metrics 'quorate_conflict{kind="history"} 1'
 await 0 "history_conflict" status --json --endpoints "${at[2]},${at[3]}"
 expect 4 "has stopped again" member resume --timeout 2m
 
-echo "the stopped member rejoins, and is not ready until it votes"
+echo "the stopped member rejoins, and votes again by itself"
 expect 0 "${at[1]} runs as member" member resume --rejoin --timeout 2m
-await_page 1 /readyz "not voting yet in place of member 1"
-await 4 "one more loss would end the quorum" health
-expect 0 "removed {1}" member replace 1
+await 0 "removed {1}" member list
+expect 0 "was made already" member replace 1
 await 0 healthy health
 equal serving "$(curl --silent --noproxy '*' http://127.0.0.1:7401/readyz)" /readyz
 expect 0 "" snapshot from-log m1/removed-1-* lost.snap

@@ -73,6 +73,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddSnapshotVerbs(line, context);
   AddZooKeeperVerbs(line, context);
   AddRescueVerb(line, context);
+  AddRetireVerb(line, context);
   AddDataVerbs(line, context);
   AddWalVerbs(line, context);
   AddClusterVerbs(line, context);

@@ -26,6 +26,7 @@ void AddSessionVerbs(CommandLine& line, Context& context);
 void AddInitVerb(CommandLine& line, Context& context);
 void AddStatusVerb(CommandLine& line, Context& context);
 void AddHealthVerb(CommandLine& line, Context& context);
+void AddRetireVerb(CommandLine& line, Context& context);
 void AddMemberVerbs(CommandLine& line, Context& context);
 void AddSnapshotVerbs(CommandLine& line, Context& context);
 void AddRescueVerb(CommandLine& line, Context& context);

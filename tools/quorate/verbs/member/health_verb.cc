@@ -37,10 +37,12 @@ absl::Status Run(Context& context) {
 }  // namespace
 
 void AddHealthVerb(CommandLine& line, Context& context) {
-  line.AddVerb("health",
-               "exit with 0 only if a quorum confirms its leader in time, the "
-               "endpoints belong to one ensemble, and no lost disk that is "
-               "still healing leaves it without a voter to spare")
+  line.AddVerb(
+          "health",
+          "exit with 0 only if a quorum answers in time. It also fails if "
+          "the endpoints belong to different ensembles, if a related "
+          "ensemble runs, or if a machine that lost its disk does not vote "
+          "yet and no other voter can be spared")
       .Example("quorate health --timeout 2s")
       .Does([&context] { return Run(context); });
 }

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/consensus/membership/older_formats.h"
@@ -33,6 +34,7 @@ using coord::v1::NewMember;
 
 // A newcomer has to prove itself first: minutes, with the default limits.
 constexpr absl::Duration kDefaultRetry = absl::Minutes(5);
+constexpr absl::Duration kJointTimeout = absl::Seconds(5);
 
 struct ReplaceOptions {
   std::string old_member;
@@ -64,10 +66,14 @@ absl::StatusOr<NewMember> FindNewcomer(client::AdminClient& admin,
 }
 
 // Returns the id of the member that has joined from the address of `old_id`, or
-// 0 if none has.
+// 0 if none has. The leader may have made it a voter already.
 uint64_t StandInFor(const MembersResponse& all, uint64_t old_id) {
   const MemberInfo* old = FindMember(all, old_id);
   for (const MemberInfo& member : all.members()) {
+    if (WasRemoved(all, old_id) && member.voter() &&
+        IsSameLineage({member.id()}, {old_id})) {
+      return member.id();
+    }
     if (old != nullptr && member.id() != old_id &&
         (member.stands_in_for() == old_id ||
          member.address() == consensus::WithoutAlias(old->address()))) {
@@ -156,6 +162,40 @@ absl::Status CheckSense(const MembersResponse& all, uint64_t old_id,
   return absl::OkStatus();
 }
 
+absl::StatusOr<ChangeMembershipResponse> Replace(
+    Context& context, const MembersResponse& all,
+    const ChangeMembershipRequest& request, const NewMember& newcomer,
+    const ReplaceOptions& options) {
+  RETURN_IF_ERROR(CheckSense(all, request.remove(0), newcomer));
+  if (FindMember(all, newcomer.id()) == nullptr) {
+    ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+    RETURN_IF_ERROR(AddNewcomer(context, *admin, newcomer, options));
+  }
+  return CarryOut(context, request, options.change);
+}
+
+// Returns `failure`, unless this or another change has made the replacement.
+absl::StatusOr<ChangeMembershipResponse> AwaitReplaced(
+    client::AdminClient& admin, uint64_t old_id, uint64_t new_id,
+    const absl::Status& failure) {
+  const absl::Time deadline = absl::Now() + kJointTimeout;
+  while (absl::Now() < deadline) {
+    const absl::StatusOr<MembersResponse> all = admin.Members();
+    const MemberInfo* member = all.ok() ? FindMember(*all, new_id) : nullptr;
+    if (member == nullptr || !member->voter()) break;
+    if (WasRemoved(*all, old_id)) {
+      ChangeMembershipResponse made;
+      made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
+      made.set_version(all->configuration_version());
+      made.set_configuration(all->configuration());
+      return made;
+    }
+    if (!all->joint()) break;
+    absl::SleepFor(absl::Milliseconds(50));
+  }
+  return failure;
+}
+
 absl::Status RunReplace(Context& context, ReplaceOptions options) {
   ASSIGN_OR_RETURN(const uint64_t old_id, ParseMemberId(options.old_member));
   ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
@@ -174,23 +214,14 @@ absl::Status RunReplace(Context& context, ReplaceOptions options) {
   request.set_change_id(change_id);
   request.add_promote(newcomer.id());
   request.add_remove(old_id);
-  const MemberInfo* known = FindMember(all, newcomer.id());
-  if (WasRemoved(all, old_id) && known != nullptr && known->voter()) {
-    // What is asked for is so already, by this very change or another one.
-    ChangeMembershipResponse made;
-    made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
-    made.set_version(all.configuration_version());
-    made.set_configuration(all.configuration());
-    PrintChange(context.console(), request, made, false);
-    return absl::OkStatus();
+  absl::StatusOr<ChangeMembershipResponse> response =
+      Replace(context, all, request, newcomer, options);
+  // The leader replaces a lost disk by itself, and may have been faster.
+  if (!response.ok()) {
+    response = AwaitReplaced(*admin, old_id, newcomer.id(), response.status());
   }
-  RETURN_IF_ERROR(CheckSense(all, old_id, newcomer));
-  if (known == nullptr) {
-    RETURN_IF_ERROR(AddNewcomer(context, *admin, newcomer, options));
-  }
-  ASSIGN_OR_RETURN(const ChangeMembershipResponse response,
-                   CarryOut(context, request, options.change));
-  PrintChange(context.console(), request, response, options.change.no_wait);
+  RETURN_IF_ERROR(response.status());
+  PrintChange(context.console(), request, *response, options.change.no_wait);
   return absl::OkStatus();
 }
 

@@ -1,6 +1,7 @@
 #include "tools/quorate/verbs/member/membership_check.h"
 
 #include <cstddef>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -11,6 +12,8 @@
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/parallel.h"
+#include "tools/common/text.h"
 #include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/member/statuses.h"
 
@@ -43,9 +46,32 @@ absl::Status CheckHealing(const coord::v1::MembersResponse& all) {
       absl::StrCat("not healthy: member ", stand_in->id(),
                    " does not vote yet in place of member ",
                    stand_in->stands_in_for(),
-                   ", and one more loss would end the quorum; wait for "
-                   "auto_remove_dead, or run `quorate member replace ",
-                   stand_in->stands_in_for(), "`"));
+                   ", and one more loss would end the quorum; the leader "
+                   "promotes it once the rules allow that, and `quorate member "
+                   "list` shows what it waits for"));
+}
+
+// Only the members that call the other ensemble, or are called, know of it.
+absl::Status CheckNoRival(client::AdminClient& probe,
+                          const coord::v1::MembersResponse& all) {
+  const auto ask = [&](const std::string& at) { return probe.Status(at); };
+  for (const StatusAnswer& answer :
+       AskInParallel(AddressesToAsk(probe, all), ask)) {
+    if (!answer.ok() || answer->ensemble_id() != all.ensemble_id() ||
+        answer->rival_ensemble_id().empty() || answer->has_stopped()) {
+      continue;
+    }
+    return RefusedBy(
+        consensus::Rule::kUnanimousBootstrap,
+        absl::StrCat(
+            "not healthy: this ensemble, ", FormatId(all.ensemble_id()),
+            ", has met the related ensemble ",
+            FormatId(answer->rival_ensemble_id()), " at ",
+            answer->rival_address(),
+            "; look at the data of both, and stop the one that you give "
+            "up with `quorate retire ENSEMBLE_ID --endpoints ADDRESS`"));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -58,7 +84,9 @@ absl::Status CheckMembership(Context& context) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   const absl::StatusOr<coord::v1::MembersResponse> all = admin->Members();
   // A client without a role may use `health`, but may not list the members.
-  return all.ok() ? CheckHealing(*all) : absl::OkStatus();
+  if (!all.ok()) return absl::OkStatus();
+  RETURN_IF_ERROR(CheckNoRival(*probe, *all));
+  return CheckHealing(*all);
 }
 
 }  // namespace quorate::tools

@@ -19,6 +19,16 @@ std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin) {
       [&admin](const std::string& endpoint) { return admin.Status(endpoint); });
 }
 
+std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
+                                        const coord::v1::MembersResponse& all) {
+  std::vector<std::string> addresses = admin.endpoints();
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    if (std::ranges::count(addresses, member.address()) == 0)
+      addresses.push_back(member.address());
+  }
+  return addresses;
+}
+
 std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers) {
   std::vector<std::string> ids;
   for (const StatusAnswer& answer : answers) {

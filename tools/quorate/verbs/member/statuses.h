@@ -18,6 +18,11 @@ using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 // Returns one answer for each of the client's endpoints, in their order.
 std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin);
 
+// Returns the client's endpoints, and the addresses of the other members in
+// `all`.
+std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
+                                        const coord::v1::MembersResponse& all);
+
 // Returns the ids of the ensembles that have answered, sorted.
 std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers);
 

@@ -1,0 +1,153 @@
+// retire
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/time/time.h"
+#include "coord/base/status_macros.h"
+#include "coord/client/admin.h"
+#include "coord/consensus/membership/quorum.h"
+#include "coord/runtime/command_line.h"
+#include "proto/coord/v1/admin.pb.h"
+#include "tools/common/console.h"
+#include "tools/common/failure.h"
+#include "tools/common/parallel.h"
+#include "tools/common/text.h"
+#include "tools/quorate/context.h"
+#include "tools/quorate/verbs/member/refusal.h"
+#include "tools/quorate/verbs/member/statuses.h"
+#include "tools/quorate/verbs/verbs.h"
+
+namespace quorate::tools {
+namespace {
+
+constexpr absl::Duration kRetireCallTimeout = absl::Seconds(3);
+constexpr size_t kShortestIdPrefix = 8;
+
+// Returns the ensemble's members as the best informed endpoint knows them.
+absl::StatusOr<coord::v1::MembersResponse> FindEnsemble(
+    client::AdminClient& admin, const std::string& prefix) {
+  const auto lists = AskInParallel(
+      admin.endpoints(),
+      [&](const std::string& endpoint) { return admin.MembersAt(endpoint); });
+  const coord::v1::MembersResponse* newest = nullptr;
+  std::vector<std::string> others;
+  for (const auto& list : lists) {
+    if (!list.ok()) continue;
+    const std::string id = FormatId(list->ensemble_id());
+    if (!absl::StartsWith(id, prefix)) {
+      others.push_back(id);
+    } else if (newest == nullptr || list->configuration_version() >
+                                        newest->configuration_version()) {
+      newest = &*list;
+    }
+  }
+  if (newest != nullptr) return *newest;
+  if (others.empty()) return lists.front().status();
+  return RefusedBy(
+      consensus::Rule::kEnsembleId,
+      absl::StrCat("expected a member of ensemble ", prefix,
+                   " among the endpoints; found only ensemble ", others.front(),
+                   ". Nothing was stopped; check the id and --endpoints"));
+}
+
+// Whether the other voters lack a majority, however a joint change would end.
+bool BlocksEveryQuorum(const coord::v1::MembersResponse& all,
+                       const std::vector<uint64_t>& stopped) {
+  const auto blocks = [&](bool (coord::v1::MemberInfo::*votes)() const) {
+    size_t voters = 0;
+    size_t left = 0;
+    for (const coord::v1::MemberInfo& member : all.members()) {
+      if (!(member.*votes)()) continue;
+      ++voters;
+      if (std::ranges::count(stopped, member.id()) == 0) ++left;
+    }
+    return left < consensus::MajorityOf(voters);
+  };
+  return blocks(&coord::v1::MemberInfo::voter) &&
+         (!all.joint() || blocks(&coord::v1::MemberInfo::outgoing_voter));
+}
+
+absl::Status RunRetire(Context& context, const std::string& id) {
+  if (id.size() < kShortestIdPrefix ||
+      !std::ranges::all_of(id, absl::ascii_isxdigit)) {
+    return UsageError(absl::StrCat(
+        "expected at least the first 8 characters of an ensemble id, as "
+        "`quorate status` shows it; found ",
+        id));
+  }
+  ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(kRetireCallTimeout));
+  ASSIGN_OR_RETURN(const auto all,
+                   FindEnsemble(*admin, absl::AsciiStrToLower(id)));
+  const std::vector<std::string> addresses = AddressesToAsk(*admin, all);
+  coord::v1::RetireRequest request;
+  request.set_ensemble_id(all.ensemble_id());
+  const auto answers = AskInParallel(addresses, [&](const std::string& at) {
+    const absl::Status retired = admin->Retire(at, request);
+    return retired.ok() ? admin->Status(at) : StatusAnswer(retired);
+  });
+  std::vector<uint64_t> stopped;
+  std::vector<uint64_t> missed;
+  absl::Status failure;
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    const bool is_stopped =
+        std::ranges::any_of(answers, [&](const StatusAnswer& answer) {
+          return answer.ok() && answer->member_id() == member.id() &&
+                 answer->role() == "stopped";
+        });
+    (is_stopped ? stopped : missed).push_back(member.id());
+    if (is_stopped) continue;
+    const auto at = std::ranges::find(addresses, member.address());
+    failure.Update(answers[at - addresses.begin()].status());
+  }
+  if (!BlocksEveryQuorum(all, stopped)) {
+    return absl::Status(
+        failure.ok() ? absl::StatusCode::kUnavailable : failure.code(),
+        absl::StrCat("the ensemble can still serve, because members ",
+                     absl::StrJoin(missed, ", "),
+                     " were not stopped: ", failure.message(),
+                     "; repeat the command when they can be reached"));
+  }
+  if (!missed.empty()) {
+    context.console().Remark(
+        absl::StrCat("members ", absl::StrJoin(missed, ", "),
+                     " were not reached, but are too few to serve"));
+  }
+  context.console().Print(
+      {{"ensemble_id", FormatId(all.ensemble_id())},
+       {"stopped", stopped},
+       {"not_reached", missed}},
+      absl::StrCat("retired ensemble ", FormatId(all.ensemble_id()),
+                   ": members ", absl::StrJoin(stopped, ", "),
+                   " have stopped, and keep their data\nto let them join the "
+                   "other ensemble: quorate member resume --rejoin\nto undo "
+                   "this: quorate member resume"));
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+void AddRetireVerb(CommandLine& line, Context& context) {
+  auto id = std::make_shared<std::string>();
+  line.AddVerb("retire",
+               "stop all members of an ensemble that you give up, such as one "
+               "side of a conflict. They keep their data, and stay stopped "
+               "until `member resume`")
+      .Positional("ENSEMBLE_ID", id.get(),
+                  "at least the first 8 characters of its id. One of its "
+                  "members must be among the endpoints")
+      .Example("quorate retire 3f9a01c2 --endpoints d.example:7400")
+      .Does([id, &context] { return RunRetire(context, *id); });
+}
+
+}  // namespace quorate::tools
