@@ -1,6 +1,7 @@
 #include "coord/offline/rescue.h"
 
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/memory/memory.h"
@@ -11,6 +12,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rescue.h"
+#include "coord/replica/first_snapshot.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
 #include "coord/storage/hard_state_file.h"
@@ -57,30 +59,28 @@ absl::StatusOr<std::unique_ptr<StoppedMember>> StoppedMember::Open(
   if (!recovered.ok()) return recovered.status();
   RescueFindings findings = FindingsOf(*recovered);
   findings.copied = opened->storage->is_copy();
-  return absl::WrapUnique(new StoppedMember(std::move(opened->storage),
-                                            std::move(recovered->durable),
-                                            std::move(findings)));
+  return absl::WrapUnique(new StoppedMember(
+      std::move(opened->storage), *std::move(recovered), std::move(findings)));
 }
 
 absl::Status StoppedMember::Check(EnsembleId fresh) const {
-  return consensus::RescueMember(state_, fresh).status();
+  return consensus::RescueMember(recovered_.durable, fresh).status();
 }
 
-absl::Status StoppedMember::Rescue(EnsembleId fresh) {
+absl::Status StoppedMember::Rescue(
+    EnsembleId fresh, const std::optional<consensus::Drill>& drill) {
   absl::StatusOr<DurableState> rescued =
-      consensus::RescueMember(std::move(state_), fresh);
+      consensus::RescueMember(std::move(recovered_.durable), fresh, drill);
   if (!rescued.ok()) return rescued.status();
-  // This one write decides; whatever opens the directory after a crash makes
-  // the record again (Recover).
+  consensus::HardState& hard_state = rescued->hard_state;
+  hard_state.accepted_epoch =
+      consensus::EpochAfterGap(hard_state.accepted_epoch, fresh);
+  // This one write decides; whatever opens the directory after a crash does the
+  // rest (Recover).
   absl::Status status = storage_->Rescue(
-      {.ensemble = fresh, .bytes = EncodeHardState(rescued->hard_state)});
+      {.ensemble = fresh, .bytes = EncodeHardState(hard_state)});
   if (!status.ok()) return status;
-  storage::Batch batch;
-  batch.append.push_back(ToLogRecord(rescued->log.back()));
-  status = storage_->Write(batch);
-  if (status.ok()) status = storage_->Sync();
-  if (status.ok()) status = storage_->Settle();
-  return status;
+  return StoreRescue(*storage_, *rescued, *recovered_.state);
 }
 
 }  // namespace quorate::replica

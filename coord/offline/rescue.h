@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,8 +22,8 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/replica/recovery.h"
 #include "coord/runtime/file_system.h"
 #include "coord/storage/member_storage.h"
@@ -48,7 +49,10 @@ struct RescueFindings {
   const consensus::Member* Self() const;
   // A leader of a later epoch than that of the last record was followed or
   // voted for: it may have committed what is not here.
-  bool MaySurelyLack() const { return accepted_epoch > last.epoch(); }
+  bool MaySurelyLack() const {
+    return accepted_epoch > last.epoch() && configuration != nullptr &&
+           configuration->members().size() > 1;
+  }
 };
 
 class StoppedMember {
@@ -70,17 +74,20 @@ class StoppedMember {
 
   // Does it, durably. Whenever a crash comes, the directory is as it was, or
   // that of the rescued member. Errors as Check(), or of storage. Once only.
-  absl::Status Rescue(EnsembleId fresh);
+  // No client can resume its session afterwards; see RevokeSessions().
+  absl::Status Rescue(
+      EnsembleId fresh,
+      const std::optional<consensus::Drill>& drill = std::nullopt);
 
  private:
   StoppedMember(std::unique_ptr<storage::MemberStorage> storage,
-                consensus::DurableState state, RescueFindings findings)
+                Recovered recovered, RescueFindings findings)
       : storage_(std::move(storage)),
-        state_(std::move(state)),
+        recovered_(std::move(recovered)),
         findings_(std::move(findings)) {}
 
   std::unique_ptr<storage::MemberStorage> storage_;
-  consensus::DurableState state_;
+  Recovered recovered_;
   RescueFindings findings_;
 };
 

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -17,12 +18,14 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
 #include "coord/offline/inspect.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"
@@ -56,6 +59,10 @@ constexpr EnsembleId kFresh = {7, 8};
 // What member 2 of {1 2 3} has: a snapshot at 4:2, and the log up to 4:4.
 constexpr Zxid kSnapshotAt = Zxid(4, 2);
 constexpr Zxid kLast = Zxid(4, 4);
+// The last two records open this session, and create its ephemeral.
+constexpr tree::SessionId kSession = {0x400000003};
+constexpr char kPassword[] = "sixteen bytes!!!";
+constexpr uint64_t kFoundersHash = 77;
 
 storage::LogOptions SmallLog() { return {.segment_bytes = 4096}; }
 
@@ -70,7 +77,7 @@ std::shared_ptr<const Configuration> Founded() {
     members.push_back(std::move(member));
   }
   return std::make_shared<const Configuration>(
-      Configuration::Found(kOld, std::move(members), {}));
+      Configuration::Found(kOld, std::move(members), {}, kFoundersHash));
 }
 
 HardState OldHardState() {
@@ -86,8 +93,13 @@ HardState OldHardState() {
 
 Record TxnRecord(Zxid zxid) {
   tree::Txn txn;
-  txn.body = tree::CreateTxn{"/n" + std::to_string(zxid.counter()), "data",
-                             tree::OpenAcl(), 0};
+  txn.body =
+      tree::CreateTxn{"/n" + std::to_string(zxid.counter()), "data",
+                      tree::OpenAcl(), zxid == kLast ? kSession.value : 0};
+  if (zxid.counter() == 3) {
+    txn.session = kSession;
+    txn.body = tree::CreateSessionTxn{30'000, HashPassword(kPassword)};
+  }
   return {zxid, RecordKind::kTxn, MakeBytes(EncodeTxn(txn)), nullptr};
 }
 
@@ -146,11 +158,12 @@ void MakeMember(FaultFileSystem& files, const HardState& hard_state) {
   ASSERT_TRUE(storage.Settle().ok());
 }
 
-absl::Status Rescue(FaultFileSystem& files, EnsembleId fresh) {
+absl::Status Rescue(FaultFileSystem& files, EnsembleId fresh,
+                    const std::optional<consensus::Drill>& drill = {}) {
   const auto member =
       StoppedMember::Open(files, kDirectory, SmallLog(), nullptr);
   if (!member.ok()) return member.status();
-  return (*member)->Rescue(fresh);
+  return (*member)->Rescue(fresh, drill);
 }
 
 struct Started {
@@ -180,11 +193,19 @@ void ExpectRescued(const Started& started, EnsembleId fresh, EnsembleId parent,
   HardState expected = OldHardState();
   expected.ensemble = fresh;
   expected.voted_for = MemberKey();
+  expected.accepted_epoch = consensus::EpochAfterGap(5, fresh);
   EXPECT_EQ(durable.hard_state, expected);
   EXPECT_EQ(started.storage->parent(), parent);
   EXPECT_EQ(started.storage->log_last(), last) << "not stored";
-  ASSERT_EQ(durable.log.back().zxid, last);
-  const Configuration& configuration = *durable.log.back().configuration;
+  ASSERT_EQ(durable.snapshot->zxid, last);
+  EXPECT_EQ(durable.log_base, last) << "a newcomer could replay the sessions";
+  const StateMachine& state = *started.recovered.state;
+  const tree::Session* session = state.sessions().Find(kSession);
+  ASSERT_NE(session, nullptr);
+  EXPECT_FALSE(PasswordMatches(kSession, session->password, kPassword));
+  EXPECT_NE(state.tree().EphemeralsOf(kSession), nullptr);
+  const Configuration& configuration = *durable.snapshot->configuration;
+  EXPECT_EQ(configuration.replaced(), std::vector{parent});
   EXPECT_EQ(configuration.ensemble(), fresh);
   EXPECT_EQ(configuration.parent(), parent);
   ASSERT_EQ(configuration.members().size(), 1u);
@@ -218,8 +239,8 @@ void ExpectLeads(Started started) {
     }
   }
   EXPECT_TRUE(core.IsLeader());
-  EXPECT_GT(core.log().last().epoch(), 5u) << "an epoch is used once";
-  for (uint32_t i = 1; i <= kLast.counter(); ++i) {
+  EXPECT_GT(core.log().last().epoch(), 10'000u) << "an epoch is used once";
+  for (const uint32_t i : {1, 2, 4}) {
     EXPECT_NE(state.tree().Find("/n" + std::to_string(i)), nullptr);
   }
 }
@@ -301,8 +322,36 @@ TEST(RescueMemberTest, CanBeRescuedAgainWithFilesOfAllThree) {
   ASSERT_TRUE(started.ok()) << started.status();
   const consensus::DurableState& durable = started->recovered.durable;
   EXPECT_EQ(durable.hard_state.ensemble, (EnsembleId{9, 9}));
-  EXPECT_EQ(durable.log.back().configuration->parent(), kFresh);
+  EXPECT_EQ(durable.snapshot->configuration->parent(), kFresh);
   EXPECT_EQ(started->storage->parent(), kFresh);
+}
+
+TEST(RescueMemberTest, ADrillNeverReplacesTheOriginalWhereverItIsInterrupted) {
+  int completed = 0;
+  bool is_done = false;
+  for (uint64_t call = 1; !is_done; ++call) {
+    SCOPED_TRACE(call);
+    FaultFileSystem files(call);
+    MakeMember(files, OldHardState());
+    files.CrashAt(files.calls() + call);
+    is_done = Rescue(files, kFresh, consensus::Drill{"copy:1"}).ok();
+    files.Crash(storage::CrashLoss::kAnySectors);
+    const consensus::DurableState copy = Start(files)->recovered.durable;
+    if (copy.hard_state.ensemble == kOld) continue;
+    const Configuration& configuration = *copy.snapshot->configuration;
+    EXPECT_TRUE(configuration.replaced().empty());
+    EXPECT_EQ(configuration.founders_hash(), 0u);
+    EXPECT_EQ(copy.hard_state.manifest_hash, 0u);
+    const bool has_moved = configuration.FindAddress("copy:1") != nullptr;
+    EXPECT_GE(has_moved, is_done);
+    completed += has_moved ? 0 : 1;
+
+    ASSERT_TRUE(Rescue(files, {9, 9}).ok());
+    EXPECT_EQ(
+        Start(files)->recovered.durable.snapshot->configuration->replaced(),
+        std::vector{kFresh});
+  }
+  EXPECT_GT(completed, 1) << "no crash came between hard state and snapshot";
 }
 
 TEST(RescueMemberTest, RefusesWhoHasNothingToRescue) {

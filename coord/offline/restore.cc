@@ -12,10 +12,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/base/bytes.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rescue.h"
+#include "coord/replica/first_snapshot.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/unfinished_restore.h"
 #include "coord/storage/file_names.h"
@@ -28,13 +30,13 @@ namespace {
 
 using consensus::Configuration;
 using consensus::HardState;
-using consensus::SnapshotMeta;
 using storage::FileSystem;
 using storage::MemberStorage;
 
 constexpr size_t kPieceBytes = 1 << 20;
 
-absl::StatusOr<SnapshotMeta> MetaOf(const RestorePlan& plan) {
+absl::StatusOr<consensus::ConfigurationPtr> ConfigurationOf(
+    const RestorePlan& plan) {
   if (plan.member.id.IsNone() || plan.member.incarnation.IsNone()) {
     return absl::InvalidArgumentError(
         "a restored member needs an id and an incarnation");
@@ -57,9 +59,8 @@ absl::StatusOr<SnapshotMeta> MetaOf(const RestorePlan& plan) {
   parts.parent = plan.parent;
   parts.version = 1;
   parts.format = consensus::kLifeCycleFormat;
-  if (plan.original != nullptr)
-    parts.founders_hash = plan.original->founders_hash();
   if (plan.TakesOver()) {
+    parts.founders_hash = plan.original->founders_hash();
     parts.replaced = plan.original->ReplacedBySuccessor();
   }
   consensus::Member member;
@@ -73,12 +74,7 @@ absl::StatusOr<SnapshotMeta> MetaOf(const RestorePlan& plan) {
   absl::StatusOr<Configuration> configuration =
       Configuration::FromParts(std::move(parts));
   if (!configuration.ok()) return configuration.status();
-  SnapshotMeta meta;
-  meta.zxid = meta.configuration_zxid = plan.zxid;
-  meta.configuration =
-      std::make_shared<const Configuration>(*std::move(configuration));
-  meta.size_bytes = plan.size_bytes;
-  return meta;
+  return std::make_shared<const Configuration>(*std::move(configuration));
 }
 
 // Removes all that this program keeps in a directory; its mark last.
@@ -128,82 +124,80 @@ absl::Status MakeEmpty(FileSystem& files, absl::string_view directory) {
   return absl::OkStatus();
 }
 
-// Copies the content into the storage, where it does not count yet, and loads
-// it to see that it is what the plan says.
-absl::Status Receive(MemberStorage& storage, const RestorePlan& plan,
-                     const ContentSource& content,
-                     const LoadProgress& progress) {
+// Loads the content, and checks that it is what the plan says.
+absl::StatusOr<std::unique_ptr<tree::StateMachine>> LoadContent(
+    const RestorePlan& plan, const ContentSource& content,
+    const LoadProgress& progress) {
   tree::SnapshotLoader loader;
   uint64_t done = 0;
   for (;;) {
-    absl::StatusOr<std::string> piece = content(kPieceBytes);
-    if (!piece.ok()) return piece.status();
-    if (piece->empty()) break;
-    if (absl::Status s = loader.Append(*piece); !s.ok()) return s;
-    storage::Batch batch;
-    const uint64_t size = piece->size();
-    batch.snapshot_pieces.push_back(
-        {plan.zxid, done, MakeBytes(*std::move(piece))});
-    if (absl::Status s = storage.Write(batch); !s.ok()) return s;
-    done += size;
+    ASSIGN_OR_RETURN(const std::string piece, content(kPieceBytes));
+    if (piece.empty()) break;
+    RETURN_IF_ERROR(loader.Append(piece));
+    done += piece.size();
     if (progress) progress(done, plan.size_bytes);
   }
-  const auto state = loader.Finish();
-  if (!state.ok()) return state.status();
-  if (done != plan.size_bytes || (*state)->applied() != plan.zxid) {
+  ASSIGN_OR_RETURN(std::unique_ptr<tree::StateMachine> state, loader.Finish());
+  if (done != plan.size_bytes || state->applied() != plan.zxid) {
     return absl::DataLossError(absl::StrCat(
         "expected a snapshot at ", ToString(plan.zxid), " of ", plan.size_bytes,
-        " bytes, found one at ", ToString((*state)->applied()), " of ", done));
+        " bytes, found one at ", ToString(state->applied()), " of ", done));
   }
-  return absl::OkStatus();
+  return state;
 }
 
-// Puts the received snapshot into effect, and ends the restore.
-absl::Status Finish(MemberStorage& storage, HardState hard_state,
-                    const SnapshotMeta& meta) {
-  storage::Batch install;
-  install.install_snapshot = {.zxid = meta.zxid,
-                              .meta = EncodeSnapshotMeta(meta),
-                              .size_bytes = meta.size_bytes};
-  if (absl::Status s = storage.Write(install); !s.ok()) return s;
-  if (absl::Status s = storage.Sync(); !s.ok()) return s;
-  if (absl::Status s = storage.Settle(); !s.ok()) return s;
-  hard_state.accepted_epoch = meta.zxid.epoch();
+// Stores the state, and ends the restore.
+absl::Status Finish(MemberStorage& storage, const HardState& hard_state,
+                    tree::StateMachine& state,
+                    consensus::ConfigurationPtr configuration) {
+  const EnsembleId ensemble = configuration->ensemble();
+  RETURN_IF_ERROR(
+      InstallFirstSnapshot(storage, state, std::move(configuration)).status());
   // Last, and at once: from here on the member can be started.
   storage::Batch finish;
-  finish.hard_state = {.ensemble = meta.configuration->ensemble(),
+  finish.hard_state = {.ensemble = ensemble,
                        .bytes = EncodeHardState(hard_state)};
   return storage.Write(finish);
 }
 
 absl::Status Fill(FileSystem& files, absl::string_view directory,
-                  const RestorePlan& plan, const SnapshotMeta& meta,
+                  const RestorePlan& plan,
+                  const consensus::ConfigurationPtr& configuration,
                   const ContentSource& content, const LoadProgress& progress) {
-  absl::StatusOr<storage::OpenedStorage> opened =
-      MemberStorage::Open(files, directory, plan.log);
-  if (!opened.ok()) return opened.status();
-  MemberStorage& storage = *opened->storage;
-  if (absl::Status s = Receive(storage, plan, content, progress); !s.ok()) {
-    return s;
-  }
+  ASSIGN_OR_RETURN(const storage::OpenedStorage opened,
+                   MemberStorage::Open(files, directory, plan.log));
+  ASSIGN_OR_RETURN(const std::unique_ptr<tree::StateMachine> state,
+                   LoadContent(plan, content, progress));
   HardState hard_state;
   hard_state.member = plan.member.id;
   hard_state.incarnation = plan.member.incarnation;
-  return Finish(storage, hard_state, meta);
+  hard_state.accepted_epoch = plan.zxid.epoch();
+  if (plan.MayLackWrites()) {
+    RevokeSessions(*state);
+    hard_state.accepted_epoch =
+        consensus::EpochAfterGap(plan.zxid.epoch(), plan.ensemble);
+  }
+  return Finish(*opened.storage, hard_state, *state, configuration);
 }
 
 }  // namespace
 
 bool RestorePlan::TakesOver() const {
-  return original != nullptr && original->FindAddress(address) != nullptr;
+  return !drill && original != nullptr &&
+         original->FindAddress(address) != nullptr;
+}
+
+bool RestorePlan::MayLackWrites() const {
+  return original != nullptr &&
+         original->FindAddress(kImportedAddress) == nullptr;
 }
 
 absl::Status RestoreMember(FileSystem& files, absl::string_view directory,
                            const RestorePlan& plan,
                            const ContentSource& content,
                            const LoadProgress& progress) {
-  const absl::StatusOr<SnapshotMeta> meta = MetaOf(plan);
-  if (!meta.ok()) return meta.status();
+  ASSIGN_OR_RETURN(const consensus::ConfigurationPtr configuration,
+                   ConfigurationOf(plan));
   if (absl::Status s = files.CreateDirectory(directory); !s.ok()) return s;
   if (absl::Status s = MakeEmpty(files, directory); !s.ok()) return s;
   absl::Status status = MemberStorage::Format(
@@ -211,7 +205,7 @@ absl::Status RestoreMember(FileSystem& files, absl::string_view directory,
       {.ensemble = EnsembleId(), .bytes = std::string(kUnfinishedRestore)},
       plan.log);
   if (!status.ok()) return status;
-  status = Fill(files, directory, plan, *meta, content, progress);
+  status = Fill(files, directory, plan, configuration, content, progress);
   if (status.ok()) return status;
   // If this fails too, the mark stays and the next attempt clears up.
   if (absl::Status s = Clear(files, directory); !s.ok()) {
@@ -231,18 +225,9 @@ absl::Status FoundFromCopy(MemberStorage& storage, const HardState& founder,
   mark.hard_state = {.ensemble = EnsembleId(),
                      .bytes = std::string(kUnfinishedRestore)};
   if (absl::Status s = storage.Write(mark); !s.ok()) return s;
-  SnapshotMeta meta;
-  meta.zxid = meta.configuration_zxid = state.applied();
-  meta.configuration = std::move(configuration);
-  tree::Snapshot snapshot(state);
-  for (std::string piece; snapshot.Next(kPieceBytes, piece); piece.clear()) {
-    storage::Batch batch;
-    batch.snapshot_pieces.push_back(
-        {meta.zxid, meta.size_bytes, MakeBytes(piece)});
-    if (absl::Status s = storage.Write(batch); !s.ok()) return s;
-    meta.size_bytes += piece.size();
-  }
-  return Finish(storage, founder, meta);
+  HardState hard_state = founder;
+  hard_state.accepted_epoch = state.applied().epoch();
+  return Finish(storage, hard_state, state, std::move(configuration));
 }
 
 absl::Status ClearUnfinishedRestore(FileSystem& files,

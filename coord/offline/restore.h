@@ -3,7 +3,9 @@
 // For when an ensemble is lost as a whole, or a copy of its state is wanted
 // elsewhere. The member is the only voter of an ensemble with a fresh id that
 // names the old one as its parent (rule 23): members and clients of the old one
-// refuse it, and clients must be told to follow. Others join it as learners.
+// refuse it, and clients must be told to follow. Others join it as learners. No
+// client can resume its session, unless the snapshot was made from ZooKeeper's
+// files.
 //
 // Offline: the directory must be in no one's use. May take as long as reading
 // and writing the snapshot does.
@@ -29,6 +31,10 @@
 
 namespace quorate::replica {
 
+// The address of the only member in a snapshot that was made from ZooKeeper's
+// files. Released files are recognised by it, so it must not change.
+inline constexpr char kImportedAddress[] = "imported-from-zookeeper:2181";
+
 struct RestorePlan {
   MemberKey member;          // with a freshly drawn incarnation
   std::string address;       // where its peers and clients will reach it
@@ -40,11 +46,15 @@ struct RestorePlan {
   storage::LogOptions log;
   // The snapshot's configuration; may be null. See TakesOver().
   consensus::ConfigurationPtr original = nullptr;
+  bool drill = false;
 
-  // Whether `address` is one of the original's. The restored ensemble then
-  // replaces it, and its members stop when they reach this one. Elsewhere, the
-  // restored ensemble is an unrelated copy.
+  // Whether `address` is one of the original's, and this is no drill. The
+  // restored ensemble then replaces the original, whose members stop when they
+  // reach this one. Otherwise it is an unrelated copy; see consensus::Drill.
   bool TakesOver() const;
+  // Whether the snapshot is of an ensemble that may have gone on afterwards.
+  // ZooKeeper's files are imported only once it has stopped.
+  bool MayLackWrites() const;
 };
 
 // A file of this name in a founder's directory lets it found an ensemble from

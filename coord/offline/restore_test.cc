@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/bytes.h"
 #include "coord/consensus/core.h"
+#include "coord/replica/sessions/password.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "coord/tree/snapshot/snapshot.h"
@@ -159,6 +160,65 @@ TEST(RestoreTest, TheMemberLeadsAndGoesOn) {
   EXPECT_TRUE(core.IsLeader());
   EXPECT_NE(state.tree().Find("/a/new"), nullptr);
   EXPECT_NE(state.tree().Find("/a/b"), nullptr);
+}
+
+// A plan for the backup of an ensemble whose only member is at `address`.
+RestorePlan PlanWithOriginal(const std::string& address) {
+  RestorePlan plan = Plan();
+  plan.original = std::make_shared<const consensus::Configuration>(
+      consensus::Configuration::Found(plan.parent, {{{1}, {1}, address, true}},
+                                      {}, /*founders_hash=*/77));
+  return plan;
+}
+
+TEST(RestoreTest, ReplacesTheOriginalOnlyAtItsAddressAndOutsideADrill) {
+  for (const bool is_elsewhere : {false, true}) {
+    for (const bool drill : {false, true}) {
+      RestorePlan plan =
+          PlanWithOriginal(is_elsewhere ? "a:1" : Plan().address);
+      plan.drill = drill;
+      FaultFileSystem files(1);
+      ASSERT_TRUE(Restore(files, plan).ok());
+      const auto restored = Start(files)->durable.snapshot->configuration;
+      const bool is_copy = is_elsewhere || drill;
+      EXPECT_EQ(restored->replaced().empty(), is_copy);
+      EXPECT_EQ(restored->founders_hash() == 0, is_copy);
+    }
+  }
+}
+
+TEST(RestoreTest, OnlySessionsFromZooKeeperCanBeResumed) {
+  constexpr tree::SessionId kSession = {0x700000001};
+  StateMachine saved;
+  tree::Txn txn;
+  txn.session = kSession;
+  txn.body = tree::CreateSessionTxn{30'000, DerivedPassword(kSession)};
+  ASSERT_TRUE(saved.Apply(Zxid(7, 1), txn).ok());
+  txn.body = tree::CreateTxn{"/lock", "", tree::OpenAcl(), kSession.value};
+  ASSERT_TRUE(saved.Apply(Zxid(7, 3), txn).ok());
+  std::string content;
+  for (tree::Snapshot snapshot(saved); snapshot.Next(1 << 16, content);) {
+  }
+  for (const std::string origin : {"host:2181", "a:1", kImportedAddress}) {
+    SCOPED_TRACE(origin);
+    RestorePlan plan = PlanWithOriginal(origin);
+    plan.size_bytes = content.size();
+    FaultFileSystem files(1);
+    ASSERT_TRUE(
+        RestoreMember(files, kDirectory, plan, From(content), nullptr).ok());
+    const absl::StatusOr<Recovered> restored = Start(files);
+    ASSERT_TRUE(restored.ok()) << restored.status();
+    const tree::Session* session = restored->state->sessions().Find(kSession);
+    ASSERT_NE(session, nullptr);
+    EXPECT_NE(restored->state->tree().Find("/lock"), nullptr);
+    const bool is_import = origin == kImportedAddress;
+    EXPECT_EQ(
+        PasswordMatches(kSession, session->password, DerivedPassword(kSession)),
+        is_import);
+    EXPECT_FALSE(!is_import && PasswordMatches(kSession, session->password,
+                                               RevokedPassword()));
+    EXPECT_EQ(restored->durable.hard_state.accepted_epoch < 10'000, is_import);
+  }
 }
 
 TEST(RestoreTest, RefusesPlansThatMakeNoSense) {

@@ -14,6 +14,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/rescue.h"
+#include "coord/replica/first_snapshot.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/unfinished_restore.h"
 #include "coord/storage/log_record.h"
@@ -124,10 +125,9 @@ absl::StatusOr<Recovered> Recover(storage::MemberStorage& storage,
       !consensus::FinishRescue(recovered->durable)) {
     return recovered;
   }
-  storage::Batch batch;
-  batch.append.push_back(ToLogRecord(recovered->durable.log.back()));
-  if (absl::Status s = storage.Write(batch); !s.ok()) return s;
-  if (absl::Status s = storage.Sync(); !s.ok()) return s;
+  const absl::Status stored =
+      StoreRescue(storage, recovered->durable, *recovered->state);
+  if (!stored.ok()) return stored;
   return recovered;
 }
 

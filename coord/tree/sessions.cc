@@ -67,6 +67,16 @@ bool SessionTable::BeginClose(SessionId id, int64_t request_id) {
   return true;
 }
 
+void SessionTable::ReplacePasswords(const std::string& password) {
+  for (const auto& [id, session] : sessions_) {
+    Observe(id, session.get());
+    digest_ -= session->hash;
+    session->password = password;
+    session->hash = HashOf(id, *session);
+    digest_ += session->hash;
+  }
+}
+
 bool SessionTable::Remember(SessionId id, int64_t request_id,
                             int64_t acked_through,
                             const RememberedResult& result) {

@@ -74,6 +74,8 @@ class SessionTable {
   bool Close(SessionId id);
   // Marks it as closing. False if it is not open.
   bool BeginClose(SessionId id, int64_t request_id);
+  // Gives every open session this password.
+  void ReplacePasswords(const std::string& password);
 
   // Notes that the session's write `request_id` was applied with `result`, and
   // forgets the results up to `acked_through`. False, with nothing changed, if

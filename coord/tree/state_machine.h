@@ -13,6 +13,7 @@
 #define QUORATE_COORD_TREE_STATE_MACHINE_H_
 
 #include <memory>
+#include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -54,6 +55,11 @@ class StateMachine {
   // Notes a committed record that holds no txn, such as NEWLEADER.
   // InvalidArgument as above.
   absl::Status Skip(Zxid zxid);
+
+  // No txn does this, so it is only for the first state of a new ensemble.
+  void ReplacePasswords(const std::string& password) {
+    sessions_.ReplacePasswords(password);
+  }
 
   // The last record applied or skipped; 0:0: none.
   Zxid applied() const { return applied_; }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -39,15 +40,27 @@ absl::Status CheckMember(const HardState& hard_state) {
   return absl::OkStatus();
 }
 
+absl::StatusOr<Configuration> AsUnrelatedCopy(const Configuration& successor,
+                                              const Drill& drill) {
+  Configuration::Parts parts = successor.parts();
+  parts.replaced.clear();
+  parts.founders_hash = 0;
+  if (!drill.address.empty()) parts.members.front().address = drill.address;
+  return Configuration::FromParts(std::move(parts));
+}
+
 // The record that makes the member the only voter of ensemble `fresh`. The same
 // state gives the same record, so that it can be made again after a crash.
-const Record& AppendRescue(DurableState& state, const Configuration& newest,
-                           EnsembleId fresh) {
+absl::Status AppendRescue(DurableState& state, const Configuration& newest,
+                          EnsembleId fresh, const std::optional<Drill>& drill) {
+  absl::StatusOr<Configuration> next = newest.Rescue(
+      state.hard_state.member, fresh, FirstIdOf(state.hard_state));
+  if (drill) next = AsUnrelatedCopy(*next, *drill);
+  if (!next.ok()) return next.status();
   state.log.push_back(
       {LastZxid(state).Next(), RecordKind::kConfiguration, nullptr,
-       std::make_shared<const Configuration>(newest.Rescue(
-           state.hard_state.member, fresh, FirstIdOf(state.hard_state)))});
-  return state.log.back();
+       std::make_shared<const Configuration>(*std::move(next))});
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -64,7 +77,8 @@ Zxid LastZxid(const DurableState& state) {
 }
 
 absl::StatusOr<DurableState> RescueMember(DurableState stopped,
-                                          EnsembleId fresh) {
+                                          EnsembleId fresh,
+                                          const std::optional<Drill>& drill) {
   absl::Status status = CheckMember(stopped.hard_state);
   if (!status.ok()) return status;
   const ConfigurationPtr newest = NewestConfiguration(stopped);
@@ -97,9 +111,16 @@ absl::StatusOr<DurableState> RescueMember(DurableState stopped,
   }
 
   DurableState state = std::move(stopped);
-  const Record& record = AppendRescue(state, *newest, fresh);
-  state.hard_state.ensemble = record.configuration->ensemble();
-  state.hard_state.voted_for = MemberKey();
+  status = AppendRescue(state, *newest, fresh, drill);
+  if (!status.ok()) return status;
+  state.hard_state.ensemble = state.log.back().configuration->ensemble();
+  // The vote is free for this use, because the first election is in a later
+  // epoch: it shows FinishRescue() whether a drill was meant.
+  state.hard_state.voted_for = drill ? self : MemberKey();
+  if (drill) {
+    state.hard_state.manifest_hash = 0;
+    state.hard_state.fixed_manifest_hash = 0;
+  }
   // In a copy of a member that ran, the hard state may be older than the log.
   state.hard_state.accepted_epoch =
       std::max(state.hard_state.accepted_epoch, last.epoch());
@@ -120,8 +141,17 @@ bool FinishRescue(DurableState& state) {
       LastZxid(state).counter() == std::numeric_limits<uint32_t>::max()) {
     return false;
   }
-  AppendRescue(state, *newest, hard_state.ensemble);
-  return true;
+  std::optional<Drill> drill;
+  if (!hard_state.voted_for.IsNone()) drill.emplace();
+  return AppendRescue(state, *newest, hard_state.ensemble, drill).ok();
+}
+
+Epoch EpochAfterGap(Epoch epoch, EnsembleId fresh) {
+  constexpr Epoch kLeastGap = 10'000;
+  // ZooKeeper's clients take zxids as signed numbers.
+  constexpr Epoch kHighest = std::numeric_limits<int32_t>::max() / 2;
+  if (epoch >= kHighest) return epoch;
+  return epoch + kLeastGap + static_cast<Epoch>(fresh.low % kLeastGap);
 }
 
 }  // namespace quorate::consensus

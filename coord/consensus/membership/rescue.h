@@ -14,6 +14,9 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_RESCUE_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_RESCUE_H_
 
+#include <optional>
+#include <string>
+
 #include "absl/status/statusor.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
@@ -21,6 +24,13 @@
 #include "coord/consensus/membership/configuration.h"
 
 namespace quorate::consensus {
+
+// Asks for an unrelated copy instead of a successor. The copy names its parent,
+// but replaces no ensemble and shares its founders with none, so neither it nor
+// its own successors can stop the original.
+struct Drill {
+  std::string address;  // of the member in the copy; empty: as before
+};
 
 // The state that the member is to be started with, made from that it was
 // stopped with: a configuration record behind the last one, the new ensemble id
@@ -33,12 +43,21 @@ namespace quorate::consensus {
 // or is not in its newest configuration. ResourceExhausted: no record fits into
 // the last epoch any more. DataLoss: the parts of `stopped` contradict each
 // other.
-absl::StatusOr<DurableState> RescueMember(DurableState stopped,
-                                          EnsembleId fresh);
+absl::StatusOr<DurableState> RescueMember(
+    DurableState stopped, EnsembleId fresh,
+    const std::optional<Drill>& drill = std::nullopt);
+
+// The accepted epoch with which the ensemble `fresh` begins if its data ends in
+// `epoch`. The lost history may have gone on for many epochs, and its clients
+// remember those zxids and the session ids made from them. After the gap, such
+// a client is answered that its session has expired, and its id is not used
+// again. The gap depends on `fresh`, because one backup can be restored twice.
+Epoch EpochAfterGap(Epoch epoch, EnsembleId fresh);
 
 // The hard state is stored first: it says to which ensemble all the rest
 // belongs. If a crash came before the record, this appends that to `state.log`
-// and returns true. False: nothing is missing, or no rescue explains it.
+// and returns true. A drill stays a drill, but keeps its old address. False:
+// nothing is missing, or no rescue explains it.
 bool FinishRescue(DurableState& state);
 
 // The newest configuration in the state; nullptr: it holds none.

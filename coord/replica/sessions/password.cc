@@ -37,6 +37,12 @@ std::string HashOfStored(const std::string& stored) {
   return IsPasswordHash(stored) ? stored : HashPassword(stored);
 }
 
+std::string RevokedPassword() {
+  std::string hash(kHashTag);
+  hash.resize(tree::kSessionPasswordBytes, '\0');
+  return hash;
+}
+
 // ZooKeeper takes the first bytes of a java.util.Random that it seeds with the
 // id and a constant. Java's specification fixes that generator.
 std::string DerivedPassword(tree::SessionId id) {

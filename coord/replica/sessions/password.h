@@ -22,6 +22,10 @@ bool IsPasswordHash(absl::string_view stored);
 // Returns the hash of a session's password, in whichever form it is stored.
 std::string HashOfStored(const std::string& stored);
 
+// Returns a hash that belongs to no password, so nobody can resume a session
+// that has it.
+std::string RevokedPassword();
+
 // Returns the password that ZooKeeper derives from a session's id, and the only
 // one that it accepts. Anyone can compute it.
 std::string DerivedPassword(tree::SessionId id);

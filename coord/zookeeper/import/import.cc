@@ -11,6 +11,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/offline/restore.h"
 #include "coord/offline/saved_state.h"
 #include "coord/replica/record_codec.h"
 #include "coord/tree/state_machine.h"
@@ -19,12 +20,13 @@
 namespace quorate::zookeeper::importer {
 namespace {
 
-// A saved snapshot needs a configuration. A restore takes only its limits.
+// A saved snapshot needs a configuration. A restore takes its limits, and sees
+// from the address that the sessions may be resumed.
 std::string PlaceholderMeta(const ImportOptions& options, Zxid zxid) {
   consensus::Member member;
   member.id = {1};
   member.incarnation = {1};
-  member.address = "imported-from-zookeeper:2181";
+  member.address = replica::kImportedAddress;
   member.voter = true;
   consensus::SnapshotMeta meta;
   meta.zxid = meta.configuration_zxid = zxid;
