@@ -78,6 +78,8 @@ if [[ "${new}" == "${old}" ]]; then fail "the ensemble id is the same"; fi
 expect 0 "\"parent_ensemble_id\":\"${old}\"" status --json
 for i in 1 2 3 4 5 6 7 8 9 10; do equal "v${i}" "$(quorate get "/data/${i}")" "/data/${i}"; done
 quorate create /after rescue > /dev/null
+# The history from before the rescue can still be read.
+expect 0 "" snapshot from-log "${data}" "${SCRATCH}/before" --before "${last}"
 
 # A client that remembers the old ensemble is told how to follow.
 expect 4 "was rescued or restored" get /data/1 --pin-file "${pin}"
@@ -162,6 +164,15 @@ cp --archive "${QUORATE_DIR}" "${SCRATCH}/copy"
 quorate cluster up > /dev/null
 expect 4 "This is a copy: use the original" rescue --member 3 \
   --dir "${SCRATCH}/copy" --confirm "${old}"
+# A drill is allowed, and its copy serves beside the original.
+cp --archive "${SCRATCH}/copy/member-3/data" "${SCRATCH}/drill"
+free_address
+expect 2 "--address needs --drill" rescue "${SCRATCH}/drill" --address "${address}"
+expect 0 '"replaces_parent":false' rescue "${SCRATCH}/drill" --drill \
+  --address "${address}" --confirm "${old}" --json
+start_coordd drill --listen "${address}"
+await 0 "along" get /moved --endpoints "${address}"
+expect 0 "along" get /moved
 quorate cluster down > /dev/null
 rm --recursive "${QUORATE_DIR}"
 export QUORATE_DIR="${SCRATCH}/copy"

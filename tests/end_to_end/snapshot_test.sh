@@ -74,6 +74,25 @@ for signal in INT KILL; do
 done
 expect 5 "No such file" snapshot save "${SCRATCH}/none/backup.snap"
 
+# --- An ensemble that serves is not replaced ---------------------------------------
+address=$(address_in "${dir}" 3)
+expect 4 "is still serving*start it with an empty directory" \
+  snapshot restore "${file}" "${SCRATCH}/drill" --id 3 --address "${address}"
+if [[ -e "${SCRATCH}/drill" ]]; then fail "a refused restore left a directory"; fi
+# A drill does no harm, even where the original's members call it.
+quorate cluster kill 3 > /dev/null
+expect 0 '"replaces_parent":false' snapshot restore "${file}" "${SCRATCH}/drill" \
+  --id 3 --address "${address}" --drill --json
+start_coordd drill --listen "${address}"
+drilling=$!
+await_text "${log}" "refused a message"
+await 0 "" put /beside drill --endpoints "$(address_in "${dir}" 1)"
+kill "${drilling}"
+wait "${drilling}" || true
+quorate cluster restart 3 > /dev/null
+await 0 drill get /beside --endpoints "${address}"
+
+# --- Saved while members are down --------------------------------------------------
 # What is wrong here is not hidden by the first member, which is down.
 quorate cluster kill 1 > /dev/null
 expect 5 "No such file" snapshot save "${SCRATCH}/none/backup.snap"

@@ -32,6 +32,7 @@ folder_library(
         "//coord/runtime:file_system",
         "//coord/runtime/tls",
         "//coord/storage",
+        "//coord/tree",
         "//proto/coord/v1:admin_proto",
         "//tools/common",
         "//tools/provision",

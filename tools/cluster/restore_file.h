@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "tools/cluster/replace_check.h"
 #include "tools/common/console.h"
 
 namespace quorate::tools {
@@ -21,6 +22,9 @@ struct RestoreOrder {
   uint64_t id = 1;
   std::string address;  // where peers and clients will reach the member
   std::optional<bool> require_tls = {};  // unset: as in the snapshot
+  // For CheckMayReplace(). Without it the restore is a drill, so no ensemble is
+  // ever replaced unasked.
+  AskMembers ask = {};
 };
 
 struct Restored {
@@ -28,12 +32,18 @@ struct Restored {
   EnsembleId parent;    // the one that the snapshot is of
   consensus::Zxid zxid;
   bool takes_over = false;  // see replica::RestorePlan::TakesOver()
+  bool keeps_sessions = false;
 };
 
 // Shows its progress. Local: the file is damaged or none, the directory is not
 // empty, or it could not be written; nothing is left that could be started.
+// Refused: see CheckMayReplace().
 absl::StatusOr<Restored> RestoreFile(const Console& console,
                                      const RestoreOrder& order);
+
+// The same for an ensemble that begins with an empty tree. `order.file` is not
+// used.
+absl::StatusOr<EnsembleId> FoundWithEmptyTree(const RestoreOrder& order);
 
 // A random id for a new ensemble.
 EnsembleId DrawEnsembleId();

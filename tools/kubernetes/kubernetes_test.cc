@@ -6,10 +6,13 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "coord/offline/rescue.h"
 #include "coord/runtime/json.h"
+#include "coord/runtime/posix_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/cluster/restore_file.h"
 #include "tools/kubernetes/api.h"
 #include "tools/kubernetes/convergence.h"
 #include "tools/kubernetes/pod.h"
@@ -149,7 +152,7 @@ class ReleaseTest : public ::testing::Test {
         status.set_address(address);
         status.set_ensemble_id(others_ensemble_);
         answers[address] = status;
-        if (!others_run_) answers[address] = absl::UnavailableError("down");
+        if (!others_run_) answers[address] = silence_;
       }
       return answers;
     };
@@ -163,6 +166,7 @@ class ReleaseTest : public ::testing::Test {
   Console console_{output_, output_};
   FakeApi api_;
   bool others_run_ = true;
+  absl::Status silence_ = absl::UnavailableError("down");
   std::string others_ensemble_;
 };
 
@@ -221,6 +225,31 @@ TEST_F(ReleaseTest, RescuesOneCopyAndSetsTheOthersAside) {
   EXPECT_EQ(Prepare(1), "");
   EXPECT_FALSE(std::filesystem::exists(Directory(1)));
   EXPECT_TRUE(std::filesystem::exists(Directory(1) + "." + old));
+}
+
+TEST_F(ReleaseTest, DoesNotRescueWhileAMemberDeniesTheQuestion) {
+  ASSERT_EQ(Prepare(0), "");
+  OrderRescue("my-zk-0");
+  others_run_ = false;
+  silence_ = absl::UnauthenticatedError("another CA");
+  EXPECT_THAT(Prepare(0), HasSubstr("cannot tell"));
+}
+
+TEST_F(ReleaseTest, ARescueInAnotherNamespaceIsADrill) {
+  ASSERT_TRUE(FoundWithEmptyTree({.file = "",
+                                  .directory = Directory(2),
+                                  .address = "my-zk-2.production.svc:7400"})
+                  .ok());
+  ASSERT_EQ(Prepare(2), "");
+  OrderRescue("my-zk-2");
+  others_run_ = false;
+  ASSERT_EQ(Prepare(2), "");
+  const auto files = storage::MakePosixFileSystem();
+  const auto copy = replica::StoppedMember::Open(
+      *files, Directory(2), {.segment_bytes = 4 << 20}, {});
+  ASSERT_TRUE(copy.ok()) << copy.status();
+  EXPECT_THAT((*copy)->findings().configuration->replaced(), IsEmpty());
+  EXPECT_EQ((*copy)->findings().Self()->address, PodAt(2).AddressOf(2));
 }
 
 TEST_F(ReleaseTest, DeletesOnlyOutdatedPodsWhoseMemberDoesNotRun) {

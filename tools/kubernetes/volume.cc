@@ -13,16 +13,13 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/base/zxid.h"
-#include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/offline/rescue.h"
-#include "coord/offline/saved_state.h"
-#include "coord/replica/record_codec.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/hard_state_file.h"
-#include "coord/tree/state_machine.h"
+#include "tools/cluster/replace_check.h"
 #include "tools/cluster/restore_file.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/atomic_file.h"
@@ -119,24 +116,10 @@ absl::Status Volume::Found() {
     if (!answer->ensemble_id().empty())
       return release_.WriteRecord({FormatId(answer->ensemble_id())});
   }
-  std::string snapshot = options_.snapshot;
-  const std::string empty_tree = options_.directory + ".empty";
-  if (snapshot.empty()) {
-    snapshot = empty_tree;
-    RETURN_IF_ERROR(SaveEmptyTree(snapshot));
-  } else if (!FileExists(snapshot)) {
-    return LocalError("waiting for the snapshot " + snapshot);
-  }
   const std::string fresh = options_.directory + ".new";
   RETURN_IF_ERROR(RemoveAll(fresh));
-  ASSIGN_OR_RETURN(
-      const Restored restored,
-      RestoreFile(console_, {.file = snapshot,
-                             .directory = fresh,
-                             .address = release_.pod().AddressOf(0),
-                             .require_tls = options_.require_tls}));
-  RETURN_IF_ERROR(RemoveAll(empty_tree));
-  const std::string ensemble = ToString(restored.ensemble);
+  ASSIGN_OR_RETURN(const EnsembleId id, MakeFirstMember(fresh));
+  const std::string ensemble = ToString(id);
   if (FileExists(options_.directory)) {
     RETURN_IF_ERROR(
         Rename(options_.directory,
@@ -148,28 +131,19 @@ absl::Status Volume::Found() {
   return release_.WriteRecord({ensemble});
 }
 
-absl::Status Volume::SaveEmptyTree(const std::string& file) {
-  RETURN_IF_ERROR(RemoveAll(file));
-  tree::StateMachine state;
-  const auto zxid = consensus::Zxid::FromValue(uint64_t{1} << 32);
-  RETURN_IF_ERROR(state.Skip(zxid));
-  // A restore takes only the limits from this configuration.
-  consensus::Member member;
-  member.id = {1};
-  member.incarnation = {1};
-  member.address = "empty-tree:7400";
-  member.voter = true;
-  const EnsembleId origin = DrawEnsembleId();
-  consensus::SnapshotMeta meta;
-  meta.zxid = meta.configuration_zxid = zxid;
-  meta.configuration = std::make_shared<const consensus::Configuration>(
-      consensus::Configuration::Found(origin, {member}, {}));
-  return AsLocal(replica::SaveState(*files_, file, state,
-                                    {.ensemble = origin,
-                                     .zxid = zxid,
-                                     .meta = replica::EncodeSnapshotMeta(meta)},
-                                    nullptr)
-                     .status());
+absl::StatusOr<EnsembleId> Volume::MakeFirstMember(
+    const std::string& directory) {
+  const RestoreOrder order = {.file = options_.snapshot,
+                              .directory = directory,
+                              .address = release_.pod().AddressOf(0),
+                              .require_tls = options_.require_tls,
+                              .ask = options_.ask};
+  if (order.file.empty()) return FoundWithEmptyTree(order);
+  if (!FileExists(order.file)) {
+    return LocalError("waiting for the snapshot " + order.file);
+  }
+  ASSIGN_OR_RETURN(const Restored restored, RestoreFile(console_, order));
+  return restored.ensemble;
 }
 
 // If the record cannot be written, the next attempt rescues once more. That is
@@ -188,7 +162,25 @@ absl::Status Volume::Rescue(FoundingRecord record) {
       *files_, options_.directory, {.segment_bytes = kSegmentBytes}, nullptr);
   RETURN_IF_ERROR(AsLocal(member.status()));
   const EnsembleId fresh = DrawEnsembleId();
-  RETURN_IF_ERROR(AsLocal((*member)->Rescue(fresh)));
+  RETURN_IF_ERROR(AsLocal((*member)->Check(fresh)));
+  const consensus::Configuration& old = *(*member)->findings().configuration;
+  const Pod& pod = release_.pod();
+  const std::string& old_address = (*member)->findings().Self()->address;
+  // A volume from another namespace or release must not harm its original.
+  std::optional<consensus::Drill> drill;
+  if (pod.OrdinalOf(old_address).has_value()) {
+    RETURN_IF_ERROR(CheckMayReplace(
+        old, options_.ask,
+        {.outcome = "not rescued",
+         .instead = "To cancel, remove the annotation quorate/rescue"}));
+  } else {
+    drill = {.address = pod.AddressOf(pod.ordinal)};
+    console_.Remark(absl::StrCat(
+        "this volume comes from ", old_address,
+        ", so it becomes an unrelated copy, and its original may go on "
+        "serving"));
+  }
+  RETURN_IF_ERROR(AsLocal((*member)->Rescue(fresh, drill)));
   console_.Remark("rescued as ensemble " + ToString(fresh));
   record.replaced.push_back(std::exchange(record.ensemble, ToString(fresh)));
   return release_.WriteRecord(record);

@@ -8,14 +8,14 @@
 #ifndef QUORATE_TOOLS_KUBERNETES_VOLUME_H_
 #define QUORATE_TOOLS_KUBERNETES_VOLUME_H_
 
-#include <functional>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "coord/base/ids.h"
 #include "coord/runtime/file_system.h"
+#include "tools/cluster/replace_check.h"
 #include "tools/common/console.h"
 #include "tools/kubernetes/release.h"
 #include "tools/provision/target.h"
@@ -28,8 +28,7 @@ class Volume {
     std::string directory;
     std::string snapshot = {};  // to found from; empty: an empty tree
     bool require_tls = false;
-    // Returns the status of the members at these addresses.
-    std::function<Answers(const std::vector<std::string>&)> ask = {};
+    AskMembers ask = {};
   };
 
   // `console` and `release` must outlive it.
@@ -44,7 +43,7 @@ class Volume {
   absl::StatusOr<std::string> ReadEnsemble();
   absl::StatusOr<Answers> AskOtherPods();
   absl::Status Found();
-  absl::Status SaveEmptyTree(const std::string& file);
+  absl::StatusOr<EnsembleId> MakeFirstMember(const std::string& directory);
   absl::Status Rescue(FoundingRecord record);
   absl::Status Rename(const std::string& from, const std::string& to);
 

@@ -173,6 +173,8 @@ std::string RescueConsequences(const RescueFindings& findings) {
       "including\n"
       "    any that were never acknowledged.\n",
       OldMembersWarning(findings),
+      "  - All sessions end. Their ephemerals stay until their timeouts have "
+      "passed.\n"
       "  - Clients that remember the old ensemble's id refuse the new "
       "ensemble\n"
       "    until they are reset. Brokers keep their records if they adopt "
@@ -224,6 +226,28 @@ std::string RescueNextSteps(const std::string& directory,
   const std::string warning = OldMembersWarning(findings);
   if (!warning.empty()) absl::StrAppend(&text, "WARNING:\n", warning);
   return text;
+}
+
+std::string DrillConsequences(const RescueFindings& findings) {
+  return absl::StrCat(
+      "This drill turns the directory into the only member of a new, "
+      "unrelated\n"
+      "ensemble. It cannot be undone, and ensemble ",
+      ToString(findings.ensemble), " is not replaced.\n",
+      findings.copied
+          ? ""
+          : absl::StrCat("WARNING: this directory is not a copy, unless its "
+                         "whole disk is one.\n"
+                         "If it is the original, that ensemble loses member ",
+                         findings.member.id.value, ".\n"));
+}
+
+std::string DrillNextSteps(const std::string& directory,
+                           const std::string& address, EnsembleId fresh) {
+  return absl::StrCat(directory, " now holds the unrelated copy ",
+                      ToString(fresh), ". Start it with\n  coordd --dir ",
+                      directory, " --listen ", address,
+                      "\nKeep the original's clients away from it.\n");
 }
 
 }  // namespace quorate::tools

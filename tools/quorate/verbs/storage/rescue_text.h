@@ -36,6 +36,11 @@ std::string RescueNextSteps(const std::string& directory,
                             const replica::RescueFindings& findings,
                             EnsembleId fresh);
 
+// The same two for a drill, whose member runs at `address`.
+std::string DrillConsequences(const replica::RescueFindings& findings);
+std::string DrillNextSteps(const std::string& directory,
+                           const std::string& address, EnsembleId fresh);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_VERBS_STORAGE_RESCUE_TEXT_H_

@@ -2,28 +2,22 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <memory>
 #include <optional>
 #include <ostream>
-#include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/client/error.h"
-#include "coord/client/error_detail.h"
-#include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/file_system.h"
@@ -32,11 +26,11 @@
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/write_ahead_log.h"
-#include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/cluster/replace_check.h"
 #include "tools/cluster/restore_file.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/atomic_file.h"
@@ -44,7 +38,6 @@
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
-#include "tools/provision/contact.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/storage/rescue_text.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -56,15 +49,14 @@ namespace {
 constexpr size_t kIdCharacters = 8;
 // Of a segment that the one record may need.
 constexpr uint64_t kSegmentBytes = 4 << 20;
-// For the old members: those that are gone for good stay silent, but one that
-// is only slow must not be taken for such.
-constexpr int64_t kAskTimeoutMs = 10'000;
 
 struct RescueOptions {
   std::string directory;
   std::optional<int64_t> member;
   std::string confirm;
   bool dry_run = false;
+  bool drill = false;
+  std::string address;
 };
 
 // Where the member's data is.
@@ -72,15 +64,6 @@ struct Place {
   std::string directory;
   std::optional<LocalCluster> cluster;  // nothing: not of a local cluster
 };
-
-absl::Status Refused(absl::string_view message) {
-  client::ErrorInfo info;
-  info.kind = "Refused";
-  info.rule = 23;
-  info.rule_name = "rescue mints";
-  return client::MakeError(absl::StatusCode::kFailedPrecondition, message,
-                           info);
-}
 
 // Others that run may be a quorum.
 absl::Status CheckNobodyRuns(const LocalCluster& cluster) {
@@ -153,52 +136,17 @@ absl::Status OpenError(const std::string& directory,
   }
 }
 
-// Whoever asks for a rescue may be wrong about the quorum: two ensembles would
-// serve. One member that serves is proof enough, as it knows a leader; the
-// others may have joined after this directory was written last.
-absl::Status CheckQuorumIsLost(Context& context,
+absl::Status CheckQuorumIsLost(const Context& context,
                                const replica::RescueFindings& findings) {
-  const consensus::Configuration& configuration = *findings.configuration;
-  std::vector<std::string> addresses;
-  for (const consensus::Member& member : configuration.members()) {
-    addresses.push_back(member.address);
-  }
-  EnsembleContact::Options options;
-  options.timeout_ms = std::min(context.timeout_ms(), kAskTimeoutMs);
-  options.tls = context.options().Tls();
-  EnsembleContact contact(std::move(options));
-  const auto answers = WithProgress(context.console(), "asking the old members",
-                                    [&] { return contact.AskAll(addresses); });
-  std::set<std::string> living;
-  bool any_serves = false;
-  for (const auto& [address, answer] : answers) {
-    // Someone is there, and without a valid certificate we cannot ask who.
-    if (absl::IsUnauthenticated(answer.status()) ||
-        absl::IsInvalidArgument(answer.status()) ||
-        client::IsTlsFailure(answer.status())) {
-      return Refused(
-          absl::StrCat("not rescued: cannot tell whether ", address,
-                       " still serves: ", answer.status().message()));
-    }
-    if (!answer.ok() || answer->has_stopped() ||
-        FormatId(answer->ensemble_id()) != ToString(findings.ensemble)) {
-      continue;
-    }
-    living.insert(address);
-    any_serves |= answer->serving();
-  }
-  const bool has_quorum = configuration.HasQuorum([&](MemberId id) {
-    return living.contains(configuration.Find(id)->address);
-  });
-  if (!any_serves && !has_quorum) return absl::OkStatus();
-  return Refused(absl::StrCat(
-      "not rescued: ensemble ", ToString(findings.ensemble), " ",
-      any_serves ? "is still serving" : "still has a majority of its voters",
-      " at ", absl::StrJoin(living, ", "),
-      findings.copied ? ". This is a copy: use the original"
-                      : ". Start this member instead; it will catch up",
-      ". No option overrides this check: to abandon that ensemble anyway, stop "
-      "those members first"));
+  return CheckMayReplace(
+      *findings.configuration,
+      AskOverNetwork(context.console(), context.timeout_ms(),
+                     context.options().Tls()),
+      {.outcome = "not rescued",
+       .instead = findings.copied
+                      ? "This is a copy: use the original, or pass --drill to "
+                        "practise on the copy"
+                      : "Start this member instead; it will catch up"});
 }
 
 absl::Status CheckTyped(const std::string& typed, EnsembleId ensemble) {
@@ -243,30 +191,46 @@ void PrintFindings(const Console& console, const std::string& directory,
 }
 
 absl::Status DoRescue(Context& context, const Place& place,
+                      const RescueOptions& options,
                       replica::StoppedMember& member) {
   const EnsembleId fresh = DrawEnsembleId();
   const replica::RescueFindings findings = member.findings();
-  RETURN_IF_ERROR(AsLocal(member.Rescue(fresh)));
+  std::optional<consensus::Drill> drill;
+  if (options.drill) drill = {.address = options.address};
+  RETURN_IF_ERROR(AsLocal(member.Rescue(fresh, drill)));
+  const std::string& address =
+      options.address.empty() ? findings.Self()->address : options.address;
   const Console& console = context.console();
   if (console.json) {
     Json json = FindingsJson(place.directory, findings);
     json["rescued"] = true;
-    json["address"] = findings.Self()->address;
+    json["address"] = address;
     json["ensemble_id"] = ToString(fresh);
     json["parent_ensemble_id"] = ToString(findings.ensemble);
+    json["replaces_parent"] = !options.drill;
     console.Print(json);
     return absl::OkStatus();
   }
   console.out << "\n"
-              << RescueNextSteps(
-                     place.directory,
-                     place.cluster ? place.cluster->directory() : "", findings,
-                     fresh)
+              << (options.drill
+                      ? DrillNextSteps(place.directory, address, fresh)
+                      : RescueNextSteps(
+                            place.directory,
+                            place.cluster ? place.cluster->directory() : "",
+                            findings, fresh))
               << std::flush;
   return absl::OkStatus();
 }
 
 absl::Status Run(Context& context, const RescueOptions& options) {
+  if (!options.address.empty()) {
+    if (!options.drill) {
+      return UsageError(
+          "--address needs --drill; after a real rescue, change the address "
+          "with quorate member update");
+    }
+    RETURN_IF_ERROR(CheckEndpoint(options.address));
+  }
   ASSIGN_OR_RETURN(Place place, FindPlace(context, options));
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
@@ -286,7 +250,7 @@ absl::Status Run(Context& context, const RescueOptions& options) {
   const Console& console = context.console();
   if (!console.json) PrintFindings(console, place.directory, findings);
   const absl::Status possible = (*member)->Check(DrawEnsembleId());
-  if (!possible.ok()) return Refused(possible.message());
+  if (!possible.ok()) return ReplacementRefused(possible.message());
   if (options.dry_run) {
     if (console.json) {
       Json json = FindingsJson(place.directory, findings);
@@ -295,12 +259,15 @@ absl::Status Run(Context& context, const RescueOptions& options) {
     }
     return absl::OkStatus();
   }
-  RETURN_IF_ERROR(CheckQuorumIsLost(context, findings));
+  if (!options.drill) RETURN_IF_ERROR(CheckQuorumIsLost(context, findings));
   if (!console.json) {
-    console.out << "\n" << RescueConsequences(findings) << std::flush;
+    console.out << "\n"
+                << (options.drill ? DrillConsequences(findings)
+                                  : RescueConsequences(findings))
+                << std::flush;
   }
   RETURN_IF_ERROR(Confirm(context, options, findings));
-  return DoRescue(context, place, **member);
+  return DoRescue(context, place, options, **member);
 }
 
 }  // namespace
@@ -319,12 +286,19 @@ void AddRescueVerb(CommandLine& line, Context& context) {
       .Flag("--dry-run", &options->dry_run,
             "only describe the member's data. If several old members survive, "
             "rescue the one with the highest last zxid")
+      .Flag("--drill", &options->drill,
+            "practise on a copy of a directory: make an unrelated ensemble "
+            "that never stops the original, which may go on serving")
+      .Option("--address", &options->address, "HOST:PORT",
+              "with --drill: the address of the copy (default: the member's "
+              "old address)")
       .Option("--confirm", &options->confirm, "ENSEMBLE_ID",
               "confirm without a prompt: at least the first 8 characters of "
               "the old ensemble's id")
       .Example("quorate rescue /var/lib/quorate --dry-run")
       .Example("quorate rescue /var/lib/quorate")
       .Example("quorate rescue --dir demo --member 3")
+      .Example("quorate rescue copy --drill --address 127.0.0.1:7001")
       .Does([options, &context] { return Run(context, *options); });
 }
 

@@ -27,6 +27,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "coord/storage/file_names.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/cluster/replace_check.h"
 #include "tools/cluster/restore_file.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/atomic_file.h"
@@ -207,17 +208,21 @@ struct RestoreOptions {
   std::string directory;
   int64_t id = 1;
   std::string address;
+  bool drill = false;
 };
 
 absl::Status RunRestore(Context& context, const RestoreOptions& options) {
   RETURN_IF_ERROR(CheckEndpoint(options.address));
-  ASSIGN_OR_RETURN(
-      const Restored restored,
-      RestoreFile(context.console(), {.file = options.file,
-                                      .directory = options.directory,
-                                      .id = static_cast<uint64_t>(options.id),
-                                      .address = options.address}));
   const Console& console = context.console();
+  RestoreOrder order = {.file = options.file,
+                        .directory = options.directory,
+                        .id = static_cast<uint64_t>(options.id),
+                        .address = options.address};
+  if (!options.drill) {
+    order.ask =
+        AskOverNetwork(console, context.timeout_ms(), context.options().Tls());
+  }
+  ASSIGN_OR_RETURN(const Restored restored, RestoreFile(console, order));
   if (console.json) {
     console.Print({{"dir", options.directory},
                    {"member_id", options.id},
@@ -233,8 +238,8 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
               << (restored.takes_over
                       ? "It takes over one of the parent's addresses, so the "
                         "parent's members stop when they reach it.\n"
-                      : "It has none of the parent's addresses, so it is a "
-                        "copy, and the parent may go on serving.\n")
+                      : "It is an unrelated copy, and the parent may go on "
+                        "serving.\n")
               << "Its only voter is member " << options.id
               << "; start it with\n  coordd --dir " << options.directory
               << " --listen " << options.address
@@ -244,13 +249,14 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
               << options.address << "\n  quorate member promote "
               << options.id + 1 << " --retry-for 10m --endpoints "
               << options.address
-              << "\nThe snapshot's sessions are restored. Each expires unless "
-                 "its client resumes it\n"
-                 "within its timeout, as ZooKeeper's clients can after an "
-                 "import. Clients that\n"
-                 "remember the old ensemble's id, or a later zxid, refuse the "
-                 "new ensemble until\n"
-                 "they are reset. For quorate: rm PIN_FILE\n"
+              << (restored.keeps_sessions
+                      ? "\nZooKeeper's sessions are restored. Each expires "
+                        "unless its client resumes it\nwithin its timeout.\n"
+                      : "\nNo client can resume its session. Ephemerals stay "
+                        "until their sessions' timeouts\nhave passed. Clients "
+                        "that remember the old ensemble's id refuse the new "
+                        "ensemble\nuntil they are reset. For quorate: rm "
+                        "PIN_FILE\n")
               << std::flush;
   return absl::OkStatus();
 }
@@ -260,7 +266,9 @@ void AddRestore(Verb& group, Context& context) {
   group
       .AddVerb(
           "restore",
-          "create the first member of a new ensemble from a saved snapshot")
+          "create the first member of a new ensemble from a saved snapshot. At "
+          "one of the old addresses it replaces the old ensemble, and is "
+          "refused while that one serves")
       .Positional("FILE", &options->file, "a file written by snapshot save")
       .Positional("DATA_DIR", &options->directory,
                   "the member's data directory; it must be empty or not exist")
@@ -268,6 +276,9 @@ void AddRestore(Verb& group, Context& context) {
               "the member's id (default 1)")
       .Option("--address", &options->address, "HOST:PORT",
               "the address at which clients and peers will reach the member")
+      .Flag("--drill", &options->drill,
+            "make an unrelated copy that never stops the old ensemble, also at "
+            "one of its addresses")
       .Example(
           "quorate snapshot restore backup.snap data --address 127.0.0.1:7001")
       .Does([options, &context] {
