@@ -1,253 +1,513 @@
-/* The life cycle of ensembles on three machines; see README.md.
+/* The life cycle of three ensembles on three machines; see README.md.
  *
- * Elections and replication are assumed to work: in one step, a quorum elects a
- * leader and commits one record of a new epoch. Nothing forces two machines to
- * talk, so every partition is among the runs. Each assertion is an outcome.
+ * Elections and replication are assumed to work: voters that are a quorum and
+ * reach each other serve, and acknowledge a write at once. An operator acts in
+ * any order and without end, also before the members have reacted.
+ *
+ * The rules read only what members can know. The outcomes read only the facts
+ * in `truth`, and who serves.
  */
 
-#define N 3        /* machines; machine i is the address of member i */
-#define EPOCHS 4
-#ifndef STEPS
-#define STEPS 8
-#endif
+#define N 3          /* machines; a machine is an address */
+#define ENSEMBLES 3  /* numbered from 1 */
 
-/* The defences. RELEASE_0_3 has the rules of that release instead. */
-#ifndef WITHOUT
-#define WITHOUT 0
-#endif
-#define RELATION 1   /* only a related ensemble stops a member */
-#define QUORUM 2     /* and only if it has a quorum */
-#define SUCCESSOR 3  /* a rescue or restore names what it replaces */
-#define STORED 4     /* the commit point survives a restart */
-#define STAMPS 5     /* NEWLEADER has a random stamp */
-#define REMOVED 6    /* removed members are ignored */
-#define ADDRESS 7    /* only a member at its listed address campaigns */
-#ifdef RELEASE_0_3
-#define ON(defence) false
-#else
-#define ON(defence) (WITHOUT != defence)
-#endif
+/* Each search sets these two from the environment, so that one compilation is
+ * enough for all. */
+hidden byte variant;  /* 0: the product's rules; otherwise one of those below */
+hidden byte only;     /* 0: every outcome; otherwise that outcome or sample */
 
-/* With ONLY, just that outcome is checked. 5 is no outcome, but the wish that
- * related ensembles never serve together, even before they meet. */
-#ifdef ONLY
-#define outcome(number, holds) assert(number != ONLY || (holds))
-#else
-#define outcome(number, holds) assert(number == 5 || (holds))
-#endif
+/* Variants that lack one defence. */
+#define FOUNDERS 1     /* the proof needs the same founders */
+#define ADDRESS 2      /* and a call at the founding address */
+#define DURATION 3     /* from an ensemble that has served for longer */
+#define RESET 4        /* counted from its last loss of the quorum */
+#define WITNESS 5      /* to a founder that has run since the founding */
+#define ALERT 6        /* related ensembles raise an alert */
+#define LINEAGE 7      /* also a successor and a second founding */
+#define SUCCESSOR 8    /* a replaced ensemble gives way */
+#define QUORUM 9       /* but only to a successor with a quorum */
+#define CHECK 10       /* restore and rescue ask the old members */
+#define LISTEN 11      /* a new successor gives way to a serving parent */
+#define ANCESTORS 12   /* and to all else that it would replace */
+#define SIBLINGS 13    /* and to another child of its parent */
+#define NO_DRILL 14    /* unless that is a drill */
+#define ASKING 15      /* a successor asks the addresses in its flags */
+#define ASKING_ON 16   /* also once it has grown */
+#define UNRELATED 17   /* a drill replaces nothing */
+#define NEW_ID 18      /* an empty machine returns without its vote */
+#define SWAP 19        /* and the leader gives the vote back */
+/* Other variants. */
+#define SECOND_WINS 20
+#define ONE_VOTER 21
+#define RELEASE_0_4 22
+
+#define IS_OLD (variant == RELEASE_0_4)
+#define ON(defence) (variant != defence)
+#define ON_SINCE_0_4(defence) (variant != defence && !IS_OLD)
+
+/* Samples are situations that a search can be asked to find. The first four
+ * break an outcome. */
+#define EMPTY_STOPS_REAL 11
+#define RETIRED_STOPS_PRODUCTION 12
+#define RESTORE_STOPS_MAJORITY 13
+#define RESTORES_SERVE_IN_SILENCE 14
+#define SECOND_FOUNDING_STOPS 15
+#define SERVING_RESTORE_STOPS 16
+#define BOTH_SERVE_APART 17
+
+#define outcome(number, holds) assert((only != 0 && only != number) || (holds))
+#define sample(number, is_found) assert(only != number || !(is_found))
 
 #define BIT(i) (1 << (i))
 #define HAS(set, i) (((set) >> (i)) & 1)
 #define SIZE(set) (HAS(set, 0) + HAS(set, 1) + HAS(set, 2))
+#define ALL 7
 
-typedef Disk {
-  byte ensemble;  /* 0: empty */
-  byte id;        /* differs from the machine on a clone */
+/* The lists of founders. The package's list names the loopback address, so it
+ * is the same on every machine; here it is used on machine 0. */
+#define MACHINE_0 1
+#define MACHINE_1 2
+#define PACKAGED 3
+
+/* Sets of machines. */
+byte running = ALL;
+byte voting;     /* has the disk that its configuration lists as a voter */
+byte current;    /* has every write that its ensemble has acknowledged */
+byte stopped;    /* has given way; counts as switched off until it is wiped */
+byte listening;  /* was restored or rescued, and has never served */
+byte isolated;   /* at most one machine, which reaches no other */
+
+byte ensemble[N];  /* 0: empty or stopped */
+/* Stands for the comparison of two monotonic durations: the ensembles that have
+ * served for longer than this member has seen its own ensemble exist. Only a
+ * founder knows that, and a successor's first member while it is the only voter. */
+byte outlasted_by[N];
+
+typedef Configuration {
+  byte founders;  /* a list; 0 in a drill */
   byte voters;
-  byte removed;
-  byte version;   /* of the configuration */
-  byte epoch;     /* accepted */
-  byte stamp[EPOCHS + 1];  /* of the committed record of each epoch; 0: none */
-  byte last;      /* the epoch of the newest record */
-  byte known;     /* the commit point that it still knows */
-  bool stopped
+  byte parent;
+  byte replaced;  /* a set of ensembles */
+  byte version    /* counted only for RELEASE_0_4 */
 };
-Disk disk[N + 1];
-#define IMAGE N  /* disk[IMAGE] is a snapshot of a virtual machine */
-
-/* Of each ensemble, by its number. */
-byte founders[3];  /* 0 if it was rescued or restored */
-byte replaces[3];
-bool is_older[3];  /* by the wall clocks at the foundings, which may be wrong */
+Configuration config[ENSEMBLES + 1];
 byte ensembles;
-byte stamps;
-byte steps;
 
-hidden byte i, j, q, e, p, s;
-byte a, b, set;  /* the choices of one step */
+/* What has really happened. No rule reads this. */
+typedef Truth {
+  /* Clients take ensembles with the same number for one service. */
+  byte service[ENSEMBLES + 1];
+  /* The ensembles that were serving when their addresses were founded again as
+   * this one, or when it first served in their place. */
+  byte duplicate_of[ENSEMBLES + 1];
+  byte to_replace[ENSEMBLES + 1];  /* what a person meant it to replace */
+  byte lost[ENSEMBLES + 1];        /* machines that are not yet back */
+  /* Sets of ensembles. */
+  byte has_served;
+  byte given_up;  /* knowingly, by a person */
+  byte mistaken;  /* ordered although what it replaces could be seen to serve */
+  byte drills;    /* and their descendants */
+  byte ruined     /* has lost more than a minority at one time */
+};
+Truth truth;
 
-/* The members that may vote for member `m`, and whether they are a quorum. */
-#define PEER(m, o) (disk[o].ensemble == disk[m].ensemble && disk[o].id == o && \
-                    !disk[o].stopped && HAS(disk[m].voters, o))
-#define PEERS(m) (PEER(m, 0) | PEER(m, 1) << 1 | PEER(m, 2) << 2)
-#define IS_QUORUM(m, some) (2 * SIZE(some) > SIZE(disk[m].voters))
-#define HAS_QUORUM(m) (!disk[m].stopped && IS_QUORUM(m, PEERS(m)))
-#define RUNS(m) (disk[m].ensemble != 0 && !disk[m].stopped)
-#define EMPTY(some) ((!HAS(some, 0) || disk[0].ensemble == 0) && \
-                     (!HAS(some, 1) || disk[1].ensemble == 0) && \
-                     (!HAS(some, 2) || disk[2].ensemble == 0))
-#define SIBLINGS(x, y) (founders[x] != 0 && founders[x] == founders[y])
-#define RELATED(x, y) (SIBLINGS(x, y) || replaces[x] == y || replaces[y] == x)
+/* These follow from the variables above; see Derive(). */
+byte serving;      /* machines */
+byte alive;        /* the ensembles of those */
+byte stopped_by[N];
+byte may_join[N];
+byte may_proceed;  /* machines that may begin to serve, or get their vote back */
 
-inline Copy(to, from) {
-  disk[to].ensemble = disk[from].ensemble; disk[to].id = disk[from].id;
-  disk[to].voters = disk[from].voters; disk[to].removed = disk[from].removed;
-  disk[to].version = disk[from].version; disk[to].epoch = disk[from].epoch;
-  disk[to].last = disk[from].last; disk[to].known = disk[from].known;
-  disk[to].stopped = disk[from].stopped;
-  for (j : 0 .. EPOCHS) { disk[to].stamp[j] = disk[from].stamp[j] }
-}
+byte a, b;  /* the choices of one step */
+hidden byte i, j, e, f, set, seen, is_due;
 
-inline Wipe(m) {
-  disk[m].ensemble = 0; disk[m].id = 0; disk[m].voters = 0; disk[m].removed = 0;
-  disk[m].version = 0; disk[m].epoch = 0; disk[m].last = 0; disk[m].known = 0;
-  disk[m].stopped = false;
-  for (j : 0 .. EPOCHS) { disk[m].stamp[j] = 0 }
-}
+#define NEAR(m) (HAS(running, m) -> \
+    (HAS(isolated, m) -> BIT(m) : running & ~isolated) : 0)
+#define MEMBERS(x) ((ensemble[0] == x) | (ensemble[1] == x) << 1 | \
+                    (ensemble[2] == x) << 2)
+#define ENSEMBLES_AT(some) (HAS(some, 0) << ensemble[0] | \
+    HAS(some, 1) << ensemble[1] | HAS(some, 2) << ensemble[2])
+#define IS_ACTIVE(m) (ensemble[m] != 0 && HAS(running, m))
 
-/* Member `m` compares one record with its leader's: the last one that it knows
- * to be committed. */
-#define MATCHES(m, leader) (disk[m].known == 0 || \
-    (disk[leader].stamp[disk[m].known] != 0 && (!ON(STAMPS) || \
-     disk[leader].stamp[disk[m].known] == disk[m].stamp[disk[m].known])))
-#define IGNORES(m, leader) (ON(REMOVED) && HAS(disk[m].removed, disk[leader].id))
+/* ---- The rules. Machine i of ensemble e hears machine j of ensemble f. ---- */
 
-inline Follow(m, leader) {
-  outcome(4, !HAS(disk[m].removed, disk[leader].id));
-  for (j : 1 .. EPOCHS) {
-    outcome(3, disk[m].stamp[j] == 0 || disk[m].stamp[j] == disk[leader].stamp[j])
-  }
-  Copy(m, leader);
-  disk[m].id = m
-}
+#define IS_CALLED (HAS(config[f].voters, i) && HAS(serving, j))
+#define HAVE_SAME_FOUNDERS (config[e].founders != 0 && config[e].founders == config[f].founders)
+#define ARE_FOUNDED (config[e].parent == 0 && config[f].parent == 0)
+#define HAVE_SAME_PARENT (config[e].parent != 0 && config[e].parent == config[f].parent)
+#define ARE_SIBLINGS ((config[e].replaced & config[f].replaced) != 0 || \
+    (HAVE_SAME_PARENT && \
+     ((config[e].replaced | config[f].replaced) == 0 || !ON(NO_DRILL))))
+#define ARE_RELATED (HAS(config[e].replaced, f) || HAS(config[f].replaced, e) || \
+    (ARE_SIBLINGS && !IS_OLD) || \
+    (HAVE_SAME_FOUNDERS && (ARE_FOUNDED || ON_SINCE_0_4(LINEAGE))))
+#define ARE_IN_CONTACT (HAS(config[f].voters, i) || HAS(config[e].voters, j) || \
+    (ON_SINCE_0_4(ASKING) && (ASKS(e) || ASKS(f))))
+/* The flags of every machine list all machines. */
+#define ASKS(x) (config[x].parent != 0 && (SIZE(config[x].voters) == 1 || ON(ASKING_ON)))
 
-/* Member `m` hears member `other` of another ensemble. */
-inline Judge(m, other) {
-  e = disk[m].ensemble; p = disk[other].ensemble;
-#ifdef RELEASE_0_3
-  s = founders[e] != 0 && (founders[p] == 0 || is_older[p]) &&
-      HAS(disk[other].voters, m);
-#else
-  s = (ON(SUCCESSOR) && replaces[p] == e) ||
-      ((SIBLINGS(e, p) || (!ON(RELATION) && replaces[e] != p)) &&
-       (disk[other].version > disk[m].version ||
-        (disk[other].version == disk[m].version && p > e)));
-  s = s && (HAS_QUORUM(other) || !ON(QUORUM));
-#endif
-  if
-  :: s -> outcome(2, RELATED(e, p) && HAS_QUORUM(other) && replaces[e] != p);
-          disk[m].stopped = true
-  :: else
-  fi
-}
+#define HAS_PROOF (IS_CALLED && ARE_FOUNDED && \
+    (HAVE_SAME_FOUNDERS || !ON(FOUNDERS)) && \
+    (config[e].founders != PACKAGED || !ON(ADDRESS)) && \
+    (HAS(outlasted_by[i], f) || !ON(DURATION)))
+#define IS_OUTRANKED (ARE_IN_CONTACT && HAS(serving, j) && ARE_FOUNDED && \
+    HAVE_SAME_FOUNDERS && (config[f].version > config[e].version || \
+                           (config[f].version == config[e].version && f > e)))
+#define LOSES_TO_FOUNDING \
+    (IS_OLD || variant == SECOND_WINS -> IS_OUTRANKED : HAS_PROOF)
 
-/* Member `a` calls the address `b`, which answers. */
-inline Meet() {
-  q = RELATED(disk[a].ensemble, disk[b].ensemble) && HAS_QUORUM(a) && HAS_QUORUM(b);
-  outcome(5, !q);
-  Judge(b, a);
-#ifndef RELEASE_0_3
-  Judge(a, b);
-#endif
-  outcome(1, !q || disk[a].stopped || disk[b].stopped)
-}
+#define LOSES_TO_SUCCESSOR (ON(SUCCESSOR) && HAS(config[f].replaced, e) && \
+    ARE_IN_CONTACT && (HAS(serving, j) || !ON(QUORUM)) && \
+    (IS_OLD || !HAS(outlasted_by[j], e) || !ON(QUORUM)))
+#define SUCCESSOR_HAS_PROOF (!IS_OLD && config[e].parent != 0 && ARE_RELATED && \
+    ARE_IN_CONTACT && HAS(serving, j) && HAS(outlasted_by[i], f) && \
+    HAS(serving, i))
 
-#define VOTES(o) (!HAS(set, o) || (disk[o].epoch < EPOCHS && (disk[a].id == o || \
-    (PEER(a, o) && disk[o].last <= disk[a].last && !IGNORES(o, a) && MATCHES(o, a)))))
-#define CAN_LEAD (RUNS(a) && HAS(disk[a].voters, disk[a].id) && \
-    (disk[a].id == a || !ON(ADDRESS)) && disk[a].epoch < EPOCHS && \
-    HAS(set, disk[a].id) && IS_QUORUM(a, set) && VOTES(0) && VOTES(1) && VOTES(2))
+#define FINDS_PARENT (ON_SINCE_0_4(LISTEN) && HAS(serving, j) && \
+    ((HAS(config[e].replaced, f) && (f == config[e].parent || ON(ANCESTORS))) || \
+     (f == config[e].parent && IS_CALLED)))
+/* Either of two that listen may have the older data. */
+#define FINDS_RIVAL (ON_SINCE_0_4(SIBLINGS) && ARE_RELATED && \
+    !HAS(config[e].replaced, f) && !HAS(config[f].replaced, e) && \
+    HAS(serving | listening, j))
 
-/* The voters in `set` elect `a`, and commit a record. If `b` is another machine,
- * the record adds it if it is empty, which grows or heals, and removes it if it
- * is a voter. */
-inline Lead() {
-  outcome(4, disk[a].id == a);
-  e = disk[a].epoch;
+#define GIVES_WAY (LOSES_TO_FOUNDING || LOSES_TO_SUCCESSOR || SUCCESSOR_HAS_PROOF || \
+    (HAS(listening, i) && (FINDS_PARENT || FINDS_RIVAL)))
+
+#define ALERTS (ON(ALERT) && ARE_IN_CONTACT && ARE_RELATED)
+
+/* Finds who serves, and lets them acknowledge a write. */
+inline Serve() {
+  serving = 0;
   for (i : 0 .. N - 1) {
-    if :: HAS(set, i) && disk[i].epoch > e -> e = disk[i].epoch :: else fi
-  }
-  stamps++;
-  disk[a].epoch = e + 1; disk[a].last = e + 1; disk[a].known = e + 1;
-  disk[a].stamp[e + 1] = stamps;
-  q = set;
-  if
-  :: b != a && disk[b].ensemble == 0 ->
-     disk[a].voters = disk[a].voters | BIT(b);
-     disk[a].removed = disk[a].removed & ~BIT(b);  /* It has a new id. */
-     disk[a].version++; q = q | BIT(b);
-     /* Images of that machine have the old id, and so do not count. */
-     if :: disk[IMAGE].id == b -> Wipe(IMAGE) :: else fi
-  :: b != a && !HAS(set, b) && PEER(a, b) ->
-     disk[a].voters = disk[a].voters & ~BIT(b);
-     disk[a].removed = disk[a].removed | BIT(b);
-     disk[a].version++
-  :: else
-  fi;
-  for (i : 0 .. N - 1) {
-    if :: HAS(q, i) && i != a && i != disk[a].id -> Follow(i, a) :: else fi
-  }
-}
-
-/* A leader with a quorum calls a voter that was not among it. */
-#define CAN_CALL (RUNS(a) && disk[a].id == a && disk[a].last == disk[a].epoch && \
-    disk[a].last != 0 && PEER(a, b) && disk[b].epoch <= disk[a].epoch && \
-    !IGNORES(b, a))
-inline Call() {
-  if
-  :: MATCHES(b, a) -> Follow(b, a)
-  :: else -> disk[b].stopped = true
-  fi
-}
-
-/* A founding needs empty disks on all founders, and an operator's order. */
-inline Found(older) {
-  ensembles++;
-  founders[ensembles] = set;
-  is_older[ensembles] = older; is_older[3 - ensembles] = !older;
-  for (i : 0 .. N - 1) {
+    e = ensemble[i];
+    set = NEAR(i) & MEMBERS(e) & ~listening;
     if
-    :: HAS(set, i) -> disk[i].ensemble = ensembles; disk[i].id = i;
-                      disk[i].voters = set; disk[i].version = 1
+    :: e != 0 && HAS(set, i) &&
+       (2 * SIZE(set & voting) > SIZE(config[e].voters) ||
+        (variant == ONE_VOTER && (set & voting) != 0)) ->
+       outcome(1, (set & voting & current) != 0);
+       serving = serving | set;
+       current = (current & ~MEMBERS(e)) | set
     :: else
     fi
   }
+  alive = ENSEMBLES_AT(serving);
+  truth.has_served = truth.has_served | alive
 }
 
-/* A rescue of machine `a`, or a restore of its data there. */
-inline Succeed() {
+/* Finds what the members will do by themselves. */
+inline Derive() {
+  Serve();
+  may_proceed = 0;
+  is_due = false;
+  for (i : 0 .. N - 1) {
+    if :: ON(RESET) -> outlasted_by[i] = outlasted_by[i] & alive :: else fi;
+    stopped_by[i] = 0;
+    may_join[i] = 0;
+    e = ensemble[i];
+    set = NEAR(i);
+    for (j : 0 .. N - 1) {
+      f = ensemble[j];
+      if
+      :: HAS(set, j) && f != e && IS_ACTIVE(j) ->
+         if
+         :: e == 0 && HAS(config[f].voters, i) && (HAS(serving, j) || !ON(NEW_ID)) ->
+            may_join[i] = may_join[i] | BIT(j)
+         :: IS_ACTIVE(i) && GIVES_WAY -> stopped_by[i] = stopped_by[i] | BIT(j)
+         :: else
+         fi
+      :: else
+      fi
+    }
+    if
+    :: (HAS(listening, i) && IS_ACTIVE(i) && stopped_by[i] == 0) ||
+       (HAS(serving & ~voting, i) && ON_SINCE_0_4(SWAP)) ->
+       may_proceed = may_proceed | BIT(i)
+    :: else
+    fi;
+    is_due = is_due || (stopped_by[i] | may_join[i] | may_proceed) != 0
+  }
+}
+
+/* ---- What the members do. ---- */
+
+inline Leave(m) {
+  e = ensemble[m];
+  truth.lost[e] = truth.lost[e] | BIT(m);
+  if
+  :: 2 * SIZE(truth.lost[e]) >= SIZE(config[e].voters) ->
+     truth.ruined = truth.ruined | BIT(e)
+  :: else
+  fi;
+  ensemble[m] = 0;
+  outlasted_by[m] = 0;
+  voting = voting & ~BIT(m);
+  current = current & ~BIT(m);
+  listening = listening & ~BIT(m)
+}
+
+inline Stop(m) {
+  Leave(m);
+  stopped = stopped | BIT(m);
+  running = running & ~BIT(m)
+}
+
+inline GiveWay() {
+  printf("%d gives way to %d\n", a, b);
+  e = ensemble[a];
+  f = ensemble[b];
+  seen = !HAS(truth.has_served, e) || HAS(truth.given_up, e) ||
+         HAS(truth.duplicate_of[e], f);
+  outcome(1, seen);
+  outcome(4, !HAS(truth.drills, f) || HAS(truth.drills, e));
+  set = !seen && HAS(serving, a);
+  sample(EMPTY_STOPS_REAL, set && ARE_FOUNDED && HAS(truth.duplicate_of[f], e));
+  sample(RETIRED_STOPS_PRODUCTION, set && ARE_FOUNDED && f < e);
+  sample(RESTORE_STOPS_MAJORITY, set && config[f].parent == e);
+  sample(SECOND_FOUNDING_STOPS, ARE_FOUNDED && HAS(truth.duplicate_of[e], f));
+  sample(SERVING_RESTORE_STOPS, HAS(serving, a) && HAS(config[e].replaced, f));
+  Stop(a)
+}
+
+inline Join() {
+  printf("%d joins %d\n", a, b);
+  ensemble[a] = ensemble[b];
+  if :: !ON(NEW_ID) -> voting = voting | BIT(a) :: else fi
+}
+
+/* A person who replaces an ensemble that shows no sign of life gives it up. */
+inline BeginToServe() {
+  printf("%d begins to serve\n", a);
+  e = ensemble[a];
+  seen = ENSEMBLES_AT(NEAR(a) & serving);
+  if
+  :: !HAS(truth.mistaken, e) && (seen & truth.to_replace[e]) == 0 ->
+     truth.given_up = truth.given_up | truth.to_replace[e]
+  :: else
+  fi;
+  for (f : 1 .. ENSEMBLES) {
+    outcome(5, !(HAS(seen, f) && HAVE_SAME_PARENT &&
+                 truth.service[e] == truth.service[f]));
+    if
+    :: HAS(alive, f) && truth.service[e] == truth.service[f] ->
+       truth.duplicate_of[e] = truth.duplicate_of[e] | BIT(f)
+    :: else
+    fi
+  }
+  listening = listening & ~BIT(a)
+}
+
+/* ---- What the operator does. ---- */
+
+inline Wipe() {
+  printf("wipe %d\n", a);
+  Leave(a);
+  stopped = stopped & ~BIT(a);
+  running = running | BIT(a)
+}
+
+inline SwitchOnOrOff() {
+  printf("switch %d on or off\n", a);
+  running = running ^ BIT(a);
+  outlasted_by[a] =
+      (IS_ACTIVE(a) && (HAS(listening, a) || !ON(WITNESS)) -> alive & ~BIT(ensemble[a]) : 0)
+}
+
+inline IsolateOrReconnect() {
+  isolated = (isolated == BIT(a) -> 0 : BIT(a));
+  printf("the set of isolated machines is %d\n", isolated)
+}
+
+inline Begin() {
+  config[e].voters = BIT(a);
+  ensemble[a] = e;
+  voting = voting | BIT(a);
+  current = current | BIT(a)
+}
+
+/* `b` is the list. A founder founds nothing while an ensemble calls it. */
+#define CAN_FOUND (ensembles < ENSEMBLES && may_join[a] == 0 && \
+                   a == (b == MACHINE_1) && (ensembles > 0 || a == 0))
+inline Found() {
+  printf("found on %d with list %d\n", a, b);
   ensembles++;
-  replaces[ensembles] = (HAS(disk[a].voters, a) -> disk[a].ensemble : 0);
-  disk[a].ensemble = ensembles; disk[a].id = a; disk[a].voters = BIT(a);
-  disk[a].removed = 0; disk[a].version++; disk[a].stopped = false
+  e = ensembles;
+  config[e].founders = b;
+  truth.service[e] = b;
+  for (f : 1 .. ENSEMBLES) {
+    if
+    :: HAS(alive, f) && ARE_FOUNDED && HAVE_SAME_FOUNDERS && b != PACKAGED ->
+       truth.duplicate_of[e] = truth.duplicate_of[e] | BIT(f)
+    :: else
+    fi
+  }
+  outlasted_by[a] = (ON(RESET) -> alive : BIT(e) - 2);
+  Begin()
+}
+
+inline ChangeConfiguration(x) {
+  if :: IS_OLD && config[x].version < 3 -> config[x].version++ :: else fi
+}
+
+#define CAN_GROW (HAS(NEAR(a) & serving, b) && !HAS(config[ensemble[b]].voters, a))
+inline Grow() {
+  printf("add %d to the ensemble of %d\n", a, b);
+  e = ensemble[b];
+  ensemble[a] = e;
+  config[e].voters = config[e].voters | BIT(a);
+  voting = voting | BIT(a);
+  if :: config[e].parent != 0 -> outlasted_by[b] = 0 :: else fi;
+  ChangeConfiguration(e)
+}
+
+/* Restores a backup of ensemble `b` at one of its addresses. After Wipe(), this
+ * is also a rescue. A copy at another address is a drill. */
+#define CAN_RESTORE (ensembles < ENSEMBLES && b != 0 && b <= ensembles)
+#define SEES_SERVING (ENSEMBLES_AT(NEAR(a) & serving) & (config[b].replaced | BIT(b)))
+#define PASSES_CHECK (HAS(config[b].voters, a) && \
+                      (SEES_SERVING == 0 || !ON_SINCE_0_4(CHECK)))
+inline Restore(is_drill) {
+  printf("restore ensemble %d on %d; drill: %d\n", b, a, is_drill);
+  ensembles++;
+  e = ensembles;
+  config[e].parent = b;
+  if
+  :: !is_drill || !ON(UNRELATED) ->
+     config[e].founders = config[b].founders;
+     config[e].replaced = config[b].replaced | BIT(b)
+  :: else
+  fi;
+  if
+  :: is_drill -> truth.service[e] = PACKAGED + b
+  :: else -> truth.service[e] = truth.service[b];
+             truth.to_replace[e] = truth.to_replace[b] | BIT(b);
+             truth.mistaken = truth.mistaken | (SEES_SERVING != 0) << e
+  fi;
+  truth.drills = truth.drills | (is_drill || HAS(truth.drills, b)) << e;
+  outlasted_by[a] = alive;
+  Begin();
+  listening = listening | BIT(a)
+}
+
+/* A person gives up one of two sides. */
+#define CAN_RETIRE (HAS(serving, a) && (serving & ~MEMBERS(ensemble[a])) != 0)
+inline Retire() {
+  printf("retire the ensemble of %d\n", a);
+  truth.given_up = truth.given_up | BIT(ensemble[a]);
+  set = MEMBERS(ensemble[a]) & NEAR(a);
+  for (i : 0 .. N - 1) {
+    if :: HAS(set, i) -> Stop(i) :: else fi
+  }
+}
+
+/* ---- What must hold once the members have nothing left to do. ---- */
+
+inline Judge() {
+  for (i : 0 .. N - 1) {
+    e = ensemble[i];
+    if
+    :: HAS(serving, i) ->
+       truth.lost[e] = truth.lost[e] & ~BIT(i);
+       for (j : 0 .. N - 1) {
+         f = ensemble[j];
+         if
+         :: HAS(serving, j) && e != f && truth.service[e] == truth.service[f] ->
+            seen = HAS(NEAR(i), j);
+            sample(BOTH_SERVE_APART, !seen);
+            sample(RESTORES_SERVE_IN_SILENCE, seen && HAVE_SAME_PARENT && !ALERTS);
+            outcome(2, !seen || ALERTS);
+            outcome(5, !seen || !HAS(truth.to_replace[f], e))
+         :: else
+         fi
+       }
+    :: else
+    fi
+  }
+  for (e : 1 .. ENSEMBLES) {
+    outcome(3, (running | stopped) != ALL || isolated != 0 || HAS(alive, e) ||
+               !HAS(truth.has_served & ~truth.given_up & ~truth.ruined, e) ||
+               truth.duplicate_of[e] != 0)
+  }
+}
+
+/* Clears what can no longer matter, so that the search has fewer states. */
+inline Forget() {
+  if
+  :: SIZE(running) < 2 || (isolated & running) == 0 -> isolated = 0
+  :: else
+  fi;
+  for (e : 0 .. ENSEMBLES) {
+    if
+    :: e == 0 || (e <= ensembles && MEMBERS(e) == 0) ->
+       truth.ruined = truth.ruined | BIT(e);
+       truth.given_up = truth.given_up & ~BIT(e);
+       truth.has_served = truth.has_served & ~BIT(e);
+       truth.duplicate_of[e] = 0;
+       if
+       :: ensembles == ENSEMBLES ->
+          config[e].founders = 0; config[e].voters = 0; config[e].parent = 0;
+          config[e].replaced = 0; config[e].version = 0;
+          truth.service[e] = 0; truth.to_replace[e] = 0;
+          truth.drills = truth.drills & ~BIT(e)
+       :: else
+       fi
+    :: else
+    fi;
+    if
+    :: HAS(truth.ruined | truth.given_up, e) ->
+       truth.ruined = truth.ruined | BIT(e); truth.lost[e] = 0
+    :: else
+    fi
+  }
+  truth.mistaken = truth.mistaken & ENSEMBLES_AT(listening)
 }
 
 active proctype LifeCycle() {
-end:
+  c_code {
+    variant = getenv("VARIANT") ? atoi(getenv("VARIANT")) : 0;
+    only = getenv("ONLY") ? atoi(getenv("ONLY")) : 0;
+  };
   do
   :: atomic {
-       steps < STEPS -> steps++;
        if :: a = 0 :: a = 1 :: a = 2 fi;
        if
-       :: if :: b = 0 :: b = 1 :: b = 2 fi;
+       :: if
+          :: HAS(stopped_by[a], 0) -> b = 0
+          :: HAS(stopped_by[a], 1) -> b = 1
+          :: HAS(stopped_by[a], 2) -> b = 2
+          fi;
+          d_step { GiveWay() }
+       :: if
+          :: HAS(may_join[a], 0) -> b = 0
+          :: HAS(may_join[a], 1) -> b = 1
+          :: HAS(may_join[a], 2) -> b = 2
+          fi;
+          d_step { Join() }
+       :: d_step { HAS(may_proceed & listening, a) -> BeginToServe() }
+       :: d_step { HAS(may_proceed & serving, a) -> voting = voting | BIT(a) }
+       :: d_step { ensemble[a] != 0 || HAS(stopped, a) -> Wipe() }
+       :: d_step { ensemble[a] != 0 -> SwitchOnOrOff() }
+       :: d_step { IsolateOrReconnect() }
+       :: d_step { IS_OLD && HAS(serving, a) -> ChangeConfiguration(ensemble[a]) }
+       :: d_step { CAN_RETIRE -> Retire(); skip }
+       :: ensemble[a] == 0 && HAS(running, a) ->
+          if :: b = 0 :: b = 1 :: b = 2 :: b = 3 fi;
           if
-          :: if :: set = 1 :: set = 2 :: set = 3 :: set = 4 :: set = 5
-                :: set = 6 :: set = 7 fi;
-             if
-             :: d_step { CAN_LEAD -> Lead(); skip }
-             :: d_step { a + b == 0 && ensembles < 2 && EMPTY(set) ->
-                         Found(ensembles == 0); skip }
-             /* The clocks of the second founders are behind. */
-             :: d_step { a + b == 0 && ensembles == 1 && EMPTY(set) ->
-                         Found(true); skip }
-             :: else -> steps = 255
-             fi
-          :: d_step { a != b && CAN_CALL -> Call(); skip }
-          :: d_step { RUNS(a) && RUNS(b) && HAS(disk[a].voters, b) &&
-                      disk[a].ensemble != disk[b].ensemble -> Meet(); skip }
-          :: d_step { disk[a].ensemble != 0 && disk[b].ensemble == 0 ->
-                      Copy(b, a); skip }  /* a clone */
+          :: d_step { b != 0 && CAN_FOUND -> Found() }
+          :: d_step { b < N && CAN_GROW -> Grow() }
+          :: d_step { CAN_RESTORE && PASSES_CHECK -> Restore(false) }
+          :: d_step { CAN_RESTORE -> Restore(true) }
+          :: else
           fi
-       :: d_step { disk[a].ensemble != 0 -> Wipe(a); skip }
-       :: d_step { ensembles == 1 && disk[a].ensemble != 0 -> Succeed(); skip }
-       :: d_step { RUNS(a) && disk[a].id == a && disk[IMAGE].ensemble == 0 ->
-                   Copy(IMAGE, a); skip }
-       :: d_step { disk[IMAGE].ensemble != 0 && disk[IMAGE].id == a ->
-                   Copy(a, IMAGE); skip }  /* a revert */
-       /* A restart without a stored commit point. */
-       :: d_step { !ON(STORED) && disk[a].known != 0 -> disk[a].known = 0 }
        fi;
-       a = 0; b = 0; set = 0
+       d_step {
+         Forget();
+         Derive();
+         if :: !is_due -> Judge() :: else fi;
+         a = 0;
+         b = 0
+       }
      }
   od
 }

@@ -1,47 +1,82 @@
 #!/bin/bash
-# Checks the model of the life cycle with Spin; see README.md.
-# Usage: life_cycle_test.sh MODEL
+# Checks the models of the life cycle with Spin; see README.md.
+# Usage: life_cycle_test.sh LIFE_CYCLE_MODEL HISTORIES_MODEL
 
 set -euo pipefail
 
-model=$(realpath -- "$1")
+life_cycle=$(realpath -- "$1")
+histories=$(realpath -- "$2")
 scratch=$(mktemp --directory)
 trap 'rm --recursive --force -- "${scratch}"' EXIT
 cd "${scratch}"
-
-# search OPTIMISATION DEFINITION...: prints Spin's report.
-search() {
-  spin "${@:2}" -a "${model}" > /dev/null
-  gcc "$1" -w -DSAFETY -DNOREDUCE -DNOFAIR -o pan pan.c
-  ./pan -E -m200 -w22
-}
 
 fail() {
   printf '%s\n' "$@"
   exit 1
 }
 
-# breaks OUTCOME DEFINITION: with this definition, some run breaks the outcome.
-breaks() {
-  local report
-  report=$(search -O0 "-DONLY=$1" "$2")
-  [[ "${report}" == *"assertion violated (($1!=$1)"* ]] ||
-    fail "${report}" "expected $2 to break outcome $1"
-  echo "$2 breaks outcome $1"
+# compile MODEL OPTIMISATION DEFINITION...
+compile() {
+  spin "${@:3}" -a "$1" > /dev/null
+  gcc "$2" -w -DSAFETY -DNOREDUCE -DNOFAIR -o pan pan.c
 }
 
-report=$(search -O1)
-[[ "${report}" == *"errors: 0"* && "${report}" != *"too small"* &&
-  "${report}" != *"not completed"* ]] ||
-  fail "${report}" "expected a complete search without an error"
-grep "states, stored" <<< "${report}"
+# holds PAN_OPTION...: a complete search finds no run that breaks an outcome.
+holds() {
+  local report
+  report=$(./pan -n -w22 "$@")
+  [[ "${report}" == *"errors: 0"* && "${report}" != *"too small"* &&
+    "${report}" != *"not completed"* ]] ||
+    fail "${report}" "expected a complete search without an error"
+  grep "states, stored" <<< "${report}"
+}
 
-for outcome in 1 2 3 4; do breaks "${outcome}" -DRELEASE_0_3; done
-breaks 2 -DWITHOUT=RELATION
-breaks 2 -DWITHOUT=QUORUM
-breaks 1 -DWITHOUT=SUCCESSOR
-breaks 3 -DWITHOUT=STORED
-breaks 3 -DWITHOUT=STAMPS
-breaks 4 -DWITHOUT=REMOVED
-breaks 4 -DWITHOUT=ADDRESS
-breaks 5 -DWITHOUT=0
+# violates WHAT PAN_OPTION...: the search finds a run that fails an assertion.
+violates() {
+  local report
+  report=$(./pan -n -w22 "${@:2}")
+  [[ "${report}" == *"pan:1: assertion violated"* ]] ||
+    fail "${report}" "expected to find: $1"
+  echo "found: $1"
+}
+
+# Prints a number, or the number that the model defines for a name.
+number() {
+  [[ "$1" != [0-9] ]] || { echo "$1" && return; }
+  grep --only-matching --perl-regexp "^#define $1 \K\d+" "${life_cycle}" ||
+    fail "the model does not define $1" >&2
+}
+
+# finds VARIANT OUTCOME_OR_SAMPLE
+finds() {
+  local variant only
+  variant=$(number "$1")
+  only=$(number "$2")
+  VARIANT="${variant}" ONLY="${only}" violates "$2 in variant $1" -m10000
+}
+
+compile "${life_cycle}" -O1
+VARIANT=0 ONLY=0 holds -m10000
+for sample in SECOND_FOUNDING_STOPS SERVING_RESTORE_STOPS BOTH_SERVE_APART; do
+  finds 0 "${sample}"
+done
+
+for sample in EMPTY_STOPS_REAL RETIRED_STOPS_PRODUCTION RESTORE_STOPS_MAJORITY \
+  RESTORES_SERVE_IN_SILENCE; do
+  finds RELEASE_0_4 "${sample}"
+done
+for variant in SECOND_WINS ONE_VOTER FOUNDERS ADDRESS DURATION RESET WITNESS \
+  QUORUM CHECK LISTEN ANCESTORS NEW_ID; do
+  finds "${variant}" 1
+done
+for variant in ALERT LINEAGE ASKING ASKING_ON; do finds "${variant}" 2; done
+for variant in SWAP RELEASE_0_4; do finds "${variant}" 3; done
+for variant in UNRELATED NO_DRILL; do finds "${variant}" 4; done
+for variant in SUCCESSOR SIBLINGS; do finds "${variant}" 5; done
+
+compile "${histories}" -O1
+holds -E -m200
+for pair in STORED:6 STAMPS:6 REMOVED:7 ADDRESS:7; do
+  compile "${histories}" -O0 "-DWITHOUT=${pair%:*}" "-DONLY=${pair#*:}"
+  violates "${pair#*:} without ${pair%:*}" -E -m200
+done
