@@ -345,8 +345,6 @@ void Core::EnterEnsemble(EnsembleId ensemble) {
 }
 
 void Core::JoinInsteadOfFounding() {
-  hard_state_.manifest_hash = hard_state_.fixed_manifest_hash = 0;
-  SaveHardState();
   conflicts_.age.ForgetBeginning();
   role_ = Joining{};
 }

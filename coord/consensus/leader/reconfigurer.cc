@@ -105,8 +105,12 @@ void Reconfigurer::TickAutopilot() {
     leader_.watching_since_ms = core_.now_ms();
   }
   leader_.ticked_ms = core_.now_ms();
+  const auto stands_in = [this](const Member& member) {
+    return member.IsLearner() &&
+           DisplacedVoter(core_.configuration(), member) != nullptr;
+  };
   if (!limits.auto_promote && !limits.auto_remove_dead &&
-      core_.configuration().LearnerCount() == 0) {
+      std::ranges::none_of(core_.configuration().members(), stands_in)) {
     return;
   }
   if (!leader_.transfer_to.IsNone() || View().IsLeaving() ||

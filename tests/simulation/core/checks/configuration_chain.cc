@@ -1,5 +1,6 @@
 #include "tests/simulation/core/checks/configuration_chain.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <set>
 #include <string>
@@ -118,7 +119,14 @@ std::string WhyNotEntered(const Configuration& before,
       new_voters.size() < before.limits().min_voters) {
     return "it goes below the floor of voters (rule 17)";
   }
-  if (LearnersOf(after) > LearnersOf(before) &&
+  const bool takes_voters_address =
+      std::ranges::any_of(after.members(), [&](const Member& member) {
+        return before.Find(member.id) == nullptr &&
+               std::ranges::any_of(before.members(), [&](const Member& old) {
+                 return old.voter && old.address == member.address;
+               });
+      });
+  if (LearnersOf(after) > LearnersOf(before) && !takes_voters_address &&
       LearnersOf(after) > before.limits().max_learners) {
     return "there are too many learners (rule 16)";
   }
