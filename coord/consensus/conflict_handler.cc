@@ -195,21 +195,24 @@ std::string ConflictHandler::WhyGiveWay(const Envelope& envelope,
                ? ""
                : "which has replaced its own by a rescue or a restore";
   }
-  if (relation == Relation::kRival && !ours.unserved_zxid.IsNone()) {
-    return "which serves already";
+  const bool began_later =
+      conflicts_.age.BeganDuring(theirs.serving_ms, core_.now_ms()) ||
+      !On(Guard::kOnlyProofStops);
+  const bool was_proved = envelope.ensemble == conflicts_.proven_senior;
+  if (relation == Relation::kPredecessor) {
+    return began_later || was_proved
+               ? "which was still serving when its own was first started after "
+                 "a restore or a rescue"
+               : "";
   }
-  // Every packaged member has the same founders, so a founded ensemble must
-  // also be called at its founding address.
-  const bool has_own_proof =
-      (conflicts_.age.BeganDuring(theirs.serving_ms, core_.now_ms()) ||
-       !On(Guard::kOnlyProofStops)) &&
-      (!ours.parent.IsNone() || IsCallFromLeader(envelope, core_));
-  if (!has_own_proof && envelope.ensemble != conflicts_.proven_senior)
-    return "";
-  return ours.parent.IsNone()
+  // A rival may be empty, so a successor's writes never yield to it.
+  if (!ours.parent.IsNone())
+    return ours.unserved_zxid.IsNone() ? "" : "which serves already";
+  // Every packaged member has the same founders, so the other ensemble must
+  // also list this founding address.
+  return (began_later && IsCallFromLeader(envelope, core_)) || was_proved
              ? "which was serving when its own was founded from the same list"
-             : "which was serving when its own was first started after a "
-               "restore or a rescue";
+             : "";
 }
 
 void ConflictHandler::GiveWay(const Envelope& envelope,
