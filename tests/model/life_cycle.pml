@@ -98,7 +98,7 @@ typedef Truth {
   /* Clients take ensembles with the same number for one service. */
   byte service[ENSEMBLES + 1];
   /* The ensembles that were serving when their addresses were founded again as
-   * this one, or when it first served in their place. */
+   * this one, or when it first served although it was meant to replace them. */
   byte duplicate_of[ENSEMBLES + 1];
   byte to_replace[ENSEMBLES + 1];  /* what a person meant it to replace */
   byte lost[ENSEMBLES + 1];        /* machines that are not yet back */
@@ -159,7 +159,7 @@ hidden byte i, j, e, f, set, seen, is_due;
 #define LOSES_TO_SUCCESSOR (ON(SUCCESSOR) && HAS(config[f].replaced, e) && \
     ARE_IN_CONTACT && (HAS(serving, j) || !ON(QUORUM)) && \
     (IS_OLD || !HAS(outlasted_by[j], e) || !ON(QUORUM)))
-#define SUCCESSOR_HAS_PROOF (!IS_OLD && config[e].parent != 0 && ARE_RELATED && \
+#define SUCCESSOR_HAS_PROOF (!IS_OLD && HAS(config[e].replaced, f) && \
     ARE_IN_CONTACT && HAS(serving, j) && HAS(outlasted_by[i], f) && \
     HAS(serving, i))
 
@@ -288,13 +288,9 @@ inline BeginToServe() {
   fi;
   for (f : 1 .. ENSEMBLES) {
     outcome(5, !(HAS(seen, f) && HAVE_SAME_PARENT &&
-                 truth.service[e] == truth.service[f]));
-    if
-    :: HAS(alive, f) && truth.service[e] == truth.service[f] ->
-       truth.duplicate_of[e] = truth.duplicate_of[e] | BIT(f)
-    :: else
-    fi
+                 truth.service[e] == truth.service[f]))
   }
+  truth.duplicate_of[e] = alive & truth.to_replace[e];
   listening = listening & ~BIT(a)
 }
 
