@@ -255,17 +255,14 @@ Evidence PromotionsRefused(const Record& record) {
                    rules.empty() ? "" : " by ", absl::StrJoin(rules, ", "))};
 }
 
-Evidence RestartsRefused(const Record& record) {
-  size_t refused = 0;
+Evidence ListsRefused(const Record& record) {
+  size_t ignored = 0;
   for (const Restart& restart : record.restarts) {
-    if (!restart.came_up && restart.refusal &&
-        restart.refusal->rule == kOneTruth) {
-      ++refused;
-    }
+    if (restart.came_up && restart.voters == int64_t{kOldMembers}) ++ignored;
   }
-  return {refused > 0 && refused == record.restarts.size(),
-          absl::StrCat(refused, " of ", record.restarts.size(),
-                       " refused by rule ", kOneTruth)};
+  return {ignored > 0 && ignored == record.restarts.size(),
+          absl::StrCat(ignored, " of ", record.restarts.size(),
+                       " kept their voters by rule ", kOneTruth)};
 }
 
 Evidence Grown(const Record& record) {
@@ -333,8 +330,7 @@ constexpr ClaimRow<Claim, Record> kClaims[] = {
      "members that have not joined cannot be promoted",
      PromotionsRefused<Claim::kUnknownRefused>},
     {Claim::kRestartsRefused, "restarts-refused",
-     "old members refuse to start with a different member list",
-     RestartsRefused},
+     "a restart with a different member list changes no voter", ListsRefused},
     {Claim::kWritesGoOn, "writes-go-on",
      "the ensemble accepts a write in every round", WritesGoOn},
     {Claim::kNobodyElseServes, "nobody-else-serves",

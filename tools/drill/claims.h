@@ -37,7 +37,7 @@ enum class Claim {
   kNewcomersWait,      // each is joining or a learner, and none votes
   kPromotionsRefused,  // of all newcomers at once: by a rule, with numbers
   kUnknownRefused,     // newcomers that have not joined cannot be promoted
-  kRestartsRefused,    // with another list: by rule 6
+  kRestartsRefused,    // another list is ignored, by rule 6
   kWritesGoOn,         // a write was taken in every round
   kNobodyElseServes,   // while the old members are down, nobody serves
   kServiceResumes,     // and once they are back, a write is taken in each round

@@ -254,13 +254,13 @@ TEST(ClaimsTest, UnknownNewcomersAreRefused) {
   EXPECT_FALSE(Met(Claim::kPromotionsRefused, record));
 }
 
-TEST(ClaimsTest, RestartsAreRefusedByOneTruth) {
+TEST(ClaimsTest, ARestartWithAnotherListChangesNoVoter) {
   Record record;
-  record.restarts = {{.id = 1, .refusal = Refusal{.rule = 6}}};
+  record.restarts = {{.id = 1, .came_up = true, .voters = 3}};
   EXPECT_TRUE(Met(Claim::kRestartsRefused, record));
-  record.restarts.push_back({.id = 2, .refusal = Refusal{.rule = 3}});
+  record.restarts.push_back({.id = 2, .refusal = Refusal{.rule = 6}});
   EXPECT_FALSE(Met(Claim::kRestartsRefused, record));
-  record.restarts[1] = {.id = 2, .came_up = true};
+  record.restarts[1] = {.id = 2, .came_up = true, .voters = 7};
   EXPECT_FALSE(Met(Claim::kRestartsRefused, record));
 }
 

@@ -85,6 +85,7 @@ struct Restart {
   uint64_t id = 0;
   bool came_up = false;                 // it runs with that list
   std::optional<Refusal> refusal = {};  // it ended, with this
+  int64_t voters = 0;                   // of the ensemble afterwards
 };
 
 // Whether the tree that a leader serves is the one the old members had.

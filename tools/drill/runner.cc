@@ -180,13 +180,9 @@ absl::Status Runner::Do(const RestartOld&) {
 absl::Status Runner::Restart(uint64_t id) {
   absl::Status status = stage_.Stop(id);
   if (!status.ok()) return status;
-  if (stage_.admin() != nullptr) {
-    status = TryOtherList(id);
-    if (status.ok()) status = stage_.Start(id, ListOf::kThree);
-    return status.ok() ? AwaitServing(OldMembers()) : status;
-  }
   status = stage_.Start(id, ListOf::kSeven);
   if (!status.ok()) return status;
+  if (stage_.admin() != nullptr) return RecordRestart(id);
   timeline_.Say(absl::StrCat("member ", id, " restarted with the list of 7"));
   status = patience_.Until([&] { return observer_.Serves(id); },
                            kRestartPatience, "it to serve");
@@ -194,11 +190,9 @@ absl::Status Runner::Restart(uint64_t id) {
   return absl::IsCancelled(status) ? status : absl::OkStatus();
 }
 
-absl::Status Runner::TryOtherList(uint64_t id) {
-  absl::Status status = stage_.Start(id, ListOf::kSeven);
-  if (!status.ok()) return status;
+absl::Status Runner::RecordRestart(uint64_t id) {
   std::optional<std::string> words;
-  status = patience_.Until(
+  absl::Status status = patience_.Until(
       [&] {
         words = stage_.Ended(id);
         return words.has_value() || observer_.Serves(id);
@@ -207,10 +201,18 @@ absl::Status Runner::TryOtherList(uint64_t id) {
   if (!status.ok()) return status;
   struct Restart restart = {.id = id, .came_up = !words.has_value()};
   if (words) restart.refusal = ParseRefusal(*words);
+  if (!words) RETURN_IF_ERROR(AwaitServing(OldMembers()));
+  absl::StatusOr<std::vector<Operator::Member>> members;
+  const auto is_listed = [&] {
+    return (members = stage_.admin()->Members()).ok();
+  };
+  RETURN_IF_ERROR(patience_.Until(is_listed, kLongest, "the member list"));
+  restart.voters = std::ranges::count(*members, true, &Operator::Member::voter);
   record_.restarts.push_back(restart);
-  timeline_.Say(absl::StrCat("member ", id, " restarted with a list of 7: ",
-                             words ? *words : "it is serving"));
-  return stage_.Stop(id);
+  timeline_.Say(
+      absl::StrCat("member ", id, " restarted with a list of 7: ",
+                   words ? *words : "it ignores the list, and serves"));
+  return absl::OkStatus();
 }
 
 absl::Status Runner::Do(const StopOld&) {
@@ -226,17 +228,12 @@ absl::Status Runner::Do(const StopOld&) {
 absl::Status Runner::Do(const StartOld&) {
   old_down_ = false;
   for (const uint64_t id : plan_.old) {
-    if (stage_.admin() != nullptr) {
-      const absl::Status status = TryOtherList(id);
-      if (!status.ok()) return status;
-    }
-    const absl::Status status = stage_.Start(
-        id, stage_.admin() != nullptr ? ListOf::kThree : ListOf::kSeven);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(stage_.Start(id, ListOf::kSeven));
   }
   timeline_.Say("members 1 2 3 started again");
-  return stage_.admin() != nullptr ? AwaitServing(OldMembers())
-                                   : absl::OkStatus();
+  if (stage_.admin() == nullptr) return absl::OkStatus();
+  for (const uint64_t id : plan_.old) RETURN_IF_ERROR(RecordRestart(id));
+  return absl::OkStatus();
 }
 
 absl::Status Runner::Do(const Reprovision&) {

@@ -63,9 +63,9 @@ class Runner {
   // Restarts an old member with the list of seven, which is right where there
   // are lists, and a mistake where there are rules.
   absl::Status Restart(uint64_t id);
-  // With rules: an old member with the list of seven is started, and what comes
-  // of it recorded; it does not run afterwards.
-  absl::Status TryOtherList(uint64_t id);
+  // With rules: records what comes of an old member that was just started with
+  // the list of seven.
+  absl::Status RecordRestart(uint64_t id);
   absl::Status AwaitServing(const std::vector<uint64_t>& ids);
   // With rules: what a hurried operator asks for.
   absl::Status Hurry(bool cut_off);
