@@ -26,7 +26,15 @@ void Joiner::Tick() {
 void Joiner::OnCall(const Envelope& envelope) {
   const Options& options = core_.options();
   const MemberId self = core_.hard_state().member;
-  if (envelope.to.IsNone() || envelope.to == self) return;
+  if (envelope.to.IsNone()) return;
+  // The flags come first: the caller may be an ensemble that this machine has
+  // left. It is asked only if no seed has admitted or refused this member.
+  constexpr int64_t kSeedElections = 8;
+  if (envelope.to == self &&
+      (core_.now_ms() < kSeedElections * options.election_ms ||
+       joining_.last_refusal.rule != Rule::kNone)) {
+    return;
+  }
   if (IsForSameMachine(envelope, core_.hard_state()) ||
       options.seeds == std::vector{options.address}) {
     joining_.redirect = envelope.from_address;

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -127,6 +128,12 @@ class OperatorJudge {
                                &consensus::Manifest::Founder::address) > 0);
   }
 
+  // Its flags lead to another ensemble, which does not take it.
+  static bool IsRefusedBySeeds(const Core& core) {
+    const auto* joining = std::get_if<consensus::Joining>(&core.role());
+    return joining != nullptr && consensus::IsFinal(joining->last_refusal);
+  }
+
   // The machines whose members run, and have not stopped.
   Indices Running() const {
     Indices running;
@@ -234,7 +241,8 @@ class OperatorJudge {
             return member.voter && member.address == core.options().address;
           });
       if (IdOf(core).IsNone() || IdOf(core) == IdOf(leader)) {
-        if (is_voters_machine && !leader.configuration().IsVoter(core.key()))
+        if (is_voters_machine && !IsRefusedBySeeds(core) &&
+            !leader.configuration().IsVoter(core.key()))
           return absl::StrCat("machine m", index + 1, " does not vote again");
         continue;
       }
