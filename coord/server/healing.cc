@@ -9,6 +9,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/offline/inspect.h"
+#include "coord/offline/restore.h"
 #include "coord/replica/record_codec.h"
 #include "coord/rpc/quorum_probe.h"
 #include "coord/server/founders.h"
@@ -94,6 +95,10 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
         });
     return noted;
   }
+  // An order that was carried out must not found from ZooKeeper's files again.
+  const absl::Status removed = files.Remove(
+      storage::JoinPath(settings.directory, replica::kFoundingOrderName));
+  if (!absl::IsNotFound(removed)) RETURN_IF_ERROR(removed);
   RETURN_IF_ERROR(storage::SetDamagedFilesAside(files, settings.directory));
   logger.Log(LogLevel::kWarn,
              "set the damaged data aside; joining as after a lost disk",

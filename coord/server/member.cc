@@ -21,6 +21,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/founder.h"
+#include "coord/consensus/membership/rescue.h"
 #include "coord/consensus/membership/stand_in.h"
 #include "coord/consensus/output.h"
 #include "coord/host/disk/disk.h"
@@ -178,6 +179,14 @@ absl::StatusOr<replica::Recovered> Member::LoadState() {
             absl::StrCat("loading: ", done, " of ", all, " bytes"));
       });
   if (!recovered.ok()) return recovered.status();
+  const consensus::Zxid last = consensus::LastZxid(recovered->durable);
+  if (const consensus::Zxid committed = recovered->durable.hard_state.committed;
+      committed > last) {
+    return absl::DataLossError(absl::StrCat(
+        settings_.directory, ": the log ends at ", ToString(last),
+        ", but this member had committed ", ToString(committed),
+        ", so the disk has lost synced writes; replace the member"));
+  }
   logger_.Log(LogLevel::kInfo, "state loaded",
               {{"ms", (MonotonicUs() - begin_us) / 1000}});
   return recovered;

@@ -187,6 +187,7 @@ TEST_F(ConvertTest, ObserversJoinAndIdZeroIsMapped) {
   Put("dynamic.100000000", servers);
   EXPECT_THAT(Breaks("dynamicConfigFile=~/dynamic.100000000"), IsEmpty());
   EXPECT_EQ(Flag("join"), "z:1");
+  EXPECT_EQ(Flag("observer"), "true");
   EXPECT_EQ(Flag("zookeeper-listen"), "0.0.0.0:2182");
   EXPECT_EQ(Flag("zookeeper-advertise"), "unset");
   EXPECT_EQ(Flag("founders"), "unset");
