@@ -75,10 +75,13 @@ SessionStream::SessionStream(std::shared_ptr<Context> context,
 
 void SessionStream::OnReadDone(bool ok) {
   if (!ok) {
-    // The client has ended its side, or the connection is gone.
+    // The client has ended its side, or the connection is gone. In the second
+    // case OnCancel() follows.
     bool claimed = false;
     {
       absl::MutexLock lock(&mutex_);
+      half_closed_ = true;
+      if (unanswered_ > 0) return;  // Keep() ends the stream.
       BeginEnd(grpc::Status::OK);
       claimed = Claim();
     }
@@ -139,6 +142,7 @@ bool SessionStream::Forward(Work work) {
   absl::MutexLock lock(&mutex_);
   if (ending_) return false;
   connected_ = true;
+  unanswered_ += work.requests.size() + (work.hello ? 1 : 0);
   frames_in_flight_ += 1;
   bytes_in_flight_ += work.bytes;
   paused_ = !MayRead();
@@ -177,6 +181,8 @@ Receiver::Next SessionStream::Keep(replica::ServerMessage message) {
   const auto* goodbye = std::get_if<replica::Goodbye>(&message);
   if (goodbye != nullptr) BeginEnd(ToGrpcStatus(goodbye->status));
   if (goodbye != nullptr && goodbye->is_too_slow) kept_.clear();
+  if (!is_news && unanswered_ > 0) --unanswered_;
+  if (half_closed_ && unanswered_ == 0) BeginEnd(grpc::Status::OK);
   Push(std::move(message));
   if (!is_news || ending_) {
     if (!Claim()) return Next::kNothing;

@@ -106,6 +106,10 @@ class SessionStream final : public ServerCall,
   size_t frames_in_flight_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t bytes_in_flight_ ABSL_GUARDED_BY(mutex_) = 0;
   bool paused_ ABSL_GUARDED_BY(mutex_) = false;  // no read is under way
+  // The hello and the requests that the replica has yet to answer. A client
+  // that has ended its side still gets these answers.
+  size_t unanswered_ ABSL_GUARDED_BY(mutex_) = 0;
+  bool half_closed_ ABSL_GUARDED_BY(mutex_) = false;
 
   std::deque<Frame> kept_ ABSL_GUARDED_BY(mutex_);
   size_t writing_bytes_ ABSL_GUARDED_BY(mutex_) = 0;

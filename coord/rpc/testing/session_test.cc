@@ -220,5 +220,27 @@ TEST_F(SessionTest, EndsWhenTheClientEndsItsSide) {
   });
 }
 
+// grpcurl and Python's iterators end their side after the last request.
+TEST_F(SessionTest, AnswersAClientThatHasEndedItsSide) {
+  TestStream stream(member_.address());
+  v1::ClientFrame frame = TestStream::Hello();
+  *frame.add_requests() = CreateRequest(7, 1, "/a", "one");
+  *frame.add_requests() = GetDataRequest(8, "/a");
+  member_.Pause();
+  ASSERT_TRUE(stream.Send(frame));
+  stream.HalfClose();
+  member_.Resume();
+
+  std::optional<v1::ServerMessage> message = stream.Next();
+  ASSERT_TRUE(message && message->has_welcome());
+  message = stream.Next();
+  ASSERT_TRUE(message);
+  EXPECT_EQ(message->reply().write().path(), "/a");
+  message = stream.Next();
+  ASSERT_TRUE(message);
+  EXPECT_EQ(message->reply().data().data(), "one");
+  EXPECT_TRUE(stream.End().status.ok());
+}
+
 }  // namespace
 }  // namespace quorate::rpc
