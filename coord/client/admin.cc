@@ -233,6 +233,8 @@ class GrpcAdminClient final : public AdminClient {
 absl::StatusOr<v1::Reply> GrpcAdminClient::Call(v1::CallRequest& request,
                                                 CallKind kind) {
   request.set_api_version(kApiVersion);
+  // A member that is cut off would hold a write until its outcome is unknown.
+  request.set_require_leader(true);
   EncodePin(pin(), *request.mutable_pin());
   for (const Credential& credential : options_.credentials) {
     const absl::Status valid =

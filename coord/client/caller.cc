@@ -137,8 +137,11 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
   if (!connected.ok()) return connected;
   grpc::ClientContext context;
   context.set_deadline(absl::ToChronoTime(deadline));
-  const absl::Status status = FromGrpc(call(channel, context));
+  absl::Status status = FromGrpc(call(channel, context));
   if (status.ok() || ErrorInfoOf(status)) return status;
+  if (absl::IsDeadlineExceeded(status)) {
+    status = absl::DeadlineExceededError("connected, but no answer in time");
+  }
   // No member has answered this: the connection broke, or time ran out.
   const std::string why = absl::StrCat(endpoint, ": ", status.message());
   if (absl::StrContains(why, "message larger than max")) {

@@ -27,6 +27,21 @@ namespace quorate::rpc {
 
 namespace v1 = coord::v1;
 
+namespace {
+
+// Whether the replica would hold the call until it has a leader. Every other
+// obstacle has a more precise error, which the replica returns itself.
+bool WouldWaitForLeader(const replica::Replica& replica, const Call& call) {
+  const auto* read = std::get_if<replica::ReadRequest>(&call.request.body);
+  if ((read != nullptr && read->local) || replica.IsServing()) return false;
+  const EnsembleId ensemble = replica.core().hard_state().ensemble;
+  return replica.stop_reason().ok() && replica.Impairment().empty() &&
+         !replica.disk_full() && !ensemble.IsNone() &&
+         (call.pin.ensemble.IsNone() || call.pin.ensemble == ensemble);
+}
+
+}  // namespace
+
 // What waits at the host. It may be destroyed without having run.
 struct LoneCall::Work {
   std::shared_ptr<LoneCall> lone;
@@ -41,6 +56,11 @@ struct LoneCall::Work {
 
   void Run(replica::Replica& replica) {
     ran = true;
+    if (call.require_leader && WouldWaitForLeader(replica, call)) {
+      return lone->End(
+          replica::Error(replica::ErrorKind::kNoLeader,
+                         "this member has no contact with a leader"));
+    }
     {
       absl::MutexLock lock(&lone->mutex_);
       if (lone->finished_) return;

@@ -54,9 +54,11 @@ constexpr KindFacts kKinds[] = {
     {kNotObservedKind, ExitCode::kNotObserved,
      "run it again with the same --seed and with --keep to keep the logs"},
     {"NoLeader", ExitCode::kUnreachable,
-     "a majority of the voters must be running; check quorate status"},
+     "a majority of the voters must be running and able to reach each other; "
+     "check quorate status"},
     {"NotLeader", ExitCode::kUnreachable,
-     "a majority of the voters must be running; check quorate status"},
+     "a majority of the voters must be running and able to reach each other; "
+     "check quorate status"},
     {"NotServing", ExitCode::kUnreachable,
      "the member is joining, starting or impaired; check quorate status, and "
      "pass all members to --endpoints"},

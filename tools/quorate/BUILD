@@ -5,11 +5,13 @@ library(
     srcs = [
         "context.cc",
         "destination.cc",
+        "no_quorum.cc",
         "pin_file.cc",
     ],
     hdrs = [
         "context.h",
         "destination.h",
+        "no_quorum.h",
         "pin_file.h",
     ],
     grpc = True,

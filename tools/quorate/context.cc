@@ -79,6 +79,12 @@ int64_t Context::timeout_ms() const {
   return absl::ToInt64Milliseconds(timeout());
 }
 
+bool Context::KnowsMembers() const {
+  return has_used_members_ ||
+         (!options_.ClusterOfMembers().empty() && options_.brokers.empty() &&
+          !options_.brokers_variable);
+}
+
 absl::StatusOr<ClusterContext> Context::Cluster() const {
   ASSIGN_OR_RETURN(std::string directory, Directory());
   ClusterContext cluster{console_, std::move(directory), options_.program};

@@ -57,8 +57,12 @@ class Context {
 
   // See Destination::Members() and Destination::Directory().
   absl::StatusOr<std::vector<std::string>> Endpoints() const {
+    has_used_members_ = true;
     return options_.Members();
   }
+  // Whether Endpoints() are the ensemble that the command depends on. A command
+  // that was given brokers may never have used them.
+  bool KnowsMembers() const;
   absl::StatusOr<std::string> Directory() const { return options_.Directory(); }
   // The arguments of the commands in tools/cluster. Fails like Directory().
   absl::StatusOr<ClusterContext> Cluster() const;
@@ -117,6 +121,7 @@ class Context {
   Console& console_;
   const bool shell_;
   GlobalOptions options_;
+  mutable bool has_used_members_ = false;
   std::unique_ptr<client::AdminClient> admin_;
   std::unique_ptr<client::Session> session_;
 };

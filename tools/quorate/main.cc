@@ -19,6 +19,7 @@
 #include "tools/common/pipe_reader.h"
 #include "tools/common/terminal_filter.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/no_quorum.h"
 #include "tools/quorate/shell/shell.h"
 #include "tools/quorate/verbs/verbs.h"
 #include "tools/quorate/verbs/zookeeper_hints.h"
@@ -77,7 +78,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   }
   RETURN_IF_ERROR(ReadAuthOptions(context));
   if (*action) {
-    absl::Status status = (*action)();
+    absl::Status status = ExplainNoQuorum(context, (*action)());
     if (context.options().ClusterOfMembers().empty() &&
         !context.options().UsesDefault()) {
       status = WithPortHint(

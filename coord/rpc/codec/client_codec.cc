@@ -334,7 +334,8 @@ absl::StatusOr<Call> TakeCall(v1::CallRequest& call,
   return Call{
       .pin = *pin,
       .identities = *std::move(identities),
-      .request = {.tag = call.request().tag(), .body = *std::move(body)}};
+      .request = {.tag = call.request().tag(), .body = *std::move(body)},
+      .require_leader = call.require_leader()};
 }
 
 }  // namespace quorate::rpc

@@ -31,6 +31,7 @@ struct Call {
   consensus::ClientPin pin;
   std::vector<tree::Identity> identities;
   replica::ClientRequest request;
+  bool require_leader = false;
 };
 absl::StatusOr<Call> TakeCall(coord::v1::CallRequest& call,
                               const std::vector<tree::Identity>& proved);

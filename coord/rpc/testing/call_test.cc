@@ -120,6 +120,33 @@ TEST_F(CallTest, PinsAreChecked) {
             "BadRequest");
 }
 
+TEST(CallWithoutQuorumTest, IsRefusedAtOnceIfItRequiresALeader) {
+  replica::Options options;
+  options.request_deadline_ms = 3'600'000;
+  TestMember member(1);
+  TestMember other(2);
+  const std::map<uint64_t, std::string> founders = {{1, member.address()},
+                                                    {2, other.address()}};
+  member.Found(founders, options);
+  other.Found(founders, options);
+  member.AwaitServing();
+  other.Stop();
+  member.Await([](replica::Replica& replica) {
+    return replica.core().leader().IsNone();
+  });
+
+  v1::CallRequest call;
+  v1::CallResponse response;
+  call.set_api_version(1);
+  call.set_require_leader(true);
+  *call.mutable_request() = CreateRequest(0, 0, "/a", "");
+  EXPECT_EQ(Call(member.address(), call, &response).detail.kind(), "NoLeader");
+  *call.mutable_request() = GetDataRequest(0, "/");
+  EXPECT_EQ(Call(member.address(), call, &response).detail.kind(), "NoLeader");
+  call.mutable_request()->mutable_read()->set_local(true);
+  EXPECT_TRUE(Call(member.address(), call, &response).status.ok());
+}
+
 // A write that waits for its commit, as the other member stands still.
 class WaitingCallTest : public ::testing::Test {
  protected:
