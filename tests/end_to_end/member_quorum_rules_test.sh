@@ -77,7 +77,7 @@ look
 others=("${pids[@]}" "$(pid_of 4)")
 addresses=$(for id in "${followers[@]}" 4; do address_of "${id}"; done)
 pause "${others[@]}"
-expect 0 "accepted: v*{1 2 3 4}<-{1 2 3}" member promote 4 --no-wait \
+expect 0 "accepted: v*joint from {1 2 3} to {1 2 3 4}" member promote 4 --no-wait \
   --change-id 99
 expect 0 "PENDING" member change-state 99
 # It waits for their answers (rule 15). They answer while the leader is paused,
@@ -90,7 +90,7 @@ for address in ${addresses}; do
 done
 pause "${others[@]}"
 kill -CONT "${leader_pid}"
-await 0 "{1 2 3 4}<-{1 2 3}" member list
+await 0 "joint from {1 2 3} to {1 2 3 4}" member list
 kill -KILL "${leader_pid}" "${others[@]}"
 unset QUORATE_ENDPOINTS
 for id in "${followers[@]}" 4; do

@@ -268,8 +268,9 @@ std::string Configuration::Describe() const {
   for (const Member& member : parts_.members) {
     if (member.IsLearner()) learners.push_back(member.id);
   }
-  std::string text = absl::StrCat("v", parts_.version, " ", ListOf(voters_));
-  if (joint_) absl::StrAppend(&text, "<-", ListOf(outgoing_));
+  std::string text = absl::StrCat("v", parts_.version, " ");
+  if (joint_) absl::StrAppend(&text, "joint from ", ListOf(outgoing_), " to ");
+  text += ListOf(voters_);
   if (!learners.empty()) absl::StrAppend(&text, " learners ", ListOf(learners));
   if (!parts_.removed.empty()) {
     absl::StrAppend(&text, " removed ", ListOf(parts_.removed));

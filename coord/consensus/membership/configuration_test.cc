@@ -88,7 +88,8 @@ TEST(ConfigurationTest, PromotionGoesThroughAJointConfiguration) {
   const MembershipChange change = Promote(c, {4});
   const Configuration joint = Entered(c, change);
   EXPECT_TRUE(joint.IsJoint());
-  EXPECT_EQ(joint.Describe(), "v3 {1 2 3 4}<-{1 2 3} learners {5}");
+  EXPECT_EQ(joint.Describe(),
+            "v3 joint from {1 2 3} to {1 2 3 4} learners {5}");
   EXPECT_EQ(joint.VersionOfChange(change.change_id), 4u);
   const Configuration after = joint.LeaveJoint();
   EXPECT_FALSE(after.IsJoint());
@@ -99,7 +100,7 @@ TEST(ConfigurationTest, PromotionGoesThroughAJointConfiguration) {
 TEST(ConfigurationTest, RemovedVoterStaysUntilTheJointOneIsLeft) {
   const Configuration c = WithLearners();
   const Configuration joint = Entered(c, Remove(c, {3}));
-  EXPECT_EQ(joint.Describe(), "v3 {1 2}<-{1 2 3} learners {4 5}");
+  EXPECT_EQ(joint.Describe(), "v3 joint from {1 2 3} to {1 2} learners {4 5}");
   ASSERT_NE(joint.Find(MemberId{3}), nullptr);
   EXPECT_FALSE(joint.Find(MemberId{3})->voter);
   EXPECT_TRUE(joint.Find(MemberId{3})->outgoing_voter);
@@ -117,13 +118,13 @@ TEST(ConfigurationTest, RemovedLearnerGoesAtOnce) {
             "v3 {1 2 3} learners {5} removed {4}");
   // Also when voters change with it.
   EXPECT_EQ(Entered(c, Remove(c, {3, 4})).Describe(),
-            "v3 {1 2}<-{1 2 3} learners {5} removed {4}");
+            "v3 joint from {1 2 3} to {1 2} learners {5} removed {4}");
 }
 
 TEST(ConfigurationTest, ReplacementIsOneChange) {
   const Configuration c = WithLearners();
   const Configuration joint = Entered(c, Replace(c, {4}, {1}));
-  EXPECT_EQ(joint.Describe(), "v3 {2 3 4}<-{1 2 3} learners {5}");
+  EXPECT_EQ(joint.Describe(), "v3 joint from {1 2 3} to {2 3 4} learners {5}");
   EXPECT_EQ(joint.LeaveJoint().Describe(),
             "v4 {2 3 4} learners {5} removed {1}");
 }
@@ -144,7 +145,8 @@ TEST(ConfigurationTest, EverythingInOneChange) {
   change.limits = Limits();
   change.limits->dead_ms = 9'000;
   const Configuration joint = Entered(c, change);
-  EXPECT_EQ(joint.Describe(), "v3 {2 3 4}<-{1 2 3} learners {6} removed {5}");
+  EXPECT_EQ(joint.Describe(),
+            "v3 joint from {1 2 3} to {2 3 4} learners {6} removed {5}");
   EXPECT_EQ(joint.limits().dead_ms, 9'000);
   EXPECT_EQ(joint.LeaveJoint().Describe(),
             "v4 {2 3 4} learners {6} removed {1 5}");

@@ -248,7 +248,7 @@ bool ChangesInOneStep(const std::string& breakage) {
     if (answer.ok()) next = answer->configuration();
     return !next.empty();
   }));
-  return !absl::StrContains(next, "<-");
+  return !absl::StrContains(next, "joint");
 }
 TEST(Broken, OneStepChanges) {
   EXPECT_TRUE(ChangesInOneStep("one-step-changes"));
