@@ -100,7 +100,13 @@ class GrpcAdminClient final : public AdminClient {
         .status();
   }
 
-  absl::StatusOr<v1::MembersResponse> Members() override;
+  absl::StatusOr<v1::MembersResponse> Members() override {
+    return AskForMembers(/*with_history=*/false);
+  }
+
+  absl::StatusOr<v1::MembersResponse> MembersWithHistory() override {
+    return AskForMembers(/*with_history=*/true);
+  }
 
   absl::StatusOr<v1::ChangeMembershipResponse> ChangeMembership(
       const v1::ChangeMembershipRequest& request) override {
@@ -220,6 +226,7 @@ class GrpcAdminClient final : public AdminClient {
     };
   }
 
+  absl::StatusOr<v1::MembersResponse> AskForMembers(bool with_history);
   absl::StatusOr<v1::Reply> Call(v1::CallRequest& request, CallKind kind);
   // Rule 22 on an answer: FailedPrecondition (Pinned), or the pin is raised.
   absl::Status Observe(const v1::CallResponse& response);
@@ -277,8 +284,11 @@ absl::Status GrpcAdminClient::Observe(const v1::CallResponse& response) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<v1::MembersResponse> GrpcAdminClient::Members() {
-  v1::MembersRequest request;
+absl::StatusOr<v1::MembersResponse> GrpcAdminClient::AskForMembers(
+    bool with_history) {
+  v1::MembersRequest direct;
+  direct.set_with_history(with_history);
+  v1::MembersRequest request = direct;
   request.set_ask_leader(true);
   absl::StatusOr<v1::MembersResponse> first =
       Any<v1::MembersResponse>(request, &v1::Admin::Stub::Members);
@@ -286,7 +296,7 @@ absl::StatusOr<v1::MembersResponse> GrpcAdminClient::Members() {
   for (const v1::MemberInfo& member : first->members()) {
     if (member.id() != first->leader_id()) continue;
     absl::StatusOr<v1::MembersResponse> better = One<v1::MembersResponse>(
-        member.address(), v1::MembersRequest(), &v1::Admin::Stub::Members);
+        member.address(), direct, &v1::Admin::Stub::Members);
     if (better.ok() && better->from_leader()) return better;
   }
   // The member that answered may be the only one that is cut off.

@@ -106,6 +106,10 @@ class AdminClient {
       const coord::v1::UsageRequest& /*request*/) {
     return absl::UnimplementedError("this client cannot ask for usage");
   }
+  // Like Members(), and with the past configurations.
+  virtual absl::StatusOr<coord::v1::MembersResponse> MembersWithHistory() {
+    return absl::UnimplementedError("this client cannot ask for the history");
+  }
 };
 
 }  // namespace quorate::client

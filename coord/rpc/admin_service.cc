@@ -232,8 +232,10 @@ void AddMembership(Service& service, const std::shared_ptr<Context>& context) {
       });
   Add<v1::MembersRequest, v1::MembersResponse>(
       service, context, "Members",
-      [](const v1::MembersRequest&, replica::Replica& replica) {
-        return DescribeMembers(replica);
+      [](const v1::MembersRequest& request, replica::Replica& replica) {
+        v1::MembersResponse response = DescribeMembers(replica);
+        if (request.with_history()) DescribeHistory(replica, response);
+        return response;
       });
   Add<v1::ChangeMembershipRequest, v1::ChangeMembershipResponse>(
       service, context, "ChangeMembership",

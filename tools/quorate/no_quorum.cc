@@ -20,7 +20,7 @@ namespace quorate::tools {
 namespace {
 
 // Short, because the command has already used up its own timeout.
-constexpr absl::Duration kDiagnosisTimeout = absl::Milliseconds(500);
+constexpr absl::Duration kDiagnosisTimeout = absl::Seconds(1);
 
 // Returns "" if no member answers, or if one may have a leader.
 std::string DescribeNoQuorum(client::AdminClient& admin) {

@@ -291,6 +291,24 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
   return response;
 }
 
+void DescribeHistory(const replica::Replica& replica,
+                     v1::MembersResponse& response) {
+  constexpr size_t kMaxHistory = 1'000;
+  const auto& entries = replica.core().configurations().entries();
+  const size_t first = entries.size() - std::min(entries.size(), kMaxHistory);
+  for (size_t i = first; i < entries.size(); ++i) {
+    v1::PastConfiguration& past = *response.add_history();
+    past.set_version(entries[i].configuration->version());
+    past.set_zxid(entries[i].zxid.value());
+    past.set_committed(entries[i].zxid <= replica.core().commit());
+    for (const auto& member : entries[i].configuration->members()) {
+      if (member.voter) past.add_voters(member.id.value);
+      if (member.outgoing_voter) past.add_outgoing_voters(member.id.value);
+      if (member.IsLearner()) past.add_learners(member.id.value);
+    }
+  }
+}
+
 absl::StatusOr<v1::UsageResponse> DescribeUsage(
     const tree::Tree& tree, const v1::UsageRequest& request) {
   constexpr int kPageChildren = 4'000;

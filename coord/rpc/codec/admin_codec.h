@@ -23,6 +23,10 @@ coord::v1::StatusResponse DescribeStatus(const replica::Replica& replica);
 
 coord::v1::MembersResponse DescribeMembers(const replica::Replica& replica);
 
+// Fills `response.history`.
+void DescribeHistory(const replica::Replica& replica,
+                     coord::v1::MembersResponse& response);
+
 // Takes a bounded time, however large the subtree. NoNode if there is none.
 absl::StatusOr<coord::v1::UsageResponse> DescribeUsage(
     const tree::Tree& tree, const coord::v1::UsageRequest& request);

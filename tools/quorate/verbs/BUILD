@@ -5,6 +5,9 @@ folder_library(
     alone = ["container/container_verbs.cc"],
     apart = [
         [
+            "member/member_history_verb.cc",
+        ],
+        [
             "broker/broker_verbs.cc",
             "broker/consume_verb.cc",
             "tree/tree_verbs.cc",

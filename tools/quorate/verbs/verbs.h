@@ -48,6 +48,7 @@ void AddHelpVerbs(CommandLine& line, Context& context);
 
 // Parts of AddMemberVerbs().
 void AddMemberListVerb(Verb& group, Context& context);
+void AddMemberHistoryVerb(Verb& group, Context& context);
 void AddMemberReplaceVerb(Verb& group, Context& context);
 void AddMemberResumeVerb(Verb& group, Context& context);
 void AddMemberLimitsVerb(Verb& group, Context& context);

@@ -123,10 +123,11 @@ absl::Status RunUpdate(Context& context, const UpdateOptions& options) {
 
 void AddUpdate(Verb& group, Context& context) {
   auto update = std::make_shared<UpdateOptions>();
-  Verb verb = group.AddVerb(
-      "update",
-      "give a member a new address; it keeps its id, data and role. Restart it "
-      "with that --advertise before or after");
+  Verb verb =
+      group.AddVerb("update",
+                    "give a member a new address; it keeps its id, data and "
+                    "role. Also restart the member with the new address in "
+                    "--advertise, either before or after this command");
   verb.Positional("ID", &update->id, "the member's id")
       .Positional("ADDRESS", &update->address, "its new address, HOST:PORT");
   AddChangeOptions(verb, update->change);
@@ -251,8 +252,9 @@ void AddMemberQuestionVerbs(Verb& group, Context& context) {
   group
       .AddVerb("can-stop",
                "check whether one member can be stopped temporarily; exits "
-               "with 0 if it can and 4 if a rule forbids it. The answer "
-               "reserves nothing, so stop one member at a time")
+               "with 0 if it can and 4 if a rule forbids it. Two members may "
+               "each get a yes although only one may stop, so check and stop "
+               "them one at a time")
       .Positional("ID", &stop->member,
                   "the member's id, or the HOST:PORT at which it runs")
       .Option("--retry-for", TimeOrZero{&stop->retry_for}, "TIME",
@@ -276,6 +278,7 @@ void AddMemberQuestionVerbs(Verb& group, Context& context) {
 void AddMemberVerbs(CommandLine& line, Context& context) {
   Verb group = line.AddVerb("member", "list and change the ensemble's members");
   AddMemberListVerb(group, context);
+  AddMemberHistoryVerb(group, context);
   AddPlanAndChange(group, context);
   AddSimpleChanges(group, context);
   AddUpdate(group, context);
