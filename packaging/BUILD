@@ -36,6 +36,7 @@ sh_binary(
         "//coord/server:coordd",
         "//docs:manual",
         "//packaging/monitoring:files",
+        "//tools/cluster/preload:libquorate-partition.so",
         "//tools/drill:quorate-drill",
         "//tools/quorate",
     ],

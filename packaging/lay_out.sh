@@ -38,6 +38,9 @@ for program in broker/server/brokerd coord/server/coordd \
     packaging/stamp "${commit}" "${to}/bin/${program##*/}"
 done
 
+install -D --mode=644 --strip --target-directory="${to}/lib/quorate" -- \
+  tools/cluster/preload/libquorate-partition.so
+
 for server in coordd brokerd; do
   fill "packaging/systemd/${server}.service" \
     "${to}/lib/systemd/system/${server}.service"

@@ -21,6 +21,8 @@ BROKERD = ["//broker/server:brokerd"]
 
 DRILL = ["//tools/drill:quorate-drill"]
 
+PARTITION = ["//tools/cluster/preload:libquorate-partition.so"]
+
 # Each script starts what it needs itself.
 [
     script_test(
@@ -51,6 +53,7 @@ DRILL = ["//tools/drill:quorate-drill"]
         "member_rules": [],
         "move": BROKERD,
         "names": [],
+        "partition": PARTITION,
         "produce_consume": BROKERD,
         "reprovision": [],
         "rescue": [],

@@ -9,6 +9,10 @@ folder_library(
     ],
     apart = [
         [
+            "links.cc",
+            "partition_commands.cc",
+        ],
+        [
             "await_serving.cc",
             "cluster_file.cc",
         ],
@@ -34,6 +38,7 @@ folder_library(
         "//coord/storage",
         "//coord/tree",
         "//proto/coord/v1:admin_proto",
+        "//tools/cluster/preload:side_table",
         "//tools/common",
         "//tools/provision",
     ],

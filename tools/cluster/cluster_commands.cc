@@ -25,6 +25,7 @@
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/find_program.h"
+#include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/common/console.h"
@@ -307,6 +308,12 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
   } else {
     PrintStatus(console, cluster, seen, brokers);
   }
+  if (const Sides sides = ReadSides(context.directory, cluster);
+      !sides.empty()) {
+    console.Warn(absl::StrCat("the cluster is partitioned into ",
+                              DescribeSides(sides),
+                              "; quorate cluster heal restores the links"));
+  }
   const std::string split = DescribeSplit(context.directory, cluster);
   return split.empty() ? absl::OkStatus() : LocalError(split);
 }
@@ -347,6 +354,7 @@ absl::Status RunDown(const ClusterContext& context) {
     const Progress progress(context.console, "stopping the members");
     status.Update(cluster.Stop(cluster.Ids()));
   }
+  status.Update(SetSides(cluster.directory(), cluster.file(), {}));
   if (!status.ok()) return status;
   const Console& console = context.console;
   const auto count = [](int number, const char* what) {
@@ -395,6 +403,28 @@ void AwaitSuccessor(const ClusterContext& context, const std::string& word) {
                      : std::string(successor.status().message()));
 }
 
+// A paused leader or controller answers nothing and has soon been replaced, so
+// for `resume` these words mean the member or broker that is paused.
+absl::StatusOr<std::string> FindPaused(const ClusterContext& context,
+                                       const std::string& word) {
+  if (word != "leader" && word != "controller") return word;
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  std::vector<std::string> paused;
+  for (const ClusterMember& member : cluster.members) {
+    if (word == "leader" && StateOf(member.process) == ProcessState::kPaused) {
+      paused.push_back(absl::StrCat(member.id));
+    }
+  }
+  for (const ClusterBroker& broker : cluster.brokers) {
+    if (word != "leader" && StateOf(broker.process) == ProcessState::kPaused) {
+      paused.push_back(BrokerName(broker.id));
+    }
+  }
+  if (paused.size() <= 1) return paused.empty() ? word : paused.front();
+  return UsageError(absl::StrCat("several are paused; name one of them: ",
+                                 absl::StrJoin(paused, ", ")));
+}
+
 }  // namespace
 
 absl::Status RunKill(const ClusterContext& context, const std::string& word) {
@@ -408,7 +438,8 @@ absl::Status RunPause(const ClusterContext& context, const std::string& word) {
 }
 
 absl::Status RunResume(const ClusterContext& context, const std::string& word) {
-  return Signal(context, word, "resumed", ResumeProcess);
+  ASSIGN_OR_RETURN(const std::string paused, FindPaused(context, word));
+  return Signal(context, paused, "resumed", ResumeProcess);
 }
 
 absl::Status RunRestart(const ClusterContext& context,

@@ -26,6 +26,7 @@
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/find_program.h"
+#include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/restore_file.h"
@@ -381,6 +382,11 @@ absl::Status UpAgain(const ClusterContext& context,
       const std::string brokerd,
       CheckBrokerOptions(context, cluster.file(), options.brokers));
   const std::vector<uint64_t> stopped = StoppedMembers(cluster);
+  if (!ReadSides(directory, cluster.file()).empty()) {
+    context.console.Warn(
+        "the cluster is partitioned, so some members may not serve until you "
+        "run quorate cluster heal");
+  }
   if (stopped.empty() && cluster.file().founded &&
       !BrokersAreMissing(cluster.file(), options.brokers)) {
     return AlreadyRunning(directory, cluster.file());

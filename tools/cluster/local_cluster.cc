@@ -32,6 +32,7 @@
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/hard_state_file.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/links.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/process_control.h"
@@ -311,10 +312,16 @@ absl::Status LocalCluster::Launch(const ClusterNode& node,
     for (std::string& flag : TlsArguments(own))
       arguments.push_back(std::move(flag));
   }
+  std::vector<std::string> environment;
+  if (!node.is_broker) {
+    ASSIGN_OR_RETURN(environment,
+                     PrepareLinks(directory_, file_, *file_.Find(node.id)));
+  }
   KeepLogShort(log);
   return StartDetached(
              {.executable = node.is_broker ? file_.brokerd : file_.coordd,
               .arguments = std::move(arguments),
+              .environment = std::move(environment),
               .working_directory = home,
               .log_path = log,
               .record =

@@ -5,6 +5,7 @@
 #include <limits>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -17,6 +18,7 @@
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_logs.h"
 #include "tools/cluster/cluster_up.h"
+#include "tools/cluster/partition_commands.h"
 #include "tools/cluster/resize.h"
 #include "tools/cluster/rolling_restart.h"
 #include "tools/provision/apply.h"
@@ -46,9 +48,10 @@ void AddUp(Verb& group, Context& context) {
                "with its data")
       .Option("--members", Number{&options->members, 1, 7}, "N",
               "number of founding members: 1, 3, 5 or 7 (default 3)")
-      .Option("--base-port", Number{&options->base_port, 1, 65500}, "P",
-              "first port to use; each member takes three and each broker two, "
-              "also those added later (default: any free ports)")
+      .Option(
+          "--base-port", Number{&options->base_port, 1, 65500}, "P",
+          "first port to use; each member takes three ports and each broker "
+          "two, including those that are added later (default: any free ports)")
       .Option("--coordd", &options->coordd, "PATH",
               "the coordd program (default: QUORATE_COORDD, or coordd beside "
               "quorate)")
@@ -121,6 +124,23 @@ void AddOne(Verb& group, Context& context, const std::string& name,
       .Example(absl::StrCat("quorate cluster ", name, " leader --dir demo"))
       .Example(absl::StrCat("quorate cluster ", name, " broker-1 --dir demo"))
       .Does(OnCluster(context, run, member));
+}
+
+void AddPartition(Verb& group, Context& context) {
+  auto sides = std::make_shared<std::vector<std::string>>();
+  group
+      .AddVerb("partition",
+               "cut the network between groups of members; clients and brokers "
+               "still reach every member")
+      .Positional("SIDE", sides.get(),
+                  "the members of one side, as ID,ID,... or leader; the "
+                  "members that are not named form one more side")
+      .Example("quorate cluster partition 1,2 3 --dir demo")
+      .Example("quorate cluster partition leader --dir demo")
+      .Does(OnCluster(context, RunPartition, sides));
+  group.AddVerb("heal", "end the partition")
+      .Example("quorate cluster heal --dir demo")
+      .Does(OnCluster(context, RunHeal));
 }
 
 void AddLogs(Verb& group, Context& context) {
@@ -262,9 +282,10 @@ void AddProvisionVerbs(Verb& group, Context& context) {
 }  // namespace
 
 void AddClusterVerbs(CommandLine& line, Context& context) {
-  Verb group = line.AddVerb(
-      "cluster",
-      "manage a local cluster (--dir); apply and export work on any ensemble");
+  Verb group =
+      line.AddVerb("cluster",
+                   "start, break and resize a cluster on this machine (--dir); "
+                   "only apply and export also work on other ensembles");
   AddUp(group, context);
   group.AddVerb("status", "print the members, the brokers and their processes")
       .Example("quorate cluster status --dir demo")
@@ -282,11 +303,14 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
          "kill a member or broker, as in a crash (SIGKILL)", RunKill);
   AddOne(group, context, "pause", "suspend a member or broker (SIGSTOP)",
          RunPause);
-  AddOne(group, context, "resume", "resume a paused member or broker (SIGCONT)",
+  AddOne(group, context, "resume",
+         "resume a paused member or broker (SIGCONT); here leader and "
+         "controller mean the one that is paused",
          RunResume);
   AddOne(group, context, "restart",
          "start a member or broker, stopping it first if it is running",
          RunRestart);
+  AddPartition(group, context);
   group.AddVerb("add", "start one more member, which joins as a learner")
       .Example("quorate cluster add --dir demo")
       .Does([&context] {

@@ -1,0 +1,69 @@
+#!/bin/bash
+# Faults by hand in a local cluster, and the commands during a partition.
+#
+# The test is called with QUORATE COORDD LIBRARY.
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname "$0")/cluster.sh"
+
+mkdir "${SCRATCH}/bin"
+cp -- "${QUORATE_COORDD}" "${SCRATCH}/bin/"
+QUORATE_COORDD="${SCRATCH}/bin/coordd"
+export QUORATE_DIR="${SCRATCH}/cluster"
+cluster_up "${QUORATE_DIR}" > /dev/null
+
+echo "members without the library"
+expect 5 "member 1 cannot be cut off*rolling-restart" cluster partition 1
+cp -- "$3" "${SCRATCH}/bin/"
+expect 0 "" cluster rolling-restart
+
+echo "bad sides"
+expect 2 "at least two sides" cluster partition 1,2,3
+expect 2 "member 2 is named twice" cluster partition 1,2 2,3
+expect 2 "no member or broker \"9\"" cluster partition 9
+
+echo "the first endpoint is a leader that is cut off"
+expect 0 "" member transfer 1
+expect 0 "{1}: no quorum?{2 3}: member [23] leads" cluster partition 1
+expect 0 "partitioned into {1} and {2 3}" cluster status
+one=$(address_of 1 2> /dev/null)
+expect 0 "" put /config new
+expect 0 "new" get /config
+expect 0 "2 of {1 2 3}" member history
+expect 3 "no quorum: reached member 1 (*) at ${one}, which has no leader" \
+  put /refused x --endpoints "${one}" --timeout 1s
+expect 1 "NoNode" get /config --local --endpoints "${one}"
+
+echo "a restarted member stays cut off"
+expect 0 "" cluster restart 1
+expect 1 "NoNode" get /config --local --endpoints "${one}"
+
+echo "no side has a quorum"
+expect 0 "{1}: no quorum?{2}: no quorum?{3}: no quorum" cluster partition 1 2
+expect 0 "" cluster kill 3
+for command in "get /config" "put /a b" "member promote 4" "session info" \
+  "lock /lock true" "cluster export"; do
+  # shellcheck disable=SC2086 # It is split into words on purpose.
+  expect 3 "no quorum: reached member 1 *member 2 *no answer from 127" \
+    ${command} --timeout 1s
+done
+
+echo "healed"
+expect 0 "{1 2 3}: member [12] leads" cluster heal
+expect 0 "new" get /config --endpoints "${one}"
+expect 1 "NoNode" get /refused
+
+echo "down ends a partition"
+expect 0 "" cluster partition 1 2
+expect 0 "" cluster down
+expect 0 "serving at" cluster up
+
+echo "resume finds the leader that was paused"
+paused=$(quorate cluster pause leader)
+await 0 "" put /config newer
+expect 0 "${paused/paused/resumed}" cluster resume leader
+expect 0 "" cluster pause 1
+expect 0 "" cluster pause 2
+expect 2 "several are paused; name one of them: 1, 2" cluster resume leader
+
+report

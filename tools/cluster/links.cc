@@ -1,0 +1,146 @@
+#include "tools/cluster/links.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "coord/base/status_macros.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/cluster/preload/side_table.h"
+#include "tools/cluster/process.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/failure.h"
+
+namespace quorate::tools {
+namespace {
+
+constexpr char kPartitionLibrary[] = "libquorate-partition.so";
+constexpr char kSideTableName[] = "/partition";
+
+uint16_t PortOfMember(const ClusterMember& member) {
+  const std::string port = member.address.substr(member.address.rfind(':') + 1);
+  return static_cast<uint16_t>(std::strtoul(port.c_str(), nullptr, 10));
+}
+
+// tools/build puts the library beside the programs, and a package into lib.
+std::string FindPartitionLibrary(const std::string& coordd) {
+  std::error_code ignored;
+  const std::string self =
+      std::filesystem::read_symlink("/proc/self/exe", ignored);
+  for (const std::string& program : {self, coordd}) {
+    for (const char* folder : {"/", "/../lib/quorate/"}) {
+      std::string path =
+          absl::StrCat(DirectoryOf(program), folder, kPartitionLibrary);
+      // LD_PRELOAD splits its value at these characters.
+      if (FileExists(path) && path.find_first_of(" :") == std::string::npos) {
+        return path;
+      }
+    }
+  }
+  return "";
+}
+
+absl::Status WriteSideTable(const std::string& path, const std::string& table) {
+  const int fd = open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+  if (fd < 0) return SystemError(absl::StrCat("cannot open ", path), errno);
+  const ssize_t written = write(fd, table.data(), table.size());
+  const int error = written < 0 ? errno : ENOSPC;
+  close(fd);
+  if (written == static_cast<ssize_t>(table.size())) return absl::OkStatus();
+  return SystemError(absl::StrCat("cannot write ", path), error);
+}
+
+// A missing or short file means that nothing is cut.
+std::string ReadSideTable(const std::string& directory) {
+  std::string table =
+      ReadFile(directory + kSideTableName, kSideTableBytes).value_or("");
+  table.resize(kSideTableBytes);
+  return table;
+}
+
+bool HasMappedSideTable(const Process& process) {
+  std::ifstream maps(absl::StrCat("/proc/", process.pid, "/maps"));
+  for (std::string line; std::getline(maps, line);) {
+    if (line.ends_with(kSideTableName)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<std::string>> PrepareLinks(
+    const std::string& directory, const ClusterFile& cluster,
+    const ClusterMember& member) {
+  const std::string library = FindPartitionLibrary(cluster.coordd);
+  if (library.empty()) return std::vector<std::string>();
+  const std::string path = directory + kSideTableName;
+  RETURN_IF_ERROR(WriteSideTable(path, ReadSideTable(directory)));
+  const char* others = std::getenv("LD_PRELOAD");
+  return std::vector<std::string>{
+      absl::StrCat("LD_PRELOAD=", others == nullptr ? "" : others, " ",
+                   library),
+      absl::StrCat(kSideTableVariable, "=", path),
+      absl::StrCat(kOwnPortVariable, "=", PortOfMember(member))};
+}
+
+absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
+                      const Sides& sides) {
+  const std::string path = directory + kSideTableName;
+  if (sides.empty() && ReadSides(directory, cluster).empty()) {
+    return absl::OkStatus();
+  }
+  std::string table(kSideTableBytes, '\0');
+  for (const ClusterMember& member : cluster.members) {
+    for (size_t side = 0; side < sides.size(); ++side) {
+      if (std::ranges::count(sides[side], member.id) == 0) continue;
+      if (StateOf(member.process) != ProcessState::kGone &&
+          !HasMappedSideTable(member.process)) {
+        return WithHint(
+            LocalError(absl::StrCat("member ", member.id,
+                                    " cannot be cut off, because it was "
+                                    "started without ",
+                                    kPartitionLibrary)),
+            "tools/build puts that library beside quorate, in a path without "
+            "spaces or colons; then run quorate cluster rolling-restart");
+      }
+      table[PortOfMember(member)] = static_cast<char>(side + 1);
+    }
+  }
+  return WriteSideTable(path, table);
+}
+
+Sides ReadSides(const std::string& directory, const ClusterFile& cluster) {
+  const std::string table = ReadSideTable(directory);
+  Sides sides;
+  for (const ClusterMember* member : cluster.Present()) {
+    const size_t side = static_cast<uint8_t>(table[PortOfMember(*member)]);
+    if (side == 0) continue;
+    if (sides.size() < side) sides.resize(side);
+    sides[side - 1].push_back(member->id);
+  }
+  std::erase(sides, std::vector<uint64_t>());
+  return sides;
+}
+
+std::string DescribeSides(const Sides& sides) {
+  return absl::StrJoin(
+      sides, " and ", [](std::string* out, const std::vector<uint64_t>& ids) {
+        absl::StrAppend(out, "{", absl::StrJoin(ids, " "), "}");
+      });
+}
+
+}  // namespace quorate::tools
