@@ -5,6 +5,7 @@ folder_library(
     alone = ["container/container_verbs.cc"],
     apart = [
         [
+            "broker/process_verb.cc",
             "member/member_history_verb.cc",
         ],
         [
@@ -44,6 +45,7 @@ folder_library(
         "//broker/dlq",
         "//broker/error",
         "//broker/image",
+        "//broker/processor",
         "//broker/record",
         "//broker/server:directory",
         "//coord/base",

@@ -82,6 +82,7 @@ void AddAllVerbs(CommandLine& line, Context& context) {
   AddTopicVerbs(line, context);
   AddProduceVerb(line, context);
   AddConsumeVerb(line, context);
+  AddProcessVerb(line, context);
   AddDlqVerbs(line, context);
   AddGroupVerbs(line, context);
   AddBrokerVerbs(line, context);

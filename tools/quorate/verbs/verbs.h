@@ -37,6 +37,7 @@ void AddCertVerbs(CommandLine& line, Context& context);
 void AddTopicVerbs(CommandLine& line, Context& context);
 void AddProduceVerb(CommandLine& line, Context& context);
 void AddConsumeVerb(CommandLine& line, Context& context);
+void AddProcessVerb(CommandLine& line, Context& context);
 void AddDlqVerbs(CommandLine& line, Context& context);
 void AddGroupVerbs(CommandLine& line, Context& context);
 void AddBrokerVerbs(CommandLine& line, Context& context);
