@@ -55,14 +55,24 @@ grep --quiet 'Every claim was observed' \
 for file in outage.html outage.json; do
   equal 644 "$(stat --format=%a "${SCRATCH}/report/${file}")" "mode of ${file}"
 done
-[[ "$(grep --max-count=1 ': refused' "${SCRATCH}/out")" == *'refused by rule'* ]] ||
+[[ "$(grep --only-matching --max-count=1 ': refused[^:]*' \
+  "${SCRATCH}/report/outage.html")" == *'refused by rule'* ]] ||
   fail "the first refusal is not a rule's"
+story='*Act 1*Act 2*it skipped [1-9]*Act 3*rule 2 (*rule 14 (*'
+story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
+# shellcheck disable=SC2053 # It is a pattern.
+[[ "$(< "${SCRATCH}/out")" == ${story} ]] ||
+  fail "the story is incomplete: $(< "${SCRATCH}/out")"
+! grep --quiet 'round 1' "${SCRATCH}/out" || fail "details without --verbose"
+grep --quiet '<td>2 of {1 2 3}</td><td>3 of {' \
+  "${SCRATCH}/report/outage.html" || fail "the report lacks the majorities"
 equal '' "$(processes_below "${SCRATCH}")" "processes after the demo"
 equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the demo"
 
 echo "interrupted"
-start_drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" --keep
+start_drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" --keep \
+  --verbose
 kill -TERM "${drill}"
 code=0
 wait "${drill}" || code=$?

@@ -42,6 +42,8 @@ void AddDrillCommands(Verb& parent,
       .Option(
           "--brokerd", &options->brokerd, "PATH",
           "the brokerd to run (default: QUORATE_BROKERD, or beside quorate)")
+      .Flag("--verbose", &options->verbose,
+            "print every event, and every claim with its measurements")
       .Example("quorate drill outage --out report")
       .Example("quorate drill outage --input /etc/services --seed 7");
   add("split-brain",
@@ -79,6 +81,7 @@ std::vector<std::string> ArgumentsOf(const DrillOptions& options) {
     arguments.insert(arguments.end(), {"--schedule", names});
   }
   if (options.keep) arguments.emplace_back("--keep");
+  if (options.verbose) arguments.emplace_back("--verbose");
   if (options.json) arguments.emplace_back("--json");
   return arguments;
 }

@@ -28,6 +28,7 @@ struct DrillOptions {
   std::string input;
   std::string out;
   std::string brokerd;
+  bool verbose = false;
   // Split brain only.
   std::vector<std::string> schedules;
   std::string against;

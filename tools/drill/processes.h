@@ -37,6 +37,10 @@ class Processes {
                    const std::vector<std::string>& arguments) const;
   // Asks it to end, and after a while kills it. Nothing to do if it has ended.
   absl::Status Stop(uint64_t id);
+  // Sends a signal. REQUIRES: the process was started and not stopped.
+  absl::Status Signal(uint64_t id, int signal) const {
+    return processes_.at(id)->Signal(signal);
+  }
   // Deletes the folder "data" in its directory.
   absl::Status Wipe(uint64_t id) const;
   // The last line of the log of one that has ended by itself.

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
+#include "tools/common/majority.h"
 
 namespace quorate::tools {
 namespace {
@@ -101,6 +102,11 @@ std::string Describe(const Refusal& refusal) {
                           *refusal.retry_after_ms / 1000.0);
   }
   return text;
+}
+
+std::string Describe(const JointConfiguration& joint) {
+  return absl::StrCat("joint configuration v", joint.version, " needed ",
+                      DescribeQuorum(joint.new_voters, joint.old_voters));
 }
 
 }  // namespace quorate::tools

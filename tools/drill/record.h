@@ -108,6 +108,14 @@ struct Fate {
   bool everywhere() const { return !lost() && missing_at.empty(); }
 };
 
+// A committed configuration in which the old and the new voters decide
+// together.
+struct JointConfiguration {
+  uint64_t version = 0;
+  std::vector<uint64_t> old_voters = {};
+  std::vector<uint64_t> new_voters = {};
+};
+
 struct Record {
   std::vector<Round> rounds = {};
   std::vector<TreeLook> trees = {};
@@ -116,6 +124,8 @@ struct Record {
   std::vector<Fate> fates = {};
   // The voters at the end, where membership can be asked for.
   std::vector<uint64_t> voters = {};
+  // As the leader's log has them after the growth.
+  std::vector<JointConfiguration> joints = {};
 };
 
 // Two members that both lead, each with an acknowledged write of this round
@@ -140,6 +150,8 @@ const char* NameOf(Phase phase);  // "before"
 Refusal ParseRefusal(absl::string_view words);
 // "refused by rule 14 (seasoned majority): why [voters=7 ...], retry in 0.8 s"
 std::string Describe(const Refusal& refusal);
+// "joint configuration v6 needed 2 of the old {1 2 3} and 3 of the new ..."
+std::string Describe(const JointConfiguration& joint);
 
 }  // namespace quorate::tools
 

@@ -122,6 +122,7 @@ class RulesOperator final : public Operator {
         timeline_(timeline) {}
 
   absl::StatusOr<std::vector<Member>> Members() override;
+  absl::StatusOr<std::vector<JointConfiguration>> Joints() override;
   absl::StatusOr<std::optional<Refusal>> Promote(
       const std::vector<uint64_t>& ids, bool dry_run) override;
   absl::Status GrowToSeven(absl::Time deadline,
@@ -143,7 +144,8 @@ class RulesOperator final : public Operator {
 absl::StatusOr<coord::v1::MembersResponse> RulesOperator::AskLeader() {
   absl::StatusOr<std::unique_ptr<client::AdminClient>> client = Client();
   if (!client.ok()) return client.status();
-  absl::StatusOr<coord::v1::MembersResponse> members = (*client)->Members();
+  absl::StatusOr<coord::v1::MembersResponse> members =
+      (*client)->MembersWithHistory();
   if (members.ok() && !members->from_leader()) {
     return absl::UnavailableError("no leader answers");
   }
@@ -161,6 +163,20 @@ absl::StatusOr<std::vector<Operator::Member>> RulesOperator::Members() {
                                  info.proven_for_ms() >= kStabilisationMs});
   }
   return members;
+}
+
+absl::StatusOr<std::vector<JointConfiguration>> RulesOperator::Joints() {
+  ASSIGN_OR_RETURN(const coord::v1::MembersResponse all, AskLeader());
+  std::vector<JointConfiguration> joints;
+  for (const coord::v1::PastConfiguration& past : all.history()) {
+    const auto& old_voters = past.outgoing_voters();
+    if (old_voters.empty() || !past.committed()) continue;
+    joints.push_back(
+        {.version = past.version(),
+         .old_voters = {old_voters.begin(), old_voters.end()},
+         .new_voters = {past.voters().begin(), past.voters().end()}});
+  }
+  return joints;
 }
 
 absl::StatusOr<std::optional<Refusal>> RulesOperator::Promote(

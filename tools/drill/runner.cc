@@ -377,11 +377,14 @@ absl::Status Runner::Grow() {
   if (absl::IsCancelled(status)) return status;
   observer_.MakeRound(phase_, kWriteTimeout);
   absl::StatusOr<std::vector<Operator::Member>> members;
+  absl::StatusOr<std::vector<JointConfiguration>> joints;
   const auto is_listed = [&] {
     members = stage_.admin()->Members();
-    return members.ok();
+    joints = stage_.admin()->Joints();
+    return members.ok() && joints.ok();
   };
   RETURN_IF_ERROR(patience_.Until(is_listed, kLongest, "the member list"));
+  record_.joints = *std::move(joints);
   record_.voters.clear();
   for (const Operator::Member& member : *members) {
     if (member.voter) record_.voters.push_back(member.id);

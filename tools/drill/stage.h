@@ -41,6 +41,8 @@ class Operator {
   };
   // As the leader has them.
   virtual absl::StatusOr<std::vector<Member>> Members() = 0;
+  // The committed joint configurations in the leader's log, oldest first.
+  virtual absl::StatusOr<std::vector<JointConfiguration>> Joints() = 0;
   // Nothing: it was accepted. With `dry_run` nothing is changed. Unavailable or
   // DeadlineExceeded: no leader has answered.
   virtual absl::StatusOr<std::optional<Refusal>> Promote(

@@ -22,14 +22,21 @@ struct TimelineEntry {
 class Timeline {
  public:
   // Prints nothing with console.json. `console` must outlive it.
-  explicit Timeline(const Console& console) : console_(console) {}
+  explicit Timeline(const Console& console, bool verbose = true)
+      : console_(console), verbose_(verbose) {}
 
+  // Records a detail, which is printed only with `verbose`.
   void Say(absl::string_view text);
+  // Records and prints a step of the story.
+  void Highlight(absl::string_view text);
+  // Prints a heading and a paragraph without recording them.
+  void Introduce(absl::string_view heading, absl::string_view paragraph) const;
   int64_t NowMs() const;  // since the run began
   const std::vector<TimelineEntry>& entries() const { return entries_; }
 
  private:
   const Console& console_;
+  const bool verbose_;
   const std::chrono::steady_clock::time_point began_ =
       std::chrono::steady_clock::now();
   std::vector<TimelineEntry> entries_ = {};

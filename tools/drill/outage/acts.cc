@@ -1,6 +1,7 @@
 #include "tools/drill/outage/acts.h"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -85,6 +86,12 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
   RETURN_IF_ERROR(scene.AwaitEvidence(
       {OutageClaim::kTwoControllers, OutageClaim::kConflictingMetadata,
        OutageClaim::kSavedByRetry, OutageClaim::kDeadLettered}));
+  if (Judge(OutageClaim::kConflictingMetadata, act).met) {
+    const WriteSums sums = SumUp(act.writes);
+    scene.Mark(absl::StrCat(
+        "clients get conflicting metadata; ", sums.failed_at_first(),
+        " writes have failed so far, and a retry saved ", sums.by_retry));
+  }
   RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/false));
   RETURN_IF_ERROR(CountDeadLetters(scene, act));
   scene.Mark(absl::StrCat("all lines are sent; ", act.queue.taken,
@@ -111,14 +118,19 @@ absl::Status Recovery(Scene& scene, int misled, const ActFacts& outage,
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   scene.Mark(absl::StrCat("broker ", scene.Controller(),
                           " is the only controller and all replicas are in "
-                          "sync; the producers speed up to finish"));
+                          "sync"));
+  RETURN_IF_ERROR(scene.WithholdAcknowledgement());
   RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
+  const int64_t duplicates = scene.mailroom().Duplicates();
   ASSIGN_OR_RETURN(act.queue, scene.mailroom().Replay());
   scene.Mark(absl::StrCat(act.queue.replayed, " of ", act.queue.taken,
                           " dead letters are replayed"));
   RETURN_IF_ERROR(scene.AwaitProcessed(outage));
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
-  scene.Mark("the consumer has processed every message");
+  RETURN_IF_ERROR(scene.AwaitDuplicate(duplicates));
+  scene.Mark(
+      absl::StrCat("the consumer has processed every message; it skipped ",
+                   act.queue.duplicates, " that it had seen before"));
   return absl::OkStatus();
 }
 
@@ -141,11 +153,34 @@ absl::Status OutageAndRecovery(const Production& production, Scene& scene,
   return absl::OkStatus();
 }
 
+// Names the rules that have stopped the hurried growth, each with a
+// request that it refused.
+void MarkRules(Scene& scene) {
+  const Record& record = scene.record();
+  if (Judge(Claim::kNewcomersWait, record).met) {
+    scene.Mark(
+        "rule 2 (no self-start): empty members cannot vote, so the four elect "
+        "no leader and join as learners");
+  }
+  std::map<uint32_t, const Ask*> refused;
+  for (const Ask& ask : record.asks) {
+    if (!ask.refusal || ask.refusal->rule == 0) continue;
+    const Ask*& shown = refused[ask.refusal->rule];
+    // The last request, made when every learner was ready, is the telling one.
+    if (shown == nullptr || ask.ready) shown = &ask;
+  }
+  for (const auto& [rule, ask] : refused) {
+    scene.Mark(absl::StrCat("rule ", rule, " (", ask->refusal->rule_name,
+                            ") refused \"", ask->what,
+                            "\": ", ask->refusal->message));
+  }
+}
+
 // Act three.
 absl::Status WithRules(const Production& production, Scene& scene,
                        ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
-  scene.Mark("promoting all four at once was refused; they are still learners");
+  MarkRules(scene);
   // This broker leads no partition. Moving a leader costs a retry with or
   // without the rules, and the act shows which ensemble the broker finds.
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
@@ -160,9 +195,12 @@ absl::Status WithRules(const Production& production, Scene& scene,
                           belief.whom));
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   RETURN_IF_ERROR(scene.runner().Grow());
-  scene.Mark(
-      absl::StrCat("the ensemble has grown to ", scene.record().voters.size(),
-                   " voters, one at a time; the producers speed up to finish"));
+  scene.Mark(absl::StrCat("the ensemble has grown to ",
+                          scene.record().voters.size(),
+                          " voters, one at a time"));
+  for (const JointConfiguration& joint : scene.record().joints) {
+    production.timeline.Highlight(Describe(joint));
+  }
   RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
   scene.Mark("the consumer has processed every message");
@@ -209,7 +247,8 @@ absl::Status PlayUnsafeActs(const Production& production,
                OutageClaim::kNoneTwice, OutageClaim::kExactlyOnce});
   AddFindings(recovery, {},
               {OutageClaim::kOneAgain, OutageClaim::kQueueDrained,
-               OutageClaim::kNoneFailed, OutageClaim::kExactlyOnce});
+               OutageClaim::kDuplicateSkipped, OutageClaim::kNoneFailed,
+               OutageClaim::kExactlyOnce});
   return status;
 }
 
@@ -219,10 +258,11 @@ absl::Status PlaySafeAct(const Production& production,
   acts.push_back(
       {.number = 3,
        .title = "the same mistake, with the rules",
-       .story = "The four new members join as learners, which replicate but do "
-                "not vote, and the leader refuses to promote them at once. "
-                "Brokers accept only their own ensemble. The ensemble then "
-                "grows safely to seven voters."});
+       .story = "The four new members cannot elect a leader of their own. They "
+                "join as learners, which replicate but do not vote, and the "
+                "leader refuses to promote them at once. The ensemble then "
+                "grows safely, through joint configurations in which both the "
+                "old and the new voters must form a majority."});
   ActFacts& act = acts.back();
   Scene scene(production, Mode::kRules, directory);
   absl::Status status = scene.Raise();
@@ -233,8 +273,9 @@ absl::Status PlaySafeAct(const Production& production,
     act.in_the_end = act.processed;
   }
   AddFindings(act, Quick().rules,
-              {OutageClaim::kOneController, OutageClaim::kNoWriteFailed,
-               OutageClaim::kWritesGoOn, OutageClaim::kExactlyOnce});
+              {OutageClaim::kJointSteps, OutageClaim::kOneController,
+               OutageClaim::kNoWriteFailed, OutageClaim::kWritesGoOn,
+               OutageClaim::kExactlyOnce});
   return status;
 }
 

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_BROKER_STAGE_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_BROKER_STAGE_H_
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -35,6 +36,10 @@ class BrokerStage {
   absl::Status Start(int id, const std::vector<std::string>& endpoints);
   // Stops it as an operator does: it hands over first.
   absl::Status Stop(int id);
+  // Sends a signal to a broker that runs.
+  absl::Status Signal(int id, int signal) const {
+    return processes_.Signal(static_cast<uint64_t>(id), signal);
+  }
   // The first broker that has ended by itself, with its last words; OK: none.
   absl::Status CheckAll() const;
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <set>
 #include <string>
 #include <vector>
@@ -100,6 +101,23 @@ Evidence QueueDrained(const ActFacts& act) {
                        queue.left, " left")};
 }
 
+Evidence DuplicateSkipped(const ActFacts& act) {
+  return {act.queue.duplicates > 0,
+          absl::StrCat(act.queue.duplicates, " of ", act.queue.replayed,
+                       " replayed messages")};
+}
+
+Evidence JointSteps(const ActFacts& act) {
+  const std::vector<JointConfiguration>& joints = act.record.joints;
+  const auto steps = std::ranges::count_if(joints, [](const auto& joint) {
+    return joint.new_voters.size() == joint.old_voters.size() + 1;
+  });
+  return {
+      joints.size() == kAllMembers - kOldMembers && steps == std::ssize(joints),
+      absl::StrCat(steps, " of ", joints.size(),
+                   " joint configurations added one voter")};
+}
+
 Evidence ExactlyOnce(const ActFacts& act) {
   const ProcessedFacts& end = act.in_the_end;
   const bool met = end.expected > 0 && end.effects == end.expected &&
@@ -154,6 +172,12 @@ constexpr ClaimRow<OutageClaim, ActFacts> kClaims[] = {
      OneAgain},
     {OutageClaim::kQueueDrained, "queue-drained",
      "every dead letter is replayed and acknowledged", QueueDrained},
+    {OutageClaim::kDuplicateSkipped, "duplicate-skipped",
+     "the consumer skips a replayed message that had arrived after all",
+     DuplicateSkipped},
+    {OutageClaim::kJointSteps, "joint-steps",
+     "each new voter is added through a joint configuration of its own",
+     JointSteps},
     {OutageClaim::kExactlyOnce, "exactly-once",
      "in the end every line is processed exactly once", ExactlyOnce},
     {OutageClaim::kOneController, "one-controller",

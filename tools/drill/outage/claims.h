@@ -28,12 +28,14 @@ enum class OutageClaim {
   kNoneFailed,  // each write was acknowledged or is durable in the queue
   kNoneTwice,   // no message has had a second effect so far
   // Recovery.
-  kOneAgain,      // one leader and one controller, in everybody's view
-  kQueueDrained,  // all that came to rest in the queue was replayed
-  kExactlyOnce,   // in the end each message has had one effect; digests agree
+  kOneAgain,          // one leader and one controller, in everybody's view
+  kQueueDrained,      // all that came to rest in the queue was replayed
+  kDuplicateSkipped,  // a replayed message had arrived before, and was skipped
+  kExactlyOnce,  // in the end each message has had one effect; digests agree
   // Safe.
-  kOneController,      // all brokers, all the time
-  kNoWriteFailed,      // not even at first
+  kOneController,  // all brokers, all the time
+  kJointSteps,     // each promotion added one voter, in a joint configuration
+  kNoWriteFailed,  // not even at first
   kNeverDeadLettered,  // acknowledged, every one
   kWritesGoOn,         // never kLongestPauseMs without one
 };

@@ -170,5 +170,26 @@ TEST(Claims, WritesGoOn) {
   EXPECT_FALSE(Met(OutageClaim::kWritesGoOn, act));
 }
 
+TEST(OutageClaims, ADuplicateMustHaveBeenSkipped) {
+  ActFacts act{.queue = {.taken = 2, .replayed = 2}};
+  EXPECT_FALSE(Judge(OutageClaim::kDuplicateSkipped, act).met);
+  act.queue.duplicates = 1;
+  EXPECT_TRUE(Judge(OutageClaim::kDuplicateSkipped, act).met);
+}
+
+TEST(OutageClaims, EachVoterNeedsAJointConfigurationOfItsOwn) {
+  ActFacts act;
+  JointConfiguration joint{.new_voters = {1, 2, 3}};
+  for (uint64_t id = 4; id <= 7; ++id) {
+    EXPECT_FALSE(Judge(OutageClaim::kJointSteps, act).met);
+    joint.old_voters = joint.new_voters;
+    joint.new_voters.push_back(id);
+    act.record.joints.push_back(joint);
+  }
+  EXPECT_TRUE(Judge(OutageClaim::kJointSteps, act).met);
+  act.record.joints.back().old_voters = {1, 2, 3};
+  EXPECT_FALSE(Judge(OutageClaim::kJointSteps, act).met);
+}
+
 }  // namespace
 }  // namespace quorate::tools

@@ -46,6 +46,22 @@ const char* NameOf(Outcome outcome) {
   return "";
 }
 
+int MostLeaders(const ActFacts& act) {
+  int leaders = 0;
+  for (const Round& round : act.record.rounds) {
+    leaders = std::max(leaders, SplitOf(round) ? 2 : TookWrites(round) ? 1 : 0);
+  }
+  return leaders;
+}
+
+int MostControllers(const ActFacts& act) {
+  int controllers = 0;
+  for (const MetadataSample& sample : act.metadata) {
+    controllers = std::max(controllers, sample.different);
+  }
+  return controllers;
+}
+
 double WriteSums::failed_at_first_share() const {
   if (sent() == 0) return 0;
   return static_cast<double>(failed_at_first()) / static_cast<double>(sent());

@@ -112,6 +112,7 @@ struct QueueFacts {
   int64_t taken = 0;     // messages of this act that came to rest in it
   int64_t replayed = 0;  // and were acknowledged when they were sent again
   int64_t left = 0;
+  int64_t duplicates = 0;  // replayed messages that the consumer skipped
 };
 
 // What every broker said, asked at the same moment.
@@ -142,6 +143,11 @@ struct ActFacts {
   ProcessedFacts in_the_end = {};  // when the queue had been drained
   std::vector<Finding> findings = {};
 };
+
+// The most leaders that accepted writes at one time, and the most controllers
+// that the brokers named at one time.
+int MostLeaders(const ActFacts& act);
+int MostControllers(const ActFacts& act);
 
 struct OutageFacts {
   uint64_t seed = 0;

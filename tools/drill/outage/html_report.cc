@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "tools/common/majority.h"
 #include "tools/common/markup.h"
 #include "tools/common/page.h"
 #include "tools/drill/finding.h"
@@ -108,14 +109,8 @@ std::string Title(const ActFacts& act) {
 
 // The title, the headline figures and the chart of an act, at half width.
 std::string Overview(const ActFacts& act, const ActFacts& beside) {
-  int leaders = 0;
-  for (const Round& round : act.record.rounds) {
-    leaders = std::max(leaders, SplitOf(round) ? 2 : TookWrites(round) ? 1 : 0);
-  }
-  int controllers = 0;
-  for (const MetadataSample& sample : act.metadata) {
-    controllers = std::max(controllers, sample.different);
-  }
+  const int leaders = MostLeaders(act);
+  const int controllers = MostControllers(act);
   const WriteSums sums = SumUp(act.writes);
   return absl::StrCat(
       Title(act), "<div class=\"tiles\">",
@@ -186,8 +181,24 @@ std::string TimelineOf(const ActFacts& act) {
   return html + "</table></details>\n";
 }
 
+std::string JointsOf(const ActFacts& act) {
+  if (act.record.joints.empty()) return "";
+  std::string html =
+      "<h3>Joint configurations</h3>\n<p>During each promotion, every commit "
+      "and election needs a majority of the old voters and a majority of the "
+      "new ones, so neither group can decide alone (rule 9).</p>\n"
+      "<table>\n<tr><th>version</th><th>old majority</th><th>new majority</th>"
+      "</tr>\n";
+  for (const JointConfiguration& joint : act.record.joints) {
+    absl::StrAppend(&html, "<tr><td>v", joint.version, "</td><td>",
+                    DescribeQuorum(joint.old_voters, {}), "</td><td>",
+                    DescribeQuorum(joint.new_voters, {}), "</td></tr>\n");
+  }
+  return html + "</table>\n";
+}
+
 std::string Narrative(const ActFacts& act) {
-  return Element("p", Escape(act.story)) + MarksOf(act);
+  return Element("p", Escape(act.story)) + MarksOf(act) + JointsOf(act);
 }
 
 std::string Results(const ActFacts& act) {
@@ -244,6 +255,8 @@ std::string CountsTable(const OutageFacts& facts) {
       [](const ActFacts& a) { return a.processed.distinct; });
   row("replayed from the queue",
       [](const ActFacts& a) { return a.queue.replayed; });
+  row("duplicates that the consumer skipped",
+      [](const ActFacts& a) { return a.queue.duplicates; });
   row("expected (lines times passes over the input)",
       [](const ActFacts& a) { return a.in_the_end.expected; });
   row("rows in the database at the end",

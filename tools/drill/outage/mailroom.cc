@@ -61,6 +61,14 @@ broker::ProducerLimits CachingLimits() {
   return limits;
 }
 
+// It gives up well before a paused follower is dropped from the in-sync
+// replicas, which would let the leader acknowledge the message.
+broker::ProducerLimits ImpatientLimits() {
+  broker::ProducerLimits limits = CachingLimits();
+  limits.delivery_timeout_ms = 3'000;
+  return limits;
+}
+
 }  // namespace
 
 Mailroom::~Mailroom() {
@@ -69,6 +77,7 @@ Mailroom::~Mailroom() {
   for (const auto& producer : producers_) {
     producer->Close(0).IgnoreError();
   }
+  impatient_.reset();
 }
 
 broker::ClientOptions Mailroom::ClientOf(const std::string& name,
@@ -133,7 +142,10 @@ void Mailroom::Consume() {
     run.consumer.topics = {options_.topic};
     run.consumer.session_timeout_ms = kConsumerTimeoutMs;
     run.consumer.rebalance_timeout_ms = kConsumerTimeoutMs;
-    run.should_stop = [this] { return stop_.HasBeenNotified(); };
+    run.should_stop = [this] {
+      duplicates_ = processor_->stats().duplicates;
+      return stop_.HasBeenNotified();
+    };
     const absl::Status status =
         broker::RunProcessor(*processor_, std::move(run));
     const std::lock_guard<std::mutex> lock(mutex_);
@@ -149,12 +161,42 @@ absl::Status Mailroom::ConsumerTrouble() const {
 std::vector<FeedOptions::Sender> Mailroom::Senders() {
   std::vector<FeedOptions::Sender> senders;
   for (const auto& producer : producers_) {
-    senders.push_back([raw = producer.get()](broker::Message message,
-                                             FeedOptions::Told told) {
-      return raw->Send(std::move(message), std::move(told));
+    senders.push_back([this, raw = producer.get()](broker::Message message,
+                                                   FeedOptions::Told told) {
+      return Send(*raw, std::move(message), std::move(told));
     });
   }
   return senders;
+}
+
+absl::Status Mailroom::DivertToImpatientProducer() {
+  // It is created late, so that it never meets the second controller.
+  if (impatient_ == nullptr) {
+    ASSIGN_OR_RETURN(impatient_, broker::Producer::Create(
+                                     {.client = ClientOf("demo-impatient", 0),
+                                      .limits = ImpatientLimits(),
+                                      .dead_letters = spool_}));
+  }
+  diverted_open_ = kPartitions;
+  to_divert_ = kPartitions;
+  return absl::OkStatus();
+}
+
+absl::Status Mailroom::Send(broker::Producer& producer, broker::Message message,
+                            FeedOptions::Told told) {
+  if (to_divert_ == 0) {
+    return producer.Send(std::move(message), std::move(told));
+  }
+  const int32_t partition = --to_divert_;
+  message.partition = partition;
+  const absl::Status status = impatient_->Send(
+      std::move(message),
+      [this, told = std::move(told)](const broker::Delivery& delivery) {
+        told(delivery);
+        --diverted_open_;
+      });
+  if (!status.ok()) ++to_divert_;  // The Feeder offers the message again.
+  return status;
 }
 
 absl::StatusOr<int64_t> Mailroom::Waiting() {

@@ -8,6 +8,7 @@
 #ifndef QUORATE_TOOLS_DRILL_OUTAGE_MAILROOM_H_
 #define QUORATE_TOOLS_DRILL_OUTAGE_MAILROOM_H_
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -53,6 +54,14 @@ class Mailroom {
   // For a Feeder.
   std::vector<FeedOptions::Sender> Senders();
 
+  // Sends the Feeder's next messages, one to each partition, through a producer
+  // that soon gives up.
+  absl::Status DivertToImpatientProducer();
+  // Whether all of those have been acknowledged or dead-lettered.
+  bool HaveDivertedEnded() const { return diverted_open_ == 0; }
+  // Records that the consumer has skipped, because it had processed them.
+  int64_t Duplicates() const { return duplicates_; }
+
   // How many letters wait in the queue.
   absl::StatusOr<int64_t> Waiting();
   // Sends them all once more, as `quorate dlq replay` does.
@@ -68,12 +77,18 @@ class Mailroom {
   broker::ClientOptions ClientOf(const std::string& name, size_t first) const;
   absl::Status MakeTopic();
   absl::Status MakeProducers();
+  absl::Status Send(broker::Producer& producer, broker::Message message,
+                    FeedOptions::Told told);
   // Runs the consumer, and restarts it after every error.
   void Consume();
 
   const MailroomOptions options_;
   std::shared_ptr<broker::SpoolDlq> spool_;
   std::vector<std::unique_ptr<broker::Producer>> producers_;
+  std::atomic<int32_t> to_divert_ = 0;
+  std::atomic<int32_t> diverted_open_ = 0;
+  std::unique_ptr<broker::Producer> impatient_;
+  std::atomic<int64_t> duplicates_ = 0;
   std::unique_ptr<broker::IdempotentProcessor> processor_;
   absl::Notification stop_;
   mutable std::mutex mutex_;

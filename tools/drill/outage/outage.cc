@@ -126,7 +126,7 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
   Workplace workplace;
   status = workplace.Make(options.directory, options.keep);
   if (!status.ok()) return status;
-  Timeline timeline(console);
+  Timeline timeline(console, options.verbose);
   OutageFacts facts{.seed = options.seed ? static_cast<uint64_t>(*options.seed)
                                          : std::random_device()(),
                     .input_path = input->path,
@@ -134,7 +134,13 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
                     .input_bytes = static_cast<int64_t>(input->bytes),
                     .input_digest = input->digest,
                     .when = FormatTime(absl::ToUnixMillis(absl::Now()))};
-  if (!console.json) {
+  timeline.Introduce(
+      "GitHub's outage of October 2020, on real processes",
+      absl::StrCat("Three members elect a leader, and three brokers elect a "
+                   "controller through them. Producers send the ",
+                   input->lines.size(), " lines of ", input->path,
+                   ", and a consumer must process each exactly once."));
+  if (options.verbose && !console.json) {
     console.out << "input: " << input->path << ", " << input->lines.size()
                 << " lines; seed " << facts.seed << "; directories in "
                 << workplace.path() << std::endl;
@@ -151,7 +157,8 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
   if (console.json) {
     console.out << Dump(FactsJson(facts)) << std::endl;
   } else {
-    PrintSummary(console, facts);
+    if (options.verbose) PrintSummary(console, facts);
+    PrintConclusion(console, facts);
   }
   status = WriteReport(console, options.out, facts);
   if (!AllSeen(facts) && !absl::IsCancelled(played)) workplace.Keep();

@@ -1,5 +1,6 @@
 #include "tools/drill/outage/report.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <ostream>
 #include <string>
@@ -78,7 +79,9 @@ Json ActJson(const ActFacts& act) {
                {"queue",
                 {{"taken", act.queue.taken},
                  {"replayed", act.queue.replayed},
-                 {"left", act.queue.left}}},
+                 {"left", act.queue.left},
+                 {"duplicates", act.queue.duplicates}}},
+               {"joint_configurations", Json::array()},
                {"processed", ProcessedJson(act.processed)},
                {"processed_in_the_end", ProcessedJson(act.in_the_end)},
                {"metadata", MetadataJson(act.metadata)},
@@ -88,6 +91,11 @@ Json ActJson(const ActFacts& act) {
                {"brokers", LanesJson(act.brokers)},
                {"marks", TimelineJson(act.marks)},
                {"timeline", TimelineJson(act.events)}};
+  for (const JointConfiguration& joint : act.record.joints) {
+    json["joint_configurations"].push_back({{"version", joint.version},
+                                            {"old_voters", joint.old_voters},
+                                            {"new_voters", joint.new_voters}});
+  }
   for (const auto& [cause, count] : CausesOf(act.writes)) {
     json["causes"][cause] = count;
   }
@@ -98,6 +106,19 @@ Json ActJson(const ActFacts& act) {
     json["writes_by_second"].push_back(std::move(row));
   }
   return json;
+}
+
+std::string CountOf(int64_t count, const char* noun) {
+  return absl::StrCat(Grouped(count), " ", noun, count == 1 ? "" : "s");
+}
+
+std::string OutcomeOfAct(const ActFacts& act) {
+  const WriteSums sums = SumUp(act.writes);
+  return absl::StrCat(
+      CountOf(MostLeaders(act), "leader"), " and ",
+      CountOf(MostControllers(act), "controller"), ", and ",
+      Grouped(sums.failed_at_first()), " of ", Grouped(sums.sent()),
+      " writes (", Percent(sums.failed_at_first_share()), ") failed at first.");
 }
 
 }  // namespace
@@ -155,6 +176,37 @@ void PrintSummary(const Console& console, const OutageFacts& facts) {
   }
   table.Print(console);
   console.out << std::flush;
+}
+
+void PrintConclusion(const Console& console, const OutageFacts& facts) {
+  console.out << "\n" << console.Paint(Colour::kBold, "Conclusion") << "\n";
+  size_t claims = 0;
+  size_t met = 0;
+  int64_t sent = 0;
+  int64_t lost = 0;
+  int64_t twice = 0;
+  for (const ActFacts& act : facts.acts) {
+    claims += act.findings.size();
+    met += CountMet(act.findings);
+    sent += SumUp(act.writes).sent();
+    lost += act.in_the_end.missing();
+    twice += act.in_the_end.doubled();
+  }
+  if (facts.stopped.empty() && facts.acts.size() == 3) {
+    const QueueFacts& queue = facts.acts[1].queue;
+    console.out << "Without the rules: " << OutcomeOfAct(facts.acts[0]) << "\n"
+                << "With the rules:    " << OutcomeOfAct(facts.acts[2]) << "\n"
+                << "The recovery replayed "
+                << CountOf(queue.replayed, "dead letter")
+                << ", and the consumer skipped "
+                << CountOf(queue.duplicates, "duplicate") << ".\nOf "
+                << CountOf(sent, "message") << ", " << lost << " were lost and "
+                << twice << " were processed twice.\n";
+  }
+  console.out << console.Paint(
+                     AllSeen(facts) ? Colour::kGreen : Colour::kRed,
+                     absl::StrCat(met, " of ", claims, " claims were observed"))
+              << "; --verbose and the report list them." << std::endl;
 }
 
 std::vector<std::string> Unmet(const OutageFacts& facts) {

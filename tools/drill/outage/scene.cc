@@ -1,6 +1,7 @@
 #include "tools/drill/outage/scene.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -172,7 +173,40 @@ absl::Status Scene::AwaitWhole(bool with_topic) {
   return ended;
 }
 
+absl::Status Scene::SendImpatiently() {
+  RETURN_IF_ERROR(mailroom_->DivertToImpatientProducer());
+  return production_.patience.Until(
+      [&] { return mailroom_->HaveDivertedEnded(); }, kLongest,
+      "the writes of the impatient producer to end");
+}
+
+absl::Status Scene::WithholdAcknowledgement() {
+  // The producer finds the leaders and connects while every broker answers.
+  RETURN_IF_ERROR(SendImpatiently());
+  // This broker leads at most one of the two partitions.
+  const int id = other_brokers_.front();
+  RETURN_IF_ERROR(brokers_->Signal(id, SIGSTOP));
+  Mark(absl::StrCat("broker ", id,
+                    " stalls, so writes are stored but not acknowledged"));
+  absl::Status status = SendImpatiently();
+  status.Update(brokers_->Signal(id, SIGCONT));
+  RETURN_IF_ERROR(status);
+  Mark(absl::StrCat("a producer gives up and dead-letters them; broker ", id,
+                    " resumes, and they arrive after all"));
+  return absl::OkStatus();
+}
+
+absl::Status Scene::AwaitDuplicate(int64_t before) {
+  const absl::Status status = production_.patience.Until(
+      [&] { return mailroom_->Duplicates() > before; }, kLongest,
+      "the consumer to skip a duplicate");
+  act_->queue.duplicates = mailroom_->Duplicates() - before;
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
+}
+
 void Scene::BeginAct(ActFacts& act) {
+  production_.timeline.Introduce(
+      absl::StrCat("Act ", act.number, ": ", act.title), act.story);
   act_ = &act;
   act.begin_ms = production_.timeline.NowMs();
   first_event_ = production_.timeline.entries().size();
@@ -191,7 +225,7 @@ void Scene::BeginAct(ActFacts& act) {
 
 void Scene::Mark(const std::string& text) {
   act_->marks.push_back({production_.timeline.NowMs(), text});
-  production_.timeline.Say(text);
+  production_.timeline.Highlight(text);
 }
 
 absl::Status Scene::FinishWrites(bool in_a_hurry) {

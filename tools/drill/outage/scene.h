@@ -97,9 +97,17 @@ class Scene {
   // it has a controller: what it believes then.
   absl::StatusOr<Belief> RestartBroker(
       int id, const std::vector<std::string>& endpoints);
+  // Pauses a follower until a producer has given up on a message. The leader
+  // has stored that message, so it becomes a dead letter and arrives all the
+  // same.
+  absl::Status WithholdAcknowledgement();
+  // Waits until the consumer has skipped a duplicate, and counts those since
+  // `before`. Giving up is not an error: the findings will report it.
+  absl::Status AwaitDuplicate(int64_t before);
 
  private:
   absl::Status RaiseBrokers();
+  absl::Status SendImpatiently();
   absl::StatusOr<Belief> AwaitBelief(int id);
   // Messages of an act that were sent.
   int64_t SentIn(const ActFacts& act) const;

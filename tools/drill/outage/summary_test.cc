@@ -27,6 +27,21 @@ TEST(Summary, ShowsClaimsAndCounts) {
   EXPECT_TRUE(Unmet(SampleFacts()).empty());
 }
 
+TEST(Conclusion, ComparesTheActsByWhatWasMeasured) {
+  OutageFacts facts = SampleFacts();
+  facts.acts[1].queue = {.taken = 30, .replayed = 30, .duplicates = 1};
+  facts.acts[2].in_the_end.distinct = 597;
+  facts.acts[2].findings[0].met = false;
+  std::ostringstream out;
+  PrintConclusion(Console{.out = out, .err = out}, facts);
+  for (const char* part :
+       {"Without the rules: 2 leaders and 2 controllers, and 60 of 600",
+        "1 controller, and 0 of 600", "30 dead letters", "1 duplicate.",
+        "3 were lost", "5 of 6 claims"}) {
+    EXPECT_TRUE(absl::StrContains(out.str(), part)) << part << out.str();
+  }
+}
+
 TEST(Summary, NamesWhatWasNotSeen) {
   OutageFacts facts = SampleFacts();
   facts.acts[0].findings[1].met = false;
