@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from generate_reference import Entry, Help, parse_help, run
+from generate_reference import Entry, Help, parse_help, run, section_kind
 
 PROGRAMS = {
     "quorate": "command line tool of the Quorate coordination service",
@@ -70,8 +70,8 @@ def describe(command: Command) -> list[str]:
         lines += [".TP", rf"\fB{roff(entry.name)}\fR", roff(entry.text)]
     for title, body in re.findall(r"^(\w[\w ]*):\n((?:  .*\n)+)", command.text,
                                   re.MULTILINE):
-        if title not in ARGUMENTS + COMMANDS and f"{title}:\n{body}" not in (
-                command.help.summary + "\n"):
+        if (section_kind(title) not in ARGUMENTS + COMMANDS
+                and f"{title}:\n{body}" not in command.help.summary + "\n"):
             lines += [".PP", f"{title}:", ".nf", roff(body.rstrip()), ".fi"]
     return lines
 

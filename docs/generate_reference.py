@@ -58,15 +58,21 @@ def parse_entries(body: str, column: int) -> list[Entry]:
     return entries
 
 
+def section_kind(title: str) -> str:
+    """Treats all groups of commands, such as "Znode commands", as one."""
+    return "Commands" if title.endswith(" commands") else title
+
+
 def parse_help(text: str) -> Help:
     help_flag = re.search(f"^{HELP_FLAG} +", text, re.MULTILINE)
     if not help_flag or "Usage:" not in text:
         raise ValueError(f"unexpected format of --help:\n{text}")
     sections = re.findall(r"^(\w[\w ]*):\n((?:  .*\n)+)", text, re.MULTILINE)
-    return Help(
-        text.partition("Usage:")[0].strip(),
-        {title: parse_entries(body, len(help_flag[0]))
-         for title, body in sections})
+    parsed = Help(text.partition("Usage:")[0].strip(), {})
+    for title, body in sections:
+        parsed.sections.setdefault(section_kind(title), []).extend(
+            parse_entries(body, len(help_flag[0])))
+    return parsed
 
 
 def escape(text: str) -> str:

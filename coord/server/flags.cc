@@ -104,12 +104,12 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
             /*negatable=*/true)
       .Option("--join", &raw.join, "HOST:PORT,...",
               "Ask these members to admit this one to their ensemble. Has no "
-              "effect once it is admitted. A member in --founders only asks "
-              "them whether an ensemble exists.")
+              "effect once it is admitted. If this member is also listed in "
+              "--founders, it only asks them whether an ensemble exists.")
       .Flag("--rejoin", &raw.settings.rejoin,
             "If this member was removed, move its data to a subdirectory and "
-            "join again under a new id, instead of exiting. The same if its "
-            "disk has lost writes that it had acknowledged.",
+            "join again under a new id, instead of exiting. It also does so if "
+            "its disk has lost writes that it had acknowledged.",
             /*negatable=*/true)
       .Flag(
           "--observer", &raw.settings.replica.core.is_observer,
@@ -143,8 +143,9 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
   line.AddNumber("--max-znode-bytes",
                  {&raw.max_znode_bytes, consensus::kDefaultZnodeBytes,
                   consensus::kMaxZnodeBytes},
-                 "Largest request, like ZooKeeper's jute.maxbuffer. It counts "
-                 "only at the founding; later, use `quorate member limits`.");
+                 "Largest request, like ZooKeeper's jute.maxbuffer. It applies "
+                 "only when the ensemble is created; to change it later, use "
+                 "`quorate member limits`.");
 }
 
 void AddTuningFlags(ServerFlags& line, Settings& settings) {
@@ -184,11 +185,11 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
                  "Size of each log file; a multiple of 512. One file is "
                  "allocated in advance.");
   settings.log.history.keep_ms = absl::ToInt64Milliseconds(absl::Hours(24));
-  line.AddNumber("--history-ms",
-                 {&settings.log.history.keep_ms, 0, 366 * kMaxFlagMs},
-                 "Keep old log files and snapshots for this long, so that "
-                 "`quorate undo` can go back that far. The previous snapshot "
-                 "and the log since stay longer. 0 keeps none.");
+  line.AddNumber(
+      "--history-ms", {&settings.log.history.keep_ms, 0, 366 * kMaxFlagMs},
+      "Keep old log files and snapshots for this long, so that "
+      "`quorate undo` can go back that far. The previous snapshot and the log "
+      "after it are kept even if they are older. 0 keeps none.");
   line.AddNumber("--history-bytes",
                  {&settings.log.history.max_bytes, 0, kMaxBytes},
                  "Most disk space for those files; the oldest are removed "

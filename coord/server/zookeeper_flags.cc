@@ -132,8 +132,8 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
               "A TLS port, like secureClientPort. --zookeeper-tls then applies "
               "to it, and --zookeeper-listen takes plaintext.")
       .Option("--zookeeper-ensemble-names", &ensemble_names_, "NAME,...",
-              "What clients may give to the scheme ensemble beside the "
-              "ensemble's id, like ensembleAuthName.")
+              "Further names that clients may pass with the auth scheme "
+              "`ensemble`, besides the ensemble's id, like ensembleAuthName.")
       .Needs(kAdvertise, kListen)
       .Needs(kSaslUsers, kListen)
       .Needs(kRequireLogin, kListen)
@@ -154,10 +154,10 @@ void ZooKeeperFlags::AddSecurityFlags(ServerFlags& line) {
       .Option("--zookeeper-krb5-config", &krb5_config_, "FILE",
               "Kerberos's configuration, like java.security.krb5.conf. The "
               "default is KRB5_CONFIG or /etc/krb5.conf.")
-      .Option(
-          kTlsCert, &certificates_.cert, "FILE",
-          "The certificate that the ZooKeeper port shows instead of "
-          "--tls-cert (PEM). It needs no role, and no usage but serverAuth.")
+      .Option(kTlsCert, &certificates_.cert, "FILE",
+              "The certificate that the ZooKeeper port shows instead of "
+              "--tls-cert (PEM). It does not need a role, and serverAuth is "
+              "the only key usage that it needs.")
       .Option("--zookeeper-tls-key", &certificates_.key, "FILE",
               "The private key of --zookeeper-tls-cert (PEM).")
       .Option("--zookeeper-tls-ca", &certificates_.ca, "FILE",
@@ -170,9 +170,9 @@ void ZooKeeperFlags::AddSecurityFlags(ServerFlags& line) {
               "ssl.clientAuth: none, want or need. The default is want with "
               "--zookeeper-tls on, and otherwise need.")
       .Flag("--zookeeper-clients-only", &clients_only_,
-            "Serve znodes and sessions only on the ZooKeeper port, so that its "
-            "logins guard every port. On the other ports they need the "
-            "certificate of an operator or a broker.",
+            "Make ordinary clients use the ZooKeeper port, so that they cannot "
+            "bypass its logins. On the other ports, only operators and brokers "
+            "with a certificate can use znodes and sessions.",
             /*negatable=*/true)
       .Option("--zookeeper-words", &words_, "WORD,...",
               "The four-letter words to answer, like 4lw.commands.whitelist. "
@@ -187,8 +187,9 @@ void ZooKeeperFlags::AddMoveFlags(ServerFlags& line) {
   line.flags()
       .Flag("--zookeeper-derived-passwords", &options_.derives_passwords,
             "Give new sessions on the ZooKeeper port the password that "
-            "ZooKeeper derives from their id, so that they survive the way "
-            "back. As in ZooKeeper, anyone can compute it.",
+            "ZooKeeper derives from their id, so that they survive `quorate "
+            "zookeeper go-back`. As in ZooKeeper, anyone can compute that "
+            "password.",
             /*negatable=*/true)
       .Flag("--zookeeper-standalone", &options_.appears_standalone,
             "While this is the only member, report the mode standalone and "
@@ -197,8 +198,9 @@ void ZooKeeperFlags::AddMoveFlags(ServerFlags& line) {
   line.AddNumber("--from-zookeeper-max-znode-bytes",
                  {&import_max_znode_bytes_, consensus::kDefaultZnodeBytes,
                   consensus::kMaxZnodeBytes},
-                 "Like --max-znode-bytes, but founders may differ in it: the "
-                 "one whose ZooKeeper files are imported decides.");
+                 "Like --max-znode-bytes, but the founders may have different "
+                 "values. The ensemble uses the value of the founder whose "
+                 "ZooKeeper files are imported.");
 }
 
 absl::Status ZooKeeperFlags::ReadCertificates() {

@@ -23,6 +23,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "cluster shrink" "cluster replace" "cluster rolling-restart" \
   "cluster connect-string" "snapshot from-zookeeper" bench put deleteall \
   "zookeeper rehearse" "zookeeper convert" "zookeeper go-back" \
+  "cluster partition" "cluster heal" "member history" process \
   export import undo lock elect health help version; do
   # The words of a verb are arguments of their own.
   # shellcheck disable=SC2086
@@ -30,6 +31,11 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   # shellcheck disable=SC2086
   expect 2 "unknown option --nonsense" ${verb} --nonsense
 done
+
+overview="Examples:*Znode commands:*  delete, del, rm *Ensemble commands:*"
+overview+="  member *Broker commands:*  process *  version *Options:"
+expect 0 "${overview}" --help
+expect 0 "${overview}" help
 
 release=$("${QUORATE_COORDD}" --version)
 expect 0 "quorate ${release#coordd }" --version

@@ -21,6 +21,7 @@
 #include "tools/quorate/context.h"
 #include "tools/quorate/no_quorum.h"
 #include "tools/quorate/shell/shell.h"
+#include "tools/quorate/verbs/overview.h"
 #include "tools/quorate/verbs/verbs.h"
 #include "tools/quorate/verbs/zookeeper_hints.h"
 
@@ -29,6 +30,12 @@ namespace {
 
 constexpr char kDescription[] =
     "The command line tool of Quorate, a coordination service.\n"
+    "\n"
+    "Examples:\n"
+    "  quorate cluster up --dir demo                # start three members\n"
+    "  quorate put /config rate=5 --dir demo        # write a znode\n"
+    "  quorate cluster partition leader --dir demo  # cut the leader off\n"
+    "\n"
     "Without a command it starts a shell, or runs each line of standard "
     "input.\n"
     "\n"
@@ -68,7 +75,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   if (!action.ok()) return WithZkCliHint(action.status());
   console.json = context.options().json;
   if (!line.help().empty()) {
-    console.out << line.help();
+    console.out << GroupCommands(line.help());
     return absl::OkStatus();
   }
   for (const std::string& note : line.notes()) console.Remark(note);

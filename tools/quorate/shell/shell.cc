@@ -29,6 +29,7 @@
 #include "tools/quorate/context.h"
 #include "tools/quorate/no_quorum.h"
 #include "tools/quorate/shell/line_editor.h"
+#include "tools/quorate/verbs/overview.h"
 #include "tools/quorate/verbs/verbs.h"
 #include "tools/quorate/verbs/zookeeper_hints.h"
 
@@ -56,7 +57,7 @@ absl::Status RunWords(Context& context, const std::vector<std::string>& words) {
   if (status.ok()) {
     console.json = context.options().json;
     for (const std::string& note : line.notes()) console.Remark(note);
-    console.out << line.help();
+    console.out << GroupCommands(line.help());
     if (*action) status = ExplainNoQuorum(context, (*action)());
     console.out << std::flush;
   }

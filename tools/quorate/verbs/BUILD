@@ -7,6 +7,7 @@ folder_library(
         [
             "broker/process_verb.cc",
             "member/member_history_verb.cc",
+            "overview.cc",
         ],
         [
             "broker/broker_verbs.cc",

@@ -93,10 +93,11 @@ void AddCertVerbs(CommandLine& line, Context& context) {
       .AddVerb(
           "issue",
           "issue or renew a certificate and its key, beside the CA's files")
-      .Positional("NAME", &issue->name,
-                  "member:ID, broker:ID, operator:NAME or client:NAME; or with "
-                  "a wildcard --host a plain name, which the members can "
-                  "share by --tls-roles")
+      .Positional(
+          "NAME", &issue->name,
+          "member:ID, broker:ID, operator:NAME or client:NAME. A name without "
+          "a role needs a wildcard --host; all members can share that "
+          "certificate if --tls-roles gives it the member role")
       .Option("--ca", &issue->directory, "DIRECTORY", "the CA's directory")
       .Require("--ca")
       .Option("--host", &issue->hosts, "HOST,...",

@@ -125,7 +125,7 @@ absl::Status RunDrill(Context& context, DrillOptions options) {
 
 void AddDrillVerb(CommandLine& line, Context& context) {
   Verb group =
-      line.AddVerb("drill", "Reproduce a split brain on real processes.");
+      line.AddVerb("drill", "reproduce a split brain on real processes");
   AddDrillCommands(group, [&context](DrillOptions options) {
     return RunDrill(context, std::move(options));
   });

@@ -10,6 +10,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/version/version.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/overview.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -22,7 +23,7 @@ void AddHelpVerbs(CommandLine& line, Context& context) {
       .Does([command, &line, &context] {
         command->emplace_back("--help");
         RETURN_IF_ERROR(line.Parse(std::vector(*command)).status());
-        context.console().out << line.help();
+        context.console().out << GroupCommands(line.help());
         return absl::OkStatus();
       });
   line.AddVerb("version", "print the version of this program")

@@ -75,13 +75,13 @@ void AddAdoptVerb(Verb& group, Context& context) {
   auto options = std::make_shared<AdoptOptions>();
   group
       .AddVerb("adopt",
-               "move stopped brokers, with their records, to the ensemble that "
-               "was rescued or restored from theirs")
+               "attach stopped brokers to the new ensemble after a rescue or "
+               "restore; they keep their records")
       .Positional("DATA_DIR", &options->directories,
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
-              "all brokers that take part (default: those that the ensemble's "
-              "topics name)")
+              "all brokers that will be attached, on any machine (default: "
+              "every broker that holds a replica according to the ensemble)")
       .Example(
           "quorate broker adopt /var/lib/brokerd --endpoints 10.0.0.1:7400")
       .Does([options, &context] { return Run(context, *options); });

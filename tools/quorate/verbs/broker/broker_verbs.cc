@@ -212,7 +212,7 @@ void AddBrokerVerbs(CommandLine& line, Context& context) {
       "controller",
       "inspect the controller, the broker that assigns partitions");
   AddBrokerCommand(controller, context, "show",
-                   "show which broker each broker considers the controller")
+                   "ask each broker which one is the controller")
       .Example("quorate controller show")
       .Does([&context] { return RunShow(context); });
 }

@@ -124,7 +124,7 @@ Verb AddPodVerb(Verb& group, const std::string& name, const std::string& help,
 void AddContainerVerbs(CommandLine& line, Context& context) {
   Verb group = line.AddVerb(
       "container",
-      "the steps that the image and the Helm chart run themselves");
+      "internal commands of the container image and the Helm chart");
   group
       .AddVerb(
           "configure",
@@ -136,13 +136,14 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
   auto volume = std::make_shared<kubernetes::Volume::Options>();
   volume->directory = "/data/coordd";
   AddPodVerb(group, "prepare",
-             "wait until the pod's member may start; found or rescue the "
-             "ensemble if that is due",
+             "wait until the pod's member may start, and first create or "
+             "rescue the ensemble if necessary",
              [volume, &context](Release& release) {
                return RunPrepare(context, release, *volume);
              })
       .Option("--from-snapshot", &volume->snapshot, "FILE",
-              "found the ensemble from this saved snapshot, once it is there");
+              "wait until this saved snapshot exists, and create the ensemble "
+              "from it");
 
   AddPodVerb(group, "agent",
              "keep the ensemble at the size of the pod's StatefulSet",
@@ -158,7 +159,7 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
              });
 
   AddPodVerb(group, "leave",
-             "wait until the ensemble can do without the pod's member (at most "
+             "wait until the pod's member can stop safely (at most "
              "5m, or --timeout)",
              [&context](Release& release) {
                EnsembleContact contact = ContactFromPod(context, release);

@@ -196,14 +196,16 @@ Verb Add(CommandLine& line, Context& context, const std::string& name,
   options->prefix = prefix;
   return line.AddVerb(name, help)
       .Positional("PATH", &options->path,
-                  "a znode for this purpose alone; it is created if missing")
+                  "the znode under which the clients queue; it is created if "
+                  "it is missing, and must not be used for anything else")
       .OptionalPositional(
           "COMMAND", &options->command,
           "after --, the command to run; it gets QUORATE_FENCING_TOKEN, and "
           "quorate exits with its code (default: print the token, and wait for "
           "Ctrl-C)")
       .Option("--data", &options->data, "TEXT",
-              "what --show prints about this client, such as its address")
+              "data to publish while this client is the holder, such as its "
+              "address; --show prints it")
       .Flag("--show", &options->show, "only print the current holder's data")
       .Option("--wait", TimeOrZero{&options->wait}, "TIME",
               "how long to wait for other holders (default: forever)")

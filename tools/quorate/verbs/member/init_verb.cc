@@ -141,8 +141,8 @@ void AddInitVerb(CommandLine& line, Context& context) {
   line.AddVerb("init",
                "found the ensemble of members that run with --await-init, and "
                "wait until it serves (at most 30s, or --timeout). Repeating it "
-               "changes nothing, and it is refused if an empty founder is "
-               "found beside an ensemble")
+               "changes nothing. It is refused if some of the founders already "
+               "belong to an ensemble and another has no data")
       .Example("quorate init")
       .Example("quorate init --endpoints a.example:7400,b.example:7400 --json")
       .Does([&context] { return Run(context); });

@@ -119,7 +119,7 @@ void AddDataVerbs(CommandLine& line, Context& context) {
       .AddVerb("move",
                "move a member's or broker's data directory to another disk and "
                "make the original unusable. If it is interrupted, run it again")
-      .Positional("DATA_DIR", &plan->source, "the present directory")
+      .Positional("DATA_DIR", &plan->source, "the current data directory")
       .Positional("NEW_DIR", &plan->target, "a missing or empty directory")
       .Example("quorate data move /var/lib/quorate /mnt/ssd/quorate")
       .Does([plan, &context] { return RunMove(context, *plan); });

@@ -88,15 +88,15 @@ void AddFromLogVerb(Verb& group, Context& context) {
   auto options = std::make_shared<FromLogOptions>();
   group
       .AddVerb("from-log",
-               "write the tree as it was earlier to a saved snapshot, by "
-               "replaying a member's log")
+               "replay a member's log up to an earlier time, and save that "
+               "tree as a snapshot")
       .Positional("DATA_DIR", &options->directory,
                   "a member's data directory, or a copy; it is only read, so "
                   "the member may be running")
       .Positional("FILE", &options->file, "the file to create")
       .Option("--before", &options->before, "ZXID|TIME",
-              "leave out the txns from this zxid (3:17 or 0x300000011) or RFC "
-              "3339 time on (default: "
+              "replay only the transactions before this zxid (3:17 or "
+              "0x300000011) or RFC 3339 time (default: "
               "apply the whole log)")
       .Example(
           "quorate snapshot from-log demo/member-1/data old.snap --before "

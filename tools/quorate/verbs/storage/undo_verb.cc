@@ -178,8 +178,8 @@ absl::Status RunUndo(Context& context, const UndoOptions& options) {
 void AddUndoVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<UndoOptions>();
   line.AddVerb("undo",
-               "bring a deleted subtree back from a member's log, with its "
-               "ACLs and counters; deletes nothing")
+               "restore a deleted subtree from a member's log, with its ACLs "
+               "and counters; it never deletes a znode")
       .Positional("PATH", &options->path, "the root of the subtree")
       .OptionalPositional("DATA_DIR", &options->directory,
                           "a member's data directory, which is only read "

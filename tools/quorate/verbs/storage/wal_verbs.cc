@@ -230,7 +230,7 @@ void AddWalVerbs(CommandLine& line, Context& context) {
       .Option("--to", &dump->to, "ZXID",
               "print only records at or before this zxid")
       .Option("--path", &dump->path, "PATH",
-              "print only txns that change this znode or one below it")
+              "print only transactions that change this znode or one below it")
       .Example("quorate wal dump demo/member-1/data --from 2:0")
       .Example("quorate wal dump demo/member-1/data --path /app")
       .Does([dump, &context] { return RunDump(context, *dump); });

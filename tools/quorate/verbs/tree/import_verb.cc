@@ -62,7 +62,8 @@ absl::Status Run(Context& context, const ImportOptions& options) {
 void AddImportVerb(CommandLine& line, Context& context) {
   auto options = std::make_shared<ImportOptions>();
   line.AddVerb("import",
-               "create the znodes of a file that export wrote; deletes none")
+               "create the znodes in a file written by export; it never "
+               "deletes a znode")
       .OptionalPositional("FILE", &options->file,
                           "the JSON file (default: standard input)")
       .Option("--to", &options->to, "PATH",

@@ -243,10 +243,9 @@ absl::Status RunEnd(Context& context, const std::string& text) {
 
 void AddSessionVerbs(CommandLine& line, Context& context) {
   auto what = std::make_shared<std::string>();
-  line.AddVerb(
-          "who",
-          "print which clients hold the ephemeral znodes (oldest first) and "
-          "watches at or below a path")
+  line.AddVerb("who",
+               "list the clients that own ephemeral znodes or watches under a "
+               "path; the oldest znodes come first")
       .Positional("PATH|SESSION", what.get(),
                   "a znode, such as a lock, or a session id")
       .Example("quorate who /locks/backup")

@@ -296,17 +296,17 @@ Verb& AddConvertOptions(Verb& verb, ConvertArguments& arguments) {
               "the server's command line, or its -D flags (default: those of "
               "the running server)")
       .Option("--jaas", &options.jaas, "FILE",
-              "the server's JAAS file (default: the one that FLAGS name)")
+              "the server's JAAS file (default: the file named in --jvm-flags)")
       .Option("--host", &options.host, "NAME",
-              "this machine's name as the other servers list it, if its own "
-              "line has 0.0.0.0; for a standalone server, open the member's "
-              "port to other machines under this name")
+              "the name by which other machines reach this one. Use it if this "
+              "server's own server.ID line has 0.0.0.0, or to make a "
+              "standalone server's member reachable from other machines")
       .Flag("--ip-addresses", &options.lists_ip_addresses,
-            "list the members by IP address, if the machines spell the "
-            "server.ID lines differently")
+            "list the members by IP address, if the server.ID lines use "
+            "different host names on different machines")
       .Option("--certificates", &options.certificates, "DIR",
-              "secure the members with ca.pem, member-ID.pem and member-ID.key "
-              "of `quorate cert` in DIR")
+              "use TLS between the members, with the files that `quorate cert` "
+              "wrote to DIR: ca.pem, member-ID.pem and member-ID.key")
       .Option("--coordd", &arguments.coordd, "PATH",
               "the coordd program (default: the one beside quorate)");
 }
@@ -335,12 +335,13 @@ void AddRehearseVerb(Verb& group, Context& context) {
   auto arguments = std::make_shared<RehearseArguments>();
   Verb verb = group.AddVerb(
       "rehearse",
-      "try the move on spare ports and a scratch directory while ZooKeeper "
-      "serves; run it on all machines at once");
+      "test the migration on spare ports and in a scratch directory while "
+      "ZooKeeper keeps serving; run it on all machines at once");
   AddConvertOptions(verb, arguments->convert)
       .Option("--port-offset",
               Number{&arguments->rehearsal.port_offset, 1, 32'000}, "N",
-              "use the ports N and 2 N above each quorum port (default: 10000)")
+              "rehearse on each server's quorum port plus N and plus twice N "
+              "(default: 10000)")
       .Example("quorate zookeeper rehearse /etc/zookeeper/conf/zoo.cfg")
       .Does([arguments, &context] { return RunRehearse(context, *arguments); });
 }
@@ -350,27 +351,30 @@ void AddGoBackVerb(Verb& group, Context& context) {
   zk::GoBackOptions& options = arguments->options;
   group
       .AddVerb("go-back",
-               "give the stopped member's data to this machine's ZooKeeper "
-               "server, and retire the member; run it on every machine")
+               "return to ZooKeeper: convert the stopped member's data for "
+               "this machine's ZooKeeper server, and retire the member; run it "
+               "on every machine")
       .Positional("ZOO_CFG", &options.zoo_cfg, "the server's zoo.cfg")
       .Option("--dir", &options.directory, "DATA_DIR",
               absl::StrCat("coordd's data directory (default: ",
                            zk::kPackagedDirectory, ")"))
       .Flag("--dry-run", &options.only_reports,
-            "only name the sessions that would not survive, and any obstacles; "
+            "only list the sessions that would be lost, and anything that "
+            "would prevent the return; "
             "the member may be running")
       .Option("--snapshot", &options.snapshot, "FILE",
               "use this saved snapshot instead of the member's log; pass the "
               "same one on every machine")
-      .Option("--others", &arguments->others, "HOST:PORT,...",
-              "the client ports of ZooKeeper's other servers (default: as in "
-              "their server.ID lines, or else like this server's)")
-      .Flag(
-          "--no-wait", &arguments->no_wait,
-          "do not wait for the other servers, because you have seen them serve")
+      .Option(
+          "--others", &arguments->others, "HOST:PORT,...",
+          "the client ports of ZooKeeper's other servers (default: the ports "
+          "in their server.ID lines, or else the same port as this server's)")
+      .Flag("--no-wait", &arguments->no_wait,
+            "do not wait for the other ZooKeeper servers; use it only if you "
+            "have checked that they are serving")
       .Flag("--force", &options.overwrites,
-            "go on even if ZooKeeper has served since the move, and give up "
-            "those writes")
+            "continue even if ZooKeeper has accepted writes since the "
+            "migration; those writes will be lost")
       .Example(
           "quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg --dry-run")
       .Example("quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg")
@@ -380,8 +384,9 @@ void AddGoBackVerb(Verb& group, Context& context) {
 }  // namespace
 
 void AddZooKeeperVerbs(CommandLine& line, Context& context) {
-  Verb group =
-      line.AddVerb("zookeeper", "replace a ZooKeeper ensemble where it stands");
+  Verb group = line.AddVerb(
+      "zookeeper",
+      "replace a ZooKeeper ensemble with Quorate on the same machines");
   AddRehearseVerb(group, context);
   AddConvertVerb(group, context);
   AddGoBackVerb(group, context);
@@ -396,7 +401,8 @@ void AddToZooKeeperVerb(Verb& group, Context& context) {
                "with ACLs, Stats, quotas and sessions")
       .Positional("FILE", file.get(), "the saved snapshot")
       .Positional("DIR", directory.get(),
-                  "ZooKeeper's dataDir; its version-2 must have no files")
+                  "ZooKeeper's dataDir; its subdirectory version-2 must be "
+                  "empty or missing")
       .Example("quorate snapshot to-zookeeper back.snap /var/lib/zookeeper")
       .Does([file, directory, &context] {
         const auto report =
