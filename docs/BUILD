@@ -3,6 +3,7 @@
 # End-to-end tests run the commands on these pages.
 exports_files(
     [
+        "api.md",
         "deploy.md",
         "drills.md",
         "operations.md",

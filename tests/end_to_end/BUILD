@@ -106,3 +106,13 @@ script_test(
     ] + DRILL + PROGRAMS + BROKERD,
     data = ["//tests/scenarios:files"],
 )
+
+script_test(
+    name = "grpc_example_test",
+    arguments = PROGRAMS + ["//docs:api.md"],
+    data = [
+        "cluster.sh",
+        "//proto/broker/v1:files",
+        "//proto/coord/v1:files",
+    ],
+)
