@@ -8,6 +8,7 @@ exports_files(
         "drills.md",
         "operations.md",
         "testing.md",
+        "tour.md",
         "zookeeper.md",
     ],
     visibility = ["//tests/end_to_end:__pkg__"],

@@ -23,6 +23,11 @@ DRILL = ["//tools/drill:quorate-drill"]
 
 PARTITION = ["//tools/cluster/preload:libquorate-partition.so"]
 
+TOUR = [
+    "//docs:tour.md",
+    "//tests/simulation/core:mutations",
+] + PROGRAMS + BROKERD + PARTITION
+
 # Each script starts what it needs itself.
 [
     script_test(
@@ -105,6 +110,14 @@ script_test(
         "//tests/simulation/member:member_swarm",
     ] + DRILL + PROGRAMS + BROKERD,
     data = ["//tests/scenarios:files"],
+)
+
+sh_test(
+    name = "tour_test",
+    size = "large",
+    srcs = ["readme_test.sh"],
+    args = ["$(rootpath %s)" % label for label in TOUR],
+    data = TOUR + ["//tests/scenarios:files"],
 )
 
 script_test(

@@ -1,10 +1,10 @@
 #!/bin/bash
-# Runs the README's quick start and compares the output that it shows with the
-# programs' output. Then runs the sh blocks of the other pages.
+# Runs the README's quick start, or the tour, and compares the output that it
+# shows with the programs' output. Then runs the sh blocks of the other pages.
 # Usage: readme_test.sh README [PAGE.md...] PROGRAM...
 #
 # Numbers and spacing may differ, and "..." ends the comparison of a line. A
-# command must succeed, unless the README shows that it is refused.
+# command must succeed, unless the README shows its error.
 
 set -euo pipefail
 readme=$(realpath -- "$1")
@@ -65,7 +65,11 @@ check() {
   echo "\$ ${command}"
   eval "${command}" > output 2>&1 < /dev/null || status=$?
   cat output
-  [[ "$*" != *Refused* ]] || expected_status=4
+  case "$*" in
+    *'quorate: Refused'*) expected_status=4 ;;
+    *'quorate: NoLeader'*) expected_status=3 ;;
+    *'quorate: '*) expected_status=1 ;;
+  esac
   ((status == expected_status)) ||
     fail "exit code ${status}, expected ${expected_status}"
   for line in "$@"; do
