@@ -1,16 +1,14 @@
-# For LD_PRELOAD. It needs the C library alone, so it is compiled without the
-# precompiled headers, which would bring the initialisers of other libraries.
+# For LD_PRELOAD, so it is compiled without the precompiled headers.
 cc_binary(
     name = "libquorate-partition.so",
     srcs = ["partition.cc"],
-    copts = [
-        "-fno-exceptions",
-        "-fno-rtti",
-    ],
     linkopts = ["-Wl,--as-needed"],
     linkshared = True,
     visibility = ["//visibility:public"],
-    deps = [":side_table"],
+    deps = [
+        ":side_table",
+        "@com_github_grpc_grpc//:grpc++",
+    ],
 )
 
 cc_library(

@@ -1,31 +1,69 @@
 // Preloaded into the members of a local cluster, so that coordd needs no switch
-// for partitions and the user no root. Like a firewall that rejects packets, it
-// fails connections to the ports of members on another side.
+// for partitions and the user no root. It registers a gRPC interceptor, which
+// cancels every call to the port of a member on another side.
 //
-// Each member opens its own connections to its peers, so cutting the outgoing
-// ones on both sides is enough. Clients connect inwards and are not affected.
+// Each member opens its own streams to its peers, so cutting the outgoing ones
+// on both sides is enough. Clients call inwards and are not affected.
 
-#include <dlfcn.h>
 #include <fcntl.h>
-#include <netinet/in.h>
+#include <grpcpp/client_context.h>
+#include <grpcpp/support/client_interceptor.h>
+#include <grpcpp/support/interceptor.h>
 #include <sys/mman.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdint>
 #include <cstdlib>
+#include <string>
 
 #include "tools/cluster/preload/side_table.h"
 
 namespace quorate::tools {
 namespace {
 
+namespace rpc = grpc::experimental;
+
 // Set before main(). Another process changes the table at any time.
 const volatile uint8_t* sides = nullptr;
 uint16_t own_port = 0;
 
-[[gnu::constructor]] void MapSideTable() {
+uint16_t ParsePort(const char* text) {
+  return static_cast<uint16_t>(std::strtoul(text, nullptr, 10));
+}
+
+bool IsOnAnotherSide(const grpc::ClientContext& call) {
+  if (sides[own_port] == 0) return false;
+  // Until the call has a connection, this is the channel's target.
+  const std::string peer = call.peer();
+  const uint8_t side = sides[ParsePort(peer.c_str() + (peer.rfind(':') + 1))];
+  return side != 0 && side != sides[own_port];
+}
+
+class Cutter final : public rpc::Interceptor {
+ public:
+  explicit Cutter(grpc::ClientContext& call) : call_(call) {}
+
+  void Intercept(rpc::InterceptorBatchMethods* batch) override {
+    if (batch->QueryInterceptionHookPoint(
+            rpc::InterceptionHookPoints::PRE_SEND_MESSAGE) &&
+        IsOnAnotherSide(call_)) {
+      call_.TryCancel();
+    }
+    batch->Proceed();
+  }
+
+ private:
+  grpc::ClientContext& call_;
+};
+
+class CutterFactory final : public rpc::ClientInterceptorFactoryInterface {
+ public:
+  rpc::Interceptor* CreateClientInterceptor(rpc::ClientRpcInfo* info) override {
+    return new Cutter(*info->client_context());
+  }
+};
+
+[[gnu::constructor]] void Install() {
   const char* path = std::getenv(kSideTableVariable);
   const char* port = std::getenv(kOwnPortVariable);
   if (path == nullptr || port == nullptr) return;
@@ -34,56 +72,10 @@ uint16_t own_port = 0;
   void* memory = mmap(nullptr, kSideTableBytes, PROT_READ, MAP_SHARED, fd, 0);
   close(fd);
   if (memory == MAP_FAILED) return;
-  own_port = static_cast<uint16_t>(std::strtoul(port, nullptr, 10));
+  own_port = ParsePort(port);
   sides = static_cast<const uint8_t*>(memory);
-}
-
-bool IsPartitioned() { return sides != nullptr && sides[own_port] != 0; }
-
-bool IsOnAnotherSide(const sockaddr* address) {
-  if (address->sa_family != AF_INET && address->sa_family != AF_INET6) {
-    return false;
-  }
-  // Both families have the port at the same offset.
-  const uint8_t side =
-      sides[ntohs(reinterpret_cast<const sockaddr_in*>(address)->sin_port)];
-  return side != 0 && side != sides[own_port];
-}
-
-bool IsCut(int fd) {
-  sockaddr_storage storage = {};
-  socklen_t size = sizeof(storage);
-  auto* peer = reinterpret_cast<sockaddr*>(&storage);
-  return getpeername(fd, peer, &size) == 0 && IsOnAnotherSide(peer);
-}
-
-// Returns the function that this library replaces.
-template <typename Function>
-Function* Original(const char* name) {
-  return reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name));
+  rpc::RegisterGlobalClientInterceptorFactory(new CutterFactory);
 }
 
 }  // namespace
 }  // namespace quorate::tools
-
-namespace tools = quorate::tools;
-
-extern "C" int connect(int fd, const sockaddr* addr, socklen_t len) {
-  static auto* const original = tools::Original<decltype(::connect)>("connect");
-  if (tools::IsPartitioned() && addr != nullptr &&
-      tools::IsOnAnotherSide(addr)) {
-    errno = EHOSTUNREACH;
-    return -1;
-  }
-  return original(fd, addr, len);
-}
-
-// gRPC writes to its sockets only with this function.
-extern "C" ssize_t sendmsg(int fd, const msghdr* message, int flags) {
-  static auto* const original = tools::Original<decltype(::sendmsg)>("sendmsg");
-  if (tools::IsPartitioned() && tools::IsCut(fd)) {
-    errno = EHOSTUNREACH;
-    return -1;
-  }
-  return original(fd, message, flags);
-}
