@@ -40,6 +40,27 @@ Standing StandingIn(const Message& message) {
       message);
 }
 
+std::string DescribeForeignSender(const Envelope& envelope, const Core& core) {
+  const EnsembleId own = core.hard_state().ensemble;
+  const std::string sender = ToString(envelope.from.id);
+  const std::string found =
+      absl::StrCat("expected ensemble ", ToString(own), ", found ",
+                   ToString(envelope.ensemble));
+  if (std::ranges::count(StandingIn(envelope.message).replaced, own) > 0)
+    return found + ", which was rescued or restored from it";
+  if (!envelope.ensemble.IsNone() &&
+      envelope.ensemble == core.configuration().parent()) {
+    return absl::StrCat(found, ", from which it was rescued: member ", sender,
+                        " can never come back; stop it, and let it join with "
+                        "an empty directory under a new id");
+  }
+  // An answer only shows that this member has called the sender.
+  return IsFinalWord(envelope.message)
+             ? found
+             : absl::StrCat(found, "; correct the address list of member ",
+                            sender);
+}
+
 // Only a leader sends heartbeats, and only to the addresses of its members.
 bool IsCallFromLeader(const Envelope& envelope, const Core& core) {
   return std::holds_alternative<Heartbeat>(envelope.message) &&
@@ -113,31 +134,18 @@ void ConflictHandler::OnOtherEnsemble(const Envelope& envelope) {
 }
 
 void ConflictHandler::RefuseEnsemble(const Envelope& envelope) {
-  if (IsFinalWord(envelope.message)) {
-    actions_.Count(Rule::kEnsembleId, envelope.from.id,
-                   "the sender does not belong to this ensemble");
-    // The reason is only logged.
-    if (const auto* refused = std::get_if<Refused>(&envelope.message)) {
-      actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id,
-                     Rule::kEnsembleId, 0, Zxid(), refused->refusal.reason});
-    }
-    return;
-  }
-  const std::string sender = ToString(envelope.from.id);
-  const bool is_parent = envelope.ensemble == core_.configuration().parent() &&
-                         !envelope.ensemble.IsNone();
-  const std::string reason = absl::StrCat(
-      "expected ensemble ", ToString(core_.hard_state().ensemble), ", found ",
-      ToString(envelope.ensemble),
-      is_parent
-          ? absl::StrCat(", from which it was rescued: member ", sender,
-                         " can never come back; stop it, and let it join "
-                         "with an empty directory under a new id")
-          : absl::StrCat("; correct the address list of member ", sender));
+  const std::string reason = DescribeForeignSender(envelope, core_);
   actions_.Count(Rule::kEnsembleId, envelope.from.id, reason);
-  actions_.SendTo(
-      envelope.from.id, envelope.from_address,
-      Refused{{Rule::kEnsembleId, reason, {}, {}}, Zxid(), StandingOf(core_)});
+  if (!IsFinalWord(envelope.message)) {
+    actions_.SendTo(
+        envelope.from.id, envelope.from_address,
+        Refused{
+            {Rule::kEnsembleId, reason, {}, {}}, Zxid(), StandingOf(core_)});
+  } else if (const auto* refused = std::get_if<Refused>(&envelope.message)) {
+    // The reason is only logged.
+    actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id,
+                   Rule::kEnsembleId, 0, Zxid(), refused->refusal.reason});
+  }
 }
 
 void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
