@@ -500,7 +500,10 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
     return;
   }
   if (NeedsNewId(veto.refusal)) return actions_.Stop(veto.refusal);
+  // A voter has only missed the founding. Another founder will tell it, also
+  // while there is no leader to admit anybody.
   if (veto.configuration != nullptr &&
+      !veto.configuration->IsVoter(core_.key()) &&
       ListsMostVoters(*core_.options().manifest, *veto.configuration)) {
     return actions_.JoinInsteadOfFounding();
   }
