@@ -25,6 +25,7 @@
 #include "coord/tree/txn/outstanding.h"
 #include "coord/tree/txn/txn_codec.h"
 #include "gtest/gtest.h"
+#include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"
 
 namespace quorate::tree {
@@ -388,7 +389,8 @@ class Pipeline {
 TEST(ModelTest, TreeAgreesWithThePlainModel) {
   Requests requests(TestSeed());
   Pipeline pipeline(requests.chance());
-  for (int step = 0; step < kSteps; ++step) {
+  const int steps = Rounds(kSteps);
+  for (int step = 0; step < steps; ++step) {
     SCOPED_TRACE(testing::Message() << "step " << step);
     pipeline.Ask(requests.Next());
     if (requests.chance().Below(4) == 0) pipeline.StepSnapshot();
@@ -404,10 +406,13 @@ TEST(ModelTest, TreeAgreesWithThePlainModel) {
   ExpectSame(pipeline.state(), pipeline.model());
   pipeline.ExpectReplayAgrees();
   // The sequences are worth something only if much of all happens.
-  EXPECT_GT(pipeline.logged() - pipeline.refused(), kSteps / 10u);
-  EXPECT_GT(pipeline.refused(), kSteps / 10u);
-  EXPECT_GT(pipeline.snapshots(), 40);
-  EXPECT_EQ(pipeline.errors().size(), 10u);
+  EXPECT_GT(pipeline.logged() - pipeline.refused(), steps / 10u);
+  EXPECT_GT(pipeline.refused(), steps / 10u);
+  EXPECT_GT(pipeline.snapshots(), Rounds(40));
+  // The rarest error needs the full run.
+  if (steps == kSteps) {
+    EXPECT_EQ(pipeline.errors().size(), 10u);
+  }
 }
 
 }  // namespace

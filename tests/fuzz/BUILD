@@ -67,12 +67,64 @@ script_test(
     arguments = [":broken_example"],
 )
 
-SOURCES = glob(["*_fuzz.cc"])
+# The asan step of tools/test leaves these out, because it would have to compile
+# all commands, the client library and most of the broker for them.
+PLAIN = [
+    "broker_image",
+    "broker_znodes",
+    "cluster_file",
+    "command_line",
+    "dead_letter_headers",
+    "declaration",
+    "error_detail",
+    "fencing_token",
+    "founders",
+    "group_record",
+    "java_syntax",
+    "multi_script",
+    "outage_input",
+    "produce_fetch",
+    "replies",
+    "server_messages",
+    "subtree_json",
+    "tool_text",
+    "words",
+]
+
+ALL = [source[:-len("_fuzz.cc")] for source in glob(["*_fuzz.cc"])]
+
+# What coordd reads from a socket or a disk, and the broker's binary formats.
+library(
+    name = "server_targets",
+    testonly = True,
+    srcs = [name + "_fuzz.cc" for name in ALL if name not in PLAIN],
+    alwayslink = True,
+    grpc = True,
+    level = 0,
+    deps = [
+        ":fuzz",
+        "//broker/log",
+        "//broker/record",
+        "//coord/base",
+        "//coord/consensus/testing",
+        "//coord/offline",
+        "//coord/rpc/codec",
+        "//coord/rpc/codec/testing",
+        "//coord/runtime",
+        "//coord/storage",
+        "//coord/storage/testing",
+        "//coord/tree",
+        "//coord/tree/testing",
+        "//coord/zookeeper",
+        "//coord/zookeeper/import/testing",
+        "//coord/zookeeper/protocol/testing",
+    ],
+)
 
 library(
-    name = "targets",
+    name = "plain_targets",
     testonly = True,
-    srcs = SOURCES,
+    srcs = [name + "_fuzz.cc" for name in PLAIN],
     alwayslink = True,
     grpc = True,
     level = 0,
@@ -81,25 +133,15 @@ library(
         "//broker/dlq",
         "//broker/group",
         "//broker/image",
-        "//broker/log",
         "//broker/record",
         "//broker/rpc",
         "//coord/base",
         "//coord/client",
         "//coord/client/testing",
-        "//coord/consensus/testing",
-        "//coord/offline",
         "//coord/rpc/codec",
-        "//coord/rpc/codec/testing",
         "//coord/runtime",
         "//coord/server",
-        "//coord/storage",
-        "//coord/storage/testing",
         "//coord/tree",
-        "//coord/tree/testing",
-        "//coord/zookeeper",
-        "//coord/zookeeper/import/testing",
-        "//coord/zookeeper/protocol/testing",
         "//tools/cluster",
         "//tools/common",
         "//tools/drill/outage",
@@ -107,6 +149,15 @@ library(
         "//tools/quorate:context",
         "//tools/quorate/verbs",
         "//tools/zookeeper",
+    ],
+)
+
+cc_binary(
+    name = "server_fuzzer",
+    testonly = True,
+    deps = [
+        ":replay_main",
+        ":server_targets",
     ],
 )
 
@@ -118,7 +169,10 @@ cc_binary(
         ":libfuzzer": ["-fsanitize=fuzzer"],
         "//conditions:default": [],
     }),
-    deps = [":targets"] + select({
+    deps = [
+        ":plain_targets",
+        ":server_targets",
+    ] + select({
         ":libfuzzer": [":libfuzzer_seeds"],
         "//conditions:default": [":replay_main"],
     }),
@@ -153,12 +207,14 @@ RUNS = {
         size = "small",
         srcs = ["run.sh"],
         args = [
-            "$(rootpath :fuzzer)",
+            "$(rootpath %s)" % fuzzer,
             name,
-            "--runs=%d" % RUNS.get(name, 20000),
+            str(RUNS.get(name, 20000)),
         ] + ["$(rootpath %s)" % file for file in found],
-        data = [":fuzzer"] + found,
+        data = [fuzzer] + found,
+        tags = ["cpu_bound"] + (["no_sanitizer"] if name in PLAIN else []),
     )
-    for name in [source[:-len("_fuzz.cc")] for source in SOURCES]
+    for name in ALL
+    for fuzzer in [":fuzzer" if name in PLAIN else ":server_fuzzer"]
     for found in [glob(["regressions/%s/*" % name])]
 ]

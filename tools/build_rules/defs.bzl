@@ -131,24 +131,28 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
     """The target `test`, made of all of a folder's *_test.cc files.
 
     Args:
-      optimised: CPU-bound tests. Each is a target of its own, at level 1.
+      optimised: CPU-bound tests. Each is a target of its own, at level 1, with
+        the tag cpu_bound. Under a sanitizer they may run only some of their
+        rounds (tests/support/rounds.h).
       separate: tests that start processes, change the whole process or take
         long. Each is a target of its own.
       exclude: tests that the BUILD file declares itself.
       **kwargs: as for test(); they apply to all of these targets.
     """
     kwargs.setdefault("size", "medium")
+    tags = kwargs.pop("tags", [])
     for file in optimised + separate:
         test(
             name = file.rpartition("/")[2][:-len(".cc")],
             srcs = [file],
             level = 1 if file in optimised else 0,
+            tags = tags + (["cpu_bound"] if file in optimised else []),
             **kwargs
         )
     others = optimised + separate + exclude
     srcs = native.glob(["**/*_test.cc"], exclude = others)
     if srcs:
-        test(name = "test", srcs = srcs, **kwargs)
+        test(name = "test", srcs = srcs, tags = tags, **kwargs)
 
 def script_test(name, arguments, data = [], size = "large", **kwargs):
     """Runs NAME.sh with the paths of the labels in `arguments`."""

@@ -16,6 +16,7 @@
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/message.h"
 #include "gtest/gtest.h"
+#include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"
 
 namespace quorate::consensus {
@@ -142,7 +143,7 @@ TEST(LogViewModelTest, RandomOperationsAgreeWithAVector) {
   SeededRandom random{TestSeed()};
   LogView log;
   NaiveLog model((Zxid()));
-  for (int step = 0; step < 20'000; ++step) {
+  for (int step = 0; step < Rounds(20'000); ++step) {
     switch (random.Below(16)) {
       case 0: {
         const Zxid zxid = AnyOf(model, random);
@@ -227,7 +228,7 @@ TEST(LogViewModelTest, LastCommonAgreesWithBruteForce) {
   SeededRandom random{TestSeed()};
   int found = 0;
   int lost = 0;
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < Rounds(20'000); ++round) {
     const std::vector<History> histories = GrowTree(random);
     const History& ours = histories[random.Below(histories.size())];
     const History& theirs = histories[random.Below(histories.size())];
@@ -255,14 +256,14 @@ TEST(LogViewModelTest, LastCommonAgreesWithBruteForce) {
     ASSERT_EQ(other.LastCommon(log.base(), log.Runs()), expected)
         << "round " << round;
   }
-  EXPECT_GT(found, 5'000);
-  EXPECT_GT(lost, 1'000);
+  EXPECT_GT(found, Rounds(5'000));
+  EXPECT_GT(lost, Rounds(1'000));
 }
 
 // What comes from a peer may be anything.
 TEST(LogViewModelTest, LastCommonTrustsNobody) {
   SeededRandom random{TestSeed()};
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < Rounds(20'000); ++round) {
     const std::vector<History> histories = GrowTree(random);
     const History& ours = histories.back();
     const LogView log = LogOf(ours, random.Below(ours.size() + 1));

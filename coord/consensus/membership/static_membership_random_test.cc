@@ -12,6 +12,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/testing/test_static_ensemble.h"
 #include "gtest/gtest.h"
+#include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"
 
 namespace quorate::consensus {
@@ -110,7 +111,7 @@ class Chaos {
 
 void RunAll(bool wipes) {
   SeededRandom seeds(TestSeed());
-  for (int run = 0; run < kRuns; ++run) {
+  for (int run = 0; run < Rounds(kRuns); ++run) {
     const uint64_t seed = seeds.Next();
     SCOPED_TRACE(absl::StrCat("run ", run, ", seed ", seed));
     Chaos chaos(seed, wipes);

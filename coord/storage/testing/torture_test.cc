@@ -34,6 +34,7 @@
 #include "coord/storage/testing/fault_file_system.h"
 #include "coord/storage/testing/whole_steps.h"
 #include "gtest/gtest.h"
+#include "tests/support/rounds.h"
 
 namespace quorate::storage {
 namespace {
@@ -227,7 +228,7 @@ TEST_F(TortureTest, EveryBitOfEveryPartOfTheLog) {
   for (const auto& [path, content] : files_) {
     if (!absl::StartsWith(path, "m/log-")) continue;
     for (const Part& part : PartsOf(content)) {
-      for (uint64_t bit = 0; bit < 8 * part.size; ++bit) {
+      for (uint64_t bit = 0; bit < 8 * part.size; bit += RoundStride()) {
         const uint64_t at = part.offset + bit / 8;
         disk_->FlipBit(path, at, static_cast<int>(bit % 8));
         const StorageError found =
@@ -252,7 +253,7 @@ TEST_F(TortureTest, EveryBitOfEveryPartOfTheLog) {
 
 TEST_F(TortureTest, InspectionTellsWhatAStartTells) {
   for (const auto& [path, content] : files_) {
-    for (uint64_t at = 0; at < content.size(); at += 5) {
+    for (uint64_t at = 0; at < content.size(); at += 5 * RoundStride()) {
       disk_->FlipBit(path, at, static_cast<int>(at % 8));
       const StorageError inspected = Inspect();
       const StorageError started = Start();
