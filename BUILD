@@ -1,5 +1,6 @@
 exports_files([
     ".clang-format",
+    ".devcontainer/Dockerfile",
     "CHANGELOG.md",
     "LICENSE",
     "README.md",

@@ -4,6 +4,10 @@
 
 workspace(name = "quorate")
 
+load("//third_party:bazel_version.bzl", "require_debian_bazel")
+
+require_debian_bazel()
+
 load("//third_party:repositories.bzl", "debian_bazel_repositories", "quorate_repositories")
 
 debian_bazel_repositories()

@@ -3,6 +3,14 @@
 
 set -euo pipefail
 
+# Every script answers --help with its first comment, before it does anything.
+for argument in "$@"; do
+  if [[ "${argument}" == -h || "${argument}" == --help ]]; then
+    sed -n '2,/^$/s/^# \{0,1\}//p' "$0"
+    exit 0
+  fi
+done
+
 QUORATE_ROOT=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd -- "${QUORATE_ROOT}"
 
@@ -16,7 +24,7 @@ if [[ -d "${HOME}" && -w "${HOME}" ]]; then
   BAZEL_CACHE="${XDG_CACHE_HOME:-${HOME}/.cache}/quorate-bazel"
 else
   HOME="${TMPDIR:-/tmp}/quorate-$(id -u)"
-  [[ -d "${HOME}" ]] || mkdir --mode=700 -- "${HOME}"
+  [[ -d "${HOME}" ]] || mkdir -m 700 -- "${HOME}"
   if [[ ! -O "${HOME}" ]]; then
     echo "${HOME} belongs to somebody else; set HOME" >&2
     exit 1
@@ -29,6 +37,46 @@ export HOME
 if [[ -n "${QUORATE_OUTPUT_BASE:-}" ]]; then
   BAZEL_STARTUP+=("--output_base=${QUORATE_OUTPUT_BASE}")
 fi
+
+# Prints the name of a container engine that works, or fails.
+container_engine() {
+  local engine
+  for engine in docker podman; do
+    if [[ "${QUORATE_CONTAINER:-${engine}}" == "${engine}" ]] &&
+      "${engine}" info &> /dev/null; then
+      echo "${engine}"
+      return
+    fi
+  done
+  return 1
+}
+
+# setup_natively TASK...: installs the packages on this machine. Returns 1 if
+# the caller is to use tools/container instead, and exits if neither way works.
+setup_natively() {
+  case "${QUORATE_CONTAINER:-}" in
+    "") ;;
+    no) tools/setup "$@" >&2 && return || exit ;;
+    docker | podman) return 1 ;;
+    *)
+      echo "QUORATE_CONTAINER must be docker, podman or no" >&2
+      exit 2
+      ;;
+  esac
+  # Debian's relatives may have the packages, but a container is more certain.
+  if grep -qsx ID=debian /etc/os-release &&
+    grep -qsxE 'VERSION_ID="1[23]"' /etc/os-release ||
+    ! container_engine > /dev/null; then
+    tools/setup "$@" >&2 && return
+    if ! container_engine > /dev/null; then
+      echo "Or install Docker or Podman, and this command will run in a" \
+        "Debian container." >&2
+      exit 1
+    fi
+  fi
+  echo "Debian's packages cannot be installed here; using a container." >&2
+  return 1
+}
 
 # Prints the commit of this checkout, or nothing if it is no git clone.
 source_commit() {
@@ -60,8 +108,8 @@ build_programs() {
   done
 }
 
-# bazel COMMAND ARGUMENT...: runs Bazel with the user's cache. It shows its
-# progress only on a terminal.
+# bazel COMMAND ARGUMENT...: runs Debian's Bazel, whatever comes first on PATH,
+# with the user's cache. Without a terminal, it reports progress less often.
 bazel() {
   local command=$1
   shift
@@ -69,10 +117,10 @@ bazel() {
   case "${command}" in
     build | test | run)
       options=("--disk_cache=${BAZEL_CACHE}")
-      [[ -t 2 ]] || options+=(--noshow_progress)
+      [[ -t 2 ]] || options+=(--curses=no --show_progress_rate_limit=20)
       ;;
   esac
-  command bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \
+  /usr/bin/bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \
     ${options[@]+"${options[@]}"} "$@"
 }
 

@@ -79,9 +79,8 @@ def main() -> int:
         for number, findings in enumerate(results, 1):
             status |= bool(findings)
             print(findings, end="", flush=True)
-            if sys.stderr.isatty():
-                print(f"clang-tidy: {number} of {len(units)} units",
-                      file=sys.stderr)
+            print(f"clang-tidy: {number} of {len(units)} units",
+                  file=sys.stderr)
     return status
 
 

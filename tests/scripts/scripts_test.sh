@@ -1,0 +1,92 @@
+#!/bin/bash
+# The scripts of tools/ on a machine where no package can be installed. The
+# package manager and the container engines are mocks that record their calls.
+
+set -euo pipefail
+
+scratch=$(realpath -- "${TEST_TMPDIR}")
+root=${scratch}/checkout
+mkdir -- "${root}" "${scratch}/bin"
+cp --recursive --dereference tools .devcontainer "${root}"
+cd -- "${scratch}"
+export HOME=${scratch} PATH=${scratch}/bin:${PATH} CALLS=${scratch}/calls
+unset QUORATE_CONTAINER XDG_CACHE_HOME
+
+# ENGINE names the engine that works. It has no image yet.
+cat > bin/mock << 'END'
+#!/bin/bash
+echo "${0##*/} $*" >> "${CALLS}"
+case "${0##*/} $1" in
+  "dpkg-query "*) ;;
+  "${ENGINE:-} --version") echo "${ENGINE} version 1" ;;
+  "${ENGINE:-} info" | "${ENGINE:-} build") ;;
+  "${ENGINE:-} run") exit 6 ;;
+  *) exit 1 ;;
+esac
+END
+chmod +x bin/mock
+for name in apt-get docker dpkg-query podman sudo; do ln -s mock "bin/${name}"; done
+
+fail() {
+  echo "FAILED: $1" >&2
+  cat output calls >&2
+  exit 1
+}
+
+# expect EXIT_CODE SCRIPT ARGUMENT...
+expect() {
+  local code=0
+  : > calls
+  "${root}/tools/$2" "${@:3}" &> output || code=$?
+  ((code == $1)) || fail "${*:2}: exit code ${code}, expected $1"
+}
+
+has() { grep --quiet --fixed-strings -- "$2" "$1" || fail "$1 lacks: $2"; }
+lacks() { ! grep --quiet --fixed-strings -- "$2" "$1" || fail "$1 has: $2"; }
+
+echo "--help installs and builds nothing"
+for script in "${root}"/tools/*; do
+  [[ -x "${script}" && "${script}" != */bazel ]] || continue
+  expect 0 "${script##*/}" --help
+  has output "Usage: tools/${script##*/}"
+  [[ ! -s calls ]] || fail "${script} --help called a program"
+done
+
+echo "without an engine, the user learns both ways"
+expect 1 demo
+has output "Docker or Podman"
+has output bazel-bootstrap
+
+echo "the demo moves into a container, with its files and its exit code"
+touch "my input"
+for engine in docker podman; do
+  ENGINE=${engine} expect 6 demo --input "my input" --out=report --seed 1
+  has calls "${engine} build --file .devcontainer/Dockerfile"
+  has calls "--user $(id -u):$(id -g)"
+  for path in "${root}" "${scratch}/my input" "${scratch}/report"; do
+    has calls "--volume ${path}:${path} "
+  done
+  has calls "tools/demo --input ${scratch}/my input --seed 1 --out ${scratch}/report"
+  lacks calls unconfined
+  [[ -O report ]] || fail "the engine would create the folder as root"
+  rmdir report
+done
+
+echo "so do the tests"
+export ENGINE=podman
+expect 6 test style unit
+has calls "TASKS=build test"
+has calls "tools/test style unit"
+
+echo "--help of a command belongs to that command"
+expect 6 container quorate --help
+has calls "quorate --help"
+
+echo "QUORATE_CONTAINER decides"
+QUORATE_CONTAINER=no expect 1 demo
+lacks calls podman
+QUORATE_CONTAINER=podman expect 6 demo
+lacks calls dpkg-query
+QUORATE_CONTAINER=docker expect 1 demo
+has output "no working Docker or Podman"
+QUORATE_CONTAINER=yes expect 2 demo
