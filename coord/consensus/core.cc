@@ -275,6 +275,12 @@ bool Core::Admissible(const Envelope& envelope) {
                        IsForSameMachine(envelope, hard_state_)
                            ? ": the machine has another disk now"
                            : ": correct the list of one of them"));
+    // This disk may have returned after it was replaced, and know no member
+    // that is still there.
+    if (!hard_state_.ensemble.IsNone() && leader().IsNone() &&
+        std::holds_alternative<Heartbeat>(message)) {
+      SendTo(MemberId(), envelope.from_address, JoinRequest{profile()});
+    }
     return false;
   }
   if (hard_state_.ensemble.IsNone()) {

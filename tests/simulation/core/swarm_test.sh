@@ -18,6 +18,8 @@ first=$(fingerprint)
 "${swarm}" --seed=2115670
 # A founder that missed the founding must not wait for a leader to admit it.
 "${swarm}" --seed=9101429 --safety-seconds=10
+# A disk that returns after all its peers were replaced must learn of that.
+"${swarm}" --seed=9103011 --safety-seconds=10
 
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do
