@@ -31,16 +31,15 @@ script_test(
     tags = ["exclusive"],
 )
 
+# Two rounds run at a time, each in the network namespace of its own sandbox.
 sh_test(
     name = "more_rounds_test",
     size = "large",
     srcs = ["short_test.sh"],
     args = ["$(rootpath %s)" % label for label in PROGRAMS] + ["--more"],
     data = PROGRAMS,
-    tags = [
-        "ci_only",
-        "exclusive",
-    ],
+    shard_count = 2,
+    tags = ["ci_only"],
 )
 
 script_test(

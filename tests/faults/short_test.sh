@@ -4,7 +4,8 @@
 #
 # Usage: short_test.sh FAULTS COORDD BROKERD LIBFAULTY [--more]
 #
-# It runs three rounds, or with --more the others.
+# It runs three rounds, or with --more the others. Bazel's shards take the
+# rounds in turn.
 
 set -euo pipefail
 
@@ -16,8 +17,12 @@ for file in "$2" "$3" "$4"; do
   ln -sf -- "$(realpath -- "${file}")" "${bin}/$(basename -- "${file}")"
 done
 
+[[ -z "${TEST_SHARD_STATUS_FILE:-}" ]] || touch -- "${TEST_SHARD_STATUS_FILE}"
+number=0
+
 # run SEED WORKLOADS FAULTS
 run() {
+  ((number++ % ${TEST_TOTAL_SHARDS:-1} == ${TEST_SHARD_INDEX:-0})) || return 0
   "${bin}/faults" --seed "$1" --rounds 1 --round "${ROUND:-15s}" --workloads "$2" \
     --faults "$3" "${@:4}" --json > "${TEST_TMPDIR}/$1.json" || {
     cat -- "${TEST_TMPDIR}/$1.json"
