@@ -1,0 +1,36 @@
+load("//tools/build_rules:defs.bzl", "program")
+
+# tools/benchmark runs this. It has the allocator of coordd.
+program(
+    name = "benchmarks",
+    testonly = True,
+    srcs = glob(["*.cc"]),
+    grpc = True,
+    linkopts = ["-l:libtcmalloc_minimal.so.4"],
+    deps = [
+        "//broker/log",
+        "//broker/record",
+        "//coord/base",
+        "//coord/consensus",
+        "//coord/consensus/testing",
+        "//coord/replica",
+        "//coord/rpc/codec",
+        "//coord/runtime",
+        "//coord/runtime:file_system",
+        "//coord/storage",
+        "//coord/tree",
+        "//coord/zookeeper/protocol",
+        "//proto/coord/v1:coord_proto",
+        "//proto/coord/v1:peer_proto",
+        "@com_github_google_benchmark//:benchmark_main",
+        "@com_google_protobuf//:protobuf",
+    ],
+)
+
+# Runs one iteration of each. A benchmark checks that its work succeeds.
+sh_test(
+    name = "once_test",
+    size = "small",
+    srcs = [":benchmarks"],
+    args = ["--benchmark_min_time=0"],
+)
