@@ -177,14 +177,20 @@ class OperatorJudge {
       Ensemble& ensemble = ensembles_[IdOf(*core)];
       if (!core->leader().IsNone()) ensemble.led_ms = now_ms();
       if (IsLeader(index)) NoteLeader(*core, ensemble);
-      if (!core->IsStopped() || consensus::NeedsNewId(*core->stop_reason()))
-        continue;
-      if (core->hard_state().stop_cause != consensus::StopCause::kGaveWay ||
-          (ensemble.has_served && !ensemble.may_stop)) {
+    }
+    for (int index = 0; index < site_.size(); ++index) {
+      if (site_.IsStopped(index) && !MayHaveStopped(*machines_.CoreOf(index)))
         return false;
-      }
     }
     return true;
+  }
+
+  bool MayHaveStopped(const Core& core) const {
+    if (consensus::NeedsNewId(*core.stop_reason())) return true;
+    const auto known = ensembles_.find(IdOf(core));
+    return core.hard_state().stop_cause == consensus::StopCause::kGaveWay &&
+           (known == ensembles_.end() || !known->second.has_served ||
+            known->second.may_stop);
   }
 
   void NoteLeader(const Core& core, Ensemble& ensemble) {
