@@ -129,6 +129,7 @@ TEST_F(WhyTooBoldTest, RejectsWhatRule17Forbids) {
               HasSubstr("several"));
   facts_.since_auto_removal_ms = 9'000;
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}), HasSubstr("too quickly"));
+  facts_.since_auto_removal_ms = 10'000;
   limits_.auto_remove_dead = false;
   EXPECT_THAT(Remove({1, 2, 3, 4, 5}, {5}), HasSubstr("nobody asked"));
 }
