@@ -17,10 +17,12 @@ namespace {
 
 constexpr char kLostMember[] = "lost_member";
 
+// A learner that has not answered yet is silent only since it was admitted.
 int64_t SilentMs(const AdmissionFacts& facts, const MemberKey& key) {
   const auto seen = std::ranges::find(facts.members, key, &MemberFacts::key);
   return facts.now_ms -
-         std::max(seen->last_heard_ms.value_or(0), facts.leader_since_ms);
+         std::max(seen->last_heard_ms.value_or(seen->heard_since_ms),
+                  facts.leader_since_ms);
 }
 
 }  // namespace

@@ -20,6 +20,8 @@ first=$(fingerprint)
 "${swarm}" --seed=9101429 --safety-seconds=10
 # A disk that returns after all its peers were replaced must learn of that.
 "${swarm}" --seed=9103011 --safety-seconds=10
+# A learner that was admitted a moment ago must not be removed as dead.
+"${swarm}" --seed=7100816 --safety-seconds=10
 
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do
