@@ -1,6 +1,6 @@
 # What was released keeps working: programs, protos and stored data.
 
-load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
+load("//tools/build_rules:defs.bzl", "program", "test")
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
@@ -66,7 +66,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.3.0/headers.txt"],
+    srcs = ["released/0.4.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -104,6 +104,12 @@ program(
     ],
 )
 
+MEMBER_PROGRAMS = [
+    "//tools/quorate",
+    "//coord/server:coordd",
+    ":adopt_copy",
+]
+
 PROGRAMS = [
     "//tools/quorate",
     "//coord/server:coordd",
@@ -134,22 +140,28 @@ PROGRAMS = [
         "0.1.0",
         "0.2.0",
         "0.3.0",
+        "0.4.0",
     ]
 ]
 
-script_test(
-    name = "states_test",
-    arguments = [
-        "//tools/quorate",
-        "//coord/server:coordd",
-        ":adopt_copy",
-        "released/0.3.0/states.tar.xz",
-    ],
-    data = [
-        "machines.sh",
-        "//tests/end_to_end:cluster.sh",
-    ],
-)
+[
+    sh_test(
+        name = "states_%s_test" % release,
+        size = "large",
+        srcs = ["states_test.sh"],
+        args = ["$(rootpath %s)" % label for label in MEMBER_PROGRAMS + [states]],
+        data = MEMBER_PROGRAMS + [
+            states,
+            "machines.sh",
+            "//tests/end_to_end:cluster.sh",
+        ],
+    )
+    for release in [
+        "0.3.0",
+        "0.4.0",
+    ]
+    for states in ["released/%s/states.tar.xz" % release]
+]
 
 genrule(
     name = "current_protos",

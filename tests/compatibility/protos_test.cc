@@ -75,7 +75,7 @@ std::vector<std::string> Missing(const std::string& release,
 }
 
 TEST(ProtosTest, KeepAllThatWasReleased) {
-  for (const char* release : {"0.1.0", "0.2.0", "0.3.0"})
+  for (const char* release : {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
     EXPECT_THAT(Missing(release, Read("current_protos.pb")),
                 testing::IsEmpty());
 }

@@ -48,6 +48,28 @@ start 3
 await 0 "" put /later value
 stop 1 3
 
+# Release 0.3.0 has left no restored member.
+if [[ -d restored ]]; then
+  cp --archive restored beside
+  for directory in restored beside; do "${root}/$3" "${directory}"; done
+
+  echo "the restored member does not replace a parent that serves"
+  for machine in 2 3; do start "${machine}"; done
+  await 0 "" put /later again
+  # The proof that the parent is older allows for clocks that differ in pace.
+  sleep 2
+  start 1 beside
+  await 0 "stopped: this member gave way" status --endpoints 127.0.0.1:7400
+  await 0 again get /later
+  stop 1 2 3
+
+  echo "the restored member serves the backup while its parent is down"
+  start 1 restored
+  await 0 long get "${long_path}"
+  expect 1 NoNode get /later
+  stop 1
+fi
+
 echo "the converted configuration is accepted"
 "${QUORATE_COORDD}" --config coordd.conf --segment-bytes=4194304 2> converted.log &
 started_pids+=($!)

@@ -65,8 +65,10 @@ if [[ "$6" != 0.1.0 ]]; then
     fail "the ZooKeeper client's session or znodes are lost"
 
   quorate import app.json --to /copy --auth digest:u:p
-  # The file has no counters, so the parent has counted its four children.
-  equal "$(sed 's|"/app|"/copy|; /"path":"\/copy",/s/},$/,"sequence":4},/' app.json)" \
+  # If the file has no counters, the parent has counted its four children.
+  grep --quiet '"sequence"' app.json ||
+    sed --in-place '/"path":"\/app",/s/},$/,"sequence":4},/' app.json
+  equal "$(sed 's|"/app|"/copy|' app.json)" \
     "$(quorate export /copy --auth digest:u:p)" "the imported export file"
 
   "${root}/$4" secure/member-1/data
