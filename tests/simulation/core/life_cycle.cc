@@ -38,8 +38,9 @@ class StoryMachines {
     Disk& disk = cluster_.member(index).disk();
     auto rescued = consensus::RescueMember(disk.Recover().value(),
                                            {cluster_.random().Next(), 1});
-    if (rescued.ok()) disk.Rewrite(*std::move(rescued));
-    return rescued.ok();
+    if (!rescued.ok()) return false;
+    disk.Rewrite(*std::move(rescued));
+    return true;
   }
   // A core has no wall clock, so only its pace can differ.
   void SkewClock(int index) {
