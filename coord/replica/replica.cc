@@ -111,8 +111,6 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   reads_.Retry([this](ConnectionId id) { return connections_.Find(id); });
   // Only for a loss that nothing reports: the leader's queue may overflow.
   forwarder_.writes().Tick(now_ms_, options_.request_deadline_ms);
-  // Whatever is under way, nobody waits for company longer than this.
-  forwarder_.StopWaiting();
   keeper_.SendTouches();
   if (proposer_.has_value()) {
     counters_.sessions_expired += proposer_->Advance(elapsed_ms, wall_ms);
@@ -242,7 +240,7 @@ Output Replica::Impl::TakeOutput() {
     ApplyCommitted();
     handshakes_.AdvanceConnecting();
   } while (stop_reason_.ok() &&
-           (reads_.HasNew() || (CanSend() && forwarder_.IsTimeToSend())));
+           (reads_.HasNew() || (CanSend() && forwarder_.HasWritesToSend())));
   watch_dispatcher_.EndTurn();
   policy_.StartTurn();
   return outbox_.Take();

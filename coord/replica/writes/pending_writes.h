@@ -66,7 +66,6 @@ class PendingWrites {
   bool HasUnsent() const { return !unsent_.empty(); }
   size_t num_unsent() const { return unsent_.size(); }
   // Sent, and neither back nor refused.
-  size_t num_under_way() const { return under_way_.size(); }
   size_t bytes_under_way() const { return bytes_under_way_; }
   // The next of those to be sent, in order of submission; it counts as sent.
   // nullptr: no more. Valid until the next call that is not const.

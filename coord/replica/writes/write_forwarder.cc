@@ -29,21 +29,10 @@ SessionAttached Moved(tree::SessionId session, uint64_t attachment) {
 }
 
 void WriteForwarder::AddForward(PeerEnvelope envelope) {
-  num_forwarded_ += std::get<Forward>(envelope.message).requests.size();
   forwards_.push_back(std::move(envelope));
 }
 
-void WriteForwarder::DropForwards() {
-  forwards_.clear();
-  num_forwarded_ = 0;
-}
-
-size_t WriteForwarder::NumInFlight() const {
-  if (!core_.IsLeader()) return writes_.num_under_way();
-  const consensus::LogView& log = core_.log();
-  if (!log.Contains(core_.commit())) return 0;
-  return static_cast<size_t>(log.RecordsAfter(core_.commit()));
-}
+void WriteForwarder::DropForwards() { forwards_.clear(); }
 
 // Acks share the stream with forwarded writes, so a backlog has to wait here.
 bool WriteForwarder::IsWindowFull() const {
@@ -51,24 +40,14 @@ bool WriteForwarder::IsWindowFull() const {
          writes_.bytes_under_way() > core_.options().max_inflight_bytes / 4;
 }
 
-bool WriteForwarder::IsTimeToSend() {
-  const size_t waiting = NumWaiting();
-  if (waiting == 0 || IsWindowFull()) return false;
-  const size_t in_flight = NumInFlight();
-  pace_.Observe(waiting, in_flight);
-  // What a follower sends waits again at the leader: less company will do here.
-  return send_all_ ||
-         pace_.IsBatch(core_.IsLeader() ? waiting : 2 * waiting, in_flight);
+bool WriteForwarder::HasWritesToSend() const {
+  return writes_.HasUnsent() && !IsWindowFull();
 }
 
 void WriteForwarder::Send(bool can_send, Proposer* proposer, int64_t now_ms,
                           int64_t wall_ms, OnVerdict on_verdict) {
-  // A member that does not lead refuses forwards at once.
-  if (!can_send || !core_.IsLeader()) ProposeForwards(proposer, wall_ms);
-  if (!can_send || !IsTimeToSend()) return;
-  send_all_ = false;
-  pace_.Sent();
   ProposeForwards(proposer, wall_ms);
+  if (!can_send || !HasWritesToSend()) return;
   if (proposer == nullptr) return ForwardToLeader(now_ms);
   while (PendingWrites::Write* write = writes_.NextToSend(now_ms)) {
     const WriteKey key = KeyOf(write->request);
@@ -91,7 +70,7 @@ void WriteForwarder::ForwardToLeader(int64_t now_ms) {
     bytes = 0;
   };
   forward.requests.reserve(std::min(writes_.num_unsent(), kForwardRequests));
-  while (writes_.HasUnsent() && !IsWindowFull()) {
+  while (HasWritesToSend()) {
     const PendingWrites::Write* write = writes_.NextToSend(now_ms);
     if (bytes + write->bytes > kForwardBytes ||
         forward.requests.size() >= kForwardRequests) {
@@ -107,7 +86,6 @@ void WriteForwarder::ProposeForwards(Proposer* proposer, int64_t wall_ms) {
   for (PeerEnvelope& envelope : std::exchange(forwards_, {})) {
     Propose(envelope, proposer, wall_ms);
   }
-  num_forwarded_ = 0;
 }
 
 void WriteForwarder::Propose(PeerEnvelope& envelope, Proposer* proposer,

@@ -1,7 +1,8 @@
-// WriteForwarder: takes writes to the leader's Proposer, in batches (pace.h).
+// WriteForwarder: takes writes to the leader's Proposer.
 //
 // A follower forwards the writes of its own clients. A leader proposes those of
-// its own clients together with those that followers have forwarded.
+// its own clients together with those that followers have forwarded. A batch is
+// whatever has arrived since the last output; no write waits for others.
 
 #ifndef QUORATE_COORD_REPLICA_WRITES_WRITE_FORWARDER_H_
 #define QUORATE_COORD_REPLICA_WRITES_WRITE_FORWARDER_H_
@@ -16,7 +17,6 @@
 #include "coord/replica/outbox.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
-#include "coord/replica/writes/pace.h"
 #include "coord/replica/writes/pending_writes.h"
 #include "coord/replica/writes/proposer.h"
 #include "coord/tree/session_id.h"
@@ -43,19 +43,15 @@ class WriteForwarder {
   void AddForward(PeerEnvelope envelope);
   void DropForwards();
 
-  // The next batch goes out however small it is.
-  void StopWaiting() { send_all_ = NumWaiting() > 0; }
-  bool IsTimeToSend();
+  bool HasWritesToSend() const;
 
-  // Sends a batch if it is time. `can_send`: the leader is known and ready.
+  // Sends what is waiting. `can_send`: the leader is known and ready.
   // `proposer` is null unless this member leads; then `on_verdict` is called
   // for each write of its own clients.
   void Send(bool can_send, Proposer* proposer, int64_t now_ms, int64_t wall_ms,
             OnVerdict on_verdict);
 
  private:
-  size_t NumWaiting() const { return writes_.num_unsent() + num_forwarded_; }
-  size_t NumInFlight() const;
   bool IsWindowFull() const;
   void ForwardToLeader(int64_t now_ms);
   void ProposeForwards(Proposer* proposer, int64_t wall_ms);
@@ -66,9 +62,6 @@ class WriteForwarder {
   Counters& counters_;
   PendingWrites writes_;
   std::vector<PeerEnvelope> forwards_;
-  size_t num_forwarded_ = 0;  // writes in `forwards_`
-  Pace pace_;
-  bool send_all_ = false;
 };
 
 }  // namespace quorate::replica

@@ -1,5 +1,5 @@
-// Writes that wait for company: that none waits for ever, is lost, or is taken
-// by who no longer leads.
+// The way of writes to the leader: none waits for others, is lost, or is
+// taken by a deposed leader.
 
 #include <cstdint>
 #include <string>
@@ -14,7 +14,6 @@
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/testing/harness.h"
-#include "coord/replica/writes/pace.h"
 #include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
 
@@ -42,37 +41,6 @@ void ExpectAllAnswered(const Harness& harness, ConnectionId client) {
   ASSERT_EQ(replies.size(), static_cast<size_t>(kMany));
   for (const Reply& reply : replies) {
     EXPECT_TRUE(reply.status.ok()) << reply.status;
-  }
-}
-
-TEST(Pace, HalfOfThoseThatAreAboutAreABatch) {
-  Pace pace;
-  pace.Observe(10, 90);
-  EXPECT_FALSE(pace.IsBatch(49, 1));
-  EXPECT_TRUE(pace.IsBatch(50, 1));
-  pace.Observe(0, 1'000'000);
-  EXPECT_TRUE(pace.IsBatch(kFullBatch, 1));
-}
-
-TEST(Pace, WhoIsLeftAloneSoonWaitsNoMore) {
-  Pace pace;
-  pace.Observe(100, 0);
-  int sent = 0;
-  for (; !pace.IsBatch(1, 1); ++sent) pace.Sent();
-  EXPECT_LT(sent, 20);
-}
-
-TEST(Pace, ALoneWriteAfterABurstDoesNotWait) {
-  Harness harness(3);
-  const int leader = harness.Elect();
-  for (const int member : {leader, harness.Follower()}) {
-    const ConnectionId many = harness.Open(member);
-    const ConnectionId one = harness.Open(member);
-    WriteMany(harness, many);
-    harness.Settle();
-    const int64_t tag = harness.Write(one, 1, CreateOf("/one"));
-    harness.Settle();
-    EXPECT_TRUE(harness.HasReply(one, tag));
   }
 }
 
@@ -108,7 +76,7 @@ TEST(Forwarding, AWriteIsResentWhenItsStreamWasLost) {
   EXPECT_TRUE(harness.HasReply(client, tag));
 }
 
-TEST(Pace, AMemberKeepsAWriteBackForATickAtMost) {
+TEST(Forwarding, AWriteDoesNotWaitAtAFollowerForThoseInFlight) {
   Harness harness(3);
   harness.Elect();
   const int follower = harness.Follower();
@@ -120,8 +88,6 @@ TEST(Pace, AMemberKeepsAWriteBackForATickAtMost) {
   EXPECT_EQ(harness.num_held(), 1u);
   harness.Write(one, 1, CreateOf("/one"));
   harness.Settle();
-  EXPECT_EQ(harness.num_held(), 1u);
-  harness.Advance(kTickMs);
   EXPECT_EQ(harness.num_held(), 2u);
   harness.hold_peer = nullptr;
   harness.Release();
@@ -129,7 +95,7 @@ TEST(Pace, AMemberKeepsAWriteBackForATickAtMost) {
   EXPECT_TRUE(harness.LastReply(one).status.ok());
 }
 
-TEST(Pace, ALeaderKeepsOthersWritesBackForATickAtMost) {
+TEST(Forwarding, AWriteDoesNotWaitAtTheLeaderForThoseInFlight) {
   Harness harness(3);
   const int leader = harness.Elect();
   const ConnectionId many = harness.Open(leader);
@@ -140,8 +106,6 @@ TEST(Pace, ALeaderKeepsOthersWritesBackForATickAtMost) {
   const consensus::Zxid before = harness.member(leader).core().log().last();
   harness.Write(one, 1, CreateOf("/one"));
   harness.Settle();
-  EXPECT_EQ(harness.member(leader).core().log().last(), before);
-  harness.Advance(kTickMs);
   EXPECT_EQ(harness.member(leader).core().log().last(), before.Next());
   harness.drop = nullptr;
   harness.Advance(2'000);
@@ -149,9 +113,7 @@ TEST(Pace, ALeaderKeepsOthersWritesBackForATickAtMost) {
   EXPECT_TRUE(harness.LastReply(one).status.ok());
 }
 
-// What waits at a leader that is deposed must neither get into the log by it
-// nor be forgotten.
-TEST(Pace, WhatWaitsAtADeposedLeaderIsWrittenOnceByTheNext) {
+TEST(Forwarding, WhatADeposedLeaderHasTakenIsWrittenOnceByTheNext) {
   Harness harness(3);
   const int old_leader = harness.Elect();
   const ConnectionId many = harness.Open(old_leader);
@@ -180,7 +142,7 @@ TEST(Pace, WhatWaitsAtADeposedLeaderIsWrittenOnceByTheNext) {
 // What peers and the disk can begin with is handed out before much is applied.
 class ApplyingTest : public testing::Test {
  protected:
-  // `kMany` writes are about to be committed, and as many wait for company.
+  // `kMany` writes are about to be committed, and as many have just arrived.
   ApplyingTest()
       : leader_(harness_.Elect()),
         first_(harness_.Open(leader_)),
