@@ -100,6 +100,24 @@ TEST_F(CatchingUpTest, RecordsThatWereOvertakenAndLostAreSentAgain) {
   EXPECT_EQ(follower_.commit(), leader_.log().last());
 }
 
+TEST_F(CatchingUpTest, AReadNeitherWaitsForAnEarlierRoundNorReliesOnIt) {
+  std::deque<Envelope> heartbeats;
+  for (const uint64_t token : {1u, 2u}) {
+    leader_.RequestRead(token);
+    for (const Envelope& envelope : Settle(leader_)) {
+      if (envelope.to == follower_.key().id) heartbeats.push_back(envelope);
+    }
+  }
+  ASSERT_EQ(heartbeats.size(), 2u);
+  for (const uint64_t token : {1u, 2u}) {
+    Deliver(heartbeats[token - 1]);
+    for (const Envelope& envelope : Settle(follower_)) Deliver(envelope);
+    const Output output = leader_.TakeOutput();
+    ASSERT_EQ(output.reads.size(), 1u);
+    EXPECT_EQ(output.reads[0].token, token);
+  }
+}
+
 TEST_F(CatchingUpTest, AJoinerThatAsksAFollowerWaitsForNoTimer) {
   joiner_.Tick(0);
   DeliverAll();

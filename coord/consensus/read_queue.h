@@ -2,8 +2,7 @@
 //
 // Read index (Ongaro's thesis, section 6.4): a read is answered from the commit
 // point of its arrival, once a quorum has confirmed after its arrival that the
-// leader still leads. Many reads share a round: those that arrive while one is
-// under way wait for the next.
+// leader still leads. The reads that arrive between two outputs share a round.
 
 #ifndef QUORATE_COORD_CONSENSUS_READ_QUEUE_H_
 #define QUORATE_COORD_CONSENSUS_READ_QUEUE_H_

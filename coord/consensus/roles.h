@@ -117,7 +117,6 @@ struct Leader {
   // quorum has answered a later heartbeat.
   std::optional<int64_t> doubted_ms;
   ReadQueue reads;
-  uint64_t confirmed_round = 0;  // newest read round that a quorum answered
   std::optional<int64_t> last_promotion_ms;
   std::optional<UnconfirmedChange> waiting_change;
   // The last waiting change that was refused after all; see its decision.

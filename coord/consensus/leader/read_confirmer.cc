@@ -25,10 +25,7 @@ void ReadConfirmer::Add(MemberId from, uint64_t token) {
 }
 
 void ReadConfirmer::StartRoundIfDue() {
-  if (!leader_.reads.WantsRound()) return;
-  const bool in_flight = leader_.confirmed_round < leader_.reads.round();
-  if (in_flight && core_.now_ms() + 1 < leader_.heartbeat_at_ms) return;
-  StartRound();
+  if (leader_.reads.WantsRound()) StartRound();
 }
 
 void ReadConfirmer::StartRound() {
@@ -43,12 +40,11 @@ void ReadConfirmer::Confirm() {
     const auto peer = leader_.peers.find(id);
     return peer == leader_.peers.end() ? uint64_t{0} : peer->second.read_round;
   };
-  leader_.confirmed_round =
+  const uint64_t confirmed =
       On(Guard::kQuorumOfBothInReads)
           ? core_.Effective().QuorumNumber(answered)
           : MajorityNumber(core_.Effective().voters(), answered);
-  for (const ReadQueue::Read& read :
-       leader_.reads.Confirm(leader_.confirmed_round)) {
+  for (const ReadQueue::Read& read : leader_.reads.Confirm(confirmed)) {
     Answer(read);
   }
 }

@@ -20,8 +20,8 @@ class ReadConfirmer {
 
   // `from` is the follower that has asked, or none for the leader itself.
   void Add(MemberId from, uint64_t token);
-  // Starts a round if reads wait for one. One round is in flight at a time; if
-  // its answers are lost, the next one starts with the next heartbeat.
+  // Starts a round if reads wait for one. Rounds may overlap. Every heartbeat
+  // repeats the newest one, in case its answers were lost.
   void StartRoundIfDue();
   void StartRound();
   // Answers the reads whose round a quorum has confirmed.
