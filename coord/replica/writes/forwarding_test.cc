@@ -57,11 +57,28 @@ TEST(Forwarding, ABacklogWaitsAtTheFollowerAndIsSentOnce) {
   }
   for (int round = 0; round < 3; ++round) {
     harness.Advance(2'000);
-    EXPECT_EQ(harness.num_held(), 2u);
+    // Two fill the window, and their return widens it a little.
+    EXPECT_LE(harness.num_held(), round == 0 ? 2u : 3u);
     harness.Release();
   }
   EXPECT_EQ(harness.Replies(client).size(), 6u);
   EXPECT_EQ(harness.member(leader).counters().duplicates, 0u);
+}
+
+TEST(Forwarding, AFastLinkOverADistanceCarriesSeveralMegabytesAtOnce) {
+  Harness harness(3);
+  harness.Elect();
+  const ConnectionId client = harness.Open(harness.Follower());
+  harness.hold_peer = IsForward;
+  for (int64_t id = 1; id <= 24; ++id) {
+    harness.Write(client, id,
+                  tree::SetDataRequest{"/", std::string(600'000, 'x')});
+  }
+  for (int round = 0; round < 4; ++round) {
+    harness.Advance(150);
+    harness.Release();
+  }
+  EXPECT_GE(harness.num_held(), 6u);
 }
 
 TEST(Forwarding, AWriteIsResentWhenItsStreamWasLost) {

@@ -51,7 +51,10 @@ ConnectionId PendingWrites::Take(const WriteKey& key) {
   if (found == by_key_.end()) return ConnectionId();
   const List::iterator entry = found->second;
   const ConnectionId connection = entry->write.connection;
-  if (entry->list == &under_way_) bytes_under_way_ -= entry->write.bytes;
+  if (entry->list == &under_way_) {
+    bytes_under_way_ -= entry->write.bytes;
+    bytes_recently_done_ += entry->write.bytes;
+  }
   entry->list->erase(entry);
   by_key_.erase(found);
   return connection;
@@ -104,6 +107,11 @@ void PendingWrites::Retry(const WriteKey& key, uint64_t round) {
 }
 
 void PendingWrites::Tick(int64_t now_ms, int64_t resend_ms) {
+  constexpr size_t kRecentMs = 500;
+  const auto elapsed_ms =
+      static_cast<size_t>(now_ms - std::exchange(ticked_ms_, now_ms));
+  bytes_recently_done_ -=
+      bytes_recently_done_ * std::min(elapsed_ms, kRecentMs) / kRecentMs;
   SendAgain(deferred_);
   List late;
   auto in_time = under_way_.begin();

@@ -67,6 +67,8 @@ class PendingWrites {
   size_t num_unsent() const { return unsent_.size(); }
   // Sent, and neither back nor refused.
   size_t bytes_under_way() const { return bytes_under_way_; }
+  // Roughly those that have come back within the last half second.
+  size_t bytes_recently_done() const { return bytes_recently_done_; }
   // The next of those to be sent, in order of submission; it counts as sent.
   // nullptr: no more. Valid until the next call that is not const.
   Write* NextToSend(int64_t now_ms);
@@ -104,6 +106,8 @@ class PendingWrites {
   List under_way_;  // by sent_ms
   List deferred_;
   size_t bytes_under_way_ = 0;
+  size_t bytes_recently_done_ = 0;
+  int64_t ticked_ms_ = 0;
   absl::flat_hash_map<WriteKey, List::iterator> by_key_;
 };
 

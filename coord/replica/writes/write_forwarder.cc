@@ -35,9 +35,12 @@ void WriteForwarder::AddForward(PeerEnvelope envelope) {
 void WriteForwarder::DropForwards() { forwards_.clear(); }
 
 // Acks share the stream with forwarded writes, so a backlog has to wait here.
+// The window widens only on a link that has shown that it can carry more.
 bool WriteForwarder::IsWindowFull() const {
+  const size_t widest = core_.options().max_inflight_bytes;
   return !core_.IsLeader() &&
-         writes_.bytes_under_way() > core_.options().max_inflight_bytes / 4;
+         writes_.bytes_under_way() >=
+             std::clamp(writes_.bytes_recently_done(), widest / 4 + 1, widest);
 }
 
 bool WriteForwarder::HasWritesToSend() const {
