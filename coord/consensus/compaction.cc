@@ -29,6 +29,7 @@ void Core::SnapshotTaken(const SnapshotMeta& meta) {
   if (meta.zxid > applied_ && IsUnsafe()) return;  // rolled back since
   QUORATE_CHECK(meta.zxid <= applied_);
   if (snapshot_.has_value() && meta.zxid <= snapshot_->zxid) return;
+  QUORATE_CHECK(meta.zxid <= durable() || IsUnsafe());
   snapshot_ = meta;
   CompactLog(meta.zxid);
 }
@@ -44,10 +45,12 @@ void Core::TrimLog() {
   const uint64_t kept = options_.retained_log_bytes;
   // UNSAFE members go back to their snapshot, and on from there.
   if (!exceeds(kept) || IsUnsafe()) return;
+  // A leader reads what it has forgotten from its disk.
+  const Zxid stored = std::max(log_.base(), std::min(applied_, durable()));
   if (const auto* leader = std::get_if<Leader>(&role_); leader == nullptr) {
-    CompactLog(applied_);
+    CompactLog(stored);
   } else if (const LeaderView view(*this, *leader); !view.AwaitsSnapshot()) {
-    CompactLog(std::min(applied_, view.WantedAfter()));
+    CompactLog(std::min(stored, view.WantedAfter()));
   }
   // The next snapshot may never come, if there is no room for it here.
   const uint64_t snapshot_bytes =
@@ -55,12 +58,23 @@ void Core::TrimLog() {
   const uint64_t most = std::max(
       kept,
       kMostLog * std::max(options_.max_uncommitted_bytes, snapshot_bytes));
-  if (exceeds(most)) ForgetLog(log_.CompactionPoint(applied_, most));
+  if (exceeds(most)) ForgetLog(log_.CompactionPoint(stored, most));
 }
 
 void Core::CompactLog(Zxid limit) {
   // A follower that is being sent an older snapshot goes on from there.
   for (Zxid in_use : SnapshotsInUse()) limit = std::min(limit, in_use);
+  // Progress::UnsyncedBytes() needs the records that wait for a follower's
+  // stalled disk. Without them, that follower would be sent nothing more.
+  if (const auto* leader = std::get_if<Leader>(&role_)) {
+    for (const auto& [id, peer] : leader->peers) {
+      if (!peer.match.IsNone() && peer.match < peer.received &&
+          peer.UnsyncedBytes(log_) < options_.max_uncommitted_bytes &&
+          IsInContact(peer.Facts(log_), configuration().limits(), now_ms_)) {
+        limit = std::min(limit, peer.match);
+      }
+    }
+  }
   ForgetLog(log_.CompactionPoint(limit, options_.retained_log_bytes));
 }
 

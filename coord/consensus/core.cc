@@ -545,8 +545,21 @@ Output Core::TakeOutput() {
   return std::exchange(output_, Output());
 }
 
+// The ensemble id and an installed snapshot must be durable first, and until
+// then no record is. An UNSAFE member rolls back to what its disk has.
+bool Core::MayRunAheadOfDisk() const {
+  return !durable().IsNone() && !IsUnsafe();
+}
+
+uint64_t Core::UnsyncedBytes() const {
+  return log_.Contains(durable()) ? log_.BytesAfter(durable())
+                                  : log_.size_bytes();
+}
+
+// A committed record is durable on a quorum, with or without this member.
 void Core::HandOutCommitted() {
-  const Zxid limit = std::min(commit_, durable());
+  const Zxid limit =
+      MayRunAheadOfDisk() ? commit_ : std::min(commit_, durable());
   if (applied_ >= limit) return;
   log_.CopyUpTo(applied_, limit, output_.committed);
   if (!output_.committed.empty()) applied_ = output_.committed.back().zxid;

@@ -134,7 +134,8 @@ class Core final : private CoreActions {
 
   // The driver has made a snapshot durable that contains everything applied up
   // to `meta.zxid`. Its disk may drop records up to there or log().base(),
-  // whichever is lower. REQUIRES: meta.zxid <= applied().
+  // whichever is lower. REQUIRES: meta.zxid <= applied(), and the log was
+  // durable up to there before the snapshot was.
   void SnapshotTaken(const SnapshotMeta& meta);
   // The configuration to store with a snapshot at `zxid`, and its zxid.
   // REQUIRES: zxid <= applied(), and at or above log().base().
@@ -189,9 +190,11 @@ class Core final : private CoreActions {
   const Configuration& Effective() const;
   const std::optional<SnapshotMeta>& snapshot() const { return snapshot_; }
   Zxid commit() const { return commit_; }
-  // Last record handed out in Output::committed.
+  // Last record handed out in Output::committed. It may be above durable().
   Zxid applied() const { return applied_; }
   Zxid durable() const { return persists_.durable(); }
+  // The size of the records that wait for this member's disk.
+  uint64_t UnsyncedBytes() const;
   int64_t fsync_ms() const { return fsync_ms_; }  // see ReportFsync()
   bool IsDiskStalled() const;
   int64_t now_ms() const { return now_ms_; }
@@ -257,6 +260,7 @@ class Core final : private CoreActions {
   }
   void InstallSnapshot(const SnapshotMeta& meta) override;
   void ConfigurationChanged();
+  bool MayRunAheadOfDisk() const;
   void HandOutCommitted();
   void FinishPersist();
   void ProbeDisk();

@@ -168,7 +168,9 @@ TEST(CoreRegressionTest, AMemberThatHasItsDiskBackIsShunnedNoMore) {
 
 // Each round of reads asks a member whose disk stands still, too.
 TEST(CoreRegressionTest, AnswersThatWaitForADiskDoNotPileUp) {
-  Core core(OptionsOf(2), MemberDisk(2, 3), 1);
+  DurableState disk = MemberDisk(2, 3);
+  disk.log.clear();  // Otherwise it answers at once.
+  Core core(OptionsOf(2), disk, 1);
   core.Step(From(1, 2, kEnsemble, Heartbeat{1, Zxid(), 0, 0, 0}));
   const uint64_t persist_id = core.TakeOutput().persist_id;
   ASSERT_NE(persist_id, 0u);
@@ -176,7 +178,7 @@ TEST(CoreRegressionTest, AnswersThatWaitForADiskDoNotPileUp) {
   for (uint64_t round = 1; round <= kRounds; ++round) {
     core.Step(From(1, 2, kEnsemble, Heartbeat{1, Zxid(), round, 0, 0}));
     core.Step(From(1, 2, kEnsemble, HistoryRequest{1, round}));
-    ASSERT_TRUE(core.TakeOutput().messages.empty()) << "the epoch is a promise";
+    ASSERT_TRUE(core.TakeOutput().messages.empty());
   }
   core.Persisted(persist_id);
   const Output output = core.TakeOutput();
@@ -188,6 +190,17 @@ TEST(CoreRegressionTest, AnswersThatWaitForADiskDoNotPileUp) {
       EXPECT_EQ(std::get<HistoryReply>(envelope.message).ask, kRounds);
     }
   }
+}
+
+TEST(CoreRegressionTest, NothingIsAcknowledgedInAnEpochThatIsNotDurable) {
+  Core core(OptionsOf(2), MemberDisk(2, 3), 1);
+  core.Step(From(1, 2, kEnsemble, Proposals{1, kFoundingZxid, Zxid(), {}}));
+  core.Step(From(1, 2, kEnsemble, Heartbeat{1, Zxid(), 0, 0, 0}));
+  const Output output = core.TakeOutput();
+  ASSERT_EQ(output.messages.size(), 1u);
+  const auto& ack = std::get<HeartbeatAck>(output.messages[0].message);
+  EXPECT_EQ(ack.received, kFoundingZxid);
+  EXPECT_TRUE(ack.durable.IsNone());
 }
 
 // An operator has put back the right disk.

@@ -23,6 +23,15 @@
 #include "coord/consensus/snapshot_receiver.h"
 
 namespace quorate::consensus {
+namespace {
+
+// A leader stops sending at half of this. But it cannot count for a member
+// whose disk had stalled before the epoch began.
+bool IsDiskQueueFull(const Core& core) {
+  return core.UnsyncedBytes() / 2 > core.options().max_uncommitted_bytes;
+}
+
+}  // namespace
 
 void Core::BecomeFollower(MemberId leader, const std::string& address) {
   if (auto* was = std::get_if<Follower>(&role_)) {
@@ -116,12 +125,18 @@ void Core::OnHistoryRequest(const Envelope& envelope,
   if (FollowSender(envelope, request.epoch)) SendHistory(request.ask);
 }
 
+// The reply promises nothing: it only says where the records are to begin.
 void Core::SendHistory(uint64_t ask) {
+  if (IsDiskQueueFull(*this)) return;  // The leader asks again.
   const auto& follower = std::get<Follower>(role_);
-  SendDurably(follower.leader, follower.leader_address,
-              IsUnsafe() ? HistoryAboveFloor(ask)
-                         : HistoryReply{epoch(), ask, log_.base(), log_.last(),
-                                        log_.Runs()});
+  HistoryReply reply = IsUnsafe() ? HistoryAboveFloor(ask)
+                                  : HistoryReply{epoch(), ask, log_.base(),
+                                                 log_.last(), log_.Runs()};
+  if (MayRunAheadOfDisk()) {
+    SendTo(follower.leader, follower.leader_address, std::move(reply));
+  } else {
+    SendDurably(follower.leader, follower.leader_address, std::move(reply));
+  }
 }
 
 void Core::OnProposals(const Envelope& envelope, const Proposals& proposals) {
@@ -129,7 +144,7 @@ void Core::OnProposals(const Envelope& envelope, const Proposals& proposals) {
     return record.zxid.epoch() > proposals.epoch;
   };
   if (std::ranges::any_of(proposals.records, is_ahead) ||
-      !FollowSender(envelope, proposals.epoch)) {
+      !FollowSender(envelope, proposals.epoch) || IsDiskQueueFull(*this)) {
     return;
   }
   const Zxid matched_before = std::get<Follower>(role_).matched;
@@ -233,6 +248,12 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
   // It promises the epoch alone, and must not wait for pieces of a snapshot:
   // without it the leader gives up.
   if (persists_.durable_epoch() >= epoch()) {
+    return SendTo(envelope.from.id, envelope.from_address, std::move(ack));
+  }
+  // Without an acknowledgement, it only says that no later epoch has been
+  // accepted here so far. A crash cannot make that untrue.
+  if (MayRunAheadOfDisk()) {
+    ack.durable = Zxid();
     return SendTo(envelope.from.id, envelope.from_address, std::move(ack));
   }
   SendDurably(envelope.from.id, envelope.from_address, std::move(ack));

@@ -86,8 +86,8 @@ struct Options {
   // Flow control, in bytes. One message carries at most max_batch_bytes of
   // records (or one record); each follower has at most max_inflight_bytes
   // unacknowledged; the leader refuses proposals while more than
-  // max_uncommitted_bytes wait for a quorum, and sends no more to a follower
-  // whose disk has that much to write.
+  // max_uncommitted_bytes wait for a quorum or its own disk, and sends no more
+  // to a follower whose disk has that much to write.
   uint64_t max_batch_bytes = 256 << 10;
   uint64_t max_inflight_bytes = 4 << 20;
   uint64_t max_uncommitted_bytes = 64 << 20;

@@ -13,8 +13,9 @@
 // 2. Send `messages`, at any time, in any order; each may be lost. The core
 //    holds a message back by itself until what it promises is durable, so
 //    there is nothing that the driver could send too early.
-// 3. Apply `committed`, in order. The core hands out a record only when it is
-//    both committed and durable here.
+// 3. Apply `committed`, in order. These records are durable on a quorum, but
+//    perhaps not here yet. So publish a snapshot only once Core::durable() has
+//    reached its zxid.
 // 4. Answer `reads` once the record at their zxid has been applied.
 //
 // A crash may come between any two of these steps. Whatever was not made

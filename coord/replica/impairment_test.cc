@@ -58,7 +58,7 @@ TEST_F(ImpairmentTest, AFollowerWithAHungDiskSendsClientsAwayAndRecovers) {
   const ConnectionId client = harness.Open(follower, 60'000);
   harness.HoldDisk(follower);
   StartWrite(leader);
-  harness.Advance(2'000);
+  harness.Advance(9'000);
   EXPECT_TRUE(harness.member(follower).IsServing());
   harness.Advance(2'000);
   ExpectImpaired(follower, client, "hung");
@@ -83,7 +83,7 @@ TEST_F(ImpairmentTest, ALeaderWithAHungDiskHandsOverAndSendsClientsAway) {
   const ConnectionId client = harness.Open(leader, 60'000);
   harness.HoldDisk(leader);
   StartWrite(follower);
-  harness.Advance(6'000);
+  harness.Advance(13'000);
   EXPECT_NE(harness.Elect(), leader);
   ExpectImpaired(leader, client, "behind");
   harness.LetDiskGo(leader);

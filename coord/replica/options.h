@@ -60,10 +60,13 @@ struct Options {
   // A write without a session that has not come back after this time is
   // answered with kUnknownOutcome, a read with kNoLeader. 0 is not allowed.
   int64_t request_deadline_ms = 10'000;
-  // A member that needs longer to store what the ensemble has committed sends
+  // A member that needs longer to apply what the ensemble has committed sends
   // its clients away. Above core.disk_stall_ms, so that a leader hands over
   // first.
   int64_t max_lag_ms = 3'000;
+  // The same for storing it. Clients do not wait for that, but a member with a
+  // dead disk must not look healthy.
+  int64_t max_disk_lag_ms = 10'000;
   // Empty containers and TTL nodes that are due are looked for this often.
   int64_t sweep_ms = 1'000;
 

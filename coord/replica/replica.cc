@@ -155,13 +155,18 @@ void Replica::Impl::FollowReadOnlyMode() {
 
 void Replica::Impl::MeasureLag(int64_t elapsed_ms) {
   // Without a leader, no other member is known to be better off.
-  if (core_.leader().IsNone()) return lag_.Reset();
-  const consensus::Zxid usable =
-      snapshots_.IsInstalling() ? state_->applied() : core_.commit();
+  if (core_.leader().IsNone()) {
+    lag_.Reset();
+    disk_lag_.Reset();
+    return;
+  }
+  consensus::Zxid usable =
+      snapshots_.IsInstalling() ? state_->applied() : core_.applied();
+  if (AppliesOnlyDurable()) usable = std::min(usable, core_.durable());
   // After a pause of the process, the member gets time to catch up.
-  lag_.Advance(std::min(elapsed_ms, options_.core.election_ms),
-               std::max(leader_commit_, core_.commit()),
-               std::min(usable, core_.durable()));
+  elapsed_ms = std::min(elapsed_ms, options_.core.election_ms);
+  lag_.Advance(elapsed_ms, std::max(leader_commit_, core_.commit()), usable);
+  disk_lag_.Advance(elapsed_ms, core_.commit(), core_.durable());
 }
 
 void Replica::Impl::ObserveCore() {
@@ -435,12 +440,13 @@ bool Replica::Impl::IsServing() const {
 
 absl::string_view Replica::Impl::Impairment() const {
   if (files_missing_) return "its data files were deleted, moved or replaced";
-  if (!lag_.is_behind()) return "";
+  if (!IsBehind()) return "";
   if (disk_full_) return "it has fallen behind, because its disk is full";
   if (snapshots_.IsInstalling()) return "it is loading a snapshot";
   // A member that catches up always has some records on their way to its disk.
   const bool waits_for_disk =
-      core_.durable() < lag_.awaited() && lag_.awaited() <= core_.commit();
+      disk_lag_.is_behind() || core_.IsDiskStalled() ||
+      (core_.durable() < lag_.awaited() && lag_.awaited() <= core_.commit());
   return waits_for_disk
              ? "it has fallen behind, because its disk is slow or hung"
              : "it has fallen behind the leader";
@@ -449,7 +455,7 @@ absl::string_view Replica::Impl::Impairment() const {
 // A leader without its files goes on answering, because its memory may hold the
 // last copy of the data. It hands over once the others commit without it.
 absl::Status Replica::Impl::CheckImpairment() const {
-  if (!lag_.is_behind() && (!files_missing_ || core_.IsLeader()))
+  if (!IsBehind() && (!files_missing_ || core_.IsLeader()))
     return absl::OkStatus();
   return Error(ErrorKind::kNotServing,
                absl::StrCat("this member is not serving: ", Impairment(),

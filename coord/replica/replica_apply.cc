@@ -60,10 +60,15 @@ void Replica::Impl::ApplyCommitted() {
 }
 
 // For read-only mode, all that clients have seen must be in the log after a
-// restart.
+// restart. A disk that is full or has lost its files may not catch up, and then
+// no snapshot could be taken of a state that is ahead of it.
+bool Replica::Impl::AppliesOnlyDurable() const {
+  return options_.read_only_mode || disk_full_ || files_missing_;
+}
+
 bool Replica::Impl::HasRecordToApply() const {
-  return !to_apply_.empty() && (!options_.read_only_mode ||
-                                to_apply_.front().zxid <= core_.durable());
+  return !to_apply_.empty() &&
+         (!AppliesOnlyDurable() || to_apply_.front().zxid <= core_.durable());
 }
 
 bool Replica::Impl::MayApplyNext() {

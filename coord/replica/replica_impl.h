@@ -131,6 +131,7 @@ class Replica::Impl final : public MemberView {
   void LeaveLeadership();
   void FollowReadOnlyMode();
   void MeasureLag(int64_t elapsed_ms);
+  bool IsBehind() const { return lag_.is_behind() || disk_lag_.is_behind(); }
   bool OthersCanBegin() const;
   void Absorb(consensus::Output output);
   void SaveExclusion(const consensus::Output& output);
@@ -146,6 +147,7 @@ class Replica::Impl final : public MemberView {
   // Applies what is committed, up to a bound of work.
   void ApplyCommitted();
   void ForgetCommitted();
+  bool AppliesOnlyDurable() const;
   bool HasRecordToApply() const;
   // There is another record, and this output can tell who watches what it
   // changes.
@@ -192,6 +194,7 @@ class Replica::Impl final : public MemberView {
   std::optional<Proposer> proposer_;  // while this member leads
   consensus::Zxid leader_commit_;     // from the leader's heartbeats
   LagTimer lag_{options_.max_lag_ms};
+  LagTimer disk_lag_{options_.max_disk_lag_ms};
 
   RefusedChanges refused_changes_{kRefusedChanges};
 

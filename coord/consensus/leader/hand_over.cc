@@ -65,7 +65,8 @@ bool HandOver::OthersCanElect(Zxid zxid) const {
     if (found == leader_.peers.end()) return false;
     const Progress& peer = found->second;
     const bool is_free =
-        peer.match >= zxid || peer.state == Progress::State::kSnapshotDue;
+        peer.match >= zxid || (peer.state == Progress::State::kSnapshotDue &&
+                               peer.fsync_ms <= core_.options().disk_stall_ms);
     return is_free &&
            IsInContact(peer.Facts(core_.log()), core_.configuration().limits(),
                        core_.now_ms());

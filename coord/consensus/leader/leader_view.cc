@@ -132,12 +132,16 @@ absl::Status LeaderView::CanPropose(uint64_t bytes) const {
     return absl::UnavailableError(
         "the leader is about to start a new epoch; try again");
   }
-  const uint64_t uncommitted = log.BytesAfter(
-      log.Contains(core_.commit()) ? core_.commit() : log.base());
-  if (uncommitted + bytes > options.max_uncommitted_bytes) {
-    return absl::ResourceExhaustedError(absl::StrCat(
-        uncommitted, " bytes are waiting for a quorum, and the limit is ",
-        options.max_uncommitted_bytes, "; try again later"));
+  const uint64_t waiting =
+      std::max(core_.UnsyncedBytes(),
+               log.BytesAfter(log.Contains(core_.commit()) ? core_.commit()
+                                                           : log.base()));
+  if (waiting + bytes > options.max_uncommitted_bytes) {
+    return absl::ResourceExhaustedError(
+        absl::StrCat(waiting,
+                     " bytes are waiting for a quorum or for the leader's "
+                     "disk, and the limit is ",
+                     options.max_uncommitted_bytes, "; try again later"));
   }
   return absl::OkStatus();
 }

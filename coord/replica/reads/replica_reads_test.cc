@@ -38,14 +38,14 @@ using ReadsOfThree = ThreeMembers;
 TEST_F(ReadsOfThree, AreLinearizableAtAFollower) {
   const ConnectionId writer = harness.Open(leader);
   const ConnectionId reader = harness.Open(follower);
-  harness.HoldDisk(follower);  // it falls behind
+  harness.HoldRecords(follower);  // it falls behind
   harness.Write(writer, 1, CreateOf("/a", "new"));
   harness.Settle();
   ASSERT_TRUE(harness.LastReply(writer).status.ok());
   const int64_t read = harness.Read(reader, GetData{"/a"});
   harness.Settle();
   EXPECT_FALSE(harness.HasReply(reader, read));
-  harness.LetDiskGo(follower);
+  harness.LetRecordsGo(follower);
   EXPECT_EQ(DataOf(harness.ReplyTo(reader, read)), "new");
   EXPECT_GE(harness.ReplyTo(reader, read).zxid, harness.LastReply(writer).zxid);
 }
@@ -53,7 +53,7 @@ TEST_F(ReadsOfThree, AreLinearizableAtAFollower) {
 TEST_F(ReadsOfThree, ThatAreLocalDoNotWait) {
   const ConnectionId writer = harness.Open(leader);
   const ConnectionId reader = harness.Open(follower);
-  harness.HoldDisk(follower);
+  harness.HoldRecords(follower);
   harness.Write(writer, 1, CreateOf("/a", "new"));
   harness.Settle();
   const int64_t read = harness.Read(reader, GetData{"/a"}, true);
@@ -128,7 +128,7 @@ TEST_F(ReadsOfThree, AreNotAnsweredFromBeforeAStrayWrite) {
   ASSERT_TRUE(harness.LastReply(client).not_taken);
   harness.drop_peer = nullptr;
   harness.member(leader).SetDiskFull(false);
-  harness.HoldDisk(follower);
+  harness.HoldRecords(follower);
   ASSERT_TRUE(stray.has_value());
   harness.member(leader).Step(*stray);
   harness.Write(other, 1, CreateOf("/theirs"));
@@ -140,7 +140,7 @@ TEST_F(ReadsOfThree, AreNotAnsweredFromBeforeAStrayWrite) {
   };
   const int64_t read = harness.Read(client, Exists{"/theirs"});
   const int64_t write = harness.Write(client, 1, CreateOf("/mine"));
-  harness.LetDiskGo(follower);
+  harness.LetRecordsGo(follower);
   const Reply refused = harness.ReplyTo(client, read);
   EXPECT_TRUE(refused.not_taken);
   EXPECT_EQ(ErrorKindOf(refused.status), ErrorKind::kNoLeader)
@@ -166,7 +166,7 @@ TEST(Reads, AreNotAnsweredFromBeforeAWriteOfAnEarlierConnection) {
     const ConnectionId client = harness.Resume(behind, earlier);
     ASSERT_TRUE(harness.WelcomeOf(client).has_value());
     harness.drop_peer = nullptr;
-    harness.HoldDisk(behind);
+    harness.HoldRecords(behind);
     ASSERT_TRUE(
         harness.member(leader).TransferLeadership({uint64_t(next)}).ok());
     harness.Settle();
@@ -183,12 +183,12 @@ TEST(Reads, AreNotAnsweredFromBeforeAWriteOfAnEarlierConnection) {
     const int64_t read = harness.Read(client, Exists{"/theirs"});
     if (comes_again) {
       const int64_t write = harness.Write(client, 1, CreateOf("/mine"));
-      harness.LetDiskGo(behind);
+      harness.LetRecordsGo(behind);
       EXPECT_TRUE(harness.ReplyTo(client, read).not_taken);
       EXPECT_TRUE(harness.ReplyTo(client, write).status.ok());
       continue;
     }
-    harness.LetDiskGo(behind);
+    harness.LetRecordsGo(behind);
     EXPECT_FALSE(harness.HasReply(client, read)) << "nobody has confirmed it";
     harness.drop = nullptr;
     harness.Advance(2'000);

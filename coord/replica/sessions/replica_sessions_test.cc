@@ -384,7 +384,7 @@ TEST(Pins, AheadOfAMemberWaitForItToCatchUp) {
   const int leader = harness.Elect();
   const int follower = harness.Follower();
   const ConnectionId client = harness.Open(leader);
-  harness.HoldDisk(follower);
+  harness.HoldRecords(follower);
   harness.Write(client, 1, CreateOf("/a"));
   harness.Settle();
   Hello hello;
@@ -394,7 +394,7 @@ TEST(Pins, AheadOfAMemberWaitForItToCatchUp) {
   const ConnectionId late = harness.Connect(follower, hello);
   harness.Advance(500);
   EXPECT_TRUE(harness.Messages(late).empty());
-  harness.LetDiskGo(follower);
+  harness.LetRecordsGo(follower);
   ASSERT_TRUE(harness.WelcomeOf(late).has_value());
   EXPECT_GE(harness.WelcomeOf(late)->zxid, hello.pin.highest_seen);
 

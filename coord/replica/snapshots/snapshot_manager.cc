@@ -55,6 +55,12 @@ absl::Status SnapshotManager::Take(tree::StateMachine& state) {
   return absl::OkStatus();
 }
 
+// A restart needs the snapshot's last record in the log. So a snapshot that is
+// ahead of the log's sync pauses after its first piece, until a later tick.
+void SnapshotManager::MakePiece() {
+  if (snapshotter_.zxid() <= core_.durable()) snapshotter_.MakePiece(jobs_);
+}
+
 void SnapshotManager::PieceWritten() {
   snapshotter_.PieceWritten();
   MakePiece();

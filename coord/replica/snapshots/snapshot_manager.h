@@ -34,7 +34,7 @@ class SnapshotManager {
   void TakeIfDue(tree::StateMachine& state, int64_t now_ms);
   // Returns FailedPrecondition if no snapshot can begin now.
   absl::Status Take(tree::StateMachine& state);
-  void MakePiece() { snapshotter_.MakePiece(jobs_); }
+  void MakePiece();
   void PieceWritten();
   void Published(consensus::Zxid zxid, uint64_t size_bytes);
   void Failed(const absl::Status& status, int64_t now_ms);

@@ -29,6 +29,8 @@ class Snapshotter {
   explicit Snapshotter(size_t piece_bytes) : piece_bytes_(piece_bytes) {}
 
   bool IsIdle() const { return !zxid_.has_value(); }
+  // Of the snapshot that is being made, or none.
+  consensus::Zxid zxid() const { return zxid_.value_or(consensus::Zxid()); }
 
   // Begins a snapshot of the state as it is now; `state` must live until the
   // snapshot has ended or is abandoned. REQUIRES: IsIdle().

@@ -241,6 +241,14 @@ void Harness::LetDiskGo(int id) {
   Settle();
 }
 
+void Harness::LetRecordsGo(int id) {
+  for (consensus::Envelope& envelope : held_records_.at(id)) {
+    wires_.push_back(std::move(envelope));
+  }
+  held_records_.erase(id);
+  Settle();
+}
+
 void Harness::LetSnapshotsGo(int id) {
   nodes_.at(id).snapshots_held = false;
   Settle();
@@ -253,6 +261,12 @@ bool Harness::MayPass(int from, int to) const {
 
 void Harness::Send(consensus::Envelope envelope, int from) {
   if (drop && drop(envelope)) return;
+  if (const auto held = held_records_.find(MemberAt(envelope.to_address));
+      held != held_records_.end() &&
+      std::holds_alternative<consensus::Proposals>(envelope.message)) {
+    held->second.push_back(std::move(envelope));
+    return;
+  }
   if (auto* chunk = std::get_if<consensus::SnapshotChunk>(&envelope.message)) {
     chunk->data = MakeBytes(
         disk(from).Read(chunk->meta.zxid, chunk->offset, chunk->length));

@@ -85,6 +85,9 @@ class Harness {
   std::function<bool(const PeerEnvelope&)> hold_peer;
   void Release(bool reversed = false);
   size_t num_held() const { return held_.size(); }
+  // The records for this member wait, so that it falls behind.
+  void HoldRecords(int id) { held_records_.try_emplace(id); }
+  void LetRecordsGo(int id);
   // Every peer message is delivered twice.
   bool duplicate_peers = false;
 
@@ -180,6 +183,7 @@ class Harness {
   std::set<int> isolated_;
   std::deque<Wire> wires_;
   std::deque<PeerEnvelope> held_;
+  std::map<int, std::vector<consensus::Envelope>> held_records_;
   std::set<std::pair<int, int>> losses_;  // a member, and the other end
   std::map<ConnectionId, Client> clients_;
 };

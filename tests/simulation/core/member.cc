@@ -111,6 +111,9 @@ void SimMember::Stop() {
 
 void SimMember::Crash() {
   if (!running()) return;
+  if (!core_->durable().IsNone() && applied_.zxid > core_->durable()) {
+    world_.statistics.CountFault(FaultKind::kCrashAheadOfDisk);
+  }
   if (disk_.Crash(world_.random)) {
     world_.statistics.CountFault(FaultKind::kTornTail);
   }

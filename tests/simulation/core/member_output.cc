@@ -324,6 +324,9 @@ void SimMember::MaybeStartSnapshot() {
 }
 
 void SimMember::OnSnapshotStored() {
+  if (own_snapshot_->meta.zxid > core_->durable()) {
+    return Schedule(10 * kMillisecond, EventType::kSnapshot);
+  }
   const OwnSnapshot own = *std::exchange(own_snapshot_, std::nullopt);
   const auto& newest = core_->snapshot();
   if (newest.has_value() && newest->zxid >= own.meta.zxid) return;

@@ -102,6 +102,8 @@ const char* FaultName(FaultKind kind) {
       return "burst of joiners";
     case FaultKind::kLeftRunning:
       return "removed, left running";
+    case FaultKind::kCrashAheadOfDisk:
+      return "crash between apply and sync";
     case FaultKind::kCount:
       break;
   }

@@ -37,6 +37,7 @@ enum class FaultKind : uint8_t {
   kForeignMember,
   kJoinBurst,
   kLeftRunning,
+  kCrashAheadOfDisk,
   kCount,
 };
 inline constexpr size_t kFaultKinds = static_cast<size_t>(FaultKind::kCount);

@@ -5,7 +5,9 @@
 set -euo pipefail
 swarm=$1
 
-"${swarm}" --seeds=40 --safety-seconds=30 --repeat-every=10 --jobs=2
+"${swarm}" --seeds=40 --safety-seconds=30 --repeat-every=10 --jobs=2 |
+  tee "${TEST_TMPDIR}/summary"
+grep -E 'crash between apply and sync +[1-9]' "${TEST_TMPDIR}/summary"
 
 # The same seed gives the same run, in another process too.
 fingerprint() { "${swarm}" --seed=7 --safety-seconds=20 | grep fingerprint; }

@@ -5,7 +5,9 @@
 set -euo pipefail
 swarm=$1
 
-"${swarm}" --seeds=250 --repeat-every=25 --jobs=2
+"${swarm}" --seeds=250 --repeat-every=25 --jobs=2 |
+  tee "${TEST_TMPDIR}/summary"
+grep -E 'crash between apply and sync +[1-9]' "${TEST_TMPDIR}/summary"
 
 # The same seed gives the same run, in another process too.
 fingerprint() { "${swarm}" --seed=7 | grep fingerprint; }

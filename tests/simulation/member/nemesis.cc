@@ -258,7 +258,16 @@ void Nemesis::SlowDisk() {
   Count("slow disk");
   ensemble_.member(victim).disk_times().slowness =
       static_cast<int>(world_.random.Between(2, 60));
-  Undo([this, victim] { ensemble_.member(victim).disk_times().slowness = 1; });
+  Undo([this, victim] {
+    WholeMember& member = ensemble_.member(victim);
+    member.disk_times().slowness = 1;
+    if (!member.running() || member.replica().state().applied() <=
+                                 member.replica().core().durable()) {
+      return;
+    }
+    Count("crash between apply and sync");
+    ensemble_.CrashFor(victim, CrashLoss::kEverything, 10 * kMillisecond);
+  });
 }
 
 void Nemesis::FullDisk() {

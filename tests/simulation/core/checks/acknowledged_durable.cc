@@ -33,11 +33,11 @@ void AcknowledgedDurable::OnOutput(const MemberView& member,
   for (const consensus::Envelope& envelope : output.messages) {
     CheckMessage(member, envelope);
   }
-  if (output.committed.empty()) return;
-  const Zxid handed_out = output.committed.back().zxid;
-  if (disks_[member.index].log.Contains(handed_out)) return;
-  Report(absl::StrCat(ToString(member.core->key()), " hands out ",
-                      ToString(handed_out), ", which is not on its disk"));
+  if (!output.hard_state.has_value()) return;
+  const Zxid stored = output.hard_state->committed;
+  if (disks_[member.index].log.Contains(stored)) return;
+  Report(absl::StrCat(ToString(member.core->key()), " stores the commit point ",
+                      ToString(stored), ", which is not on its disk"));
 }
 
 void AcknowledgedDurable::CheckMessage(const MemberView& member,
@@ -73,7 +73,7 @@ void AcknowledgedDurable::CheckAck(const MemberView& member, Epoch epoch,
                         ToString(acknowledged), "; on its disk is ",
                         ToString(disk.log.last())));
   }
-  if (disk.hard_state.accepted_epoch < epoch) {
+  if (disk.hard_state.accepted_epoch < epoch && !acknowledged.IsNone()) {
     Report(absl::StrCat(ToString(member.core->key()), " acknowledges in epoch ",
                         epoch, "; on its disk is epoch ",
                         disk.hard_state.accepted_epoch));

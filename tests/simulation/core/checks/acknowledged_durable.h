@@ -4,8 +4,8 @@
 // An ack promises the records up to its zxid and the epoch it is given in, a
 // granted vote the vote, a founder's confirmation its manifest. The core sends
 // a message only when what it promises is durable, so everything in an output
-// may be compared with the disk as it is at that moment. What is handed out as
-// committed must be on the own disk too.
+// may be compared with the disk as it is at that moment. The commit point that
+// a member stores must be on its own disk too.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_ACKNOWLEDGED_DURABLE_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_ACKNOWLEDGED_DURABLE_H_

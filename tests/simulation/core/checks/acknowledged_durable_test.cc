@@ -89,12 +89,12 @@ TEST_F(AcknowledgedDurableTest, RejectsAConfirmationBeforeTheSync) {
   EXPECT_EQ(Violations(), 1u);
 }
 
-TEST_F(AcknowledgedDurableTest, RejectsHandingOutWhatIsNotOnDisk) {
+TEST_F(AcknowledgedDurableTest, RejectsAStoredCommitPointThatIsNotOnDisk) {
   consensus::Output output;
-  output.committed = {NewLeader(2)};
+  output.hard_state.emplace().committed = Zxid(2, 0);
   check_.OnOutput(View(0, *core_), output);
   EXPECT_EQ(Violations(), 0u);
-  output.committed = {Txn(Zxid(2, 1))};
+  output.hard_state->committed = Zxid(2, 1);
   check_.OnOutput(View(0, *core_), output);
   EXPECT_EQ(Violations(), 1u);
 }

@@ -23,6 +23,7 @@ class DiskFaults : public Actor {
         ++it;
         continue;
       }
+      MaybeCrashAheadOfDisk(it->first);
       scene_.cluster.SetDiskSlowness(it->first, 1);
       scene_.cluster.SetDiskFull(it->first, false);
       it = until_.erase(it);
@@ -33,6 +34,14 @@ class DiskFaults : public Actor {
   }
 
  private:
+  void MaybeCrashAheadOfDisk(int victim) {
+    if (!scene_.cluster.IsUp(victim)) return;
+    const consensus::Core& core = scene_.cluster.core(victim);
+    if (core.applied() > core.durable() && scene_.random().Below(3) == 0) {
+      scene_.cluster.Crash(victim);
+    }
+  }
+
   void Slow() {
     const int victim = scene_.PickVictim();
     if (victim < 0) return;

@@ -1,0 +1,119 @@
+// A member whose disk has stalled serves what the others have committed.
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "coord/replica/testing/harness.h"
+#include "gtest/gtest.h"
+
+namespace quorate::replica {
+namespace {
+
+// The parameter says whether it is the leader's disk.
+struct StalledDiskTest : testing::TestWithParam<bool> {
+  static constexpr uint64_t kQueueBytes = 20'000;
+
+  static Options WithSmallLog() {
+    Options options;
+    options.core.max_uncommitted_bytes = kQueueBytes;
+    options.core.retained_log_bytes = 1'000;
+    options.snapshot_log_bytes = 5'000;
+    return options;
+  }
+
+  StalledDiskTest() { harness.HoldDisk(stalled); }
+
+  Reply CreateOne() {
+    const int64_t tag = harness.Write(client, 1, CreateOf("/a"));
+    harness.Settle();
+    return harness.ReplyTo(client, tag);
+  }
+
+  Harness harness{3, WithSmallLog()};
+  const int leader = harness.Elect();
+  const int stalled = GetParam() ? leader : harness.Follower();
+  const int healthy = stalled % 3 + 1;
+  const ConnectionId client = harness.Open(stalled, 6'000);
+};
+
+INSTANTIATE_TEST_SUITE_P(AtLeader, StalledDiskTest, testing::Bool());
+
+TEST_P(StalledDiskTest, WritesReadsAndWatchesGoOnEvenAcrossAHandOver) {
+  harness.Submit(client, AddWatch{"/", tree::WatchKind::kRecursive, {}});
+  for (int64_t id = 1; id <= 50; ++id) {
+    const std::string path = absl::StrCat("/n", id);
+    harness.Write(client, id, CreateOf(path));
+    const int64_t read = harness.Read(client, GetData{path});
+    harness.Advance(100);
+    ASSERT_TRUE(harness.HasReply(client, read)) << id;
+    ASSERT_TRUE(harness.ReplyTo(client, read).status.ok());
+    ASSERT_EQ(harness.Events(client).size(), static_cast<size_t>(id));
+  }
+  EXPECT_NE(harness.Leader(), stalled);
+  EXPECT_TRUE(harness.member(stalled).IsServing());
+}
+
+TEST_P(StalledDiskTest, ItDoesNotCountTowardsAQuorum) {
+  ASSERT_TRUE(CreateOne().status.ok());
+  harness.Advance(3'000);
+  harness.Crash(6 - stalled - harness.Leader());
+  const int64_t write = harness.Write(client, 2, CreateOf("/b"));
+  harness.Advance(1'000);
+  EXPECT_FALSE(harness.HasReply(client, write));
+  harness.LetDiskGo(stalled);
+  EXPECT_TRUE(harness.HasReply(client, write));
+}
+
+TEST_P(StalledDiskTest, AfterACrashItsClientSeesNothingOlder) {
+  Hello hello;
+  hello.password = "0123456789abcdef";
+  hello.pin.ensemble = harness.WelcomeOf(client).value_or(Welcome()).ensemble;
+  hello.pin.highest_seen = CreateOne().zxid;
+  harness.Crash(stalled);
+  harness.HoldRecords(stalled);
+  harness.Restart(stalled);
+  harness.LetDiskGo(stalled);
+  harness.Advance(2'000);
+  ASSERT_LT(harness.member(stalled).core().log().last(),
+            hello.pin.highest_seen);
+  const ConnectionId again = harness.Connect(stalled, hello);
+  harness.Advance(100);
+  EXPECT_FALSE(harness.WelcomeOf(again).has_value());
+  harness.LetRecordsGo(stalled);
+  harness.Read(again, GetData{"/a"}, /*local=*/true);
+  harness.Advance(200);
+  EXPECT_TRUE(harness.LastReply(again).status.ok());
+}
+
+TEST_P(StalledDiskTest, NoSnapshotGetsAheadOfTheLog) {
+  ASSERT_TRUE(CreateOne().status.ok());
+  ASSERT_TRUE(harness.member(stalled).TakeSnapshot().ok());
+  harness.Advance(500);
+  EXPECT_TRUE(std::ranges::none_of(harness.jobs(stalled), [](const Job& job) {
+    return std::holds_alternative<SnapshotFinish>(job);
+  }));
+  harness.LetDiskGo(stalled);
+  harness.Advance(kTickMs);
+  EXPECT_EQ(harness.member(stalled).counters().snapshots_taken, 1u);
+}
+
+TEST_P(StalledDiskTest, WhatWaitsForTheDiskIsBounded) {
+  for (int i = 0; i < 200; ++i) {
+    harness.Call(healthy, WriteRequest{.body = tree::SetDataRequest{
+                                           "/", std::string(1'000, 'x')}});
+    harness.Advance(kTickMs);
+    ASSERT_LT(harness.member(stalled).core().log().size_bytes(),
+              3 * kQueueBytes);
+  }
+  EXPECT_TRUE(harness.GoodbyeOf(client).has_value());
+  harness.LetDiskGo(stalled);
+  harness.Advance(2'000);
+  EXPECT_EQ(harness.member(stalled).state().digest(),
+            harness.member(healthy).state().digest());
+}
+
+}  // namespace
+}  // namespace quorate::replica
