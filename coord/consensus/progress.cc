@@ -27,8 +27,8 @@ Progress::Progress(const MemberKey& member, std::string peer_address,
     : key(member), address(std::move(peer_address)), heard_since_ms(now_ms) {}
 
 void Progress::Heard(int64_t now_ms, const Limits& limits) {
-  const bool gap =
-      !last_heard_ms.has_value() || now_ms - *last_heard_ms > limits.contact_ms;
+  const bool gap = !last_heard_ms.has_value() ||
+                   now_ms - *last_heard_ms > MaxSilenceMs(limits);
   if (gap) {
     heard_since_ms = now_ms;
     proven_since_ms.reset();  // even if no tick fell into the gap
@@ -67,6 +67,11 @@ MemberFacts Progress::Facts(const LogView& log) const {
   const Zxid from = Held(log, match);
   facts.lag_records = log.RecordsAfter(from) + (unknown ? 1'000'000 : 0);
   facts.lag_bytes = log.BytesAfter(from) + (unknown ? uint64_t{1} << 40 : 0);
+  if (const std::optional<Zxid> due = link.due(); due.has_value() && !unknown) {
+    const Zxid expected = Held(log, std::max(match, *due));
+    facts.inflight_records = log.RecordsAfter(expected);
+    facts.inflight_bytes = log.BytesAfter(expected);
+  }
   facts.fsync_ms = fsync_ms;
   facts.is_observer = profile.has_value() && profile->is_observer;
   return facts;
@@ -74,7 +79,10 @@ MemberFacts Progress::Facts(const LogView& log) const {
 
 void Progress::ObserveFitness(const LogView& log, const Limits& limits,
                               int64_t now_ms) {
-  if (CheckProven(Facts(log), limits, now_ms).has_value()) {
+  link.Tick(log.last(), now_ms);
+  Limits over_distance = limits;
+  over_distance.contact_ms = MaxSilenceMs(limits);
+  if (CheckProven(Facts(log), over_distance, now_ms).has_value()) {
     proven_since_ms.reset();
   } else if (!proven_since_ms.has_value()) {
     proven_since_ms = now_ms;

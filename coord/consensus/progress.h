@@ -14,6 +14,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/link_timer.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/membership/admission.h"
@@ -76,7 +77,12 @@ struct Progress {
   std::optional<int64_t> voter_since_ms;
   int64_t fsync_ms = 0;
   int64_t answered_ms = 0;  // when the newest answered heartbeat was sent
+  LinkTimer link;
 
+  // The longest silence that does not restart the clocks of rules 13 and 14.
+  int64_t MaxSilenceMs(const Limits& limits) const {
+    return limits.contact_ms + link.AllowedDelayMs();
+  }
   // A message of the member arrived.
   void Heard(int64_t now_ms, const Limits& limits);
 

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <string>
+#include <utility>
 
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
@@ -153,6 +156,51 @@ TEST(ProgressTest, FitnessIsObservedFromTickToTick) {
   EXPECT_EQ(peer.proven_since_ms, 400);
   peer.ObserveFitness(log, limits, 301 + limits.contact_ms);
   EXPECT_FALSE(peer.proven_since_ms.has_value()) << "silent for too long";
+}
+
+// A learner that is 150 ms away, while the leader appends 4,000 records a
+// second. `delay_ms` gives the time that an answer takes, by when its records
+// were sent. Returns the longest time for which the learner has been fit.
+int64_t LongestFitMs(const std::function<int64_t(int64_t)>& delay_ms,
+                     int64_t burst_every_ms = 50) {
+  const Limits limits;
+  LogView log = LogTo(0);
+  Progress peer(kPeer, "host:2", 0);
+  std::deque<std::pair<int64_t, Zxid>> sent;
+  int64_t longest_ms = 0;
+  for (int64_t now_ms = 0; now_ms < 15'000; now_ms += 50) {
+    peer.ObserveFitness(log, limits, now_ms);
+    longest_ms =
+        std::max(longest_ms, now_ms - peer.proven_since_ms.value_or(now_ms));
+    const int64_t records =
+        now_ms % burst_every_ms == 0 ? 4 * burst_every_ms : 0;
+    for (int64_t i = 0; i < records; ++i) {
+      log.Append({log.last().Next(), RecordKind::kTxn, nullptr, nullptr});
+    }
+    sent.emplace_back(now_ms, log.last());
+    while (sent.front().first + delay_ms(sent.front().first) <= now_ms) {
+      peer.Heard(now_ms, limits);
+      peer.link.ObserveRoundTrip(now_ms - sent.front().first);
+      peer.match = sent.front().second;
+      sent.pop_front();
+    }
+  }
+  return longest_ms;
+}
+
+TEST(ProgressTest, ADistantLearnerThatKeepsUpQualifies) {
+  const int64_t needed_ms = Limits().stabilisation_ms;
+  const auto steady = [](int64_t) { return 150; };
+  const auto lossy = [](int64_t ms) { return ms % 2'000 == 1'000 ? 650 : 150; };
+  EXPECT_GE(LongestFitMs(steady), needed_ms);
+  EXPECT_GE(LongestFitMs(steady, /*burst_every_ms=*/2'000), needed_ms);
+  EXPECT_GE(LongestFitMs(lossy), needed_ms);
+}
+
+TEST(ProgressTest, ADistantLearnerThatFallsBehindDoesNotQualify) {
+  const int64_t needed_ms = Limits().stabilisation_ms;
+  EXPECT_LT(LongestFitMs([](int64_t ms) { return 150 + ms / 8; }), needed_ms);
+  EXPECT_LT(LongestFitMs([](int64_t) { return 2'000; }), needed_ms);
 }
 
 }  // namespace

@@ -152,6 +152,7 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
   if (peer == nullptr) return;
   if (ack.sent_ms >= peer->answered_ms) {  // a late answer is out of date
     peer->answered_ms = ack.sent_ms;
+    peer->link.ObserveRoundTrip(core_.now_ms() - ack.sent_ms);
     peer->fsync_ms = ack.fsync_ms;
     peer->profile = ack.profile;
     // The next answer may replace this one before a tick has seen it.

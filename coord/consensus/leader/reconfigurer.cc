@@ -157,7 +157,8 @@ void Reconfigurer::UpgradeFormat() {
   for (const auto& [id, peer] : leader_.peers) {
     if (!peer.profile.has_value() ||
         peer.profile->newest_format < kLifeCycleFormat ||
-        core_.now_ms() - peer.answered_ms > present.limits().contact_ms) {
+        core_.now_ms() - peer.answered_ms >
+            peer.MaxSilenceMs(present.limits())) {
       return;
     }
     if (founders_hash == 0) founders_hash = peer.profile->founders_hash;

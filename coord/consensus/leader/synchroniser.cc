@@ -62,6 +62,7 @@ bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
     Shun(peer, common.value_or(reply.last_zxid));
     return false;
   }
+  peer.link.ForgetRoundTrip();
   if (!common.has_value()) return true;
   peer.state = Progress::State::kStreaming;
   peer.snapshot = {};

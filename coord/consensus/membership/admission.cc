@@ -87,13 +87,13 @@ std::string WhyUnfit(const MemberFacts& member, const Limits& limits,
                         limits.contact_ms,
                         " are allowed; check that it is running and reachable");
   }
-  if (member.lag_records > limits.max_lag_records) {
-    return absl::StrCat(name, " lacks ", member.lag_records,
+  if (member.OverdueRecords() > limits.max_lag_records) {
+    return absl::StrCat(name, " lacks ", member.OverdueRecords(),
                         " records, at most ", limits.max_lag_records,
                         " are allowed; wait until it has caught up");
   }
-  if (member.lag_bytes > limits.max_lag_bytes) {
-    return absl::StrCat(name, " lacks ", member.lag_bytes,
+  if (member.OverdueBytes() > limits.max_lag_bytes) {
+    return absl::StrCat(name, " lacks ", member.OverdueBytes(),
                         " bytes of records, at most ", limits.max_lag_bytes,
                         " are allowed; wait until it has caught up");
   }
@@ -170,9 +170,9 @@ std::optional<Refusal> CheckProven(const MemberFacts& member,
   refusal.numbers = {
       {"member", static_cast<int64_t>(member.key.id.value)},
       {"max_contact_age_ms", limits.contact_ms},
-      {"lag_records", static_cast<int64_t>(member.lag_records)},
+      {"lag_records", static_cast<int64_t>(member.OverdueRecords())},
       {"max_lag_records", static_cast<int64_t>(limits.max_lag_records)},
-      {"lag_bytes", static_cast<int64_t>(member.lag_bytes)},
+      {"lag_bytes", static_cast<int64_t>(member.OverdueBytes())},
       {"max_lag_bytes", static_cast<int64_t>(limits.max_lag_bytes)},
       {"fsync_ms", member.fsync_ms},
       {"max_fsync_ms", limits.max_fsync_ms},

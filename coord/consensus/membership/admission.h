@@ -11,6 +11,7 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_ADMISSION_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_ADMISSION_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,7 +32,7 @@ namespace quorate::consensus {
 struct MemberFacts {
   MemberKey key;
   std::optional<int64_t> last_heard_ms;  // nothing: not heard in this reign
-  int64_t heard_since_ms = 0;  // no gap above contact_ms since; if heard at all
+  int64_t heard_since_ms = 0;            // no gap since; if heard at all
   // Rule 12 has held since then without a gap; nothing: it does not hold now.
   std::optional<int64_t> proven_since_ms;
   // Voter since then, as seen by this leader (the reign's start at the
@@ -41,6 +42,16 @@ struct MemberFacts {
   uint64_t lag_bytes = 0;
   int64_t fsync_ms = 0;
   bool is_observer = false;  // see Options::is_observer
+  // The part of the lag that is too recent to be acknowledged (link_timer.h).
+  uint64_t inflight_records = 0;
+  uint64_t inflight_bytes = 0;
+
+  uint64_t OverdueRecords() const {
+    return lag_records - std::min(lag_records, inflight_records);
+  }
+  uint64_t OverdueBytes() const {
+    return lag_bytes - std::min(lag_bytes, inflight_bytes);
+  }
 };
 
 // REQUIRES: `members` has one entry per member of the configuration, the

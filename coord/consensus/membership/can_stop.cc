@@ -27,8 +27,8 @@ const MemberFacts& FactsOf(const AdmissionFacts& facts, MemberId id) {
 }
 
 bool KeepsUp(const MemberFacts& member, const Limits& limits) {
-  return member.lag_records <= limits.max_lag_records &&
-         member.lag_bytes <= limits.max_lag_bytes;
+  return member.OverdueRecords() <= limits.max_lag_records &&
+         member.OverdueBytes() <= limits.max_lag_bytes;
 }
 
 Refusal Unsettled(const AdmissionFacts& facts) {

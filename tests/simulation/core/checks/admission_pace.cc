@@ -34,6 +34,8 @@ using consensus::Zxid;
 // An output may be taken some time after the core decided, so what is seen here
 // may be younger than what the core saw.
 constexpr int64_t kSlackMs = 250;
+// Rule 12 gives a nearby learner this long to acknowledge a record.
+constexpr int64_t kStoreMs = 400;
 
 template <typename Holds>
 bool Majority(const std::vector<MemberId>& voters, const Holds& holds) {
@@ -192,7 +194,7 @@ void AdmissionPace::Appended(const MemberView& member, Leader& leader,
   const Configuration& old = *before->configuration;
   const Configuration& now = *record.configuration;
   if (!old.outgoing_voters().empty() || old.voters() == now.voters()) return;
-  const PaceFacts facts = FactsOf(member, leader, old, record.zxid);
+  const PaceFacts facts = FactsOf(member, leader, old);
   std::string why = WhyTooQuick(old, now, facts);
   if (why.empty() && removed_by_itself) why = WhyTooBold(old, now, facts);
   if (!why.empty()) {
@@ -212,14 +214,12 @@ void AdmissionPace::Appended(const MemberView& member, Leader& leader,
 }
 
 PaceFacts AdmissionPace::FactsOf(const MemberView& member, const Leader& leader,
-                                 const Configuration& before,
-                                 Zxid appended) const {
+                                 const Configuration& before) const {
   const consensus::Core& core = *member.core;
   const Limits& limits = before.limits();
   const LogView& log = core.log();
   const ReignContacts& contacts = leader.contacts;
   const int64_t now_ms = core.now_ms();
-  const uint64_t behind = log.RecordsAfter(appended) + 1;
   PaceFacts facts;
   facts.since_promotion_ms =
       now_ms - (leader.promoted_in == core.epoch() ? leader.promoted_ms
@@ -247,9 +247,12 @@ PaceFacts AdmissionPace::FactsOf(const MemberView& member, const Leader& leader,
                           contact->heard_since_ms);
     fact.seasoned =
         fact.in_contact && voted_ms + kSlackMs >= limits.stabilisation_ms;
-    const bool caught_up =
-        log.Contains(contact->match) &&
-        log.RecordsAfter(contact->match) <= limits.max_lag_records + behind;
+    const Zxid due =
+        contacts.LogEndBefore(now_ms - kStoreMs - contact->delay_ms - kSlackMs);
+    const bool caught_up = contact->match >= due ||
+                           (log.Contains(contact->match) &&
+                            log.RecordsAfter(contact->match) <=
+                                limits.max_lag_records + log.RecordsAfter(due));
     fact.proven = fact.in_contact && caught_up &&
                   contact->fsync_ms <= limits.max_fsync_ms;
     fact.proven_ms =

@@ -73,8 +73,7 @@ class AdmissionPace : public Check {
   void Appended(const MemberView& member, Leader& leader,
                 const consensus::Record& record, bool removed_by_itself);
   PaceFacts FactsOf(const MemberView& member, const Leader& leader,
-                    const consensus::Configuration& before,
-                    consensus::Zxid appended) const;
+                    const consensus::Configuration& before) const;
   void CheckTransfers(const MemberView& member,
                       const consensus::Output& output);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <utility>
 #include <variant>
@@ -53,6 +54,7 @@ void ReignContacts::Note(const consensus::Core& core) {
     epoch_ = core.epoch();
     since_ms_ = leader->since_ms;
   }
+  log_ends_[core.now_ms()] = core.log().last();
   const consensus::Configuration& newest = core.configuration();
   if (newest.version() == version_) return;
   const int64_t now_ms = version_ == 0 ? since_ms_ : core.now_ms();
@@ -91,8 +93,9 @@ void ReignContacts::Deliver(const consensus::Core& core,
   Contact& contact = found->second;
   const consensus::Limits& limits = core.configuration().limits();
   const int64_t now_ms = core.now_ms();
-  const bool gap = !contact.last_heard_ms.has_value() ||
-                   now_ms - *contact.last_heard_ms > limits.contact_ms;
+  const bool gap =
+      !contact.last_heard_ms.has_value() ||
+      now_ms - *contact.last_heard_ms > limits.contact_ms + contact.delay_ms;
   if (gap) contact.heard_since_ms = now_ms;
   contact.last_heard_ms = now_ms;
   if (const auto* ack = std::get_if<consensus::Ack>(&envelope.message)) {
@@ -103,9 +106,17 @@ void ReignContacts::Deliver(const consensus::Core& core,
     // A late answer tells of a time that is over.
     if (heartbeat_ack->sent_ms < contact.fsync_sent_ms) return;
     contact.fsync_sent_ms = heartbeat_ack->sent_ms;
+    contact.delay_ms = std::clamp<int64_t>(
+        4 * (now_ms - heartbeat_ack->sent_ms), contact.delay_ms, 1'000);
     contact.fsync_ms = heartbeat_ack->fsync_ms;
     if (contact.fsync_ms > limits.max_fsync_ms) contact.slow_fsync_ms = now_ms;
   }
+}
+
+consensus::Zxid ReignContacts::LogEndBefore(int64_t ms) const {
+  const auto later = log_ends_.lower_bound(ms);
+  return later == log_ends_.begin() ? consensus::Zxid()
+                                    : std::prev(later)->second;
 }
 
 const ReignContacts::Contact* ReignContacts::Find(const MemberKey& key) const {

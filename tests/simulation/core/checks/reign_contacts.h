@@ -21,7 +21,9 @@ class ReignContacts {
   // One other member. Times are on the leader's clock.
   struct Contact {
     std::optional<int64_t> last_heard_ms;
-    int64_t heard_since_ms = 0;  // no longer gap than contact_ms since
+    int64_t heard_since_ms = 0;  // no gap since
+    // At least what the leader allows for the distance (link_timer.h).
+    int64_t delay_ms = 0;
     int64_t member_since_ms = 0;
     std::optional<int64_t> voter_since_ms;
     int64_t fsync_ms = 0;
@@ -43,6 +45,8 @@ class ReignContacts {
     return own_voter_since_ms_;
   }
   const Contact* Find(const MemberKey& key) const;
+  // Where the leader's log ended just before `ms`, if it was leading by then.
+  consensus::Zxid LogEndBefore(int64_t ms) const;
 
  private:
   consensus::Epoch epoch_ = 0;  // 0: no reign
@@ -50,6 +54,7 @@ class ReignContacts {
   std::optional<int64_t> own_voter_since_ms_;
   uint64_t version_ = 0;  // of the configuration that contacts_ is made from
   std::map<MemberKey, Contact> contacts_;
+  std::map<int64_t, consensus::Zxid> log_ends_;  // by time
 };
 
 }  // namespace quorate::simulation
