@@ -144,9 +144,10 @@ TEST(CoreSnapshotTest, ASnapshotDropsNothingThatWasAcknowledged) {
   }
 }
 
-TEST(CoreSnapshotTest, PiecesMayOvertakeEachOther) {
+// A leader of release 0.4.0 sends them on several connections.
+TEST(CoreSnapshotTest, PiecesThatCameTooEarlyAreTakenWhenTheyAreRepeated) {
   Core core(OptionsOf(2), MemberDisk(2, 3), 1);
-  for (const uint64_t offset : {0u, 9u, 6u, 3u}) {
+  for (const uint64_t offset : {0u, 9u, 6u, 3u, 6u, 9u}) {
     core.Step(From(1, 2, kEnsemble, PieceOf(Zxid(1, 5), 12, offset)));
   }
   const Output output = core.TakeOutput();

@@ -78,7 +78,6 @@ struct Follower {
   // Incoming snapshot; its zxid is none if there is none.
   Zxid snapshot;
   uint64_t snapshot_offset = 0;
-  std::map<uint64_t, SnapshotChunk> early_chunks;  // by offset
   // Reads that go to the leader with the next output, and those on their way,
   // by batch.
   std::vector<uint64_t> new_reads;

@@ -6,7 +6,6 @@
 #include "coord/base/bytes.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/transfer_window.h"
 
 namespace quorate::consensus {
 
@@ -27,27 +26,14 @@ std::optional<uint64_t> SnapshotReceiver::Take(const SnapshotChunk& chunk) {
   if (chunk.offset == 0 && follower_.snapshot != meta.zxid) {
     follower_.snapshot = meta.zxid;
     follower_.snapshot_offset = 0;
-    follower_.early_chunks.clear();
   }
   if (follower_.snapshot != meta.zxid) return 0;
-  auto& early = follower_.early_chunks;
   if (chunk.offset != follower_.snapshot_offset &&
       On(Guard::kSnapshotChunkOrder)) {
-    // Chunks travel on several connections, and so overtake each other.
-    if (chunk.offset < follower_.snapshot_offset ||
-        early.size() == TransferWindow::kMaxChunks) {
-      return follower_.snapshot_offset;
-    }
-    early.emplace(chunk.offset, chunk);
-    return std::nullopt;
+    return follower_.snapshot_offset;
   }
   if (!Store(chunk)) return std::nullopt;
-  uint64_t next_offset = chunk.offset + chunk.length;
-  while (const auto next = early.extract(next_offset)) {
-    if (!Store(next.mapped())) break;
-    next_offset += next.mapped().length;
-  }
-  return next_offset;
+  return chunk.offset + chunk.length;
 }
 
 bool SnapshotReceiver::Store(const SnapshotChunk& chunk) {
@@ -60,7 +46,6 @@ bool SnapshotReceiver::Store(const SnapshotChunk& chunk) {
   follower_.snapshot_offset += chunk.length;
   if (follower_.snapshot_offset == meta.size_bytes) {
     follower_.snapshot = Zxid();
-    follower_.early_chunks.clear();
     follower_.matched = meta.zxid;
     actions_.InstallSnapshot(meta);
   }

@@ -22,8 +22,7 @@ class SnapshotReceiver {
   void OnChunk(const SnapshotChunk& chunk);
 
  private:
-  // Returns the offset to ask for next, or nothing if the chunk is malformed or
-  // waits for an earlier one.
+  // Returns the offset to ask for next, or nothing if the chunk is malformed.
   std::optional<uint64_t> Take(const SnapshotChunk& chunk);
   // Returns false if the chunk is malformed.
   bool Store(const SnapshotChunk& chunk);

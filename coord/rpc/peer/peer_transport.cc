@@ -26,11 +26,6 @@ namespace {
 constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
 constexpr size_t kMaxChunksWaiting = 256;
-// gRPC lets one stream carry one large message of at most 1 MiB in each round
-// trip, unless the server widens the windows of all its clients. So a snapshot
-// is striped over several, and each stripe is one message.
-constexpr uint64_t kSnapshotLanes = 16;
-constexpr uint64_t kStripeBytes = 1 << 20;
 constexpr int64_t kIdleMs = 60'000;
 constexpr int64_t kLookForIdleMs = 10'000;
 
@@ -55,14 +50,16 @@ void PeerTransport::Send(std::vector<consensus::Envelope> messages) {
     if (const auto* reply =
             std::get_if<consensus::JoinReply>(&envelope.message);
         reply != nullptr && reply->admitted) {
-      OpenLanes(envelope.to_address, /*snapshot_bytes=*/0, flushes);
+      if (auto link = LinkTo({envelope.to_address, PeerMethod::kSnapshots})) {
+        flushes.push_back([link = std::move(link)] { link->Probe(); });
+      }
     }
     const auto* heartbeat =
         std::get_if<consensus::Heartbeat>(&envelope.message);
     if (heartbeat != nullptr && heartbeat->overtakes) {
       Overtake(std::move(envelope), flushes);
     } else {
-      Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
+      Keep(std::move(envelope), PeerMethod::kMessages, flushes);
     }
   }
   if (!chunks.empty()) SendChunks(std::move(chunks));
@@ -73,7 +70,7 @@ void PeerTransport::Send(std::vector<consensus::Envelope> messages) {
 void PeerTransport::Send(std::vector<replica::PeerEnvelope> messages) {
   std::vector<Loop::Task> flushes;
   for (replica::PeerEnvelope& envelope : messages) {
-    Keep(std::move(envelope), PeerMethod::kMessages, /*lane=*/0, flushes);
+    Keep(std::move(envelope), PeerMethod::kMessages, flushes);
   }
   if (!flushes.empty()) context_->loop.RunSoon(std::move(flushes));
 }
@@ -88,23 +85,20 @@ void PeerTransport::Overtake(consensus::Envelope heartbeat,
     return;
   }
   // A member that is sent records is sent no snapshot, so that link is free.
-  Keep(std::move(heartbeat), PeerMethod::kSnapshots, /*lane=*/0, flushes);
+  Keep(std::move(heartbeat), PeerMethod::kSnapshots, flushes);
 }
 
-void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
+void PeerTransport::Keep(AnyEnvelope envelope, PeerMethod method,
                          std::vector<Loop::Task>& flushes) {
-  std::shared_ptr<PeerLink> link =
-      LinkTo({DestinationOf(envelope), method, lane});
+  std::shared_ptr<PeerLink> link = LinkTo({DestinationOf(envelope), method});
   if (link == nullptr) return CountDropped();
   if (!link->Keep(std::move(envelope))) return;
   flushes.push_back([link = std::move(link)] { link->Flush(); });
 }
 
-std::shared_ptr<PeerLink> PeerTransport::LinkTo(Key key) {
+std::shared_ptr<PeerLink> PeerTransport::LinkTo(const Key& key) {
   absl::MutexLock lock(&mutex_);
   if (closed_ || key.address.empty()) return nullptr;
-  // Many transfers in a row must leave links for the other members.
-  if (links_.size() >= kMaxLinks / 2) key.lane = 0;
   const auto it = links_.find(key);
   if (it != links_.end()) return it->second;
   if (links_.size() >= kMaxLinks) return nullptr;
@@ -145,7 +139,6 @@ void PeerTransport::ReadChunks(std::vector<consensus::Envelope> chunks) {
     chunks_waiting_ -= chunks.size();
     if (closed_) return;
   }
-  std::vector<Loop::Task> flushes;
   for (consensus::Envelope& envelope : chunks) {
     auto& chunk = std::get<consensus::SnapshotChunk>(envelope.message);
     absl::StatusOr<Bytes> data = context_->snapshots.ReadSnapshot(
@@ -155,29 +148,9 @@ void PeerTransport::ReadChunks(std::vector<consensus::Envelope> chunks) {
       continue;
     }
     chunk.data = *std::move(data);
-    if (chunk.offset == 0) {
-      OpenLanes(envelope.to_address, chunk.meta.size_bytes, flushes);
-    }
-    const uint64_t stripe = chunk.offset / kStripeBytes;
-    const bool ends_stripe =
-        (chunk.offset + chunk.length) / kStripeBytes > stripe;
-    Keep(std::move(envelope), PeerMethod::kSnapshots, stripe % kSnapshotLanes,
-         flushes);
-    if (ends_stripe) context_->loop.Add(std::exchange(flushes, {}));
-  }
-  context_->loop.Add(std::move(flushes));
-}
-
-// A later handshake would look like a queue, and slow the transfer down.
-void PeerTransport::OpenLanes(const std::string& address,
-                              uint64_t snapshot_bytes,
-                              std::vector<Loop::Task>& flushes) {
-  const uint64_t last =
-      std::min(snapshot_bytes / kStripeBytes, kSnapshotLanes - 1);
-  for (uint64_t lane = 0; lane <= last; ++lane) {
-    if (auto link = LinkTo({address, PeerMethod::kSnapshots, lane})) {
-      flushes.push_back([link = std::move(link)] { link->Probe(); });
-    }
+    std::vector<Loop::Task> flushes;
+    Keep(std::move(envelope), PeerMethod::kSnapshots, flushes);
+    if (!flushes.empty()) context_->loop.Add(std::move(flushes));
   }
 }
 

@@ -44,19 +44,17 @@ class PeerTransport : public PeerSink,
   void Shutdown() ABSL_LOCKS_EXCLUDED(mutex_);
 
  private:
-  // Snapshots use several links to one address, which `lane` tells apart.
   struct Key {
     std::string address;
     PeerMethod method = PeerMethod::kMessages;
-    uint64_t lane = 0;
 
     auto operator<=>(const Key&) const = default;
   };
 
   // nullptr: shut down, or too many addresses.
-  std::shared_ptr<PeerLink> LinkTo(Key key) ABSL_LOCKS_EXCLUDED(mutex_);
+  std::shared_ptr<PeerLink> LinkTo(const Key& key) ABSL_LOCKS_EXCLUDED(mutex_);
   // Keeps a message, and adds what flushes it, if need be.
-  void Keep(AnyEnvelope envelope, PeerMethod method, uint64_t lane,
+  void Keep(AnyEnvelope envelope, PeerMethod method,
             std::vector<Loop::Task>& flushes);
   void Overtake(consensus::Envelope heartbeat,
                 std::vector<Loop::Task>& flushes);
@@ -65,8 +63,6 @@ class PeerTransport : public PeerSink,
       ABSL_LOCKS_EXCLUDED(mutex_);
   void ReadChunks(std::vector<consensus::Envelope> chunks)
       ABSL_LOCKS_EXCLUDED(mutex_);
-  void OpenLanes(const std::string& address, uint64_t snapshot_bytes,
-                 std::vector<Loop::Task>& flushes);
   void CloseIdleLater();
   void CloseIdle() ABSL_LOCKS_EXCLUDED(mutex_);
   void CountDropped() { context_->counts.peer_dropped.fetch_add(1); }
