@@ -19,9 +19,14 @@
 namespace quorate::consensus {
 namespace {
 
-// The log in memory is at most so many times as long as the newest snapshot, or
-// as max_uncommitted_bytes, whoever may still need more of it.
-constexpr uint64_t kMostLog = 4;
+// Bounds the log in memory, whatever followers still need. If they can get the
+// rest from the disk, it stays small beside the tree.
+uint64_t MaxLogBytes(const Options& options, uint64_t snapshot_bytes) {
+  if (!options.driver_reads_log) {
+    return 4 * std::max(options.max_uncommitted_bytes, snapshot_bytes);
+  }
+  return std::max(2 * options.max_uncommitted_bytes, snapshot_bytes / 4);
+}
 
 }  // namespace
 
@@ -55,9 +60,7 @@ void Core::TrimLog() {
   // The next snapshot may never come, if there is no room for it here.
   const uint64_t snapshot_bytes =
       snapshot_.has_value() ? snapshot_->size_bytes : 0;
-  const uint64_t most = std::max(
-      kept,
-      kMostLog * std::max(options_.max_uncommitted_bytes, snapshot_bytes));
+  const uint64_t most = std::max(kept, MaxLogBytes(options_, snapshot_bytes));
   if (exceeds(most)) ForgetLog(log_.CompactionPoint(stored, most));
 }
 
