@@ -96,7 +96,7 @@ TEST(FoundingTest, BothSidesTellHowTheirListsDiffer) {
   const Event told = seen.Last(EventKind::kRefusedByPeer);
   EXPECT_EQ(told.peer, MemberId{2});
   EXPECT_EQ(told.rule, Rule::kUnanimousBootstrap);
-  EXPECT_EQ(told.number, 0u) << "it can be mended";
+  EXPECT_FALSE(told.is_final) << "it can be mended";
   for (const std::string& manifest :
        {DescribeFounders(typo), DescribeFounders(ManifestOf(2))}) {
     EXPECT_NE(told.reason.find(manifest), std::string::npos) << told.reason;
@@ -224,7 +224,7 @@ TEST(FoundingTest, AForeignEnsembleTellsWhyAndChangesNothing) {
       Play({&one, &stranger}, 3000, one).Last(EventKind::kRefusedByPeer);
   EXPECT_EQ(told.rule, Rule::kEnsembleId);
   EXPECT_EQ(told.peer, MemberId{2});
-  EXPECT_EQ(told.number, 0u) << "it must not end the process";
+  EXPECT_FALSE(told.is_final) << "it must not end the process";
   EXPECT_NE(told.reason.find("correct the address list of member 1"),
             std::string::npos)
       << told.reason;

@@ -83,7 +83,7 @@ enum class EventKind : uint8_t {
   kFreshEpoch,       // number: epoch that the leader moves from
   kElectionTimeout,  // number: ms; peer: the suspect, or none if it shrank
   kRefusedByPeer,    // rule, peer, reason: a peer has refused something of us
-  kFoundingWaits,    // reason; number: 1 if this founder itself holds back
+  kFoundingWaits,    // reason
   kStopped,          // rule, reason
 };
 struct Event {
@@ -94,6 +94,10 @@ struct Event {
   Zxid zxid;
   // Of kinds that say so; may be empty. Of a peer: as long as it likes.
   std::string reason = {};
+  // With kRefusedByPeer: this newcomer can never be admitted.
+  bool is_final = false;
+  // With kFoundingWaits: this founder itself holds back.
+  bool holds_back = false;
 };
 // Without the reason.
 std::string Describe(const Event& event);

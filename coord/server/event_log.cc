@@ -181,7 +181,7 @@ void EventLog::WriteRefusal(const Event& event) {
       return;
     case EventKind::kFoundingWaits:
       logger_.Log(LogLevel::kWarn,
-                  event.number == 0 ? "waiting for other founders"
+                  !event.holds_back ? "waiting for other founders"
                                     : "not founding an ensemble",
                   {{"why", why}});
       return;

@@ -420,7 +420,7 @@ void Member::StartThreads() {
     for (const consensus::Event& event : events) {
       // A newcomer that can never be taken need not go on asking.
       if (event.kind != consensus::EventKind::kRefusedByPeer ||
-          event.number == 0) {
+          !event.is_final) {
         continue;
       }
       End(replica::RefusalError({event.rule, event.reason, {}, {}}));

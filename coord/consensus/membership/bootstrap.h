@@ -16,15 +16,13 @@ Refusal WasRemovedRefusal(const Configuration& configuration, MemberId id);
 // The answer to another data directory under the id of `known`.
 Refusal OtherIncarnation(const Member& known);
 
-// 1 if this data directory can never belong under its id, as that is another
-// directory's, or was removed: the number of the event that tells of it. A
-// wiped disk is told so. (Rule 5 also guards addresses, which may become free;
-// what admission says of those comes with numbers.)
-inline uint64_t IsFinal(const Refusal& refusal) {
-  if (refusal.retry_after_ms.has_value()) return 0;
-  if (refusal.rule == Rule::kIncarnation) return 1;
-  return refusal.rule == Rule::kNoResurrection && refusal.numbers.empty() ? 1
-                                                                          : 0;
+// Whether this data directory can never be admitted under its id, because that
+// id belongs to another directory or was removed. Rule 5 also guards addresses,
+// which may become free; those refusals come with numbers.
+inline bool IsFinal(const Refusal& refusal) {
+  if (refusal.retry_after_ms.has_value()) return false;
+  return refusal.rule == Rule::kIncarnation ||
+         (refusal.rule == Rule::kNoResurrection && refusal.numbers.empty());
 }
 
 }  // namespace quorate::consensus

@@ -304,8 +304,9 @@ void Founder::ReportMissing(Founding& founding) {
   if (is_first) return;
   if (!founding.witnesses.empty() || LacksOrder(core_, founding)) {
     return actions_.Emit({EventKind::kFoundingWaits, MemberId(),
-                          Rule::kUnanimousBootstrap, /*number=*/1, Zxid(),
-                          WaitsFor(core_, founding)});
+                          Rule::kUnanimousBootstrap, 0, Zxid(),
+                          WaitsFor(core_, founding), /*is_final=*/false,
+                          /*holds_back=*/true});
   }
   const std::string missing = MissingFounders(core_, founding);
   if (missing.empty()) return;
@@ -521,7 +522,7 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
                         : "; here they are " + own);
   }
   actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id, veto.refusal.rule,
-                 IsFinal(veto.refusal), Zxid(), founding->veto.reason});
+                 0, Zxid(), founding->veto.reason, IsFinal(veto.refusal)});
 }
 
 }  // namespace quorate::consensus

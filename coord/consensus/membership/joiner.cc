@@ -55,8 +55,8 @@ void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
   if (NeedsNewId(reply.refusal)) return actions_.Stop(reply.refusal);
   if (reply.refusal.rule != Rule::kNone) {
     actions_.Emit({EventKind::kRefusedByPeer, envelope.from.id,
-                   reply.refusal.rule, IsFinal(reply.refusal), Zxid(),
-                   reply.refusal.reason});
+                   reply.refusal.rule, 0, Zxid(), reply.refusal.reason,
+                   IsFinal(reply.refusal)});
   }
   joining_.redirect = reply.leader_address;
   // A follower's redirect must not hide the leader's reason from the operator.
