@@ -305,8 +305,7 @@ void Core::BecomeLeader() {
   fruitless_elections_ = 0;
   Leader leader;
   leader.since_ms = now_ms_;
-  leader.ticked_ms = now_ms_;
-  leader.watching_since_ms = now_ms_;
+  leader.autopilot = AutopilotState(now_ms_);
   leader.heartbeat_at_ms = now_ms_;
   leader.newleader = Zxid(epoch(), 0);
   const bool is_stamped =

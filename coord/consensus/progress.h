@@ -8,12 +8,12 @@
 #define QUORATE_COORD_CONSENSUS_PROGRESS_H_
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/leader/old_log_transfer.h"
 #include "coord/consensus/link_timer.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
@@ -52,13 +52,10 @@ struct Progress {
   uint64_t ask = 0;      // number of the newest HistoryRequest
   Zxid match_when_asked;
 
-  TransferWindow window;  // kSendingOldLog and kSnapshotting
-
-  // kSendingOldLog.
-  std::map<Zxid, uint64_t> batch_ends;  // in `window`, by a batch's last record
-  bool awaits_read = false;
+  OldLogTransfer old_log;  // kSendingOldLog
 
   // kSnapshotting.
+  TransferWindow window;
   SnapshotMeta snapshot;    // kept until the member streams again
   int64_t advanced_ms = 0;  // when the transfer began, or last got further
   bool was_stuck = false;   // its last transfer was abandoned
@@ -89,7 +86,7 @@ struct Progress {
   // Whether records may be on their way to it.
   bool IsSentRecords() const {
     return state == State::kStreaming ||
-           (state == State::kSendingOldLog && !batch_ends.empty());
+           (state == State::kSendingOldLog && old_log.HasAnyInFlight());
   }
 
   // Whether `bytes` of records, or any from the disk, are in flight.

@@ -130,12 +130,7 @@ ChangeState Core::StateOfChange(uint64_t change_id) const {
 const AdmissionDecision* Core::UnconfirmedDecision(uint64_t change_id) const {
   const auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return nullptr;
-  for (const auto* each : {&leader->waiting_change, &leader->dropped_change}) {
-    if (each->has_value() && (*each)->change.change_id == change_id) {
-      return &(*each)->decision;
-    }
-  }
-  return nullptr;
+  return leader->unconfirmed.DecisionOn(change_id);
 }
 
 std::optional<AdmissionFacts> Core::Facts() const {

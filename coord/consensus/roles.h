@@ -16,6 +16,9 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/leader/autopilot_state.h"
+#include "coord/consensus/leader/pending_hand_over.h"
+#include "coord/consensus/leader/unconfirmed_changes.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
@@ -97,15 +100,6 @@ struct Candidate {
   std::map<MemberId, bool> votes;
 };
 
-// A change that admission accepted, and that is not in the log because it lacks
-// fresh answers (CheckAnswers).
-struct UnconfirmedChange {
-  MembershipChange change;
-  AdmissionDecision decision;
-  uint64_t round = 0;    // of heartbeats, which the members must answer
-  int64_t until_ms = 0;  // when it is refused instead
-};
-
 struct Leader {
   int64_t since_ms = 0;
   Zxid newleader;
@@ -117,21 +111,10 @@ struct Leader {
   std::optional<int64_t> doubted_ms;
   ReadQueue reads;
   std::optional<int64_t> last_promotion_ms;
-  std::optional<UnconfirmedChange> waiting_change;
-  // The last waiting change that was refused after all; see its decision.
-  std::optional<UnconfirmedChange> dropped_change;
-  // Of the autopilot: its last removal, the id of its next change (0: not drawn
-  // yet), the last tick, since when ticks have come without a gap, and when it
-  // next reports why it waits.
-  std::optional<int64_t> last_auto_removal_ms;
-  uint64_t automatic_id = 0;
-  int64_t ticked_ms = 0;
-  int64_t watching_since_ms = 0;
-  int64_t report_wait_at_ms = 0;
+  UnconfirmedChanges unconfirmed;
+  AutopilotState autopilot{/*now_ms=*/0};
   std::optional<int64_t> own_voter_since_ms;  // nothing: it has no vote
-  // Handing over: proposals pause until `transfer_until_ms`.
-  MemberId transfer_to;  // none: no transfer under way
-  int64_t transfer_until_ms = 0;
+  PendingHandOver hand_over;
   // Version of the configuration whose removed members have been told.
   uint64_t told_version = 0;
 };

@@ -132,7 +132,7 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
 void Replica::Impl::LeaveLeadership() {
   const auto* leader = std::get_if<consensus::Leader>(&core_.role());
   if (!snapshots_.IsInstalling() || leader == nullptr) return;
-  if (!leader->transfer_to.IsNone()) return;
+  if (leader->hand_over.IsActive()) return;
   // If nobody else can lead, it stays.
   core_.TransferLeadership(MemberId()).IgnoreError();
 }

@@ -23,8 +23,7 @@ absl::Status HandOver::Request(MemberId target) {
 }
 
 void HandOver::Begin(MemberId target) {
-  leader_.transfer_to = target;
-  leader_.transfer_until_ms = core_.now_ms() + core_.options().election_ms;
+  leader_.hand_over.Begin(target, core_.now_ms() + core_.options().election_ms);
   actions_.Emit({EventKind::kTransfer, target, Rule::kNone, core_.epoch(),
                  core_.log().last()});
   Tick();
@@ -32,17 +31,17 @@ void HandOver::Begin(MemberId target) {
 
 void HandOver::Tick() {
   const bool stalled = core_.IsDiskStalled();
-  if (leader_.transfer_to.IsNone()) {
+  if (!leader_.hand_over.IsActive()) {
     const bool dispensable = stalled && OthersCanElect(core_.durable().Next());
     if (!dispensable && !LeaderView(core_, leader_).IsLeaving()) return;
     const MemberId heir = FurthestVoter();
     if (!heir.IsNone()) Begin(heir);
     return;
   }
-  const auto peer = leader_.peers.find(leader_.transfer_to);
+  const auto peer = leader_.peers.find(leader_.hand_over.target());
   if (peer == leader_.peers.end() ||
-      core_.now_ms() >= leader_.transfer_until_ms) {
-    leader_.transfer_to = MemberId();  // It is gone or too slow.
+      leader_.hand_over.HasExpired(core_.now_ms())) {
+    leader_.hand_over.Cancel();  // It is gone or too slow.
     return;
   }
   if (peer->second.match != core_.log().last() &&

@@ -82,8 +82,8 @@ AdmissionFacts LeaderView::Facts() const {
   facts.leader_address = core_.options().address;
   facts.leader_since_ms = leader_.since_ms;
   facts.last_promotion_ms = leader_.last_promotion_ms;
-  facts.last_auto_removal_ms = leader_.last_auto_removal_ms;
-  facts.watching_since_ms = leader_.watching_since_ms;
+  facts.last_auto_removal_ms = leader_.autopilot.last_removal_ms();
+  facts.watching_since_ms = leader_.autopilot.watching_since_ms();
   for (const Member& member : newest.configuration->members()) {
     if (member.id == core_.key().id) {
       MemberFacts own;
@@ -103,8 +103,8 @@ AdmissionFacts LeaderView::Facts() const {
 AdmissionDecision LeaderView::PlanMembership(
     const MembershipChange& change) const {
   // An automatic change gives way to any other.
-  const auto& waiting = leader_.waiting_change;
-  if (waiting.has_value() && !waiting->change.automatic &&
+  const auto* waiting = leader_.unconfirmed.waiting();
+  if (waiting != nullptr && !waiting->change.automatic &&
       On(Guard::kRule7OneAtATime) &&
       !core_.configuration().VersionOfChange(change.change_id).has_value()) {
     return DecideBeside(*waiting, change, core_.options().heartbeat_ms);
@@ -124,7 +124,7 @@ AdmissionDecision LeaderView::PlanMembership(
 absl::Status LeaderView::CanPropose(uint64_t bytes) const {
   const LogView& log = core_.log();
   const Options& options = core_.options();
-  if (!leader_.transfer_to.IsNone() || IsLeaving()) {
+  if (leader_.hand_over.IsActive() || IsLeaving()) {
     return absl::UnavailableError(
         "a leadership transfer is in progress; try again");
   }

@@ -42,26 +42,17 @@ void OldLogSender::Start(Progress& peer, const HistoryReply& history) {
   }
   peer.state = Progress::State::kSendingOldLog;
   peer.sent = shared;
-  peer.window = TransferWindow(core_.options().max_batch_bytes,
-                               core_.options().heartbeat_ms);
-  peer.batch_ends.clear();
-  peer.awaits_read = false;
+  peer.old_log = OldLogTransfer(TransferWindow(core_.options().max_batch_bytes,
+                                               core_.options().heartbeat_ms));
 }
 
 void OldLogSender::Continue(Progress& peer) {
-  TransferWindow& window = peer.window;
-  auto& ends = peer.batch_ends;
-  while (!ends.empty() && ends.begin()->first <= peer.match) {
-    window.Acknowledged(ends.begin()->second, core_.now_ms());
-    ends.erase(ends.begin());
-  }
-  if (peer.awaits_read || !window.IsOpen() ||
-      window.sent() - window.acknowledged() >=
-          core_.options().max_inflight_bytes ||
+  peer.old_log.Acknowledged(peer.match, core_.now_ms());
+  if (!peer.old_log.MayRead(core_.options().max_inflight_bytes) ||
       core_.durable() < leader_.newleader) {
     return;
   }
-  peer.awaits_read = true;
+  peer.old_log.BeginRead();
   actions_.ReadLog({.peer = peer.key.id,
                     .newleader = leader_.newleader,
                     .after = peer.sent,
@@ -79,22 +70,20 @@ void OldLogSender::OnRead(const LogRead& read, std::vector<Record> records) {
       peer.sent != read.after) {
     return;
   }
-  peer.awaits_read = false;
   if (records.empty()) {
     SnapshotSender(core_, actions_, leader_).Start(peer);
     return;
   }
-  if (peer.window.sent() == 0) {
+  if (!peer.old_log.HasSentAny()) {
     actions_.Emit(
         {EventKind::kSyncDiff, read.peer, Rule::kNone, 0, read.after});
   }
   uint64_t bytes = 0;
   for (const Record& record : records) bytes += record.SizeBytes();
-  peer.window.Sent(bytes, core_.now_ms());
   peer.sent = records.back().zxid;
   peer.sent_ms = core_.now_ms();
   peer.commit_sent = core_.commit();
-  peer.batch_ends[peer.sent] = peer.window.sent();
+  peer.old_log.Sent(peer.sent, bytes, core_.now_ms());
   if (core_.log().Contains(peer.sent)) {
     peer.state = Progress::State::kStreaming;
     peer.snapshot = {};

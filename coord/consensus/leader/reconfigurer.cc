@@ -27,8 +27,7 @@ AdmissionDecision Reconfigurer::Change(const MembershipChange& change) {
     AppendChange(change, decision);
     return decision;
   }
-  leader_.waiting_change = std::move(waiting);
-  if (!change.automatic) leader_.dropped_change.reset();  // it may be the same
+  leader_.unconfirmed.Wait(std::move(waiting));
   ReadConfirmer(core_, actions_, leader_).StartRound();
   return decision;
 }
@@ -48,12 +47,12 @@ std::optional<Refusal> Reconfigurer::MissingAnswers(
 }
 
 void Reconfigurer::ResolveWaitingChange() {
-  if (!leader_.waiting_change.has_value()) return;
-  std::optional<Refusal> missing = MissingAnswers(*leader_.waiting_change);
-  if (missing.has_value() && core_.now_ms() < leader_.waiting_change->until_ms)
-    return;
-  UnconfirmedChange waiting = *std::move(leader_.waiting_change);
-  leader_.waiting_change.reset();
+  const UnconfirmedChange* found = leader_.unconfirmed.waiting();
+  if (found == nullptr) return;
+  std::optional<Refusal> missing = MissingAnswers(*found);
+  if (missing.has_value() && core_.now_ms() < found->until_ms) return;
+  UnconfirmedChange waiting = *found;
+  leader_.unconfirmed.StopWaiting();
   // The other rules must still agree.
   waiting.decision = core_.PlanMembership(waiting.change);
   if (missing.has_value()) {
@@ -69,20 +68,19 @@ void Reconfigurer::ResolveWaitingChange() {
     return;
   }
   CountIfRefused(waiting.decision);
-  leader_.dropped_change = std::move(waiting);
+  leader_.unconfirmed.RememberRefused(std::move(waiting));
 }
 
 void Reconfigurer::AppendChange(const MembershipChange& change,
                                 const AdmissionDecision& decision) {
   if (!change.promote.empty()) leader_.last_promotion_ms = core_.now_ms();
   if (change.automatic) {
-    leader_.automatic_id = 0;
+    leader_.autopilot.OnAppended(change, core_.now_ms());
     for (MemberId id : change.promote) {
       actions_.Emit(
           {EventKind::kAutoPromote, id, Rule::kNone, change.change_id, Zxid()});
     }
     for (MemberId id : change.remove) {
-      leader_.last_auto_removal_ms = core_.now_ms();
       actions_.Emit(
           {EventKind::kAutoRemove, id, Rule::kNone, change.change_id, Zxid()});
     }
@@ -93,7 +91,7 @@ void Reconfigurer::AppendChange(const MembershipChange& change,
 }
 
 void Reconfigurer::AppendConfiguration(Configuration next) {
-  leader_.waiting_change.reset();  // based on an older version
+  leader_.unconfirmed.StopWaiting();  // based on an older version
   actions_.AppendToLog(
       {core_.log().last().Next(), RecordKind::kConfiguration, nullptr,
        std::make_shared<const Configuration>(std::move(next))});
@@ -101,10 +99,7 @@ void Reconfigurer::AppendConfiguration(Configuration next) {
 
 void Reconfigurer::TickAutopilot() {
   const Limits& limits = core_.configuration().limits();
-  if (core_.now_ms() - leader_.ticked_ms > limits.contact_ms) {
-    leader_.watching_since_ms = core_.now_ms();
-  }
-  leader_.ticked_ms = core_.now_ms();
+  leader_.autopilot.Tick(core_.now_ms(), limits.contact_ms);
   const auto stands_in = [this](const Member& member) {
     return member.IsLearner() &&
            DisplacedVoter(core_.configuration(), member) != nullptr;
@@ -113,13 +108,14 @@ void Reconfigurer::TickAutopilot() {
       std::ranges::none_of(core_.configuration().members(), stands_in)) {
     return;
   }
-  if (!leader_.transfer_to.IsNone() || View().IsLeaving() ||
-      leader_.waiting_change.has_value()) {
+  if (leader_.hand_over.IsActive() || View().IsLeaving() ||
+      leader_.unconfirmed.waiting() != nullptr) {
     return;
   }
-  if (leader_.automatic_id == 0) leader_.automatic_id = actions_.DrawRandom();
+  const uint64_t change_id =
+      leader_.autopilot.NextChangeId([this] { return actions_.DrawRandom(); });
   const std::optional<MembershipChange> change =
-      ChooseAutomaticChange(View().Facts(), leader_.automatic_id);
+      ChooseAutomaticChange(View().Facts(), change_id);
   if (!change.has_value()) return;
   const AdmissionDecision plan = core_.PlanMembership(*change);
   if (plan.outcome == AdmissionDecision::Outcome::kAccepted) {
@@ -133,10 +129,10 @@ void Reconfigurer::ReportAutomaticWait(const MembershipChange& change,
                                        const Refusal& why) {
   // A change in progress and a new leader are over in a moment.
   if (why.rule == Rule::kOneAtATime || why.rule == Rule::kSettledLeader ||
-      core_.now_ms() < leader_.report_wait_at_ms) {
+      !leader_.autopilot.ShouldReportWait(core_.now_ms(),
+                                          core_.options().election_ms)) {
     return;
   }
-  leader_.report_wait_at_ms = core_.now_ms() + core_.options().election_ms;
   const MemberId member =
       change.remove.empty() ? change.promote.front() : change.remove.front();
   actions_.Emit(
@@ -148,7 +144,7 @@ void Reconfigurer::UpgradeFormat() {
   if (present.format() != 0 || present.IsJoint() || core_.IsUnsafe() ||
       core_.commit() < leader_.newleader ||
       core_.commit() <= core_.configurations().Newest().zxid ||
-      leader_.waiting_change.has_value() ||
+      leader_.unconfirmed.waiting() != nullptr ||
       !View().CanPropose(/*bytes=*/0).ok()) {
     return;
   }

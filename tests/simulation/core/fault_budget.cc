@@ -90,9 +90,10 @@ ConfigurationPtr WaitingConfiguration(const Cluster& cluster, int index) {
   if (!cluster.IsUp(index)) return nullptr;
   const auto* leader =
       std::get_if<consensus::Leader>(&cluster.core(index).role());
-  if (leader == nullptr || !leader->waiting_change.has_value()) return nullptr;
+  if (leader == nullptr || leader->unconfirmed.waiting() == nullptr)
+    return nullptr;
   return std::make_shared<const Configuration>(
-      leader->waiting_change->decision.next);
+      leader->unconfirmed.waiting()->decision.next);
 }
 
 }  // namespace

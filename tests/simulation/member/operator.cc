@@ -33,8 +33,9 @@ bool Nemesis::MayWipe(int victim) {
   if (newest.zxid > core.commit() || configuration.IsJoint()) return false;
   // An operator may choose a change that one lost disk strands; the leader
   // must not.
-  const auto& waiting = std::get<consensus::Leader>(core.role()).waiting_change;
-  if (waiting.has_value() && !waiting->change.automatic) return false;
+  const auto* waiting =
+      std::get<consensus::Leader>(core.role()).unconfirmed.waiting();
+  if (waiting != nullptr && !waiting->change.automatic) return false;
   for (const Member& member : configuration.members()) {
     if (IsDestroyed(member.id)) return false;
   }
