@@ -230,8 +230,10 @@ class RollingRestart {
         const coord::v1::MembershipLimits& limits = members->limits();
         if (member && member->known() && member->has_last_heard_ms() &&
             member->last_heard_ms() <= limits.contact_ms() &&
-            member->lag_records() <= limits.max_lag_records() &&
-            member->lag_bytes() <= limits.max_lag_bytes()) {
+            member->lag_records() <=
+                limits.max_lag_records() + member->inflight_records() &&
+            member->lag_bytes() <=
+                limits.max_lag_bytes() + member->inflight_bytes()) {
           return absl::OkStatus();
         }
       }

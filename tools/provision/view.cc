@@ -92,6 +92,8 @@ consensus::MemberFacts MemberFactsOf(const v1::MemberInfo& info,
   }
   facts.lag_records = info.lag_records();
   facts.lag_bytes = info.lag_bytes();
+  facts.inflight_records = info.inflight_records();
+  facts.inflight_bytes = info.inflight_bytes();
   facts.fsync_ms = info.fsync_ms();
   if (info.has_voter_for_ms()) facts.voter_since_ms = Ago(info.voter_for_ms());
   if (info.has_proven_for_ms()) {

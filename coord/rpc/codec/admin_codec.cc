@@ -77,6 +77,8 @@ void PutFacts(const consensus::MemberFacts& member,
   }
   info.set_lag_records(member.lag_records);
   info.set_lag_bytes(member.lag_bytes);
+  info.set_inflight_records(member.inflight_records);
+  info.set_inflight_bytes(member.inflight_bytes);
   info.set_fsync_ms(member.fsync_ms);
   const consensus::Limits& limits = facts.configuration->limits();
   info.set_seasoned(consensus::IsSeasoned(member, limits, facts.now_ms));
