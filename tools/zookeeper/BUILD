@@ -19,6 +19,7 @@ folder_library(
         "//coord/zookeeper/protocol",
         "//tools/cluster:process",
         "//tools/common",
+        "//tools/zookeeper/wire",
         "@openssl//:crypto",
         "@openssl//:ssl",
     ],

@@ -17,12 +17,12 @@
 #include "absl/memory/memory.h"
 #include "absl/strings/str_cat.h"
 #include "coord/zookeeper/protocol/jute.h"
+#include "tools/zookeeper/wire/zookeeper_wire.h"
 
 namespace quorate::tools::zk {
 namespace {
 
 using zookeeper::JuteReader;
-using zookeeper::JuteWriter;
 using zookeeper::Opcode;
 
 constexpr timeval kConnectTimeout = {2, 0};
@@ -31,24 +31,7 @@ constexpr int32_t kSessionTimeoutMs = 30'000;
 constexpr size_t kMaxFrameBytes = size_t{64} << 20;
 constexpr size_t kMaxTextBytes = size_t{64} << 10;
 constexpr size_t kReplyHeaderBytes = 16;
-
-std::string Framed(absl::string_view body) {
-  std::string frame;
-  JuteWriter(frame).String(body);
-  return frame;
-}
-
-std::string Request(Opcode opcode, const std::string* path) {
-  std::string body;
-  JuteWriter out(body);
-  out.Int(1);  // the xid; replies come in order
-  out.Int(static_cast<int32_t>(opcode));
-  if (path != nullptr) {
-    out.String(*path);
-    out.Bool(false);  // no watch
-  }
-  return Framed(body);
-}
+constexpr int32_t kAnyXid = 1;  // Replies come in order.
 
 // Returns -1 if no address of the host accepts.
 int ConnectSocket(const server::HostPort& address) {
@@ -95,15 +78,9 @@ std::string Probe::Exchange(const ProbeTarget& target, absl::string_view text) {
 
 std::unique_ptr<Probe> Probe::OpenSession(const ProbeTarget& target) {
   std::string hello;
-  JuteWriter out(hello);
-  out.Int(0);   // the protocol's version
-  out.Long(0);  // the last zxid seen
-  out.Int(kSessionTimeoutMs);
-  out.Long(0);  // no session yet
-  out.String(std::string(16, '\0'));
-  out.Bool(false);  // not read-only
+  zookeeper_wire::Writer(hello).Connect(kSessionTimeoutMs);
   std::unique_ptr<Probe> probe = Connect(target);
-  if (probe == nullptr || !probe->Send(Framed(hello)) || !probe->ReceiveFrame())
+  if (probe == nullptr || !probe->Send(hello) || !probe->ReceiveFrame())
     return nullptr;
   probe->has_session_ = true;
   // A server that demands a login says so only at the first request.
@@ -117,8 +94,9 @@ std::unique_ptr<Probe> Probe::OpenSession(const ProbeTarget& target) {
 }
 
 Probe::~Probe() {
-  if (has_session_ && Send(Request(Opcode::kCloseSession, nullptr)))
-    ReceiveFrame();
+  std::string goodbye;
+  zookeeper_wire::Writer(goodbye).Close(kAnyXid);
+  if (has_session_ && Send(goodbye)) ReceiveFrame();
   close(socket_);
   ERR_clear_error();
 }
@@ -126,7 +104,8 @@ Probe::~Probe() {
 absl::StatusOr<std::vector<Probe::Reply>> Probe::Read(
     Opcode opcode, const std::vector<std::string>& paths) {
   std::string requests;
-  for (const std::string& path : paths) requests += Request(opcode, &path);
+  for (const std::string& path : paths)
+    zookeeper_wire::Writer(requests).Read(kAnyXid, opcode, path);
   const bool is_sent = Send(requests);
   std::vector<Reply> replies;
   while (replies.size() < paths.size()) {

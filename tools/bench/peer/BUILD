@@ -1,5 +1,5 @@
 load("//third_party:proto.bzl", "cc_proto")
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "program")
 
 folder_library(
     name = "peer",
@@ -9,8 +9,8 @@ folder_library(
         ":etcd_proto",
         "//coord/base",
         "//coord/runtime",
-        "//coord/zookeeper/protocol",
         "//tools/bench",
+        "//tools/zookeeper/wire",
     ],
 )
 
@@ -24,10 +24,6 @@ program(
         "//tools/bench",
         "//tools/common",
     ],
-)
-
-folder_tests(
-    deps = [":peer"],
 )
 
 cc_proto(

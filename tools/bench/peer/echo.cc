@@ -14,7 +14,7 @@
 #include "coord/base/check.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/listener.h"
-#include "tools/bench/peer/zookeeper_wire.h"
+#include "tools/zookeeper/wire/zookeeper_wire.h"
 
 namespace quorate::tools {
 namespace {
@@ -33,9 +33,9 @@ bool Answer(Connection& connection, size_t data_bytes) {
   if (size <= 0) return false;
   connection.in.append(buffer.data(), static_cast<size_t>(size));
   connection.out.clear();
-  zookeeper::Writer writer(connection.out);
+  zookeeper_wire::Writer writer(connection.out);
   absl::string_view rest = connection.in;
-  while (const auto request = zookeeper::NextMessage(rest)) {
+  while (const auto request = zookeeper_wire::NextMessage(rest)) {
     if (request->first.size() < 8) return false;  // no xid and type
     if (connection.has_session) {
       writer.BlankReply(request->first, data_bytes);

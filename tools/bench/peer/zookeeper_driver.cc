@@ -16,12 +16,12 @@
 #include "tools/bench/net/endpoint.h"
 #include "tools/bench/net/poller.h"
 #include "tools/bench/net/tcp_connection.h"
-#include "tools/bench/peer/zookeeper_wire.h"
+#include "tools/zookeeper/wire/zookeeper_wire.h"
 
 namespace quorate::tools {
 namespace {
 
-namespace zk = zookeeper;
+namespace zk = zookeeper_wire;
 
 // Xids are tags; above them those whose answer is of no interest.
 constexpr int32_t kIgnoredXid = 1 << 30;

@@ -1,4 +1,4 @@
-#include "tools/bench/peer/zookeeper_wire.h"
+#include "tools/zookeeper/wire/zookeeper_wire.h"
 
 #include <cstddef>
 #include <optional>
@@ -8,7 +8,7 @@
 #include "absl/strings/string_view.h"
 #include "gtest/gtest.h"
 
-namespace quorate::tools::zookeeper {
+namespace quorate::tools::zookeeper_wire {
 namespace {
 
 std::string Bytes(std::initializer_list<int> values) {
@@ -106,4 +106,4 @@ TEST(ZooKeeperWireTest, ABlankReplyIsAsLongAsAServers) {
 }
 
 }  // namespace
-}  // namespace quorate::tools::zookeeper
+}  // namespace quorate::tools::zookeeper_wire

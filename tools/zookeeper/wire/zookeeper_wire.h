@@ -1,7 +1,8 @@
-// The messages of ZooKeeper's client protocol that the load generator uses.
+// The messages of ZooKeeper's client protocol that the load generator and the
+// probe use.
 
-#ifndef QUORATE_TOOLS_BENCH_PEER_ZOOKEEPER_WIRE_H_
-#define QUORATE_TOOLS_BENCH_PEER_ZOOKEEPER_WIRE_H_
+#ifndef QUORATE_TOOLS_ZOOKEEPER_WIRE_ZOOKEEPER_WIRE_H_
+#define QUORATE_TOOLS_ZOOKEEPER_WIRE_ZOOKEEPER_WIRE_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -11,22 +12,11 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/zookeeper/protocol/jute.h"
+#include "coord/zookeeper/protocol/opcodes.h"
 
-namespace quorate::tools::zookeeper {
+namespace quorate::tools::zookeeper_wire {
 
-// The numbers of the requests.
-enum class Type : int32_t {
-  kCreate = 1,
-  kDelete = 2,
-  kExists = 3,
-  kGetData = 4,
-  kSetData = 5,
-  kSync = 9,
-  kPing = 11,
-  kMulti = 14,
-  kAddWatch = 106,
-  kCloseSession = -11,
-};
+using Type = zookeeper::Opcode;
 
 // Xids that are no request's.
 inline constexpr int32_t kWatchXid = -1;
@@ -48,7 +38,7 @@ class Writer {
   void Ping() { Empty(kPingXid, Type::kPing); }
   void Close(int32_t xid) { Empty(xid, Type::kCloseSession); }
   void Sync(int32_t xid, absl::string_view path);
-  // kGetData or kExists, without a watch.
+  // A read of one znode, without a watch.
   void Read(int32_t xid, Type type, absl::string_view path);
   void Create(int32_t xid, absl::string_view path, absl::string_view data);
   void SetData(int32_t xid, absl::string_view path, absl::string_view data);
@@ -98,6 +88,6 @@ std::optional<Session> ParseConnected(absl::string_view message);
 // "NoNode" for -101; "Error-7" for what has no name here.
 std::string ErrorName(int32_t error);
 
-}  // namespace quorate::tools::zookeeper
+}  // namespace quorate::tools::zookeeper_wire
 
-#endif  // QUORATE_TOOLS_BENCH_PEER_ZOOKEEPER_WIRE_H_
+#endif  // QUORATE_TOOLS_ZOOKEEPER_WIRE_ZOOKEEPER_WIRE_H_

@@ -1,4 +1,4 @@
-#include "tools/bench/peer/zookeeper_wire.h"
+#include "tools/zookeeper/wire/zookeeper_wire.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 
-namespace quorate::tools::zookeeper {
+namespace quorate::tools::zookeeper_wire {
 namespace {
 
 using quorate::zookeeper::JuteReader;
@@ -206,4 +206,4 @@ std::string ErrorName(int32_t error) {
   }
 }
 
-}  // namespace quorate::tools::zookeeper
+}  // namespace quorate::tools::zookeeper_wire
