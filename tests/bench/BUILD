@@ -16,6 +16,7 @@ sh_test(
         "compare_report.py",
         "compare_systems.py",
         "compare_works.py",
+        "//tests/zookeeper:servers.py",
     ],
 )
 
@@ -30,5 +31,6 @@ sh_test(
         "compare_report_test.py",
         "compare_systems.py",
         "compare_works.py",
+        "//tests/zookeeper:servers.py",
     ],
 )

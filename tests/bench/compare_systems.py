@@ -9,10 +9,17 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import urllib.request
+from pathlib import Path
 from typing import Any, Callable
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "zookeeper"))
+
+from servers import configure_zookeeper, mode_of
+from servers import free_ports as free_ports
 
 MEMBERS = 3
 # How long a member may take to start or to come back.
@@ -38,16 +45,6 @@ def most_connections():
     descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[0]
     # Some are in use, or were closed a moment ago.
     return min(descriptors, MEMBERS * (last - first + 1)) * 9 // 10
-
-
-def free_ports(count: int) -> list[int]:
-    sockets = [socket.socket() for _ in range(count)]
-    for each in sockets:
-        each.bind(("127.0.0.1", 0))
-    ports = [each.getsockname()[1] for each in sockets]
-    for each in sockets:
-        each.close()
-    return ports
 
 
 def resident_bytes(pid):
@@ -273,9 +270,15 @@ class Peer(System):
                 self.argv(member), stdout=log, stderr=log,
                 cwd=self.home(member), start_new_session=True)
 
-    def start(self):
-        for member in range(1, MEMBERS + 1):
-            self.ports[member] = free_ports(3)
+    def choose_ports(self) -> None:
+        """Each member gets one for clients, two for its peers, and two for
+        relays to those."""
+        ports = free_ports(5 * MEMBERS)
+        self.ports = {member + 1: ports[member::MEMBERS]
+                      for member in range(MEMBERS)}
+
+    def start(self) -> None:
+        self.choose_ports()
         for member in self.ports:
             self.configure(member)
             self.spawn(member)
@@ -331,26 +334,20 @@ class ZooKeeper(Peer):
 
     def peer_ports(self, member: int, other: int) -> list[int]:
         """Where `member` finds the quorum and election ports of `other`."""
-        return list(self.ports[other][1:])
+        return list(self.ports[other][1:3])
 
     def configure(self, member: int) -> None:
         # ZooKeeper's own defaults, and what has none.
         settings = ["tickTime=2000", "initLimit=10", "syncLimit=5",
-                    "maxClientCnxns=0", "admin.enableServer=false",
                     "4lw.commands.whitelist=srvr",
                     "clientPortAddress=127.0.0.1",
-                    "clientPort=%d" % self.ports[member][0],
-                    "dataDir=%s/data" % self.home(member)]
+                    "clientPort=%d" % self.ports[member][0]]
         for other in self.ports:
             settings.append("server.%d=127.0.0.1:%d:%d" % (
                 other, *self.peer_ports(member, other)))
-        os.makedirs(self.home(member) + "/data", exist_ok=True)
-        with open(self.home(member) + "/zoo.cfg", "w") as file:
-            file.write("\n".join(settings) + "\n")
-        with open(self.home(member) + "/data/myid", "w") as file:
-            file.write("%d\n" % member)
+        configure_zookeeper(Path(self.home(member)), member, settings)
 
-    def argv(self, member):
+    def argv(self, member: int) -> list[str]:
         # The jars of another release go first; Debian's supply its libraries.
         jars = [os.environ.get("ZOOKEEPER_JARS", ""), self.JAR, self.LOGGER]
         return ["java", "-Xmx2g", "-Dzookeeper.jmx.log4j.disable=true",
@@ -360,19 +357,7 @@ class ZooKeeper(Peer):
                 self.home(member) + "/zoo.cfg"]
 
     def role(self, member):
-        try:
-            with socket.create_connection(
-                    ("127.0.0.1", self.ports[member][0]), timeout=2) as link:
-                link.sendall(b"srvr")
-                text = b""
-                while part := link.recv(4096):
-                    text += part
-        except OSError:
-            return None
-        for line in text.decode().splitlines():
-            if line.startswith("Mode: "):
-                return line[len("Mode: "):]
-        return None
+        return mode_of(self.endpoints()[member])
 
 
 class Etcd(Peer):

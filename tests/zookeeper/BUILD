@@ -42,3 +42,5 @@ PROGRAMS = [
         "way_back_test": [],
     }.items()
 ]
+
+exports_files(["servers.py"])

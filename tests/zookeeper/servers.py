@@ -5,6 +5,7 @@ import hashlib
 import json
 import os
 import random
+import re
 import socket
 import subprocess
 import time
@@ -30,14 +31,30 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.05)
 
 
-def serves(address: str) -> bool:
+def mode_of(address: str) -> str | None:
+    """Returns a mode such as "leader", or None if nothing serves there."""
     host, port = address.split(":")
     try:
         with socket.create_connection((host, int(port)), 5) as connection:
             connection.sendall(b"srvr")
-            return b"Mode:" in connection.makefile("rb").read()
+            found = re.search(r"Mode: (\S+)", connection.makefile().read())
     except OSError:
-        return False
+        return None
+    return found[1] if found else None
+
+
+def serves(address: str) -> bool:
+    return mode_of(address) is not None
+
+
+def configure_zookeeper(home: Path, number: int,
+                        settings: Sequence[str]) -> None:
+    """Writes zoo.cfg and myid for one server."""
+    (home / "data").mkdir(parents=True)
+    (home / "data/myid").write_text(str(number))
+    (home / "zoo.cfg").write_text("\n".join([
+        f"dataDir={home}/data", "maxClientCnxns=0", "admin.enableServer=false",
+        *settings, ""]))
 
 
 def free_ports(count: int) -> list[int]:
@@ -121,16 +138,13 @@ class ZooKeeper(Servers):
             f";{address}" for i, address in enumerate(self.addresses)]
         for number in range(1, size + 1):
             home = directory / str(number)
-            (home / "data").mkdir(parents=True)
-            (home / "data/myid").write_text(str(number))
-            (home / "zoo.cfg").write_text("\n".join([
-                f"dataDir={home}/data", f"dataLogDir={home}/logs",
+            configure_zookeeper(home, number, [
+                f"dataLogDir={home}/logs",
                 "tickTime=1000", "initLimit=20", "syncLimit=20",
-                "maxSessionTimeout=120000", "maxClientCnxns=0",
-                "standaloneEnabled=false", "admin.enableServer=false",
+                "maxSessionTimeout=120000", "standaloneEnabled=false",
                 "forceSync=no", "preAllocSize=256",
                 "authProvider.1=org.apache.zookeeper.server.auth."
-                "SASLAuthenticationProvider", *members, ""]))
+                "SASLAuthenticationProvider", *members])
         (directory / "jaas.conf").write_text(
             "Server { org.apache.zookeeper.server.auth.DigestLoginModule "
             f'required user_{SASL_USER}="{SASL_PASSWORD}"; }};')
