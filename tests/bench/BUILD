@@ -13,6 +13,8 @@ sh_test(
         "bench_works_test.py",
         "compare",
         "compare_catch_up.py",
+        "compare_condition_works.py",
+        "compare_conditions.py",
         "compare_report.py",
         "compare_systems.py",
         "compare_works.py",
@@ -27,6 +29,8 @@ sh_test(
     args = ["$(rootpath compare_report_test.py)"],
     data = [
         "compare_catch_up.py",
+        "compare_condition_works.py",
+        "compare_conditions.py",
         "compare_report.py",
         "compare_report_test.py",
         "compare_systems.py",

@@ -14,7 +14,7 @@ import tempfile
 import time
 import urllib.request
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Iterable
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "zookeeper"))
 
@@ -110,7 +110,7 @@ class System:
         """All sessions are with the leader."""
         return self.load_at([self.endpoints()[self.leader()]], *words)
 
-    def load_at(self, endpoints, *words):
+    def load_at(self, endpoints: Iterable[str], *words: str) -> Any:
         """The first session begins at the first of the endpoints."""
         command = [os.path.join(self.binaries, "peer_load"), "run", "--json",
                    "--system", self.protocol, "--endpoints",
@@ -290,7 +290,7 @@ class Peer(System):
         return {member: child.pid for member, child in self.children.items()
                 if child.poll() is None}
 
-    def leader(self):
+    def leader(self) -> int:
         for member in self.pids():
             if self.role(member) == "leader":
                 return member

@@ -125,7 +125,7 @@ class Background:
         return self.result
 
 
-def gap_or_bound(gap_ms, left_ms):
+def gap_or_bound(gap_ms: float, left_ms: float) -> float | dict[str, float]:
     """The longest gap of a load that went on for `left_ms` after its leader was
     disturbed. If that is all of the rest, only a lower bound is known."""
     # The last answers may come a little later than the disturbance.
@@ -183,11 +183,14 @@ def pause_leader(system, sizes):
 
 def herd(system: System, sizes: Sizes) -> dict[str, float]:
     """A thousand sessions read one znode of 900 kB, beside a small reader."""
+    # The generator first has to touch a buffer of that size for each session.
+    warm_up = "3s"
     reader = Background(system.load, *flags(
-        sizes.seconds, op="get-local", sessions=1, outstanding=1, keys=1))
+        sizes.seconds, op="get-local", sessions=1, outstanding=1, keys=1,
+        warm_up=warm_up))
     result = system.load(*flags(sizes.seconds, op="get-local", sessions=1000,
                                 outstanding=1, keys=1, size=900_000,
-                                root="/herd"))
+                                root="/herd", warm_up=warm_up))
     return {"rate": result["requests_per_second"],
             "lost_connections": result["reconnects"],
             "reader_max_ms": reader.end()["latency_us"]["max"] / 1000}

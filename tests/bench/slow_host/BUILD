@@ -1,0 +1,10 @@
+load("//tools/build_rules:defs.bzl", "program")
+
+program(
+    name = "slow_host",
+    srcs = glob([
+        "*.cc",
+        "*.h",
+    ]),
+    deps = ["//coord/base"],
+)
