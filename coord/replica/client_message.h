@@ -85,6 +85,8 @@ struct Hello {
   // It prefers reading possibly stale data to no service. Only with `fenced`.
   bool accepts_read_only = false;
   std::string client_address = {};  // "host:port", for operators
+  // The port calls Replica::Sent() also for progress within a message.
+  bool reports_partial_messages = false;
 };
 
 // Something to be changed. Of the bodies, CreateSession and DeleteContainer are

@@ -47,6 +47,7 @@ constexpr Entry kEntries[] = {
      absl::StatusCode::kPermissionDenied},
     {ErrorKind::kStopped, "Stopped", absl::StatusCode::kUnavailable},
     {ErrorKind::kNotServing, "NotServing", absl::StatusCode::kUnavailable},
+    {ErrorKind::kSendAgain, "SendAgain", absl::StatusCode::kUnavailable},
 };
 
 const Entry* Find(int number) {

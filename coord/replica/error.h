@@ -35,6 +35,9 @@ enum class ErrorKind : uint8_t {
   kStopped = 9,         // kUnavailable: this member has stopped; the message
                         // says why; use another member
   kNotServing = 10,     // kUnavailable: joining, loading, or impaired
+  // kUnavailable, and only between members: the leader has put the request off,
+  // and its member sends it again. Members of all releases go by the code.
+  kSendAgain = 11,
 };
 
 // "NoLeader"; "None" for kNone.

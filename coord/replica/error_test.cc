@@ -11,7 +11,7 @@ namespace quorate::replica {
 namespace {
 
 TEST(Error, KeepsItsKind) {
-  for (int number = 1; number <= static_cast<int>(ErrorKind::kNotServing);
+  for (int number = 1; number <= static_cast<int>(ErrorKind::kSendAgain);
        ++number) {
     const auto kind = static_cast<ErrorKind>(number);
     const absl::Status status = Error(kind, "why");

@@ -32,7 +32,7 @@ constexpr uint64_t kExpectedBytesPerMs = 256;
 void ConnectionPolicy::Open(const Connection& connection, int64_t timeout_ms) {
   Account& account = accounts_[connection.id];
   account.timeout_ms = timeout_ms;
-  account.reports_partial_messages = connection.fenced;
+  account.reports_partial_messages = connection.reports_partial_messages;
 }
 
 void ConnectionPolicy::Finish(ConnectionId id) {

@@ -88,6 +88,7 @@ void Handshakes::Connect(ConnectionId id, const Hello& hello) {
   }
   Connection& connection = connections_.Add(id);
   connection.fenced = hello.fenced;
+  connection.reports_partial_messages = hello.reports_partial_messages;
   connection.accepts_read_only = hello.accepts_read_only;
   connection.client_address = hello.client_address;
   connection.pin = hello.pin;

@@ -62,6 +62,7 @@ struct Connection {
   bool is_call = false;  // one request without a session, then it is forgotten
   bool fenced = false;   // see Hello
   bool accepts_read_only = false;
+  bool reports_partial_messages = false;
   bool read_only = false;  // see Welcome; no leader knows of this connection
   State state = State::kBehindPin;
   consensus::ClientPin pin;

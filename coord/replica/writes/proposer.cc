@@ -110,7 +110,7 @@ Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   request.max_bytes = core_.configuration().limits().max_znode_bytes;
   request.max_path_bytes = all_read_large_znodes_ ? tree::kMaxPathBytes
                                                   : tree::kFirstFormatPathBytes;
-  request.may_restore = all_read_fourth_format_;
+  request.may_restore = core_.configuration().format() >= tree::kFourthFormat;
   request.may_drain =
       std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
       MayDrain();
@@ -118,7 +118,7 @@ Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   if (!sense.ok()) return Refused(sense);
   if (!ready_) {
     return Refused(
-        Error(ErrorKind::kNoLeader, "the new leader is not settled yet"));
+        Error(ErrorKind::kSendAgain, "the new leader is not settled yet"));
   }
   return request.session.IsNone() ? TakeWithoutSession(request)
                                   : TakeOfSession(request);
@@ -148,7 +148,7 @@ Verdict Proposer::TakeOfSession(const ForwardedRequest& request) {
       return {Verdict::Kind::kComing, {}};
     case tree::RequestState::kGap:
       return Refused(
-          Error(ErrorKind::kNoLeader,
+          Error(ErrorKind::kSendAgain,
                 absl::StrCat("a write before ", request.request_id,
                              " is missing; send all unanswered ones again")));
     case tree::RequestState::kNew:
@@ -195,7 +195,7 @@ Verdict Proposer::TakeWithoutSession(const ForwardedRequest& request) {
   }
   if (!has_room) {
     return Refused(Error(
-        ErrorKind::kNoLeader,
+        ErrorKind::kSendAgain,
         "the deduplication table for sessionless writes is full; retry later"));
   }
   const bool too_many =
@@ -222,7 +222,7 @@ Verdict Proposer::TakeOpenedAgain(const ForwardedRequest& request,
   const bool is_closing = !outstanding_.CheckSession(session).ok() &&
                           state_.sessions().Has(session);
   if (is_closing) {
-    return Refused(Error(ErrorKind::kNoLeader, "the session is being closed"));
+    return Refused(Error(ErrorKind::kSendAgain, "the session is being closed"));
   }
   if (!outstanding_.CheckSession(session).ok()) {
     return Refused(Error(ErrorKind::kBadRequest,
@@ -317,9 +317,7 @@ absl::Status Proposer::CheckRoomAndWork(const tree::Request& request) const {
       window_.Admits(tree::ExpectedWork(state_.tree(), request))) {
     return room;
   }
-  // With this kind of error, the write's member sends it again at its next
-  // tick.
-  return Error(ErrorKind::kNoLeader, "the leader is busy with large writes");
+  return Error(ErrorKind::kSendAgain, "the leader is busy with large writes");
 }
 
 absl::Status Proposer::Propose(consensus::Zxid zxid,
@@ -350,7 +348,7 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
   if (attach.attachment == 0 || attach.session.IsNone()) {
     answer.status = Error(ErrorKind::kBadRequest, "no session or attachment");
   } else if (!ready_ || may_be_open != (session != nullptr)) {
-    answer.status = Error(ErrorKind::kNoLeader,
+    answer.status = Error(ErrorKind::kSendAgain,
                           "the leader is not settled, or the session is just "
                           "being opened or closed");
   } else if (session == nullptr) {
@@ -379,7 +377,7 @@ absl::Status Proposer::Move(const AttachSession& attach) {
   if (needs_fence &&
       (attach.fence_after.epoch() != epoch_ ||
        attach.fence_after < last_fence || !CheckRoom(tree::Request()).ok())) {
-    return Error(ErrorKind::kNoLeader, "the session cannot be moved just now");
+    return Error(ErrorKind::kSendAgain, "the session cannot be moved just now");
   }
   if (!attachments_.Attach(attach.session, attach.attachment)) {
     return tree::Error(tree::ErrorCode::kSessionMoved, "");
@@ -400,9 +398,6 @@ void Proposer::OnReport(MemberId member, const MemberReport& report) {
       core_.configuration().limits().max_znode_bytes !=
           consensus::kDefaultZnodeBytes ||
       std::max(state_.format(), CommonFormat()) >= tree::kLargeZnodesFormat;
-  all_read_fourth_format_ =
-      std::max({state_.format(), core_.configuration().format(),
-                CommonFormat()}) >= tree::kFourthFormat;
 }
 
 // The configuration's format also vouches for members that are down.

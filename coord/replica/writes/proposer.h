@@ -147,7 +147,6 @@ class Proposer {
   bool ready_ = false;
   bool disk_full_ = false;
   bool all_read_large_znodes_ = false;
-  bool all_read_fourth_format_ = false;
   int64_t now_ms_ = 0;
   int64_t wall_ms_ = 0;
   int64_t sweep_at_ms_ = 0;

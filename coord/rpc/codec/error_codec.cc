@@ -89,7 +89,7 @@ std::optional<replica::ErrorKind> ReplicaKind(absl::string_view word) {
   for (int i = 1;; ++i) {
     const auto kind = static_cast<replica::ErrorKind>(i);
     if (replica::ErrorKindName(kind) == word) return kind;
-    if (kind == replica::ErrorKind::kNotServing) return std::nullopt;
+    if (kind == replica::ErrorKind::kSendAgain) return std::nullopt;
   }
 }
 

@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "absl/types/span.h"
 #include "coord/runtime/tls/principal.h"
 
 namespace quorate {
@@ -87,8 +86,6 @@ std::string Access::DescribeRoles() const {
   }
   return text.empty() ? "nobody" : text;
 }
-
-absl::Span<const Access> AccessTable() { return kTable; }
 
 Access AccessTo(absl::string_view method) {
   for (const Access& access : kTable) {

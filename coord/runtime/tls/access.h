@@ -6,7 +6,6 @@
 #include <string>
 
 #include "absl/strings/string_view.h"
-#include "absl/types/span.h"
 #include "coord/runtime/tls/principal.h"
 
 namespace quorate {
@@ -28,7 +27,6 @@ inline constexpr absl::string_view kHttpPage = "HTTP";
 inline constexpr absl::string_view kHttpZnode = "HTTP /api/znode";
 inline constexpr absl::string_view kZooKeeperSession = "ZooKeeper";
 
-absl::Span<const Access> AccessTable();
 // A method that is not in the table is allowed to nobody.
 Access AccessTo(absl::string_view method);
 

@@ -189,6 +189,7 @@ std::optional<Handshake> DecodeHandshake(absl::string_view frame) {
   hello.session.value = in.Long();
   hello.password = std::string(in.String());
   hello.fenced = true;
+  hello.reports_partial_messages = true;
   handshake.has_read_only = in.remaining() > 0;
   hello.accepts_read_only = handshake.has_read_only && in.Bool();
   if (!in.ok()) return std::nullopt;

@@ -157,7 +157,7 @@ class Crowd {
     replica::Hello hello;
     hello.password = absl::StrCat("password", 10'000'000 + last_connection_);
     hello.timeout_ms = client.kind == Kind::kDying ? kDyingSessionMs : 30'000;
-    hello.fenced = client.is_fenced;
+    hello.fenced = hello.reports_partial_messages = client.is_fenced;
     ensemble_.member(client.member).Feed([&](Replica& replica) {
       replica.Connect(client.connection, hello);
     });

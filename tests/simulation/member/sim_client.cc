@@ -117,7 +117,7 @@ void SimClient::Connect() {
   hello.session = session_id_;
   hello.password = password_;
   hello.timeout_ms = options_.session_ms;
-  hello.fenced = IsFenced();
+  hello.fenced = hello.reports_partial_messages = IsFenced();
   if (options_.at_most_once && !hello.fenced) ++world_.sabotaged;
   const int member = AnyMember();
   connection_record_ =
