@@ -48,6 +48,8 @@ constexpr size_t kMaxDrainBytes =
     tree::kStepWork * 260 + 2 * tree::kMaxPathBytes;
 // A member that is heard but misses this many reports does not send any.
 constexpr int64_t kMissedReports = 6;
+// Smaller writes could keep one of this size out of a full log.
+constexpr size_t kLargeWriteBytes = 64 << 10;
 
 Verdict Refused(absl::Status why) {
   return {Verdict::Kind::kRefused, std::move(why)};
@@ -98,6 +100,7 @@ Proposer::Proposer(const Options& options, consensus::Core& core,
       epoch_(core.epoch()),
       outstanding_(state),
       payloads_(kPayloadsBytes),
+      window_(2 * options.core.election_ms),
       recent_openings_(2 * options.request_deadline_ms, kMaxRecentWrites),
       // Those that are refused for being too many are remembered, too.
       recent_writes_(2 * options.request_deadline_ms, 2 * kMaxRecentWrites),
@@ -292,7 +295,8 @@ bool Proposer::MayHashPasswords() const {
          IsPasswordHash(sessions.rbegin()->second->password);
 }
 
-absl::Status Proposer::CheckRoom(const tree::Request& request) const {
+absl::Status Proposer::CheckRoom(const tree::Request& request,
+                                 size_t least_bytes) const {
   const absl::Status fits =
       CheckTxnSize(request.identities, request.body, request.max_bytes);
   if (!fits.ok()) return fits;
@@ -302,19 +306,36 @@ absl::Status Proposer::CheckRoom(const tree::Request& request) const {
       std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
       core_.configuration().format() >= tree::kFourthFormat &&
       tree::ExpectedWork(state_.tree(), request) > tree::kStepWork;
-  const absl::Status status = core_.CanPropose(
-      needs_drain ? kMaxDrainBytes
-                  : TxnSizeBound(request.identities, request.body));
+  const absl::Status status = core_.CanPropose(std::max(
+      least_bytes, needs_drain
+                       ? kMaxDrainBytes
+                       : TxnSizeBound(request.identities, request.body)));
   if (status.ok()) return status;
   return Error(absl::IsResourceExhausted(status) ? ErrorKind::kOverloaded
                                                  : ErrorKind::kNoLeader,
                status.message());
 }
 
-absl::Status Proposer::CheckRoomAndWork(const tree::Request& request) const {
-  absl::Status room = CheckRoom(request);
-  if (!room.ok() || !window_.IsFull() ||
-      window_.Admits(tree::ExpectedWork(state_.tree(), request))) {
+absl::Status Proposer::CheckRoomFairly(const tree::Request& request) {
+  absl::Status room = CheckRoom(request, wanted_bytes_);
+  if (room.ok() && wanted_bytes_ == 0) return room;
+  const size_t bytes = TxnSizeBound(request.identities, request.body);
+  if (bytes < std::max(wanted_bytes_, kLargeWriteBytes)) return room;
+  if (room.ok()) {
+    wanted_bytes_ = 0;
+  } else if (absl::IsResourceExhausted(room) &&
+             bytes <= options_.core.max_uncommitted_bytes) {
+    wanted_bytes_ = bytes;
+    wanted_until_ms_ = now_ms_ + 2 * options_.core.election_ms;
+  }
+  return room;
+}
+
+absl::Status Proposer::CheckRoomAndWork(const tree::Request& request) {
+  absl::Status room = CheckRoomFairly(request);
+  if (!room.ok() || window_.IsOpen() ||
+      window_.Admit({request.session.value, request.request_id},
+                    tree::ExpectedWork(state_.tree(), request))) {
     return room;
   }
   return Error(ErrorKind::kSendAgain, "the leader is busy with large writes");
@@ -499,6 +520,9 @@ size_t Proposer::Advance(int64_t elapsed_ms, int64_t time_ms) {
   now_ms_ += std::max<int64_t>(elapsed_ms, 0);
   wall_ms_ = time_ms;
   if (!ready_) return 0;
+  window_.Advance(
+      std::clamp<int64_t>(elapsed_ms, 0, options_.core.election_ms));
+  if (now_ms_ > wanted_until_ms_) wanted_bytes_ = 0;
   TouchCutOff(elapsed_ms);
   OnReport(core_.key().id, OwnReport(options_));
   PublishMembers();

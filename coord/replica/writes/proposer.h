@@ -118,9 +118,13 @@ class Proposer {
   bool MayHashPasswords() const;
   // OK, or why nothing can be taken now, Unavailable or ResourceExhausted; or
   // BadRequest: this never can.
-  absl::Status CheckRoom(const tree::Request& request) const;
+  absl::Status CheckRoom(const tree::Request& request,
+                         size_t least_bytes = 0) const;
+  // The same, but while a large write waits for room in the log, smaller ones
+  // need as much room as it does.
+  absl::Status CheckRoomFairly(const tree::Request& request);
   // The same for a client's write, which also has to fit the WorkWindow.
-  absl::Status CheckRoomAndWork(const tree::Request& request) const;
+  absl::Status CheckRoomAndWork(const tree::Request& request);
   // Returns the request's error, if any. REQUIRES: CheckRoom() is OK.
   absl::Status Propose(consensus::Zxid zxid, const tree::Request& request,
                        bool log_failure);
@@ -154,6 +158,8 @@ class Proposer {
   tree::Outstanding outstanding_;
   BytesPacker payloads_;  // of txns
   WorkWindow window_;
+  size_t wanted_bytes_ = 0;  // by the largest write that found the log full
+  int64_t wanted_until_ms_ = 0;
   SessionClock clock_;
   absl::btree_set<tree::SessionId> closing_;  // see tree::DrainSessionTxn
   Attachments attachments_;

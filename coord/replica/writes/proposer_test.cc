@@ -370,5 +370,21 @@ TEST_F(ProposerTest, RemembersNoMoreAnswersThanASessionMayHave) {
   EXPECT_EQ(Take(next).kind, Verdict::Kind::kTaken);
 }
 
+TEST_F(ProposerTest, SmallWritesDoNotTakeTheRoomThatALargeOneWaitsFor) {
+  Commit();
+  ForwardedRequest write;
+  const auto is_taken = [&](size_t bytes) {
+    ++write.request_id;
+    write.body = tree::SetDataRequest{"/", std::string(bytes, 'x')};
+    return Take(write).kind == Verdict::Kind::kTaken;
+  };
+  while (is_taken(1'000'000)) {
+  }
+  EXPECT_FALSE(is_taken(10));
+  // Its client has given up.
+  proposer_->Advance(2 * options_.core.election_ms + 1, 1'000);
+  EXPECT_TRUE(is_taken(10));
+}
+
 }  // namespace
 }  // namespace quorate::replica

@@ -2,7 +2,8 @@
 // proposed and not applied.
 //
 // A write waits for all txns ahead of it. So when the window is full, costly
-// writes are put off and cheap ones pass them. Not thread-safe.
+// writes are put off and cheap ones pass them. Their members send them again,
+// and they are admitted in the order of their first refusal. Not thread-safe.
 
 #ifndef QUORATE_COORD_REPLICA_WRITES_WORK_WINDOW_H_
 #define QUORATE_COORD_REPLICA_WRITES_WORK_WINDOW_H_
@@ -10,6 +11,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <list>
+#include <map>
+#include <utility>
 
 #include "coord/base/zxid.h"
 #include "coord/tree/txn/work.h"
@@ -18,42 +22,48 @@ namespace quorate::replica {
 
 class WorkWindow {
  public:
-  bool IsFull() const { return outstanding_ >= kWindow; }
-  // Returns whether a write of this much work may be proposed now.
-  bool Admits(size_t work) const {
-    if (work <= 1) return true;
-    if (work <= kCheapWork) return outstanding_ < 8 * kWindow;
-    return outstanding_ < (work <= kModerateWork ? 2 * kWindow : kWindow);
-  }
+  using Key = std::pair<int64_t, int64_t>;  // session and request id
 
-  void Add(consensus::Zxid zxid, size_t work) {
-    total_ += work;
-    if (work <= 1) return;
-    outstanding_ += work;
-    txns_.push_back({zxid, work});
-  }
-  void OnApplied(consensus::Zxid zxid) {
-    for (; !txns_.empty() && txns_.front().zxid <= zxid; txns_.pop_front()) {
-      outstanding_ -= txns_.front().work;
-    }
-  }
+  // A write loses its place if it is not sent again within `timeout_ms`.
+  explicit WorkWindow(int64_t timeout_ms) : timeout_ms_(timeout_ms) {}
+
+  // Returns whether any write would be admitted now, whatever its work.
+  bool IsOpen() const { return outstanding_ < kWindow && line_.empty(); }
+  // Returns whether the write may be proposed now. If not, it gets or keeps a
+  // place in the line.
+  bool Admit(Key key, size_t work);
+  void Advance(int64_t elapsed_ms);
+
+  void Add(consensus::Zxid zxid, size_t work);
+  void OnApplied(consensus::Zxid zxid);
 
   // The work of all txns that were ever added.
   uint64_t total() const { return total_; }
 
  private:
   static constexpr size_t kWindow = 2 * tree::kStepWork;
+  // Such writes neither wait nor count, so they cannot keep others out.
   static constexpr size_t kCheapWork = 16;
-  static constexpr size_t kModerateWork = 256;
 
   struct Entry {
     consensus::Zxid zxid;
     size_t work = 0;
   };
+  struct Waiter {
+    Key key;
+    size_t work = 0;
+    int64_t asked_ms = 0;
+  };
 
+  bool Fits(Key key, size_t work) const;
+
+  const int64_t timeout_ms_;
+  int64_t now_ms_ = 0;
   std::deque<Entry> txns_;
   size_t outstanding_ = 0;
   uint64_t total_ = 0;
+  std::list<Waiter> line_;  // at most one for each session or call
+  std::map<Key, std::list<Waiter>::iterator> places_;
 };
 
 }  // namespace quorate::replica
