@@ -54,7 +54,8 @@ ClientSocket::ClientSocket(Owner& owner, replica::ConnectionId id,
 
 void ClientSocket::Start(const Admission& plaintext) {
   StartTimeout();
-  uses_tls() ? Handshake() : Begin(plaintext);
+  if (uses_tls()) return Handshake();
+  Begin(plaintext);
 }
 
 void ClientSocket::Await(Next next, void (ClientSocket::*then)()) {
@@ -69,11 +70,11 @@ void ClientSocket::Await(Next next, void (ClientSocket::*then)()) {
 
 void ClientSocket::Handshake() {
   is_on_handshake_thread_ = true;
-  owner_.RunOnHandshakeThread([this, self = shared_from_this(),
-                               home = socket_.get_executor()]() mutable {
+  auto run = [this, self = shared_from_this(),
+              home = socket_.get_executor()](bool has_client_left) mutable {
     Next next = Next::kClose;
     Admission admission;
-    if (is_open_) {
+    if (is_open_ && !has_client_left) {
       absl::StatusOr<std::string> chain;
       next = stream_.Handshake(chain);
       if (next == Next::kProceed || next == Next::kClose)
@@ -83,15 +84,21 @@ void ClientSocket::Handshake() {
     asio::post(home, [self = std::move(self), next, admission] {
       self->OnHandshakeStep(next, admission);
     });
-  });
+  };
+  owner_.RunOnHandshakeThread({.socket = socket_.native_handle(),
+                               .is_first = !has_begun_handshake_,
+                               .run = std::move(run)});
 }
 
 void ClientSocket::OnHandshakeStep(Next next, const Admission& admission) {
   is_on_handshake_thread_ = false;
   if (!is_open_) return;
+  // The wait in the queue does not count against the client.
+  if (!std::exchange(has_begun_handshake_, true)) StartTimeout();
   if (next == Next::kAwaitInput || next == Next::kAwaitOutput)
     return Await(next, &ClientSocket::Handshake);
-  next == Next::kClose ? Abort(absl::OkStatus()) : Begin(admission);
+  if (next == Next::kClose) return Abort(absl::OkStatus());
+  Begin(admission);
 }
 
 void ClientSocket::Begin(const Admission& admission) {

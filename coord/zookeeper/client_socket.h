@@ -12,7 +12,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,6 +20,7 @@
 #include "absl/status/statusor.h"
 #include "coord/runtime/idle_connections.h"
 #include "coord/runtime/tls/gatekeeper.h"
+#include "coord/zookeeper/handshake_queue.h"
 #include "coord/zookeeper/protocol/connection.h"
 #include "coord/zookeeper/stream.h"
 
@@ -42,9 +42,9 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
   class Owner {
    public:
     virtual ~Owner() = default;
-    virtual void RunOnHandshakeThread(std::function<void()> step) = 0;
+    virtual void RunOnHandshakeThread(HandshakeQueue::Step step) = 0;
     // Takes the client's certificates, or why the TLS handshake has failed.
-    // Runs on the handshake thread.
+    // Runs on a handshake thread.
     virtual Admission Admit(const ClientSocket& client,
                             const absl::StatusOr<std::string>& chain) = 0;
     // The client has sent a four-letter word, and waits for AnswerWord().
@@ -114,6 +114,7 @@ class ClientSocket : public std::enable_shared_from_this<ClientSocket> {
 
   std::atomic<bool> is_open_ = true;  // the handshake thread reads it too
   bool is_on_handshake_thread_ = false;
+  bool has_begun_handshake_ = false;
 
   std::string input_;  // not parsed yet
   bool has_new_messages_ = false;

@@ -24,6 +24,7 @@
 #include "absl/time/clock.h"
 #include "coord/base/status_macros.h"
 #include "coord/credential/digest.h"
+#include "coord/host/disk/background.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/idle_connections.h"
 #include "coord/runtime/listener.h"
@@ -54,6 +55,7 @@ constexpr int64_t kYieldPlaceMs = 1'000;
 constexpr int kMaxEventsInRound = 256;
 // How many turns of the replica this thread may run itself after a round.
 constexpr int kMaxReplicaTurns = 4;
+constexpr unsigned kMaxHandshakeThreads = 8;
 constexpr auto kReclaimPeriod = std::chrono::milliseconds(100);
 constexpr int64_t kLogPeriodUs = 1'000'000;
 
@@ -285,9 +287,17 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return *tls_;
   }
 
-  void RunOnHandshakeThread(std::function<void()> step) override {
-    if (!handshakes_) handshakes_.emplace(1);
-    handshakes_->Run(std::move(step));
+  void RunOnHandshakeThread(HandshakeQueue::Step step) override {
+    if (!handshakes_) {
+      handshakes_.emplace(static_cast<int>(std::clamp(
+          std::thread::hardware_concurrency(), 1U, kMaxHandshakeThreads)));
+    }
+    handshake_queue_.Add(std::move(step));
+    handshakes_->Run([this] {
+      // Connected clients and heartbeats get the processor first.
+      server::EnterBackground();
+      handshake_queue_.RunNext();
+    });
   }
 
   Admission Admit(const ClientSocket& client,
@@ -458,6 +468,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   std::shared_ptr<const TlsCredentials> credentials_;  // of `tls_`
   std::optional<asio::ssl::context> tls_;
   server::RateLimiter log_limiter_{kLogPeriodUs};
+  HandshakeQueue handshake_queue_;
   std::optional<Executor> handshakes_;  // from the first TLS client on
 
   std::unique_ptr<Listener> listener_;

@@ -2,8 +2,8 @@
 //
 // One thread serves all connections. It passes everything that it has read in
 // one round to the replica together, and writes once to each client that the
-// replica has answered. Large outputs take turns, and TLS handshakes have a
-// thread of their own. Thread-safe.
+// replica has answered. Large outputs take turns, and TLS handshakes have
+// threads of their own. Thread-safe.
 
 #ifndef QUORATE_COORD_ZOOKEEPER_PORT_H_
 #define QUORATE_COORD_ZOOKEEPER_PORT_H_

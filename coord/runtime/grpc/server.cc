@@ -80,6 +80,11 @@ Listener::Handler OneAtATime(Listener::Handler handler) {
   return [handler = std::move(handler)](int socket) {
     constexpr auto kPause = std::chrono::microseconds(200);
     constexpr int kMaxPauses = 250;
+    // A client that has given up while it waited is not worth a signature.
+    if (pollfd left = {socket, POLLRDHUP, 0}; poll(&left, 1, 0) > 0) {
+      close(socket);
+      return;
+    }
     pollfd copy = {fcntl(socket, F_DUPFD_CLOEXEC, 0), POLLIN | POLLRDHUP, 0};
     handler(socket);
     if (copy.fd < 0) return;
