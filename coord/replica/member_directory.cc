@@ -27,7 +27,7 @@ absl::string_view PublishedAddress(absl::string_view published,
 
 MemberReport OwnReport(const Options& options) {
   return {tree::kNewestFormat, options.zookeeper_address,
-          options.hides_zookeeper_port};
+          options.hides_zookeeper_port, options.max_tree_bytes};
 }
 
 void MemberDirectory::Add(MemberId member, const MemberReport& report,
@@ -52,6 +52,20 @@ uint32_t MemberDirectory::CommonFormat(
     format = std::min(format, found->second.report.newest_format);
   }
   return format;
+}
+
+tree::SizeLimit MemberDirectory::TreeLimit(
+    const consensus::Configuration& configuration) const {
+  tree::SizeLimit lowest;
+  for (const consensus::Member& member : configuration.members()) {
+    const auto found = members_.find(member.id);
+    if (member.IsLearner() || found == members_.end()) continue;
+    const uint64_t bytes = found->second.report.max_tree_bytes;
+    if (bytes != 0 && (lowest.max_bytes == 0 || bytes < lowest.max_bytes)) {
+      lowest = {bytes, member.id};
+    }
+  }
+  return lowest;
 }
 
 std::string MemberDirectory::ConfigData(

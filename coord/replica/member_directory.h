@@ -1,7 +1,7 @@
-// MemberDirectory: what a leader knows about the members' releases and
+// MemberDirectory: what a leader knows about the members' releases, memory and
 // ZooKeeper ports, and what follows from that.
 //
-// Neither is part of the configuration, because both change with a restart.
+// These are not part of the configuration, because they change with a restart.
 // Members report them to the leader instead (MemberReport). Not thread-safe.
 
 #ifndef QUORATE_COORD_REPLICA_MEMBER_DIRECTORY_H_
@@ -17,6 +17,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
+#include "coord/tree/footprint.h"
 
 namespace quorate::replica {
 
@@ -33,6 +34,11 @@ class MemberDirectory {
   // `since_ms`. An older report may predate a rollback of that member.
   uint32_t CommonFormat(const consensus::Configuration& configuration,
                         int64_t since_ms) const;
+
+  // Returns the lowest limit that a voter has reported. A voter that is down
+  // still counts, because it will need the tree when it returns.
+  tree::SizeLimit TreeLimit(
+      const consensus::Configuration& configuration) const;
 
   // Returns the data of /zookeeper/config, or "" if no member has a ZooKeeper
   // port. A member that has not reported keeps the port that it has in

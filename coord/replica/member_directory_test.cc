@@ -1,6 +1,7 @@
 #include "coord/replica/member_directory.h"
 
 #include <string>
+#include <utility>
 
 #include "coord/tree/format.h"
 #include "gtest/gtest.h"
@@ -24,6 +25,23 @@ TEST(MemberDirectoryTest, ClientAddressesAreListedForAllMembersOrForNone) {
   EXPECT_EQ(directory.ConfigData(members, unlisted),
             "server.1=a:1:0:participant;a:2181\n"
             "server.2=b:1:0:participant;b:2181\nversion=1");
+}
+
+TEST(MemberDirectoryTest, TheVoterWithTheLeastMemoryLimitsTheTree) {
+  const auto members =
+      consensus::Configuration::Found({1, 1},
+                                      {{{1}, {1}, "a:1", true},
+                                       {{2}, {2}, "b:1", true},
+                                       {{3}, {3}, "c:1", true}},
+                                      {.min_voters = 1});
+  MemberDirectory directory;
+  // Member 3 runs an earlier release, and member 4 is no voter.
+  for (const auto& [id, bytes] :
+       {std::pair(1U, 900U), {2, 500}, {3, 0}, {4, 100}}) {
+    directory.Add({id}, {tree::kNewestFormat, "", false, bytes}, 0);
+  }
+  EXPECT_EQ(directory.TreeLimit(members).max_bytes, 500U);
+  EXPECT_EQ(directory.TreeLimit(members).member, MemberId{2});
 }
 
 }  // namespace

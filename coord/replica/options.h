@@ -36,6 +36,10 @@ struct Options {
   // first.
   uint64_t max_snapshot_beside_state_bytes = 4 << 20;
 
+  // The largest tree that this member has memory for (tree/footprint.h), or 0
+  // for any. The leader refuses growth beyond the lowest limit of the voters.
+  uint64_t max_tree_bytes = 0;
+
   // Bounds of memory. Of one connection: requests and their bytes that are
   // unanswered; the bytes only while the member's are more than half used. Of
   // the member: bytes of all requests that wait, connections, watches, and the

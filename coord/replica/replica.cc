@@ -422,6 +422,10 @@ Counters Replica::Impl::CountersNow() const {
   counters.watched_paths = watches().num_paths();
   counters.watching_sessions = watches().num_sessions();
   counters.znodes = state_->tree().size();
+  counters.tree_bytes = state_->tree().FootprintBytes();
+  counters.max_tree_bytes = proposer_.has_value() && proposer_->IsReady()
+                                ? proposer_->tree_limit().max_bytes
+                                : options_.max_tree_bytes;
   counters.waiting_requests = connections_.queued();
   counters.waiting_bytes = connections_.queued_bytes();
   return counters;

@@ -74,6 +74,8 @@ struct Counters {
   size_t znodes = 0;             // now
   size_t waiting_requests = 0;   // now
   uint64_t waiting_bytes = 0;    // now
+  uint64_t tree_bytes = 0;       // now
+  uint64_t max_tree_bytes = 0;   // now; on the leader, the voters' lowest
 };
 
 class Replica {

@@ -33,8 +33,6 @@ namespace {
 constexpr char kCoordService[] = "quorate.coord.v1.Coord";
 constexpr int64_t kFollowSessionsMs = 250;
 constexpr int64_t kBoundUploadsMs = 25;
-// For the members' messages, and for what arrives between two checks.
-constexpr size_t kSpareBytes = size_t{384} << 20;
 
 class ServerImpl final : public Server {
  public:
@@ -61,7 +59,8 @@ class ServerImpl final : public Server {
               AddClosableConnection(socket);
               context_->uploads.Add(socket);
             },
-        .max_memory_bytes = context_->options.max_upload_bytes + kSpareBytes,
+        .max_memory_bytes =
+            context_->options.max_upload_bytes + context_->options.spare_bytes,
         .gatekeeper = &context_->gate.gatekeeper()};
     std::unique_ptr<grpc::ServerCompletionQueue> queue;
     const auto add_services = [&](grpc::ServerBuilder& builder) {

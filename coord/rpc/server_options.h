@@ -33,6 +33,9 @@ struct ServerOptions {
   size_t max_message_bytes = kMaxMessageBytes;
   // Memory for the messages that clients have begun to send; see Uploads.
   size_t max_upload_bytes = 256 << 20;
+  // What gRPC may hold beyond that: the members' messages, and what arrives
+  // between two checks.
+  size_t spare_bytes = 384 << 20;
   // A stream of a client that has not said hello after this time is ended.
   int64_t hello_timeout_ms = 10'000;
   // Another call whose request has not come after this time, or twice that at

@@ -22,6 +22,7 @@
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/runtime/tls/flags.h"
 #include "coord/server/founders.h"
+#include "coord/server/memory_budget.h"
 #include "coord/server/settings.h"
 #include "coord/server/zookeeper_flags.h"
 
@@ -148,6 +149,35 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
                  "`quorate member limits`.");
 }
 
+void AddMemoryFlags(ServerFlags& line, Settings& settings) {
+  constexpr int64_t kMaxBytes = int64_t{1} << 40;
+  replica::Options& replica = settings.replica;
+  // SetMemoryLimits() fills in those that stay 0.
+  replica.max_watch_bytes = replica.max_watches = 0;
+  replica.snapshot_log_bytes = 0;
+  line.AddNumber(
+      "--memory-bytes", {&settings.memory_bytes, 128 << 20, kMaxBytes},
+      "Memory from which the limits for the tree and for clients follow. The "
+      "default is all that the machine, the container or the process may use; "
+      "set it if other programs share that.");
+  line.AddNumber("--max-tree-bytes",
+                 {&replica.max_tree_bytes, 1 << 20, kMaxBytes},
+                 "Refuse writes that would make the tree take more memory than "
+                 "this. The lowest value among the voters applies. The default "
+                 "is a third of what remains of --memory-bytes after 64 MiB.");
+  line.AddNumber(
+      "--max-watch-bytes", {&replica.max_watch_bytes, 1 << 20, kMaxBytes},
+      "Most memory for watches. The default is a quarter of --memory-bytes.");
+  line.AddNumber("--max-watches", {&replica.max_watches, 1, kMaxBytes},
+                 "Most watches at this member. By default only "
+                 "--max-watch-bytes limits them.");
+  line.AddNumber("--snapshot-log-bytes",
+                 {&replica.snapshot_log_bytes, 64 << 10, kMaxBytes},
+                 "Bytes of log written between two snapshots, or an eighth of "
+                 "the last snapshot if that is more. The default is 64 MiB, "
+                 "and down to 24 MiB with little memory.");
+}
+
 void AddTuningFlags(ServerFlags& line, Settings& settings) {
   constexpr int64_t kMaxBytes = int64_t{1} << 40;
   replica::Options& replica = settings.replica;
@@ -164,18 +194,7 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
                  "Shortest session timeout granted to a client.");
   line.AddNumber("--max-session-ms", {&replica.max_session_ms, 10, kMaxFlagMs},
                  "Longest session timeout granted to a client.");
-  replica.max_watch_bytes = replica.max_watches = 0;  // see SetWatchLimits()
-  line.AddNumber("--max-watch-bytes",
-                 {&replica.max_watch_bytes, 1 << 20, kMaxBytes},
-                 "Most memory for watches. The default is a quarter of the "
-                 "memory of the machine or container.");
-  line.AddNumber("--max-watches", {&replica.max_watches, 1, kMaxBytes},
-                 "Most watches at this member. By default only "
-                 "--max-watch-bytes limits them.");
-  line.AddNumber("--snapshot-log-bytes",
-                 {&replica.snapshot_log_bytes, 64 << 10, kMaxBytes},
-                 "Bytes of log written between two snapshots, or an eighth of "
-                 "the last snapshot if that is more.");
+  AddMemoryFlags(line, settings);
   line.AddNumber(
       "--retained-log-bytes", {&replica.core.retained_log_bytes, 0, kMaxBytes},
       "Bytes of log older than the snapshot to keep, so that a member that was "
@@ -250,10 +269,17 @@ absl::Status ReadStaticMembers(const Raw& raw, consensus::Options& core) {
   return absl::OkStatus();
 }
 
-void SetWatchLimits(replica::Options& replica) {
-  if (replica.max_watch_bytes == 0) {
-    replica.max_watch_bytes = MemoryLimitBytes() / 4;
-  }
+void SetMemoryLimits(Settings& settings) {
+  if (settings.memory_bytes == 0) settings.memory_bytes = MemoryLimitBytes();
+  const MemoryBudget budget = DivideMemory(settings.memory_bytes);
+  replica::Options& replica = settings.replica;
+  replica.max_waiting_bytes = budget.waiting_requests;
+  replica.max_unsent_bytes = budget.unread_replies;
+  replica.max_backlog_bytes = budget.connection_backlog;
+  replica.core.max_uncommitted_bytes = budget.log;
+  if (replica.snapshot_log_bytes == 0) replica.snapshot_log_bytes = budget.log;
+  if (replica.max_tree_bytes == 0) replica.max_tree_bytes = budget.tree;
+  if (replica.max_watch_bytes == 0) replica.max_watch_bytes = budget.watches;
   // No watch takes less than a byte.
   if (replica.max_watches == 0) replica.max_watches = replica.max_watch_bytes;
 }
@@ -280,7 +306,7 @@ absl::Status ReadRest(const ServerFlags& line, Raw& raw) {
                                   settings.log.segment_bytes));
   }
   settings.log.history.wall_ms = [] { return absl::ToUnixMillis(absl::Now()); };
-  SetWatchLimits(replica);
+  SetMemoryLimits(settings);
   settings.log.max_batch_bytes = replica::kMaxTxnBytes + storage::kPageBytes;
   ASSIGN_OR_RETURN(replica.core.address,
                    line.AdvertisedAddress(settings.listen_address));

@@ -75,6 +75,20 @@ TEST(FlagsTest, HistoryIsKeptForADayUnlessToldOtherwise) {
   EXPECT_EQ(history.max_bytes, 4096u);
 }
 
+TEST(FlagsTest, TheBudgetsFollowTheMemory) {
+  const replica::Options small =
+      Parse({"--dir=d", "--memory-bytes=256MiB"}).settings.value().replica;
+  EXPECT_EQ(small.max_tree_bytes, 64u << 20);
+  EXPECT_EQ(small.max_waiting_bytes, 24u << 20);
+  const replica::Options large =
+      Parse({"--dir=d", "--memory-bytes=8GiB", "--max-tree-bytes=5MiB"})
+          .settings.value()
+          .replica;
+  EXPECT_EQ(large.max_tree_bytes, 5u << 20);
+  EXPECT_EQ(large.max_waiting_bytes, 256u << 20);
+  EXPECT_EQ(large.snapshot_log_bytes, 64u << 20);
+}
+
 TEST(FlagsTest, TheLimitsOnWatches) {
   const ParsedFlags read =
       Parse({"--dir=d", "--max-watch-bytes=2097152", "--max-watches=7"});

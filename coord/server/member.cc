@@ -46,6 +46,7 @@
 #include "coord/server/healing.h"
 #include "coord/server/list_warning.h"
 #include "coord/server/login_guard.h"
+#include "coord/server/memory_budget.h"
 #include "coord/server/replica_facts.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
@@ -338,6 +339,10 @@ absl::Status Member::StartServer(MemberId first_id) {
   rpc::ServerOptions options;
   options.listen_address = settings_.listen_address;
   options.ports = Ports();
+  const MemoryBudget budget = DivideMemory(settings_.memory_bytes);
+  options.max_upload_bytes = budget.arriving_messages;
+  options.spare_bytes = budget.grpc_spare;
+  options.max_peer_bytes = budget.log;
   if (http_ != nullptr) {
     // The address was good enough to listen on.
     HostPort metrics = ParseHostPort(settings_.metrics_address).value();
@@ -368,6 +373,9 @@ absl::Status Member::StartZooKeeperPort(const consensus::Limits& limits) {
   if (!settings_.zookeeper) return absl::OkStatus();
   zookeeper::PortOptions options = *settings_.zookeeper;
   options.max_frame_bytes = limits.max_znode_bytes;
+  const MemoryBudget budget = DivideMemory(settings_.memory_bytes);
+  options.max_outstanding_bytes = budget.zookeeper_requests;
+  options.max_arriving_bytes = budget.arriving_frames;
   options.timings = {{"fsynctime", &timings_.fsync_us},
                      {"snapshottime", &timings_.snapshot_us},
                      {"election_time", &events_.elections()}};

@@ -246,6 +246,16 @@ void AddCounters(const replica::Counters& counters, Page& page) {
              counters.waiting_bytes);
 }
 
+void AddTreeSize(const replica::Counters& counters, Page& page) {
+  page.Gauge("quorate_tree_bytes", "Estimated memory of the tree, in bytes.",
+             counters.tree_bytes);
+  page.Gauge(
+      "quorate_tree_limit_bytes",
+      "Size beyond which the tree may not grow, in bytes. The leader reports "
+      "the lowest limit of the voters, and another member its own.",
+      counters.max_tree_bytes);
+}
+
 void AddEvents(const EventLog& events, Page& page) {
   const struct {
     const char* name;
@@ -360,6 +370,7 @@ std::string RenderMetrics(const MetricsInput& input) {
     if (input.replica->as_leader) AddLeader(*input.replica->as_leader, page);
     AddPositions(*input.replica, page);
     AddCounters(input.replica->counters, page);
+    AddTreeSize(input.replica->counters, page);
   }
   AddEvents(*input.events, page);
   AddTimings(*input.timings, page);

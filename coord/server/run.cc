@@ -19,6 +19,7 @@
 #include "coord/runtime/signal_thread.h"
 #include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
+#include "coord/server/memory_budget.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
 #include "coord/version/version.h"
@@ -86,6 +87,7 @@ Ended CheckLibraries(const Settings& settings) {
 Ended Run(const Settings& settings) {
   if (settings.only_checks) return CheckLibraries(settings);
   AllowMostOpenFiles();
+  FitStacksToProcessLimit();
   StopLatch latch;
   std::atomic<bool> is_running = false;
   int64_t first_us = 0;  // the signal thread's
@@ -103,7 +105,9 @@ Ended Run(const Settings& settings) {
   logger.Log(LogLevel::kInfo, "starting",
              {{"version", Release()},
               {"commit", SourceCommit()},
-              {"directory", settings.directory}});
+              {"directory", settings.directory},
+              {"memory_bytes", settings.memory_bytes},
+              {"max_tree_bytes", settings.replica.max_tree_bytes}});
 
   for (Settings current = settings;;) {
     if (auto ended = RunMember(current, logger, latch, is_running)) {

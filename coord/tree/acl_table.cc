@@ -6,6 +6,7 @@
 
 #include "coord/base/check.h"
 #include "coord/tree/digest.h"
+#include "coord/tree/footprint.h"
 #include "coord/tree/wire.h"
 
 namespace quorate::tree {
@@ -41,6 +42,7 @@ AclTable::Id AclTable::Add(const Acl& acl) {
   }
   entries_[id] = {std::make_shared<const Acl>(acl), HashBytes(key), 1};
   ids_[key] = id;
+  footprint_bytes_ += AclFootprint(acl);
   return newest_ = id;
 }
 
@@ -49,8 +51,13 @@ void AclTable::Release(Id id) {
   QUORATE_CHECK(entry.references > 0);
   if (--entry.references > 0) return;
   ids_.erase(Encode(*entry.acl));
+  footprint_bytes_ -= AclFootprint(*entry.acl);
   entry = {};
   free_.push_back(id);
+}
+
+bool AclTable::Contains(const Acl& acl) const {
+  return ids_.contains(Encode(acl));
 }
 
 bool AclTable::HoldsForAll(absl::FunctionRef<bool(const Acl&)> holds) const {

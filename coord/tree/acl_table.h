@@ -32,10 +32,12 @@ class AclTable {
   // Hash of the ACL's encoding, for the digest.
   uint64_t HashOf(Id id) const { return entries_[id].hash; }
 
+  bool Contains(const Acl& acl) const;
   bool HoldsForAll(absl::FunctionRef<bool(const Acl&)> holds) const;
 
   // Number of distinct ACLs.
   size_t size() const { return ids_.size(); }
+  int64_t footprint_bytes() const { return footprint_bytes_; }
 
  private:
   struct Entry {
@@ -46,6 +48,7 @@ class AclTable {
 
   std::vector<Entry> entries_;
   std::vector<Id> free_;
+  int64_t footprint_bytes_ = 0;
   Id newest_ = 0;  // the last one added, which most likely comes again
   absl::flat_hash_map<std::string, Id> ids_;  // by encoding
 };

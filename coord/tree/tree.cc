@@ -8,6 +8,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/base/server_guard.h"
+#include "coord/tree/footprint.h"
 #include "coord/tree/node_kind.h"
 
 namespace quorate::tree {
@@ -153,6 +154,11 @@ size_t Tree::CountEphemerals() const {
   return count;
 }
 
+uint64_t Tree::FootprintBytes() const {
+  return root_->subtree_bytes() +
+         static_cast<uint64_t>(znode_bytes_ + acls_.footprint_bytes());
+}
+
 QuotaUsage Tree::UsageOf(absl::string_view path) const {
   const Znode* node = Find(path);
   if (node == nullptr) return {};
@@ -172,6 +178,7 @@ const Znode* Tree::Create(absl::string_view path, absl::string_view data,
   Observe(parent_path, *parent);
   Znode* linked = Link(*parent, BaseName(path), data);
   if (linked == nullptr) return nullptr;
+  znode_bytes_ += ZnodeFootprint(path, ephemeral_owner);
   Znode& node = *linked;
   node.czxid_ = node.mzxid_ = zxid;
   node.ctime_ms_ = node.mtime_ms_ = time_ms;
@@ -200,6 +207,7 @@ bool Tree::Delete(absl::string_view path, Zxid zxid) {
   Observe(parent_path, parent);
   recent_.Forget(path);
   RemoveFromIndexes(path, *found);
+  znode_bytes_ -= ZnodeFootprint(path, found->ephemeral_owner());
   AddToAncestors(*found, -1, -static_cast<int64_t>(found->data().size()));
   branch.children.erase(found);
   branch.child_name_bytes -= found->name().size();
@@ -268,6 +276,7 @@ bool Tree::Restore(const NodeImage& image) {
     if (parent == nullptr || !MayHaveChildren(*parent)) return false;
     node = Link(*parent, BaseName(image.path), image.data);
     if (node == nullptr) return false;
+    znode_bytes_ += ZnodeFootprint(image.path, image.ephemeral_owner);
   }
   node->acl_ = acls_.Add(*image.acl);
   node->null_data_ = image.null_data;

@@ -84,6 +84,8 @@ class Tree {
   const Znode* FirstAfter(absl::string_view path) const;
 
   size_t size() const { return size_t{1} + root_->descendants(); }
+  // About how much memory it takes; see footprint.h.
+  uint64_t FootprintBytes() const;
   Digest digest() const { return digest_; }
   size_t num_acls() const { return acls_.size(); }
   const AclTable& acls() const { return acls_; }
@@ -145,6 +147,8 @@ class Tree {
   Znode::Ptr root_;
   mutable RecentZnodes recent_;
   Digest digest_ = 0;
+  int64_t znode_bytes_ =
+      0;  // the footprints of the znodes that are not reserved
   absl::btree_map<SessionId, PathSet> ephemerals_;
   PathSet containers_;
   PathSet ttl_nodes_;

@@ -90,6 +90,8 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     context.login = std::move(login);
     context.derives_passwords = options.derives_passwords;
     context.max_frame_bytes = options.max_frame_bytes;
+    context.max_outstanding_bytes = options.max_outstanding_bytes;
+    context.max_arriving_bytes = options.max_arriving_bytes;
     context.random_bits = &server::RandomBits;
     context.on_reconfig = std::bind_front(&AsioPort::LogReconfig, this);
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);

@@ -46,6 +46,9 @@ struct PortOptions {
   SaslOptions sasl = {};
   uint64_t max_connections_per_address = 60;  // 0: no limit
   size_t max_frame_bytes = consensus::kDefaultZnodeBytes;
+  // For these two, see ConnectionContext.
+  size_t max_outstanding_bytes = size_t{64} << 20;
+  size_t max_arriving_bytes = size_t{128} << 20;
   // Hands out the passwords with which ZooKeeper could resume the sessions.
   bool derives_passwords = false;
   std::vector<std::string> words = {"*"};  // those that are answered

@@ -110,6 +110,22 @@ groups:
           summary: "{{ $labels.instance }} refuses writes because its disk is full."
           description: Free or add space.
 
+      - alert: QuorateTreeLarge
+        expr: quorate_tree_bytes / quorate_tree_limit_bytes >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The tree at {{ $labels.instance }} takes over 80 % of its limit."
+          description: Find what has grown with `quorate du` and delete it, or give the members more memory.
+
+      - alert: QuorateTreeFull
+        expr: quorate_tree_bytes / quorate_tree_limit_bytes >= 0.99
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The tree at {{ $labels.instance }} has reached its limit."
+          description: Find what has grown with `quorate du` and delete it, or give the members more memory.
+
       - alert: QuorateCertificateExpiring
         expr: quorate_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m

@@ -296,3 +296,35 @@ tests:
             exp_annotations:
               summary: a has damaged or missing logs.
               description: Run quorate topic describe to see whether a whole copy is left.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_tree_bytes{job="quorate",instance="a"}', values: 85x40}
+      - {series: 'quorate_tree_bytes{job="quorate",instance="b"}', values: 75x40}
+      - {series: 'quorate_tree_limit_bytes{job="quorate",instance="a"}', values: 100x40}
+      - {series: 'quorate_tree_limit_bytes{job="quorate",instance="b"}', values: 100x40}
+    alert_rule_test:
+      - {alertname: QuorateTreeLarge, eval_time: 0m}
+      - alertname: QuorateTreeLarge
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The tree at a takes over 80 % of its limit.
+              description: Find what has grown with `quorate du` and delete it, or give the members more memory.
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_tree_bytes{job="quorate",instance="a"}', values: 100x40}
+      - {series: 'quorate_tree_bytes{job="quorate",instance="b"}', values: 95x40}
+      - {series: 'quorate_tree_limit_bytes{job="quorate",instance="a"}', values: 100x40}
+      - {series: 'quorate_tree_limit_bytes{job="quorate",instance="b"}', values: 100x40}
+    alert_rule_test:
+      - {alertname: QuorateTreeFull, eval_time: 0m}
+      - alertname: QuorateTreeFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: The tree at a has reached its limit.
+              description: Find what has grown with `quorate du` and delete it, or give the members more memory.

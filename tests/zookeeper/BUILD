@@ -36,6 +36,7 @@ PROGRAMS = [
         "compatibility_test": [],
         "import_test": [],
         "logins_test": [],
+        "memory_test": [],
         "move_test": [],
         "secured_test": ["Verdicts.java"],
         "tls_test": [],

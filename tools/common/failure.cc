@@ -92,7 +92,8 @@ constexpr KindFacts kKinds[] = {
      "the session's ephemeral znodes and watches were removed; open a new "
      "session"},
     {"QuotaExceeded", ExitCode::kAnswered,
-     "quorate quota get shows the limits and the current usage"},
+     "quorate quota get shows the limits and the current usage of a quota, and "
+     "quorate du what takes the space"},
     {"UNIMPLEMENTED", ExitCode::kUnreachable,
      "the server at this address does not offer this service: pass brokers to "
      "--brokers and ensemble members to --endpoints"},

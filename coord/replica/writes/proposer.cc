@@ -342,10 +342,12 @@ absl::Status Proposer::CheckRoomAndWork(const tree::Request& request) {
 }
 
 absl::Status Proposer::Propose(consensus::Zxid zxid,
-                               const tree::Request& request, bool log_failure) {
-  tree::Prepared prepared = outstanding_.Prepare(zxid, request);
+                               const tree::Request& request,
+                               bool is_of_client) {
+  tree::Prepared prepared = outstanding_.Prepare(
+      zxid, request, is_of_client ? tree_limit_ : tree::SizeLimit());
   if (!prepared.status.ok()) {
-    if (!log_failure) return prepared.status;
+    if (!is_of_client) return prepared.status;
     prepared.txn = outstanding_.Fail(zxid, request, prepared);
   }
   Log(prepared.txn);
@@ -414,6 +416,7 @@ absl::Status Proposer::Move(const AttachSession& attach) {
 
 void Proposer::OnReport(MemberId member, const MemberReport& report) {
   directory_.Add(member, report, core_.now_ms());
+  tree_limit_ = directory_.TreeLimit(core_.configuration());
   // No earlier release can read a configuration with another limit.
   all_read_large_znodes_ =
       core_.configuration().limits().max_znode_bytes !=

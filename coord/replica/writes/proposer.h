@@ -102,6 +102,7 @@ class Proposer {
   // the data format up to date.
   void OnReport(MemberId member, const MemberReport& report);
   bool AllReadLargeZnodes() const { return all_read_large_znodes_; }
+  const tree::SizeLimit& tree_limit() const { return tree_limit_; }
 
   void SetDiskFull(bool full) { disk_full_ = full; }
 
@@ -125,9 +126,10 @@ class Proposer {
   absl::Status CheckRoomFairly(const tree::Request& request);
   // The same for a client's write, which also has to fit the WorkWindow.
   absl::Status CheckRoomAndWork(const tree::Request& request);
-  // Returns the request's error, if any. REQUIRES: CheckRoom() is OK.
+  // Returns the request's error, if any. Only a client's request is held to the
+  // tree's limit, and is logged if it fails. REQUIRES: CheckRoom() is OK.
   absl::Status Propose(consensus::Zxid zxid, const tree::Request& request,
-                       bool log_failure);
+                       bool is_of_client);
   // Proposes a txn that needs no check. REQUIRES: there is room for it.
   void Log(const tree::Txn& txn);
   // Moves the session to the connection, and logs that if it is a fenced one.
@@ -164,6 +166,7 @@ class Proposer {
   absl::btree_set<tree::SessionId> closing_;  // see tree::DrainSessionTxn
   Attachments attachments_;
   MemberDirectory directory_;
+  tree::SizeLimit tree_limit_;
   consensus::Zxid published_;  // the last proposal of PublishMembers()
   // Apart: however many write without a session, others can open one.
   RecentWrites recent_openings_;

@@ -267,6 +267,9 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
   response.set_leader_id(core.leader().value);
   response.set_from_leader(core.IsLeader());
   response.set_disk_full(replica.disk_full());
+  const replica::Counters counters = replica.counters();
+  response.set_tree_bytes(counters.tree_bytes);
+  response.set_max_tree_bytes(counters.max_tree_bytes);
   response.set_configuration(configuration.Describe());
   response.set_unsafe(core.IsUnsafe());
   for (const consensus::Member& member : configuration.members()) {

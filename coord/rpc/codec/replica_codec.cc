@@ -103,6 +103,7 @@ struct Putter {
       out.set_newest_format(m.report->newest_format);
       out.set_zookeeper_address(m.report->zookeeper_address);
       out.set_hides_zookeeper_port(m.report->hides_zookeeper_port);
+      out.set_max_tree_bytes(m.report->max_tree_bytes);
     }
     return absl::OkStatus();
   }
@@ -221,7 +222,7 @@ absl::StatusOr<Message> Take(const v1::SessionTouches& m) {
   }
   if (m.newest_format() != 0) {
     touches.report = {m.newest_format(), m.zookeeper_address(),
-                      m.hides_zookeeper_port()};
+                      m.hides_zookeeper_port(), m.max_tree_bytes()};
   }
   return Message(std::move(touches));
 }

@@ -80,6 +80,12 @@ function verdictOf({status, membership, peers}) {
   if (!status.serving) {
     return ['warn', 'Quorum, but this member does not serve', `${detail} ${status.impairment}`];
   }
+  const percent = Math.floor(100 * membership.tree_bytes / membership.max_tree_bytes);
+  if (Number(membership.max_tree_bytes) && percent >= 80) {
+    return [percent >= 99 ? 'bad' : 'warn', `Quorum, but the tree takes ${percent}\xa0% of its limit`,
+      'Writes that would exceed it are refused. Find what has grown with quorate du and delete it, ' +
+      `or give the voters more memory. The quorum survives ${count(spare, 'more failure')}.`];
+  }
   return spare === 0 ? ['warn', 'Quorum, with no failure to spare', detail] :
     ['good', `Quorum, survives ${count(spare, 'more failure')}`, detail];
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -85,6 +86,25 @@ absl::string_view Prefix(absl::string_view text, size_t max) {
   return text.substr(0, max);
 }
 
+std::vector<ErrorCode> OpErrors(const MultiRequest& multi, size_t failed,
+                                const absl::Status& why) {
+  std::vector<ErrorCode> errors(failed, ErrorCode::kOk);
+  errors.push_back(ErrorCodeOf(why));
+  errors.resize(multi.ops.size(), ErrorCode::kRuntimeInconsistency);
+  return errors;
+}
+
+// Clients read a failed check as a lost race, so a full tree is reported at the
+// first operation that has data.
+size_t FirstOpWithData(const MultiRequest& multi) {
+  const auto has_data = [](const MultiOpRequest& op) {
+    return std::holds_alternative<CreateRequest>(op) ||
+           std::holds_alternative<SetDataRequest>(op);
+  };
+  return static_cast<size_t>(std::ranges::find_if(multi.ops, has_data) -
+                             multi.ops.begin());
+}
+
 // Prepares one request: one method a kind, those of RequestChecker included.
 class Preparer {
  public:
@@ -112,13 +132,7 @@ class Preparer {
           },
           op);
       if (!checked.ok()) {
-        const size_t failed = txn.ops.size();
-        prepared_.op_errors.assign(multi.ops.size(),
-                                   ErrorCode::kRuntimeInconsistency);
-        for (size_t i = 0; i < failed; ++i) {
-          prepared_.op_errors[i] = ErrorCode::kOk;
-        }
-        prepared_.op_errors[failed] = ErrorCodeOf(checked.status());
+        prepared_.op_errors = OpErrors(multi, txn.ops.size(), checked.status());
         return checked.status();
       }
       txn.ops.push_back(*std::move(checked));
@@ -212,7 +226,33 @@ bool Outstanding::HasRoomFor(SessionId session, int64_t request_id,
          static_cast<int64_t>(kMaxRememberedResults);
 }
 
-Prepared Outstanding::Prepare(Zxid zxid, const Request& request) {
+absl::Status Outstanding::CheckGrowth(int64_t bytes,
+                                      const SizeLimit& limit) const {
+  if (bytes <= 0 || limit.max_bytes == 0) return absl::OkStatus();
+  const int64_t after = static_cast<int64_t>(state_.tree().FootprintBytes()) +
+                        growth_bytes_ + bytes;
+  if (std::cmp_less_equal(after, limit.max_bytes)) return absl::OkStatus();
+  return OverLimit(
+      "max_tree_bytes",
+      Error(ErrorCode::kQuotaExceeded, kRootPath,
+            absl::StrCat("the tree would take ", after,
+                         " bytes of memory, and --max-tree-bytes of member ",
+                         limit.member.value, " is ", limit.max_bytes,
+                         "; find what has grown with `quorate du` and delete "
+                         "it, or give the voters more memory")));
+}
+
+void Outstanding::OnApplied(Zxid zxid) {
+  pending_.DropUpTo(zxid);
+  requests_.DropUpTo(zxid);
+  while (!growths_.empty() && growths_.front().first <= zxid) {
+    growth_bytes_ -= growths_.front().second;
+    growths_.pop_front();
+  }
+}
+
+Prepared Outstanding::Prepare(Zxid zxid, const Request& request,
+                              const SizeLimit& limit) {
   const bool is_counted = IsCounted(request);
   QUORATE_CHECK(!is_counted || Classify(request.session, request.request_id) ==
                                    RequestState::kNew);
@@ -227,6 +267,13 @@ Prepared Outstanding::Prepare(Zxid zxid, const Request& request) {
   absl::StatusOr<TxnBody> body = std::visit(
       Preparer(zxid, request, session_status, pending_, checker, prepared),
       request.body);
+  const int64_t growth = body.ok() ? checker.growth_bytes() : 0;
+  if (const absl::Status fits = CheckGrowth(growth, limit); !fits.ok()) {
+    body = fits;
+    if (const auto* multi = std::get_if<MultiRequest>(&request.body)) {
+      prepared.op_errors = OpErrors(*multi, FirstOpWithData(*multi), fits);
+    }
+  }
   if (!body.ok()) {
     pending_.RollBack();
     prepared.status = body.status();
@@ -234,6 +281,8 @@ Prepared Outstanding::Prepare(Zxid zxid, const Request& request) {
     return prepared;
   }
   pending_.Keep();
+  if (growth != 0) growths_.emplace_back(zxid, growth);
+  growth_bytes_ += growth;
   if (std::holds_alternative<CreateSessionTxn>(*body)) {
     requests_.Add(zxid, request.session, 0);
   }

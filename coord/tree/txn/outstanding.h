@@ -28,11 +28,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "coord/tree/error.h"
+#include "coord/tree/footprint.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/pending_requests.h"
@@ -82,17 +85,17 @@ class Outstanding {
   // Checks `request`, and if it passes counts its txn as outstanding at `zxid`.
   // REQUIRES: zxids of the txns grow, and are after the state's; a session's
   // write that has a number is kNew.
-  Prepared Prepare(Zxid zxid, const Request& request);
+  // A request that would grow the tree beyond `limit` fails with QuotaExceeded
+  // at the root, which can have no other quota.
+  Prepared Prepare(Zxid zxid, const Request& request,
+                   const SizeLimit& limit = {});
 
   // After Prepare() has failed: the txn that gives the failure its place in the
   // log. The request's number counts as outstanding at `zxid`.
   Txn Fail(Zxid zxid, const Request& request, const Prepared& failed);
 
   // The state machine has applied all up to `zxid`.
-  void OnApplied(Zxid zxid) {
-    pending_.DropUpTo(zxid);
-    requests_.DropUpTo(zxid);
-  }
+  void OnApplied(Zxid zxid);
 
   // OK (always for none), or SessionExpired: also for a session that was never
   // open or is being closed.
@@ -102,6 +105,7 @@ class Outstanding {
   size_t size() const { return pending_.size() + requests_.size(); }
 
  private:
+  absl::Status CheckGrowth(int64_t bytes, const SizeLimit& limit) const;
   int64_t LastApplied(SessionId session) const;
   int64_t LastPrepared(SessionId session) const;
   // Counts the request's number, if it has one, as outstanding.
@@ -110,6 +114,9 @@ class Outstanding {
   const StateMachine& state_;
   PendingState pending_;
   PendingRequests requests_;
+  // What the outstanding txns add to the footprint, and the sum of that.
+  std::deque<std::pair<Zxid, int64_t>> growths_;
+  int64_t growth_bytes_ = 0;
 };
 
 }  // namespace quorate::tree

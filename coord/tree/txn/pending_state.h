@@ -73,6 +73,9 @@ class PendingState {
                                    absl::FunctionRef<bool(const Acl&)> holds,
                                    size_t& work) const;
 
+  // The ACLs of the applied state.
+  const AclTable& acls() const { return state_.tree().acls(); }
+
   // False: no request can meet a quota.
   bool MayHaveQuotas() const;
   QuotaUsage UsageOf(absl::string_view path);

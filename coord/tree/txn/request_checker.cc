@@ -17,6 +17,7 @@
 #include "coord/tree/acl.h"
 #include "coord/tree/due_nodes.h"
 #include "coord/tree/error.h"
+#include "coord/tree/footprint.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "coord/tree/quota.h"
@@ -195,6 +196,8 @@ absl::StatusOr<DeleteTxn> RequestChecker::operator()(const DeleteRequest& del) {
     return Error(ErrorCode::kNotEmpty, del.path,
                  absl::StrCat("it has ", node->num_children, " children"));
   }
+  growth_bytes_ -=
+      ZnodeFootprint(del.path, node->ephemeral_owner) + node->data_bytes;
   RemoveNode(del.path);
   return DeleteTxn{del.path};
 }
@@ -224,6 +227,7 @@ absl::StatusOr<SetDataTxn> RequestChecker::operator()(
   }
   node->version = *version;
   node->mtime_ms = request_.time_ms;
+  growth_bytes_ += size - node->data_bytes;
   node->data_bytes = size;
   if (!PathOfQuotaLimits(set.path).empty()) {
     node->limits = ParseQuotaLimits(set.data);
@@ -250,6 +254,7 @@ absl::StatusOr<SetAclTxn> RequestChecker::operator()(const SetAclRequest& set) {
   }
   const auto version = NextVersion(node->aversion, set.version, set.path);
   if (!version.ok()) return version.status();
+  CountAcl(*acl);
   node->aversion = *version;
   node->acl = std::make_shared<const Acl>(*acl);
   pending_.Put(set.path, *std::move(node));
@@ -451,6 +456,7 @@ void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   PendingNode node;
   node.acl = *parent.acl == txn.acl ? parent.acl
                                     : std::make_shared<const Acl>(txn.acl);
+  if (node.acl != parent.acl) CountAcl(txn.acl);
   pending_.Put(ParentPath(txn.path), std::move(parent));
   node.czxid = pending_.zxid();
   if (txn.restored) {
@@ -461,10 +467,16 @@ void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   node.ephemeral_owner = txn.ephemeral_owner;
   node.mtime_ms = request_.time_ms;
   node.data_bytes = static_cast<int64_t>(txn.data.size());
+  growth_bytes_ +=
+      ZnodeFootprint(txn.path, txn.ephemeral_owner) + node.data_bytes;
   if (!PathOfQuotaLimits(txn.path).empty()) {
     node.limits = ParseQuotaLimits(txn.data);
   }
   pending_.Put(txn.path, std::move(node));
+}
+
+void RequestChecker::CountAcl(const Acl& acl) {
+  if (!pending_.acls().Contains(acl)) growth_bytes_ += AclFootprint(acl);
 }
 
 void RequestChecker::RemoveNode(absl::string_view path) {

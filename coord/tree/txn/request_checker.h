@@ -45,7 +45,12 @@ class RequestChecker {
   absl::StatusOr<DeleteContainerTxn> operator()(
       const DeleteContainerRequest& del);
 
+  // At most how much the operations that have passed add to the tree's
+  // footprint.
+  int64_t growth_bytes() const { return growth_bytes_; }
+
  private:
+  void CountAcl(const Acl& acl);
   absl::StatusOr<PendingNode> FindNode(absl::string_view path) const;
   // The same, but tells apart what is no path at all. Whatever exists has a
   // valid one, so that only the others have to be looked at.
@@ -64,6 +69,7 @@ class RequestChecker {
   PendingState& pending_;
   std::vector<std::string>& over_soft_quota_;
   size_t& subtree_work_;
+  int64_t growth_bytes_ = 0;
 };
 
 }  // namespace quorate::tree

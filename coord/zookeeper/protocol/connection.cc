@@ -62,8 +62,8 @@ void ReplicaInput::MoveInto(replica::Replica& replica) {
 std::optional<replica::ConnectionId> ConnectionContext::NextWaiting() const {
   if (waiting.empty()) return std::nullopt;
   const size_t quarters = waiting.IsFrontSmall() ? 5 : 4;
-  if (stats.outstanding_bytes >= kMaxOutstandingBytes / 4 * quarters ||
-      arriving_bytes >= kMaxArrivingBytes / 4 * quarters) {
+  if (stats.outstanding_bytes >= max_outstanding_bytes / 4 * quarters ||
+      arriving_bytes >= max_arriving_bytes / 4 * quarters) {
     return std::nullopt;
   }
   return waiting.front();
@@ -146,7 +146,7 @@ bool Connection::Reserve(size_t frame_bytes, size_t arrived_bytes) {
   context_.waiting.Add(id_, std::max(frame_bytes, least), context_.now_ms());
   if (context_.NextWaiting() != id_) return false;
   size_t bytes = frame_bytes;
-  if (context_.arriving_bytes < ConnectionContext::kMaxArrivingBytes / 2) {
+  if (context_.arriving_bytes < context_.max_arriving_bytes / 2) {
     bytes =
         std::min(bytes, std::max(WaitingLine::kSmallBytes, 2 * arrived_bytes));
   }
@@ -194,9 +194,9 @@ void Connection::Reclaim(
                                holder.stalled_ms, " ms")));
         });
   };
-  reclaim(std::move(senders), ConnectionContext::kMaxArrivingBytes,
+  reclaim(std::move(senders), context.max_arriving_bytes,
           context.arriving_bytes, "arriving_frames");
-  reclaim(std::move(readers), ConnectionContext::kMaxOutstandingBytes,
+  reclaim(std::move(readers), context.max_outstanding_bytes,
           context.stats.outstanding_bytes, "waiting_requests");
 }
 

@@ -53,12 +53,12 @@ struct ReplicaInput {
 // What the connections of one port share.
 struct ConnectionContext {
   // The port is full while all unanswered requests together take more memory.
-  static constexpr size_t kMaxOutstandingBytes = size_t{64} << 20;
+  size_t max_outstanding_bytes = size_t{64} << 20;
   // The same for large frames that have begun to arrive.
-  static constexpr size_t kMaxArrivingBytes = size_t{128} << 20;
+  size_t max_arriving_bytes = size_t{128} << 20;
 
   bool IsFull() const {
-    return stats.outstanding_bytes >= kMaxOutstandingBytes;
+    return stats.outstanding_bytes >= max_outstanding_bytes;
   }
   // Returns a connection that has waited for capacity, and can Read() now.
   std::optional<replica::ConnectionId> NextWaiting() const;

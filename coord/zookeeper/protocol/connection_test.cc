@@ -246,7 +246,7 @@ TEST_F(ConnectionTest, ALargeFrameArrivesOnlyWhenMemoryIsReservedForIt) {
                                 .String(std::string(900'000, 'd'))
                                 .Int(-1)
                                 .Bytes();
-  client.context.arriving_bytes = ConnectionContext::kMaxArrivingBytes;
+  client.context.arriving_bytes = client.context.max_arriving_bytes;
   EXPECT_EQ(Ask(Create("/small")).error, 0);
   client.Send(frame.substr(0, 20'000));
   EXPECT_TRUE(client.connection.is_stalled());
@@ -311,7 +311,7 @@ TEST_F(CrowdedPortTest, UploadsThatHaveJustBegunHoldLittle) {
 TEST_F(CrowdedPortTest, AFrozenUploadIsClosedWhenALargeOneWaits) {
   const std::string frame = Set(10'000'000);
   const absl::string_view most(frame.data(), 9'000'000);
-  while (context.arriving_bytes < ConnectionContext::kMaxArrivingBytes) {
+  while (context.arriving_bytes < context.max_arriving_bytes) {
     Open().Read(most);
     context.now_us += 1'000;
   }

@@ -5,6 +5,7 @@
 
 #include "coord/replica/error.h"
 #include "coord/tree/node_kind.h"
+#include "coord/tree/path.h"
 
 namespace quorate::zookeeper {
 namespace {
@@ -47,12 +48,21 @@ void WriteStat(const tree::Stat& stat, JuteWriter& out) {
               stat.num_children, AsLong(stat.pzxid));
 }
 
+// A full tree can meet any client. Those from before ZooKeeper 3.7 do not know
+// QuotaExceeded, and kazoo gives up its session over an unknown code.
+tree::ErrorCode PortableCode(tree::ErrorCode code, const absl::Status& status) {
+  const bool is_tree_full = code == tree::ErrorCode::kQuotaExceeded &&
+                            tree::ErrorPathOf(status) == tree::kRootPath;
+  return is_tree_full ? tree::ErrorCode::kSystemError : code;
+}
+
 int32_t ErrorOf(const absl::Status& status) {
   if (status.ok()) return 0;
   const bool is_bad =
       replica::ErrorKindOf(status) == replica::ErrorKind::kBadRequest;
-  return static_cast<int32_t>(is_bad ? tree::ErrorCode::kBadArguments
-                                     : tree::ErrorCodeOf(status));
+  return static_cast<int32_t>(
+      is_bad ? tree::ErrorCode::kBadArguments
+             : PortableCode(tree::ErrorCodeOf(status), status));
 }
 
 void WriteOpHeader(Opcode opcode, bool done, int32_t error, JuteWriter& out) {
@@ -88,6 +98,7 @@ Opcode ResultOpcode(Opcode op) {
 
 struct BodyWriter {
   const ReplyForm& form;
+  const absl::Status& status;
   JuteWriter& out;
 
   void operator()(std::monostate) const { out.Raw(form.body); }
@@ -99,7 +110,9 @@ struct BodyWriter {
       return WriteTxnResult(form.opcode, result, out);
     for (size_t i = 0; i < result.multi.size(); ++i) {
       if (result.error != tree::ErrorCode::kOk) {
-        WriteFailedOp(static_cast<int32_t>(result.multi[i].error), out);
+        WriteFailedOp(
+            static_cast<int32_t>(PortableCode(result.multi[i].error, status)),
+            out);
         continue;
       }
       const Opcode opcode = ResultOpcode(form.ops[i]);
@@ -191,7 +204,8 @@ void EncodeReply(const ReplyForm& form, consensus::Zxid zxid,
       form.opcode == Opcode::kAuth || form.opcode == Opcode::kSasl;
   FrameWriter frame(out.tail());
   frame.Numbers(form.xid, AsLong(is_login ? consensus::Zxid() : zxid), error);
-  if (error == 0) std::visit(BodyWriter{form, frame}, reply.result);
+  if (error == 0)
+    std::visit(BodyWriter{form, reply.status, frame}, reply.result);
   // The Java client reads a token whatever the error is.
   if (error != 0 && form.opcode == Opcode::kSasl) frame.Null();
 }

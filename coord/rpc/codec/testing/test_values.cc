@@ -346,7 +346,7 @@ class Maker {
         for (size_t i = Some(); i > 0; --i) {
           touches.touches.push_back({.session = {I64()}, .attachment = U64()});
         }
-        touches.report = {U32(), Text(), true};
+        touches.report = {U32(), Text(), true, uint64_t{1} << 40};
         return touches;
       }
       default:

@@ -40,7 +40,8 @@ void AddHealthVerb(CommandLine& line, Context& context) {
   line.AddVerb(
           "health",
           "exit with 0 only if a quorum answers in time. It also fails if "
-          "the endpoints belong to different ensembles, if a related "
+          "the tree is full, if the endpoints belong to different ensembles, "
+          "if a related "
           "ensemble runs, or if a machine that lost its disk does not vote "
           "yet and no other voter can be spared")
       .Example("quorate health --timeout 2s")

@@ -1,5 +1,8 @@
 #include "tools/quorate/verbs/member/write_check.h"
 
+#include <cstdint>
+#include <string>
+
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
@@ -8,6 +11,7 @@
 #include "coord/client/types.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/failure.h"
+#include "tools/common/text.h"
 
 namespace quorate::tools {
 namespace {
@@ -28,6 +32,30 @@ bool IsMajorityUpToDate(const coord::v1::MembersResponse& all) {
   return balance > 0;
 }
 
+absl::Status CheckTreeSize(const coord::v1::MembersResponse& all,
+                           const Console& console) {
+  constexpr uint64_t kWarningPercent = 80;
+  // Refusals begin when the next write does not fit, just below the limit.
+  constexpr uint64_t kFullPercent = 99;
+  constexpr char kAdvice[] =
+      "find what has grown with quorate du and delete it, or give the voters "
+      "more memory";
+  if (all.max_tree_bytes() == 0) return absl::OkStatus();
+  const uint64_t percent = 100 * all.tree_bytes() / all.max_tree_bytes();
+  if (percent < kWarningPercent) return absl::OkStatus();
+  const std::string usage =
+      absl::StrCat("the tree takes ", percent, " % of its limit of ",
+                   FormatBytes(all.max_tree_bytes()), " (--max-tree-bytes)");
+  if (percent >= kFullPercent && all.from_leader()) {
+    return WithHint(
+        KindError(absl::StatusCode::kResourceExhausted, "QuotaExceeded",
+                  usage + ", and writes that do not fit are refused"),
+        kAdvice);
+  }
+  console.Warn(absl::StrCat(usage, "; ", kAdvice));
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::Status CheckWritesAreStored(Context& context) {
@@ -44,6 +72,7 @@ absl::Status CheckWritesAreStored(Context& context) {
                          "session can be opened")),
         kMakeRoom);
   }
+  RETURN_IF_ERROR(CheckTreeSize(all, context.console()));
   if (all.from_leader() && IsMajorityUpToDate(all)) return absl::OkStatus();
   // A check changes nothing, and even its refusal goes through the log.
   const absl::Status stored = admin->Write(client::Check{"/"}).status();

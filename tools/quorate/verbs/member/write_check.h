@@ -8,8 +8,9 @@
 
 namespace quorate::tools {
 
-// Returns an error, with advice, if full or hung disks stop all writes. It
-// writes to the log only if a majority of the voters is behind the leader.
+// Returns an error, with advice, if full or hung disks stop all writes, or if
+// the tree is full. It warns of a tree that is nearly full. It writes to the
+// log only if a majority of the voters is behind the leader.
 absl::Status CheckWritesAreStored(Context& context);
 
 }  // namespace quorate::tools
