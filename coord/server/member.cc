@@ -143,6 +143,10 @@ Member::Failure Member::Start(
     return {ExitCode::kCannotListen,
             absl::StrCat("--zookeeper-listen: ", s.message())};
   }
+  if (absl::Status s = StartZooKeeperHttp(); !s.ok()) {
+    return {ExitCode::kCannotListen,
+            absl::StrCat("--zookeeper-metrics-listen: ", s.message())};
+  }
   watchdog_ = std::make_unique<Watchdog>(*files_, settings_.directory,
                                          *replica_, logger_);
   StartThreads();
@@ -155,7 +159,8 @@ absl::Status Member::StartHttp() {
   const absl::StatusOr<HostPort> address =
       ParseHostPort(settings_.metrics_address);
   if (!address.ok()) return address.status();
-  HttpServer::Handlers handlers = monitor_.Handlers();
+  HttpServer::Handlers handlers =
+      monitor_.AdminHandlers(settings_.zookeeper.has_value());
   handlers.merge(page_.Handlers());
   absl::StatusOr<std::unique_ptr<HttpServer>> http =
       HttpServer::Start(*address, std::move(handlers), gatekeeper_);
@@ -164,6 +169,26 @@ absl::Status Member::StartHttp() {
   const HostPort bound = {address->host, static_cast<uint16_t>(http_->port())};
   logger_.Log(LogLevel::kInfo, "metrics listening",
               {{"address", bound.ToString()}});
+  return absl::OkStatus();
+}
+
+absl::Status Member::StartZooKeeperHttp() {
+  if (const auto& address = settings_.zookeeper_metrics_address) {
+    ASSIGN_OR_RETURN(zookeeper_metrics_,
+                     HttpServer::Start(*address, monitor_.MetricsHandlers(),
+                                       open_gatekeeper_));
+  }
+  if (!settings_.zookeeper_admin_address) return absl::OkStatus();
+  // Servers that share a machine often all have the default port.
+  auto admin = HttpServer::Start(
+      *settings_.zookeeper_admin_address,
+      monitor_.AdminHandlers(/*has_zookeeper_port=*/true), open_gatekeeper_);
+  if (admin.ok()) {
+    zookeeper_admin_ = *std::move(admin);
+  } else {
+    logger_.Log(LogLevel::kWarn, "starting without --zookeeper-admin-listen",
+                {{"why", admin.status().message()}});
+  }
   return absl::OkStatus();
 }
 

@@ -77,6 +77,7 @@ class Member : private rpc::DeliverySink {
 
  private:
   absl::Status StartHttp();
+  absl::Status StartZooKeeperHttp();
   absl::StatusOr<replica::Recovered> LoadState();
   absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
   void WarnOfStaticMembership(const consensus::Core& core);
@@ -105,6 +106,8 @@ class Member : private rpc::DeliverySink {
   const std::unique_ptr<storage::FileSystem> files_;
   const GrpcLog grpc_log_;
   Gatekeeper gatekeeper_;
+  // ZooKeeper's monitoring ports ask for no certificate.
+  Gatekeeper open_gatekeeper_{nullptr, logger_};
   Timings timings_;
   EventLog events_;
   Monitor monitor_;
@@ -123,6 +126,8 @@ class Member : private rpc::DeliverySink {
 
   // In the order of their making.
   std::unique_ptr<HttpServer> http_;
+  std::unique_ptr<HttpServer> zookeeper_metrics_;
+  std::unique_ptr<HttpServer> zookeeper_admin_;
   std::unique_ptr<storage::MemberStorage> storage_;
   std::unique_ptr<ReplicaThread> replica_;
   std::unique_ptr<Disk> disk_;

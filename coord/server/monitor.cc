@@ -17,6 +17,7 @@
 #include "coord/runtime/process_stats.h"
 #include "coord/server/metrics.h"
 #include "coord/server/replica_facts.h"
+#include "coord/zookeeper/monitoring.h"
 
 namespace quorate::server {
 namespace {
@@ -62,11 +63,33 @@ void Monitor::Post(rpc::ReplicaHost::Work work) {
   if (host_ != nullptr) host_->Post(std::move(work));
 }
 
-HttpServer::Handlers Monitor::Handlers() {
+HttpServer::Handlers Monitor::MetricsHandlers() {
   return {{"/metrics", [this](const HttpQuery&) { return Metrics(); }},
           {"/livez", [this](const HttpQuery&) { return Live(); }},
-          {"/readyz", [this](const HttpQuery&) { return Ready(); }},
-          {"/commands/ruok", [this](const HttpQuery&) { return AreYouOk(); }}};
+          {"/readyz", [this](const HttpQuery&) { return Ready(); }}};
+}
+
+HttpServer::Handlers Monitor::AdminHandlers(bool has_zookeeper_port) {
+  HttpServer::Handlers handlers = MetricsHandlers();
+  handlers.insert(
+      {"/commands/ruok", [this](const HttpQuery&) { return AreYouOk(); }});
+  if (!has_zookeeper_port) return handlers;
+  for (const zookeeper::AdminCommand& command : zookeeper::AdminCommands()) {
+    for (const std::string& name : command.names) {
+      // As in ZooKeeper, only the key "error" reports a failure.
+      handlers["/commands/" + name] = [this, command](const HttpQuery&) {
+        return HttpAnswer{200, command.Answer(Describe(command.word)),
+                          "application/json"};
+      };
+    }
+  }
+  return handlers;
+}
+
+std::optional<zookeeper::Summaries> Monitor::Describe(const std::string& word) {
+  const absl::MutexLock lock(&mutex_);
+  if (zookeeper_ == nullptr) return std::nullopt;
+  return zookeeper_->Describe(word);
 }
 
 // What ZooKeeper's admin server answers, for probes that expect it.
@@ -99,7 +122,12 @@ HttpAnswer Monitor::Metrics() {
       free.ok()) {
     input.disk_free_bytes = *free;
   }
-  return {200, RenderMetrics(input)};
+  std::string text = RenderMetrics(input);
+  if (input.replica && input.zookeeper) {
+    if (const auto all = Describe("mntr"))
+      text += zookeeper::RenderMetrics(*all);
+  }
+  return {200, std::move(text)};
 }
 
 HttpAnswer Monitor::Live() {

@@ -1,11 +1,12 @@
-// Monitor: what /metrics, /livez and /readyz answer, while the parts that they
-// ask come and go.
+// Monitor: what /metrics, /commands/, /livez and /readyz answer, while the
+// parts that they ask come and go.
 //
 // Thread-safe.
 
 #ifndef QUORATE_COORD_SERVER_MONITOR_H_
 #define QUORATE_COORD_SERVER_MONITOR_H_
 
+#include <optional>
 #include <string>
 
 #include "absl/base/thread_annotations.h"
@@ -41,11 +42,14 @@ class Monitor {
   // Returns when none of them is in use any more.
   void Detach(absl::string_view phase);
 
-  HttpServer::Handlers Handlers();
+  HttpServer::Handlers MetricsHandlers();
+  // The same, and /commands/.
+  HttpServer::Handlers AdminHandlers(bool has_zookeeper_port);
   // Drops `work` unless the member runs.
   void Post(rpc::ReplicaHost::Work work);
 
  private:
+  std::optional<zookeeper::Summaries> Describe(const std::string& word);
   HttpAnswer Metrics();
   HttpAnswer Live();
   HttpAnswer Ready();

@@ -12,6 +12,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/replica/options.h"
+#include "coord/runtime/host_port.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/tls/credentials.h"
 #include "coord/storage/write_ahead_log.h"
@@ -31,6 +32,8 @@ struct Settings {
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
   std::optional<zookeeper::PortOptions> zookeeper;
+  std::optional<HostPort> zookeeper_admin_address;
+  std::optional<HostPort> zookeeper_metrics_address;
   bool zookeeper_clients_only = false;
   zookeeper::importer::Directories from_zookeeper;  // may be empty
   uint32_t import_max_znode_bytes = 0;  // 0: the founders' limit stands

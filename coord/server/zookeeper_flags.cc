@@ -1,6 +1,7 @@
 #include "coord/server/zookeeper_flags.h"
 
 #include <cstdlib>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,6 +23,8 @@ constexpr char kSaslUsers[] = "--zookeeper-sasl-users";
 constexpr char kTls[] = "--zookeeper-tls";
 constexpr char kTlsCert[] = "--zookeeper-tls-cert";
 constexpr char kSecureListen[] = "--zookeeper-secure-listen";
+constexpr char kAdminListen[] = "--zookeeper-admin-listen";
+constexpr char kMetricsListen[] = "--zookeeper-metrics-listen";
 constexpr char kSuperUsers[] = "--super-users";
 constexpr char kRequireLogin[] = "--zookeeper-require-login";
 constexpr char kKeytab[] = "--zookeeper-keytab";
@@ -40,6 +43,15 @@ absl::Status CheckDigest(absl::string_view digest) {
   return FlagError(kSuperDigest,
                    "expected USER:HASH, where HASH is the output of: printf "
                    "USER:PASSWORD | openssl sha1 -binary | base64");
+}
+
+absl::Status ReadHttpAddress(const char* flag, const std::string& text,
+                             std::optional<HostPort>& address) {
+  if (text.empty() || text == "off") return absl::OkStatus();
+  const absl::StatusOr<HostPort> parsed = ParseHostPort(text);
+  if (!parsed.ok()) return FlagError(flag, parsed.status().message());
+  address = *parsed;
+  return absl::OkStatus();
 }
 
 bool IsLoginScheme(absl::string_view scheme) {
@@ -194,7 +206,17 @@ void ZooKeeperFlags::AddMoveFlags(ServerFlags& line) {
       .Flag("--zookeeper-standalone", &options_.appears_standalone,
             "While this is the only member, report the mode standalone and "
             "leave /zookeeper/config empty.",
-            /*negatable=*/true);
+            /*negatable=*/true)
+      .Option(kAdminListen, &admin_listen_, "HOST:PORT [off]",
+              "Serve the read-only /commands/ of ZooKeeper's AdminServer on "
+              "this address, to anyone and without TLS. If the port is taken, "
+              "the member starts without it.")
+      .Option(kMetricsListen, &metrics_listen_, "HOST:PORT [off]",
+              "Serve /metrics on this address, to anyone and without TLS, like "
+              "metricsProvider.httpPort. Unlike --metrics, it shows no status "
+              "page and no znodes.")
+      .Needs(kAdminListen, kListen)
+      .Needs(kMetricsListen, kListen);
   line.AddNumber("--from-zookeeper-max-znode-bytes",
                  {&import_max_znode_bytes_, consensus::kDefaultZnodeBytes,
                   consensus::kMaxZnodeBytes},
@@ -316,6 +338,10 @@ absl::Status ZooKeeperFlags::Finish(Settings& settings) {
   const absl::StatusOr<HostPort> listen = ParseHostPort(listen_);
   if (!listen.ok()) return FlagError(kListen, listen.status().message());
   options_.address = *listen;
+  RETURN_IF_ERROR(ReadHttpAddress(kAdminListen, admin_listen_,
+                                  settings.zookeeper_admin_address));
+  RETURN_IF_ERROR(ReadHttpAddress(kMetricsListen, metrics_listen_,
+                                  settings.zookeeper_metrics_address));
 
   ASSIGN_OR_RETURN(settings.replica.zookeeper_address,
                    PublishedAddress(settings));

@@ -36,6 +36,8 @@ class ZooKeeperFlags {
   std::string client_auth_;
   TlsFiles certificates_;
   std::string secure_listen_;
+  std::string admin_listen_;
+  std::string metrics_listen_;
   std::string super_users_;
   std::string required_;
   std::string ensemble_names_;

@@ -113,6 +113,15 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return stats.get();
   }
 
+  std::optional<Summaries> Describe(const std::string& word) override {
+    const auto answer = std::make_shared<std::promise<Summaries>>();
+    std::future<Summaries> result = answer->get_future();
+    Collect(word, [answer](const Summaries& all) { answer->set_value(all); });
+    if (result.wait_for(std::chrono::seconds(2)) != std::future_status::ready)
+      return std::nullopt;
+    return result.get();
+  }
+
   void Deliver(std::vector<replica::Delivery> deliveries) override {
     if (deliveries_.Push(std::move(deliveries))) {
       asio::post(io_, [this] { DeliverQueued(); });
@@ -362,13 +371,21 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     } else if (word == "crst") {
       for (const auto& [id, each] : clients_) each->connection().ResetStats();
     }
-    host_.Post([this, word, id = client.id()](replica::Replica& replica) {
-      asio::post(io_, [this, word, id,
+    Collect(word, [this, word, id = client.id()](const Summaries& all) {
+      if (const auto asker = Find(id)) {
+        asker->AnswerWord(AnswerWord(word, all.replica, all.port));
+      }
+    });
+  }
+
+  // Calls `then` on the port's thread. Thread-safe.
+  void Collect(const std::string& word,
+               const std::function<void(const Summaries&)>& then) {
+    host_.Post([this, word, then](replica::Replica& replica) {
+      asio::post(io_, [this, word, then,
                        summary = ReplicaSummary(replica, word,
                                                 options_.appears_standalone)] {
-        if (const auto asker = Find(id)) {
-          asker->AnswerWord(AnswerWord(word, summary, Summarize(word)));
-        }
+        then({summary, Summarize(word)});
       });
     });
   }
@@ -398,14 +415,14 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       summary.max_open_files = files.rlim_cur;
     }
     if (word == "envi") summary.environment = environment_;
-    if (word == "conf" || word == "dirs")
+    if (word == "conf" || word == "dirs" || word == "stat")
       summary.directory_bytes = BytesOfFilesIn(options_.directory);
     if (word != "stat" && word != "cons" && word != "dump") return summary;
     for (const auto& [id, client] : clients_) {
       const Connection& connection = client->connection();
-      summary.clients.push_back({ToString(client->peer()),
-                                 connection.outstanding(),
-                                 client->accepted_ms(), connection.stats()});
+      summary.clients.push_back(
+          {ToString(client->peer()), connection.outstanding(),
+           client->accepted_ms(), connection.stats(), client->uses_tls()});
     }
     std::ranges::sort(summary.clients, {}, &ClientSummary::address);
     return summary;

@@ -23,6 +23,7 @@
 #include "coord/runtime/logger.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/zookeeper/protocol/stats.h"
+#include "coord/zookeeper/protocol/words.h"
 #include "coord/zookeeper/sasl.h"
 
 namespace quorate::zookeeper {
@@ -66,6 +67,11 @@ struct PortOptions {
   int64_t idle_timeout_ms = 10'000;
 };
 
+struct Summaries {
+  ReplicaSummary replica;
+  PortSummary port;
+};
+
 class Port : public rpc::DeliverySink {
  public:
   // The last three arguments must outlive the port.
@@ -83,6 +89,9 @@ class Port : public rpc::DeliverySink {
   virtual int port() const = 0;
   // Returns nullopt if the port's thread does not answer in time.
   virtual std::optional<Stats> stats() = 0;
+  // Returns what the four-letter word would report, or nullopt in the same
+  // case.
+  virtual std::optional<Summaries> Describe(const std::string& word) = 0;
 
   // Follows the ensemble's max_znode_bytes.
   virtual void SetMaxFrameBytes(size_t bytes) = 0;

@@ -37,6 +37,7 @@ PROGRAMS = [
         "import_test": [],
         "logins_test": [],
         "memory_test": [],
+        "monitoring_test": [],
         "move_test": [],
         "secured_test": ["Verdicts.java"],
         "tls_test": [],

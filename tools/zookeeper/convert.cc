@@ -26,6 +26,7 @@
 #include "tools/zookeeper/export.h"
 #include "tools/zookeeper/java_syntax.h"
 #include "tools/zookeeper/logins.h"
+#include "tools/zookeeper/monitoring.h"
 #include "tools/zookeeper/running_server.h"
 #include "tools/zookeeper/servers.h"
 #include "tools/zookeeper/settings.h"
@@ -176,6 +177,8 @@ absl::StatusOr<Plan> PlanConversion(
   const Account owner = AccountFor(options.directory);
   Plan plan = {.options = std::move(options)};
   RETURN_IF_ERROR(ConvertFiles(owner, plan));
+  // With --jvm-flags, the server that runs here may be another one.
+  if (plan.options.jvm_flags.empty()) DropUnusedAdminPort(plan);
   // A learner gets its data from the ensemble.
   if (plan.is_voter) CheckData(progress, plan);
   CheckReadable(owner, plan);

@@ -180,6 +180,28 @@ TEST_F(ConvertTest, AParticipantKeepsItsIdPortsAndBounds) {
   }
 }
 
+TEST_F(ConvertTest, MonitoringKeepsItsPortsAndGainsNoAccess) {
+  const std::string lines = absl::StrCat(
+      kThree, "metricsProvider.className=a.PrometheusMetricsProvider\n");
+  EXPECT_THAT(Breaks(lines, "-Dcom.sun.management.jmxremote.port=9999"),
+              IsEmpty());
+  EXPECT_EQ(Flag("zookeeper-metrics-listen"), "0.0.0.0:7000");
+  EXPECT_EQ(Flag("zookeeper-admin-listen"), "0.0.0.0:8080");
+  EXPECT_EQ(Flag("metrics"), "unset");
+  EXPECT_THAT(Report(), HasSubstr("JMX on port 9999: it goes away"));
+
+  ASSERT_TRUE(
+      Run(lines + "admin.serverAddress=::1", "-Dzookeeper.admin.serverPort=81")
+          .ok());
+  EXPECT_EQ(Flag("zookeeper-admin-listen"), "[::1]:81");
+  for (const char* line :
+       {"admin.enableServer=false", "admin.forceHttps=true"}) {
+    ASSERT_TRUE(Run(lines + line).ok());
+    EXPECT_EQ(Flag("zookeeper-admin-listen"), "unset") << line;
+  }
+  EXPECT_THAT(Report(), HasSubstr("port 8080 goes away"));
+}
+
 TEST_F(ConvertTest, ObserversJoinAndIdZeroIsMapped) {
   std::string servers = "server.0=z:1:2:participant;0.0.0.0:2181\n";
   for (int id = 1; id <= 5; ++id)

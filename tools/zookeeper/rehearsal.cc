@@ -58,6 +58,8 @@ absl::Status MoveToSparePorts(int32_t offset, Plan& trial) {
     local.push_back({"127.0.0.1", port.port()});
   }
   Override(trial, "metrics", local[0].ToString());
+  Override(trial, "zookeeper-admin-listen", "off");
+  Override(trial, "zookeeper-metrics-listen", "off");
   Override(trial, "zookeeper-listen", local[1].ToString());
   if (trial.plain_port && trial.secure_port)
     Override(trial, "zookeeper-secure-listen", local[2].ToString());

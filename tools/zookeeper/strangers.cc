@@ -53,16 +53,6 @@ bool ReadsByGrpc(const HostPort& address) {
       .ok();
 }
 
-bool ReadsByHttp(const std::string& address) {
-  const absl::StatusOr<HostPort> port = server::ParseHostPort(address);
-  return port.ok() &&
-         absl::StrContains(
-             Probe::Exchange(
-                 {*port},
-                 "GET /api/znode?path=/zookeeper/config HTTP/1.0\r\n\r\n"),
-             "data_base64");
-}
-
 }  // namespace
 
 void CompareStrangers(const Plan& trial, Plan& plan) {
@@ -84,8 +74,6 @@ void CompareStrangers(const Plan& trial, Plan& plan) {
                           "ZooKeeper does not allow");
   };
   report(absl::StrCat("port ", plan.address.port), ReadsByGrpc(trial.address));
-  if (!plan.Get("metrics").empty())
-    report("the metrics port", ReadsByHttp(trial.Get("metrics")));
 }
 
 }  // namespace quorate::tools::zk

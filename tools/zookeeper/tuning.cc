@@ -15,9 +15,9 @@
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/replica/writes/txn_bound.h"
-#include "coord/runtime/host_port.h"
 #include "coord/runtime/server_flags.h"
 #include "tools/common/failure.h"
+#include "tools/zookeeper/monitoring.h"
 
 namespace quorate::tools::zk {
 namespace {
@@ -70,8 +70,6 @@ constexpr char kOnlyFlag[] =
     "ZooKeeper ignores this in zoo.cfg too; it works only as a flag of the JVM";
 
 constexpr Reason kReasons[] = {
-    {"admin.",
-     "there is no admin server; the flag metrics opens a status page"},
     {"autopurge.", kOwnSnapshots},
     {"snapCount", kOwnSnapshots},
     {"snapSizeLimitInKb", kOwnSnapshots},
@@ -168,32 +166,6 @@ void ConvertWords(Settings& settings, bool has_read_only_mode, Plan& plan) {
       absl::StrJoin(std::set<std::string>(words.begin(), words.end()), ","));
 }
 
-// Only on ZooKeeper's own port: any other may be taken.
-absl::Status ConvertMetrics(Settings& settings, Plan& plan) {
-  if (!absl::EndsWith(settings.Take("metricsProvider.className").value_or(""),
-                      ".PrometheusMetricsProvider")) {
-    return absl::OkStatus();
-  }
-  ASSIGN_OR_RETURN(const int32_t port,
-                   settings.TakeNumber("metricsProvider.httpPort", 7000));
-  const server::HostPort address = {
-      settings.Take("metricsProvider.httpHost").value_or("0.0.0.0"),
-      static_cast<uint16_t>(port)};
-  if (address.port != port || !server::ParseHostPort(address.ToString()).ok())
-    return UsageError(
-        "metricsProvider: expected a valid httpHost and httpPort");
-  plan.Set("metricsProvider.httpPort", "metrics", address.ToString());
-  plan.Add(Verdict::kWarning, "metricsProvider.className",
-           "Quorate's metrics have other names, and their port also serves a "
-           "status page");
-  if (!plan.Get("tls-cert").empty()) {
-    plan.Add(
-        Verdict::kWarning, "metricsProvider.httpPort",
-        "with TLS between the members, Prometheus needs a certificate too");
-  }
-  return absl::OkStatus();
-}
-
 const char* ReasonToIgnore(absl::string_view name) {
   absl::ConsumePrefix(&name, "-Dzookeeper.");
   for (const Reason& reason : kReasons) {
@@ -213,7 +185,7 @@ absl::Status ConvertTuning(Settings& settings, Plan& plan) {
     plan.Set("readonlymode.enabled", "zookeeper-read-only", "true");
   ConvertWords(settings, has_read_only_mode, plan);
   plan.Set("the way back", "zookeeper-derived-passwords", "true");
-  RETURN_IF_ERROR(ConvertMetrics(settings, plan));
+  RETURN_IF_ERROR(ConvertMonitoring(settings, plan));
   for (const Risk& risk : kRisks) {
     const Settings::Value value = settings.TakeProperty(risk.key);
     if (!value) continue;

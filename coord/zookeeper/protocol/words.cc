@@ -16,13 +16,6 @@
 namespace quorate::zookeeper {
 namespace {
 
-// Clients choose their features by the ZooKeeper release at the start.
-std::string Version(const PortSummary& port) {
-  return absl::StrCat(
-      "3.8.0-quorate-", port.release, ", built on ",
-      absl::FormatTime("%m/%d/%Y %H:%M UTC", port.built, absl::UTCTimeZone()));
-}
-
 std::string Summary(const ReplicaSummary& replica, const Stats& stats) {
   return absl::StrFormat(
       "Latency min/avg/max: %d/%.4f/%d\nReceived: %d\nSent: %d\n"
@@ -73,86 +66,37 @@ std::string ConnectionsDump(const PortSummary& port) {
   return text;
 }
 
-void AddLine(std::string& text, absl::string_view key,
-             const absl::AlphaNum& value) {
-  absl::StrAppend(&text, "zk_", key, "\t", value, "\n");
-}
-
 std::string PeerState(const std::string& mode) {
   if (mode == "leader") return "leading - broadcast";
   if (mode == "follower") return "following - broadcast";
   return mode == "observer" ? "observing - broadcast" : "looking";
 }
 
-std::string Traffic(const Stats& stats) {
-  std::string text;
-  AddLine(text, "bytes_received_count", stats.received_bytes);
-  AddLine(text, "response_bytes", stats.sent_bytes);
-  AddLine(text, "connection_request_count", stats.handshakes);
-  AddLine(text, "connection_rejected", stats.refused_connections);
-  AddLine(text, "auth_failed_count", stats.failed_logins);
+void AddTraffic(const Stats& stats, std::vector<Figure>& table) {
+  using enum Figure::Kind;
+  table.insert(table.end(),
+               {{"bytes_received_count", stats.received_bytes, kCounter},
+                {"response_bytes", stats.sent_bytes, kCounter},
+                {"connection_request_count", stats.handshakes, kCounter},
+                {"connection_rejected", stats.refused_connections, kCounter},
+                {"auth_failed_count", stats.failed_logins}});
   for (const auto& [name, latency] :
        {std::pair("readlatency", stats.read_latency),
         std::pair("updatelatency", stats.update_latency)}) {
-    AddLine(text, absl::StrCat("avg_", name),
-            absl::StrFormat("%.4f", latency.AverageMs()));
-    AddLine(text, absl::StrCat("min_", name), latency.min_us / 1000);
-    AddLine(text, absl::StrCat("max_", name), latency.max_us / 1000);
-    AddLine(text, absl::StrCat("cnt_", name), latency.replies);
-    AddLine(text, absl::StrCat("sum_", name), latency.total_us / 1000);
+    table.insert(
+        table.end(),
+        {{absl::StrCat("avg_", name), latency.AverageMs(), kOther},
+         {absl::StrCat("min_", name), latency.min_us / 1000, kOther},
+         {absl::StrCat("max_", name), latency.max_us / 1000, kOther},
+         {absl::StrCat("cnt_", name), latency.replies, kOther},
+         {absl::StrCat("sum_", name), latency.total_us / 1000, kOther}});
   }
-  return text;
 }
 
 std::string Monitor(const ReplicaSummary& replica, const PortSummary& port) {
   std::string text;
-  const auto add = [&text](absl::string_view key, const absl::AlphaNum& value) {
-    AddLine(text, key, value);
-  };
-  add("version", Version(port));
-  add("server_state", replica.mode);
-  if (replica.mode != "standalone") add("peer_state", PeerState(replica.mode));
-  add("uptime", port.uptime_ms);
-  add("avg_latency", absl::StrFormat("%.4f", port.stats.latency.AverageMs()));
-  add("min_latency", port.stats.latency.min_us / 1000);
-  add("max_latency", port.stats.latency.max_us / 1000);
-  add("packets_received", port.stats.received);
-  add("packets_sent", port.stats.sent);
-  add("num_alive_connections", port.stats.connections);
-  add("outstanding_requests", port.stats.outstanding);
-  add("global_sessions", replica.counters.sessions);
-  add("local_sessions", 0);
-  add("stale_sessions_expired", replica.counters.sessions_expired);
-  add("commit_count", replica.counters.txns);
-  add("snapshot_error_count", replica.counters.snapshots_failed);
-  // A member stops at its first mismatch.
-  add("digest_mismatches_count", 0);
-  add("znode_count", replica.counters.znodes);
-  add("watch_count", replica.counters.watches);
-  add("ephemerals_count", replica.ephemerals);
-  add("approximate_data_size", replica.data_bytes);
-  add("open_file_descriptor_count", port.open_files);
-  add("max_file_descriptor_count", port.max_open_files);
-  add("quorum_size", replica.voters);
-  text += Traffic(port.stats);
-  for (const Duration& each : port.durations) {
-    const double total_ms = static_cast<double>(each.total_us) / 1000;
-    const auto count = static_cast<double>(std::max<uint64_t>(each.count, 1));
-    add("avg_" + each.name, absl::StrFormat("%.4f", total_ms / count));
-    add("cnt_" + each.name, each.count);
-    add("sum_" + each.name, each.total_us / 1000);
-  }
-  if (replica.mode == "leader") {
-    // Solr compares this with the followers and observers that it can ask.
-    const bool lists_observers = absl::StrContains(replica.config, "observer;");
-    add("followers", replica.synced_followers +
-                         (lists_observers ? replica.synced_observers : 0));
-    add("pending_syncs", replica.pending_syncs);
-    add("leader_uptime", replica.leader_uptime_ms);
-    add("learners", replica.learners);
-    add("synced_followers", replica.synced_followers);
-    add("synced_non_voting_followers", 0);
-    add("synced_observers", replica.synced_observers);
+  for (const Figure& figure : Figures(replica, port)) {
+    absl::StrAppend(&text, "zk_", figure.name, "\t", figure.Text(), "\n");
   }
   return text;
 }
@@ -180,9 +124,80 @@ std::string Settings(const ReplicaSummary& replica, const PortSummary& port) {
 
 }  // namespace
 
+// Clients choose their features by the ZooKeeper release at the start.
+std::string ReportedVersion(const PortSummary& port) {
+  return absl::StrCat(
+      "3.8.0-quorate-", port.release, ", built on ",
+      absl::FormatTime("%m/%d/%Y %H:%M UTC", port.built, absl::UTCTimeZone()));
+}
+
+std::string Figure::Text() const {
+  if (const auto* real = std::get_if<double>(&value))
+    return absl::StrFormat("%.4f", *real);
+  return std::visit([](const auto& each) { return absl::StrCat(each); }, value);
+}
+
+std::vector<Figure> Figures(const ReplicaSummary& replica,
+                            const PortSummary& port) {
+  using enum Figure::Kind;
+  std::vector<Figure> table;
+  const auto add = [&table](std::string name, decltype(Figure::value) value,
+                            Figure::Kind kind = Figure::Kind::kGauge) {
+    table.push_back({std::move(name), std::move(value), kind});
+  };
+  add("version", ReportedVersion(port), kOther);
+  add("server_state", replica.mode, kOther);
+  if (replica.mode != "standalone")
+    add("peer_state", PeerState(replica.mode), kOther);
+  add("uptime", port.uptime_ms);
+  add("avg_latency", port.stats.latency.AverageMs());
+  add("min_latency", port.stats.latency.min_us / 1000);
+  add("max_latency", port.stats.latency.max_us / 1000);
+  add("packets_received", port.stats.received);
+  add("packets_sent", port.stats.sent);
+  add("num_alive_connections", port.stats.connections);
+  add("outstanding_requests", port.stats.outstanding);
+  add("global_sessions", replica.counters.sessions);
+  add("local_sessions", 0);
+  add("stale_sessions_expired", replica.counters.sessions_expired, kCounter);
+  add("commit_count", replica.counters.txns, kCounter);
+  add("snapshot_error_count", replica.counters.snapshots_failed, kCounter);
+  // A member stops at its first mismatch.
+  add("digest_mismatches_count", 0, kCounter);
+  add("znode_count", replica.counters.znodes);
+  add("watch_count", replica.counters.watches);
+  add("ephemerals_count", replica.ephemerals);
+  add("approximate_data_size", replica.data_bytes);
+  add("open_file_descriptor_count", port.open_files);
+  add("max_file_descriptor_count", port.max_open_files);
+  add("quorum_size", replica.voters);
+  AddTraffic(port.stats, table);
+  for (const Duration& each : port.durations) {
+    const double total_ms = static_cast<double>(each.total_us) / 1000;
+    const auto count = static_cast<double>(std::max<uint64_t>(each.count, 1));
+    add("avg_" + each.name, total_ms / count, kOther);
+    add("cnt_" + each.name, each.count, kOther);
+    add("sum_" + each.name, each.total_us / 1000, kOther);
+  }
+  if (replica.mode == "leader") {
+    // Solr compares this with the followers and observers that it can ask.
+    const bool lists_observers = absl::StrContains(replica.config, "observer;");
+    add("followers", replica.synced_followers +
+                         (lists_observers ? replica.synced_observers : 0));
+    add("pending_syncs", replica.pending_syncs);
+    add("leader_uptime", replica.leader_uptime_ms);
+    add("learners", replica.learners);
+    add("synced_followers", replica.synced_followers);
+    add("synced_non_voting_followers", 0);
+    add("synced_observers", replica.synced_observers);
+  }
+  return table;
+}
+
 ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
                                absl::string_view word, bool may_stand_alone)
     : id(replica.core().key().id),
+      leader_id(replica.core().leader()),
       may_be_healing(consensus::MayBeHealing(replica.core())),
       zxid(replica.state().applied()),
       counters(replica.counters()),
@@ -199,6 +214,8 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
   if (!replica.IsServing()) return;
   const consensus::Core& core = replica.core();
   const consensus::Configuration& members = core.configuration();
+  if (const auto* found = members.Find(leader_id))
+    leader_address = found->address;
   mode = members.IsVoter(core.key()) ? "follower" : "observer";
   const auto* leader = std::get_if<consensus::Leader>(&core.role());
   if (leader == nullptr) return;
@@ -225,16 +242,16 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
                        const PortSummary& port) {
   const auto if_serving = [&replica](const std::string& text) -> std::string {
     if (!replica.mode.empty()) return text;
-    return "This ZooKeeper instance is not currently serving requests\n";
+    return absl::StrCat(kNotServingText, "\n");
   };
   const auto heading = [&port] {
-    return "Zookeeper version: " + Version(port) + "\n";
+    return "Zookeeper version: " + ReportedVersion(port) + "\n";
   };
   if (word == "ruok") return replica.may_be_healing ? if_serving("") : "imok";
   if (word == "isro" && replica.mode == "read-only") return "ro";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")
-    return "Environment:\nzookeeper.version=" + Version(port) + "\n" +
+    return "Environment:\nzookeeper.version=" + ReportedVersion(port) + "\n" +
            port.environment;
   if (word == "srvr")
     return if_serving(heading() + Summary(replica, port.stats));

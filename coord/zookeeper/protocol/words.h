@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "absl/strings/string_view.h"
@@ -23,6 +24,8 @@ struct ReplicaSummary {
                  bool may_stand_alone);
 
   MemberId id;
+  MemberId leader_id;  // none if it is not known
+  std::string leader_address;
   std::string mode;             // as ZooKeeper names it; empty if not serving
   bool may_be_healing = false;  // see consensus::MayBeHealing()
   consensus::Zxid zxid;
@@ -48,6 +51,7 @@ struct ClientSummary {
   size_t outstanding = 0;
   int64_t accepted_ms = 0;
   ClientStats stats;
+  bool uses_tls = false;
 };
 
 // How often something took place, and for how long in all.
@@ -78,6 +82,25 @@ struct PortSummary {
   uint64_t directory_bytes = 0;
   std::string environment = {};  // lines of NAME=VALUE
 };
+
+// One row of the table that "mntr" reports.
+struct Figure {
+  // kOther is a text, or follows from a Duration.
+  enum class Kind : uint8_t { kGauge, kCounter, kOther };
+
+  std::string Text() const;
+
+  std::string name;
+  std::variant<int64_t, uint64_t, double, std::string> value;
+  Kind kind = Kind::kGauge;
+};
+
+inline constexpr char kNotServingText[] =
+    "This ZooKeeper instance is not currently serving requests";
+
+std::vector<Figure> Figures(const ReplicaSummary& replica,
+                            const PortSummary& port);
+std::string ReportedVersion(const PortSummary& port);
 
 std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
                        const PortSummary& port);
