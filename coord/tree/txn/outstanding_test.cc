@@ -114,6 +114,28 @@ TEST_F(RestorationTest, CountersOnlyRise) {
   EXPECT_EQ(NextItem(), "/q/i0000000015");
 }
 
+TEST_F(RestorationTest, NoClientBringsACounterCloseToWrapping) {
+  member_.Create("/q");
+  for (const Counters& high :
+       {Counters{INT32_MAX, 0, 0}, Counters{0, INT32_MAX, 0},
+        Counters{0, 0, INT32_MAX / 2}}) {
+    EXPECT_EQ(Restore(MakeCreate("/new"), {high}).error(),
+              ErrorCode::kBadArguments);
+    EXPECT_EQ(Restore(SetDataRequest{"/q", ""}, {high}).error(),
+              ErrorCode::kBadArguments);
+  }
+  EXPECT_EQ(Restore(MakeCreate("/new"), {{0, 0, -5}}).error(),
+            ErrorCode::kBadArguments);
+  EXPECT_EQ(NextItem(), "/q/i0000000000");
+}
+
+TEST_F(RestorationTest, ASequentialChildIsAlwaysCounted) {
+  Restore(MakeCreate("/q"), {{0, 0, 15}});
+  Restore(MakeCreate("/q/x", "", Mode::kPersistentSequential),
+          {.counters = {}, .counted_by_parent = true});
+  EXPECT_EQ(NextItem(), "/q/i0000000016");
+}
+
 TEST_F(RestorationTest, RaisingCountersNeedsTheAdminPermission) {
   member_.Ask(WithAcl("/q", World(kWrite)));
   EXPECT_EQ(Restore(SetDataRequest{"/q", ""}, {{7, 0, 15}}).error(),

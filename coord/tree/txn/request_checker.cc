@@ -86,6 +86,41 @@ const Restoration* RestorationOf(const Write& write, const Request& request) {
                                                   : nullptr;
 }
 
+// A restored counter leaves room for many more writes before it wraps around. A
+// cversion is up to twice the sequence.
+constexpr int32_t kMaxRestoredVersion = 2'000'000'000;
+constexpr int32_t kMaxRestoredSequence = 1'000'000'000;
+
+// `present` are the counters that the write would leave without a restoration.
+absl::Status CheckRestored(const Counters& restored, const Counters& present,
+                           const Request& request, absl::string_view path) {
+  const auto fits = [&](int32_t Counters::* counter, int32_t min, int32_t max) {
+    return restored.*counter == present.*counter ||
+           (restored.*counter >= min && restored.*counter <= max);
+  };
+  // An import starts one below the ACL's version if it sets the ACL later.
+  if ((fits(&Counters::version, 0, kMaxRestoredVersion) &&
+       fits(&Counters::aversion, -1, kMaxRestoredVersion) &&
+       fits(&Counters::creations, 0, kMaxRestoredSequence)) ||
+      std::ranges::any_of(request.identities, [](const Identity& identity) {
+        return identity.scheme == "super";
+      })) {
+    return absl::OkStatus();
+  }
+  return Error(ErrorCode::kBadArguments, path,
+               absl::StrCat("expected versions from 0 to ", kMaxRestoredVersion,
+                            " and a sequence from 0 to ", kMaxRestoredSequence,
+                            "; found ", restored.version, ", ",
+                            restored.aversion, " and ", restored.creations,
+                            ". Only a super user may restore counters that are "
+                            "so close to wrapping around"));
+}
+
+// A negative counter has wrapped around, so it is ahead of the positive ones.
+int32_t LaterCounter(int32_t present, int32_t saved) {
+  return present < 0 && saved >= 0 ? present : std::max(present, saved);
+}
+
 void Restore(const Restoration& saved, const PendingNode& parent,
              CreateTxn& txn) {
   txn.restored = saved.counters;
@@ -101,10 +136,10 @@ void Restore(const Restoration& saved, const PendingNode& parent,
 // Counters only rise, so that no version or sequential name is used twice.
 void Restore(const Restoration& saved, PendingNode& node, SetDataTxn& txn) {
   if (saved.counters.version != kAnyVersion) {
-    node.version = std::max(node.version, saved.counters.version);
+    node.version = LaterCounter(node.version, saved.counters.version);
   }
-  node.aversion = std::max(node.aversion, saved.counters.aversion);
-  node.creations = std::max(node.creations, saved.counters.creations);
+  node.aversion = LaterCounter(node.aversion, saved.counters.aversion);
+  node.creations = LaterCounter(node.creations, saved.counters.creations);
   txn.version = node.version;
   txn.restored = Counters{node.version, node.aversion, node.creations};
   txn.null_data |= saved.null_data && txn.data.empty();
@@ -172,6 +207,10 @@ absl::StatusOr<CreateTxn> RequestChecker::operator()(
   }
   if (const Restoration* saved = RestorationOf(create, request_)) {
     Restore(*saved, *parent, txn);
+    RETURN_IF_ERROR(
+        CheckRestored(*txn.restored, Counters(), request_, txn.path));
+    // Else the next sequential child would get the same number.
+    if (IsSequential(create.mode)) txn.counted_by_parent = false;
   }
   PutCreated(txn, *std::move(parent));
   return txn;
@@ -234,7 +273,11 @@ absl::StatusOr<SetDataTxn> RequestChecker::operator()(
   }
   SetDataTxn txn{set.path, set.data, *version,
                  set.null_data && set.data.empty()};
-  if (saved != nullptr) Restore(*saved, *node, txn);
+  if (saved != nullptr) {
+    const Counters present = {node->version, node->aversion, node->creations};
+    Restore(*saved, *node, txn);
+    RETURN_IF_ERROR(CheckRestored(*txn.restored, present, request_, set.path));
+  }
   pending_.Put(set.path, *std::move(node));
   return txn;
 }
