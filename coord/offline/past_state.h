@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -50,23 +49,45 @@ struct PastState {
   consensus::Zxid oldest;
   std::optional<int64_t> oldest_time_ms;
   consensus::Zxid last;  // the end of the log
+  // No client has written to a znode of `state` after this record.
+  consensus::Zxid last_write;
 };
 
 // The txn points into `record`. InvalidArgument if the record holds none.
 absl::StatusOr<tree::Txn> TxnOf(const storage::LogRecord& record);
 
-// Holds the records between the cutoff and the snapshot before it in memory.
-// Damage after the cutoff is ignored; other errors are those of storage, or
-// DataLoss if a txn cannot be applied.
+// Reads the log from the last snapshot before the cutoff, and needs the memory
+// of one tree. Damage after the cutoff is ignored, and a damaged history file
+// is a gap. Other errors are those of storage, or DataLoss if a txn cannot be
+// applied.
 absl::StatusOr<PastState> RebuildState(storage::FileSystem& files,
                                        absl::string_view directory,
                                        const Cutoff& cutoff);
 
-// Returns the txns of the log and the history that `is_wanted` accepts, oldest
-// first, without those that were truncated.
-absl::StatusOr<std::vector<storage::LogRecord>> SelectTxns(
+struct TxnPosition {
+  consensus::Zxid zxid;
+  int64_t time_ms = 0;
+};
+
+// Searches the log and the history, from their end, for the newest txn that
+// `is_wanted` accepts and that was not truncated.
+absl::StatusOr<std::optional<TxnPosition>> FindLastTxn(
     storage::FileSystem& files, absl::string_view directory,
     absl::FunctionRef<bool(const tree::Txn&)> is_wanted);
+
+// Receives a txn, and the tree to which it is about to be applied.
+using TxnObserver = absl::FunctionRef<void(consensus::Zxid, const tree::Txn&,
+                                           const tree::Tree&)>;
+
+enum class Coverage : uint8_t { kComplete, kHasGaps };
+
+// Shows `observe` the txns that `from` leaves out, up to `last` or the end of
+// the log. After a gap, it continues at the next snapshot.
+absl::StatusOr<Coverage> ReplayTxns(storage::FileSystem& files,
+                                    absl::string_view directory,
+                                    const Cutoff& from,
+                                    std::optional<consensus::Zxid> last,
+                                    TxnObserver observe);
 
 }  // namespace quorate::replica
 

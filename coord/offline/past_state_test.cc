@@ -14,6 +14,7 @@
 #include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
 #include "coord/runtime/storage_error.h"
+#include "coord/storage/file_names.h"
 #include "coord/storage/history.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/testing/fault_file_system.h"
@@ -112,6 +113,29 @@ class PastStateTest : public testing::Test {
 
   PastState Rebuild(const Cutoff& cutoff) {
     return RebuildState(files_, "member", cutoff).value();
+  }
+
+  // Returns the counters of the txns from 4:`first` on.
+  std::vector<uint32_t> Replayed(uint32_t first, Coverage expected) {
+    std::vector<uint32_t> seen;
+    const auto observe = [&](Zxid zxid, const tree::Txn&, const tree::Tree&) {
+      seen.push_back(zxid.counter());
+    };
+    EXPECT_EQ(
+        ReplayTxns(files_, "member", {.zxid = Zxid(4, first)}, {}, observe)
+            .value(),
+        expected);
+    return seen;
+  }
+
+  void Damage(const std::string& original_name, size_t offset) {
+    const std::vector<std::string> names = files_.List("member").value();
+    for (const std::string& name : names) {
+      if (storage::OriginalName(name) != original_name) continue;
+      std::string content = files_.Content("member/" + name);
+      content.at(offset) ^= 1;
+      files_.SetContent("member/" + name, content);
+    }
   }
 
   storage::FaultFileSystem files_{1};
@@ -261,6 +285,66 @@ TEST_F(PastStateTest, OnlyDamageBeforeTheCutoffIsAnError) {
                   .ok());
   EXPECT_FALSE(RebuildState(files_, "member", {}).ok());
   EXPECT_NE(Rebuild({.zxid = Zxid(4, 42)}).state, nullptr);
+}
+
+TEST_F(PastStateTest, ADamagedHistoryFileIsAGap) {
+  Fill({.keep_ms = 3'600'000});
+  EXPECT_EQ(Replayed(5, Coverage::kComplete).size(), 41u);
+  Damage(storage::SnapshotName(Zxid(4, 30)), 100);
+  Damage(storage::SegmentName(3), 1100);
+  EXPECT_EQ(Rebuild({.zxid = Zxid(4, 20)}).reach, Reach::kInGap);
+  for (const uint32_t i : {5U, 21U, 35U, 46U}) {
+    const PastState past = Rebuild({.zxid = Zxid(4, i)});
+    ASSERT_NE(past.state, nullptr) << i;
+    EXPECT_EQ(past.state->tree().size(), tree::Tree().size() + i - 1);
+  }
+  EXPECT_EQ(Replayed(5, Coverage::kHasGaps).back(), 45u);
+}
+
+TEST_F(PastStateTest, TruncatedRecordsDoNotCount) {
+  Fill({.keep_ms = 3'600'000});
+  for (uint32_t i = 46; i <= 49; ++i) Write(i);
+  storage::Batch batch;
+  batch.truncate_after = Zxid(4, 42);
+  ASSERT_TRUE(storage_->Write(batch).ok() && storage_->Sync().ok());
+  Append({Zxid(5, 0), consensus::RecordKind::kNewLeader, nullptr, nullptr});
+  const PastState past = Rebuild({});
+  EXPECT_EQ(past.state->tree().size(), tree::Tree().size() + 42);
+  EXPECT_EQ(past.last_write, Zxid(4, 42));
+  EXPECT_EQ(Replayed(41, Coverage::kComplete), (std::vector<uint32_t>{41, 42}));
+  const auto last =
+      FindLastTxn(files_, "member", [](const tree::Txn&) { return true; });
+  EXPECT_EQ(last.value().value_or(TxnPosition()).zxid, Zxid(4, 42));
+}
+
+TEST_F(PastStateTest, TheStoredCommitPointCounts) {
+  Fill({}, false);
+  consensus::HardState state;
+  state.member = {1};
+  state.incarnation = {1};
+  state.format = consensus::kLifeCycleFormat;
+  state.committed = Zxid(4, 43);
+  storage::Batch batch;
+  batch.hard_state = {EnsembleId{1, 2}, EncodeHardState(state)};
+  ASSERT_TRUE(storage_->Write(batch).ok());
+  EXPECT_EQ(Rebuild({}).committed, Zxid(4, 43));
+}
+
+TEST_F(PastStateTest, SnapshotsDoNotCrowdOutTheLog) {
+  constexpr int64_t kHourMs = 3'600'000;
+  const std::string ballast(200'000, 'x');
+  tree::Txn txn;
+  txn.body = tree::CreateTxn{"/large", ballast, tree::OpenAcl()};
+  ASSERT_TRUE(state_.Apply(Zxid(3, 1), txn).ok());
+  Fill({24 * kHourMs, 1'200'000});
+  // There is a snapshot every hour, and only four of them fit.
+  for (uint32_t i = 46; i <= 600; ++i) {
+    now_ms += kHourMs / 10;
+    Write(i);
+    if (i % 10 != 0 || i < 300) continue;
+    EXPECT_NE(Rebuild({.zxid = Zxid(4, i - 235)}).state, nullptr) << i;
+  }
+  EXPECT_GT(Rebuild({}).oldest, Zxid(4, 100));
 }
 
 TEST_F(PastStateTest, TheWholeLogIsSavedAndLoadedAgain) {

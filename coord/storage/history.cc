@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
@@ -23,6 +25,41 @@ namespace {
 
 constexpr absl::string_view kHistoryPrefix = "history-";
 constexpr size_t kHistoryHeadBytes = kHistoryPrefix.size() + 16 + 1;
+
+int64_t GivenUpMs(absl::string_view name) {
+  int64_t wall_ms = 0;
+  return absl::SimpleHexAtoi(name.substr(kHistoryPrefix.size(), 16), &wall_ms)
+             ? wall_ms
+             : 0;
+}
+
+// One snapshot and the log reach every later moment. So this returns a snapshot
+// that should go before any of the log does, or "". Those that stay are spread
+// out, because each takes over when the one before it goes.
+std::string SpareSnapshot(const std::map<std::string, uint64_t>& sizes,
+                          uint64_t bytes, uint64_t max_bytes) {
+  std::vector<std::string> names;
+  uint64_t snapshot_bytes = 0;
+  for (const auto& [name, size] : sizes) {
+    if (!ParseSnapshotName(OriginalName(name))) continue;
+    if (size > max_bytes) return name;
+    names.push_back(name);
+    snapshot_bytes += size;
+  }
+  if (names.size() < 2 || snapshot_bytes <= max_bytes / 4) return "";
+  if (names.size() == 2) {
+    const bool is_enough = bytes - sizes.at(names[1]) <= max_bytes;
+    return is_enough && snapshot_bytes > max_bytes / 2 ? names[1] : "";
+  }
+  const auto gap_ms = [&](size_t i) {
+    return GivenUpMs(names[i + 1]) - GivenUpMs(names[i - 1]);
+  };
+  size_t closest = 1;
+  for (size_t i = 2; i + 1 < names.size(); ++i) {
+    if (gap_ms(i) < gap_ms(closest)) closest = i;
+  }
+  return names[closest];
+}
 
 }  // namespace
 
@@ -117,18 +154,26 @@ absl::Status History::RemoveOldest(SpareSegment* spare) {
 }
 
 // A file serves only for moments before it was given up, so its age says
-// whether it is still needed.
+// whether it is still needed. But a snapshot also stands in for later ones that
+// were removed to save space, for up to twice the time.
 std::string History::OldestNameToKeep() const {
+  const auto name_at_age = [this](int64_t age_ms) {
+    return HistoryName("", std::max<int64_t>(NowMs() - age_ms, 0));
+  };
+  const std::string limit = name_at_age(limits_.keep_ms);
+  const auto needed = sizes_.lower_bound(limit);
   // Until a snapshot is given up, the log leads from the founding.
   std::string previous_snapshot;
+  std::string base;
   for (const auto& [name, size] : sizes_) {
-    if (ParseSnapshotName(OriginalName(name))) {
-      previous_snapshot = name.substr(0, kHistoryHeadBytes);
-    }
+    if (!ParseSnapshotName(OriginalName(name))) continue;
+    previous_snapshot = name.substr(0, kHistoryHeadBytes);
+    if (needed == sizes_.end() || previous_snapshot <= needed->first)
+      base = previous_snapshot;
   }
-  return std::min(
-      previous_snapshot,
-      HistoryName("", std::max<int64_t>(NowMs() - limits_.keep_ms, 0)));
+  const bool is_recent =
+      base >= name_at_age(2 * std::min(limits_.keep_ms, INT64_MAX / 2));
+  return std::min({previous_snapshot, limit, is_recent ? base : limit});
 }
 
 absl::Status History::Trim(SpareSegment& spare) {
@@ -141,7 +186,16 @@ absl::Status History::Trim(SpareSegment& spare) {
   const std::string oldest = OldestNameToKeep();
   while (!sizes_.empty() &&
          (!is_kept() || bytes_ > max_bytes || sizes_.begin()->first < oldest)) {
-    RETURN_IF_ERROR(RemoveOldest(&spare));
+    const std::string snapshot = sizes_.begin()->first < oldest
+                                     ? ""
+                                     : SpareSnapshot(sizes_, bytes_, max_bytes);
+    if (snapshot.empty()) {
+      RETURN_IF_ERROR(RemoveOldest(&spare));
+      continue;
+    }
+    const absl::Status removed = files_.Remove(JoinPath(directory_, snapshot));
+    if (!absl::IsNotFound(removed)) RETURN_IF_ERROR(removed);
+    bytes_ -= sizes_.extract(snapshot).mapped();
   }
   return absl::OkStatus();
 }

@@ -37,8 +37,8 @@ quorate delete /app/box
 expect 1 "nothing was changed: /app exists" "${ann[@]}" import app.json
 expect 1 "NoNode" get /app/box
 INPUT=app.json expect 0 "1 created, 1 changed" "${ann[@]}" import --overwrite
-# The version of an overwritten znode goes on rising.
-equal "$(sed '/"path":"\/app",/s/"sequence"/"version":2,&/' app.json)" \
+# The counters of a living znode go on rising.
+equal "$(sed '/"path":"\/app",/s/"sequence":6/"version":2,"sequence":7/' app.json)" \
   "$(quorate "${ann[@]}" export /app)" "the restored tree"
 quorate "${ann[@]}" export /app > app.json
 

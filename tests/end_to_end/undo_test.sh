@@ -51,7 +51,8 @@ delete /app/queue
 END
 quorate create /app/queue > /dev/null
 expect 0 "in 3 txns*2 created" undo /app/queue "${data}"
-expect 0 "item-0000000016" create /app/queue/item- job --sequential
+# The parent lives, so it counts both items again, and its cversion rises.
+expect 0 "item-0000000018" create /app/queue/item- job --sequential
 
 # One part of a deleted subtree returns with its ancestors.
 quorate deleteall /app
@@ -70,6 +71,34 @@ expect 1 "nothing was changed" "${undo[@]}"
 expect 0 "1 created" "${undo[@]}" --to /aside
 expect 0 "1 changed" "${undo[@]}" --overwrite
 expect 0 "good" "${ann[@]}" get /secret
+
+# After a deletion in two attempts, the operator chooses the moment.
+printf 'create %s\n' /two /two/topics /two/topics/{a,b} | quorate > /dev/null
+quorate deleteall /two/topics
+quorate deleteall /two
+expect 5 "deleted in 2 steps" undo /two "${data}"
+expect 1 "NoNode" get /two
+quorate undo /two "${data}" --json > steps 2> /dev/null || true
+zxid=$(head --lines=1 steps | json_field zxid)
+expect 0 "4 created" undo /two "${data}" --before "${zxid}"
+
+# A version does not fall, although the application has created the znode again.
+printf '%s\n' 'create /ids' 'set /ids x'{,,} 'delete /ids' 'create /ids x' |
+  quorate > /dev/null
+expect 0 "1 unchanged" undo /ids "${data}"
+expect 0 '"version":3' export /ids
+
+# Below a SASL ACL, a super user can undo. Another ensemble's log is refused.
+hash=$(echo -n super:secret | openssl sha1 -binary | base64)
+cluster_up "${SCRATCH}/other" --members 1 \
+  --coordd-flag "--super-users=digest:super:${hash}" > /dev/null
+other=(--dir "${SCRATCH}/other")
+expect 5 "belongs to ensemble" "${other[@]}" undo /ids "${data}"
+expect 0 "6 created" "${other[@]}" import app.json
+quorate "${other[@]}" delete /app/locked/a
+undo=("${other[@]}" undo /app/locked/a other/member-1/data)
+expect 1 "--auth digest:super:PASSWORD" "${undo[@]}"
+expect 0 "1 created" "${undo[@]}" --auth digest:super:secret
 
 # An undo that was killed is finished by the same command, although it holds a
 # temporary right to a znode at that moment.

@@ -3,33 +3,67 @@
 #include <algorithm>
 #include <variant>
 
-#include "coord/offline/past_state.h"
+#include "absl/functional/function_ref.h"
+#include "absl/hash/hash.h"
+#include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
-#include "coord/tree/txn/txn.h"
+#include "tools/quorate/verbs/storage/wal_text.h"
 
 namespace quorate::tools {
 namespace {
 
-struct DeletesZnode {
-  bool operator()(const tree::DeleteTxn& txn) const { return txn.path == path; }
-  bool operator()(const tree::DeleteContainerTxn& txn) const {
-    return txn.path == path;
-  }
-  bool operator()(const tree::DeleteRecursiveTxn& txn) const {
-    return tree::IsAtOrBelow(path, txn.path);
-  }
-  bool operator()(const tree::MultiTxn& txn) const {
-    return std::ranges::any_of(txn.ops, [this](const tree::MultiOpTxn& op) {
-      return std::visit(*this, op);
-    });
-  }
-  template <typename Other>
-  bool operator()(const Other&) const {
-    return false;
-  }
+// Further znodes count as lost even if they return.
+constexpr size_t kMaxFollowedZnodes = 1'000'000;
 
-  absl::string_view path;
-};
+// Visits the txn's body, or each operation of its multi, if that is an `Op`.
+template <typename Op, typename Visit>
+void ForEachOp(const tree::Txn& txn, const Visit& visit) {
+  if (const auto* only = std::get_if<Op>(&txn.body)) visit(*only);
+  if (const auto* multi = std::get_if<tree::MultiTxn>(&txn.body)) {
+    for (const tree::MultiOpTxn& each : multi->ops) {
+      if (const auto* op = std::get_if<Op>(&each)) visit(*op);
+    }
+  }
+}
+
+// Visits the persistent znodes at and below `root` that `txn` deletes.
+void ForEachDeleted(
+    const tree::Txn& txn, const tree::Tree& before, const std::string& root,
+    absl::FunctionRef<void(const std::string&, const tree::Znode&)> visit) {
+  const auto take = [&](const std::string& path) {
+    const tree::Znode* node =
+        tree::IsAtOrBelow(path, root) ? before.Find(path) : nullptr;
+    if (node != nullptr &&
+        tree::KindOf(node->ephemeral_owner()) != tree::NodeKind::kEphemeral)
+      visit(path, *node);
+  };
+  ForEachOp<tree::DeleteTxn>(txn, [&](const auto& op) { take(op.path); });
+  if (const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body))
+    take(swept->path);
+  const auto* all = std::get_if<tree::DeleteRecursiveTxn>(&txn.body);
+  if (all == nullptr || !Changes(txn, root)) return;
+  const std::string& top =
+      tree::IsAtOrBelow(root, all->path) ? root : all->path;
+  for (const tree::Znode* node = before.Find(top); node != nullptr;
+       node = tree::Tree::Next(*node)) {
+    const std::string path = node->Path();
+    if (!tree::IsAtOrBelow(path, top)) break;
+    take(path);
+  }
+}
+
+// If `root` is missing, its nearest ancestor shows whether it may have gone.
+bool ChildrenChangedAfter(consensus::Zxid zxid, const tree::Tree& now,
+                          absl::string_view root) {
+  absl::string_view path = root;
+  while (now.Find(path) == nullptr) path = tree::ParentPath(path);
+  const tree::Znode* node = now.Find(path);
+  while (node->pzxid() <= zxid) {
+    node = tree::Tree::Next(*node);
+    if (node == nullptr || !tree::IsAtOrBelow(node->Path(), root)) return false;
+  }
+  return true;
+}
 
 bool OnlyDeletes(const tree::TxnBody& body) {
   if (const auto* multi = std::get_if<tree::MultiTxn>(&body)) {
@@ -41,55 +75,127 @@ bool OnlyDeletes(const tree::TxnBody& body) {
          std::holds_alternative<tree::DeleteRecursiveTxn>(body);
 }
 
-// Moves the beginning of `deletion` back over the last of `earlier`.
-void ExtendDeletion(absl::Span<const storage::LogRecord> earlier,
-                    Deletion& deletion) {
-  size_t others = 0;
-  for (auto record = earlier.rbegin(); record != earlier.rend(); ++record) {
-    const tree::Txn txn = replica::TxnOf(*record).value();
-    if (deletion.time_ms - txn.time_ms > Deletion::kMaxPauseMs) return;
-    if (txn.session.value != deletion.session) {
-      ++others;
-      continue;
-    }
-    if (!OnlyDeletes(txn.body)) return;
-    deletion.first = record->zxid;
-    deletion.time_ms = txn.time_ms;
-    ++deletion.txns;
-    deletion.other_txns = others;
-  }
+size_t HashOfZnode(absl::string_view path, absl::string_view data) {
+  return absl::HashOf(path, data);
 }
 
-std::set<std::string> RestoredPaths(
-    absl::Span<const storage::LogRecord> records) {
-  std::set<std::string> paths;
-  for (const storage::LogRecord& record : records) {
-    const tree::Txn txn = replica::TxnOf(record).value();
-    const auto* create = std::get_if<tree::CreateTxn>(&txn.body);
-    if (create != nullptr && create->restored) paths.insert(create->path);
-    // A restored container can be swept away before its children are back.
-    const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body);
-    if (swept != nullptr) paths.erase(swept->path);
-  }
-  return paths;
+// A version that stood for other content must not be used again.
+int32_t VersionAfter(int32_t saved, int32_t seen) {
+  return seen > saved ? std::min(seen, INT32_MAX - 1) + 1 : saved;
 }
 
 }  // namespace
 
-std::optional<Deletion> FindLastDeletion(
-    absl::Span<const storage::LogRecord> records, absl::string_view path) {
-  for (size_t i = records.size(); i-- > 0;) {
-    const tree::Txn txn = replica::TxnOf(records[i]).value();
-    if (!std::visit(DeletesZnode{path}, txn.body)) continue;
-    Deletion deletion{.first = records[i].zxid,
-                      .time_ms = txn.time_ms,
-                      .session = txn.session.value,
-                      .txns = 1};
-    if (!txn.session.IsNone()) ExtendDeletion(records.first(i), deletion);
-    deletion.restored = RestoredPaths(records.subspan(i + 1));
-    return deletion;
+bool Deletes(const tree::Txn& txn, absl::string_view path) {
+  if (const auto* all = std::get_if<tree::DeleteRecursiveTxn>(&txn.body))
+    return tree::IsAtOrBelow(path, all->path);
+  if (const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body))
+    return swept->path == path;
+  bool deletes = false;
+  ForEachOp<tree::DeleteTxn>(
+      txn, [&](const auto& op) { deletes |= op.path == path; });
+  return deletes;
+}
+
+size_t DeletionFinder::ContinueDeletion(consensus::Zxid zxid,
+                                        const tree::Txn& txn) {
+  const auto [entry, is_new] = open_.try_emplace(txn.session.value);
+  OpenDeletion& open = entry->second;
+  if (is_new) {
+    open = {deletions_.size(), txn.time_ms, changes_ - 1};
+    deletions_.push_back({.first = zxid,
+                          .time_ms = txn.time_ms,
+                          .session = txn.session.value,
+                          .txns = 1});
   }
-  return std::nullopt;
+  Deletion& deletion = deletions_[open.index];
+  deletion.other_txns = changes_ - open.changes_before - deletion.txns;
+  return open.index;
+}
+
+void DeletionFinder::Observe(consensus::Zxid zxid, const tree::Txn& txn,
+                             const tree::Tree& before) {
+  if (first_ms_ && zxid != observed_.Next())
+    has_missed_ |= ChildrenChangedAfter(observed_, before, path_);
+  observed_ = zxid;
+  if (!first_ms_) first_ms_ = txn.time_ms;
+  if (!Changes(txn, path_)) return;
+  ++changes_;
+  if (const auto open = open_.find(txn.session.value); open != open_.end()) {
+    if (txn.time_ms - std::exchange(open->second.last_ms, txn.time_ms) >
+        Deletion::kMaxPauseMs) {
+      open_.erase(open);
+    } else {
+      ++deletions_[open->second.index].txns;
+    }
+  }
+  const bool is_sweep =
+      std::holds_alternative<tree::DeleteContainerTxn>(txn.body);
+  ForEachDeleted(txn, before, path_,
+                 [&](const std::string& path, const tree::Znode& node) {
+                   if (is_sweep && path != path_) return;
+                   const size_t index = ContinueDeletion(zxid, txn);
+                   ++deletions_[index].znodes;
+                   if (taken_by_.size() < kMaxFollowedZnodes)
+                     taken_by_[HashOfZnode(path, node.data())] = index;
+                   if (path != path_) return;
+                   deletions_[index].takes_root = true;
+                   last_ = index;
+                 });
+  ForEachOp<tree::CreateTxn>(txn, [&](const tree::CreateTxn& create) {
+    const auto taken = taken_by_.find(HashOfZnode(create.path, create.data));
+    if (taken == taken_by_.end()) return;
+    --deletions_[taken->second].znodes;
+    taken_by_.erase(taken);
+  });
+  // Writes without a session may come from different clients.
+  if (txn.session.IsNone() || !OnlyDeletes(txn.body) || Deletes(txn, path_))
+    open_.erase(txn.session.value);
+}
+
+std::vector<Deletion> DeletionFinder::Earlier() const {
+  std::vector<Deletion> earlier;
+  for (size_t i = 0; i < last_.value_or(0); ++i) {
+    if (deletions_[i].znodes > 0) earlier.push_back(deletions_[i]);
+  }
+  return earlier;
+}
+
+bool DeletionFinder::IsAmbiguous() const {
+  const std::vector<Deletion> earlier = Earlier();
+  if (earlier.size() != 1) return !earlier.empty();
+  const Deletion& only = earlier.front();
+  return only.znodes > 1 || only.takes_root || only.session == last()->session;
+}
+
+bool DeletionFinder::MayHaveBegunEarlier() const {
+  return last() != nullptr && last()->txns > 1 &&
+         last()->time_ms - Deletion::kMaxPauseMs <= first_ms_;
+}
+
+LaterChanges::LaterChanges(Subtree& subtree) : root_(subtree.front().path) {
+  for (client::Create& znode : subtree) {
+    if (znode.restoration) saved_[znode.path] = &*znode.restoration;
+  }
+}
+
+void LaterChanges::Observe(const tree::Txn& txn, const tree::Tree& before) {
+  ForEachDeleted(txn, before, root_,
+                 [&](const std::string& path, const tree::Znode& node) {
+                   const auto found = saved_.find(path);
+                   if (found == saved_.end()) return;
+                   client::Restoration& saved = *found->second;
+                   saved.version = VersionAfter(saved.version, node.version());
+                   saved.aversion =
+                       VersionAfter(saved.aversion, node.aversion());
+                   saved.sequence = std::max(saved.sequence, node.creations());
+                 });
+  const auto* create = std::get_if<tree::CreateTxn>(&txn.body);
+  if (create != nullptr && create->restored && saved_.contains(create->path))
+    restored_.insert(create->path);
+  // A restored container can be swept away before its children are back.
+  const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body);
+  if (swept != nullptr) restored_.erase(swept->path);
 }
 
 }  // namespace quorate::tools

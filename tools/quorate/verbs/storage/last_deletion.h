@@ -1,24 +1,32 @@
-// Finds the most recent deletion of a znode among txns. A pure function.
+// What the txns around the last deletion of a subtree mean for its undo. Pure:
+// each class is shown txns in order, with the tree from before each of them.
 
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_STORAGE_LAST_DELETION_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_STORAGE_LAST_DELETION_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/strings/string_view.h"
-#include "absl/types/span.h"
 #include "coord/base/zxid.h"
-#include "coord/storage/log_record.h"
+#include "coord/tree/tree.h"
+#include "coord/tree/txn/txn.h"
+#include "tools/quorate/verbs/tree/subtree_json.h"
 
 namespace quorate::tools {
 
-// ZooKeeper's clients delete a subtree znode by znode. So a deletion begins
-// with the first of the deletes that one session made in a row, without a
-// pause.
+// Whether `txn` deletes `path`, or an ancestor with all that is below it.
+bool Deletes(const tree::Txn& txn, absl::string_view path);
+
+// ZooKeeper's clients delete a subtree znode by znode. So a deletion consists
+// of the deletes that one session made in a row, without a pause.
 struct Deletion {
   static constexpr int64_t kMaxPauseMs = 2'000;
 
@@ -28,13 +36,74 @@ struct Deletion {
   size_t txns = 0;
   // How often other sessions changed the subtree while it was being deleted.
   size_t other_txns = 0;
-  // The znodes that an undo or an import has brought back since.
-  std::set<std::string> restored = {};
+  // The persistent znodes that it took, and that have not returned as they
+  // were.
+  size_t znodes = 0;
+  bool takes_root = false;
 };
 
-// `records` are the txns that change `path` or a znode below it, oldest first.
-std::optional<Deletion> FindLastDeletion(
-    absl::Span<const storage::LogRecord> records, absl::string_view path);
+// Collects the deletions in a subtree, up to the last one of its root.
+class DeletionFinder {
+ public:
+  explicit DeletionFinder(std::string path) : path_(std::move(path)) {}
+
+  void Observe(consensus::Zxid zxid, const tree::Txn& txn,
+               const tree::Tree& before);
+
+  // The last deletion of the root, or nullptr.
+  const Deletion* last() const { return last_ ? &deletions_[*last_] : nullptr; }
+  // The earlier deletions whose znodes an undo of last() would leave out,
+  // oldest first. REQUIRES: there is a last().
+  std::vector<Deletion> Earlier() const;
+  // Whether one of those may be a first attempt at the same mistake. Only a
+  // single znode that another session deleted passes for ordinary work.
+  bool IsAmbiguous() const;
+  // Whether last() may continue deletes from before the first observed txn.
+  bool MayHaveBegunEarlier() const;
+  // Whether it was shown the txns up to `zxid`, without a gap in which the
+  // subtree may have lost a znode.
+  bool HasSeenAllUpTo(consensus::Zxid zxid) const {
+    return observed_ >= zxid && !has_missed_;
+  }
+
+ private:
+  struct OpenDeletion {
+    size_t index = 0;  // in deletions_
+    int64_t last_ms = 0;
+    size_t changes_before = 0;
+  };
+
+  size_t ContinueDeletion(consensus::Zxid zxid, const tree::Txn& txn);
+
+  const std::string path_;
+  std::vector<Deletion> deletions_;
+  std::optional<size_t> last_;
+  std::map<int64_t, OpenDeletion> open_;  // by session
+  size_t changes_ = 0;
+  std::optional<int64_t> first_ms_;
+  consensus::Zxid observed_;
+  bool has_missed_ = false;
+  // The deletion that took each znode, by a hash of its path and data.
+  absl::flat_hash_map<size_t, size_t> taken_by_;
+};
+
+// Follows a saved subtree through the txns after it. Raises its counters to the
+// highest that a znode of the same path had when it was deleted.
+class LaterChanges {
+ public:
+  // `subtree` must outlive this, and keep its znodes.
+  explicit LaterChanges(Subtree& subtree);
+
+  void Observe(const tree::Txn& txn, const tree::Tree& before);
+
+  // The znodes that an undo or an import has brought back.
+  const std::set<std::string>& restored() const { return restored_; }
+
+ private:
+  absl::flat_hash_map<absl::string_view, client::Restoration*> saved_;
+  const std::string root_;
+  std::set<std::string> restored_;
+};
 
 }  // namespace quorate::tools
 

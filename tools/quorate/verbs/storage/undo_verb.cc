@@ -2,17 +2,19 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <ostream>
 #include <set>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
@@ -21,15 +23,16 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
+#include "coord/storage/hard_state_file.h"
 #include "coord/tree/path.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/storage/last_deletion.h"
 #include "tools/quorate/verbs/storage/past_tree.h"
-#include "tools/quorate/verbs/storage/wal_text.h"
 #include "tools/quorate/verbs/tree/saved_tree.h"
 #include "tools/quorate/verbs/tree/subtree_import.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -46,63 +49,179 @@ struct UndoOptions {
   bool dry_run = false;
 };
 
-absl::StatusOr<Deletion> SearchDeletion(const Console& console,
-                                        const UndoOptions& options) {
-  const auto records =
-      WithProgress(console, "searching the log in " + options.directory, [&] {
-        return replica::SelectTxns(
-            *storage::MakePosixFileSystem(), options.directory,
-            [&](const tree::Txn& txn) {
-              const auto* create = std::get_if<tree::CreateTxn>(&txn.body);
-              return Changes(txn, options.path) ||
-                     (create != nullptr && create->restored &&
-                      tree::IsAtOrBelow(options.path, create->path));
-            });
-      });
-  if (!records.ok()) return AsLocal(records.status());
-  std::optional<Deletion> deletion = FindLastDeletion(*records, options.path);
-  if (!deletion) {
-    return WithHint(
-        LocalError(absl::StrCat("the log in ", options.directory,
-                                " has no deletion of ", options.path)),
-        "pass the znode that was deleted, or --before with a zxid or time; "
-        "`quorate wal dump DATA_DIR --path PATH` lists the changes");
+// How long before the last deletion a first attempt is looked for.
+constexpr int64_t kFirstAttemptMs = 3'600'000;
+constexpr char kChooseAMoment[] =
+    "pass --before with a zxid or time; `quorate wal dump DATA_DIR --path "
+    "PATH` lists the changes";
+
+absl::Status CheckOwnLog(Context& context, const std::string& directory,
+                         const EnsembleId& logged) {
+  ASSIGN_OR_RETURN(client::Session * session, context.Session());
+  const std::string serving =
+      absl::BytesToHexString(session->pin().ensemble_id);
+  if (serving == ToString(logged)) return absl::OkStatus();
+  return WithHint(
+      LocalError(absl::StrCat("expected a directory of ensemble ", serving,
+                              "; ", directory, " belongs to ensemble ",
+                              ToString(logged))),
+      "check DATA_DIR and --endpoints. To copy between ensembles, use `quorate "
+      "snapshot from-log`, `export --snapshot` and `import`");
+}
+
+absl::Status AskForMoment(const Console& console, const std::string& path,
+                          const DeletionFinder& finder) {
+  constexpr size_t kShownDeletions = 20;
+  std::vector<Deletion> shown = finder.Earlier();
+  const size_t count = shown.size();
+  std::ranges::stable_sort(shown, std::greater<>(), &Deletion::znodes);
+  shown.resize(std::min(count, kShownDeletions));
+  shown.push_back(*finder.last());
+  std::ranges::sort(shown, {}, &Deletion::first);
+  Table table({"ZXID", "TIME", "SESSION", "DELETED ZNODES"});
+  for (const Deletion& each : shown) {
+    const std::string session =
+        each.session == 0 ? "" : FormatSession(each.session);
+    table.Add({ToString(each.first), FormatTime(each.time_ms), session,
+               absl::StrCat(each.znodes)},
+              {{"zxid", ToString(each.first)},
+               {"time_ms", each.time_ms},
+               {"session", session},
+               {"znodes", each.znodes}});
   }
+  table.Print(console);
+  return WithHint(
+      LocalError(absl::StrCat(
+          "nothing was changed: the znodes of ", path, " were deleted in ",
+          count + 1, " steps, and any of them may be the mistake",
+          count > kShownDeletions ? "; the largest and the last are listed"
+                                  : "")),
+      "pass --before with the zxid of the first step that is to be undone; add "
+      "--dry-run to see what would return");
+}
+
+absl::Status CollectDeletions(const Console& console,
+                              const UndoOptions& options,
+                              DeletionFinder& finder) {
+  const std::string log = "the log in " + options.directory;
+  const auto files = storage::MakePosixFileSystem();
+  const auto found = WithProgress(console, "searching " + log, [&] {
+    return replica::FindLastTxn(
+        *files, options.directory,
+        [&](const tree::Txn& txn) { return Deletes(txn, options.path); });
+  });
+  if (!found.ok()) return AsLocal(found.status());
+  if (!found->has_value()) return absl::OkStatus();
+  const replica::TxnPosition last = found->value_or(replica::TxnPosition());
+  const auto coverage =
+      WithProgress(console, "looking for earlier deletions", [&] {
+        return replica::ReplayTxns(
+            *files, options.directory,
+            {.time_ms = last.time_ms - kFirstAttemptMs}, last.zxid,
+            std::bind_front(&DeletionFinder::Observe, &finder));
+      });
+  if (!coverage.ok()) return AsLocal(coverage.status());
+  if (*coverage == replica::Coverage::kComplete) return absl::OkStatus();
+  const std::string lack = absl::StrCat(
+      log, " lacks a part of the hour before the last deletion of ",
+      options.path);
+  if (!finder.HasSeenAllUpTo(last.zxid) || finder.MayHaveBegunEarlier()) {
+    return WithHint(
+        LocalError(absl::StrCat(lack, " (zxid ", ToString(last.zxid),
+                                "), so the mistake may have begun there")),
+        absl::StrCat("try another member's directory, or ", kChooseAMoment));
+  }
+  console.Warn(lack + "; znodes that were deleted then do not return");
+  return absl::OkStatus();
+}
+
+void PrintDeletion(const Console& console, const std::string& path,
+                   const Deletion& deletion) {
   if (!console.json) {
-    console.out << options.path << " was deleted at "
-                << FormatTime(deletion->time_ms) << ", zxid "
-                << ToString(deletion->first);
-    if (deletion->session != 0)
-      console.out << ", by session " << FormatSession(deletion->session);
-    if (deletion->txns > 1) console.out << ", in " << deletion->txns << " txns";
+    console.out << path << " was deleted at " << FormatTime(deletion.time_ms)
+                << ", zxid " << ToString(deletion.first);
+    if (deletion.session != 0)
+      console.out << ", by session " << FormatSession(deletion.session);
+    if (deletion.txns > 1) console.out << ", in " << deletion.txns << " txns";
     console.out << "\n";
   }
-  if (deletion->other_txns > 0) {
+  if (deletion.other_txns > 0) {
     console.Warn(
         absl::StrCat("other clients wrote to the subtree during the deletion, "
                      "and those writes are not restored: ",
-                     deletion->other_txns));
+                     deletion.other_txns));
   }
-  return *std::move(deletion);
+}
+
+absl::StatusOr<consensus::Zxid> SearchDeletion(const Console& console,
+                                               const UndoOptions& options) {
+  DeletionFinder finder(options.path);
+  RETURN_IF_ERROR(CollectDeletions(console, options, finder));
+  if (finder.last() == nullptr) {
+    return WithHint(
+        LocalError(absl::StrCat("the log in ", options.directory,
+                                " has no deletion of ", options.path)),
+        absl::StrCat("pass the persistent znode that was deleted, or ",
+                     kChooseAMoment));
+  }
+  if (finder.IsAmbiguous()) return AskForMoment(console, options.path, finder);
+  PrintDeletion(console, options.path, *finder.last());
+  for (const Deletion& earlier : finder.Earlier()) {
+    console.Warn(absl::StrCat(
+        "another client deleted one znode at ", FormatTime(earlier.time_ms),
+        "; to restore that too, pass --before ", ToString(earlier.first)));
+  }
+  return finder.last()->first;
 }
 
 // Ancestors that went with the subtree return with their own data and ACLs.
-absl::Status AddMissingAncestors(Context& context, const tree::Tree& past,
+// This removes the others from the front of `subtree`.
+absl::Status DropLivingAncestors(Context& context, const std::string& path,
                                  const std::set<std::string>& done,
                                  Subtree& subtree) {
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
-  for (const tree::Znode* node = past.Find(subtree.front().path)->parent();
-       node != nullptr; node = node->parent()) {
-    std::optional<client::Create> ancestor = SavedZnode(past, *node);
-    if (!ancestor) break;
-    const absl::Status found = session->Exists(ancestor->path).status();
+  auto first = std::ranges::find(subtree, path, &client::Create::path);
+  for (; first != subtree.begin(); --first) {
+    const std::string& ancestor = first[-1].path;
+    const absl::Status found = session->Exists(ancestor).status();
     const bool is_missing = client::IsError(found, "NoNode");
     if (!is_missing && !client::IsError(found, "NoAuth"))
       RETURN_IF_ERROR(found);
-    if (!is_missing && !done.contains(ancestor->path)) break;
-    subtree.insert(subtree.begin(), *std::move(ancestor));
+    if (!is_missing && !done.contains(ancestor)) break;
   }
+  subtree.erase(subtree.begin(), first);
   return absl::OkStatus();
+}
+
+void AddAncestors(const tree::Tree& past, Subtree& subtree) {
+  for (const tree::Znode* node = past.Find(subtree.front().path)->parent();
+       node != nullptr; node = node->parent()) {
+    if (std::optional<client::Create> ancestor = SavedZnode(past, *node))
+      subtree.insert(subtree.begin(), *std::move(ancestor));
+  }
+}
+
+// Raises the counters of `subtree`, which is that of `moment`, and returns the
+// paths that were restored since.
+absl::StatusOr<std::set<std::string>> FollowLaterChanges(
+    const Console& console, const std::string& directory,
+    consensus::Zxid moment, Subtree& subtree) {
+  LaterChanges later(subtree);
+  const auto coverage = WithProgress(console, "reading the later changes", [&] {
+    return replica::ReplayTxns(
+        *storage::MakePosixFileSystem(), directory, {.zxid = moment.Next()},
+        std::nullopt,
+        [&](consensus::Zxid, const tree::Txn& txn, const tree::Tree& before) {
+          later.Observe(txn, before);
+        });
+  });
+  if (!coverage.ok()) return AsLocal(coverage.status());
+  if (*coverage != replica::Coverage::kComplete) {
+    console.Warn(
+        "the log has a gap after that moment; a znode that was deleted during "
+        "the gap may have had higher counters");
+  }
+  return later.restored();
 }
 
 void PrintUndoPaths(const Console& console, const char* action,
@@ -137,28 +256,48 @@ absl::Status RunUndo(Context& context, const UndoOptions& options) {
   RETURN_IF_ERROR(CheckPath(options.path));
   const Console& console = context.console();
   ASSIGN_OR_RETURN(replica::Cutoff cutoff, ParseCutoff(options.before));
-  std::set<std::string> done;
+  // After a rescue, only the hard state names the present ensemble.
+  const auto owner = storage::ReadHardState(*storage::MakePosixFileSystem(),
+                                            options.directory);
+  if (owner.ok())
+    RETURN_IF_ERROR(
+        CheckOwnLog(context, options.directory, owner->state.ensemble));
   if (options.before.empty()) {
-    ASSIGN_OR_RETURN(Deletion deletion, SearchDeletion(console, options));
-    cutoff.zxid = deletion.first;
-    if (!options.overwrite && options.to.empty())
-      done = std::move(deletion.restored);
+    ASSIGN_OR_RETURN(cutoff.zxid, SearchDeletion(console, options));
   }
-  ASSIGN_OR_RETURN(const replica::PastState past,
+  ASSIGN_OR_RETURN(replica::PastState past,
                    LoadPastTree(console, options.directory, cutoff));
+  if (!owner.ok())
+    RETURN_IF_ERROR(CheckOwnLog(context, options.directory,
+                                past.meta.configuration->ensemble()));
   ASSIGN_OR_RETURN(Subtree subtree,
                    PastSubtree(console, past.state->tree(), options.path));
-  RETURN_IF_ERROR(
-      options.to.empty()
-          ? AddMissingAncestors(context, past.state->tree(), done, subtree)
-          : MoveSubtree(subtree, options.to));
+  if (options.to.empty()) AddAncestors(past.state->tree(), subtree);
+  const consensus::Zxid moment = past.state->applied();
+  past.state.reset();
+  std::set<std::string> done;
+  if (options.to.empty()) {
+    ASSIGN_OR_RETURN(
+        done, FollowLaterChanges(console, options.directory, moment, subtree));
+    if (options.overwrite || !options.before.empty()) done.clear();
+    RETURN_IF_ERROR(DropLivingAncestors(context, options.path, done, subtree));
+  } else {
+    RETURN_IF_ERROR(MoveSubtree(subtree, options.to));
+  }
   SubtreeImport job(context, std::move(subtree), std::move(done));
   RETURN_IF_ERROR(job.Plan());
+  if (job.left_out() > 0) {
+    console.Warn(
+        absl::StrCat("znodes that an earlier run restored, and that were "
+                     "deleted again, are left out: ",
+                     job.left_out(), ". To restore them too, pass --before ",
+                     ToString(moment.Next())));
+  }
   PrintUndoPaths(console, "create", job.created());
   PrintUndoPaths(console, "overwrite", job.changed());
   if (!options.dry_run) RETURN_IF_ERROR(job.Apply(options.overwrite));
   const std::string& root = options.to.empty() ? options.path : options.to;
-  const std::string zxid = ToString(past.state->applied());
+  const std::string zxid = ToString(moment);
   console.Print(
       {{"path", root},
        {"zxid", zxid},
@@ -186,7 +325,8 @@ void AddUndoVerb(CommandLine& line, Context& context) {
                           "(default: /var/lib/quorate/coordd)")
       .Option("--before", &options->before, "ZXID|TIME",
               "restore the subtree as it was before this zxid or RFC 3339 time "
-              "(default: before the last deletion of PATH)")
+              "(default: before the last deletion of PATH, unless it went in "
+              "several steps)")
       .Option("--to", &options->to, "PATH",
               "put the root of the subtree here (default: where it was)")
       .Flag("--overwrite", &options->overwrite,

@@ -23,6 +23,18 @@
 namespace quorate::tools {
 namespace {
 
+constexpr char kNoAuthAdvice[] =
+    "log in with --auth as a user whom the ACL allows. This tool cannot log in "
+    "by SASL, so below such ACLs act as a super user: run `echo -n "
+    "super:PASSWORD | openssl sha1 -binary | base64`, restart the members one "
+    "by one with --super-users digest:super:OUTPUT, and repeat this command "
+    "with --auth digest:super:PASSWORD";
+
+absl::Status WithLoginAdvice(const absl::Status& status) {
+  return client::IsError(status, "NoAuth") ? WithHint(status, kNoAuthAdvice)
+                                           : status;
+}
+
 // Members of earlier releases make the write, but ignore the counters.
 bool LacksCounters(const client::Write& write,
                    const client::WriteResult& result) {
@@ -97,11 +109,17 @@ void SubtreeImport::PlanExisting(const client::Create& znode,
   const client::Restoration saved =
       znode.restoration.value_or(client::Restoration());
   const int32_t sequence = SequenceOf(data.stat);
-  if (saved.sequence != 0 && sequence <= saved.sequence)
-    counting_.insert(znode.path);
   const bool is_unfinished =
       !login_id_.empty() && acl == AclWithLogin(znode.acl);
   const bool is_done = done_.contains(znode.path);
+  // A child that its parent does not count lowers the parent's cversion. So
+  // that happens only below a znode that this import has created.
+  if ((is_done || is_unfinished) && saved.sequence != 0 &&
+      sequence <= saved.sequence)
+    counting_.insert(znode.path);
+  const bool is_behind =
+      sequence < saved.sequence || data.stat.version < saved.version ||
+      (!is_unfinished && data.stat.aversion < saved.aversion);
   // A file without counters is too old to tell null data from empty data.
   const bool other_data =
       !is_done && (data.data != znode.data ||
@@ -113,12 +131,10 @@ void SubtreeImport::PlanExisting(const client::Create& znode,
     acls_.push_back({.path = znode.path, .acl = znode.acl});
   if (other_data) {
     client::SetData set{znode.path, znode.data};
-    if (saved.null_data || sequence < saved.sequence ||
-        data.stat.version < saved.version)
-      set.restoration = saved;
+    if (saved.null_data || is_behind) set.restoration = saved;
     writes_.emplace_back(std::move(set));
-  } else if (sequence < saved.sequence) {
-    // Else the next sequential child would take a restored one's name.
+  } else if (is_behind) {
+    // Else a version or a sequential name would be used again.
     client::SetData set{znode.path, data.data, data.stat.version};
     set.restoration = client::Restoration{saved.version, saved.aversion,
                                           saved.sequence, data.null_data};
@@ -166,8 +182,8 @@ absl::Status SubtreeImport::Plan() {
     data = std::move(found);
     return absl::OkStatus();
   };
-  RETURN_IF_ERROR(Pipeline(*session, context_.timeout())
-                      .Read(2 * subtree_.size(), make, take));
+  RETURN_IF_ERROR(WithLoginAdvice(Pipeline(*session, context_.timeout())
+                                      .Read(2 * subtree_.size(), make, take)));
   writes_.insert(writes_.end(), acls_.rbegin(), acls_.rend());
   return absl::OkStatus();
 }
@@ -185,8 +201,8 @@ absl::Status SubtreeImport::Apply(bool overwrite) {
         "elsewhere");
   }
   ASSIGN_OR_RETURN(client::Session * session, context_.Session());
-  RETURN_IF_ERROR(
-      client::EnsurePath(*session, tree::ParentPath(subtree_.front().path)));
+  RETURN_IF_ERROR(WithLoginAdvice(
+      client::EnsurePath(*session, tree::ParentPath(subtree_.front().path))));
   Progress progress(context_.console(), "writing");
   const Interrupt interrupt;
   bool lacks_counters = false;
@@ -212,12 +228,14 @@ absl::Status SubtreeImport::Apply(bool overwrite) {
   }
   if (status.ok()) return status;
   const bool needs_auth = !login_id_.empty() && !login_.is_stored;
-  return WithHint(status,
-                  absl::StrCat("the import is incomplete; remove the cause, "
-                               "and run the command again",
-                               needs_auth ? " with --overwrite --auth digest:" +
-                                                login_.credential
-                                          : ""));
+  return WithHint(
+      status, absl::StrCat("the import is incomplete; ",
+                           client::IsError(status, "NoAuth")
+                               ? kNoAuthAdvice
+                               : "remove the cause, and run the command again",
+                           needs_auth ? ", with --overwrite --auth digest:" +
+                                            login_.credential
+                                      : ""));
 }
 
 }  // namespace quorate::tools

@@ -43,6 +43,8 @@ class SubtreeImport {
   size_t unchanged() const {
     return subtree_.size() - created_.size() - changed_.size();
   }
+  // How many of those are missing, but stay away because of `done`.
+  size_t left_out() const { return absent_.size(); }
 
   // Makes the planned writes. Without `overwrite`, fails with NodeExists before
   // the first if any znode would be changed.
