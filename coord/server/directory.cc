@@ -1,7 +1,11 @@
 #include "coord/server/directory.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 #include <string>
+#include <system_error>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -26,6 +30,7 @@
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/storage/history.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/set_aside.h"
 #include "coord/zookeeper/import/marks.h"
@@ -46,6 +51,7 @@ absl::Status Refuse(absl::string_view what) {
 bool MayBeOurs(absl::string_view name) {
   return name == "lock" || absl::StartsWith(name, storage::kRemovedPrefix) ||
          name == replica::kFoundingOrderName ||
+         name == zookeeper::importer::kRehearsalName ||
          absl::StartsWith(name, zookeeper::importer::kImportPrefix) ||
          absl::EndsWith(name, ".tmp") || absl::StartsWith(name, "log-");
 }
@@ -166,6 +172,7 @@ absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,
              {{"member", successor.id.value},
               {"old_member", old.member.id.value},
               {"old_data", aside.empty() ? "none" : aside}});
+  if (!aside.empty()) PruneRemovedData(aside, logger);
   return absl::OkStatus();
 }
 
@@ -183,7 +190,63 @@ absl::Status LiftStop(OpenedStorage& opened, Logger& logger) {
   return opened.storage->Write(batch);
 }
 
+// Leaves out what cannot be read.
+std::vector<std::filesystem::path> EntriesOf(
+    const std::filesystem::path& directory) {
+  std::vector<std::filesystem::path> paths;
+  std::error_code error;
+  for (std::filesystem::directory_iterator next(directory, error), end;
+       next != end; next.increment(error)) {
+    paths.push_back(next->path());
+  }
+  return paths;
+}
+
+uint64_t BytesOfFiles(const std::filesystem::path& directory,
+                      bool (*counts)(absl::string_view name)) {
+  uint64_t bytes = 0;
+  for (const std::filesystem::path& path : EntriesOf(directory)) {
+    std::error_code error;
+    const uint64_t size = std::filesystem::file_size(path, error);
+    if (!error && counts(path.filename().string())) bytes += size;
+  }
+  return bytes;
+}
+
 }  // namespace
+
+uint64_t HistoryBytes(const std::string& directory) {
+  return BytesOfFiles(directory, [](absl::string_view name) {
+    return storage::OriginalName(name) != name;
+  });
+}
+
+void PruneRemovedData(const std::string& newest, Logger& logger) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  std::set<std::pair<fs::file_time_type, fs::path>> older;
+  for (const fs::path& path : EntriesOf(fs::path(newest).parent_path())) {
+    if (absl::StartsWith(path.filename().string(), storage::kRemovedPrefix) &&
+        fs::is_directory(path, error) &&
+        path.filename() != fs::path(newest).filename()) {
+      older.emplace(fs::last_write_time(path, error), path);
+    }
+  }
+  for (; older.size() > 1; older.erase(older.begin())) {
+    const fs::path& path = older.begin()->second;
+    fs::remove_all(path, error);
+    logger.Log(LogLevel::kWarn,
+               error ? "cannot delete the data of an earlier member"
+                     : "deleted the data of an earlier member",
+               {{"directory", path.string()}});
+  }
+  older.emplace(fs::file_time_type::max(), newest);
+  for (const auto& [time, path] : older) {
+    logger.Log(LogLevel::kInfo, "keeping the data of an earlier member",
+               {{"directory", path.string()},
+                {"bytes", BytesOfFiles(path, storage::IsMemberData)}});
+  }
+}
 
 MemberId ChooseFirstId(const Settings& settings,
                        const consensus::HardState& state) {

@@ -4,6 +4,7 @@
 #ifndef QUORATE_COORD_SERVER_DIRECTORY_H_
 #define QUORATE_COORD_SERVER_DIRECTORY_H_
 
+#include <cstdint>
 #include <string>
 
 #include "absl/status/status.h"
@@ -34,6 +35,13 @@ std::string Explain(const absl::Status& status, const Settings& settings);
 // that --id or the certificate names.
 MemberId ChooseFirstId(const Settings& settings,
                        const consensus::HardState& state);
+
+// Returns the size of the history files in a member's directory.
+uint64_t HistoryBytes(const std::string& directory);
+
+// Deletes the subdirectories removed-* beside `newest`, except for the most
+// recent of them. Logs what is deleted and what is kept.
+void PruneRemovedData(const std::string& newest, Logger& logger);
 
 }  // namespace quorate::server
 

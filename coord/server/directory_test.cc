@@ -1,5 +1,8 @@
 #include "coord/server/directory.h"
 
+#include <chrono>
+#include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <string>
 
@@ -8,6 +11,8 @@
 #include "coord/runtime/logger.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"
+#include "coord/storage/file_names.h"
+#include "coord/storage/history.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -32,6 +37,30 @@ TEST(DirectoryTest, WhoCannotStartForWantOfRoomIsStartedAgain) {
   ASSERT_TRUE(storage::IsDiskFull(status)) << status;
   EXPECT_THAT(Explain(status, settings),
               EndsWith("; free disk space, then start the member again"));
+}
+
+TEST(DirectoryTest, OnlyTheLastTwoRemovedMembersStay) {
+  namespace fs = std::filesystem;
+  const fs::path home = fs::path(testing::TempDir()) / "pruned";
+  auto time = fs::file_time_type::clock::now();
+  // The clock was set back before the last removal, that of member 1.
+  for (const char* name :
+       {"removed-1-1", "mine", "removed-3-1", "removed-2-1"}) {
+    fs::create_directories(home / name);
+    std::ofstream(home / name / "state") << "12345";
+    fs::last_write_time(home / name, time += std::chrono::hours(1));
+  }
+  std::ostringstream out;
+  Logger logger(LogLevel::kInfo, LogFormat::kText, out);
+  PruneRemovedData((home / "removed-1-1").string(), logger);
+  EXPECT_FALSE(fs::exists(home / "removed-3-1"));
+  for (const char* name : {"removed-1-1", "mine", "removed-2-1"})
+    EXPECT_TRUE(fs::exists(home / name / "state")) << name;
+
+  std::ofstream(home / storage::SegmentName(2)) << "log";
+  std::ofstream(home / storage::HistoryName(storage::SegmentName(1), 1))
+      << "history";
+  EXPECT_EQ(HistoryBytes(home.string()), 7u);
 }
 
 }  // namespace

@@ -135,7 +135,8 @@ Member::Failure Member::Start(
   replica_ = absl::make_unique<ReplicaThread>(
       *std::move(replica), tick_ms, settings_.replica.core.election_ms,
       timings_);
-  disk_ = absl::make_unique<Disk>(*storage_, *replica_, timings_, logger_);
+  disk_ = absl::make_unique<Disk>(*storage_, *replica_, timings_, logger_,
+                                  settings_.log.history);
   if (absl::Status s = StartServer(first_id); !s.ok()) {
     return {ExitCode::kCannotListen, absl::StrCat("--listen: ", s.message())};
   }
@@ -311,6 +312,14 @@ void Member::WarnOfEditedList(const consensus::Core& core) {
       {{"members", core.configuration().Describe()}, {"advice", difference}});
 }
 
+// A member that starts with an ensemble has done this already.
+void Member::BlockZooKeeperOnce(const consensus::Core& core) {
+  if (is_newcomer_ && !core.hard_state().ensemble.IsNone() &&
+      !std::exchange(has_blocked_zookeeper_, true)) {
+    BlockOutdatedFiles(*files_, settings_, logger_);
+  }
+}
+
 void Member::AdviseNewcomer(const consensus::Core& core) {
   const consensus::Member* self = core.configuration().Find(core.key());
   if (self == nullptr || !std::exchange(is_newcomer_, false) ||
@@ -448,6 +457,7 @@ void Member::StartThreads() {
       gatekeeper_.SetMemberHosts(
           MemberHosts(replica.core(), settings_.replica.core));
       FollowLimits(replica.core());
+      BlockZooKeeperOnce(replica.core());
       AdviseNewcomer(replica.core());
     });
     for (const consensus::Event& event : events) {

@@ -84,6 +84,7 @@ class Member : private rpc::DeliverySink {
   void WarnOfAddress(const consensus::Core& core);
   void WarnOfEditedList(const consensus::Core& core);
   void AdviseNewcomer(const consensus::Core& core);
+  void BlockZooKeeperOnce(const consensus::Core& core);
   absl::Status CheckTls(const consensus::Core& core);
   // Call it whenever the configuration may have changed.
   void FollowLimits(const consensus::Core& core);
@@ -117,6 +118,7 @@ class Member : private rpc::DeliverySink {
   // The replica's thread sets these only until it has called End().
   bool has_ended_ = false;
   bool was_admitted_ = false;
+  bool has_blocked_zookeeper_ = false;
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
   std::optional<Settings> resumed_;

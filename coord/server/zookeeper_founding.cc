@@ -16,6 +16,7 @@
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/rate_limiter.h"
 #include "coord/runtime/text_file.h"
+#include "coord/zookeeper/import/block.h"
 #include "coord/zookeeper/import/convert.h"
 #include "coord/zookeeper/import/data_directory.h"
 #include "coord/zookeeper/import/marks.h"
@@ -135,7 +136,11 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
       storage::JoinPath(settings.directory, replica::kFoundingOrderName);
   if (has_ensemble) {
     files.Remove(order).IgnoreError();  // It no longer counts anyway.
-    return CheckZooKeeperUnchanged(files, settings);
+    if (importer::IsRehearsal(files, settings.directory))
+      return absl::OkStatus();
+    RETURN_IF_ERROR(CheckZooKeeperUnchanged(files, settings));
+    BlockOutdatedFiles(files, settings, logger);
+    return absl::OkStatus();
   }
   if (absl::IsNotFound(files.Open(order, storage::OpenMode::kRead).status())) {
     logger.Log(LogLevel::kWarn,
@@ -159,6 +164,22 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
   logger.Log(LogLevel::kInfo, "found ZooKeeper's files",
              {{"zxid", ToString(core.copy)}});
   return absl::OkStatus();
+}
+
+void BlockOutdatedFiles(storage::FileSystem& files, const Settings& settings,
+                        Logger& logger) {
+  if (settings.from_zookeeper.data.empty() ||
+      importer::IsRehearsal(files, settings.directory))
+    return;
+  const absl::Status blocked =
+      importer::BlockZooKeeper(settings.from_zookeeper);
+  if (blocked.ok()) return;
+  logger.Log(
+      LogLevel::kWarn, "cannot keep ZooKeeper from serving its outdated files",
+      {{"why", blocked.message()},
+       {"advice", absl::StrCat("run `quorate zookeeper block ZOO_CFG --dir ",
+                               settings.directory,
+                               "` as root, unless this service's unit does")}});
 }
 
 std::optional<AgreedFounding> AgreedFoundingOf(const consensus::Core& core) {

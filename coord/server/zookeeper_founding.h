@@ -34,6 +34,11 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
                                           consensus::Options& core,
                                           Logger& logger);
 
+// Keeps ZooKeeper from serving the files of --from-zookeeper, or warns that it
+// cannot. REQUIRES: the member belongs to an ensemble.
+void BlockOutdatedFiles(storage::FileSystem& files, const Settings& settings,
+                        Logger& logger);
+
 struct AgreedFounding {
   consensus::HardState founder;
   consensus::ConfigurationPtr configuration;

@@ -104,6 +104,7 @@ prepare() {
 
 verify() {
   [[ "$(grep --count "znodes equal the live server's" output)" == 3 ]]
-  grep 'ZooKeeper will copy its data from the other servers' output
+  # It keeps them if the member was stopped before it had logged anything.
+  grep -e 'ZooKeeper will copy its data' -e 'ZooKeeper keeps its files' output
   wait "${client_pid}" || { tail client.log ./*.example/log && return 1; }
 }

@@ -117,6 +117,19 @@ class WayBackTest(unittest.TestCase):
                     "rehearse", number, "--port-offset=5000"), ALL):
                 self.assertIn("3 znodes equal", str(report["carried"]))
         self.assertEqual(set(self.scratch.iterdir()), before)
+        self.assertEqual(self.blocking_files(), [])
+
+    def blocking_files(self) -> list[Path]:
+        return sorted(self.scratch.glob("*/*/version-2/*.7fffffffffffffff*"))
+
+    def assert_zookeeper_exits(self, reason: str) -> None:
+        done = subprocess.run(
+            ["java", "-XX:TieredStopAtLevel=1", "-cp", servers.SERVER_JARS,
+             "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+             self.scratch / "1/zoo.cfg"],
+            capture_output=True, text=True, timeout=TIMEOUT_S)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(reason, done.stderr)
 
     def test_two_round_trips(self):
         self.zookeeper.start()
@@ -157,9 +170,18 @@ class WayBackTest(unittest.TestCase):
         self.assertTrue(self.go_back(2)["lacks_data"])
         self.assert_nothing_is_lost(*ALL)
 
-        # The move is given up by starting ZooKeeper on its old files.
+        # Either of the two blocking files ends ZooKeeper.
         self.move()
         self.stop(*ALL)
+        self.assert_zookeeper_exits("run-quorate-zookeeper-go-back")
+        self.blocking_files()[0].unlink()
+        self.assert_zookeeper_exits("invalid magic number")
+        self.quorate("block", 1)
+        self.assertEqual(len(self.blocking_files()), 2 * len(ALL))
+
+        # The move is given up by starting ZooKeeper on its old files.
+        for path in self.blocking_files():
+            path.unlink()
         self.zookeeper.start()
         self.write("aborted")
         wait_until(lambda: serves(self.address[1]), "server 1 serves")

@@ -13,8 +13,10 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "coord/base/status_macros.h"
 #include "coord/offline/restore.h"
 #include "coord/runtime/posix_file_system.h"
@@ -27,6 +29,7 @@
 #include "tools/zookeeper/java_syntax.h"
 #include "tools/zookeeper/logins.h"
 #include "tools/zookeeper/monitoring.h"
+#include "tools/zookeeper/newest_copy.h"
 #include "tools/zookeeper/running_server.h"
 #include "tools/zookeeper/servers.h"
 #include "tools/zookeeper/settings.h"
@@ -45,6 +48,7 @@ bool IsRetired(const std::string& directory) {
 
 absl::Status CheckUnused(const Plan& plan) {
   const std::string& directory = plan.options.directory;
+  RETURN_IF_ERROR(CheckNotOutdated(plan.zookeeper, directory));
   if (IsRetired(directory)) return absl::OkStatus();
   std::error_code error;
   for (const auto& entry :
@@ -110,8 +114,10 @@ absl::Status ConvertFiles(const Account& owner, Plan& plan) {
   if (!flags.ok())
     return UsageError(absl::StrCat("--jvm-flags: ", flags.status().message()));
   std::optional<Properties> known = *std::move(flags);
-  if (plan.options.jvm_flags.empty())
-    known = FindJvmFlags(plan.options.zoo_cfg);
+  if (plan.options.jvm_flags.empty()) {
+    const auto data = file.find("dataDir");
+    known = FindJvmFlags(data == file.end() ? "" : data->second, plan);
+  }
   Settings settings(std::move(file), known.value_or(Properties()));
   RETURN_IF_ERROR(ConvertSettings(settings, owner, plan));
   if (!known) ReportUnknownJvmFlags(plan);
@@ -151,6 +157,30 @@ absl::Status MakeDataDirectory(const std::string& path, const Account& owner) {
     return SystemError(absl::StrCat("cannot create ", path), errno);
   RETURN_IF_ERROR(GiveTo(owner, path + "/."));
   return SyncDirectory(DirectoryOf(path));
+}
+
+std::string QuoteForSystemd(const std::string& word) {
+  return absl::StrCat(
+      "\"",
+      absl::StrReplaceAll(absl::CEscape(word), {{"%", "%%"}, {"$", "$$"}}),
+      "\"");
+}
+
+// The package's service may not write to ZooKeeper's directories, so systemd
+// blocks them for it, as root.
+absl::Status AddBlockingDropIn(const Plan& plan,
+                               std::vector<Plan::File>& files) {
+  const std::string folder = "/etc/systemd/system/coordd.service.d";
+  if (mkdir(folder.c_str(), 0755) != 0 && errno != EEXIST)
+    return SystemError("cannot create " + folder, errno);
+  files.push_back(
+      {folder + "/block-zookeeper.conf",
+       absl::StrCat("# Keeps ZooKeeper from serving the files that coordd has "
+                    "taken over.\n",
+                    "[Service]\nExecStartPost=-+quorate zookeeper block ",
+                    QuoteForSystemd(AbsolutePath(plan.options.zoo_cfg)),
+                    " --dir ", QuoteForSystemd(plan.options.directory), "\n")});
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -201,6 +231,10 @@ absl::StatusOr<std::vector<WrittenFile>> WriteConversion(const Plan& plan) {
   std::vector<Plan::File> files = plan.files;
   files.push_back({plan.options.out, plan.Config(/*shows_secrets=*/true),
                    std::ranges::any_of(plan.flags, &Plan::Flag::is_secret)});
+  if (plan.is_voter && owner.is_service && FileExists("/run/systemd/system") &&
+      access("/etc/systemd/system", W_OK) == 0) {
+    RETURN_IF_ERROR(AddBlockingDropIn(plan, files));
+  }
   for (const Plan::File& file : files) {
     ASSIGN_OR_RETURN(done.emplace_back(), Replace(file, owner));
   }

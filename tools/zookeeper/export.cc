@@ -85,10 +85,11 @@ ExportReport DescribeExport(const tree::StateMachine& state) {
   return report;
 }
 
-absl::StatusOr<std::string> SetAside(const std::string& path) {
+absl::StatusOr<std::string> SetAside(const std::string& path,
+                                     const std::string& stem) {
   std::string aside;
   for (int number = 1; aside.empty() || FileExists(aside); ++number)
-    aside = absl::StrCat(path, ".old", number);
+    aside = absl::StrCat(stem.empty() ? path : stem, ".old", number);
   if (std::rename(path.c_str(), aside.c_str()) != 0)
     return SystemError(absl::StrCat("cannot rename ", path, " to ", aside),
                        errno);

@@ -45,8 +45,10 @@ absl::StatusOr<ExportReport> ExportToZooKeeper(
 // Fills in the counts, the sessions and the warnings.
 ExportReport DescribeExport(const tree::StateMachine& state);
 
-// Renames a directory durably to `path`.oldN, and returns that.
-absl::StatusOr<std::string> SetAside(const std::string& path);
+// Renames a directory durably to `stem`.oldN, and returns that. The default
+// stem is `path`.
+absl::StatusOr<std::string> SetAside(const std::string& path,
+                                     const std::string& stem = "");
 
 // Gives `directory` and its files to the owner of its parent.
 absl::Status HandOverFiles(const std::string& directory);

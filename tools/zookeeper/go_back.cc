@@ -1,5 +1,7 @@
 #include "tools/zookeeper/go_back.h"
 
+#include <fcntl.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
@@ -14,22 +16,28 @@
 #include <utility>
 
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/offline/past_state.h"
+#include "coord/offline/restore.h"
 #include "coord/offline/saved_state.h"
+#include "coord/replica/record_codec.h"
 #include "coord/runtime/listener.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/storage/set_aside.h"
 #include "coord/zookeeper/export/data_files.h"
+#include "coord/zookeeper/import/block.h"
 #include "coord/zookeeper/import/marks.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 #include "tools/zookeeper/account.h"
+#include "tools/zookeeper/newest_copy.h"
 #include "tools/zookeeper/probe.h"
 #include "tools/zookeeper/servers.h"
 #include "tools/zookeeper/settings.h"
@@ -56,6 +64,44 @@ bool ServesAsZooKeeper(const server::HostPort& address) {
   });
 }
 
+absl::StatusOr<Plan> ReadServerPlan(const std::string& zoo_cfg) {
+  ASSIGN_OR_RETURN(Properties file, ReadProperties(zoo_cfg));
+  Settings settings(std::move(file), {});
+  Plan plan = {.options = {.zoo_cfg = zoo_cfg}};
+  RETURN_IF_ERROR(ConvertServers(settings, plan));
+  return plan;
+}
+
+// Rounded, so that a server which returns late, and from a later epoch, does
+// not take ZooKeeper's leader for outdated.
+Epoch EpochWellAbove(Epoch epoch) {
+  constexpr auto kStep = static_cast<Epoch>(kEpochMargin / 2);
+  return (epoch / kStep + 2) * kStep;
+}
+
+bool IsSetAside(absl::string_view name) {
+  return name == storage::kDamagedName ||
+         absl::StartsWith(name, storage::kRemovedPrefix);
+}
+
+// Also true if the directory cannot be read.
+bool MayHaveEntry(const std::string& directory,
+                  bool (*matches)(absl::string_view)) {
+  std::error_code error;
+  for (const auto& entry :
+       std::filesystem::directory_iterator(directory, error)) {
+    if (matches(entry.path().filename().string())) return true;
+  }
+  return static_cast<bool>(error);
+}
+
+bool HasOnlyTheImport(const replica::PastState& past) {
+  if (past.state == nullptr) return past.last.IsNone();
+  const consensus::Configuration& members = *past.meta.configuration;
+  return members.version() == 1 && members.parent().IsNone() &&
+         past.last == past.meta.configuration_zxid;
+}
+
 class WayBack {
  public:
   WayBack(const GoBackOptions& options, Plan plan,
@@ -63,21 +109,27 @@ class WayBack {
       : options_(options),
         plan_(std::move(plan)),
         progress_(progress),
-        staged_(plan_.zookeeper.data + "/version-2.from-quorate") {}
+        staged_(storage::JoinPath(plan_.zookeeper.data, kStagedName)) {}
 
   absl::StatusOr<GoBackReport> Run() {
     const bool is_retired = importer::IsRetired(*files_, options_.directory);
     report_.was_done = is_retired && !FileExists(staged_);
     if (report_.was_done) return report_;
     if (!options_.only_reports) RETURN_IF_ERROR(TakeDirectory());
-    RETURN_IF_ERROR(CheckZooKeeperUnchanged());
+    // The staged files are complete once the directory is retired.
+    if (is_retired) {
+      if (!IsExchanged()) RETURN_IF_ERROR(RankZooKeeper());
+      if (!options_.only_reports) RETURN_IF_ERROR(Install());
+      return report_;
+    }
+    RETURN_IF_ERROR(RankZooKeeper());
     RETURN_IF_ERROR(Load());
     if (options_.only_reports) return report_;
-    // The staged files are complete once the directory is retired.
-    if (!is_retired) RETURN_IF_ERROR(Stage());
+    RETURN_IF_ERROR(Stage());
     if (options_.waits) RETURN_IF_ERROR(AwaitTurn());
+    RETURN_IF_ERROR(report_.keeps_files ? ReleaseFiles() : BlockOldFiles());
     RETURN_IF_ERROR(importer::Retire(*files_, options_.directory));
-    RETURN_IF_ERROR(Install());
+    if (!report_.keeps_files) RETURN_IF_ERROR(Install());
     return report_;
   }
 
@@ -105,13 +157,19 @@ class WayBack {
                      is_free.message(), ")"));
   }
 
-  absl::Status CheckZooKeeperUnchanged() {
+  absl::Status RankZooKeeper() {
     const std::optional<consensus::Zxid> imported =
         importer::FindImportMark(*files_, options_.directory);
-    if (!imported || options_.overwrites) return absl::OkStatus();
     const absl::Status unchanged =
-        importer::CheckUnchanged(*files_, plan_.zookeeper, *imported);
-    if (unchanged.ok()) return unchanged;
+        imported ? importer::CheckUnchanged(*files_, plan_.zookeeper, *imported)
+                 : absl::OkStatus();
+    if (unchanged.ok()) {
+      const auto rank = importer::RankFiles(*files_, plan_.zookeeper);
+      if (absl::IsPermissionDenied(rank.status()) && !options_.only_reports)
+        return rank.status();
+      if (rank.ok()) copies_.zookeeper = *rank;
+    }
+    if (unchanged.ok() || options_.overwrites) return absl::OkStatus();
     return LocalError(
         absl::StrCat(unchanged.message(),
                      ". To keep ZooKeeper's data, move the member's directory "
@@ -121,60 +179,106 @@ class WayBack {
 
   absl::Status Load() {
     RETURN_IF_ERROR(progress_("loading", 0, 1));
+    RETURN_IF_ERROR(LoadLog());
     if (!options_.snapshot.empty()) {
+      state_.reset();
+      report_.lacks_data.clear();
       ASSIGN_OR_RETURN(state_,
                        replica::LoadSavedSnapshot(*files_, options_.snapshot));
-    } else {
-      RETURN_IF_ERROR(LoadLog());
+      copies_.snapshot = state_->applied();
     }
-    if (state_ == nullptr) {
-      if (plan_.voters.size() > 1 || !plan_.is_voter) return absl::OkStatus();
-      return LocalError(absl::StrCat(
-          report_.lacks_data, "; pass a saved snapshot with --snapshot"));
+    if (options_.overwrites && state_ != nullptr) copies_.zookeeper.reset();
+    ASSIGN_OR_RETURN(const Copy copy, ChooseCopy(copies_));
+    report_.keeps_files = copy == Copy::kZooKeeper;
+    if (state_ != nullptr) report_.exported = DescribeExport(*state_);
+    if (report_.lacks_data.empty() || plan_.voters.size() > 1 ||
+        !plan_.is_voter)
+      return absl::OkStatus();
+    return LocalError(absl::StrCat(report_.lacks_data,
+                                   "; pass a saved snapshot with --snapshot"));
+  }
+
+  // Whether the member is proved to have acknowledged no write. It must be a
+  // founder on its first disk, because an empty successor proves nothing.
+  bool HasAcknowledgedNothing(
+      const absl::StatusOr<consensus::HardState>& own,
+      const absl::StatusOr<replica::PastState>& past) const {
+    const std::string& directory = options_.directory;
+    if (MayHaveEntry(directory, IsSetAside)) return false;
+    const bool has_order =
+        FileExists(storage::JoinPath(directory, replica::kFoundingOrderName));
+    if (!own.ok()) {
+      // A founder leaves its mark before it talks to the others.
+      return has_order && !importer::FindImportMark(*files_, directory) &&
+             !MayHaveEntry(directory, storage::IsMemberData);
     }
-    report_.exported = DescribeExport(*state_);
-    return absl::OkStatus();
+    if (own->ensemble.IsNone()) return has_order;
+    return own->manifest_hash != 0 && past.ok() && HasOnlyTheImport(*past) &&
+           own->committed <= past->last;
+  }
+
+  absl::StatusOr<consensus::HardState> ReadMember() const {
+    ASSIGN_OR_RETURN(const storage::HardStateSlot slot,
+                     storage::ReadHardState(*files_, options_.directory));
+    consensus::HardState state;
+    // An import that was interrupted leaves nothing to decode.
+    if (slot.state.ensemble.IsNone()) return state;
+    ASSIGN_OR_RETURN(
+        state, replica::DecodeHardState(slot.state.ensemble, slot.state.bytes));
+    state.member = slot.member.id;
+    state.incarnation = slot.member.incarnation;
+    return state;
   }
 
   absl::Status LoadLog() {
-    const auto own = storage::ReadHardState(*files_, options_.directory);
+    const absl::StatusOr<consensus::HardState> own = ReadMember();
     auto past = replica::RebuildState(*files_, options_.directory, {});
+    if (copies_.zookeeper && HasAcknowledgedNothing(own, past)) {
+      if (own.ok() && past.ok() && own->accepted_epoch > past->last.epoch())
+        voted_in_ = own->accepted_epoch;
+      return absl::OkStatus();
+    }
+    if (past.ok() && past->state != nullptr) {
+      state_ = std::move(past->state);
+      copies_.member = state_->applied();
+      copies_.last_write = past->last_write;
+    }
     if (!own.ok() || !past.ok()) {
       report_.lacks_data =
           std::string((own.ok() ? past.status() : own.status()).message());
-    } else if (past->state == nullptr || past->state->applied() < past->last) {
+    } else if (state_ == nullptr || state_->applied() < past->last) {
       report_.lacks_data = "the member was still catching up";
-    } else if (!past->meta.configuration->IsVoter(own->member)) {
+    } else if (state_->applied() < own->committed) {
+      report_.lacks_data = "the member's disk has lost writes";
+    } else if (!past->meta.configuration->IsVoter(
+                   MemberKey{own->member, own->incarnation})) {
       report_.lacks_data = "the member is no voter, so it may lack writes";
-    } else if (!QuorumsOverlap(*past->meta.configuration, plan_)) {
+    } else if (options_.snapshot.empty() &&
+               !QuorumsOverlap(*past->meta.configuration, plan_)) {
       return LocalError(absl::StrCat(
           "a majority of the servers in ", options_.zoo_cfg,
           " may lack writes, because the members are now ",
           past->meta.configuration->Describe(), ". ", kSnapshotAdvice));
-    } else {
-      state_ = std::move(past->state);
     }
     return absl::OkStatus();
   }
 
-  bool IsElectedByOwnLog() const {
-    return options_.snapshot.empty() && plan_.voters.size() > 1;
-  }
-
   absl::Status Stage() {
-    std::error_code ignored;
-    std::filesystem::remove_all(staged_, ignored);
+    std::error_code error;
+    if (std::filesystem::remove_all(staged_, error) != 0) {
+      if (error) return SystemError("cannot remove " + staged_, error.value());
+      RETURN_IF_ERROR(SyncDirectory(plan_.zookeeper.data));
+    }
+    if (report_.keeps_files) return absl::OkStatus();
     RETURN_IF_ERROR(files_->CreateDirectory(staged_));
     if (state_ == nullptr) return HandOverFiles(staged_);
     const consensus::Zxid last = state_->applied();
     if (last.epoch() + kEpochMargin >= std::numeric_limits<int32_t>::max())
       return LocalError("ZooKeeper has no epoch above " + ToString(last));
-    // Rounded, so that a server which returns late, and from a later epoch,
-    // does not take ZooKeeper's leader for outdated.
-    constexpr auto kStep = static_cast<Epoch>(kEpochMargin / 2);
-    zookeeper::exporter::Position position = {
-        last, (last.epoch() / kStep + 2) * kStep};
-    if (!IsElectedByOwnLog()) {
+    zookeeper::exporter::Position position = {last,
+                                              EpochWellAbove(last.epoch())};
+    // In an ensemble, a raised zxid could win the election against newer data.
+    if (plan_.voters.size() <= 1) {
       position.accepted_epoch = last.epoch() + static_cast<Epoch>(kEpochMargin);
       position.zxid = {position.accepted_epoch, 0};
     }
@@ -199,8 +303,10 @@ class WayBack {
   }
 
   absl::Status AwaitTurn() {
-    if (!IsElectedByOwnLog()) return absl::OkStatus();
-    if (state_ != nullptr) {
+    if (!options_.snapshot.empty() || plan_.voters.size() <= 1)
+      return absl::OkStatus();
+    if (report_.lacks_data.empty()) {
+      if (report_.keeps_files) return absl::OkStatus();
       // A server that is ahead of the elected one, by writes that were never
       // acknowledged, copies its snapshot too. But if it arrives while that one
       // is not yet serving, it is ordered to cut its log, has none, and exits.
@@ -208,7 +314,7 @@ class WayBack {
           static_cast<size_t>(std::ranges::find(plan_.voter_ids, plan_.id) -
                               plan_.voter_ids.begin());
       if (place < MajorityOf(plan_.voters.size())) return absl::OkStatus();
-      return OthersServeWithin(kHeadStart).status();
+      return OthersServeWithin(std::min(kHeadStart, options_.timeout)).status();
     }
     if (!plan_.is_voter) return absl::OkStatus();
     ASSIGN_OR_RETURN(const bool serve, OthersServeWithin(options_.timeout));
@@ -220,25 +326,69 @@ class WayBack {
         kSnapshotAdvice));
   }
 
-  absl::Status Install() {
-    const std::string target = plan_.zookeeper.data + "/version-2";
-    for (const std::string& parent :
-         {plan_.zookeeper.data, plan_.zookeeper.log}) {
-      if (parent.empty() || !FileExists(parent + "/version-2")) continue;
-      ASSIGN_OR_RETURN(report_.set_aside.emplace_back(),
-                       SetAside(parent + "/version-2"));
+  absl::Status ReleaseFiles() {
+    const std::string path = plan_.zookeeper.data + "/version-2/acceptedEpoch";
+    // The member that it voted for may go back later, with a zxid of that
+    // epoch. ZooKeeper's next writes must rank above it.
+    if (Epoch accepted = 0;
+        voted_in_ &&
+        absl::SimpleAtoi(ReadFile(path, 32).value_or(""), &accepted) &&
+        accepted < EpochWellAbove(*voted_in_)) {
+      RETURN_IF_ERROR(
+          WriteFileAtomically(path, absl::StrCat(EpochWellAbove(*voted_in_))));
+    }
+    if (voted_in_ && FileExists(path))
+      RETURN_IF_ERROR(GiveTo(AccountFor(DirectoryOf(path)), path));
+    return importer::UnblockZooKeeper(plan_.zookeeper);
+  }
+
+  // A directory of another user can still be set aside as a whole.
+  absl::Status BlockOldFiles() {
+    const absl::Status blocked = importer::BlockZooKeeper(plan_.zookeeper);
+    return absl::IsPermissionDenied(blocked) ? absl::OkStatus() : blocked;
+  }
+
+  // Whether the old files have changed places with the staged ones.
+  bool IsExchanged() const {
+    return FileExists(storage::JoinPath(staged_, importer::kBlockingSnapshot));
+  }
+
+  absl::Status SetLogsAside() {
+    if (std::error_code error;
+        plan_.zookeeper.log.empty() ||
+        std::filesystem::equivalent(plan_.zookeeper.log, plan_.zookeeper.data,
+                                    error) ||
+        !FileExists(plan_.zookeeper.log)) {
+      return absl::OkStatus();
+    }
+    const std::string logs = plan_.zookeeper.log + "/version-2";
+    if (FileExists(logs)) {
+      ASSIGN_OR_RETURN(report_.set_aside.emplace_back(), SetAside(logs));
     }
     // ZooKeeper creates it only if zookeeper.datadir.autocreate allows.
-    if (std::error_code error;
-        !plan_.zookeeper.log.empty() &&
-        !std::filesystem::equivalent(plan_.zookeeper.log, plan_.zookeeper.data,
-                                     error) &&
-        !error) {
-      const std::string logs = plan_.zookeeper.log + "/version-2";
-      RETURN_IF_ERROR(files_->CreateDirectory(logs));
-      RETURN_IF_ERROR(HandOverFiles(logs));
+    RETURN_IF_ERROR(files_->CreateDirectory(logs));
+    return HandOverFiles(logs);
+  }
+
+  // Without a directory version-2, ZooKeeper would serve an empty tree. So the
+  // two are exchanged in one step, where the file system can do that.
+  absl::Status Install() {
+    const std::string target = plan_.zookeeper.data + "/version-2";
+    if (!IsExchanged()) {
+      RETURN_IF_ERROR(BlockOldFiles());
+      RETURN_IF_ERROR(SetLogsAside());
     }
-    if (std::rename(staged_.c_str(), target.c_str()) != 0)
+    const bool is_exchanged =
+        IsExchanged() ||
+        (FileExists(storage::JoinPath(target, importer::kBlockingSnapshot)) &&
+         renameat2(AT_FDCWD, staged_.c_str(), AT_FDCWD, target.c_str(),
+                   RENAME_EXCHANGE) == 0);
+    if (FileExists(target)) {
+      ASSIGN_OR_RETURN(const std::string old,
+                       SetAside(is_exchanged ? staged_ : target, target));
+      report_.set_aside.insert(report_.set_aside.begin(), old);
+    }
+    if (!is_exchanged && std::rename(staged_.c_str(), target.c_str()) != 0)
       return SystemError("cannot create " + target, errno);
     return SyncDirectory(plan_.zookeeper.data);
   }
@@ -251,6 +401,8 @@ class WayBack {
       storage::MakePosixFileSystem();
   std::unique_ptr<storage::FileLock> lock_;
   std::unique_ptr<tree::StateMachine> state_;
+  Copies copies_;
+  std::optional<Epoch> voted_in_;  // of a member that acknowledged no write
   GoBackReport report_;
 };
 
@@ -274,11 +426,30 @@ bool QuorumsOverlap(const consensus::Configuration& members, const Plan& plan) {
 
 absl::StatusOr<GoBackReport> GoBack(
     const GoBackOptions& options, const importer::ProgressCallback& progress) {
-  ASSIGN_OR_RETURN(Properties file, ReadProperties(options.zoo_cfg));
-  Settings settings(std::move(file), {});
-  Plan plan = {.options = {.zoo_cfg = options.zoo_cfg}};
-  RETURN_IF_ERROR(ConvertServers(settings, plan));
+  ASSIGN_OR_RETURN(Plan plan, ReadServerPlan(options.zoo_cfg));
+  return GoBack(options, std::move(plan), progress);
+}
+
+absl::StatusOr<GoBackReport> GoBack(
+    const GoBackOptions& options, Plan plan,
+    const importer::ProgressCallback& progress) {
   return WayBack(options, std::move(plan), progress).Run();
+}
+
+absl::Status BlockUntilWayBack(const std::string& zoo_cfg,
+                               const std::string& directory) {
+  ASSIGN_OR_RETURN(const Plan plan, ReadServerPlan(zoo_cfg));
+  const auto files = storage::MakePosixFileSystem();
+  RETURN_IF_ERROR(files->List(directory).status());
+  const auto imported = importer::FindImportMark(*files, directory);
+  if (!imported || importer::IsRetired(*files, directory) ||
+      importer::IsRehearsal(*files, directory)) {
+    return LocalError(absl::StrCat("expected a member in ", directory,
+                                   " that has taken over ZooKeeper's data and "
+                                   "has not gone back; nothing was blocked"));
+  }
+  RETURN_IF_ERROR(importer::CheckUnchanged(*files, plan.zookeeper, *imported));
+  return importer::BlockZooKeeper(plan.zookeeper);
 }
 
 }  // namespace quorate::tools::zk

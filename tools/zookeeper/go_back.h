@@ -39,7 +39,8 @@ struct GoBackOptions {
 struct GoBackReport {
   bool was_done = false;   // by an earlier run
   std::string lacks_data;  // why the server must copy its data from the others
-  ExportReport exported;   // unless it lacks data
+  bool keeps_files = false;  // ZooKeeper's own are this machine's newest copy
+  ExportReport exported;     // if the server was given data
   std::vector<std::string> set_aside;  // ZooKeeper's old directories
 };
 
@@ -48,6 +49,17 @@ struct GoBackReport {
 absl::StatusOr<GoBackReport> GoBack(
     const GoBackOptions& options,
     const zookeeper::importer::ProgressCallback& progress);
+
+// The same without reading zoo.cfg. REQUIRES: ConvertServers() has filled
+// `plan`.
+absl::StatusOr<GoBackReport> GoBack(
+    const GoBackOptions& options, Plan plan,
+    const zookeeper::importer::ProgressCallback& progress);
+
+// Blocks ZooKeeper's files until GoBack(), for a member that may not write
+// there. Local: the member in `directory` has not taken them over.
+absl::Status BlockUntilWayBack(const std::string& zoo_cfg,
+                               const std::string& directory);
 
 // Whether every majority of the servers in `plan` includes a machine of every
 // majority of the voters.

@@ -1,15 +1,20 @@
 #include "tools/zookeeper/running_server.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "coord/runtime/listener.h"
@@ -100,10 +105,35 @@ std::string ScriptWithFlags(const std::string& zoo_cfg) {
   return "";
 }
 
+std::set<uid_t> TrustedUsers(absl::string_view data_directory) {
+  std::set<uid_t> users = {0};
+  const std::string data(absl::StripAsciiWhitespace(data_directory));
+  // The server creates version-2 itself, also in a directory of root.
+  for (const std::string& path : {data, data + "/version-2"}) {
+    if (struct stat found = {}; stat(path.c_str(), &found) == 0)
+      users.insert(found.st_uid);
+  }
+  return users;
+}
+
+// Takes the real user id. Anybody can start a setuid program with any
+// arguments, and the files of such a process belong to root.
+bool RunsAsOneOf(const fs::path& process, const std::set<uid_t>& users) {
+  const std::string status =
+      ReadFile((process / "status").string(), kMaxSettingsBytes).value_or("");
+  return std::ranges::any_of(users, [&](uid_t user) {
+    return absl::StrContains(status, absl::StrCat("\nUid:\t", user, "\t"));
+  });
+}
+
 }  // namespace
 
-std::optional<Properties> FindJvmFlags(const std::string& zoo_cfg,
-                                       const std::string& proc) {
+std::optional<Properties> FindJvmFlags(const std::string& data_directory,
+                                       Plan& plan, const std::string& proc) {
+  const std::string& zoo_cfg = plan.options.zoo_cfg;
+  const std::set<uid_t> users = TrustedUsers(data_directory);
+  std::set<std::string> pids;
+  std::optional<Properties> flags;
   std::error_code error;
   for (fs::directory_iterator next(proc, error), end; next != end;
        next.increment(error)) {
@@ -116,9 +146,28 @@ std::optional<Properties> FindJvmFlags(const std::string& zoo_cfg,
         !fs::equivalent(AsSeenBy(process, main_class[1]), zoo_cfg, error)) {
       continue;
     }
-    return FlagsOf(process, {words.begin(), main_class});
+    const std::string pid = process.filename().string();
+    if (RunsAsOneOf(process, users)) {
+      pids.insert(pid);
+      flags = FlagsOf(process, {words.begin(), main_class});
+    } else {
+      plan.Add(Verdict::kWarning, "process " + pid,
+               "it looks like this server, but belongs neither to root nor to "
+               "the owner of dataDir, so its flags were not read");
+    }
   }
-  return std::nullopt;
+  if (pids.size() > 1) {
+    plan.Add(Verdict::kBreaks, "--jvm-flags",
+             absl::StrCat(
+                 "expected one server with this zoo.cfg; found the processes ",
+                 absl::StrJoin(pids, " and "),
+                 ". Pass the right one's command line"));
+    return Properties();
+  }
+  if (flags)
+    plan.Add(Verdict::kCarried, "the JVM's flags",
+             "read from process " + *pids.begin());
+  return flags;
 }
 
 void ReportUnknownJvmFlags(Plan& plan) {

@@ -11,10 +11,13 @@
 
 namespace quorate::tools::zk {
 
-// Returns the -D flags of the server that was started with `zoo_cfg`, from its
-// command line, its argument files and its environment. Returns nullopt if no
-// such process can be read. `proc` is the path of /proc.
-std::optional<Properties> FindJvmFlags(const std::string& zoo_cfg,
+// Returns the -D flags of the server that was started with the plan's zoo.cfg,
+// from its command line, its argument files and its environment. Only a process
+// of root or of the owner of `data_directory` counts. Reports the process in
+// `plan`; two of them break it. Returns nullopt if none can be read. `proc` is
+// the path of /proc.
+std::optional<Properties> FindJvmFlags(const std::string& data_directory,
+                                       Plan& plan,
                                        const std::string& proc = "/proc");
 
 // Reports that the flags are unknown. That breaks unless the server is stopped

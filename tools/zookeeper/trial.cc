@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -17,7 +16,6 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/offline/restore.h"
-#include "coord/runtime/posix_file_system.h"
 #include "coord/zookeeper/import/marks.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
@@ -45,10 +43,8 @@ absl::StatusOr<Trial> Trial::Prepare(const Plan& plan, std::string coordd,
   if (mkdir(directory.c_str(), 0700) != 0)
     return SystemError("cannot create " + directory, errno);
   RETURN_IF_ERROR(GiveTo(trial.owner_, directory));
-  // ZooKeeper's files keep moving on, and that must not stop this member.
-  RETURN_IF_ERROR(zookeeper::importer::MarkImport(
-      *storage::MakePosixFileSystem(), directory,
-      consensus::Zxid::FromValue(UINT64_MAX)));
+  RETURN_IF_ERROR(trial.Write(
+      absl::StrCat(directory, "/", zookeeper::importer::kRehearsalName), ""));
   return trial;
 }
 

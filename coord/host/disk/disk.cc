@@ -37,9 +37,11 @@ constexpr int64_t kSlowFsyncMs = 500;
 }  // namespace
 
 Disk::Disk(storage::MemberStorage& storage, rpc::ReplicaHost& host,
-           Timings& timings, Logger& logger)
+           Timings& timings, Logger& logger,
+           const storage::HistoryLimits& history)
     : host_(host),
       logger_(logger),
+      history_(history),
       source_(storage,
               [this](consensus::Zxid zxid, const absl::Status& why) {
                 SnapshotLost(zxid, why);
@@ -206,6 +208,14 @@ void Disk::PieceWritten(uint64_t turn) {
 }
 
 void Disk::Published(uint64_t turn, consensus::Zxid zxid, uint64_t size_bytes) {
+  if (history_.keep_ms > 0 && size_bytes > history_.max_bytes) {
+    logger_.Log(
+        LogLevel::kWarn,
+        "a snapshot does not fit into the history, so `quorate undo` may reach "
+        "back only to the newest one",
+        {{"snapshot_bytes", size_bytes},
+         {"advice", "set --history-bytes to three times that size or more"}});
+  }
   logger_.Log(LogLevel::kInfo, "snapshot taken",
               {{"zxid", ToString(zxid)}, {"bytes", size_bytes}});
   host_.Post([this, turn, zxid, size_bytes](Replica& replica) {

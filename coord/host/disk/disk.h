@@ -33,8 +33,10 @@ class Disk final : private LogReport, private SnapshotReport {
  public:
   // Starts the threads. All must outlive this. What is posted to `host` refers
   // to this: the host runs no work any more when this is destroyed.
+  // Warns of a snapshot that is too large for `history`.
   Disk(storage::MemberStorage& storage, rpc::ReplicaHost& host,
-       Timings& timings, Logger& logger);
+       Timings& timings, Logger& logger,
+       const storage::HistoryLimits& history = {});
   // Stops.
   ~Disk() override;
 
@@ -71,6 +73,7 @@ class Disk final : private LogReport, private SnapshotReport {
 
   rpc::ReplicaHost& host_;
   Logger& logger_;
+  const storage::HistoryLimits history_;
   DiskSnapshotSource source_;
   LogSource log_source_;  // used on log_reads_ alone
   Executor log_reads_{1};

@@ -18,6 +18,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
+#include "coord/zookeeper/import/block.h"
 #include "coord/zookeeper/import/input_file.h"
 #include "coord/zookeeper/import/log_file.h"
 #include "coord/zookeeper/import/snapshot_file.h"
@@ -145,8 +146,8 @@ class DirectoryReader {
       ASSIGN_OR_RETURN(logged, LastZxidOf(*input));
     }
     if (snapshots.empty()) RETURN_IF_ERROR(StartEmpty(data, log).status());
-    // Such a server has only copied a snapshot from one that has logs.
-    if (!has_logs) return Zxid();
+    // The logs may have been lost, and then the epoch proves nothing.
+    if (!has_logs) return snapshots.back().zxid;
     return std::max({logged, Zxid(epoch, 0),
                      snapshots.empty() ? Zxid() : snapshots.back().zxid});
   }
@@ -198,7 +199,7 @@ class DirectoryReader {
     std::vector<NamedFile> found;
     for (const std::string& name : names) {
       absl::string_view rest = name;
-      if (!absl::ConsumePrefix(&rest, prefix)) continue;
+      if (name == kBlockingLog || !absl::ConsumePrefix(&rest, prefix)) continue;
       rest = absl::StripSuffix(absl::StripSuffix(rest, ".gz"), ".snappy");
       uint64_t zxid = 0;
       if (!absl::SimpleHexAtoi(rest, &zxid)) continue;
@@ -276,6 +277,14 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
                                       directories.may_lack_logs, recovery));
   }
   CompareDigest(recovery, report);
+  if (files
+          .Open(storage::JoinPath(data, kBlockingSnapshot),
+                storage::OpenMode::kRead)
+          .ok()) {
+    report.warnings.emplace_back(
+        "a member has taken over these files, so they lack any write that its "
+        "ensemble has made");
+  }
   report.last_zxid = recovery.applied;
   // Clients may have seen an epoch that has no txn. Quorate reserves epoch 0,
   // which a standalone ZooKeeper uses, for founding.

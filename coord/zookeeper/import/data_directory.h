@@ -31,8 +31,8 @@ absl::StatusOr<Database> RecoverDatabase(storage::FileSystem& files,
 
 // Returns how advanced a server's files are, without loading them. As in
 // ZooKeeper's elections, the epoch of its last leader counts before its last
-// txn. A server without logs ranks last. RecoverDatabase() reports no lower
-// zxid. The errors are the same.
+// txn. A server without logs ranks by its snapshot. RecoverDatabase() reports
+// no lower zxid. The errors are the same.
 absl::StatusOr<Zxid> RankFiles(storage::FileSystem& files,
                                const Directories& directories);
 

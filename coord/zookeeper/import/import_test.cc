@@ -15,6 +15,7 @@
 #include "coord/storage/testing/fault_file_system.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/tree.h"
+#include "coord/zookeeper/import/block.h"
 #include "coord/zookeeper/import/testing/zookeeper_files.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -327,7 +328,10 @@ TEST_F(ImportTest, FilesRankByTheirLastLeaderAndThenByTheirLastTxn) {
   files["acceptedEpoch"] = "3";
   files["currentEpoch"] = "2";
   EXPECT_EQ(rank(files), Zxid(2, 0));
-  EXPECT_EQ(rank({{"snapshot.9", EncodeSnapshot({})}}), Zxid());
+  files[kBlockingLog] = files[kBlockingSnapshot] = "any text";
+  EXPECT_EQ(rank(files), Zxid(2, 0));
+  EXPECT_EQ(rank({{"snapshot.9", EncodeSnapshot({})}, {"currentEpoch", "2"}}),
+            Zxid(0, 9));
 }
 
 }  // namespace

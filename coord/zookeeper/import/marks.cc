@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
+#include "coord/zookeeper/import/block.h"
 
 namespace quorate::zookeeper::importer {
 namespace {
@@ -24,7 +25,24 @@ absl::Status CreateMark(storage::FileSystem& files,
   return files.SyncDirectory(directory);
 }
 
+bool HasLogs(storage::FileSystem& files, const Directories& zookeeper) {
+  const std::string& parent =
+      zookeeper.log.empty() ? zookeeper.data : zookeeper.log;
+  auto names = files.List(storage::JoinPath(parent, "version-2"));
+  if (!names.ok()) names = files.List(parent);
+  return names.ok() && std::ranges::any_of(*names, [](const std::string& name) {
+           return name.starts_with("log.") && name != kBlockingLog;
+         });
+}
+
 }  // namespace
+
+bool IsRehearsal(storage::FileSystem& files, const std::string& directory) {
+  const auto names = files.List(directory);
+  // Release 0.4.0 marks a rehearsal with the largest zxid.
+  return (names.ok() && std::ranges::count(*names, kRehearsalName) > 0) ||
+         FindImportMark(files, directory) == Zxid::FromValue(UINT64_MAX);
+}
 
 bool IsRetired(storage::FileSystem& files, const std::string& directory) {
   const auto names = files.List(directory);
@@ -60,6 +78,8 @@ absl::Status CheckUnchanged(storage::FileSystem& files,
                             const Directories& zookeeper, Zxid imported) {
   const Zxid rank = RankFiles(files, zookeeper).value_or(imported);
   if (rank <= imported) return absl::OkStatus();
+  // Release 0.4.0 gave the rank 0 to a server without logs.
+  if (imported.IsNone() && !HasLogs(files, zookeeper)) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrFormat(
       "ZooKeeper has served since the member took over: its files in %s have "
       "moved on from zxid 0x%x to 0x%x",

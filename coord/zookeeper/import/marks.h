@@ -17,6 +17,10 @@ namespace quorate::zookeeper::importer {
 inline constexpr char kImportPrefix[] = "imported-from-zookeeper-";
 // A file of this name says that ZooKeeper has been given the member's data.
 inline constexpr char kRetiredName[] = "went-back-to-zookeeper";
+// A file of this name says that ZooKeeper keeps serving beside this member.
+inline constexpr char kRehearsalName[] = "rehearsal";
+
+bool IsRehearsal(storage::FileSystem& files, const std::string& directory);
 
 bool IsRetired(storage::FileSystem& files, const std::string& directory);
 absl::Status Retire(storage::FileSystem& files, const std::string& directory);

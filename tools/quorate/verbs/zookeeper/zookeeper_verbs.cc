@@ -229,6 +229,7 @@ void PrintWayBack(const Console& console, const zk::GoBackReport& report) {
     Json json = ToJson(report.exported);
     json["already_done"] = report.was_done;
     json["lacks_data"] = report.lacks_data;
+    json["keeps_files"] = report.keeps_files;
     json["set_aside"] = report.set_aside;
     console.Print(json);
   } else if (report.was_done) {
@@ -236,7 +237,10 @@ void PrintWayBack(const Console& console, const zk::GoBackReport& report) {
   } else if (!report.lacks_data.empty()) {
     console.out << "ZooKeeper will copy its data from the other servers: "
                 << report.lacks_data << "\n";
-  } else {
+  } else if (report.keeps_files) {
+    console.out << "ZooKeeper keeps its files, because the member has stored "
+                   "no write since the switch\n";
+  } else if (report.exported.znodes > 0) {
     PrintExport(console, report.exported);
   }
   for (const std::string& path : report.set_aside)
@@ -381,6 +385,28 @@ void AddGoBackVerb(Verb& group, Context& context) {
       .Does([arguments, &context] { return RunGoBack(context, *arguments); });
 }
 
+void AddBlockVerb(Verb& group, Context& context) {
+  auto zoo_cfg = std::make_shared<std::string>();
+  auto directory = std::make_shared<std::string>();
+  group
+      .AddVerb(
+          "block",
+          "keep this machine's ZooKeeper server from starting on its outdated "
+          "files, until go-back; coordd does this itself if it may write there")
+      .Positional("ZOO_CFG", zoo_cfg.get(), "the server's zoo.cfg")
+      .Option("--dir", directory.get(), "DATA_DIR",
+              absl::StrCat("coordd's data directory (default: ",
+                           zk::kPackagedDirectory, ")"))
+      .Example("quorate zookeeper block /etc/zookeeper/conf/zoo.cfg")
+      .Does([zoo_cfg, directory, &context] {
+        RETURN_IF_ERROR(AsLocal(zk::BlockUntilWayBack(
+            *zoo_cfg, DataDirectory(context, *directory))));
+        context.console().Print({{"blocked", true}},
+                                "ZooKeeper cannot start on its outdated files");
+        return absl::OkStatus();
+      });
+}
+
 }  // namespace
 
 void AddZooKeeperVerbs(CommandLine& line, Context& context) {
@@ -389,6 +415,7 @@ void AddZooKeeperVerbs(CommandLine& line, Context& context) {
       "replace a ZooKeeper ensemble with Quorate on the same machines");
   AddRehearseVerb(group, context);
   AddConvertVerb(group, context);
+  AddBlockVerb(group, context);
   AddGoBackVerb(group, context);
 }
 
