@@ -391,6 +391,10 @@ std::string RenderMetrics(const MetricsInput& input) {
     page.Gauge("quorate_disk_free_bytes",
                "Free space on the file system of the data directory, in bytes.",
                *input.disk_free_bytes);
+    page.Gauge(
+        "quorate_history_bytes",
+        "Size of the history, which is given up when the disk fills, in bytes.",
+        input.history_bytes);
   }
   page.Gauge("process_resident_memory_bytes",
              "Resident memory of the process, in bytes.",

@@ -28,6 +28,7 @@ struct MetricsInput {
   std::optional<zookeeper::Stats> zookeeper;
   ProcessStats process;
   std::optional<uint64_t> disk_free_bytes;
+  uint64_t history_bytes = 0;
   std::optional<int64_t> certificate_expiry;  // in Unix time
 };
 

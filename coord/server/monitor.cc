@@ -15,6 +15,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/http/server.h"
 #include "coord/runtime/process_stats.h"
+#include "coord/server/directory.h"
 #include "coord/server/metrics.h"
 #include "coord/server/replica_facts.h"
 #include "coord/zookeeper/monitoring.h"
@@ -121,6 +122,7 @@ HttpAnswer Monitor::Metrics() {
   if (const absl::StatusOr<uint64_t> free = files_.FreeBytes(directory_);
       free.ok()) {
     input.disk_free_bytes = *free;
+    input.history_bytes = HistoryBytes(directory_);
   }
   std::string text = RenderMetrics(input);
   if (input.replica && input.zookeeper) {
