@@ -3,11 +3,13 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "tests/fuzz/fuzz.h"
 #include "tools/zookeeper/java_syntax.h"
+#include "tools/zookeeper/jks.h"
 
 namespace quorate::fuzz {
 namespace {
@@ -15,7 +17,13 @@ namespace {
 std::vector<std::string> Seeds() {
   return {"# a\r\ndataDir : /z\\u00fc\\\n  k\nserver.1=[::1]\\:1:2;3\n",
           "/* a */ S { // b\n a.B required c=\"\\101\\\"\" d='e' f=g; };",
-          "java -Da=b '-Dc=d e' \\\n -Df"};
+          "java -Da=b '-Dc=d e' \\\n -Df",
+          // A JKS store with one protected key, and no certificate.
+          absl::HexStringToBytes("feedfeed000000020000000100000001000161"
+                                 "0000000000000000"
+                                 "00000033"
+                                 "3031300306012a042a") +
+              std::string(66, '\0')};
 }
 
 void TestInput(absl::string_view input) {
@@ -29,6 +37,8 @@ void TestInput(absl::string_view input) {
                 absl::StartsWith(sections.status().message(), "line "));
   const auto flags = tools::zk::ParseJvmFlags(input);
   QUORATE_CHECK(flags.ok() || absl::IsInvalidArgument(flags.status()));
+  const auto store = tools::zk::ParseJks(input, "");
+  QUORATE_CHECK(!store.ok() || absl::StartsWith(input, tools::zk::kJksMagic));
 }
 
 const Target kTarget("java_syntax", Seeds, TestInput);

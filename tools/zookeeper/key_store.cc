@@ -18,6 +18,7 @@
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
+#include "tools/zookeeper/jks.h"
 #include "tools/zookeeper/scratch_directory.h"
 #include "tools/zookeeper/settings.h"
 
@@ -64,9 +65,9 @@ absl::StatusOr<KeyStore> ParsePkcs12Store(BIO& input,
 }
 
 // Writes the store as PKCS 12, and returns the password of that copy.
-absl::StatusOr<std::string> ConvertJks(const std::string& path,
-                                       const std::string& password,
-                                       const std::string& copy) {
+absl::StatusOr<std::string> ConvertJceks(const std::string& path,
+                                         const std::string& password,
+                                         const std::string& copy) {
   // A trust store can be read without its password. keytool then asks for it,
   // and finds its input empty. It insists on one for the copy.
   std::string copy_password = password.empty() ? "private" : password;
@@ -97,18 +98,22 @@ absl::StatusOr<std::string> ConvertJks(const std::string& path,
 absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
                                       const std::string& password) {
   ASSIGN_OR_RETURN(const std::string bytes, ReadFile(path, kMaxSettingsBytes));
-  if (absl::StartsWith(bytes, "\xfe\xed\xfe\xed") ||
-      absl::StartsWith(bytes, "\xce\xce\xce\xce")) {
+  if (absl::StartsWith(bytes, "\xce\xce\xce\xce")) {
     ASSIGN_OR_RETURN(const auto scratch, ScratchDirectory::Create());
     const std::string copy = scratch->path() + "/store.p12";
-    ASSIGN_OR_RETURN(const std::string copy_password,
-                     ConvertJks(path, password, copy));
-    return ReadKeyStore(copy, copy_password);
+    const auto copy_password = ConvertJceks(path, password, copy);
+    if (copy_password.ok()) return ReadKeyStore(copy, *copy_password);
+    return LocalError(absl::StrCat(
+        copy_password.status().message(),
+        "; convert the store with `keytool -importkeystore -srckeystore ",
+        Printable(path), " -destkeystore store.p12 -deststoretype PKCS12`"));
   }
   const absl::Cleanup clear_errors = [] { ERR_clear_error(); };
   const openssl::Owned<BIO, BIO_free> input(
       BIO_new_mem_buf(bytes.data(), static_cast<int>(bytes.size())));
-  absl::StatusOr<KeyStore> store = absl::StrContains(bytes, "-----BEGIN ")
+  absl::StatusOr<KeyStore> store = absl::StartsWith(bytes, kJksMagic)
+                                       ? ParseJks(bytes, password)
+                                   : absl::StrContains(bytes, "-----BEGIN ")
                                        ? ParsePemStore(bytes, *input, password)
                                        : ParsePkcs12Store(*input, password);
   if (store.ok() && !store->certificates.empty()) return store;

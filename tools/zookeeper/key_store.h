@@ -16,7 +16,7 @@ struct KeyStore {
 };
 
 // The content decides the form, as Java reads PKCS 12 under the type JKS too.
-// JKS needs Java's keytool on the PATH.
+// Only JCEKS needs Java's keytool on the PATH.
 absl::StatusOr<KeyStore> ReadKeyStore(const std::string& path,
                                       const std::string& password);
 
