@@ -308,6 +308,37 @@ class HelmTest(ReleaseTest):
         writer.finish()
         observer.finish()
 
+    def test_pods_that_stop_together_take_turns_and_damage_heals(self):
+        self.deploy()
+        self.await_voters(3)
+        observer, writer = Observer(self), Writer(self.connect())
+
+        def old_pods():
+            return [pod for pod in self.get("pods")["items"]
+                    if "deletionTimestamp" in pod["metadata"]]
+
+        step("scale in, and undo it at once")
+        self.kubectl("scale statefulset zk --replicas=1")
+        wait_until("pods are told to stop", old_pods)
+        self.kubectl("scale statefulset zk --replicas=3")
+        wait_until("they are replaced", lambda: not old_pods())
+        self.await_voters(3)
+        step("delete two pods while no successor can start")
+        self.addCleanup(run, "kubectl uncordon node1 node2 node3")
+        run("kubectl cordon node1 node2 node3")
+        self.kubectl("delete pod zk-2 zk-1 --wait=false")
+        wait_until("one has stopped", lambda: len(old_pods()) < 2)
+        for _ in range(30):
+            writer.await_write()
+        self.assertTrue(self.ask(1)["status"]["serving"])
+        step("damage the state of the one that has stopped")
+        (self.volume(2) / "coordd/state").write_text("damaged")
+        run("kubectl uncordon node1 node2 node3")
+        wait_until("both are replaced", lambda: not old_pods())
+        self.await_voters(3)
+        writer.finish()
+        observer.finish()
+
     def test_an_upgrade_from_0_3_0_keeps_serving(self):
         self.values.update(image=load_old_image())
         run(f"git -C {ROOT} archive bcef3c85 packaging | tar x")

@@ -1,6 +1,8 @@
 #include "tools/kubernetes/agent.h"
 
 #include <httplib.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <string>
@@ -26,6 +28,14 @@ namespace {
 
 // In rounds of about a second: how often the rarer checks are made.
 constexpr int kSlowRounds = 5;
+
+// "::" includes IPv4, but needs a kernel with IPv6.
+const char* AllInterfaces() {
+  const int trial = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (trial < 0) return "0.0.0.0";
+  close(trial);
+  return "::";
+}
 
 // Makes the first change that the rules allow, and returns what happened.
 absl::StatusOr<std::string> Converge(Release& release,
@@ -94,7 +104,7 @@ absl::Status RunAgent(const Console& console, Release& release,
   probe.Get("/readyz", [&](const httplib::Request&, httplib::Response& answer) {
     answer.status = votes.load() ? 200 : 503;
   });
-  if (!probe.bind_to_port("0.0.0.0", port))
+  if (!probe.bind_to_port(AllInterfaces(), port))
     return LocalError(absl::StrCat("cannot listen on port ", port));
   std::atomic<bool> has_ended = false;
   std::thread listener([&] {

@@ -1,11 +1,14 @@
 #include <filesystem>
+#include <fstream>
 #include <map>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
@@ -15,6 +18,7 @@
 #include "tools/cluster/restore_file.h"
 #include "tools/kubernetes/api.h"
 #include "tools/kubernetes/convergence.h"
+#include "tools/kubernetes/departure.h"
 #include "tools/kubernetes/pod.h"
 #include "tools/kubernetes/release.h"
 #include "tools/kubernetes/volume.h"
@@ -98,6 +102,7 @@ class FakeApi : public Api {
   absl::StatusOr<Json> Send(const std::string& method, const std::string&,
                             const std::string& resource,
                             const Json& body) override {
+    if (!failure.ok()) return failure;
     if (method == "GET") {
       if (!objects.contains(resource)) return absl::NotFoundError(resource);
       return objects[resource];
@@ -117,6 +122,7 @@ class FakeApi : public Api {
   }
 
   std::map<std::string, Json> objects;
+  absl::Status failure;
   bool refuses_writes = false;
 };
 
@@ -156,8 +162,9 @@ class ReleaseTest : public ::testing::Test {
       }
       return answers;
     };
-    Volume volume(console_, release,
-                  {Directory(ordinal), snapshot, false, ask});
+    Volume volume(
+        console_, release,
+        {Directory(ordinal), snapshot, false, ask, absl::ZeroDuration()});
     return std::string(volume.Prepare().message());
   }
 
@@ -263,6 +270,123 @@ TEST_F(ReleaseTest, DeletesOnlyOutdatedPodsWhoseMemberDoesNotRun) {
   EXPECT_THAT(*Release(api_, PodAt(1)).DeleteStuckPods(), IsEmpty());
   EXPECT_THAT(*Release(api_, PodAt(2)).DeleteStuckPods(),
               ElementsAre("my-zk-0"));
+}
+
+TEST_F(ReleaseTest, OnlyAVolumeWithDataStartsWithoutTheApiServer) {
+  ASSERT_EQ(Prepare(0), "");
+  api_.failure = absl::UnavailableError("away");
+  EXPECT_EQ(Prepare(0), "");
+  EXPECT_EQ(Prepare(1), "away");
+}
+
+TEST_F(ReleaseTest, AnOutageOfTheApiServerDoesNotLiftARefusal) {
+  const auto expect_refusal = [&](const char* text) {
+    EXPECT_THAT(Prepare(0), HasSubstr(text));
+    api_.failure = absl::UnavailableError("away");
+    EXPECT_EQ(Prepare(0), "away") << text;
+    api_.failure = absl::OkStatus();
+    api_.refuses_writes = false;
+    api_.objects.erase(kRecord);
+    EXPECT_EQ(Prepare(0), "");
+  };
+  api_.refuses_writes = true;
+  expect_refusal("down");
+  OrderRescue("undecided");
+  expect_refusal("waiting until");
+  api_.objects[kRecord]["data"]["ensemble"] = "another";
+  expect_refusal("expected the data");
+}
+
+TEST_F(ReleaseTest, LeavesADamagedStateToTheMemberButNeverFoundsOverIt) {
+  ASSERT_EQ(Prepare(0), "");
+  std::ofstream(Directory(0) + "/state") << "damaged";
+  EXPECT_EQ(Prepare(0), "");
+  api_.objects.erase(kRecord);
+  EXPECT_THAT(Prepare(0), HasSubstr("/state"));
+}
+
+class DepartureTest : public ReleaseTest {
+ protected:
+  DepartureTest() {
+    for (int ordinal = 0; ordinal < 5; ++ordinal) Metadata(ordinal) = Json();
+  }
+
+  Json& Metadata(int ordinal) {
+    return api_.objects["pods/" + PodAt(0).NameOf(ordinal)]["metadata"];
+  }
+  void Scale(unsigned replicas) {
+    api_.objects["statefulsets/my-zk"]["spec"]["replicas"] = replicas;
+  }
+  void Delete(int ordinal, unsigned second, unsigned grace_seconds = 10) {
+    Metadata(ordinal)["deletionGracePeriodSeconds"] = grace_seconds;
+    Metadata(ordinal)["deletionTimestamp"] =
+        absl::StrCat("2026-01-01T00:00:", second + grace_seconds, "Z");
+  }
+
+  // Returns those of `ordinals` whose turn it is.
+  std::vector<int> Stopping(std::vector<int> ordinals, int voters) {
+    const auto ask = [&](const std::vector<std::string>& addresses) {
+      Answers answers;
+      for (const std::string& address : addresses) {
+        coord::v1::StatusResponse status;
+        status.set_address(address);
+        status.set_serving(!starting_.contains(address));
+        answers[address] = status;
+      }
+      return answers;
+    };
+    std::erase_if(ordinals, [&](int ordinal) {
+      Release release(api_, PodAt(ordinal));
+      Departure departure(
+          release, {ask, [&](const std::string&) { return has_service_; }});
+      departure.Refresh();
+      return !departure.release_stops() &&
+             !departure.CheckTurn(MembersOf(voters, 0, 1)).ok();
+    });
+    return ordinals;
+  }
+
+  std::set<std::string> starting_;
+  bool has_service_ = true;
+};
+
+TEST_F(DepartureTest, PodsTakeTurnsWhenScalingInIsUndone) {
+  Scale(2);
+  for (const int ordinal : {2, 3, 4}) Delete(ordinal, 0);
+  EXPECT_THAT(Stopping({2, 3, 4}, 5), IsEmpty());
+  Scale(5);
+  EXPECT_THAT(Stopping({2, 3, 4}, 5), ElementsAre(3, 4));
+  Metadata(4) = Json();
+  starting_ = {PodAt(0).AddressOf(4)};
+  EXPECT_THAT(Stopping({2}, 5), IsEmpty());
+  starting_.clear();
+  EXPECT_THAT(Stopping({2}, 5), ElementsAre(2));
+}
+
+TEST_F(DepartureTest, ThePodThatWasDeletedFirstStopsFirst) {
+  Delete(0, 0, /*grace_seconds=*/50);
+  Delete(2, 1);
+  EXPECT_THAT(Stopping({0, 2}, 3), ElementsAre(0));
+}
+
+TEST_F(DepartureTest, OneOfTwoVotersWaitsOnlyIfAThirdIsWanted) {
+  EXPECT_THAT(Stopping({1, 2}, 2), ElementsAre(2));
+  Scale(2);
+  EXPECT_THAT(Stopping({1}, 2), ElementsAre(1));
+}
+
+TEST_F(DepartureTest, ADenialAloneIsNoUninstallation) {
+  api_.failure = absl::PermissionDeniedError("403");
+  EXPECT_THAT(Stopping({0, 1, 2}, 3), ElementsAre(2));
+  EXPECT_THAT(Stopping({0, 1}, 2), IsEmpty());
+  has_service_ = false;
+  EXPECT_THAT(Stopping({0, 1, 2}, 3), ElementsAre(0, 1, 2));
+}
+
+TEST_F(DepartureTest, NoPodWaitsBeforeARescue) {
+  for (const int ordinal : {0, 1, 2}) Delete(ordinal, 0);
+  OrderRescue("undecided");
+  EXPECT_THAT(Stopping({0, 1, 2}, 3), ElementsAre(0, 1, 2));
 }
 
 }  // namespace

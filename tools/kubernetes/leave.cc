@@ -1,34 +1,39 @@
 #include "tools/kubernetes/leave.h"
 
-#include <optional>
+#include <netdb.h>
+
+#include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/time/clock.h"
 #include "coord/base/status_macros.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/failure.h"
-#include "tools/kubernetes/convergence.h"
+#include "tools/kubernetes/departure.h"
 
 namespace quorate::tools::kubernetes {
 namespace {
 
-// How long an election, or a restart of the API server, is waited for.
+// How long an election is waited for.
 constexpr absl::Duration kOutageGrace = absl::Seconds(15);
+// Kubernetes records a deletion in whole seconds. After this time, no further
+// pod can tie with this one.
+constexpr absl::Duration kTieWindow = absl::Seconds(1);
 
-absl::Status CheckMayStop(const Pod& pod, bool is_scaled_away,
+bool Resolves(const std::string& host) {
+  addrinfo* found = nullptr;
+  if (getaddrinfo(host.c_str(), nullptr, nullptr, &found) != 0) return false;
+  freeaddrinfo(found);
+  return true;
+}
+
+absl::Status CheckMayStop(Departure& departure,
                           const coord::v1::MembersResponse& members,
                           EnsembleContact& ensemble) {
   ASSIGN_OR_RETURN(const auto own, ensemble.Ask(kLocalMember));
-  if (is_scaled_away) {
-    for (const coord::v1::MemberInfo& member : members.members()) {
-      if (pod.OrdinalOf(member.address()) == pod.ordinal &&
-          (member.voter() || member.outgoing_voter())) {
-        return TimeoutError("the member of this pod still votes");
-      }
-    }
-    return absl::OkStatus();
-  }
-  if (CountVoters(members) <= 2 ||
+  RETURN_IF_ERROR(departure.CheckTurn(members));
+  if (departure.IsScaledAway() || departure.StaysTooSmall(members) ||
       FindMember(members, own.member_id()) == nullptr) {
     return absl::OkStatus();
   }
@@ -41,30 +46,26 @@ absl::Status CheckMayStop(const Pod& pod, bool is_scaled_away,
 
 absl::Status AwaitLeave(Release& release, EnsembleContact& ensemble,
                         absl::Duration timeout) {
+  const auto ask = [&](const std::vector<std::string>& addresses) {
+    return ensemble.AskAll(addresses);
+  };
+  Departure departure(release, {.ask = ask, .resolves = &Resolves});
   const absl::Time start = absl::Now();
   absl::Time leader_seen = start;
-  std::optional<bool> is_scaled_away;
   for (;; absl::SleepFor(absl::Milliseconds(500))) {
-    const absl::StatusOr<Wanted> wanted = release.ReadWanted();
-    // An uninstallation also deletes this pod's rights.
-    if (absl::IsNotFound(wanted.status()) ||
-        absl::IsPermissionDenied(wanted.status()) ||
-        (wanted.ok() && wanted->replicas == 0)) {
-      return absl::OkStatus();
-    }
-    if (wanted.ok()) is_scaled_away = release.pod().ordinal >= wanted->replicas;
-    if (!is_scaled_away && absl::Now() < start + kOutageGrace) continue;
+    departure.Refresh();
+    if (departure.release_stops()) return absl::OkStatus();
+    if (absl::Now() < start + kTieWindow) continue;
     const auto members = ensemble.Look();
     absl::Status verdict = members.status();
     if (members.ok()) {
+      verdict = CheckMayStop(departure, *members, ensemble);
       leader_seen = absl::Now();
-      verdict = CheckMayStop(release.pod(), is_scaled_away.value_or(false),
-                             *members, ensemble);
     }
     // Without a leader, a member that is scaled away may still be needed to
     // elect the one that removes it.
-    const bool is_hopeless = !is_scaled_away.value_or(false) &&
-                             absl::Now() >= leader_seen + kOutageGrace;
+    const bool is_hopeless =
+        !departure.IsScaledAway() && absl::Now() >= leader_seen + kOutageGrace;
     if (verdict.ok() || is_hopeless || absl::Now() >= start + timeout)
       return verdict;
   }

@@ -94,6 +94,21 @@ absl::Status Release::WriteRecord(const FoundingRecord& record) {
   return api_.Send("PUT", kCore, "configmaps/" + RecordName(), map).status();
 }
 
+absl::StatusOr<absl::Time> Release::ReadDeletionTime(int ordinal) {
+  ASSIGN_OR_RETURN(const Json pod,
+                   api_.Send("GET", kCore, "pods/" + pod_.NameOf(ordinal), {}));
+  // The timestamp is the end of the grace period.
+  absl::Time deadline;
+  if (!absl::ParseTime(absl::RFC3339_full,
+                       TextOf(pod, {"metadata", "deletionTimestamp"}),
+                       &deadline, nullptr)) {
+    return absl::InfiniteFuture();
+  }
+  const Json grace = FieldOf(pod, {"metadata", "deletionGracePeriodSeconds"});
+  return deadline -
+         absl::Seconds(grace.is_number_unsigned() ? grace.get<int>() : 0);
+}
+
 absl::StatusOr<std::vector<std::string>> Release::DeleteStuckPods() {
   const auto path_of = [&](int ordinal) {
     return "pods/" + pod_.NameOf(ordinal);

@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "tools/kubernetes/api.h"
 #include "tools/kubernetes/pod.h"
 
@@ -44,6 +45,8 @@ class Release {
   absl::StatusOr<std::optional<FoundingRecord>> ReadRecord();
   // Also withdraws the order to rescue. Aborted: another writer came first.
   absl::Status WriteRecord(const FoundingRecord& record);
+  // Returns when the pod was told to stop, or the infinite future.
+  absl::StatusOr<absl::Time> ReadDeletionTime(int ordinal);
 
   // A rolling update waits for each pod to be ready, but none is ready without
   // the others. So a pod of the newest revision deletes the older pods that

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
 #include "coord/consensus/membership/configuration.h"
@@ -42,12 +43,43 @@ Volume::Volume(const Console& console, Release& release, Options options)
     : console_(console),
       release_(release),
       options_(std::move(options)),
-      files_(storage::MakePosixFileSystem()) {}
+      files_(storage::MakePosixFileSystem()),
+      hold_path_(options_.directory + ".held"),
+      api_deadline_(absl::Now() + options_.api_timeout) {}
 
 absl::Status Volume::Prepare() {
+  const auto record = release_.ReadRecord();
+  if (!record.ok()) {
+    if (!MayStartWithoutRecord()) return record.status();
+    console_.Warn(
+        absl::StrCat("starting with the data on this volume, although the "
+                     "founding record cannot be read: ",
+                     record.status().message()));
+    return absl::OkStatus();
+  }
+  RETURN_IF_ERROR(FollowRecord(*record));
+  return RemoveAll(hold_path_);
+}
+
+bool Volume::MayStartWithoutRecord() {
+  return absl::Now() >= api_deadline_ && !FileExists(hold_path_) &&
+         (HasDamagedState() || !ReadEnsemble().value_or("").empty());
+}
+
+absl::Status Volume::Hold() {
+  if (FileExists(hold_path_)) return absl::OkStatus();
+  return WriteFileAtomically(hold_path_, "");
+}
+
+bool Volume::HasDamagedState() {
+  return absl::IsDataLoss(
+      storage::ReadHardState(*files_, options_.directory).status());
+}
+
+absl::Status Volume::FollowRecord(const std::optional<FoundingRecord>& record) {
   const Pod& pod = release_.pod();
   const std::string map = "the ConfigMap " + release_.RecordName();
-  ASSIGN_OR_RETURN(const auto record, release_.ReadRecord());
+  if (record && !record->rescue.empty()) RETURN_IF_ERROR(Hold());
   if (record && record->rescue == pod.NameOf(pod.ordinal))
     return Rescue(*record);
   if (record && !record->rescue.empty()) {
@@ -55,6 +87,8 @@ absl::Status Volume::Prepare() {
         "waiting until the pod that the annotation quorate/rescue of ", map,
         " names is rescued; to cancel, remove that annotation"));
   }
+  // coordd sets the damaged data aside once the others have a quorum.
+  if (record && HasDamagedState()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const std::string ensemble, ReadEnsemble());
   if (!record) {
     if (!ensemble.empty()) return release_.WriteRecord({ensemble});
@@ -75,6 +109,7 @@ absl::Status Volume::Prepare() {
     return Rename(options_.directory, aside);
   }
   // A majority of such volumes would serve beside the recorded ensemble.
+  RETURN_IF_ERROR(Hold());
   return LocalError(absl::StrCat(
       "expected the data of ensemble ", record->ensemble, ", which ", map,
       " names; found that of ", ensemble,
@@ -116,6 +151,7 @@ absl::Status Volume::Found() {
     if (!answer->ensemble_id().empty())
       return release_.WriteRecord({FormatId(answer->ensemble_id())});
   }
+  RETURN_IF_ERROR(Hold());
   const std::string fresh = options_.directory + ".new";
   RETURN_IF_ERROR(RemoveAll(fresh));
   ASSIGN_OR_RETURN(const EnsembleId id, MakeFirstMember(fresh));

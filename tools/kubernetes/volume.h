@@ -9,10 +9,12 @@
 #define QUORATE_TOOLS_KUBERNETES_VOLUME_H_
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/runtime/file_system.h"
 #include "tools/cluster/replace_check.h"
@@ -29,6 +31,8 @@ class Volume {
     std::string snapshot = {};  // to found from; empty: an empty tree
     bool require_tls = false;
     AskMembers ask = {};
+    // How long a volume with data waits for the API server.
+    absl::Duration api_timeout = absl::Seconds(10);
   };
 
   // `console` and `release` must outlive it.
@@ -39,6 +43,12 @@ class Volume {
   absl::Status Prepare();
 
  private:
+  absl::Status FollowRecord(const std::optional<FoundingRecord>& record);
+  bool MayStartWithoutRecord();
+  // Keeps the member from starting until the record allows it, also if the pod
+  // restarts while the API server is away.
+  absl::Status Hold();
+  bool HasDamagedState();
   // Returns "" if the directory belongs to no ensemble.
   absl::StatusOr<std::string> ReadEnsemble();
   absl::StatusOr<Answers> AskOtherPods();
@@ -51,6 +61,8 @@ class Volume {
   Release& release_;
   const Options options_;
   const std::unique_ptr<storage::FileSystem> files_;
+  const std::string hold_path_;
+  const absl::Time api_deadline_;
 };
 
 }  // namespace quorate::tools::kubernetes

@@ -44,9 +44,20 @@ labels: {{ include "quorate.labels" (list $top (dict "app.kubernetes.io/version"
 annotations: {{ merge dict (last . | default dict) ($top.Values.commonAnnotations | default dict) | toJson }}
 {{- end }}
 
+{{/*
+A pod learns its namespace when it starts, so that a copy of these objects in
+another namespace does not contact the original. These variables come first.
+*/}}
+{{- define "quorate.podEnv" -}}
+- name: POD
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: NAMESPACE
+  valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+{{- end }}
+
 {{/* The domain below which each member has its pod's name. */}}
 {{- define "quorate.domain" -}}
-{{ include "quorate.name" . }}-members.{{ .Release.Namespace }}.svc
+{{ include "quorate.name" . }}-members.$(NAMESPACE).svc
 {{- end }}
 
 {{/* The first three pods, and a name that leads to all. */}}
@@ -124,8 +135,7 @@ securityContext:
 {{ include "quorate.container" . }}
 resources: {{ .Values.agentResources | default dict | toJson }}
 env:
-  - name: POD
-    valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  {{- include "quorate.podEnv" . | nindent 2 }}
   {{- include "quorate.tlsEnv" (list . "QUORATE") | nindent 2 }}
 volumeMounts: {{- include "quorate.mounts" (list . "operator-tls") | nindent 2 }}
 {{- end }}

@@ -33,6 +33,7 @@ spec:
                   ls -r {{ $name }}.*.snap | tail -n +{{ $backup.keep | default 24 | max 1 | add1 }} | xargs rm -f
               resources: {{ .Values.agentResources | default dict | toJson }}
               env:
+                {{- include "quorate.podEnv" . | nindent 16 }}
                 - {name: QUORATE_ENDPOINTS, value: {{ include "quorate.seeds" . | quote }}}
                 {{- include "quorate.tlsEnv" (list . "QUORATE") | nindent 16 }}
               volumeMounts:

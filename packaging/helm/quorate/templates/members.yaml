@@ -92,8 +92,7 @@ spec:
             - --join={{ include "quorate.seeds" . }}
             - --rejoin
           env:
-            - name: POD
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- include "quorate.podEnv" . | nindent 12 }}
             {{- include "quorate.tlsEnv" (list . "COORDD") | nindent 12 }}
             {{- include "quorate.tlsEnv" (list . "QUORATE") | nindent 12 }}
             {{- range $flag, $value := .Values.flags }}
@@ -123,7 +122,7 @@ spec:
                 command:
                   - sh
                   - -c
-                  - exec quorate container leave {{ replace "$(POD)" "${POD}" $address }} --timeout={{ max 1 .Values.stopWaitSeconds }}s
+                  - exec quorate container leave {{ $address | replace "(" "{" | replace ")" "}" }} --timeout={{ max 1 .Values.stopWaitSeconds }}s
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             {{- include "quorate.mounts" (list . "tls") | nindent 12 }}

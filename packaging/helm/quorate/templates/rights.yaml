@@ -21,7 +21,8 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ $name }}-founding]
     verbs: [get, update]
-  # Pods of a broken revision, for which a rolling update would wait for ever.
+  # Pods that stop together take turns. Those of a broken revision are deleted,
+  # because a rolling update would wait for them for ever.
   - apiGroups: [""]
     resources: [pods]
     resourceNames: [{{ range $i := until 31 }}{{ if $i }}, {{ end }}{{ $name }}-{{ $i }}{{ end }}]
@@ -31,5 +32,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{- $metadata | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-members}
+# Without a namespace, a subject is in that of the binding.
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}-members, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ $name }}-members}
