@@ -75,11 +75,15 @@ sh_test(
     data = [
         "image/coordd.conf",
         "image/nc",
+        "image/quorate-environment",
+        "image/quorate-go-back",
         "image/quorate-healthcheck",
         "image/quorate-start",
         "image/zkServer.sh",
         "make_image.sh",
         "portable_test.py",
         ":make_archive",
+        "//tests/compatibility:adopt_copy",
+        "//tests/compatibility:released/0.4.0/volumes.tar.xz",
     ],
 )

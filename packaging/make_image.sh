@@ -1,7 +1,7 @@
 #!/bin/bash
-# Builds an OCI image from the portable archive and this machine's glibc and
-# BusyBox, and puts it beside the archive. It needs no container engine, and no
-# root.
+# Builds two OCI images from the portable archive and a few of this machine's
+# programs, and puts them beside the archive. They differ only in the user that
+# they start as. It needs no container engine, and no root.
 # Usage: packaging/make_image.sh FOLDER/quorate-VERSION-linux-ARCH.tar.gz
 
 set -euo pipefail
@@ -22,21 +22,36 @@ cp -- "$(command -v busybox)" "${root}/bin"
 for applet in $(busybox --list); do
   [[ "${applet}" == busybox ]] || ln --symbolic busybox "${root}/bin/${applet}"
 done
-ldd "${root}"/{bin/busybox,opt/quorate/{bin/*,lib/quorate/sasl2/*}} |
-  grep --only-matching --perl-regexp '\s\K/(usr/)?lib\S+' | sort --unique |
-  xargs cp --dereference --parents --target-directory="${root}"
+# Health checks use bash and curl. OpenSSL's module reads Java 8's key stores.
+extras=(/bin/bash /usr/bin/{curl,setpriv}
+  "$(pkg-config --variable=modulesdir libcrypto)/legacy.so")
+mapfile -t libraries < <(
+  ldd "${extras[@]}" "${root}"/{bin/busybox,opt/quorate/{bin/*,lib/quorate/sasl2/*}} |
+    grep --only-matching --perl-regexp '\s\K/(usr/)?lib\S+' | sort --unique)
+cp --dereference --parents --target-directory="${root}" -- \
+  "${extras[@]}" "${libraries[@]}"
+ln --symbolic ../usr/bin/curl "${root}/bin"
+ln --symbolic ../../bin/{bash,env} "${root}/usr/bin"
+# Debian 12 lists some files of /usr/lib under /lib, hence the wildcard.
+mapfile -t copied < <(realpath -- "${extras[@]}" "${libraries[@]}")
+packages=$(dpkg-query --search "${copied[@]/#\/usr/*}" |
+  grep --invert-match ^diversion | cut -d: -f1 | sort --unique)
 licences="${root}/opt/quorate/share/doc/quorate/libraries"
-for package in libc6 busybox; do
+for package in busybox ${packages}; do
   cp -- "/usr/share/doc/${package}/copyright" "${licences}/${package}"
   dpkg-query --show --showformat='${source:Package}=${source:Version}\n' \
     "${package}" >> "${licences}/SOURCES"
 done
+sort --unique --output="${licences}/SOURCES" "${licences}/SOURCES"
 files="$(dirname -- "$0")/image"
 install --mode=644 -- "${files}/coordd.conf" "${root}/etc/quorate"
 install -- "${files}"/{nc,quorate-*,zkServer.sh} "${root}/opt/quorate/bin"
 echo 'hosts: files dns' > "${root}/etc/nsswitch.conf"
-echo 'quorate:x:65532:65532::/data:' > "${root}/etc/passwd"
-echo 'quorate:x:65532:' > "${root}/etc/group"
+# A compose file may name the user of ZooKeeper's or Confluent's image.
+for user in root:x:0 zookeeper:x:1000 appuser:x:1000 quorate:x:65532; do
+  echo "${user}:${user##*:}::/data:" >> "${root}/etc/passwd"
+  echo "${user}:" >> "${root}/etc/group"
+done
 # Any user may write here, because some platforms choose the user themselves. A
 # new volume takes this mode, also at the paths of ZooKeeper's images.
 install --directory --mode=1777 -- "${root}"/{data,datalog,tmp,bitnami{,/zookeeper{,/data}}} \
@@ -49,7 +64,7 @@ umoci new --image "${image}"
 umoci raw add-layer --image "${image}" "${scratch}/layer.tar"
 # image/Containerfile has the same settings. Compose hands a replaced container's
 # anonymous volumes only to an image that declares the same paths.
-umoci config --image "${image}" --config.user 65532:65532 \
+umoci config --image "${image}" \
   --config.env PATH=/opt/quorate/bin:/bin --config.env KRB5RCACHEDIR=/data \
   --config.volume /data --config.volume /datalog \
   --config.volume /var/lib/zookeeper/data --config.volume /var/lib/zookeeper/log \
@@ -61,7 +76,9 @@ umoci gc --layout "${layout}"
 
 # umoci knows no health checks. Docker takes the image's name from manifest.json,
 # and others from index.json.
-/usr/bin/python3 - "${layout}" "quorate:${release}" << 'END'
+# Usage: pack NAME FILE USER [VARIABLE]
+pack() {
+  /usr/bin/python3 - "${layout}" "$1" "${@:3}" << 'END'
 import hashlib, json, os, sys
 os.chdir(sys.argv[1])
 def blob(entry): return "blobs/" + entry["digest"].replace(":", "/")
@@ -75,6 +92,8 @@ index = json.load(open("index.json"))
 entry, = index["manifests"]
 manifest = json.load(open(blob(entry)))
 config = json.load(open(blob(manifest["config"])))
+config["config"]["User"] = sys.argv[3]
+config["config"]["Env"] += sys.argv[4:]
 second = 10**9
 config["config"]["Healthcheck"] = {
     "Test": ["CMD", "quorate-healthcheck"], "Interval": 5 * second,
@@ -90,5 +109,9 @@ with open("manifest.json", "w") as file:
     json.dump([{"Config": blob(manifest["config"]), "RepoTags": [sys.argv[2]],
                 "Layers": [blob(each) for each in manifest["layers"]]}], file)
 END
-tar --create --owner=0 --group=0 --mode=a+rX --directory="${layout}" \
-  --file="${archive%.tar.gz}.oci.tar" blobs index.json manifest.json oci-layout
+  tar --create --owner=0 --group=0 --mode=a+rX --directory="${layout}" \
+    --file="$2" blobs index.json manifest.json oci-layout
+}
+pack "quorate:${release}" "${archive%.tar.gz}.oci.tar" 65532:65532
+pack "quorate:${release}-root" "${archive%.tar.gz}.oci-root.tar" 0:0 \
+  RUN_AS_VOLUME_OWNER=yes

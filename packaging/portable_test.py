@@ -1,12 +1,19 @@
 """Builds the portable archive and the image, and runs the image's command."""
 
+import contextlib
 import json
+import logging
 import os
 import signal
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+
+from kazoo.client import KazooClient
+from kazoo.exceptions import NoAuthError
+
+logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
 JAAS = """Client {
   org.apache.zookeeper.server.auth.DigestLoginModule required
@@ -23,8 +30,20 @@ def run(*command, **options):
     return result.stdout
 
 
+@contextlib.contextmanager
+def connected(**options):
+    client = KazooClient(
+        connection_retry={"max_tries": -1, "max_delay": 0.2}, **options)
+    client.start(60)
+    try:
+        yield client
+    finally:
+        client.stop()
+        client.close()
+
+
 class ImageTest(unittest.TestCase):
-    """The image holds only the archive, glibc and BusyBox."""
+    """The image holds only the archive, glibc and a few programs."""
 
     @classmethod
     def setUpClass(cls):
@@ -70,6 +89,8 @@ class ImageTest(unittest.TestCase):
         self.assertIn("Mode: ", run(*self.container("zkServer.sh", "status")))
         run(*check)
         run(*self.container("nc", "-vz", "127.0.0.1", "2181", "-w", "9"))
+        run(*self.container("bash", "-c", ": > /dev/tcp/127.0.0.1/2181"))
+        run(*self.container("curl", "-sf", "http://127.0.0.1:7401/readyz"))
         self.assertRaises(
             AssertionError, run, *self.container("nc", "-z", "127.0.0.1", "1"))
         output = run(
@@ -83,7 +104,7 @@ class ImageTest(unittest.TestCase):
         os.kill(int(child.read_text()), signal.SIGTERM)
         self.assertEqual(server.wait(60), 0)
 
-    def start(self, *options, **variables):
+    def start(self, *options, command=(), **variables):
         """Runs the image's command with a coordd that prints its settings."""
         coordd = self.folder / "coordd"
         coordd.write_text('#!/bin/sh\nenv\ncat "${1#--config=}"\n')
@@ -92,7 +113,7 @@ class ImageTest(unittest.TestCase):
             options += ("--setenv", name, value)
         return run(*self.container(
             "--ro-bind", coordd, "/opt/quorate/bin/coordd", "--unshare-uts",
-            "--hostname", "b", *options, *self.config["Cmd"]))
+            "--hostname", "b", *options, *(command or self.config["Cmd"])))
 
     def test_a_server_list_names_the_founders(self):
         self.assertIn('founders = "1=a:2888,2=b:2888"', self.start(
@@ -115,13 +136,93 @@ class ImageTest(unittest.TestCase):
             self.start("--ro-bind", self.folder / "java.env", "/data/java.env",
                        ZOO_CONF_DIR="/data")
 
+    def test_zkserver_reads_its_arguments_or_stops(self):
+        (self.folder / "zoo.cfg").write_text("dataDir=/data\nclientPort=77\n")
+
+        def start(words):
+            return self.start(
+                "--ro-bind", self.folder / "zoo.cfg", "/data/x/zoo.cfg",
+                command=["zkServer.sh", *words.split()])
+
+        self.assertIn("0.0.0.0:77", start("start-foreground /data/x/zoo.cfg"))
+        self.assertIn("0.0.0.0:77", start("--config /data/x start-foreground"))
+        for words, error in (("", "would not read"), ("a b", "expected '"),
+                             ("/no.cfg", "cannot .* /no.cfg")):
+            with self.assertRaisesRegex(AssertionError, error):
+                start("start-foreground " + words)
+
+    @contextlib.contextmanager
+    def serving(self, *options):
+        """Runs the image's command, and yields an anonymous client."""
+        server = subprocess.Popen(self.container(*options, *self.config["Cmd"]))
+        self.addCleanup(server.kill)
+        with connected() as client:
+            yield client
+        child = Path(f"/proc/{server.pid}/task/{server.pid}/children")
+        os.kill(int(child.read_text()), signal.SIGTERM)
+        self.assertEqual(server.wait(60), 0)
+
+    def test_bitnamis_login_protects_the_root(self):
+        login = {"mechanism": "DIGEST-MD5", "username": "b", "password": "y"}
+        with self.serving("env", "ZOO_ENABLE_AUTH=yes", "ZOO_SERVER_USERS=a,b",
+                          "ZOO_SERVER_PASSWORDS=x,y") as stranger:
+            for path in "/a", "/zookeeper/a", "/zookeeper/quota/a":
+                self.assertRaises(NoAuthError, stranger.create, path)
+            with connected(sasl_options=login) as user:
+                user.create("/a")
+
+    def released_volumes(self, name):
+        """Returns the options that mount what the image of 0.4.0 has left."""
+        run("tar", "--extract", "--no-same-owner", "--directory", self.folder,
+            "--file=tests/compatibility/released/0.4.0/volumes.tar.xz", name)
+        member, = (self.folder / name).rglob("coordd")
+        run("tests/compatibility/adopt_copy", member)
+        return [word for path in ("data", "datalog", "var/lib/zookeeper/data")
+                for word in ("--bind", self.folder / name / path, "/" + path)]
+
+    def test_it_finds_a_member_of_0_4_0_beside_an_empty_volume(self):
+        with self.serving(*self.released_volumes("confluent")) as client:
+            self.assertEqual(client.get("/kept")[0], b"precious")
+
+    def test_a_volume_of_0_4_0_serves_goes_back_and_moves_again(self):
+        with self.assertRaisesRegex(AssertionError, "found none"):
+            run(*self.container("quorate-go-back"))
+        volumes = self.released_volumes("moved")
+        with self.serving(*volumes) as client:
+            client.create("/kept/new")
+        run(*self.container(*volumes, "quorate-go-back"))
+        self.assertIn("already gone back",
+                      run(*self.container(*volumes, "quorate-go-back")))
+        # This start imports the files that the way back wrote.
+        with self.serving(*volumes) as client:
+            self.assertTrue(client.exists("/before"))
+            self.assertTrue(client.exists("/kept/new"))
+
+    def test_it_converts_a_jks_store_without_java(self):
+        store = self.folder / "key.jks"
+        run("keytool", "-genkeypair", "-keyalg", "EC", "-dname", "CN=b",
+            "-keystore", store, "-storetype", "JKS", "-storepass", "secret",
+            "-keypass", "secret")
+
+        def start(password):
+            return self.start(
+                "--ro-bind", store, "/data/key.jks",
+                ZOO_TLS_CLIENT_ENABLE="true", ZOO_TLS_CLIENT_AUTH="none",
+                ZOO_TLS_CLIENT_KEYSTORE_FILE="/data/key.jks",
+                ZOO_TLS_CLIENT_KEYSTORE_PASSWORD=password)
+
+        self.assertIn('zookeeper-tls-key = "', start("secret"))
+        with self.assertRaisesRegex(AssertionError, "password is wrong"):
+            start("another")
+
     def test_every_program_starts(self):
         for name in "quorate", "brokerd", "quorate-drill":
             self.assertIn("Usage:", run(*self.container(name, "--help")))
 
     def test_the_libraries_have_their_licences(self):
         licences = self.root / "opt/quorate/share/doc/quorate/libraries"
-        for package in "busybox", "libc6", "libsasl2-modules", "libstdc++6":
+        for package in ("bash", "busybox", "curl", "libc6", "libsasl2-modules",
+                        "libstdc++6"):
             self.assertIn("Copyright", (licences / package).read_text())
         self.assertIn("\nglibc=", (licences / "SOURCES").read_text())
 

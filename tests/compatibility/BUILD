@@ -2,6 +2,8 @@
 
 load("//tools/build_rules:defs.bzl", "program", "test")
 
+exports_files(["released/0.4.0/volumes.tar.xz"])
+
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
     name = "user_program",

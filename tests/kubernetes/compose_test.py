@@ -8,7 +8,8 @@ import os
 import unittest
 from pathlib import Path
 
-from support import IMAGE, ROOT, Writer, connect, run, step, wait_until
+from support import (IMAGE, PACKAGES, ROOT, Writer, connect, run, step,
+                     wait_until)
 
 HOSTS = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"
 START_ZOOKEEPER = """#!/bin/sh
@@ -22,6 +23,7 @@ exec JAVA -Xmx128m -XX:TieredStopAtLevel=1 -Dzookeeper.preAllocSize=64 \\
 
 def setUpModule():
     os.chdir(os.environ["SANDBOX"] + "/state")
+    run(f"docker load --input {PACKAGES}/*.oci-root.tar")
 
 
 def build_zookeeper_image():
@@ -99,12 +101,41 @@ class ComposeTest(unittest.TestCase):
         writer.await_write()
         step("recreate the containers")
         self.compose("up --wait --force-recreate")
-        writer.finish()
+        written = writer.finish()
         step("without the volume's owner, it says what to do")
         self.use(image=IMAGE)
         self.compose("up --detach")
         wait_until("it refuses",
                    lambda: "--user 1000:1000" in self.compose("logs"))
+        step("the image that starts as root becomes the owner")
+        self.use(image=f"{IMAGE}-root")
+        self.compose("up --wait")
+        self.assert_runs_as("1000")
+        step("go back to ZooKeeper")
+        self.compose("stop")
+        self.use(image=f"{IMAGE}-root", command="quorate-go-back")
+        self.compose("up --abort-on-container-failure")
+        self.use(image="zookeeper")
+        self.compose("up --detach")
+        for host in HOSTS.split(","):
+            client = connect(host)
+            self.assertLessEqual(written, set(client.get_children("/")))
+            client.stop()
+
+    def assert_runs_as(self, user):
+        self.assertIn(f"Uid:\t{user}\t",
+                      self.compose("exec -T zoo1 cat /proc/1/status"))
+
+    def test_a_new_bind_mount_belongs_to_root(self):
+        self.addCleanup(self.compose, "down --volumes")
+        for user, settings in (("1000", {"image": f"{IMAGE}-root"}),
+                               ("0", {"image": IMAGE, "user": "root"})):
+            Path("compose.yaml").write_text(json.dumps({"services": {"zoo1": {
+                "volumes": [f"./bound{user}:/data"], **settings,
+                "environment": {"ZOOKEEPER_CLIENT_PORT": 2181}}}}))
+            self.compose("up --wait")
+            self.assert_runs_as(user)
+            self.assertTrue(Path(f"bound{user}/coordd/state").exists())
 
 
 if __name__ == "__main__":

@@ -5,8 +5,11 @@ folder_library(
     level = 1,
     deps = [
         "//coord/base",
+        "//coord/consensus",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/tree",
+        "//coord/zookeeper/export",
         "//coord/zookeeper/import",
         "//tools/common",
         "//tools/zookeeper",

@@ -10,18 +10,22 @@
 #include <optional>
 #include <string>
 #include <system_error>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
+#include "coord/consensus/membership/limits.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/listener.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/zookeeper/import/marks.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
+#include "tools/image/mounts.h"
+#include "tools/image/protected_root.h"
 #include "tools/zookeeper/account.h"
 #include "tools/zookeeper/convert.h"
 #include "tools/zookeeper/data_check.h"
@@ -37,56 +41,17 @@ using zk::Verdict;
 // outdated.
 constexpr char kMarkSuffix[] = ".imported";
 
-// Files that cannot be listed count too, so that they are reported.
-bool HasZooKeeperFiles(const std::string& directory) {
-  if (directory.empty()) return false;
-  std::error_code error;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(directory + "/version-2", error)) {
-    const std::string name = entry.path().filename().string();
-    if (absl::StartsWith(name, "snapshot.") || absl::StartsWith(name, "log."))
-      return true;
-  }
-  return error == std::errc::permission_denied;
+// After the member's directory, this names the tree of WriteProtectedRoot().
+constexpr char kFirstTreeSuffix[] = ".first-tree";
+
+bool HasGoneBack(const std::string& directory) {
+  return zookeeper::importer::IsRetired(*storage::MakePosixFileSystem(),
+                                        directory);
 }
 
-// Returns "" if none is mounted.
-std::string FindZooCfg(const Container& container) {
-  std::vector<std::string> paths;
-  for (const char* name : {"ZOO_CONF_DIR", "ZOOCFGDIR"}) {
-    const std::string directory = ValueOf(container.environment, name);
-    if (!directory.empty()) paths.push_back(directory + "/zoo.cfg");
-  }
-  for (const char* path :
-       {"/conf/zoo.cfg", "/opt/bitnami/zookeeper/conf/zoo.cfg",
-        "/bitnami/zookeeper/conf/zoo.cfg", "/etc/kafka/zookeeper.properties"}) {
-    paths.push_back(container.root + path);
-  }
-  const auto found = std::ranges::find_if(paths, &FileExists);
-  return found == paths.end() ? "" : *found;
-}
-
-// Each image has its volumes elsewhere. Data decides before anything else does.
-void AddDirectories(const Container& container, bool is_confluent,
-                    zk::Properties& zoo_cfg) {
-  using Layout = std::pair<std::string, std::string>;
-  const std::string& root = container.root;
-  const Layout official = {root + "/data", root + "/datalog"};
-  const Layout bitnami = {root + "/bitnami/zookeeper/data", ""};
-  const Layout confluent = {root + "/var/lib/zookeeper/data",
-                            root + "/var/lib/zookeeper/log"};
-  Layout layout = is_confluent ? confluent : official;
-  const std::string mounts =
-      ReadFile(root + "/proc/self/mountinfo", size_t{16} << 20).value_or("");
-  if (absl::StrContains(mounts, " /bitnami")) layout = bitnami;
-  for (const Layout& each : {official, confluent, bitnami}) {
-    if (HasZooKeeperFiles(each.first) ||
-        FileExists(each.first + "/coordd.conf"))
-      layout = each;
-  }
-  zoo_cfg.emplace("dataDir", layout.first);
-  if (HasZooKeeperFiles(layout.second))
-    zoo_cfg.emplace("dataLogDir", layout.second);
+// Returns the flags of the previous start, with their quotes.
+zk::Properties PreviousFlags(const zk::Plan& plan) {
+  return zk::ReadProperties(plan.options.out).value_or(zk::Properties());
 }
 
 absl::Status MakeWritable(const std::string& directory) {
@@ -102,7 +67,9 @@ absl::Status MakeWritable(const std::string& directory) {
       "user ", getuid(), " cannot write to ", directory,
       ". Mount a writable volume there, and run the container as its owner: "
       "with --user ",
-      owner.st_uid, ":", owner.st_gid, ", or with `user:` in a compose file"));
+      owner.st_uid, ":", owner.st_gid,
+      ", or with `user:` in a compose file. The image whose tag ends in -root "
+      "does that by itself"));
 }
 
 // Stores the id as ZooKeeper's images do. Beside data, the stored one counts.
@@ -145,26 +112,61 @@ void EraseFlags(std::initializer_list<const char*> names, zk::Plan& plan) {
   }
 }
 
-// The admin server's port answers /commands/ruok, and the image's health check.
-absl::Status ConvertWithAdminPort(zk::Settings settings, zk::Plan& plan) {
-  const bool is_enabled =
-      settings.TakeProperty("admin.enableServer") != "false";
-  std::string host =
-      settings.TakeProperty("admin.serverAddress").value_or("0.0.0.0");
-  const std::string port =
-      settings.TakeProperty("admin.serverPort").value_or("8080");
-  RETURN_IF_ERROR(zk::ConvertSettings(
-      settings, zk::AccountFor(plan.options.directory), plan));
-  if (!is_enabled || port == "0" || !plan.Get("metrics").empty())
-    return absl::OkStatus();
-  // The status page shows znodes, so it is no more open than the clients' port.
+// Release 0.4.0 took 9141 for Bitnami's default, and its members keep that
+// port.
+void KeepMetricsPort(const Container& container, const zk::Plan& plan,
+                     Setup& setup) {
+  const auto port = setup.zoo_cfg.find("metricsProvider.httpPort");
+  if (port == setup.zoo_cfg.end() || port->second != "7000" ||
+      !setup.file.empty() ||
+      container.environment.contains("ZOO_PROMETHEUS_METRICS_PORT_NUMBER")) {
+    return;
+  }
+  for (const char* flag : {"metrics", "zookeeper-metrics-listen"}) {
+    if (ValueOf(PreviousFlags(plan), flag) == "\"0.0.0.0:9141\"")
+      port->second = "9141";
+  }
+}
+
+// Puts the status page on the admin server's port, where that does no harm.
+void AddStatusPage(zk::Settings settings, zk::Plan& plan) {
+  const zk::Settings::Value port = settings.TakeProperty("admin.serverPort");
+  const auto address = server::ParseHostPort(absl::StrCat(
+      settings.TakeProperty("admin.serverAddress").value_or("0.0.0.0"), ":",
+      port.value_or("8080")));
+  if (absl::EqualsIgnoreCase(
+          settings.TakeProperty("admin.enableServer").value_or(""), "false") ||
+      !address.ok() || address->port == 0 ||
+      settings.TakeBoolProperty("admin.forceHttps") ||
+      absl::EndsWith(settings.Take("metricsProvider.className").value_or(""),
+                     ".PrometheusMetricsProvider")) {
+    return;
+  }
+  // The page shows znodes, so it is no more open than the clients' port.
   const auto clients = server::ParseHostPort(plan.Get("zookeeper-listen"));
   if (plan.requires_login || !plan.plain_port || !clients.ok() ||
-      !clients->IsWildcard()) {
-    host = "127.0.0.1";
+      !clients->IsWildcard())
+    return;
+  // coordd does not start without the page's port. Another server on this host
+  // may be about to take the default one.
+  const auto on_this_host = [&](const std::vector<server::HostPort>& servers) {
+    return std::ranges::count(servers, plan.address.host,
+                              &server::HostPort::host);
+  };
+  if ((!port && on_this_host(plan.voters) + on_this_host(plan.learners) > 1) ||
+      !Listener::Open(*address).ok()) {
+    return plan.Add(Verdict::kWarning, "admin.serverPort",
+                    "other servers use this port too, so it has no status "
+                    "page; set COORDD_METRICS to open one");
   }
-  plan.Set("admin.serverPort", "metrics", absl::StrCat(host, ":", port));
-  return absl::OkStatus();
+  EraseFlags({"zookeeper-admin-listen"}, plan);
+  plan.Set("admin.serverPort", "metrics", address->ToString());
+}
+
+// The way back writes an ensemble's epoch files for a standalone server too.
+bool WasAlone(const zk::Plan& plan) {
+  return FileExists(plan.options.directory) &&
+         PreviousFlags(plan).contains("zookeeper-standalone");
 }
 
 // Lets COORDD_FOUNDERS and COORDD_JOIN name the peers. Returns whether the
@@ -178,7 +180,7 @@ bool ChoosePeers(const Container& container, bool lists_servers,
   if (is_alone && (founds || joins)) {
     EraseFlags({"id", "listen", "zookeeper-standalone"}, plan);
     plan.Set("", "listen", "0.0.0.0:7400");
-  } else if (is_alone && !lists_servers &&
+  } else if (is_alone && !lists_servers && !WasAlone(plan) &&
              FileExists(plan.zookeeper.data + "/version-2/currentEpoch")) {
     plan.Add(
         Verdict::kBreaks, plan.zookeeper.data,
@@ -195,6 +197,7 @@ absl::Status CheckImported(const Container& container,
                            const std::string& directory) {
   const std::string mark = directory + kMarkSuffix;
   if (!FileExists(directory + "/state") || FileExists(mark) ||
+      HasGoneBack(directory) ||
       !ValueOf(container.environment, "COORDD_FROM_ZOOKEEPER").empty()) {
     return absl::OkStatus();
   }
@@ -209,8 +212,7 @@ absl::Status WriteConfiguration(bool has_files, bool imports, zk::Plan& plan) {
   const std::string& directory = plan.options.directory;
   const std::string mark = directory + kMarkSuffix;
   const bool is_first =
-      imports && (zookeeper::importer::IsRetired(
-                      *storage::MakePosixFileSystem(), directory) ||
+      imports && (HasGoneBack(directory) ||
                   !(FileExists(mark) || FileExists(directory + "/state")));
   if (is_first) zk::CheckData([](auto...) { return absl::OkStatus(); }, plan);
   if (plan.Count(Verdict::kBreaks) > 0) return absl::OkStatus();
@@ -225,7 +227,58 @@ absl::Status WriteConfiguration(bool has_files, bool imports, zk::Plan& plan) {
                              plan.Config(/*shows_secrets=*/true));
 }
 
-void ReportUnread(const Variables& variables, zk::Plan& plan) {
+// Makes a new member found its ensemble from a protected tree. Later starts
+// need the same flags.
+absl::Status ProtectRoot(const Variables& variables, zk::Plan& plan) {
+  const std::string& directory = plan.options.directory;
+  const std::string tree = directory + kFirstTreeSuffix;
+  std::error_code ignored;
+  const bool is_new =
+      !FileExists(directory) || std::filesystem::is_empty(directory, ignored);
+  if (plan.Count(Verdict::kBreaks) > 0) return absl::OkStatus();
+  if (is_new) {
+    std::filesystem::remove_all(tree, ignored);
+    if (variables.jaas.empty()) return absl::OkStatus();
+    RETURN_IF_ERROR(WriteProtectedRoot(plan.sasl_users, tree));
+  }
+  if (!FileExists(tree)) return absl::OkStatus();
+  plan.Set("the root's ACL", "from-zookeeper", tree);
+  // Founders must agree on all limits. This harmless difference keeps an empty
+  // volume from founding together with volumes that have ZooKeeper's data.
+  plan.Set(
+      "", "limit",
+      absl::StrCat("max_lag_bytes=", consensus::Limits().max_lag_bytes + 1));
+  return is_new ? zk::WriteConversion(plan).status() : absl::OkStatus();
+}
+
+// A member that exists has data of its own, so it is only warned.
+absl::Status CheckAllRead(const Container& container, const Setup& setup) {
+  if (setup.unread.empty() || FileExists(setup.directory + "/state") ||
+      ValueOf(container.environment, "IGNORE_UNREAD_FILES") == "yes") {
+    return absl::OkStatus();
+  }
+  return LocalError(
+      absl::StrCat("not starting a new member in ", setup.directory,
+                   ", because it would not read the data or settings in ",
+                   absl::StrJoin(setup.unread, ", "),
+                   ". Name data with ZOO_DATA_DIR and ZOO_DATA_LOG_DIR, or in "
+                   "zoo.cfg, and name a zoo.cfg with ZOOCFG. If these files "
+                   "are not this server's, set IGNORE_UNREAD_FILES=yes"));
+}
+
+void ReportUnread(const Setup& setup, zk::Plan& plan) {
+  for (const std::string& path : setup.unread)
+    plan.Add(Verdict::kWarning, zk::Printable(path),
+             "this member does not read the data or settings there");
+  if (!setup.is_on_named_volume) {
+    plan.Add(Verdict::kWarning, zk::Printable(setup.directory),
+             "the data is not on a named volume or bind mount, so it is lost "
+             "when the container is removed");
+  }
+  if (!setup.file.empty())
+    plan.Add(Verdict::kCarried, zk::Printable(setup.file),
+             "it takes the place of the variables for its settings");
+  const Variables& variables = setup.variables;
   for (const std::string& name : variables.ignored)
     plan.Add(Verdict::kIgnored, zk::Printable(name), "it has no counterpart");
   for (const std::string& name : variables.lost_guards) {
@@ -238,60 +291,44 @@ void ReportUnread(const Variables& variables, zk::Plan& plan) {
 }  // namespace
 
 absl::StatusOr<std::optional<zk::Plan>> Configure(const Container& container) {
-  ASSIGN_OR_RETURN(Variables variables, ReadVariables(container.environment));
-  zk::Properties& zoo_cfg = variables.zoo_cfg;
-  zk::Plan plan = {.options = {.zoo_cfg = FindZooCfg(container)}};
-  const bool is_mounted = !plan.options.zoo_cfg.empty();
-  if (is_mounted) {
-    ASSIGN_OR_RETURN(zoo_cfg, zk::ReadProperties(plan.options.zoo_cfg));
-  } else {
-    plan.options.zoo_cfg = "the container's variables";
-  }
-  AddDirectories(container, variables.is_confluent, zoo_cfg);
-  const std::string data = zk::AbsolutePath(zoo_cfg["dataDir"]);
-  const bool has_files = HasZooKeeperFiles(data) ||
-                         HasZooKeeperFiles(ValueOf(zoo_cfg, "dataLogDir"));
-  const bool lists_servers =
-      std::ranges::any_of(zoo_cfg, [](const auto& entry) {
-        return absl::StartsWith(entry.first, "server.");
-      });
-  const std::string given = ValueOf(container.environment, "COORDD_DIR");
-  const std::string directory = given.empty() ? data + "/coordd" : given;
-  if (has_files) RETURN_IF_ERROR(CheckImported(container, directory));
-  // Release 0.3.0 ignored ZooKeeper's variables, and its members keep working.
-  const std::string old =
-      given.empty() ? container.root + "/data/coordd" : given;
-  if (FileExists(old + "/state") && !FileExists(old + ".conf") &&
-      !lists_servers && !is_mounted) {
-    return std::optional<zk::Plan>();
-  }
-  if (variables.is_empty && !is_mounted && !has_files &&
-      data == container.root + "/data" && !FileExists(directory + ".conf")) {
-    return std::optional<zk::Plan>();
-  }
+  ASSIGN_OR_RETURN(Setup setup, ReadSetup(container));
+  if (setup.has_files)
+    RETURN_IF_ERROR(CheckImported(container, setup.directory));
+  RETURN_IF_ERROR(CheckAllRead(container, setup));
+  if (setup.uses_defaults) return std::optional<zk::Plan>();
 
-  plan.options.directory = zk::AbsolutePath(directory);
-  plan.options.out = plan.options.directory + ".conf";
-  plan.options.keeps_host_names = true;
-  RETURN_IF_ERROR(MakeWritable(data));
-  RETURN_IF_ERROR(StoreId(variables.id, data));
+  const Variables& variables = setup.variables;
+  zk::Plan plan = {.options = {.zoo_cfg = setup.file.empty()
+                                              ? "the container's variables"
+                                              : setup.file,
+                               .directory = setup.directory,
+                               .out = setup.directory + ".conf",
+                               .keeps_host_names = true}};
+  RETURN_IF_ERROR(MakeWritable(setup.data));
+  RETURN_IF_ERROR(StoreId(variables.id, setup.data));
   if (!variables.jaas.empty()) {
     plan.options.jaas = plan.options.directory + ".jaas";
     RETURN_IF_ERROR(WriteFileAtomically(plan.options.jaas, variables.jaas));
   }
-  NameOwnHost(container, zoo_cfg, plan);
+  NameOwnHost(container, setup.zoo_cfg, plan);
+  KeepMetricsPort(container, plan, setup);
   // A container's name may not resolve yet, and its address changes.
-  zoo_cfg["quorumListenOnAllIPs"] = "true";
-  RETURN_IF_ERROR(ConvertWithAdminPort({zoo_cfg, variables.jvm_flags}, plan));
-  ReportUnread(variables, plan);
-  const bool imports = ChoosePeers(container, lists_servers, plan) && has_files;
+  setup.zoo_cfg["quorumListenOnAllIPs"] = "true";
+  zk::Settings settings(setup.zoo_cfg, variables.jvm_flags);
+  RETURN_IF_ERROR(
+      zk::ConvertSettings(settings, zk::AccountFor(setup.directory), plan));
+  AddStatusPage({setup.zoo_cfg, variables.jvm_flags}, plan);
+  ReportUnread(setup, plan);
+  const bool founds = ChoosePeers(container, setup.ListsServers(), plan);
+  const bool imports = founds && setup.has_files;
   if (!imports) {
     constexpr char kSize[] = "from-zookeeper-max-znode-bytes";
     if (!plan.Get(kSize).empty())
       plan.Set("", "max-znode-bytes", plan.Get(kSize));
     EraseFlags({"from-zookeeper", "from-zookeeper-logs", kSize}, plan);
+    if (founds) RETURN_IF_ERROR(ProtectRoot(variables, plan));
   }
-  RETURN_IF_ERROR(WriteConfiguration(has_files, imports, plan));
+  RETURN_IF_ERROR(WriteConfiguration(setup.has_files, imports, plan));
   return plan;
 }
 

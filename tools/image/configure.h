@@ -5,23 +5,17 @@
 #define QUORATE_TOOLS_IMAGE_CONFIGURE_H_
 
 #include <optional>
-#include <string>
 
 #include "absl/status/statusor.h"
-#include "tools/image/variables.h"
+#include "tools/image/setup.h"
 #include "tools/zookeeper/plan.h"
 
 namespace quorate::tools::image {
 
-struct Container {
-  Environment environment;
-  std::string hostname;
-  std::string root = {};  // precedes the images' usual paths; for tests
-};
-
 // Returns nullopt if nothing in the container is meant for ZooKeeper. Otherwise
 // it writes plan.options.out, unless the plan says that something would break.
-// Usage or Local: the settings cannot be read, or the volume cannot be written.
+// Usage or Local: the settings cannot be read, the mounts hold something that a
+// new member would not read, or the volume cannot be written.
 absl::StatusOr<std::optional<zk::Plan>> Configure(const Container& container);
 
 }  // namespace quorate::tools::image

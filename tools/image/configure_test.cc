@@ -2,10 +2,12 @@
 
 #include <filesystem>
 #include <fstream>
+#include <initializer_list>
 #include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "coord/runtime/listener.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tools/common/atomic_file.h"
@@ -23,6 +25,22 @@ class ConfigureTest : public ::testing::Test {
   void Put(const std::string& path, const std::string& text) {
     std::filesystem::create_directories(DirectoryOf(root_ + path));
     std::ofstream(root_ + path) << text;
+  }
+
+  // Starts afresh with these named volumes, beside the image's anonymous ones.
+  void Mount(std::initializer_list<const char*> points) {
+    std::filesystem::remove_all(root_);
+    std::string table = "1 0 0:1 / / rw\n";
+    for (const char* point : {"/data", "/var/lib/zookeeper/data"})
+      absl::StrAppend(&table, "2 1 0:1 /", std::string(64, 'a'), "/_data ",
+                      point, " rw\n");
+    for (const char* point : points)
+      absl::StrAppend(&table, "3 1 0:1 /named/_data ", point, " rw\n");
+    Put("/proc/self/mountinfo", table);
+  }
+
+  auto HasMemberIn(const std::string& data) {
+    return HasSubstr(absl::StrCat("dir = \"", root_, data, "/coordd\""));
   }
 
   // Returns the written configuration, or why there is none.
@@ -87,7 +105,7 @@ TEST_F(ConfigureTest, ConvertsLoginsAndJvmFlagsAtEveryStart) {
                               "-Dzookeeper.sessionRequireClientSASLAuth=true"}};
   const std::string config = Start(environment);
   EXPECT_THAT(config, HasSubstr("zookeeper-require-login = \"sasl\""));
-  EXPECT_THAT(config, HasSubstr("metrics = \"127.0.0.1:8080\""));
+  EXPECT_THAT(config, Not(HasSubstr("\nmetrics = ")));
   EXPECT_THAT(config, HasSubstr("\nmax-znode-bytes = \"2000000\""));
   EXPECT_EQ(*ReadFile(root_ + "/data/coordd.users", 100), "a:x\nb:y\"z\n");
   Put("/data/coordd/state", "");
@@ -136,6 +154,127 @@ TEST_F(ConfigureTest, ServesNeitherEmptyNorAloneBesideZooKeepersFiles) {
   EXPECT_THAT(Start({}), HasSubstr("did not start from them"));
   Put("/data/coordd.imported", "");
   EXPECT_EQ(Start({}), "the image's defaults");
+}
+
+TEST_F(ConfigureTest, TheNamedVolumeDecidesWhateverTheVariablesSuggest) {
+  for (const char* data :
+       {"/data", "/var/lib/zookeeper/data", "/bitnami/zookeeper/data"}) {
+    for (const Environment& environment : std::initializer_list<Environment>{
+             {{"ZOO_MY_ID", "1"}},
+             {{"ZOOKEEPER_CLIENT_PORT", "2181"}},
+             {{"ZOOKEEPER_DATA_DIR", root_ + "/unmounted"}},
+             {{"ZOO_SERVER_ID", "1"}, {"ALLOW_ANONYMOUS_LOGIN", "yes"}}}) {
+      Mount({data});
+      EXPECT_THAT(Start(environment), HasMemberIn(data));
+    }
+  }
+}
+
+TEST_F(ConfigureTest, AMemberStaysWhereItIsAndTwoNeedAChoice) {
+  Mount({"/data"});
+  Put("/var/lib/zookeeper/data/coordd.conf", "");
+  Put("/var/lib/zookeeper/data/coordd/state", "");
+  EXPECT_THAT(Start({}), HasMemberIn("/var/lib/zookeeper/data"));
+  Put("/data/coordd.conf", "");
+  Put("/data/coordd/state", "");
+  EXPECT_THAT(Start({}), HasSubstr("expected data in one place"));
+  EXPECT_THAT(Start({{"ZOO_DATA_DIR", root_ + "/data"}}), HasMemberIn("/data"));
+}
+
+TEST_F(ConfigureTest, ANewMemberStopsAtFilesThatItWouldNotRead) {
+  for (const char* path :
+       {"/my zk/data/version-2/snapshot.1", "/data/logs/version-2/log.1",
+        "/my zk/conf/zoo.cfg", "/var/lib/zookeeper/data/coordd/state"}) {
+    Mount({"/data", "/my\\040zk"});
+    Put(path, "");
+    EXPECT_THAT(Start({}), HasSubstr("would not read")) << path;
+    EXPECT_THAT(Start({{"ZOO_MY_ID", "1"}, {"IGNORE_UNREAD_FILES", "yes"}}),
+                HasMemberIn("/data"));
+    Put("/data/coordd/state", "");
+    EXPECT_THAT(Start({}), HasMemberIn("/data"));
+  }
+}
+
+TEST_F(ConfigureTest, ReadsTheNamedFileOrStops) {
+  EXPECT_THAT(Start({{"ZOOCFG", root_ + "/conf/zoo.cfg"}, {"ZOO_PORT", "1"}}),
+              HasSubstr("0.0.0.0:1\""));
+  Put("/conf/zoo.cfg", "clientPort=2\n");
+  Put("/conf/other.cfg", "clientPort=3\n");
+  for (const std::string& name :
+       {root_ + "/conf/other.cfg", std::string("other.cfg")})
+    EXPECT_THAT(Start({{"ZOOCFG", name}}), HasSubstr("0.0.0.0:3\""));
+  EXPECT_THAT(Start({{"ZOOCFG", "missing.cfg"}}), HasSubstr("error: "));
+}
+
+TEST_F(ConfigureTest, ConfluentsFileDoesNotHideItsVariables) {
+  Put("/etc/kafka/zookeeper.properties", "clientPort=2181\n");
+  Environment environment = {{"ZOOKEEPER_CLIENT_PORT", "2181"}};
+  EXPECT_THAT(Start(environment), HasSubstr("founders"));
+  environment["ZOOKEEPER_SERVERS"] = "a:1:2;b:1:2";
+  EXPECT_THAT(Start(environment), HasSubstr("disagree about server.1"));
+}
+
+TEST_F(ConfigureTest, HasTheDefaultsOfEachImage) {
+  EXPECT_THAT(Start({{"ZOO_MY_ID", "1"}}), HasSubstr("words = \"srvr\""));
+  const Environment bitnami = {{"ALLOW_ANONYMOUS_LOGIN", "yes"},
+                               {"ZOO_TICK_TIME", "100"},
+                               {"ZOO_ENABLE_PROMETHEUS_METRICS", "yes"}};
+  const std::string config = Start(bitnami);
+  EXPECT_THAT(config, HasSubstr("words = \"mntr,srvr\""));
+  EXPECT_THAT(config, HasSubstr("max-session-ms = \"40000\""));
+  EXPECT_THAT(config, HasSubstr("0.0.0.0:7000"));
+  Put("/data/coordd.conf", "metrics = \"0.0.0.0:9141\"\n");
+  for (int start = 0; start < 2; ++start)
+    EXPECT_THAT(Start(bitnami), HasSubstr("0.0.0.0:9141"));
+  EXPECT_EQ(ReadVariables({{"ZOO_TLS_CLIENT_ENABLE", "true"}})
+                ->zoo_cfg.at("ssl.clientAuth"),
+            "need");
+  EXPECT_THAT(Start({{"ALLOW_ANONYMOUS_LOGIN", "no"}}),
+              HasSubstr("there are no logins"));
+}
+
+TEST_F(ConfigureTest, FindsAGuardWhereverTheImagesTakeOne) {
+  constexpr char kFlag[] = "-Dzookeeper.audit.enable=true\r\n";
+  Put("/secret", kFlag);
+  for (const Environment& environment : std::initializer_list<Environment>{
+           {{"JVMFLAGS_FILE", root_ + "/secret"}},
+           {{"KAFKA_JMX_OPTS", kFlag}},
+           {{"ZOO_CFG_audit_enable", "true"}}}) {
+    EXPECT_THAT(Start(environment), HasSubstr("breaks: audit.enable"));
+  }
+  EXPECT_THAT(Start({{"JVMFLAGS_FILE", root_ + "/missing"}}),
+              HasSubstr("error: JVMFLAGS_FILE"));
+}
+
+TEST_F(ConfigureTest, OnlyANewMemberStartsFromAProtectedRoot) {
+  const Environment environment = {{"ZOO_ENABLE_AUTH", "yes"},
+                                   {"ZOO_SERVER_USERS", "a"},
+                                   {"ZOO_SERVER_PASSWORDS", "x"}};
+  Mount({"/data"});
+  const std::string config = Start(environment);
+  EXPECT_THAT(config, HasSubstr("coordd.first-tree"));
+  EXPECT_EQ(Start(environment), config);
+  Mount({"/data"});
+  Put("/data/coordd.conf", "");
+  Put("/data/coordd/state", "");
+  EXPECT_THAT(
+      Start(environment),
+      ::testing::AllOf(HasMemberIn("/data"), Not(HasSubstr("first-tree"))));
+}
+
+TEST_F(ConfigureTest, PutsNoStatusPageOnAGuardedOrSharedAdminPort) {
+  const auto lacks_page =
+      ::testing::AllOf(HasMemberIn("/data"), Not(HasSubstr("\nmetrics = ")));
+  EXPECT_THAT(Start({{"ZOO_SERVERS", "localhost:1:2,localhost:3:4"}}),
+              lacks_page);
+  EXPECT_THAT(Start({{"ZOO_CFG_EXTRA", "admin.forceHttps=true"}}), lacks_page);
+  auto other = Listener::Open({"127.0.0.1", 0});
+  ASSERT_TRUE(other.ok());
+  const Environment environment = {
+      {"ZOO_ADMIN_SERVER_PORT_NUMBER", absl::StrCat((*other)->port())}};
+  EXPECT_THAT(Start(environment), lacks_page);
+  other->reset();
+  EXPECT_THAT(Start(environment), HasSubstr("\nmetrics = "));
 }
 
 }  // namespace

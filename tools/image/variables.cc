@@ -57,6 +57,10 @@ constexpr std::pair<const char*, const char*> kRenamed[] = {
     {"ZOO_TLS_CLIENT_KEYSTORE_PASSWORD", "ssl.keyStore.password"},
     {"ZOO_TLS_CLIENT_TRUSTSTORE_FILE", "ssl.trustStore.location"},
     {"ZOO_TLS_CLIENT_TRUSTSTORE_PASSWORD", "ssl.trustStore.password"},
+    {"ZOO_TLS_CLIENT_KEYSTORE_TYPE", "ssl.keyStore.type"},
+    {"ZOO_TLS_CLIENT_TRUSTSTORE_TYPE", "ssl.trustStore.type"},
+    {"ZOO_TLS_QUORUM_KEYSTORE_TYPE", "ssl.quorum.keyStore.type"},
+    {"ZOO_TLS_QUORUM_TRUSTSTORE_TYPE", "ssl.quorum.trustStore.type"},
     {"ZOO_TLS_QUORUM_CLIENT_AUTH", "ssl.quorum.clientAuth"},
     {"ZOO_TLS_QUORUM_KEYSTORE_FILE", "ssl.quorum.keyStore.location"},
     {"ZOO_TLS_QUORUM_KEYSTORE_PASSWORD", "ssl.quorum.keyStore.password"},
@@ -99,6 +103,9 @@ std::string KeyOf(absl::string_view name) {
   for (const std::string& key : keys) {
     if (Simplified(key) == Simplified(name)) return key;
   }
+  // Bitnami's image keeps the case of such a name.
+  if (is_literal && absl::AsciiStrToUpper(name) != name)
+    return absl::StrReplaceAll(name, {{"_", "."}});
   return "";
 }
 
@@ -199,10 +206,10 @@ void ReadSwitches(Unread& unread, zk::Properties& zoo_cfg) {
   if (IsOn(unread.Take("ZOO_TLS_CLIENT_ENABLE"))) {
     zoo_cfg["secureClientPort"] = tls_port;
     zoo_cfg["clientPort"] = "2181";
-    zoo_cfg["ssl.clientAuth"] = "none";
+    zoo_cfg["ssl.clientAuth"] = "need";
   }
   const std::string metrics_port =
-      unread.Take("ZOO_PROMETHEUS_METRICS_PORT_NUMBER", "9141");
+      unread.Take("ZOO_PROMETHEUS_METRICS_PORT_NUMBER", "7000");
   if (IsOn(unread.Take("ZOO_ENABLE_PROMETHEUS_METRICS"))) {
     zoo_cfg["metricsProvider.className"] =
         "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
@@ -220,22 +227,40 @@ void AddDefaults(Variables& variables) {
     lists_servers = true;
     lists_client_ports |= absl::StrContains(value, ';');
   }
-  const bool may_be_secure_only = variables.is_confluent || lists_servers;
+  const bool may_be_secure_only =
+      variables.vendor == Vendor::kConfluent || lists_servers;
   if (!lists_client_ports &&
       !(may_be_secure_only && zoo_cfg.contains("secureClientPort"))) {
     zoo_cfg.emplace("clientPort", "2181");
   }
   if (!lists_servers) zoo_cfg.erase("standaloneEnabled");
-  if (variables.is_confluent) return;
+  if (variables.vendor == Vendor::kConfluent) return;
   zoo_cfg.emplace("tickTime", "2000");
+  if (variables.vendor != Vendor::kBitnami) return;
   zoo_cfg.emplace("4lw.commands.whitelist", "srvr, mntr");
+  zoo_cfg.emplace("maxSessionTimeout", "40000");
+}
+
+// Confluent's and Bitnami's images do not start without one of these variables.
+Vendor VendorOf(const Environment& environment, const Unread& unread) {
+  if (unread.left().contains("ZOOKEEPER_CLIENT_PORT") ||
+      unread.left().contains("ZOOKEEPER_SECURE_CLIENT_PORT")) {
+    return Vendor::kConfluent;
+  }
+  for (const char* name :
+       {"ALLOW_ANONYMOUS_LOGIN", "ALLOW_EMPTY_PASSWORD", "ZOO_ENABLE_AUTH"}) {
+    if (!ValueOf(environment, name).empty()) return Vendor::kBitnami;
+  }
+  return Vendor::kOfficial;
 }
 
 absl::Status ReadJvmVariables(const Environment& environment,
                               zk::Properties& flags) {
   for (const char* name :
-       {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "EXTRA_ARGS", "KAFKA_OPTS",
-        "SERVER_JVMFLAGS", "JVMFLAGS", "_JAVA_OPTIONS"}) {
+       {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_HEAP_OPTS",
+        "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_JMX_OPTS", "KAFKA_LOG4J_OPTS",
+        "EXTRA_ARGS", "KAFKA_OPTS", "SERVER_JVMFLAGS", "JVMFLAGS",
+        "_JAVA_OPTIONS"}) {
     const auto parsed = zk::ParseJvmFlags(ValueOf(environment, name));
     if (!parsed.ok())
       return UsageError(absl::StrCat(name, ": ", parsed.status().message()));
@@ -256,14 +281,18 @@ absl::StatusOr<Variables> ReadVariables(const Environment& environment) {
   RETURN_IF_ERROR(ReadJvmVariables(environment, variables.jvm_flags));
   Unread unread(environment);
   variables.is_empty = unread.left().empty() && variables.jvm_flags.empty();
-  variables.is_confluent =
-      unread.left().contains("ZOOKEEPER_CLIENT_PORT") ||
-      unread.left().contains("ZOOKEEPER_SECURE_CLIENT_PORT");
+  variables.vendor = VendorOf(environment, unread);
   for (const char* name : {"ZOO_MY_ID", "ZOO_SERVER_ID", "ZOOKEEPER_SERVER_ID"})
     variables.id = unread.Take(name, variables.id);
   ReadServerList(unread, variables.zoo_cfg);
   ReadSwitches(unread, variables.zoo_cfg);
   ASSIGN_OR_RETURN(variables.jaas, ReadUsers(unread));
+  const std::string anonymous = ValueOf(environment, "ALLOW_ANONYMOUS_LOGIN");
+  if (!anonymous.empty() && !IsOn(anonymous) && variables.jaas.empty()) {
+    return UsageError(
+        "ALLOW_ANONYMOUS_LOGIN is off, but there are no logins; set "
+        "ZOO_ENABLE_AUTH, ZOO_SERVER_USERS and ZOO_SERVER_PASSWORDS");
+  }
   const std::string extra = unread.Take("ZOO_CFG_EXTRA");
   for (const auto& [name, value] : unread.left()) {
     const std::string key = KeyOf(name);

@@ -6,6 +6,7 @@
 #ifndef QUORATE_TOOLS_IMAGE_VARIABLES_H_
 #define QUORATE_TOOLS_IMAGE_VARIABLES_H_
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
@@ -20,9 +21,11 @@ using Environment = std::map<std::string, std::string>;
 // Returns "" for a variable that is not set.
 std::string ValueOf(const Environment& environment, const std::string& name);
 
+enum class Vendor : uint8_t { kOfficial, kBitnami, kConfluent };
+
 struct Variables {
-  bool is_empty = true;  // no variable is meant for ZooKeeper
-  bool is_confluent = false;
+  bool is_empty = true;               // no variable is meant for ZooKeeper
+  Vendor vendor = Vendor::kOfficial;  // whose defaults apply
   zk::Properties zoo_cfg;  // has directories only if variables name them
   zk::Properties jvm_flags;
   std::string id;

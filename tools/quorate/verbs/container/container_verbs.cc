@@ -19,6 +19,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/image/configure.h"
+#include "tools/image/setup.h"
 #include "tools/kubernetes/agent.h"
 #include "tools/kubernetes/api.h"
 #include "tools/kubernetes/leave.h"
@@ -132,6 +133,18 @@ void AddContainerVerbs(CommandLine& line, Context& context) {
           "the path of coordd's configuration")
       .Example("quorate container configure")
       .Does([&context] { return RunConfigure(context.console()); });
+  group
+      .AddVerb("zoo-cfg",
+               "print the directories, ports and servers of the ZooKeeper "
+               "server that this container replaces")
+      .Example("quorate container zoo-cfg")
+      .Does([&context]() -> absl::Status {
+        ASSIGN_OR_RETURN(const image::Setup setup,
+                         image::ReadSetup(ThisContainer()));
+        const std::string text = setup.ToZooCfg();
+        context.console().Print({{"zoo_cfg", text}}, text);
+        return absl::OkStatus();
+      });
 
   auto volume = std::make_shared<kubernetes::Volume::Options>();
   volume->directory = "/data/coordd";
