@@ -153,14 +153,14 @@ std::string ReplaceCommands(const Settings& settings) {
 }
 
 absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,
-                       Logger& logger) {
+                       int new_ids, Logger& logger) {
   ASSIGN_OR_RETURN(const storage::HardStateSlot old,
                    storage::ReadHardState(files, settings.directory));
   const consensus::HardState state = StateOf(old.member, old.state);
   RETURN_IF_ERROR(CheckId(settings, state));
   // The ids that release 0.3.0 accepts for this machine may all be used up.
   constexpr int kAttempts = 8;
-  const MemberKey successor = {settings.new_ids <= kAttempts
+  const MemberKey successor = {new_ids <= kAttempts
                                    ? SuccessorId(old.member.id, RandomBits())
                                    : MemberId{1 + RandomBits() % kMaxChosenId},
                                Incarnation{RandomBits()}};
@@ -263,14 +263,15 @@ MemberId ChooseFirstId(const Settings& settings,
 
 absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
                                             const Settings& settings,
-                                            Logger& logger) {
+                                            Logger& logger,
+                                            const Restart& restart) {
   const std::string& directory = settings.directory;
   if (absl::Status s = files.CreateDirectory(directory); !s.ok()) return s;
   if (!settings.from_zookeeper.data.empty())
     RETURN_IF_ERROR(replica::ClearUnfinishedRestore(files, directory));
-  if (settings.needs_new_id ||
+  if (restart.step == Restart::Step::kJoinUnderNewId ||
       replica::AwaitsSuccessor(files, directory, settings.rejoin)) {
-    RETURN_IF_ERROR(TakeNewId(files, settings, logger));
+    RETURN_IF_ERROR(TakeNewId(files, settings, restart.new_ids, logger));
   }
   absl::StatusOr<OpenedStorage> opened =
       MemberStorage::Open(files, directory, settings.log);
@@ -297,7 +298,8 @@ absl::StatusOr<OpenedStorage> OpenDirectory(storage::FileSystem& files,
   if (!opened.ok()) return opened.status();
   RETURN_IF_ERROR(CheckId(
       settings, StateOf(opened->state.member, opened->state.hard_state)));
-  if (settings.resumes) RETURN_IF_ERROR(LiftStop(*opened, logger));
+  if (restart.step == Restart::Step::kResume)
+    RETURN_IF_ERROR(LiftStop(*opened, logger));
   if (absl::Status s = CheckOrder(settings, *opened); !s.ok()) return s;
   LogRecovered(opened->state, logger);
   return opened;

@@ -12,6 +12,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/logger.h"
+#include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/storage/member_storage.h"
 
@@ -23,9 +24,9 @@ namespace quorate::server {
 // FailedPrecondition for another member's directory, for one that holds other
 // files, and for an unused one without --founders, --join or
 // --unsafe-static-membership.
-absl::StatusOr<storage::OpenedStorage> OpenDirectory(storage::FileSystem& files,
-                                                     const Settings& settings,
-                                                     Logger& logger);
+absl::StatusOr<storage::OpenedStorage> OpenDirectory(
+    storage::FileSystem& files, const Settings& settings, Logger& logger,
+    const Restart& restart = {});
 
 // The message of `status` and, if it is one of storage, its advice, with the
 // commands that carry it out.

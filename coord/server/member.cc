@@ -101,8 +101,9 @@ std::optional<consensus::StopCause> StopCauseOf(const consensus::Core& core) {
 
 }  // namespace
 
-Member::Member(const Settings& settings, Logger& logger)
+Member::Member(const Settings& settings, Restart restart, Logger& logger)
     : settings_(settings),
+      restart_(std::move(restart)),
       logger_(logger),
       files_(storage::MakePosixFileSystem()),
       grpc_log_(logger),
@@ -195,7 +196,7 @@ absl::Status Member::StartZooKeeperHttp() {
 
 absl::StatusOr<replica::Recovered> Member::LoadState() {
   absl::StatusOr<storage::OpenedStorage> opened =
-      OpenDirectory(*files_, settings_, logger_);
+      OpenDirectory(*files_, settings_, logger_, restart_);
   if (!opened.ok()) return opened.status();
   storage_ = std::move(opened->storage);
 
@@ -517,29 +518,30 @@ void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
 
 void Member::Resume(const consensus::Core& core, bool rejoin) {
   if (has_ended_) return;
-  resumed_ = settings_;
-  resumed_->resumes = !rejoin;
-  resumed_->needs_new_id = rejoin;
-  resumed_->new_ids = 0;
+  consensus::Options next = settings_.replica.core;
   // The flags may name no member of the ensemble that it is to join.
   if (rejoin) {
     if (const auto& rival = core.conflicts().rival)
-      AddSeeds({rival->address}, resumed_->replica.core);
-    AddSeeds(MemberAddresses(core), resumed_->replica.core);
+      AddSeeds({rival->address}, next);
+    AddSeeds(MemberAddresses(core), next);
   }
+  resumed_ = Restart{
+      .step = rejoin ? Restart::Step::kJoinUnderNewId : Restart::Step::kResume,
+      .seeds = next.seeds};
   End(absl::AbortedError("an operator has lifted the stop"));
 }
 
-std::optional<Settings> Member::NextStart(const absl::Status& why) const {
+std::optional<Restart> Member::NextStart(const absl::Status& why) const {
   if (why.ok()) return std::nullopt;  // a signal
   if (resumed_) return resumed_;
-  Settings next = settings_;
-  next.resumes = false;
-  next.needs_new_id = ContinuesUnderNewId(why, advice_facts_, settings_);
-  next.new_ids = was_admitted_ ? 1 : settings_.new_ids + 1;
-  if (!next.needs_new_id && !founding_) return std::nullopt;
-  AddSeeds(last_members_, next.replica.core);
-  return next;
+  const bool needs_new_id = ContinuesUnderNewId(why, advice_facts_, settings_);
+  if (!needs_new_id && !founding_) return std::nullopt;
+  consensus::Options next = settings_.replica.core;
+  AddSeeds(last_members_, next);
+  return Restart{.step = founding_ ? Restart::Step::kImport
+                                   : Restart::Step::kJoinUnderNewId,
+                 .new_ids = was_admitted_ ? 1 : restart_.new_ids + 1,
+                 .seeds = next.seeds};
 }
 
 void Member::Shutdown() {

@@ -31,6 +31,7 @@
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/event_log.h"
 #include "coord/server/monitor.h"
+#include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/server/status/page.h"
 #include "coord/server/stop_advice.h"
@@ -43,7 +44,7 @@ namespace quorate::server {
 class Member : private rpc::DeliverySink {
  public:
   // `logger` must outlive this.
-  Member(const Settings& settings, Logger& logger);
+  Member(const Settings& settings, Restart restart, Logger& logger);
   // Stops what runs, without handing over.
   ~Member() override;
   Member(const Member&) = delete;
@@ -64,9 +65,9 @@ class Member : private rpc::DeliverySink {
   // three seconds at most, unless the disk stands still. After Start(), once.
   void Shutdown();
 
-  // Returns the settings for a new Member if this one, which has stopped for
+  // Returns the orders for a new Member if this one, which has stopped for
   // `why`, is to be started again. Call it after `on_stop`.
-  std::optional<Settings> NextStart(const absl::Status& why) const;
+  std::optional<Restart> NextStart(const absl::Status& why) const;
 
   // Call it after Shutdown(). If the member has stopped with ReadyToImport(),
   // founds the ensemble from its ZooKeeper files. Start a new Member then.
@@ -103,6 +104,7 @@ class Member : private rpc::DeliverySink {
   void Stop();
 
   Settings settings_;  // changes only before the threads start
+  const Restart restart_;
   Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
   const GrpcLog grpc_log_;
@@ -121,7 +123,7 @@ class Member : private rpc::DeliverySink {
   bool has_blocked_zookeeper_ = false;
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
-  std::optional<Settings> resumed_;
+  std::optional<Restart> resumed_;
   std::vector<std::string> last_members_;  // their addresses when it stopped
   bool is_newcomer_ =
       false;  // it began without an ensemble, and is not advised yet

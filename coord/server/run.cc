@@ -20,6 +20,7 @@
 #include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
 #include "coord/server/memory_budget.h"
+#include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
 #include "coord/version/version.h"
@@ -34,11 +35,11 @@ constexpr absl::Duration kAfterStop = absl::Seconds(1);
 constexpr int64_t kInsistenceUs = 1'000'000;
 
 // Runs one member until a signal comes or it stops. Returns nothing if it must
-// be started again, with `settings` as they are then.
-std::optional<Ended> RunMember(Settings& settings, Logger& logger,
-                               StopLatch& latch,
+// be started again, and says how in `restart`.
+std::optional<Ended> RunMember(const Settings& settings, Restart& restart,
+                               Logger& logger, StopLatch& latch,
                                std::atomic<bool>& is_running) {
-  Member member(settings, logger);
+  Member member(settings, restart, logger);
   const Member::Failure failure =
       member.Start([&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return Ended{failure.code, failure.why};
@@ -48,9 +49,10 @@ std::optional<Ended> RunMember(Settings& settings, Logger& logger,
   sd_notify(/*unset_environment=*/0, "READY=1");
 
   const absl::Status stop = latch.Wait();
-  if (std::optional<Settings> next = member.NextStart(stop)) {
-    settings = *std::move(next);
+  if (std::optional<Restart> next = member.NextStart(stop)) {
+    restart = *std::move(next);
     member.Shutdown();
+    if (restart.step != Restart::Step::kImport) return std::nullopt;
     const Member::Failure founding = member.FinishFounding();
     if (founding.code == ExitCode::kOk) return std::nullopt;
     return Ended{founding.code, founding.why};
@@ -109,10 +111,12 @@ Ended Run(const Settings& settings) {
               {"memory_bytes", settings.memory_bytes},
               {"max_tree_bytes", settings.replica.max_tree_bytes}});
 
+  Restart restart;
   for (Settings current = settings;;) {
-    if (auto ended = RunMember(current, logger, latch, is_running)) {
+    if (auto ended = RunMember(current, restart, logger, latch, is_running)) {
       return *ended;
     }
+    current.replica.core.seeds = restart.seeds;
     latch.ForgetStop();
   }
 }

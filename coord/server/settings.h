@@ -25,10 +25,6 @@ struct Settings {
   std::string directory;
   MemberId id;          // none: whatever the directory says
   bool rejoin = false;  // a removed member joins again under a new id
-  // These three are no flags. They follow from why the member has just stopped.
-  bool needs_new_id = false;
-  bool resumes = false;  // an operator has lifted its stop
-  int new_ids = 0;  // how many it has taken in a row without being admitted
   std::string listen_address = "127.0.0.1:7400";
   std::string metrics_address;  // empty: no metrics
   std::optional<zookeeper::PortOptions> zookeeper;
