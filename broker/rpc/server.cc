@@ -25,7 +25,6 @@ absl::StatusOr<std::unique_ptr<Server>> Server::Start(
                                      .max_receive_bytes = kMaxMessageBytes,
                                      .max_send_bytes = kMaxMessageBytes,
                                      .ping_clients = true,
-                                     .grow_windows = true,
                                      .gatekeeper = &gatekeeper};
   const auto add_services = [&server](grpc::ServerBuilder& builder) {
     for (const auto& service : server->services_) {

@@ -53,7 +53,6 @@ class ServerImpl final : public Server {
         .address = context_->options.listen_address,
         .max_receive_bytes = static_cast<int>(
             std::min<size_t>(context_->options.max_message_bytes, INT_MAX)),
-        .grow_windows = true,
         .on_connection =
             [this](int socket) {
               AddClosableConnection(socket);

@@ -74,7 +74,7 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
       // An attempt also lasts at least as long as the first pause.
       const int ms = in_turn && IsName(address) ? kAddressAttemptMs : 60'000;
       SetReconnects(arguments, {ms, ms, 120'000});
-      // See GrpcServerOptions::grow_windows.
+      // Measuring the bandwidth would add pings to every idle session.
       arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
       arguments.SetMaxReceiveMessageSize(kMaxClientMessageBytes);
       break;

@@ -37,8 +37,9 @@ void SetLimits(const GrpcServerOptions& options, grpc::ServerBuilder& builder) {
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS,
                              options.ping_clients ? 10'000 : INT_MAX);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 5'000);
-  builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE,
-                             options.grow_windows ? 1 : 0);
+  // Lets the flow control windows grow. Otherwise a message above 64 KiB takes
+  // one more round trip.
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_BDP_PROBE, 1);
   // Nothing here compresses, and gRPC would consider it for each message.
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
   // gRPC would inflate a request before it checks its size.

@@ -26,10 +26,6 @@ struct GrpcServerOptions {
   // Detects a client whose process hangs, at the cost of a timer for each
   // message. The kernel detects a vanished machine either way.
   bool ping_clients = false;
-  // Lets flow control windows grow, for bulk transfers. gRPC then measures the
-  // bandwidth with pings, two for each ping of an idle session. Without it, a
-  // message above 64 KiB takes one more round trip.
-  bool grow_windows = false;
   // If set, it sees each new socket before gRPC does, on the listener's thread.
   std::function<void(int socket)> on_connection = nullptr;
   // gRPC gathers a whole message before it checks its size, and resets
