@@ -147,8 +147,8 @@ class Tree {
   Znode::Ptr root_;
   mutable RecentZnodes recent_;
   Digest digest_ = 0;
-  int64_t znode_bytes_ =
-      0;  // the footprints of the znodes that are not reserved
+  // The footprints of the znodes that are not reserved.
+  int64_t znode_bytes_ = 0;
   absl::btree_map<SessionId, PathSet> ephemerals_;
   PathSet containers_;
   PathSet ttl_nodes_;

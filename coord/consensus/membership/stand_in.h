@@ -13,8 +13,8 @@ namespace quorate::consensus {
 // none. That voter counts until the configuration without it is committed.
 MemberId StandsInFor(const Core& core);
 
-// Whether this member stands in for a voter, or is empty and cannot know yet
-// whether it will. A founder knows that once it has listened in vain.
+// Whether this member is to replace a voter that lost its disk, or is empty and
+// cannot know that yet. A founder knows once it has heard no ensemble.
 bool MayBeHealing(const Core& core);
 
 }  // namespace quorate::consensus

@@ -144,7 +144,7 @@ class OperatorJudge {
     return running;
   }
 
-  // An election may be under way, so a short gap counts as running.
+  // An election may be in progress, so a short gap counts as running.
   bool IsAnotherRunning(const Core& core) const {
     return std::ranges::any_of(ensembles_, [&](const auto& entry) {
       return entry.first != IdOf(core) &&
