@@ -58,9 +58,10 @@ class History {
   // given up together have the same `wall_ms`.
   absl::Status Add(const std::string& path, int64_t wall_ms);
 
-  // Removes the oldest files until the rest are within the limits, and take no
-  // more space than is still free. The newest snapshot and the log after it
-  // never go for their age alone. `spare` may keep a segment's file for reuse.
+  // Removes files until the rest are within the limits, and take no more space
+  // than is still free: first large snapshots in the middle, then the oldest
+  // files. The newest snapshot and the log after it never go for their age
+  // alone. `spare` may keep a segment's file for reuse.
   absl::Status Trim(SpareSegment& spare);
 
   // For a full disk: removes the older half, and returns false if there was

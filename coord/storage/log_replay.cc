@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,12 +12,10 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
-#include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
-#include "coord/storage/history.h"
 #include "coord/storage/log_format.h"
 #include "coord/storage/log_reader.h"
 #include "coord/storage/owner.h"
@@ -32,23 +29,9 @@ class Replay {
  public:
   Replay(FileSystem& files, absl::string_view directory)
       : files_(files), directory_(directory) {}
-  // Passes each record to `visit`, and appends to `runs` what a reset discards.
-  Replay(FileSystem& files, absl::string_view directory,
-         std::function<void(LogRecord&)> visit, std::vector<LogRun>& runs)
-      : files_(files),
-        directory_(directory),
-        visit_(std::move(visit)),
-        runs_(&runs) {}
 
   absl::Status Segment(absl::string_view name, bool is_last);
   ReplayedLog Take() { return std::move(log_); }
-  bool EndsWithSeal() const { return log_.segments.back().end.sealed; }
-  // Appends what has been read to the runs, and starts again.
-  void EndRun() {
-    if (!log_.segments.empty())
-      runs_->push_back({log_.base, std::move(log_.records)});
-    log_ = {};
-  }
 
  private:
   absl::Status CheckHeader(const LogReader& reader, uint64_t number);
@@ -61,8 +44,6 @@ class Replay {
 
   FileSystem& files_;
   const std::string directory_;
-  const std::function<void(LogRecord&)> visit_;
-  std::vector<LogRun>* const runs_ = nullptr;
   ReplayedLog log_;
 };
 
@@ -113,7 +94,7 @@ absl::Status Replay::Unsealed(const ReplayedSegment& before, LogReader& reader,
 }
 
 absl::Status Replay::Segment(absl::string_view name, bool is_last) {
-  const uint64_t number = ParseSegmentName(OriginalName(name)).value_or(0);
+  const uint64_t number = ParseSegmentName(name).value_or(0);
   const std::string path = JoinPath(directory_, name);
   absl::StatusOr<LogReader> reader = LogReader::Open(files_, path);
   if (!reader.ok()) return reader.status();
@@ -158,7 +139,6 @@ absl::Status Replay::Apply(const LogReader& reader, const Frame& frame,
   switch (entry.type) {
     case EntryType::kRecord:
       in_order = zxid > last;
-      if (in_order && visit_) visit_(entry.record);
       if (in_order) log_.records.push_back(std::move(entry.record));
       break;
     case EntryType::kTruncate:
@@ -166,8 +146,6 @@ absl::Status Replay::Apply(const LogReader& reader, const Frame& frame,
       if (in_order) Truncate(zxid);
       break;
     case EntryType::kReset:
-      if (runs_ != nullptr)
-        runs_->push_back({log_.base, std::move(log_.records)});
       log_.records.clear();
       log_.base = zxid;
       log_.reset = zxid;
@@ -230,35 +208,6 @@ absl::StatusOr<ReplayedLog> ReplayLog(FileSystem& files,
     }
   }
   return replay.Take();
-}
-
-absl::Status ReplayWithHistory(FileSystem& files, absl::string_view directory,
-                               absl::FunctionRef<void(LogRecord&)> visit,
-                               std::vector<LogRun>& runs) {
-  Replay replay(files, directory, visit, runs);
-  const auto read_all = [&]() -> absl::Status {
-    std::string missing;
-    for (uint64_t expected = 0;;) {
-      ASSIGN_OR_RETURN(const std::optional<std::string> name,
-                       FindSegment(files, directory, expected));
-      if (!name && expected == 0) return absl::OkStatus();
-      if (!name) {
-        return DamagedError(JoinPath(directory, SegmentName(expected)), 0,
-                            "the segment is missing");
-      }
-      const uint64_t number = ParseSegmentName(OriginalName(*name)).value_or(0);
-      if (number != expected) replay.EndRun();
-      const absl::Status status = replay.Segment(*name, false);
-      // The member has renamed or removed it since the listing.
-      if (absl::IsNotFound(status) && std::exchange(missing, *name) != *name)
-        continue;
-      if (!status.ok() || !replay.EndsWithSeal()) return status;
-      expected = number + 1;
-    }
-  };
-  const absl::Status status = read_all();
-  replay.EndRun();
-  return status;
 }
 
 }  // namespace quorate::storage

@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
@@ -60,24 +59,6 @@ std::vector<uint64_t> SegmentNumbers(const std::vector<std::string>& names);
 // that is not as it was acknowledged. kForeign, kVersion, or a read's error.
 absl::StatusOr<ReplayedLog> ReplayLog(FileSystem& files,
                                       absl::string_view directory);
-
-// Records that follow each other without a gap.
-struct LogRun {
-  consensus::Zxid base;  // the record before records[0]
-  std::vector<LogRecord> records;
-
-  consensus::Zxid last() const {
-    return records.empty() ? base : records.back().zxid;
-  }
-};
-
-// Reads the history (history.h) and the log of a member that may be running. A
-// snapshot from the leader, or a missing history file, begins a new run.
-// `visit` sees every record, also one that is truncated later, and may drop its
-// payload. After an error, `runs` holds the records before it, oldest first.
-absl::Status ReplayWithHistory(FileSystem& files, absl::string_view directory,
-                               absl::FunctionRef<void(LogRecord&)> visit,
-                               std::vector<LogRun>& runs);
 
 }  // namespace quorate::storage
 
