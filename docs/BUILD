@@ -7,6 +7,7 @@ exports_files(
         "deploy.md",
         "drills.md",
         "operations.md",
+        "recovery.md",
         "testing.md",
         "tour.md",
         "zookeeper.md",
@@ -42,16 +43,22 @@ sh_test(
     ] + glob(["reference/*.md"]) + PROGRAMS,
 )
 
-# A link may point to any file, so this test reads the source tree itself and
-# its result is never cached.
-sh_test(
-    name = "links_test",
-    size = "small",
-    srcs = ["//tests/style:python_test.sh"],
-    args = ["$(rootpath links_test.py)"],
-    data = ["links_test.py"],
-    tags = [
-        "external",
-        "local",
-    ],
-)
+# A page may name any file, so these tests read the source tree itself and
+# their results are never cached.
+[
+    sh_test(
+        name = name,
+        size = "small",
+        srcs = ["//tests/style:python_test.sh"],
+        args = ["$(rootpath %s.py)" % name],
+        data = [name + ".py"],
+        tags = [
+            "external",
+            "local",
+        ],
+    )
+    for name in [
+        "links_test",
+        "reading_order_test",
+    ]
+]

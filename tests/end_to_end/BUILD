@@ -78,6 +78,14 @@ script_test(
     arguments = ["//docs:operations.md"] + PROGRAMS,
 )
 
+sh_test(
+    name = "recovery_test",
+    size = "large",
+    srcs = ["operations_test.sh"],
+    args = ["$(rootpath %s)" % label for label in ["//docs:recovery.md"] + PROGRAMS],
+    data = ["//docs:recovery.md"] + PROGRAMS,
+)
+
 script_test(
     name = "deploy_test",
     arguments = ["//docs:deploy.md"],

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the sh blocks of the operating page in one shell, as a reader would, and
+# Runs the sh blocks of a manual page in one shell, as a reader would, and
 # checks that every command that its text mentions exists.
 # Usage: operations_test.sh PAGE QUORATE COORDD
 
@@ -34,7 +34,7 @@ trap finish EXIT
 # The backticks are Markdown's.
 # shellcheck disable=SC2016
 commands=$(sed -n '/^ *```sh$/,/^ *```$/{/```/d;p}' -- "${page}")
-if (($(grep --count '^ *quorate ' <<< "${commands}") < 30)); then
+if (($(grep --count '^ *quorate ' <<< "${commands}") < 20)); then
   echo "${page}: found only these commands: ${commands}" >&2
   exit 1
 fi
