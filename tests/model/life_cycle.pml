@@ -36,24 +36,33 @@ hidden byte only;     /* 0: every outcome; otherwise that outcome or sample */
 #define UNRELATED 17   /* a drill replaces nothing */
 #define NEW_ID 18      /* an empty machine returns without its vote */
 #define SWAP 19        /* and the leader gives the vote back */
+#define LONGER 20      /* a parent stops only for a longer service */
+#define OWN_LIST 21    /* an empty machine joins only what fits its list */
+#define OWN_ADDRESS 22 /* and prefers what has its address */
 /* Other variants. */
-#define SECOND_WINS 20
-#define ONE_VOTER 21
-#define RELEASE_0_4 22
+#define SECOND_WINS 23
+#define ONE_VOTER 24
+#define RELEASE_0_4 25
+#define RELEASE_0_5 26
 
 #define IS_OLD (variant == RELEASE_0_4)
+#define IS_0_5 (variant == RELEASE_0_5)
 #define ON(defence) (variant != defence)
 #define ON_SINCE_0_4(defence) (variant != defence && !IS_OLD)
+#define ON_SINCE_0_5(defence) (ON_SINCE_0_4(defence) && !IS_0_5)
 
-/* Samples are situations that a search can be asked to find. The first four
+/* Samples are situations that a search can be asked to find. The first seven
  * break an outcome. */
 #define EMPTY_STOPS_REAL 11
 #define RETIRED_STOPS_PRODUCTION 12
 #define RESTORE_STOPS_MAJORITY 13
 #define RESTORES_SERVE_IN_SILENCE 14
-#define SECOND_FOUNDING_STOPS 15
-#define SERVING_RESTORE_STOPS 16
-#define BOTH_SERVE_APART 17
+#define NEWER_SUCCESSOR_STOPS_PARENT 15
+#define STAGING_JOINS_PRODUCTION 16
+#define PRODUCTION_JOINS_DRILL 17
+#define SECOND_FOUNDING_STOPS 18
+#define SERVING_RESTORE_STOPS 19
+#define BOTH_SERVE_APART 20
 
 #define outcome(number, holds) assert((only != 0 && only != number) || (holds))
 #define sample(number, is_found) assert(only != number || !(is_found))
@@ -80,8 +89,12 @@ byte isolated;   /* at most one machine, which reaches no other */
 byte ensemble[N];  /* 0: empty or stopped */
 /* Stands for the comparison of two monotonic durations: the ensembles that have
  * served for longer than this member has seen its own ensemble exist. Only a
- * founder knows that, and a successor's first member while it is the only voter. */
+ * founder knows that, and a restored member while it is the only member. */
 byte outlasted_by[N];
+/* The ensembles that have served for longer than this one, which serves. */
+byte served_longer[ENSEMBLES + 1];
+/* Machines that have seen a replaced ensemble serve for as long as their own. */
+byte outlasted;
 
 typedef Configuration {
   byte founders;  /* a list; 0 in a drill */
@@ -102,6 +115,10 @@ typedef Truth {
   byte duplicate_of[ENSEMBLES + 1];
   byte to_replace[ENSEMBLES + 1];  /* what a person meant it to replace */
   byte lost[ENSEMBLES + 1];        /* machines that are not yet back */
+  /* The replaced ensembles that have ever served while this one did not. */
+  byte came_after[ENSEMBLES + 1];
+  /* The ensembles that this one, which serves, has returned to. */
+  byte returned_to[ENSEMBLES + 1];
   /* Sets of ensembles. */
   byte has_served;
   byte given_up;  /* knowingly, by a person */
@@ -116,10 +133,11 @@ byte serving;      /* machines */
 byte alive;        /* the ensembles of those */
 byte stopped_by[N];
 byte may_join[N];
+byte called;       /* empty machines that a serving ensemble lists */
 byte may_proceed;  /* machines that may begin to serve, or get their vote back */
 
 byte a, b;  /* the choices of one step */
-hidden byte i, j, e, f, set, seen, is_due;
+hidden byte i, j, e, f, set, seen, is_due, before, claimants;
 
 #define NEAR(m) (HAS(running, m) -> \
     (HAS(isolated, m) -> BIT(m) : running & ~isolated) : 0)
@@ -138,14 +156,16 @@ hidden byte i, j, e, f, set, seen, is_due;
 #define ARE_SIBLINGS ((config[e].replaced & config[f].replaced) != 0 || \
     (HAVE_SAME_PARENT && \
      ((config[e].replaced | config[f].replaced) == 0 || !ON(NO_DRILL))))
+/* RelationOf() */
 #define ARE_RELATED (HAS(config[e].replaced, f) || HAS(config[f].replaced, e) || \
     (ARE_SIBLINGS && !IS_OLD) || \
     (HAVE_SAME_FOUNDERS && (ARE_FOUNDED || ON_SINCE_0_4(LINEAGE))))
 #define ARE_IN_CONTACT (HAS(config[f].voters, i) || HAS(config[e].voters, j) || \
     (ON_SINCE_0_4(ASKING) && (ASKS(e) || ASKS(f))))
-/* The flags of every machine list all machines. */
+/* SuccessorCheck::Tick(). The flags of every machine list all machines. */
 #define ASKS(x) (config[x].parent != 0 && (SIZE(config[x].voters) == 1 || ON(ASKING_ON)))
 
+/* ConflictHandler::WhyGiveWay(), for a rival */
 #define HAS_PROOF (IS_CALLED && ARE_FOUNDED && \
     (HAVE_SAME_FOUNDERS || !ON(FOUNDERS)) && \
     (config[e].founders != PACKAGED || !ON(ADDRESS)) && \
@@ -156,17 +176,28 @@ hidden byte i, j, e, f, set, seen, is_due;
 #define LOSES_TO_FOUNDING \
     (IS_OLD || variant == SECOND_WINS -> IS_OUTRANKED : HAS_PROOF)
 
+/* ConflictHandler::HasReturnedTo() */
+#define HAS_RETURNED_TO (!HAS(outlasted, j) && \
+    (!HAS(serving, i) || HAS(served_longer[e], f)))
+/* ConflictHandler::WhyGiveWay(), for a successor; ProvesQuorum() */
 #define LOSES_TO_SUCCESSOR (ON(SUCCESSOR) && HAS(config[f].replaced, e) && \
-    ARE_IN_CONTACT && (HAS(serving, j) || !ON(QUORUM)) && \
-    (IS_OLD || !HAS(outlasted_by[j], e) || !ON(QUORUM)))
+    ARE_IN_CONTACT && (!ON(QUORUM) || (HAS(serving, j) && \
+    (IS_0_5 -> !HAS(outlasted_by[j], e) : \
+               HAS_RETURNED_TO || !ON_SINCE_0_4(LONGER)))))
+/* ConflictHandler::JudgeEnsemble() */
+#define IS_OUTLASTED (ON_SINCE_0_5(LONGER) && HAS(config[e].replaced, f) && \
+    ARE_IN_CONTACT && HAS(serving, j) && !HAS(served_longer[f], e))
+/* ConflictHandler::WhyGiveWay(), for a predecessor: EnsembleAge::BeganDuring() */
 #define SUCCESSOR_HAS_PROOF (!IS_OLD && HAS(config[e].replaced, f) && \
     ARE_IN_CONTACT && HAS(serving, j) && HAS(outlasted_by[i], f) && \
     HAS(serving, i))
 
+/* The same, while IsUnservedSuccessor(); for a drill, JudgeEnsemble() */
 #define FINDS_PARENT (ON_SINCE_0_4(LISTEN) && HAS(serving, j) && \
-    ((HAS(config[e].replaced, f) && (f == config[e].parent || ON(ANCESTORS))) || \
-     (f == config[e].parent && IS_CALLED)))
-/* Either of two that listen may have the older data. */
+    (HAS(config[e].replaced, f) -> \
+     (f == config[e].parent || ON(ANCESTORS)) && (!IS_0_5 || HAS(outlasted_by[i], f)) : \
+     f == config[e].parent && IS_CALLED))
+/* ConflictHandler::JudgeEnsemble(). Either of two that listen may have the older data. */
 #define FINDS_RIVAL (ON_SINCE_0_4(SIBLINGS) && ARE_RELATED && \
     !HAS(config[e].replaced, f) && !HAS(config[f].replaced, e) && \
     HAS(serving | listening, j))
@@ -174,7 +205,16 @@ hidden byte i, j, e, f, set, seen, is_due;
 #define GIVES_WAY (LOSES_TO_FOUNDING || LOSES_TO_SUCCESSOR || SUCCESSOR_HAS_PROOF || \
     (HAS(listening, i) && (FINDS_PARENT || FINDS_RIVAL)))
 
+/* ConflictHandler::JudgeEnsemble() */
 #define ALERTS (ON(ALERT) && ARE_IN_CONTACT && ARE_RELATED)
+
+/* EnsembleChoice::ClaimOf(), for a list of founders that no ensemble has. The
+ * list of all machines fits every ensemble. */
+#define FITS(list) (2 * SIZE((list) & config[f].voters) > SIZE(config[f].voters) || \
+    !ON_SINCE_0_5(OWN_LIST))
+/* EnsembleChoice::Chosen(). `claimants` answer i, and have its address. */
+#define IS_CHOSEN (!ON_SINCE_0_5(OWN_ADDRESS) || claimants == BIT(f) || \
+    (claimants == 0 && (ENSEMBLES_AT(set) & ~1) == BIT(f)))
 
 /* Finds who serves, and lets them acknowledge a write. */
 inline Serve() {
@@ -192,13 +232,50 @@ inline Serve() {
     :: else
     fi
   }
+  before = alive;
   alive = ENSEMBLES_AT(serving);
+  for (e : 1 .. ENSEMBLES) {
+    if
+    :: HAS(alive & ~before, e) ->
+       served_longer[e] = before;
+       truth.returned_to[e] = before
+    :: else
+    fi;
+    if
+    :: MEMBERS(e) != 0 && !HAS(alive & before, e) ->
+       truth.came_after[e] = truth.came_after[e] | (alive & truth.to_replace[e])
+    :: else
+    fi;
+    set = (HAS(alive, e) -> alive : 0);
+    served_longer[e] = served_longer[e] & set;
+    truth.returned_to[e] = truth.returned_to[e] & set;
+    /* ConflictHandler::Tick(): followers learn it from their leader. */
+    set = serving & MEMBERS(e);
+    if :: (outlasted & set) != 0 -> outlasted = outlasted | set :: else fi
+  }
   truth.has_served = truth.has_served | alive
+}
+
+/* What the empty machine i does about machine j. Joining an ensemble that does
+ * not list it gives no vote, so that step is only judged. */
+inline ConsiderJoining() {
+  if
+  :: HAS(config[f].voters, i) ->
+     called = called | BIT(i);
+     outcome(4, !HAS(serving, j) || !FITS(BIT(i)));
+     sample(STAGING_JOINS_PRODUCTION, HAS(serving, j) && FITS(BIT(i)));
+     if :: IS_CHOSEN -> may_join[i] = may_join[i] | BIT(j) :: else fi
+  :: else ->
+     seen = IS_CHOSEN && HAS(truth.drills, f) && (claimants & ~truth.drills) != 0;
+     outcome(4, !seen);
+     sample(PRODUCTION_JOINS_DRILL, seen)
+  fi
 }
 
 /* Finds what the members will do by themselves. */
 inline Derive() {
   Serve();
+  called = 0;
   may_proceed = 0;
   is_due = false;
   for (i : 0 .. N - 1) {
@@ -207,19 +284,29 @@ inline Derive() {
     may_join[i] = 0;
     e = ensemble[i];
     set = NEAR(i);
+    claimants = 0;
+    for (j : 0 .. N - 1) {
+      f = ensemble[j];
+      if
+      :: HAS(set, j) && f != 0 && f != e ->
+         claimants = claimants | HAS(config[f].voters, i) << f;
+         if :: e != 0 && IS_OUTLASTED -> outlasted = outlasted | BIT(i) :: else fi
+      :: else
+      fi
+    }
     for (j : 0 .. N - 1) {
       f = ensemble[j];
       if
       :: HAS(set, j) && f != e && IS_ACTIVE(j) ->
          if
-         :: e == 0 && HAS(config[f].voters, i) && (HAS(serving, j) || !ON(NEW_ID)) ->
-            may_join[i] = may_join[i] | BIT(j)
+         :: e == 0 && (HAS(serving, j) || !ON(NEW_ID)) -> ConsiderJoining()
          :: IS_ACTIVE(i) && GIVES_WAY -> stopped_by[i] = stopped_by[i] | BIT(j)
          :: else
          fi
       :: else
       fi
     }
+    /* SuccessorCheck::AllowsCampaign(); HealLostDisk() */
     if
     :: (HAS(listening, i) && IS_ACTIVE(i) && stopped_by[i] == 0) ||
        (HAS(serving & ~voting, i) && ON_SINCE_0_4(SWAP)) ->
@@ -242,6 +329,7 @@ inline Leave(m) {
   fi;
   ensemble[m] = 0;
   outlasted_by[m] = 0;
+  outlasted = outlasted & ~BIT(m);
   voting = voting & ~BIT(m);
   current = current & ~BIT(m);
   listening = listening & ~BIT(m)
@@ -260,6 +348,9 @@ inline GiveWay() {
   seen = !HAS(truth.has_served, e) || HAS(truth.given_up, e) ||
          HAS(truth.duplicate_of[e], f);
   outcome(1, seen);
+  set = HAS(serving, a) && HAS(truth.to_replace[f], e) && !HAS(truth.returned_to[e], f);
+  outcome(1, !set);
+  sample(NEWER_SUCCESSOR_STOPS_PARENT, set);
   outcome(4, !HAS(truth.drills, f) || HAS(truth.drills, e));
   set = !seen && HAS(serving, a);
   sample(EMPTY_STOPS_REAL, set && ARE_FOUNDED && HAS(truth.duplicate_of[f], e));
@@ -270,6 +361,7 @@ inline GiveWay() {
   Stop(a)
 }
 
+/* JoinHandler::Answer(), after RefuseLostDisk() */
 inline Join() {
   printf("%d joins %d\n", a, b);
   ensemble[a] = ensemble[b];
@@ -306,6 +398,7 @@ inline Wipe() {
 inline SwitchOnOrOff() {
   printf("switch %d on or off\n", a);
   running = running ^ BIT(a);
+  outlasted = outlasted & ~BIT(a);
   outlasted_by[a] =
       (IS_ACTIVE(a) && (HAS(listening, a) || !ON(WITNESS)) -> alive & ~BIT(ensemble[a]) : 0)
 }
@@ -322,8 +415,9 @@ inline Begin() {
   current = current | BIT(a)
 }
 
-/* `b` is the list. A founder founds nothing while an ensemble calls it. */
-#define CAN_FOUND (ensembles < ENSEMBLES && may_join[a] == 0 && \
+/* `b` is the list. A founder founds nothing while an ensemble calls it; see
+ * MayConfirm(). */
+#define CAN_FOUND (ensembles < ENSEMBLES && !HAS(called, a) && \
                    a == (b == MACHINE_1) && (ensembles > 0 || a == 0))
 inline Found() {
   printf("found on %d with list %d\n", a, b);
@@ -361,6 +455,7 @@ inline Grow() {
  * is also a rescue. A copy at another address is a drill. */
 #define CAN_RESTORE (ensembles < ENSEMBLES && b != 0 && b <= ensembles)
 #define SEES_SERVING (ENSEMBLES_AT(NEAR(a) & serving) & (config[b].replaced | BIT(b)))
+/* CheckMayReplace() */
 #define PASSES_CHECK (HAS(config[b].voters, a) && \
                       (SEES_SERVING == 0 || !ON_SINCE_0_4(CHECK)))
 inline Restore(is_drill) {
@@ -386,7 +481,7 @@ inline Restore(is_drill) {
   listening = listening | BIT(a)
 }
 
-/* A person gives up one of two sides. */
+/* A person gives up one of two sides; see Core::Retire(). */
 #define CAN_RETIRE (HAS(serving, a) && (serving & ~MEMBERS(ensemble[a])) != 0)
 inline Retire() {
   printf("retire the ensemble of %d\n", a);
@@ -413,7 +508,7 @@ inline Judge() {
             sample(BOTH_SERVE_APART, !seen);
             sample(RESTORES_SERVE_IN_SILENCE, seen && HAVE_SAME_PARENT && !ALERTS);
             outcome(2, !seen || ALERTS);
-            outcome(5, !seen || !HAS(truth.to_replace[f], e))
+            outcome(5, !seen || !HAS(truth.to_replace[f] & ~truth.came_after[f], e))
          :: else
          fi
        }
@@ -440,6 +535,7 @@ inline Forget() {
        truth.given_up = truth.given_up & ~BIT(e);
        truth.has_served = truth.has_served & ~BIT(e);
        truth.duplicate_of[e] = 0;
+       truth.came_after[e] = 0;
        if
        :: ensembles == ENSEMBLES ->
           config[e].founders = 0; config[e].voters = 0; config[e].parent = 0;

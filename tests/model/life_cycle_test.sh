@@ -65,13 +65,19 @@ for sample in EMPTY_STOPS_REAL RETIRED_STOPS_PRODUCTION RESTORE_STOPS_MAJORITY \
   RESTORES_SERVE_IN_SILENCE; do
   finds RELEASE_0_4 "${sample}"
 done
+for sample in RESTORE_STOPS_MAJORITY NEWER_SUCCESSOR_STOPS_PARENT \
+  STAGING_JOINS_PRODUCTION PRODUCTION_JOINS_DRILL; do
+  finds RELEASE_0_5 "${sample}"
+done
 for variant in SECOND_WINS ONE_VOTER FOUNDERS ADDRESS DURATION RESET WITNESS \
-  QUORUM CHECK LISTEN ANCESTORS NEW_ID; do
+  QUORUM CHECK LISTEN ANCESTORS NEW_ID LONGER; do
   finds "${variant}" 1
 done
 for variant in ALERT LINEAGE ASKING ASKING_ON; do finds "${variant}" 2; done
 for variant in SWAP RELEASE_0_4; do finds "${variant}" 3; done
-for variant in UNRELATED NO_DRILL; do finds "${variant}" 4; done
+for variant in UNRELATED NO_DRILL OWN_LIST OWN_ADDRESS; do
+  finds "${variant}" 4
+done
 for variant in SUCCESSOR SIBLINGS; do finds "${variant}" 5; done
 
 compile "${histories}" -O1
