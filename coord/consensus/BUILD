@@ -72,6 +72,8 @@ folder_tests(
         "leader/old_log_sender_test.cc",
         "log/log_view_test.cc",
         "log/persist_queue_test.cc",
+        "membership/ensemble_choice_test.cc",
+        "membership/lost_disk_test.cc",
         "membership/static_membership_test.cc",
         "progress_test.cc",
     ],

@@ -50,9 +50,7 @@ std::string DescribeForeignSender(const Envelope& envelope, const Core& core) {
     return found + ", which was rescued or restored from it";
   if (!envelope.ensemble.IsNone() &&
       envelope.ensemble == core.configuration().parent()) {
-    return absl::StrCat(found, ", from which it was rescued: member ", sender,
-                        " can never come back; stop it, and let it join with "
-                        "an empty directory under a new id");
+    return found + ", from which it was rescued or restored";
   }
   // An answer only shows that this member has called the sender.
   return IsFinalWord(envelope.message)
@@ -73,7 +71,9 @@ Standing StandingOf(const Core& core) {
   // A follower that is catching up knows less than its leader.
   if (const auto* follower = std::get_if<Follower>(&core.role());
       follower != nullptr && follower->standing.quorum_epoch != 0) {
-    return follower->standing;
+    Standing standing = follower->standing;
+    standing.is_outlasted |= core.conflicts().is_outlasted;
+    return standing;
   }
   const Configuration& configuration = core.configuration();
   Standing standing;
@@ -88,7 +88,7 @@ Standing StandingOf(const Core& core) {
     if (!standing.replaced.empty())
       standing.founders_hash = configuration.founders_hash();
     if (IsUnservedSuccessor(core)) standing.unserved_zxid = core.log().last();
-    standing.successor_age_ms = core.conflicts().age.AgeMs(core.now_ms());
+    standing.is_outlasted = core.conflicts().is_outlasted;
   }
   standing.serving_ms = core.conflicts().age.ServingMs(core.now_ms());
   if (const auto* leader = std::get_if<Leader>(&core.role());
@@ -125,6 +125,8 @@ void ConflictHandler::Tick(int64_t elapsed_ms) {
     const auto* follower = std::get_if<Follower>(&core_.role());
     age.ObserveLeader(follower == nullptr ? 0 : follower->standing.serving_ms,
                       core_.now_ms());
+    conflicts_.is_outlasted |=
+        follower != nullptr && follower->standing.is_outlasted;
   }
 }
 
@@ -183,9 +185,14 @@ void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
             "which was restored or rescued too, from data that is no older");
     return;
   }
+  if (relation == Relation::kPredecessor &&
+      !EnsembleAge::IsClearlyLonger(ours.serving_ms, theirs.serving_ms) &&
+      ProvesQuorum(envelope, theirs)) {
+    conflicts_.is_outlasted = true;
+  }
   const std::string why = WhyGiveWay(envelope, relation, theirs, ours);
   if (why.empty() || !ProvesQuorum(envelope, theirs)) return;
-  if (relation != Relation::kSuccessor)
+  if (relation == Relation::kRival)
     conflicts_.proven_senior = envelope.ensemble;
   GiveWay(envelope, why);
 }
@@ -195,32 +202,42 @@ std::string ConflictHandler::WhyGiveWay(const Envelope& envelope,
                                         const Standing& theirs,
                                         const Standing& ours) const {
   if (relation == Relation::kSuccessor) {
-    // The operator then took this ensemble for stopped, but it was not.
-    const bool has_served_throughout =
-        theirs.successor_age_ms.has_value() &&
-        ours.serving_ms > *theirs.successor_age_ms;
-    return has_served_throughout
-               ? ""
-               : "which has replaced its own by a rescue or a restore";
+    return HasReturnedTo(theirs, ours) || !On(Guard::kLongerServiceStays)
+               ? "which has replaced its own by a rescue or a restore"
+               : "";
   }
   const bool began_later =
       conflicts_.age.BeganDuring(theirs.serving_ms, core_.now_ms()) ||
       !On(Guard::kOnlyProofStops);
-  const bool was_proved = envelope.ensemble == conflicts_.proven_senior;
   if (relation == Relation::kPredecessor) {
-    return began_later || was_proved
-               ? "which was still serving when its own was first started after "
-                 "a restore or a rescue"
+    return began_later || !ours.unserved_zxid.IsNone()
+               ? "which its own was meant to replace, but which still serves"
                : "";
   }
   // A rival may be empty, so a successor's writes never yield to it.
   if (!ours.parent.IsNone())
     return ours.unserved_zxid.IsNone() ? "" : "which serves already";
+  const bool was_proved = envelope.ensemble == conflicts_.proven_senior;
   // Every packaged member has the same founders, so the other ensemble must
   // also list this founding address.
   return (began_later && IsCallFromLeader(envelope, core_)) || was_proved
              ? "which was serving when its own was founded from the same list"
              : "";
+}
+
+bool ConflictHandler::HasReturnedTo(const Standing& successor,
+                                    const Standing& ours) const {
+  const Options& options = core_.options();
+  const int64_t now_ms = core_.now_ms();
+  const int64_t own_ms =
+      std::max(ours.serving_ms, conflicts_.age.ServingMs(now_ms));
+  // After a power cut, winning the race of the first elections proves nothing.
+  // The successor's figure may be two heartbeats old.
+  const bool started_together =
+      now_ms - own_ms <= kGapElections * options.election_ms &&
+      successor.serving_ms < now_ms - 2 * options.heartbeat_ms;
+  return !successor.is_outlasted && !started_together &&
+         EnsembleAge::IsClearlyLonger(successor.serving_ms, own_ms);
 }
 
 void ConflictHandler::GiveWay(const Envelope& envelope,

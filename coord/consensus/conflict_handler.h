@@ -1,9 +1,10 @@
 // ConflictHandler: what a member does when it meets another ensemble, or a
 // leader with another history (PROTOCOL.md, 4.10).
 //
-// A member that has served stops for another ensemble only if an operator has
-// replaced its own, or on proof that its own began while the other one served.
-// In every other case both sides only raise the alert.
+// A member that has served stops for another ensemble only on proof that the
+// other one was there first: it has returned to a successor that was serving,
+// or its own ensemble began while the other one served. In every other case
+// both sides only raise the alert.
 //
 // The other side must also prove a quorum to it directly: by two claims, of
 // which the second names a newer heartbeat. A machine that was resumed from a
@@ -63,6 +64,7 @@ class ConflictHandler {
   // empty if it need not.
   std::string WhyGiveWay(const Envelope& envelope, Relation relation,
                          const Standing& theirs, const Standing& ours) const;
+  bool HasReturnedTo(const Standing& successor, const Standing& ours) const;
   void GiveWay(const Envelope& envelope, const std::string& why);
   void RefuseEnsemble(const Envelope& envelope);
   bool ProvesQuorum(const Envelope& envelope, const Standing& standing);

@@ -26,7 +26,8 @@ Envelope FromSuccessor(Epoch quorum_epoch, int64_t quorum_ms) {
               .acknowledged = Zxid(),
               .standing = {.replaced = {kEnsemble},
                            .quorum_epoch = quorum_epoch,
-                           .quorum_ms = quorum_ms}});
+                           .quorum_ms = quorum_ms,
+                           .serving_ms = 1'000'000}});
 }
 
 TEST(ConflictTest, AClaimThatIsRepeatedOrOldProvesNoQuorum) {
@@ -135,17 +136,40 @@ TEST(ConflictTest, ARestoreGivesWayToAParentThatHasServedThroughout) {
     Settle(restored);
   }
   ASSERT_TRUE(restored.IsLeader());
-  Standing claim = StandingOf(restored);
   Call(restored, {.serving_ms = 4'000});
   EXPECT_TRUE(restored.IsLeader());
   Call(restored, {.serving_ms = 60'000});
   EXPECT_TRUE(restored.IsStoppedInConflict());
+}
 
-  for (const int64_t serving_ms : {10'000, 4'000}) {
-    Core parent = FounderOfAge(serving_ms);
-    claim.replaced = {parent.hard_state().ensemble};
-    Call(parent, claim);
-    EXPECT_EQ(parent.IsStopped(), serving_ms < 5'000);
+// After a power cut, the parent is no older than the restored process.
+TEST(ConflictTest, ARestoreThatHasNotServedGivesWayToAnyQuorumOfItsParent) {
+  Core restored = RestoredMember();
+  restored.Tick(400);
+  Call(restored, {.serving_ms = 1});
+  EXPECT_TRUE(restored.IsStoppedInConflict());
+}
+
+bool StopsFor(int64_t own_age_ms, Standing successor) {
+  Core parent = FounderOfAge(own_age_ms);
+  successor.replaced = {parent.hard_state().ensemble};
+  Call(parent, successor);
+  return parent.IsStopped();
+}
+
+TEST(ConflictTest, AParentStopsOnlyForASuccessorThatWasThereFirst) {
+  EXPECT_TRUE(StopsFor(10'000, {.serving_ms = 20'000}));
+  EXPECT_FALSE(StopsFor(10'000, {.serving_ms = 5'000}));
+  EXPECT_FALSE(StopsFor(10'000, {.serving_ms = 10'000}));  // a fast clock
+  EXPECT_FALSE(StopsFor(10'000, {.serving_ms = 20'000, .is_outlasted = true}));
+}
+
+TEST(ConflictTest, ASuccessorThatStartedWithItsParentProvesNothing) {
+  for (const int64_t serving_ms : {400, 1'000}) {
+    Core parent(OptionsOf(1), MemberDisk(1, 3), 1);
+    parent.Tick(1'000);
+    Call(parent, {.replaced = {kEnsemble}, .serving_ms = serving_ms});
+    EXPECT_EQ(parent.IsStopped(), serving_ms == 1'000);
   }
 }
 

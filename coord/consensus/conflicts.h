@@ -50,6 +50,9 @@ struct Conflicts {
   // A founder of this member's ensemble has proved that this other ensemble was
   // serving at the founding.
   EnsembleId proven_senior;
+  // An ensemble that this one was meant to replace has been seen to serve for
+  // about as long or longer. No later restart of that one makes it give way.
+  bool is_outlasted = false;
 
   // The newest sign of each kind of conflict.
   struct Sighting {
@@ -64,7 +67,6 @@ struct Conflicts {
   int64_t probe_at_ms = 0;
 
   // For successor_check.h.
-  bool was_restored = false;  // and has first served in this process
   int64_t ask_flags_at_ms = 0;
   std::set<std::string> unrelated_addresses;  // which are not asked again
 };

@@ -184,7 +184,8 @@ void Core::StartRole() {
                  {},
                  {}});
   }
-  if (options_.manifest.has_value()) return StartFounding();
+  if (options_.manifest.has_value() && !options_.joins_only)
+    return StartFounding();
   role_ = Joining{};
 }
 
@@ -206,7 +207,9 @@ void Core::Step(const Envelope& envelope) {
     return;
   }
   // Whatever the message says, it shows that the sender's ensemble exists.
-  if (!envelope.ensemble.IsNone()) {
+  if (!envelope.ensemble.IsNone() && hard_state_.ensemble.IsNone()) {
+    if (IsInOwnList(options_, hard_state_))
+      choice_.Observe(envelope, options_, hard_state_, now_ms_);
     if (auto* founding = std::get_if<Founding>(&role_)) {
       Founder(*this, *this, founding).OnCall(envelope);
     } else if (auto* joining = std::get_if<Joining>(&role_)) {
@@ -355,6 +358,30 @@ void Core::JoinInsteadOfFounding() {
   role_ = Joining{};
 }
 
+bool Core::MayJoin(EnsembleId ensemble) const {
+  return !IsInOwnList(options_, hard_state_) || !On(Guard::kOwnEnsembleOnly) ||
+         (!ensemble.IsNone() && ensemble == choice_.Chosen(options_, now_ms_));
+}
+
+EnsembleId Core::EnsembleToJoin() const {
+  return hard_state_.ensemble.IsNone() ? choice_.Chosen(options_, now_ms_)
+                                       : hard_state_.ensemble;
+}
+
+std::set<std::string> Core::KnownAddresses() const {
+  std::set<std::string> addresses(options_.seeds.begin(), options_.seeds.end());
+  if (options_.manifest.has_value()) {
+    for (const Manifest::Founder& founder : options_.manifest->founders)
+      addresses.insert(founder.address);
+  }
+  for (const Member& member : configuration().members())
+    addresses.insert(WithoutAlias(member.address));
+  for (const std::string& address : choice_.Addresses())
+    addresses.insert(address);
+  addresses.erase(options_.address);
+  return addresses;
+}
+
 // The addresses that this member was told about, in turn, but its own.
 std::string Core::NextAddress() {
   std::vector<std::string> addresses = options_.seeds;
@@ -380,6 +407,13 @@ std::string Core::WaitsFor() const {
     return Founder::WaitsFor(*this, *founding);
   }
   if (const auto* joining = std::get_if<Joining>(&role_)) {
+    if (IsInOwnList(options_, hard_state_) && EnsembleToJoin().IsNone()) {
+      const std::string doubt = choice_.DescribeDoubt(options_, now_ms_);
+      return "waiting to be admitted: " +
+             (doubt.empty() ? "no ensemble that fits its list has answered; to "
+                              "join another, use --join instead of --founders"
+                            : doubt);
+    }
     return absl::StrCat("waiting to be admitted",
                         joining->last_refusal.reason.empty() ? "" : ": ",
                         joining->last_refusal.reason);

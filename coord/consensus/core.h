@@ -45,6 +45,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/ensemble_choice.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/membership/static_membership.h"
 #include "coord/consensus/message.h"
@@ -127,6 +128,9 @@ class Core final : private CoreActions {
   // An operator gives up this member's ensemble, which must be `ensemble`. The
   // member stops as if it had given way in a conflict.
   std::optional<Refusal> Retire(EnsembleId ensemble);
+
+  // The driver has asked KnownAddresses(), and knows this for certain.
+  void ReportOthersLackQuorum(bool lack) { others_lack_quorum_ = lack; }
 
   // Hands leadership to `target`, or to the voter that is furthest if none.
   // FailedPrecondition: not the leader. InvalidArgument: no such other voter.
@@ -213,6 +217,14 @@ class Core final : private CoreActions {
   // What it has recently seen of such a conflict; empty if nothing.
   std::string DescribeConflict(Conflict conflict) const;
   const Conflicts& conflicts() const { return conflicts_; }
+  const EnsembleChoice& choice() const { return choice_; }
+  // Whether this member, which is empty, may join `ensemble` now.
+  bool MayJoin(EnsembleId ensemble) const;
+  // For Options::ensemble_to_join, once it has stopped to take a new id.
+  EnsembleId EnsembleToJoin() const;
+  // The other addresses in its flags, its configuration and choice().
+  std::set<std::string> KnownAddresses() const;
+  bool others_lack_quorum() const { return others_lack_quorum_; }
   // What a leader knows of its members; nothing on others.
   std::optional<AdmissionFacts> Facts() const;
 
@@ -351,6 +363,8 @@ class Core final : private CoreActions {
   ElectionTimeout timeout_;
   Role role_;
   Conflicts conflicts_;
+  EnsembleChoice choice_;
+  bool others_lack_quorum_ = false;
 
   Zxid commit_;
   Zxid applied_;

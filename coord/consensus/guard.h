@@ -79,6 +79,9 @@ enum class Guard {
   kSuccessorAsks,
   kReplaceLostDisk,
   kReturnedDisk,
+  kLongerServiceStays,
+  kOwnEnsembleOnly,
+  kListedVoterWaits,
   kCount,
 };
 

@@ -46,9 +46,8 @@ struct Standing {
   // The end of the log, if the sender was restored or rescued and has never
   // served since.
   Zxid unserved_zxid = {};
-  // Set while such a member would give way to an ensemble that has served for
-  // longer than this.
-  std::optional<int64_t> successor_age_ms = {};
+  // See Conflicts::is_outlasted. Release 0.5.0 does not send it.
+  bool is_outlasted = false;
   bool is_stopped = false;
 };
 

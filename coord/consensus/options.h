@@ -55,9 +55,13 @@ struct Options {
   // asks them for other ensembles (successor_check.h).
   std::optional<Manifest> manifest;  // bootstrap order
   std::vector<std::string> seeds;    // addresses to ask for admission (rule 2)
-  // How long a founder listens for an existing ensemble before it confirms,
-  // and a restored or rescued member before it first serves. It must exceed the
-  // time that members take to dial a voter again.
+  // The manifest only shows which ensemble this machine belongs to.
+  bool joins_only = false;
+  // The ensemble for which the machine has just taken a new id; may be none.
+  EnsembleId ensemble_to_join;
+  // How long an empty machine listens for ensembles before it founds or chooses
+  // one, and a restored or rescued member before it first serves. It must
+  // exceed the time that members take to dial a voter again.
   int64_t listen_ms = 0;
   // A founder confirms only after Core::OrderFounding() at one of the founders.
   bool await_order = false;

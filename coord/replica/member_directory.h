@@ -36,7 +36,7 @@ class MemberDirectory {
                         int64_t since_ms) const;
 
   // Returns the lowest limit that a voter has reported. A voter that is down
-  // still counts, because it will need the tree when it returns.
+  // counts until the leader changes, since it will need the tree on its return.
   tree::SizeLimit TreeLimit(
       const consensus::Configuration& configuration) const;
 

@@ -587,6 +587,9 @@ absl::Status Replica::Retire(EnsembleId ensemble) {
   const auto refusal = impl_->core().Retire(ensemble);
   return refusal ? RefusalError(*refusal) : absl::OkStatus();
 }
+void Replica::ReportOthersLackQuorum(bool lack) {
+  impl_->core().ReportOthersLackQuorum(lack);
+}
 void Replica::StoreCommit() { impl_->core().StoreCommit(); }
 absl::Status Replica::EndSession(tree::SessionId session) {
   Proposer* const proposer = impl_->proposer();

@@ -152,8 +152,9 @@ class Replica {
   const consensus::AdmissionDecision* RefusedChange(uint64_t change_id) const;
   absl::Status TransferLeadership(MemberId target);
   absl::Status OrderFounding(bool skip_listening);
-  // For these two, see consensus::Core.
+  // For these three, see consensus::Core.
   absl::Status Retire(EnsembleId ensemble);
+  void ReportOthersLackQuorum(bool lack);
   void StoreCommit();
   // Proposes to close a session, as if it had expired. SessionExpired: it is
   // not open. Other errors: this member does not lead, or has no room now.

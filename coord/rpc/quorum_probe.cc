@@ -1,8 +1,9 @@
 #include "coord/rpc/quorum_probe.h"
 
-#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <list>
+#include <memory>
 #include <string>
 
 #include "absl/time/clock.h"
@@ -23,8 +24,6 @@ namespace {
 constexpr int kProbeTimeoutMs = 2'000;
 constexpr absl::Duration kProbePause = absl::Milliseconds(200);
 
-// A leader goes on for a while after it has lost its quorum, so only voters
-// that it has heard within `recent_ms` count.
 bool HasHeardQuorum(const coord::v1::MembersResponse& response,
                     int64_t recent_ms) {
   int lead = 0;  // of those heard over the others
@@ -39,55 +38,95 @@ bool HasHeardQuorum(const coord::v1::MembersResponse& response,
   return lead > 0 && (!response.joint() || outgoing_lead > 0);
 }
 
-bool ReportsQuorum(PeerChannel& channel, EnsembleId ensemble,
-                   int64_t recent_ms) {
+gpr_timespec InMilliseconds(int ms) {
+  return gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
+                      gpr_time_from_millis(ms, GPR_TIMESPAN));
+}
+
+// One call of Admin/Members. It must not move until `queue` has returned it.
+struct MembersCall {
+  MembersCall(PeerChannel& to, grpc::CompletionQueue& queue)
+      : channel(to), stub(to.Get()) {
+    context.set_deadline(InMilliseconds(kProbeTimeoutMs));
+    grpc::ByteBuffer request;
+    coord::v1::MembersRequest members;
+    members.set_ask_leader(true);
+    SerializeToBuffer(members, request).IgnoreError();
+    reader = stub.PrepareUnaryCall(&context, "/quorate.coord.v1.Admin/Members",
+                                   request, &queue);
+    reader->StartCall();
+    reader->Finish(&bytes, &status, this);
+  }
+
+  PeerChannel& channel;
+  grpc::GenericStub stub;
   grpc::ClientContext context;
-  context.set_deadline(
-      gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                   gpr_time_from_millis(kProbeTimeoutMs, GPR_TIMESPAN)));
-  grpc::ByteBuffer request;
-  coord::v1::MembersRequest members;
-  members.set_ask_leader(true);
-  SerializeToBuffer(members, request).IgnoreError();
-  grpc::CompletionQueue queue;
-  grpc::GenericStub stub(channel.Get());
-  const auto call = stub.PrepareUnaryCall(
-      &context, "/quorate.coord.v1.Admin/Members", request, &queue);
+  std::unique_ptr<grpc::GenericClientAsyncResponseReader> reader;
   grpc::ByteBuffer bytes;
   grpc::Status status;
-  call->StartCall();
-  call->Finish(&bytes, &status, &status);
-  void* tag = nullptr;
-  bool ok = false;
-  queue.Next(&tag, &ok);
-  channel.Ended(status);
+};
+
+void AddAnswer(MembersCall& call, int64_t recent_ms,
+               QuorumProbe::Answers& answers) {
+  call.channel.Ended(call.status);
+  answers.was_denied |= call.status.error_code() == grpc::UNAUTHENTICATED ||
+                        call.status.error_code() == grpc::PERMISSION_DENIED;
   coord::v1::MembersResponse response;
-  return status.ok() && ParseBuffer(bytes, response).ok() &&
-         HasHeardQuorum(response, recent_ms) &&
-         (ensemble.IsNone() ||
-          response.ensemble_id() == EncodeEnsembleId(ensemble));
+  if (!call.status.ok() || !ParseBuffer(call.bytes, response).ok()) return;
+  ServingEnsemble ensemble = {
+      DecodeEnsembleId(response.ensemble_id()).value_or(EnsembleId())};
+  if (ensemble.id.IsNone()) return;
+  answers.has_member = true;
+  if (!HasHeardQuorum(response, recent_ms)) return;
+  for (const std::string& id : response.replaced_ensemble_ids())
+    ensemble.replaced.push_back(DecodeEnsembleId(id).value_or(EnsembleId()));
+  answers.serving.push_back(ensemble);
 }
 
 }  // namespace
 
-bool AwaitQuorum(const QuorumProbe& probe, const Gatekeeper& gatekeeper) {
-  std::list<PeerChannel> channels;
-  for (const std::string& address : probe.addresses) {
-    channels.emplace_back(address, ChannelKind::kBetweenMembers, gatekeeper);
+QuorumProbe::Answers QuorumProbe::Ask(const std::set<std::string>& addresses,
+                                      int64_t recent_ms,
+                                      absl::FunctionRef<bool()> is_cancelled) {
+  grpc::CompletionQueue queue;
+  std::list<MembersCall> calls;
+  for (const std::string& address : addresses) {
+    const auto channel = channels_.try_emplace(
+        address, address, ChannelKind::kBetweenMembers, gatekeeper_);
+    calls.emplace_back(channel.first->second, queue);
   }
+  Answers answers;
+  for (size_t open = calls.size(); open > 0;) {
+    void* tag = nullptr;
+    bool ok = false;
+    if (queue.AsyncNext(&tag, &ok, InMilliseconds(50)) ==
+        grpc::CompletionQueue::GOT_EVENT) {
+      AddAnswer(*static_cast<MembersCall*>(tag), recent_ms, answers);
+      --open;
+    } else if (is_cancelled()) {
+      for (MembersCall& call : calls) call.context.TryCancel();
+    }
+  }
+  return answers;
+}
+
+EnsembleId QuorumProbe::Await(
+    const std::set<std::string>& addresses, int64_t timeout_ms,
+    absl::FunctionRef<bool(const ServingEnsemble&)> is_wanted) {
   const int64_t begin_us = MonotonicUs();
   // The caller has been silent for longer than this, so it is never counted.
   const auto elapsed_ms = [begin_us] {
     return (MonotonicUs() - begin_us) / 1'000;
   };
-  const auto reports_quorum = [&](PeerChannel& channel) {
-    return ReportsQuorum(channel, probe.ensemble, elapsed_ms() / 2);
-  };
-  while (!channels.empty() && elapsed_ms() < probe.timeout_ms) {
+  while (!addresses.empty() && elapsed_ms() < timeout_ms) {
     absl::SleepFor(kProbePause);
-    if (std::ranges::any_of(channels, reports_quorum)) return true;
+    const Answers answers =
+        Ask(addresses, elapsed_ms() / 2, [] { return false; });
+    for (const ServingEnsemble& ensemble : answers.serving) {
+      if (is_wanted(ensemble)) return ensemble.id;
+    }
   }
-  return false;
+  return {};
 }
 
 }  // namespace quorate::rpc

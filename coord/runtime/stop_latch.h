@@ -40,11 +40,11 @@ class StopLatch {
     changed_.wait(lock, [this] { return signalled_ || !stop_reason_.ok(); });
     return stop_reason_;
   }
-  // Waits for a signal, at most this long.
-  void WaitForSignal(absl::Duration timeout) {
+  // Waits for a signal, at most this long. Returns whether one has come.
+  bool WaitForSignal(absl::Duration timeout) {
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, absl::ToChronoMilliseconds(timeout),
-                      [this] { return signalled_; });
+    return changed_.wait_for(lock, absl::ToChronoMilliseconds(timeout),
+                             [this] { return signalled_; });
   }
 
  private:

@@ -159,8 +159,8 @@ absl::string_view Advice(StorageErrorKind kind) {
     case StorageErrorKind::kDamaged:
       return "keep a copy, then replace this member: its peers hold the data";
     case StorageErrorKind::kCopied:
-      return "a copied disk counts as another member: empty it and join under "
-             "a new id";
+      return "a copied disk counts as another member: keep it, and join with "
+             "another directory under a new id";
     case StorageErrorKind::kForeign:
       return "point the member at its own directory";
     case StorageErrorKind::kLocked:

@@ -322,8 +322,8 @@ std::string Explain(const absl::Status& status, const Settings& settings) {
   if (is_copy) {
     advice =
         "start the original, or move it with `quorate data move`; a copied "
-        "disk "
-        "counts as another member: empty it and join under a new id";
+        "disk counts as another member, but keep it until an ensemble serves "
+        "its data";
   }
   const bool is_lost = is_copy || kind == StorageErrorKind::kDamaged;
   return absl::StrCat(status.message(), advice.empty() ? "" : "; ", advice,

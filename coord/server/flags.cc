@@ -96,9 +96,9 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
   line.flags()
       .Option("--founders", &raw.founders, "1=HOST:PORT,2=HOST:PORT,...",
               "Create an ensemble of these members, including this one. Give "
-              "every founder the same list. On later starts the list has no "
-              "effect, and a different one is only logged. An empty member "
-              "whose list names an existing ensemble joins it as a learner.")
+              "every founder the same list. On later starts, a different one "
+              "is only logged. An empty member whose list names an existing "
+              "ensemble joins it, and is not ready until it votes.")
       .Flag("--await-init", &raw.settings.replica.core.await_order,
             "With --founders: create the ensemble only on `quorate init`, so "
             "that founders with wiped disks never create a second one.",
@@ -108,9 +108,9 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "effect once it is admitted. If this member is also listed in "
               "--founders, it only asks them whether an ensemble exists.")
       .Flag("--rejoin", &raw.settings.rejoin,
-            "If this member was removed, move its data to a subdirectory and "
-            "join again under a new id, instead of exiting. It also does so if "
-            "its disk has lost writes that it had acknowledged.",
+            "If this member was removed, or its disk has lost acknowledged "
+            "writes, move its data to a subdirectory and join under a new id, "
+            "instead of exiting. That needs a quorum of the others.",
             /*negatable=*/true)
       .Flag(
           "--observer", &raw.settings.replica.core.is_observer,

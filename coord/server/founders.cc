@@ -130,8 +130,6 @@ void AddSeeds(const std::vector<std::string>& addresses,
 void PrepareFounding(MemberId id, consensus::Options& core) {
   if (std::ranges::count(core.manifest->founders, id, &Founder::id) == 0)
     return;
-  core.listen_ms = ListenMs(core);
-
   std::set<std::string> names(core.seeds.begin(), core.seeds.end());
   for (const Founder& founder : core.manifest->founders) {
     names.insert(founder.address);

@@ -27,9 +27,9 @@ absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text);
 // member neither founds nor joins.
 MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits);
 
-// Tells an empty founder how long to listen for an existing ensemble, and adds
-// every address of the names in its flags to those that it asks. Blocks while
-// the names are resolved. Does nothing unless the manifest lists member `id`.
+// Adds every address of the names in an empty founder's flags to those that it
+// asks. Blocks while the names are resolved. Does nothing unless the manifest
+// lists member `id`.
 void PrepareFounding(MemberId id, consensus::Options& core);
 
 // Sets the limit that "NAME=VALUE" names. InvalidArgument: there is none of

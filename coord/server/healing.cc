@@ -1,6 +1,8 @@
 #include "coord/server/healing.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,6 +13,7 @@
 #include "coord/offline/inspect.h"
 #include "coord/offline/restore.h"
 #include "coord/replica/record_codec.h"
+#include "coord/replica/successor.h"
 #include "coord/rpc/quorum_probe.h"
 #include "coord/server/founders.h"
 #include "coord/storage/file_names.h"
@@ -23,6 +26,8 @@ namespace {
 
 // In election timeouts. The others may be starting too.
 constexpr int64_t kElectionsToWait = 60;
+// After `member resume --rejoin`, an operator waits for the result.
+constexpr int64_t kElectionsToWaitOnOrder = 8;
 
 // Returns the addresses in the newest configuration that can still be read,
 // because the flags may name no other member.
@@ -57,6 +62,33 @@ std::vector<std::string> LastKnownAddresses(storage::FileSystem& files,
   return addresses;
 }
 
+// Adds the members that the files name to the seeds, and returns all addresses
+// to ask.
+std::set<std::string> FindPeers(storage::FileSystem& files,
+                                Settings& settings) {
+  consensus::Options& core = settings.replica.core;
+  AddSeeds(LastKnownAddresses(files, settings.directory), core);
+  std::set<std::string> addresses(core.seeds.begin(), core.seeds.end());
+  if (core.manifest) {
+    for (const auto& founder : core.manifest->founders)
+      addresses.insert(founder.address);
+  }
+  addresses.erase(core.address);
+  return addresses;
+}
+
+// Returns an empty state if it cannot be read.
+consensus::HardState StoredState(storage::FileSystem& files,
+                                 const std::string& directory) {
+  const auto slot = storage::ReadHardState(files, directory);
+  if (!slot.ok()) return {};
+  consensus::HardState state =
+      replica::DecodeHardState(slot->state.ensemble, slot->state.bytes)
+          .value_or(consensus::HardState());
+  state.ensemble = slot->state.ensemble;
+  return state;
+}
+
 }  // namespace
 
 absl::Status HealDamagedDirectory(const absl::Status& damage,
@@ -64,26 +96,21 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
                                   Settings& settings,
                                   const Gatekeeper& gatekeeper,
                                   Logger& logger) {
-  consensus::Options& core = settings.replica.core;
-  AddSeeds(LastKnownAddresses(files, settings.directory), core);
-  rpc::QuorumProbe probe = {.addresses = core.seeds,
-                            .ensemble = {},
-                            .timeout_ms = kElectionsToWait * core.election_ms};
-  if (core.manifest) {
-    for (const auto& founder : core.manifest->founders)
-      probe.addresses.push_back(founder.address);
-  }
-  std::erase(probe.addresses, core.address);
-  if (probe.addresses.empty()) return damage;
-  if (const auto slot = storage::ReadHardState(files, settings.directory);
-      slot.ok()) {
-    probe.ensemble = slot->state.ensemble;
-  }
+  const std::set<std::string> peers = FindPeers(files, settings);
+  if (peers.empty()) return damage;
+  const EnsembleId own = StoredState(files, settings.directory).ensemble;
   logger.Log(
       LogLevel::kError,
       "the data is damaged; asking whether the other members have a quorum",
       {{"why", std::string(damage.message())}});
-  if (!rpc::AwaitQuorum(probe, gatekeeper)) {
+  consensus::Options& core = settings.replica.core;
+  const EnsembleId serving =
+      rpc::QuorumProbe(gatekeeper)
+          .Await(peers, kElectionsToWait * core.election_ms,
+                 [&](const rpc::ServingEnsemble& other) {
+                   return own.IsNone() || other.id == own;
+                 });
+  if (serving.IsNone()) {
     absl::Status noted(
         damage.code(),
         absl::StrCat(damage.message(),
@@ -95,6 +122,7 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
         });
     return noted;
   }
+  core.ensemble_to_join = own;
   // An order that was carried out must not found from ZooKeeper's files again.
   const absl::Status removed = files.Remove(
       storage::JoinPath(settings.directory, replica::kFoundingOrderName));
@@ -105,6 +133,44 @@ absl::Status HealDamagedDirectory(const absl::Status& damage,
              {{"old_data",
                storage::JoinPath(settings.directory, storage::kDamagedName)}});
   return absl::OkStatus();
+}
+
+void CheckRejoin(storage::FileSystem& files, Settings& settings,
+                 Restart& restart, const Gatekeeper& gatekeeper,
+                 Logger& logger) {
+  if (restart.step != Restart::Step::kJoinUnderNewId &&
+      !replica::AwaitsSuccessor(files, settings.directory, settings.rejoin)) {
+    return;
+  }
+  consensus::Options& core = settings.replica.core;
+  const consensus::HardState state = StoredState(files, settings.directory);
+  if (state.ensemble.IsNone()) {  // There is no data.
+    core.ensemble_to_join = restart.ensemble;
+    return;
+  }
+  const bool was_ordered =
+      !state.refusal.empty() &&
+      state.stop_cause != consensus::StopCause::kLostWrites;
+  // A retired member may never have met the ensemble that is to take it.
+  const bool takes_any = restart.ensemble.IsNone() && was_ordered &&
+                         state.stop_cause == consensus::StopCause::kGaveWay;
+  core.ensemble_to_join =
+      rpc::QuorumProbe(gatekeeper)
+          .Await(FindPeers(files, settings),
+                 (was_ordered ? kElectionsToWaitOnOrder : kElectionsToWait) *
+                     core.election_ms,
+                 [&](const rpc::ServingEnsemble& other) {
+                   return takes_any || other.id == state.ensemble ||
+                          other.id == restart.ensemble ||
+                          std::ranges::count(other.replaced, state.ensemble) >
+                              0;
+                 });
+  if (!core.ensemble_to_join.IsNone()) return;
+  logger.Log(LogLevel::kError,
+             "keeping the data, because no ensemble serves that this member "
+             "could rejoin");
+  settings.rejoin = false;
+  restart.step = Restart::Step::kNone;
 }
 
 }  // namespace quorate::server

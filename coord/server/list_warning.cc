@@ -18,18 +18,29 @@ std::string DescribeListDifference(const consensus::Manifest& manifest,
   for (const Founder& listed : manifest.founders) {
     const consensus::Member* member = members.FindAddress(listed.address);
     if (member != nullptr && !member->IsLearner()) continue;
+    const auto moved = std::ranges::find(members.members(), listed.id,
+                                         &consensus::Member::FirstId);
+    if (member == nullptr && moved != members.members().end()) {
+      steps.push_back(
+          absl::StrCat("member ", ToString(moved->id), " is listed at ",
+                       listed.address, " but known at ", moved->address,
+                       ": if it has moved, run `quorate member update ",
+                       ToString(moved->id), " ", listed.address, "`"));
+      continue;
+    }
     steps.push_back(absl::StrCat(
         listed.address, " is listed but does not vote: ",
-        member == nullptr ? "start it with an empty directory, then " : "",
+        member == nullptr ? "once it has joined, " : "",
         "run `quorate member promote ",
         ToString(member == nullptr ? listed.id : member->id), "`"));
   }
   for (const consensus::Member& member : members.members()) {
-    if (member.IsLearner() ||
-        std::ranges::count(manifest.founders, member.address,
-                           &Founder::address) > 0) {
-      continue;
-    }
+    const bool is_listed =
+        std::ranges::any_of(manifest.founders, [&](const Founder& listed) {
+          return listed.address == member.address ||
+                 listed.id == member.FirstId();
+        });
+    if (member.IsLearner() || is_listed) continue;
     steps.push_back(absl::StrCat(
         member.address,
         " votes but is not listed: if it should not, run `quorate member "

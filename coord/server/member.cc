@@ -21,8 +21,8 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/founder.h"
+#include "coord/consensus/membership/readiness.h"
 #include "coord/consensus/membership/rescue.h"
-#include "coord/consensus/membership/stand_in.h"
 #include "coord/consensus/output.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
@@ -152,6 +152,7 @@ Member::Failure Member::Start(
   watchdog_ = std::make_unique<Watchdog>(*files_, settings_.directory,
                                          *replica_, logger_);
   StartThreads();
+  quorum_watch_ = std::make_unique<QuorumWatch>(*replica_, gatekeeper_);
   monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
 }
@@ -222,6 +223,7 @@ absl::StatusOr<replica::Recovered> Member::LoadState() {
 
 absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
+  CheckRejoin(*files_, settings_, restart_, gatekeeper_, logger_);
   absl::StatusOr<replica::Recovered> recovered = LoadState();
   // Without these flags, an empty member could not start either.
   const consensus::Options& flags = settings_.replica.core;
@@ -240,8 +242,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   options.core.fresh_ensemble_id = {RandomBits(), RandomBits()};
   consensus::HardState& founded = recovered->durable.hard_state;
   founded.first_id = ChooseFirstId(settings_, founded);
-  if (!founded.ensemble.IsNone())
-    options.core.listen_ms = ListenMs(options.core);
+  options.core.listen_ms = ListenMs(options.core);
   is_newcomer_ = founded.ensemble.IsNone();
   if (!settings_.from_zookeeper.data.empty()) {
     RETURN_IF_ERROR(PrepareFoundingFromZooKeeper(
@@ -327,15 +328,14 @@ void Member::AdviseNewcomer(const consensus::Core& core) {
       !self->IsLearner() || core.options().is_observer) {
     return;
   }
-  const MemberId lost = consensus::StandsInFor(core);
-  logger_.Log(
-      LogLevel::kInfo, "this member is a learner, and does not vote yet",
-      {{"advice",
-        lost.IsNone()
-            ? absl::StrCat("to make it a voter, run `quorate member promote ",
-                           ToString(self->id), " --retry-for 5m`")
-            : absl::StrCat("none is needed: the leader lets it replace member ",
-                           ToString(lost), " once the rules allow that")}});
+  std::string advice = consensus::HowToGetVote(core);
+  if (advice.empty()) {
+    advice = absl::StrCat("to make it a voter, run `quorate member promote ",
+                          ToString(self->id), " --retry-for 5m`");
+  }
+  logger_.Log(LogLevel::kInfo,
+              "this member is a learner, and does not vote yet",
+              {{"advice", advice}});
 }
 
 absl::Status Member::CheckTls(const consensus::Core& core) {
@@ -502,6 +502,7 @@ void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
   if (has_ended_) return;
   advice_facts_.stop_cause = StopCauseOf(core);
   last_members_ = MemberAddresses(core);
+  ensemble_to_join_ = core.EnsembleToJoin();
   was_admitted_ = !core.hard_state().ensemble.IsNone();
   if (!core.IsStoppedInConflict()) {
     End(why);
@@ -519,15 +520,13 @@ void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
 void Member::Resume(const consensus::Core& core, bool rejoin) {
   if (has_ended_) return;
   consensus::Options next = settings_.replica.core;
+  const auto& rival = core.conflicts().rival;
   // The flags may name no member of the ensemble that it is to join.
-  if (rejoin) {
-    if (const auto& rival = core.conflicts().rival)
-      AddSeeds({rival->address}, next);
-    AddSeeds(MemberAddresses(core), next);
-  }
+  if (rejoin && rival) AddSeeds({rival->address}, next);
   resumed_ = Restart{
       .step = rejoin ? Restart::Step::kJoinUnderNewId : Restart::Step::kResume,
-      .seeds = next.seeds};
+      .seeds = next.seeds,
+      .ensemble = rival ? rival->ensemble : EnsembleId()};
   End(absl::AbortedError("an operator has lifted the stop"));
 }
 
@@ -541,7 +540,8 @@ std::optional<Restart> Member::NextStart(const absl::Status& why) const {
   return Restart{.step = founding_ ? Restart::Step::kImport
                                    : Restart::Step::kJoinUnderNewId,
                  .new_ids = was_admitted_ ? 1 : restart_.new_ids + 1,
-                 .seeds = next.seeds};
+                 .seeds = next.seeds,
+                 .ensemble = ensemble_to_join_};
 }
 
 void Member::Shutdown() {
@@ -586,6 +586,7 @@ void Member::Stop() {
   is_stopped_ = true;
   // First nobody asks any more, then nobody decides, then the disk is settled.
   monitor_.Detach("shutting down");
+  quorum_watch_.reset();
   if (watchdog_ != nullptr) watchdog_->Stop();
   if (zookeeper_ != nullptr) zookeeper_->Shutdown();
   if (server_ != nullptr) server_->Shutdown();

@@ -31,6 +31,7 @@
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/event_log.h"
 #include "coord/server/monitor.h"
+#include "coord/server/quorum_watch.h"
 #include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/server/status/page.h"
@@ -104,7 +105,7 @@ class Member : private rpc::DeliverySink {
   void Stop();
 
   Settings settings_;  // changes only before the threads start
-  const Restart restart_;
+  Restart restart_;    // the same
   Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
   const GrpcLog grpc_log_;
@@ -125,6 +126,7 @@ class Member : private rpc::DeliverySink {
   std::optional<AgreedFounding> founding_;
   std::optional<Restart> resumed_;
   std::vector<std::string> last_members_;  // their addresses when it stopped
+  EnsembleId ensemble_to_join_;
   bool is_newcomer_ =
       false;  // it began without an ensemble, and is not advised yet
 
@@ -138,6 +140,7 @@ class Member : private rpc::DeliverySink {
   std::unique_ptr<rpc::Server> server_;
   std::unique_ptr<zookeeper::Port> zookeeper_;  // may be null
   std::unique_ptr<Watchdog> watchdog_;
+  std::unique_ptr<QuorumWatch> quorum_watch_;
   bool is_stopped_ = false;
 };
 

@@ -98,7 +98,7 @@ HttpAnswer Monitor::AreYouOk() {
   const absl::MutexLock lock(&mutex_);
   const std::optional<ReplicaFacts> facts =
       host_ == nullptr ? std::nullopt : AskForFacts(*host_, kLivePatience);
-  if (facts && !facts->may_be_healing)
+  if (facts && !facts->withholds_ruok)
     return {200, R"({"command":"ruok","error":null})", "application/json"};
   return {503, R"({"command":"ruok","error":"this member is not back yet"})",
           "application/json"};
@@ -161,12 +161,8 @@ HttpAnswer Monitor::Ready() {
             : ", loading a snapshot or out of contact with its leader",
         Mark(*facts)));
   }
-  if (!facts->stands_in_for.IsNone()) {
-    return NotReady(
-        absl::StrCat("serving, but not voting yet in place of member ",
-                     ToString(facts->stands_in_for),
-                     "; the leader promotes it once the rules allow that"));
-  }
+  if (!facts->how_to_get_vote.empty())
+    return NotReady("serving, but " + facts->how_to_get_vote);
   return {200, absl::StrCat("serving", Mark(*facts), "\n")};
 }
 

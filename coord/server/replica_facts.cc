@@ -11,7 +11,7 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/quorum.h"
-#include "coord/consensus/membership/stand_in.h"
+#include "coord/consensus/membership/readiness.h"
 #include "coord/host/host.h"
 #include "coord/replica/replica.h"
 
@@ -77,8 +77,8 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
   if (const auto seen = core.Facts()) facts.as_leader = LeaderFactsOf(*seen);
   facts.data_format =
       std::max(replica.state().format(), core.configuration().format());
-  facts.stands_in_for = consensus::StandsInFor(core);
-  facts.may_be_healing = consensus::MayBeHealing(core);
+  facts.how_to_get_vote = consensus::HowToGetVote(core);
+  facts.withholds_ruok = consensus::WithholdsRuok(core);
   facts.ensemble_conflict =
       !core.DescribeConflict(consensus::Conflict::kEnsemble).empty();
   facts.history_conflict =

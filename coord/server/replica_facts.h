@@ -47,9 +47,9 @@ struct ReplicaFacts {
   std::array<uint64_t, consensus::kRuleCount> refusals = {};
   replica::Counters counters;
   bool serving = false;
-  // The lost voter that this member is to replace; none once it has.
-  MemberId stands_in_for;
-  bool may_be_healing = false;  // see consensus::MayBeHealing()
+  // For these two, see consensus/membership/readiness.h.
+  std::string how_to_get_vote;
+  bool withholds_ruok = false;
   bool ensemble_conflict = false;
   bool history_conflict = false;
   std::string impairment;

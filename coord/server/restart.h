@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "coord/base/ids.h"
+
 namespace quorate::server {
 
 struct Restart {
@@ -22,6 +24,8 @@ struct Restart {
   int new_ids = 0;
   // The seeds of the flags, and the members that it has learnt of since.
   std::vector<std::string> seeds = {};
+  // The ensemble that a new id is for, if it knows one.
+  EnsembleId ensemble = {};
 };
 
 }  // namespace quorate::server

@@ -52,8 +52,8 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
   const std::string peers =
       facts.peers.empty() ? "HOST:PORT,..." : absl::StrJoin(facts.peers, ",");
   if (facts.stop_cause == consensus::StopCause::kGaveWay) {
-    return "to join the other ensemble and set this data aside: quorate member "
-           "resume --rejoin; "
+    return "to join another ensemble that serves, and set this data aside: "
+           "quorate member resume --rejoin; "
            "to serve this data again, end the other ensemble with quorate "
            "retire, then: "
            "quorate member resume";
@@ -66,8 +66,9 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
         facts.directory);
   }
   if (facts.stop_cause == consensus::StopCause::kLostWrites) {
-    return "start it with --rejoin, which sets its data aside; it then returns "
-           "under a new id, and votes again by itself";
+    return "start it with --rejoin, which sets its data aside once the others "
+           "have a quorum; it then returns under a new id, and votes again by "
+           "itself";
   }
   switch (refusal->rule) {
     case Rule::kIncarnation:
@@ -84,8 +85,8 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
       return JoinAnew(facts, peers);
     case Rule::kUnanimousBootstrap:
       return absl::StrCat(
-          "if this list of founders is correct and all founders use it: rm -r ",
-          facts.directory, " and start again");
+          "if this list of founders is correct and all founders use it: mv ",
+          facts.directory, " ", facts.directory, ".old and start again");
     default:
       return "";
   }

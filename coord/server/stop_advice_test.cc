@@ -43,7 +43,7 @@ TEST(StopAdviceTest, NamesTheCommandThatHelps) {
        "coordd --dir EMPTY_DIR --id NEW_ID --listen 0.0.0.0:7400 --join "
        "a:7400,c:7400"},
       {Rule::kNoResurrection, "coordd --dir EMPTY_DIR"},
-      {Rule::kUnanimousBootstrap, "rm -r /data"},
+      {Rule::kUnanimousBootstrap, "mv /data /data.old"},
   };
   for (const auto& each : cases) {
     const std::string advice = AdviceOn(each.rule);

@@ -145,16 +145,17 @@ absl::Status PrepareFoundingFromZooKeeper(storage::FileSystem& files,
   if (absl::IsNotFound(files.Open(order, storage::OpenMode::kRead).status())) {
     logger.Log(LogLevel::kWarn,
                "only joining, because ZooKeeper's files may be outdated; to "
-               "found from them, empty the data directory and run `quorate "
-               "zookeeper convert` with --out",
+               "found from them, run `quorate zookeeper convert` with --out "
+               "and a new data directory",
                {{"missing", order}});
     for (const auto& founder : core.manifest->founders)
       core.seeds.push_back(founder.address);
-    core.manifest.reset();
+    core.joins_only = true;
     return absl::OkStatus();
   }
   // The order shows that the disk was not lost, so there is no need to listen
   // for an existing ensemble.
+  core.listen_ms = 0;
   RETURN_IF_ERROR(CheckZooKeeperStopped(order));
   const absl::StatusOr<consensus::Zxid> rank =
       importer::RankFiles(files, settings.from_zookeeper);

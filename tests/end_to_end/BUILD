@@ -35,6 +35,7 @@ TOUR = [
         arguments = PROGRAMS + more_programs,
         data = [
             "cluster.sh",
+            "machines.sh",
             "provision.sh",
         ],
     )
@@ -60,6 +61,7 @@ TOUR = [
         "names": [],
         "partition": PARTITION,
         "produce_consume": BROKERD,
+        "readiness": [],
         "reprovision": [],
         "rescue": [],
         "resize": [":steady_writer"],

@@ -3,13 +3,8 @@
 # A damaged one heals, but only beside a quorum. In a network namespace of its own.
 # Usage: catching_up_test.sh QUORATE COORDD
 
-if [[ -z "${IN_NAMESPACE:-}" ]]; then
-  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
-fi
-# shellcheck source=tests/end_to_end/cluster.sh
-source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
-cd "${SCRATCH}"
-PATH="${PATH}:/usr/sbin" ip link set lo up
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
 
 issue_certificates
 export QUORATE_ENDPOINTS=127.0.0.1:7400,127.0.0.2:7400,127.0.0.3:7400
@@ -18,13 +13,11 @@ export QUORATE_ENDPOINTS=127.0.0.1:7400,127.0.0.2:7400,127.0.0.3:7400
 start() {
   start_coordd "m$1" --id "$1" --listen "127.0.0.$1:7400" --rejoin \
     --founders 1=127.0.0.1:7400,2=127.0.0.2:7400,3=127.0.0.3:7400 \
-    --limit stabilisation_ms=1000 --limit promotion_distance_ms=1000 \
-    --limit contact_ms=1000 --limit max_fsync_ms=10000 --retained-log-bytes 0 \
+    "${QUICK_LIMITS[@]}" --retained-log-bytes 0 \
     --tls-ca ca/ca.pem --tls-cert "ca/member-$1.pem" --tls-key "ca/member-$1.key" \
     "${@:2}"
   pid[$1]=$!
 }
-stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 has() { await 0 "$2" get /config --endpoints "127.0.0.$1:7400"; }
 damage() { echo garbage | dd of="$1" conv=notrunc status=none; }
 

@@ -3,13 +3,8 @@
 # everywhere, and switches on a retired ensemble. The data stays served.
 # Usage: hurried_operator_test.sh QUORATE COORDD
 
-if [[ -z "${IN_NAMESPACE:-}" ]]; then
-  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
-fi
-# shellcheck source=tests/end_to_end/cluster.sh
-source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
-cd "${SCRATCH}"
-PATH="${PATH}:/usr/sbin" ip link set lo up
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
 
 at=([1]=127.0.0.1:7400 127.0.0.2:7400 127.0.0.3:7400 127.0.0.4:7400)
 export QUORATE_ENDPOINTS="${at[1]},${at[2]},${at[3]}"
@@ -25,26 +20,7 @@ start() {
   local i
   for i in "$@"; do
     start_with "${i}" --await-init --founders "${list}" \
-      --limit stabilisation_ms=1000 --limit promotion_distance_ms=1000 \
-      --limit contact_ms=1000 --limit max_fsync_ms=10000
-  done
-}
-stop() {
-  local i
-  for i in "$@"; do kill "${pid[i]}"; done
-  for i in "$@"; do wait "${pid[i]}"; done
-}
-# word MACHINE WORD: prints the answer to a four-letter word.
-word() (
-  exec 3<> "/dev/tcp/127.0.0.$1/2181" && echo "$2" >&3 && cat <&3
-)
-page() { curl --silent --noproxy '*' "http://127.0.0.$1:7401$2"; }
-# await_output TEXT COMMAND...
-await_output() {
-  local end=$((SECONDS + 120))
-  until [[ "$("${@:2}" 2> /dev/null)" == *"$1"* ]]; do
-    ((SECONDS < end)) || { fail "${*:2} never says: $1" && return; }
-    sleep 0.1
+      "${QUICK_LIMITS[@]}"
   done
 }
 id_of_ensemble() { quorate status --json --endpoints "$1" | json_field ensemble_id; }

@@ -3,13 +3,8 @@
 # and restores a backup. No machine's flags ever change.
 # Usage: life_cycle_test.sh QUORATE COORDD
 
-if [[ -z "${IN_NAMESPACE:-}" ]]; then
-  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
-fi
-# shellcheck source=tests/end_to_end/cluster.sh
-source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
-cd "${SCRATCH}"
-PATH="${PATH}:/usr/sbin" ip link set lo up
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
 
 at=([1]=127.0.0.1:7400 127.0.0.2:7400 127.0.0.3:7400)
 export QUORATE_ENDPOINTS="${at[1]},${at[2]},${at[3]}"
@@ -19,23 +14,12 @@ start() {
   for i in "$@"; do
     start_coordd "m${i}" --id "${i}" --listen "${at[i]}" --await-init \
       --metrics "127.0.0.${i}:7401" --founders "1=${at[1]},2=${at[2]},3=${at[3]}" \
-      --limit stabilisation_ms=1000 --limit promotion_distance_ms=1000 \
-      --limit contact_ms=1000 --limit max_fsync_ms=10000
+      "${QUICK_LIMITS[@]}"
     pid[i]=$!
   done
 }
-stop() {
-  local i
-  for i in "$@"; do kill "${pid[i]}"; done
-  for i in "$@"; do wait "${pid[i]}"; done
-}
-# await_page MACHINE PATH TEXT
-await_page() {
-  local end=$((SECONDS + 120))
-  until [[ "$(curl --silent --noproxy '*' "http://127.0.0.$1:7401$2")" == *"$3"* ]]; do
-    ((SECONDS < end)) || { fail "$2 of machine $1 never says: $3" && return; }
-    sleep 0.1
-  done
+id_of_ensemble() {
+  quorate status --json --endpoints "${at[$1]}" | json_field ensemble_id
 }
 
 start 1 2 3
@@ -55,7 +39,7 @@ start 2 3
 await 0 "" put /config two
 start 1
 await_text m1.log "stopped beside another history"
-await_page 1 /metrics 'quorate_conflict{kind="history"} 1'
+await_output 'quorate_conflict{kind="history"} 1' page 1 /metrics
 await 0 "history_conflict" status --json --endpoints "${at[2]},${at[3]}"
 expect 4 "has stopped again" member resume --timeout 2m
 
@@ -64,11 +48,11 @@ expect 0 "${at[1]} runs as member" member resume --rejoin --timeout 2m
 await 0 "removed {1}" member list
 expect 0 "was made already" member replace 1
 await 0 healthy health
-equal serving "$(curl --silent --noproxy '*' http://127.0.0.1:7401/readyz)" /readyz
+equal serving "$(page 1 /readyz)" /readyz
 expect 0 "" snapshot from-log m1/removed-1-* lost.snap
 expect 0 precious export /orders --snapshot lost.snap
 
-echo "the parent of a rescued ensemble gives way, also a second time"
+echo "the parent of a rescued ensemble gives way when it returns"
 old=$(ensemble_id)
 await 0 "" put /config three --endpoints "${at[2]}"
 stop 1 2 3
@@ -79,11 +63,20 @@ start 1 3
 for i in 1 3; do await_text "m${i}.log" "gave way to another ensemble"; done
 expect 4 "different ensembles" status
 expect 4 "different ensembles" health --timeout 1m
-stop 2
-expect 0 "${at[3]} runs as member 3" member resume --timeout 2m
+
+echo "a rejoin keeps the data while no ensemble serves"
+expect 0 "members 2 have stopped" retire "$(id_of_ensemble 2)" --endpoints "${at[2]}"
+expect 4 "keeps its data" member resume --rejoin --timeout 2m
+for i in 1 2 3; do await 0 "stopped: " status --endpoints "${at[i]}"; done
+expect 0 "${at[3]} runs as member 3" member resume --timeout 2m \
+  --endpoints "${at[1]},${at[3]}"
 await 0 three get /config --endpoints "${at[1]},${at[3]}"
-start 2
-for i in 1 3; do await 0 "stopped: this member gave way" status --endpoints "${at[i]}"; done
+
+echo "the rescue returns after its parent, and a person decides"
+expect 0 "${at[2]} runs as member 2" member resume --timeout 2m
+for i in 1 2; do await 4 "quorate retire" health --endpoints "${at[i]}"; done
+expect 0 three get /config --endpoints "${at[1]},${at[3]}"
+expect 0 "have stopped" retire "${old}" --endpoints "${at[1]},${at[3]}"
 expect 0 "${at[3]} runs as member" member resume --rejoin --timeout 2m
 for i in 1 3; do await 0 rescued get /config --endpoints "${at[i]}"; done
 expect 0 "" status

@@ -187,7 +187,7 @@ done
 kill "${pids[3]}"
 await_exit "${pids[3]}"
 ends "the right list for a founder that confirmed another" 3 \
-  "confirmed another list of founders" "rm -r ${SCRATCH}/founder-3" \
+  "confirmed another list of founders" "mv ${SCRATCH}/founder-3" \
   -- --dir "${SCRATCH}/founder-3" --id 3 --listen "127.0.0.1:${ports[3]}" \
   --founders "${right}"
 rm -r "${SCRATCH}/founder-3"

@@ -3,17 +3,9 @@
 # namespaces of its own, where the only source of names is a hosts file.
 # Usage: names_test.sh QUORATE COORDD
 
-if [[ -z "${IN_NAMESPACE:-}" ]]; then
-  IN_NAMESPACE=1 exec unshare --map-root-user --net --mount bash "$0" "$@"
-fi
-# shellcheck source=tests/end_to_end/cluster.sh
-source tests/end_to_end/cluster.sh
-cd "${SCRATCH}"
-PATH="${PATH}:/usr/sbin" ip link set lo up
-echo 'nameserver 127.0.0.1' > resolv.conf
-touch hosts
-mount --bind resolv.conf /etc/resolv.conf
-mount --bind hosts /etc/hosts
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
+use_own_names
 
 # names N...: member 1 is at 127.0.0.N, and so on; "all" leads to each.
 names() {
@@ -26,7 +18,6 @@ start() {
     --advertise "m$1:7400" --founders 1=m1:7400,2=m2:7400,3=m3:7400
   pid[$1]=$!
 }
-stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 serves() { await 0 "" ls / --endpoints "127.0.0.$1:7400" --timeout 1s; }
 
 # Prints the log of a member that keeps talking to member 3: the leader's, or

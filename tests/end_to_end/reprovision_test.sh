@@ -3,13 +3,8 @@
 # serves, and they return as new members. In a network namespace of its own.
 # Usage: reprovision_test.sh QUORATE COORDD
 
-if [[ -z "${IN_NAMESPACE:-}" ]]; then
-  IN_NAMESPACE=1 exec unshare --map-root-user --net bash "$0" "$@"
-fi
-# shellcheck source=tests/end_to_end/cluster.sh
-source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
-cd "${SCRATCH}"
-PATH="${PATH}:/usr/sbin" ip link set lo up
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
 
 issue_certificates
 first=127.0.0.1:7400
@@ -24,11 +19,8 @@ start() {
   pid[$1]=$!
 }
 found() {
-  start 1 --founders "1=${first}" --limit stabilisation_ms=1000 \
-    --limit promotion_distance_ms=1000 --limit contact_ms=1000 \
-    --limit max_fsync_ms=10000 "$@"
+  start 1 --founders "1=${first}" "${QUICK_LIMITS[@]}" "$@"
 }
-stop() { kill "${pid[$1]}" && wait "${pid[$1]}"; }
 id_at() { quorate status --json --endpoints "127.0.0.$1:7400" | json_field member_id; }
 
 echo "founding by order"

@@ -100,7 +100,7 @@ done
 await_text "${SCRATCH}/old" "a peer refuses this member"
 await_text "${SCRATCH}/old" "from which it was rescued"
 await_text "${dir}/member-3/log" "refused a message"
-await_text "${dir}/member-3/log" "can never come back"
+await_text "${dir}/member-3/log" "from which it was rescued"
 # The new ensemble is untouched. The old one has its majority again, and stops.
 equal "${new}" "$(ensemble_id)" "the ensemble at member 3"
 expect 0 "{3} removed {1 2}" member list
@@ -145,11 +145,11 @@ quorate cluster down > /dev/null
 expect 0 "is now the only voter" rescue "${QUORATE_DIR}/member-3/data" \
   --confirm "${old}"
 expect 2 "is retired" cluster restart 1
-# Whoever deletes the old members at once has their empty directories refused.
+# An old member whose directory is deleted joins with its unchanged flags.
 expect 0 "permanently removed: 1, 2" cluster status
 rm --recursive "${QUORATE_DIR}/member-1"
-expect 0 "serving at $(address_in "${QUORATE_DIR}" 3)" cluster up
-equal "" "$(running_pids "${QUORATE_DIR}" | sed 1d)" "members beside the third"
+expect 0 "serving at *$(address_in "${QUORATE_DIR}" 3)" cluster up
+await 0 "{3} learners {*0000001} removed {1 2}" member list
 quorate cluster down > /dev/null
 
 # --- Moved to another disk, or a backup of the files -----------------------------
@@ -201,6 +201,6 @@ expect 5 "belong to different ensembles" cluster status
 expect 5 '"process":"stopped"*"kind"' cluster status --json
 # As the message says.
 mv "${QUORATE_DIR}/member-2" "${SCRATCH}/moved"
-expect 0 "serving at $(address_in "${QUORATE_DIR}" 3)" cluster up
+expect 0 "serving at *$(address_in "${QUORATE_DIR}" 3)" cluster up
 expect 0 "leader" cluster status
 report

@@ -63,7 +63,8 @@ constexpr KindFacts kKinds[] = {
      "the member is joining, starting or impaired; check quorate status, and "
      "pass all members to --endpoints"},
     {"Stopped", ExitCode::kUnreachable,
-     "this member has stopped permanently; pass other members to --endpoints"},
+     "this member has stopped, and quorate status shows why; pass other "
+     "members to --endpoints"},
     {"UnknownOutcome", ExitCode::kUnreachable,
      "the write may or may not have been applied; check before you retry"},
     {"Overloaded", ExitCode::kAnswered,

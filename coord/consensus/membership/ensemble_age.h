@@ -26,11 +26,16 @@ class EnsembleAge {
     return now_ms - *began_ms_;
   }
 
+  // Compares durations from two clocks, which may differ in pace.
+  static bool IsClearlyLonger(int64_t a_ms, int64_t b_ms) {
+    return a_ms > b_ms + b_ms / 8;
+  }
+
   // Whether an ensemble that has served for `serving_ms` was serving when this
-  // one began. The margin allows for clocks that differ in pace.
+  // one began.
   bool BeganDuring(int64_t serving_ms, int64_t now_ms) const {
     const std::optional<int64_t> age_ms = AgeMs(now_ms);
-    return age_ms.has_value() && serving_ms > *age_ms + *age_ms / 8;
+    return age_ms.has_value() && IsClearlyLonger(serving_ms, *age_ms);
   }
 
   // This member has a leader, whose own ServingMs() was recently `leader_ms`.

@@ -15,6 +15,7 @@
 #include "coord/base/unsafe_ensemble.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/membership/ensemble_choice.h"
 #include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/older_formats.h"
 #include "coord/consensus/membership/quorum.h"
@@ -91,28 +92,27 @@ MemberId Minter(const Manifest& manifest, const Founding& founding) {
   return std::ranges::max_element(founding.confirmed, {}, copy_of)->first;
 }
 
-// The sender has the flags of the machine on which this ensemble was restored,
-// or those of the founders whose data it has.
-bool IsLeftBehindByRestore(const Core& core, const Envelope& envelope,
-                           const FoundingConfirm& confirm) {
+// The sender has the flags of the machine on which this ensemble was restored
+// or rescued, or those of the founders whose data it has.
+bool IsLeftBehind(const Core& core, const Envelope& envelope,
+                  const FoundingConfirm& confirm) {
   const Configuration& configuration = core.configuration();
   const std::optional<Manifest>& manifest = core.options().manifest;
   const uint64_t hash = confirm.profile.founders_hash;
+  // A rescue has removed all other ids.
   return !configuration.parent().IsNone() && hash != 0 &&
-         !configuration.WasRemoved(envelope.from.id) &&
+         (!configuration.WasRemoved(envelope.from.id) ||
+          !configuration.replaced().empty()) &&
          (hash == configuration.founders_hash() ||
           (manifest.has_value() && hash == manifest->FoundersHash()));
 }
 
-// The list names most voters of that ensemble, with their ids and addresses. So
-// it is an edited list of that ensemble, and no mistyped one of another.
-bool ListsMostVoters(const Manifest& manifest,
-                     const Configuration& configuration) {
-  return configuration.HasQuorum([&](MemberId id) {
-    const Member& voter = *configuration.Find(id);
-    const Manifest::Founder* listed = FindFounder(manifest, voter.FirstId());
-    return listed != nullptr && listed->address == WithoutAlias(voter.address);
-  });
+// Lets a founder judge whether this is its ensemble (ensemble_choice.h). A
+// newcomer may still be replaying the configurations of a parent.
+ConfigurationPtr OwnConfiguration(const Core& core) {
+  return core.configuration().ensemble() == core.hard_state().ensemble
+             ? core.configurations().Newest().configuration
+             : nullptr;
 }
 
 }  // namespace
@@ -122,13 +122,11 @@ void Founder::FoundOrJoin(const HardState& state, Options& options) {
       FindFounder(*options.manifest, state.member) != nullptr) {
     return;
   }
-  const auto& founders = options.manifest->founders;
-  if (FindFounder(*options.manifest, FirstIdOf(state)) != nullptr) {
-    for (const Manifest::Founder& founder : founders) {
-      options.seeds.push_back(founder.address);
-    }
+  if (IsInOwnList(options, state)) {
+    options.joins_only = true;
+  } else if (!options.seeds.empty()) {
+    options.manifest.reset();
   }
-  if (!options.seeds.empty()) options.manifest.reset();
 }
 
 std::optional<Refusal> Founder::CheckManifest(const Core& core) {
@@ -205,7 +203,11 @@ bool Founder::MintedInVain(const Core& core) {
 }
 
 std::string Founder::WaitsFor(const Core& core, const Founding& founding) {
-  if (!founding.witnesses.empty()) return DescribeExisting(founding);
+  if (!founding.witnesses.empty()) {
+    const std::string doubt =
+        core.choice().DescribeDoubt(core.options(), core.now_ms());
+    return doubt.empty() ? DescribeExisting(founding) : doubt;
+  }
   if (founding.veto.rule != Rule::kNone) {
     return absl::StrCat("founder ", ToString(founding.vetoed_by),
                         " objects: ", founding.veto.reason);
@@ -432,11 +434,12 @@ void Founder::AnswerLateFounder(
   // others.
   if (same && core_.durable().IsNone()) return;
   if (same && confirm.copy > core_.log().last()) {
-    return veto(Rule::kUnanimousBootstrap,
-                absl::StrCat("founder ", ToString(envelope.from.id),
-                             " has newer data than that from which the "
-                             "ensemble was founded; empty the data directories "
-                             "of all founders and found it again"));
+    return veto(
+        Rule::kUnanimousBootstrap,
+        absl::StrCat("founder ", ToString(envelope.from.id),
+                     " has newer data than that from which the "
+                     "ensemble was founded; keep both, and decide which "
+                     "of them to go on with"));
   }
   if (same && core_.configuration().Find(envelope.from) != nullptr) {
     const ConfigurationHistory::Entry& first =
@@ -447,14 +450,14 @@ void Founder::AnswerLateFounder(
                 first.zxid == kFoundingZxid ? first.configuration : nullptr});
   }
   std::optional<Refusal> lost = RefuseLostDisk(core_.configuration(), envelope);
-  if (!lost && IsLeftBehindByRestore(core_, envelope, confirm)) {
+  if (!lost && IsLeftBehind(core_, envelope, confirm)) {
     lost = RefuseFounderOfSuccessor(core_.configuration(), envelope.from.id);
   }
   if (lost) {
     actions_.Count(lost->rule, envelope.from.id, lost->reason);
-    return actions_.SendTo(
-        envelope.from.id, envelope.from_address,
-        FoundingVeto{confirm.manifest_hash, *std::move(lost)});
+    return actions_.SendTo(envelope.from.id, envelope.from_address,
+                           FoundingVeto{confirm.manifest_hash, *std::move(lost),
+                                        "", OwnConfiguration(core_)});
   }
   const Member* known = core_.configuration().Find(envelope.from.id);
   if (same && known != nullptr) {
@@ -468,13 +471,13 @@ void Founder::AnswerLateFounder(
   const std::string reason = absl::StrCat(
       "founder ", ToString(core_.hard_state().member), " belongs to ensemble ",
       ToString(core_.hard_state().ensemble),
-      " already; join it, or found with empty disks only");
+      " already; join it, or found another on other addresses");
   actions_.Count(Rule::kUnanimousBootstrap, envelope.from.id, reason);
-  FoundingVeto answer = {confirm.manifest_hash,
-                         {Rule::kUnanimousBootstrap, reason, {}, {}}};
-  if (core_.configuration().ensemble() == core_.hard_state().ensemble)
-    answer.configuration = core_.configurations().Newest().configuration;
-  actions_.SendTo(envelope.from.id, envelope.from_address, std::move(answer));
+  actions_.SendTo(envelope.from.id, envelope.from_address,
+                  FoundingVeto{confirm.manifest_hash,
+                               {Rule::kUnanimousBootstrap, reason, {}, {}},
+                               "",
+                               OwnConfiguration(core_)});
 }
 
 void Founder::OnFounded(const Envelope& envelope, const Founded& founded) {
@@ -500,16 +503,21 @@ void Founder::OnVeto(const Envelope& envelope, const FoundingVeto& veto) {
       veto.manifest_hash != core_.hard_state().manifest_hash) {
     return;
   }
-  if (NeedsNewId(veto.refusal)) return actions_.Stop(veto.refusal);
+  // Its disk may have been wiped since it confirmed.
+  founding->confirmed.erase(envelope.from.id);
+  const bool is_own_ensemble = core_.MayJoin(envelope.ensemble);
+  if (NeedsNewId(veto.refusal)) {
+    if (is_own_ensemble) actions_.Stop(veto.refusal);
+    return;
+  }
   // A voter has only missed the founding. Another founder will tell it, also
   // while there is no leader to admit anybody.
   if (veto.configuration != nullptr &&
       !veto.configuration->IsVoter(core_.key()) &&
       ListsMostVoters(*core_.options().manifest, *veto.configuration)) {
-    return actions_.JoinInsteadOfFounding();
+    if (is_own_ensemble) actions_.JoinInsteadOfFounding();
+    return;
   }
-  // Its disk may have been wiped since it confirmed.
-  founding->confirmed.erase(envelope.from.id);
   founding->veto = veto.refusal;
   founding->vetoed_by = envelope.from.id;
   // The other one has said what it was given; here is with what it differs.

@@ -26,8 +26,8 @@ namespace quorate::consensus {
 // Made for one input. What it remembers is in the role Founding.
 class Founder {
  public:
-  // If the member is not a founder but has a way to join, removes the manifest
-  // from `options`, so that all members can have the same flags.
+  // If the member is not a founder but has a way to join, changes `options` so
+  // that it joins. All members can thus have the same flags.
   static void FoundOrJoin(const HardState& state, Options& options);
   // Returns why this member cannot found with the manifest of its options.
   static std::optional<Refusal> CheckManifest(const Core& core);

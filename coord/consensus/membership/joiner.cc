@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "coord/base/unsafe_ensemble.h"
+#include "coord/consensus/guard.h"
+#include "coord/consensus/membership/ensemble_choice.h"
 #include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
@@ -14,11 +16,35 @@ namespace quorate::consensus {
 void Joiner::Tick() {
   if (core_.now_ms() < joining_.ask_at_ms) return;
   joining_.ask_at_ms = core_.now_ms() + 3 * core_.options().heartbeat_ms;
+  if (HasOwnList()) AskWhichEnsemble();
   const std::string address = joining_.redirect.empty()
-                                  ? actions_.NextAddress()
+                                  ? NextAddress()
                                   : std::exchange(joining_.redirect, "");
   if (!address.empty())
     actions_.SendTo(MemberId(), address, JoinRequest{core_.profile()});
+}
+
+bool Joiner::HasOwnList() const {
+  return IsInOwnList(core_.options(), core_.hard_state()) &&
+         On(Guard::kOwnEnsembleOnly);
+}
+
+// Any leader would act on a JoinRequest. A founder's question changes nothing.
+void Joiner::AskWhichEnsemble() {
+  for (const std::string& address : core_.KnownAddresses()) {
+    actions_.SendTo(
+        MemberId(), address,
+        FoundingConfirm{.manifest_hash = core_.hard_state().manifest_hash,
+                        .profile = core_.profile()});
+  }
+}
+
+std::string Joiner::NextAddress() {
+  if (!HasOwnList()) return actions_.NextAddress();
+  const std::vector<std::string> addresses =
+      core_.choice().ChosenAddresses(core_.options(), core_.now_ms());
+  if (addresses.empty()) return "";
+  return addresses[actions_.DrawRandom() % addresses.size()];
 }
 
 // After the loss of a disk, the flags may name no member that is still there.
@@ -26,7 +52,7 @@ void Joiner::Tick() {
 void Joiner::OnCall(const Envelope& envelope) {
   const Options& options = core_.options();
   const MemberId self = core_.hard_state().member;
-  if (envelope.to.IsNone()) return;
+  if (envelope.to.IsNone() || HasOwnList()) return;
   // The flags come first: the caller may be an ensemble that this machine has
   // left. It is asked only if no seed has admitted or refused this member.
   constexpr int64_t kSeedElections = 8;
@@ -43,7 +69,7 @@ void Joiner::OnCall(const Envelope& envelope) {
 
 void Joiner::OnReply(const Envelope& envelope, const JoinReply& reply) {
   if (reply.incarnation != core_.hard_state().incarnation ||
-      envelope.ensemble.IsNone()) {
+      envelope.ensemble.IsNone() || !core_.MayJoin(envelope.ensemble)) {
     return;
   }
   if (reply.admitted && envelope.ensemble != kUnsafeEnsemble) {

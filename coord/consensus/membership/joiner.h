@@ -3,6 +3,8 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_JOINER_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_JOINER_H_
 
+#include <string>
+
 #include "coord/consensus/actions.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/bootstrap.h"
@@ -23,6 +25,10 @@ class Joiner {
   void OnReply(const Envelope& envelope, const JoinReply& reply);
 
  private:
+  bool HasOwnList() const;
+  void AskWhichEnsemble();
+  std::string NextAddress();
+
   const Core& core_;
   CoreActions& actions_;
   Joining& joining_;

@@ -53,8 +53,8 @@ Refusal RefuseFounderOfSuccessor(const Configuration& configuration,
                                  MemberId founder) {
   return {Rule::kIncarnation,
           absl::StrCat("ensemble ", ToString(configuration.ensemble()),
-                       " was restored on one of these founders; the others "
-                       "join it under new ids"),
+                       " was restored or rescued on one of these founders; "
+                       "the others join it under new ids"),
           {{kLostMember, static_cast<int64_t>(founder.value)}},
           {}};
 }

@@ -70,10 +70,10 @@ bool Placement::OnMessage(const Envelope& envelope) {
     if (core_.IsLeader() && !AllowsCampaign()) actions_.StepDown();
     return true;
   }
-  const std::string reason = absl::StrCat(
-      "a clone of member ", ToString(envelope.from.id), " runs at ",
-      envelope.from_address, ", and the original at ", core_.options().address,
-      "; stop the clone, and empty its data directory");
+  const std::string reason =
+      absl::StrCat("a clone of member ", ToString(envelope.from.id),
+                   " runs at ", envelope.from_address, ", and the original at ",
+                   core_.options().address, "; stop the clone");
   actions_.Count(Rule::kIncarnation, envelope.from.id, reason);
   actions_.SendTo(envelope.from.id, envelope.from_address,
                   Refused{{Rule::kIncarnation, reason, {}, {}}, Zxid()});

@@ -1,6 +1,5 @@
 #include "coord/consensus/membership/successor_check.h"
 
-#include <set>
 #include <string>
 
 #include "coord/consensus/conflict_handler.h"
@@ -34,9 +33,7 @@ bool IsUnservedSuccessor(const Core& core) {
 }
 
 void SuccessorCheck::Start() {
-  if (!IsUnservedSuccessor(core_)) return;
-  conflicts_.age.Begin(core_.now_ms());
-  conflicts_.was_restored = core_.configuration().version() == 1;
+  if (IsUnservedSuccessor(core_)) conflicts_.age.Begin(core_.now_ms());
 }
 
 bool SuccessorCheck::AllowsCampaign() const {
@@ -47,12 +44,10 @@ bool SuccessorCheck::AllowsCampaign() const {
 void SuccessorCheck::Tick() {
   if (core_.configuration().parent().IsNone()) return;
   const bool is_unserved = IsUnservedSuccessor(core_);
-  // From then on it has taken its parent's place: an operator has confirmed a
-  // rescue, and has grown a restored ensemble.
-  if (!is_unserved &&
-      !(conflicts_.was_restored && IsOnlyVoterOfSuccessor(core_))) {
+  // Only a restore has version 1. An operator has confirmed a rescue, or has
+  // changed a restored ensemble, so neither yields once it has served.
+  if (!is_unserved && core_.configuration().version() != 1)
     conflicts_.age.ForgetBeginning();
-  }
   if (core_.now_ms() < conflicts_.ask_flags_at_ms ||
       !(is_unserved || core_.IsLeader()) || !On(Guard::kSuccessorAsks)) {
     return;
@@ -61,14 +56,8 @@ void SuccessorCheck::Tick() {
   conflicts_.ask_flags_at_ms =
       core_.now_ms() +
       (is_unserved ? 2 * options.heartbeat_ms : 4 * options.election_ms);
-  std::set<std::string> addresses(options.seeds.begin(), options.seeds.end());
-  if (options.manifest.has_value()) {
-    for (const Manifest::Founder& founder : options.manifest->founders)
-      addresses.insert(founder.address);
-  }
-  for (const std::string& address : addresses) {
-    if (address == options.address ||
-        core_.configuration().FindAddress(address) != nullptr ||
+  for (const std::string& address : core_.KnownAddresses()) {
+    if (core_.configuration().FindAddress(address) != nullptr ||
         conflicts_.unrelated_addresses.contains(address)) {
       continue;
     }

@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/membership/readiness.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/membership/stand_in.h"
 #include "coord/consensus/roles.h"
 #include "coord/replica/clients/replies.h"
 #include "coord/replica/error.h"
@@ -70,7 +70,7 @@ void Handshakes::Connect(ConnectionId id, const Hello& hello) {
   };
   if (const absl::Status why = CheckNewClient(); !why.ok()) return refuse(why);
   // ZooKeeper's operators take a session as the sign that a machine is back.
-  if (hello.fenced && consensus::MayBeHealing(member_.core())) {
+  if (hello.fenced && consensus::AwaitsVote(member_.core())) {
     return refuse(Error(ErrorKind::kNotServing,
                         "this member does not vote yet; use another"));
   }

@@ -277,6 +277,7 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
     info.set_id(member.id.value);
     info.set_incarnation(member.incarnation.value);
     info.set_address(member.address);
+    info.set_first_id(member.FirstId().value);
     info.set_voter(member.voter);
     info.set_outgoing_voter(member.outgoing_voter);
     if (const auto* lost = consensus::DisplacedVoter(configuration, member)) {
@@ -291,6 +292,8 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
   for (const MemberId id : configuration.removed()) {
     response.add_removed(id.value);
   }
+  for (const EnsembleId id : configuration.replaced())
+    response.add_replaced_ensemble_ids(EncodeEnsembleId(id));
   PutLimits(configuration.limits(), *response.mutable_limits());
   PutReplacements(replica, response);
   return response;

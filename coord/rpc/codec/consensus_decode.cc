@@ -93,9 +93,8 @@ absl::StatusOr<consensus::Standing> TakeStanding(const v1::Standing& proto) {
       .serving_ms = proto.serving_ms(),
       .parent = parent,
       .unserved_zxid = Zxid::FromValue(proto.unserved_zxid()),
+      .is_outlasted = proto.is_outlasted(),
       .is_stopped = proto.is_stopped()};
-  if (proto.has_successor_age_ms())
-    standing.successor_age_ms = proto.successor_age_ms();
   for (const std::string& bytes : proto.replaced()) {
     ASSIGN_OR_RETURN(const EnsembleId id, DecodeEnsembleId(bytes));
     standing.replaced.push_back(id);

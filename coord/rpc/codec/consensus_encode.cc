@@ -42,8 +42,9 @@ void PutStanding(const consensus::Standing& standing, v1::Standing& proto) {
   proto.set_serving_ms(standing.serving_ms);
   proto.set_parent(EncodeEnsembleId(standing.parent));
   proto.set_unserved_zxid(standing.unserved_zxid.value());
-  if (standing.successor_age_ms)
-    proto.set_successor_age_ms(*standing.successor_age_ms);
+  if (!standing.replaced.empty())
+    proto.set_successor_age_ms(standing.is_outlasted ? 0 : standing.serving_ms);
+  proto.set_is_outlasted(standing.is_outlasted);
   proto.set_is_stopped(standing.is_stopped);
 }
 

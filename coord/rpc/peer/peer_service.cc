@@ -50,10 +50,11 @@ constexpr size_t kMaxBytesInFlight = 8 << 20;
 bool IsForThisMachine(const consensus::Core& self,
                       const consensus::Envelope& envelope) {
   const consensus::Member* own = self.configuration().Find(self.key());
-  return envelope.to_displaced ||
-         (own != nullptr &&
-          (own->displaced ||
-           consensus::IsForSameMachine(envelope, self.hard_state())));
+  // Under its new id, it needs the answers on that stream to be admitted.
+  const bool is_empty = self.hard_state().ensemble.IsNone();
+  return envelope.to_displaced || (own != nullptr && own->displaced) ||
+         ((own != nullptr || is_empty) &&
+          consensus::IsForSameMachine(envelope, self.hard_state()));
 }
 bool IsForThisMachine(const consensus::Core& self,
                       const replica::PeerEnvelope& envelope) {

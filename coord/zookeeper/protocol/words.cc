@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "coord/consensus/membership/lost_disk.h"
-#include "coord/consensus/membership/stand_in.h"
+#include "coord/consensus/membership/readiness.h"
 #include "coord/tree/path.h"
 #include "coord/zookeeper/protocol/dumps.h"
 
@@ -198,7 +198,8 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
                                absl::string_view word, bool may_stand_alone)
     : id(replica.core().key().id),
       leader_id(replica.core().leader()),
-      may_be_healing(consensus::MayBeHealing(replica.core())),
+      withholds_ruok(consensus::WithholdsRuok(replica.core())),
+      how_to_get_vote(consensus::HowToGetVote(replica.core())),
       zxid(replica.state().applied()),
       counters(replica.counters()),
       ephemerals(replica.state().tree().CountEphemerals()),
@@ -209,7 +210,7 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
       voters(replica.core().configuration().voters().size()),
       election_ticks(replica.core().options().election_ms /
                      replica.core().options().heartbeat_ms) {
-  if (may_be_healing) return;
+  if (consensus::AwaitsVote(replica.core())) return;
   if (replica.IsReadOnly()) mode = "read-only";
   if (!replica.IsServing()) return;
   const consensus::Core& core = replica.core();
@@ -247,7 +248,13 @@ std::string AnswerWord(absl::string_view word, const ReplicaSummary& replica,
   const auto heading = [&port] {
     return "Zookeeper version: " + ReportedVersion(port) + "\n";
   };
-  if (word == "ruok") return replica.may_be_healing ? if_serving("") : "imok";
+  if (word == "ruok" && !replica.withholds_ruok) return "imok";
+  // Operators read the answers to these two, and tools parse the others.
+  if ((word == "ruok" || word == "srvr") && !replica.how_to_get_vote.empty()) {
+    return absl::StrCat(kNotServingText, "\nIt is ", replica.how_to_get_vote,
+                        "\n");
+  }
+  if (word == "ruok") return if_serving("");
   if (word == "isro" && replica.mode == "read-only") return "ro";
   if (word == "isro") return replica.mode.empty() ? "null" : "rw";
   if (word == "envi")

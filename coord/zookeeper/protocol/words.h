@@ -26,8 +26,10 @@ struct ReplicaSummary {
   MemberId id;
   MemberId leader_id;  // none if it is not known
   std::string leader_address;
-  std::string mode;             // as ZooKeeper names it; empty if not serving
-  bool may_be_healing = false;  // see consensus::MayBeHealing()
+  std::string mode;  // as ZooKeeper names it; empty if not serving
+  // For these two, see consensus/membership/readiness.h.
+  bool withholds_ruok = false;
+  std::string how_to_get_vote;
   consensus::Zxid zxid;
   replica::Counters counters;
   size_t ephemerals = 0;

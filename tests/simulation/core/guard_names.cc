@@ -60,6 +60,9 @@ constexpr const char* kSteps[] = {
     "successor asks first",
     "replace lost disk",
     "returned disk",
+    "longer service stays",
+    "own ensemble only",
+    "listed voter waits",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

@@ -175,7 +175,7 @@ class Maker {
   }
   consensus::Standing AnyStanding() {
     return {U64(),          {{U64(), U64()}}, U32(), I64(), I64(),
-            {U64(), U64()}, AnyZxid(),        I64(), true};
+            {U64(), U64()}, AnyZxid(),        true,  true};
   }
   consensus::Profile AnyProfile() { return {U32(), {U64()}, U64(), true}; }
 

@@ -77,9 +77,15 @@ absl::Status RunResume(Context& context, bool rejoin) {
     if (status.has_stopped()) {
       return RefusedBy(
           static_cast<consensus::Rule>(status.stopped().rule()),
-          absl::StrCat("the member at ", endpoint,
-                       " has stopped again: ", status.stopped().message(),
-                       "; stop the other side first, or pass --rejoin"));
+          rejoin
+              ? absl::StrCat("the member at ", endpoint,
+                             " stays stopped and keeps its data, because no "
+                             "ensemble serves that it could join; first run "
+                             "quorate member resume on the members whose "
+                             "data you want")
+              : absl::StrCat("the member at ", endpoint,
+                             " has stopped again: ", status.stopped().message(),
+                             "; stop the other side first, or pass --rejoin"));
     }
     members.push_back({{"endpoint", endpoint},
                        {"member_id", status.member_id()},
@@ -105,7 +111,8 @@ void AddMemberResumeVerb(Verb& group, Context& context) {
                "again if the conflict remains")
       .Flag("--rejoin", rejoin.get(),
             "set their data aside in removed-*, and let them join the other "
-            "side as learners under new ids")
+            "side as learners under new ids. They do so only if that side "
+            "serves")
       .Example("quorate member resume")
       .Example("quorate member resume --rejoin --endpoints a.example:7400")
       .Does([rejoin, &context] { return RunResume(context, *rejoin); });

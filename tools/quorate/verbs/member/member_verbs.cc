@@ -116,7 +116,7 @@ absl::Status RunUpdate(Context& context, const UpdateOptions& options) {
         "the leader is too old to update an address; upgrade it, or transfer "
         "leadership to an upgraded member");
   }
-  RETURN_IF_ERROR(response.status());
+  RETURN_IF_ERROR(WithNewId(context, id, response.status()));
   PrintChange(context.console(), request, *response, options.change.no_wait);
   return absl::OkStatus();
 }
@@ -165,7 +165,8 @@ absl::Status RunTransfer(Context& context, std::optional<int64_t> target) {
   ASSIGN_OR_RETURN(const coord::v1::MembersResponse before, admin->Members());
   const uint64_t id = static_cast<uint64_t>(target.value_or(0));
   if (id == 0 || id != before.leader_id()) {
-    RETURN_IF_ERROR(admin->TransferLeadership(before.leader_id(), id));
+    RETURN_IF_ERROR(WithNewId(
+        context, id, admin->TransferLeadership(before.leader_id(), id)));
   }
   return AwaitLeader(context, *admin, before.leader_id(), id);
 }
@@ -203,7 +204,8 @@ absl::Status AwaitCanStop(Context& context, uint64_t id,
 
 absl::Status RunCanStop(Context& context, const CanStopOptions& options) {
   ASSIGN_OR_RETURN(const uint64_t id, IdentifyMember(context, options.member));
-  RETURN_IF_ERROR(AwaitCanStop(context, id, options.retry_for));
+  RETURN_IF_ERROR(
+      WithNewId(context, id, AwaitCanStop(context, id, options.retry_for)));
   context.console().Print(
       {{"member", id}, {"safe", true}},
       absl::StrCat("safe: member ", id,

@@ -331,10 +331,35 @@ absl::Status ChangeMembership(Context& context, const ChangeOptions& options) {
   }
   if (!request.ok()) return request.status();
   if (!options.dry_run) request->set_change_id(id);
-  ASSIGN_OR_RETURN(const ChangeMembershipResponse response,
-                   CarryOut(context, *request, options));
-  PrintChange(context.console(), *request, response, options.no_wait);
+  const absl::StatusOr<ChangeMembershipResponse> response =
+      CarryOut(context, *request, options);
+  if (!response.ok()) {
+    absl::Status failure = response.status();
+    for (const uint64_t member : request->remove())
+      failure = WithNewId(context, member, failure);
+    return failure;
+  }
+  PrintChange(context.console(), *request, *response, options.no_wait);
   return absl::OkStatus();
+}
+
+absl::Status WithNewId(Context& context, uint64_t id,
+                       const absl::Status& status) {
+  const absl::StatusOr<client::AdminClient*> admin = context.Admin();
+  if (status.ok() || ExitCodeOf(status) == ExitCode::kUnreachable ||
+      !admin.ok()) {
+    return status;
+  }
+  const absl::StatusOr<coord::v1::MembersResponse> all = (*admin)->Members();
+  if (!all.ok() || FindMember(*all, id) != nullptr) return status;
+  for (const coord::v1::MemberInfo& member : all->members()) {
+    if (member.first_id() != id) continue;
+    return WithHint(
+        status,
+        absl::StrCat("the machine that began as member ", id, " is now member ",
+                     member.id(), " at ", member.address(), "; use that id"));
+  }
+  return status;
 }
 
 }  // namespace quorate::tools

@@ -73,6 +73,11 @@ absl::StatusOr<uint64_t> ChangeIdFor(const ChangeOptions& options);
 // do, or a word is no id.
 absl::Status ChangeMembership(Context& context, const ChangeOptions& options);
 
+// If `status` is a failure, and the machine whose flags name `id` has taken a
+// new id since, returns it with a hint that names the new one.
+absl::Status WithNewId(Context& context, uint64_t id,
+                       const absl::Status& status);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_VERBS_MEMBER_MEMBERSHIP_CHANGE_H_

@@ -129,8 +129,9 @@ absl::Status RunRetire(Context& context, const std::string& id) {
        {"not_reached", missed}},
       absl::StrCat("retired ensemble ", FormatId(all.ensemble_id()),
                    ": members ", absl::StrJoin(stopped, ", "),
-                   " have stopped, and keep their data\nto let them join the "
-                   "other ensemble: quorate member resume --rejoin\nto undo "
+                   " have stopped, and keep their data\nto let them join "
+                   "another ensemble, once that serves: quorate member resume "
+                   "--rejoin\nto undo "
                    "this: quorate member resume"));
   return absl::OkStatus();
 }

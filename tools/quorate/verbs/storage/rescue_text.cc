@@ -55,9 +55,9 @@ std::string OldMembersWarning(const RescueFindings& findings) {
       "  - NEVER START THE OTHER OLD MEMBERS AGAIN: ",
       others.size() == 1 ? "member " : "members ", absl::StrJoin(others, ", "),
       ".\n"
-      "    They stop when they reach the new ensemble. Until then, a majority "
-      "of\n"
-      "    them would accept writes that can never be merged with its own.\n"
+      "    They stop if they return while the new ensemble serves. Otherwise "
+      "a\n"
+      "    majority of them would accept writes that can never be merged.\n"
       "    Once the new ensemble works, their directories can be deleted.\n");
 }
 

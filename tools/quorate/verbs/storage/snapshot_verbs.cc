@@ -232,32 +232,32 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
                    {"replaces_parent", restored.takes_over}});
     return absl::OkStatus();
   }
-  console.out << "restored " << ToString(restored.zxid) << " as ensemble "
-              << ToString(restored.ensemble) << ", which names "
-              << ToString(restored.parent) << " as its parent.\n"
-              << (restored.takes_over
-                      ? "It takes over one of the parent's addresses, so the "
-                        "parent's members stop when they reach it.\n"
-                      : "It is an unrelated copy, and the parent may go on "
-                        "serving.\n")
-              << "Its only voter is member " << options.id
-              << "; start it with\n  coordd --dir " << options.directory
-              << " --listen " << options.address
-              << "\nThen add members, each with an empty directory and a new "
-                 "id:\n  coordd --dir EMPTY_DIR --id "
-              << options.id + 1 << " --listen HOST:PORT --join "
-              << options.address << "\n  quorate member promote "
-              << options.id + 1 << " --retry-for 10m --endpoints "
-              << options.address
-              << (restored.keeps_sessions
-                      ? "\nZooKeeper's sessions are restored. Each expires "
-                        "unless its client resumes it\nwithin its timeout.\n"
-                      : "\nNo client can resume its session. Ephemerals stay "
-                        "until their sessions' timeouts\nhave passed. Clients "
-                        "that remember the old ensemble's id refuse the new "
-                        "ensemble\nuntil they are reset. For quorate: rm "
-                        "PIN_FILE\n")
-              << std::flush;
+  console.out
+      << "restored " << ToString(restored.zxid) << " as ensemble "
+      << ToString(restored.ensemble) << ", which names "
+      << ToString(restored.parent) << " as its parent.\n"
+      << (restored.takes_over
+              ? "It takes over one of the parent's addresses, so the "
+                "parent's members stop if they return while it serves.\n"
+              : "It is an unrelated copy, and the parent may go on "
+                "serving.\n")
+      << "Its only voter is member " << options.id
+      << "; start it with\n  coordd --dir " << options.directory << " --listen "
+      << options.address
+      << "\nThen add members, each with an empty directory and a new "
+         "id:\n  coordd --dir EMPTY_DIR --id "
+      << options.id + 1 << " --listen HOST:PORT --join " << options.address
+      << "\n  quorate member promote " << options.id + 1
+      << " --retry-for 10m --endpoints " << options.address
+      << (restored.keeps_sessions
+              ? "\nZooKeeper's sessions are restored. Each expires "
+                "unless its client resumes it\nwithin its timeout.\n"
+              : "\nNo client can resume its session. Ephemerals stay "
+                "until their sessions' timeouts\nhave passed. Clients "
+                "that remember the old ensemble's id refuse the new "
+                "ensemble\nuntil they are reset. For quorate: rm "
+                "PIN_FILE\n")
+      << std::flush;
   return absl::OkStatus();
 }
 
