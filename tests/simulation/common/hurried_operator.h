@@ -1,13 +1,5 @@
 // HurriedOperator: draws an operator's actions at random, on machines of its
-// own, and judges the result by what users need:
-//
-// 1. An ensemble that has served keeps serving what it has acknowledged, unless
-//    a person has replaced it, or it began while another one was running.
-// 2. Two related ensembles that reach each other both raise the alert.
-// 3. An ensemble with a majority of its disks serves again by itself, and every
-//    voter's machine that has no other use votes again.
-//
-// The judge knows what really happened, and uses none of the members' rules.
+// own, while clients write. operator_judge.h checks the outcomes.
 
 #ifndef QUORATE_TESTS_SIMULATION_COMMON_HURRIED_OPERATOR_H_
 #define QUORATE_TESTS_SIMULATION_COMMON_HURRIED_OPERATOR_H_
@@ -24,7 +16,9 @@
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/core.h"
 #include "tests/simulation/common/operator_judge.h"
+#include "tests/simulation/common/rolling_robot.h"
 #include "tests/simulation/common/site.h"
+#include "tests/simulation/common/site_history.h"
 
 namespace quorate::simulation {
 
@@ -41,14 +35,13 @@ class HurriedOperator {
   // has.
   std::string Play() {
     Begin();
+    // Later on, the ensemble is seldom healthy enough for the robot.
+    if (random_.Below(8) == 0) Roll();
     for (int64_t left = random_.Between(4, 16);
          left > 0 && site_.wrong().empty(); --left) {
       const auto& [name, action] = kActions[random_.Below(std::size(kActions))];
       absl::StrAppend(&diary_, "; ", name);
       (this->*action)();
-      for (const int index : All()) {
-        if (site_.LeaderOf({index}) >= 0) machines_.Write(index);
-      }
       site_.Run(random_.Between(1, Sometimes() ? 10 : 80) * 50 * kMillisecond);
     }
     Heal();
@@ -60,23 +53,35 @@ class HurriedOperator {
  private:
   using Indices = std::vector<int>;
   using Image = decltype(std::declval<Machines>().Save(0));
+  struct Backup {
+    EnsembleId ensemble;
+    decltype(std::declval<Machines>().BackUp(0)) content;
+  };
   static constexpr int kMachines = 7;
 
   bool Sometimes() { return random_.Below(2) == 0; }
-  static Indices All() { return {0, 1, 2, 3, 4, 5, 6}; }
+  static Indices All() { return Site<Machines>::First(kMachines); }
   int Pick(const Indices& some) {
     const int index = some[random_.Below(some.size())];
     absl::StrAppend(&diary_, " m", index + 1);
     return index;
   }
   // The machines that have ever been started.
-  Indices Used() const {
-    Indices used = All();
-    used.resize(used_);
-    return used;
-  }
+  Indices Used() const { return Site<Machines>::First(used_); }
   const consensus::Core* CoreOf(int index) const {
     return machines_.CoreOf(index);
+  }
+  EnsembleId EnsembleAt(int index) const {
+    return CoreOf(index) == nullptr ? EnsembleId()
+                                    : CoreOf(index)->hard_state().ensemble;
+  }
+  // The machines that run in this ensemble, also those that have stopped.
+  Indices MembersOf(EnsembleId ensemble) const {
+    Indices members = Used();
+    std::erase_if(members, [&](int index) {
+      return ensemble.IsNone() || EnsembleAt(index) != ensemble;
+    });
+    return members;
   }
 
   void Begin() {
@@ -89,6 +94,7 @@ class HurriedOperator {
     site_.MayStop(All());
     site_.StopOrderingFoundings();
     judge_.Watch();
+    BackUp();
     diary_ = absl::StrCat("; after ", founders_.size(), " founders and ", used_,
                           " voters");
   }
@@ -121,59 +127,164 @@ class HurriedOperator {
   void Join() {
     if (used_ == kMachines) return;
     const int index = used_++;
-    if (Sometimes()) site_.SetFlags(index, site_.ListFlags(index, used_));
+    if (Sometimes()) site_.SetFlags(index, site_.ListFlags(index, Used()));
     machines_.Start(index);
     for (int step = 0; step < 70; ++step) {
       site_.Run(50 * kMillisecond);
       if (!site_.Serves(index) || CoreOf(index)->RoleName() != "learner")
         continue;
-      for (const int leader : Used()) {
-        if (site_.LeaderOf({leader}) < 0) continue;
-        consensus::MembershipChange change;
-        change.change_id = random_.Next() | 1;
-        change.expected_version = CoreOf(leader)->configuration().version();
-        change.promote = {CoreOf(index)->key().id};
-        machines_.Change(leader, change);
-      }
+      site_.OfferChange(MembersOf(EnsembleAt(index)),
+                        {.change_id = random_.Next() | 1,
+                         .promote = {CoreOf(index)->key().id}});
     }
+  }
+
+  void Remove() {
+    const int index = Pick(Used());
+    if (!site_.Serves(index)) return;
+    judge_.history().machine(index).was_removed = true;
+    site_.OfferChange(
+        MembersOf(EnsembleAt(index)),
+        {.change_id = random_.Next() | 1, .remove = {CoreOf(index)->key().id}});
   }
 
   void EditList() {
     const int index = Pick(Used());
     if (!site_.Serves(index)) return;
     machines_.Crash(index);
-    site_.SetFlags(index,
-                   site_.ListFlags(index, std::min(used_ + 1, kMachines)));
+    const Indices longer =
+        Site<Machines>::First(std::min(used_ + 1, kMachines));
+    site_.SetFlags(index, site_.ListFlags(index, longer));
     machines_.Start(index);
+  }
+
+  // Returns the machines of the only ensemble if it has at least three voters,
+  // all of which serve, and no other member. Otherwise returns nothing.
+  Indices HealthyVoters() {
+    site_.Run(2 * kSecond);
+    const int leader = site_.LeaderOf(Used());
+    if (leader < 0 || judge_.history().IsPartitioned()) return {};
+    const consensus::Configuration& members = CoreOf(leader)->configuration();
+    Indices voters;
+    for (const int index : Used()) {
+      if (EnsembleAt(index).IsNone()) continue;
+      if (EnsembleAt(index) != EnsembleAt(leader) || !site_.Serves(index) ||
+          !members.IsVoter(CoreOf(index)->key())) {
+        return {};
+      }
+      voters.push_back(index);
+    }
+    const bool is_whole = voters.size() == members.members().size() &&
+                          voters.size() >= 3 && !members.IsJoint();
+    return is_whole ? voters : Indices();
+  }
+
+  void Roll() {
+    const Indices voters = HealthyVoters();
+    if (voters.empty()) return;
+    const EnsembleId ensemble = EnsembleAt(voters.front());
+    RollingRobot robot(machines_, site_, random_, voters);
+    if (used_ + 2 > kMachines || random_.Below(3) == 0) {
+      absl::StrAppend(&diary_, " by reimaging");
+      robot.ReimageEach();
+    } else {
+      absl::StrAppend(&diary_, " by the list");
+      for (const int index : {voters[0], voters[1]})
+        judge_.history().machine(index).was_removed = true;
+      if (robot.ReplaceOldestBy(used_++)) robot.ReplaceOldestBy(used_++);
+    }
+    judge_.ExpectService(ensemble);
+  }
+
+  // The address goes to a founder of another ensemble.
+  void ReuseForStaging() {
+    const int index = Pick(Used());
+    machines_.Crash(index);
+    Flags flags = site_.ListFlags(index, {index});
+    flags.manifest->founders.push_back({{100}, kStagingAddress});
+    site_.SetFlags(index, flags);
+    Reimage(index);
+  }
+
+  // coordd sets damaged files aside only if the others have a quorum.
+  void Damage() {
+    const int index = Pick(Used());
+    if (!site_.Serves(index)) return;
+    const EnsembleId ensemble = EnsembleAt(index);
+    machines_.Crash(index);
+    const Image intact = machines_.Save(index);
+    if (machines_.Damage(index)) return;
+    site_.Run(3 * kSecond);
+    if (site_.LeaderOf(MembersOf(ensemble)) >= 0) return Reimage(index);
+    machines_.Restore(index, intact);
   }
 
   void BackUp() {
     for (const int index : Used()) {
-      if (site_.Serves(index))
-        backups_.insert_or_assign(index, machines_.Save(index));
+      if (!site_.Serves(index) ||
+          CoreOf(index)->configuration().ensemble() != EnsembleAt(index)) {
+        continue;
+      }
+      backups_.insert_or_assign(
+          index, Backup{EnsembleAt(index), machines_.BackUp(index)});
     }
   }
 
-  // Both simulators restore by rescuing an old image.
+  // Leaves the machine down.
+  void RestoreOn(int index, bool is_drill) {
+    machines_.Wipe(index, site_.flags(index));
+    if (!backups_.contains(index)) return;
+    const Backup& backup = backups_.at(index);
+    const EnsembleId id =
+        machines_.RestoreBackup(index, backup.content, is_drill);
+    if (!id.IsNone()) judge_.history().NoteCopy(id, backup.ensemble, is_drill);
+  }
+
   void Restore() {
-    const int one = Pick(Used());
-    const bool everywhere = random_.Below(3) == 0;
-    Indices restored;
-    for (const auto& [index, image] : backups_) {
-      if (index != one && !everywhere) continue;
-      machines_.Crash(index);
-      machines_.Restore(index, image);
-      if (!machines_.Rescue(index)) machines_.Wipe(index, site_.flags(index));
-      restored.push_back(index);
+    const Indices some = random_.Below(3) == 0 ? Used() : Indices{Pick(Used())};
+    for (const int index : some) RestoreOn(index, /*is_drill=*/false);
+    StartSuccessors(some);
+  }
+
+  // One machine has lost its disk, and gets the backup before all start.
+  void PowerCut() {
+    site_.Crash(Used());
+    RestoreOn(Pick(Used()), /*is_drill=*/false);
+    site_.Run(random_.Between(1, 6) * kSecond);
+    site_.Start(Used());
+    site_.Run(4 * kSecond);
+  }
+
+  // The drill has an address of production, which then reimages a machine.
+  void Drill() {
+    const int index = Pick(Used());
+    if (Sometimes()) {
+      RestoreOn(index, /*is_drill=*/true);
+    } else {
+      RescueOn(index, /*is_drill=*/true);
     }
-    StartSuccessors(restored);
+    // A drill that its parent calls gives way, unless it has served.
+    const bool was_whole = !judge_.history().IsPartitioned();
+    if (was_whole) CutOff({index});
+    machines_.Start(index);
+    site_.Run(3 * kSecond);
+    if (was_whole) Heal();
+    site_.Run(kSecond);
+    if (Sometimes()) Wipe();
+  }
+
+  // Leaves the machine down.
+  void RescueOn(int index, bool is_drill) {
+    if (CoreOf(index) == nullptr) machines_.Start(index);
+    const EnsembleId parent = EnsembleAt(index);
+    machines_.Crash(index);
+    const EnsembleId id = machines_.Rescue(index, is_drill);
+    if (!id.IsNone()) judge_.history().NoteCopy(id, parent, is_drill);
   }
 
   void Rescue() {
     const int index = Pick(Used());
-    if (CoreOf(index) == nullptr) return;
-    machines_.Crash(index);
-    machines_.Rescue(index);
+    RescueOn(index, /*is_drill=*/false);
     StartSuccessors({index});
   }
 
@@ -181,22 +292,46 @@ class HurriedOperator {
   void StartSuccessors(const Indices& some) {
     site_.Run(3 * kSecond);
     site_.Start(some);
-    judge_.ExpectSuccessorsToLookFirst(some, cut_off_);
+    judge_.ExpectSuccessorsToLookFirst(some);
+  }
+
+  void Retire() {
+    const EnsembleId ensemble = EnsembleAt(Pick(Used()));
+    judge_.history().of(ensemble).is_retired = true;
+    for (const int index : MembersOf(ensemble)) machines_.Retire(index);
+    site_.Run(kSecond);
+  }
+
+  void Resume() {
+    const bool rejoins = Sometimes() && site_.LeaderOf(Used()) >= 0;
+    if (rejoins) absl::StrAppend(&diary_, " to rejoin");
+    for (const int index : Used()) {
+      if (CoreOf(index) == nullptr || !CoreOf(index)->IsStoppedInConflict())
+        continue;
+      judge_.history().of(EnsembleAt(index)).is_retired = false;
+      rejoins ? machines_.TakeNewId(index) : machines_.Resume(index);
+    }
+  }
+
+  void CutOff(const Indices& some) {
+    judge_.history().NoteCutOff(some);
+    machines_.Separate(some);
   }
 
   void Partition() {
     Heal();
     const bool is_firewall = Sometimes();
+    Indices some;
     for (const int index : All()) {
       const bool is_new = index < std::ssize(founders_) || index >= used_;
-      if (is_firewall ? is_new : Sometimes()) cut_off_.push_back(index);
+      if (is_firewall ? is_new : Sometimes()) some.push_back(index);
     }
-    for (const int index : cut_off_) absl::StrAppend(&diary_, " m", index + 1);
-    machines_.Separate(cut_off_);
+    for (const int index : some) absl::StrAppend(&diary_, " m", index + 1);
+    CutOff(some);
   }
 
   void Heal() {
-    cut_off_.clear();
+    judge_.history().NoteCutOff({});
     machines_.HealNetwork();
   }
 
@@ -205,13 +340,7 @@ class HurriedOperator {
     const int one = Pick(Used());
     if (CoreOf(one) == nullptr || Sometimes()) return machines_.Crash(one);
     absl::StrAppend(&diary_, " and its ensemble");
-    const EnsembleId ensemble = CoreOf(one)->hard_state().ensemble;
-    for (const int index : Used()) {
-      if (CoreOf(index) != nullptr &&
-          CoreOf(index)->hard_state().ensemble == ensemble) {
-        machines_.Crash(index);
-      }
-    }
+    site_.Crash(MembersOf(EnsembleAt(one)));
     site_.Run(Sometimes() ? 12 * kSecond : 0);
   }
 
@@ -246,6 +375,14 @@ class HurriedOperator {
           {"join", &HurriedOperator::Join},
           {"join", &HurriedOperator::Join},
           {"edit the list", &HurriedOperator::EditList},
+          {"roll", &HurriedOperator::Roll},
+          {"remove", &HurriedOperator::Remove},
+          {"reuse for staging", &HurriedOperator::ReuseForStaging},
+          {"damage", &HurriedOperator::Damage},
+          {"power cut", &HurriedOperator::PowerCut},
+          {"drill", &HurriedOperator::Drill},
+          {"retire", &HurriedOperator::Retire},
+          {"resume", &HurriedOperator::Resume},
           {"back up", &HurriedOperator::BackUp},
           {"restore", &HurriedOperator::Restore},
           {"rescue", &HurriedOperator::Rescue},
@@ -264,8 +401,7 @@ class HurriedOperator {
   OperatorJudge<Machines> judge_;
   Indices founders_;
   int used_ = 0;
-  Indices cut_off_;
-  std::map<int, Image> backups_;
+  std::map<int, Backup> backups_;
   std::map<int, Image> unmounted_;
   std::string diary_;
 };

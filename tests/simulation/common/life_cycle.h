@@ -128,15 +128,17 @@ class LifeCycle {
     site_.Write(parent);
     site_.Run(kSettle);
     site_.Crash(parent);
+    site_.Run(kSettle);
     const int survivor = parent[random_.Below(parent.size())];
     std::erase(parent, survivor);
     for (int64_t left = random_.Between(1, 2);
          left > 0 && site_.wrong().empty(); --left) {
       site_.Crash({survivor});
-      machines_.Rescue(survivor);
+      machines_.Rescue(survivor, /*is_drill=*/false);
       site_.Start({survivor});
       site_.Write({survivor});
     }
+    site_.Run(kSettle);
     if (Sometimes()) machines_.Separate({survivor});
     site_.MayStop(parent);
     site_.Start(parent);
@@ -144,6 +146,32 @@ class LifeCycle {
     machines_.HealNetwork();
     AwaitStopped(parent);
     site_.Write({survivor});
+  }
+
+  // A rescue turns out to be needless, and is switched off. Its machine boots
+  // again later, and then the parent restarts.
+  void NeedlessRescueReturns() {
+    const Indices parent = {0, 1};
+    site_.Write(site_.Found(3));
+    site_.Crash({0, 1, 2});
+    site_.Run(kSettle);
+    machines_.Rescue(2, /*is_drill=*/false);
+    site_.Start({2});
+    site_.Write({2});
+    site_.Crash({2});
+    site_.Run(kSettle);
+    site_.Start(parent);
+    site_.Write(parent);
+    site_.Run(kSettle);
+    site_.Start({2});
+    site_.Run(kWatch);
+    site_.Crash(Sometimes() ? parent : Indices{0});
+    site_.Run(Sometimes() ? 2 * kWatch : 0);
+    for (const int index : parent) {
+      if (machines_.CoreOf(index) == nullptr) machines_.Start(index);
+    }
+    site_.Run(kWatch);
+    site_.Write(parent);
   }
 
   // Machine 2 returns from an old image while machine 1 lags. They go on
@@ -257,6 +285,7 @@ class LifeCycle {
       {"leftover voter", &LifeCycle::Leftover},
       {"reused address", &LifeCycle::ReusedAddress},
       {"parent returns", &LifeCycle::ParentReturns},
+      {"needless rescue returns", &LifeCycle::NeedlessRescueReturns},
       {"reverted voter", &LifeCycle::RevertedVoter},
       {"removed members return", &LifeCycle::RemovedMembersReturn},
       {"cloned leader", &LifeCycle::ClonedLeader},

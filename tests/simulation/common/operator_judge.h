@@ -1,12 +1,25 @@
-// OperatorJudge: watches the machines of hurried_operator.h, and checks the
-// outcomes that are stated there.
+// OperatorJudge: watches the machines of hurried_operator.h, and checks what
+// users need:
+//
+// 1. Every write that an ensemble has acknowledged is there at the end.
+// 2. A member stops only if a person has ordered it, if a successor was serving
+//    before this member was, or if its ensemble began beside another one.
+// 3. An empty machine joins the ensemble that it was meant for.
+// 4. Two related ensembles that reach each other both raise the alert.
+// 5. An ensemble with a majority of its disks serves again by itself, and every
+//    voter's machine that has no other use votes again.
+//
+// It judges by what the operator has done, by who had a leader when, and by
+// what clients saw. It reads no member's opinion of another ensemble.
 
 #ifndef QUORATE_TESTS_SIMULATION_COMMON_OPERATOR_JUDGE_H_
 #define QUORATE_TESTS_SIMULATION_COMMON_OPERATOR_JUDGE_H_
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -15,12 +28,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/base/zxid.h"
 #include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/bootstrap.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "tests/simulation/common/client_writes.h"
 #include "tests/simulation/common/site.h"
+#include "tests/simulation/common/site_history.h"
 
 namespace quorate::simulation {
 
@@ -30,37 +43,39 @@ class OperatorJudge {
   using Indices = std::vector<int>;
 
   OperatorJudge(Machines& machines, Site<Machines>& site)
-      : machines_(machines), site_(site) {}
+      : machines_(machines),
+        site_(site),
+        history_(machines, site),
+        clients_(machines, site) {}
 
-  // Checks outcome 1 from now on.
+  // The operator reports its orders here.
+  SiteHistory<Machines>& history() { return history_; }
+
+  // Lets clients write, and checks outcomes 2 and 3, from now on.
   void Watch() {
-    site_.Always("an ensemble stops only for a reason that users accept",
-                 [this] { return Observe(); });
+    site_.AfterEachStep([this] { Observe(); });
     Observe();
   }
 
   // These machines have just been started, perhaps after a rescue or a restore.
   // None may serve beside a parent that was serving and calls it, and only one
   // of those that list each other.
-  void ExpectSuccessorsToLookFirst(const Indices& some,
-                                   const Indices& cut_off) {
-    const auto reach = [&](int a, int b) {
-      return std::ranges::count(cut_off, a) == std::ranges::count(cut_off, b);
-    };
+  void ExpectSuccessorsToLookFirst(const Indices& some) {
     Indices beside_parent;
     std::vector<std::pair<int, int>> twins;
     for (const int index : some) {
       const Core& core = *machines_.CoreOf(index);
+      if (!IsFresh(core)) continue;
       for (const int other : Running()) {
         const Core& rival = *machines_.CoreOf(other);
-        if (other == index || !reach(index, other) || !IsFresh(core)) continue;
+        if (other == index || !history_.Reach(index, other)) continue;
         if (IsLeader(other) && Lists(rival, core) &&
-            IdOf(rival) == core.configuration().parent() &&
-            now_ms() - ensembles_[IdOf(rival)].leader_since_ms > 1'000) {
+            IdOf(rival) == history_.of(IdOf(core)).parent &&
+            now_ms() - history_.of(IdOf(rival)).elected_ms > 1'000) {
           beside_parent.push_back(index);
         }
-        if (IsFresh(rival) && FlagsName(core, rival) &&
-            rival.configuration().parent() == core.configuration().parent()) {
+        if (IsFresh(rival) && FlagsName(core, rival.options().address) &&
+            history_.AreTwins(IdOf(core), IdOf(rival))) {
           twins.emplace_back(index, other);
         }
       }
@@ -76,6 +91,14 @@ class OperatorJudge {
     }
   }
 
+  // The operator has gone on only when the readiness checks passed.
+  void ExpectService(EnsembleId ensemble) {
+    site_.Run(kSecond);
+    const size_t before = clients_.CountOf(ensemble);
+    site_.Await("writes go on after a procedure that obeyed every check",
+                [&] { return clients_.CountOf(ensemble) > before; });
+  }
+
   // All machines run, and reach each other.
   void AwaitOutcomes() {
     int calm_steps = 0;
@@ -86,31 +109,22 @@ class OperatorJudge {
       return calm_steps > 40;
     });
     if (!missing.empty()) site_.Explain(missing);
+    for (const int index : Running()) {
+      if (IsLeader(index)) ExpectAllWrites(index);
+    }
   }
 
  private:
   using Core = consensus::Core;
-
-  struct Ensemble {
-    std::string founders;  // of the founding that its data goes back to
-    consensus::Zxid acknowledged;
-    bool has_served = false;
-    bool may_stop = false;
-    int64_t led_ms = -1'000'000;  // when a member last had a leader
-    consensus::Epoch epoch = 0;
-    int64_t leader_since_ms = 0;  // of that epoch
-  };
 
   int64_t now_ms() const { return site_.now() / kMillisecond; }
   static EnsembleId IdOf(const Core& core) {
     return core.hard_state().ensemble;
   }
   bool IsLeader(int index) const { return site_.LeaderOf({index}) >= 0; }
-  bool IsFresh(const Core& core) const {
-    const auto known = ensembles_.find(IdOf(core));
-    return HasOwnConfiguration(core) &&
-           !core.configuration().parent().IsNone() &&
-           (known == ensembles_.end() || !known->second.has_served);
+  bool IsFresh(const Core& core) {
+    return !IdOf(core).IsNone() && !history_.of(IdOf(core)).parent.IsNone() &&
+           !history_.of(IdOf(core)).has_served;
   }
   static bool HasOwnConfiguration(const Core& core) {
     return !IdOf(core).IsNone() &&
@@ -119,19 +133,15 @@ class OperatorJudge {
   static bool Lists(const Core& core, const Core& other) {
     return core.configuration().FindAddress(other.options().address) != nullptr;
   }
-  static bool FlagsName(const Core& core, const Core& other) {
-    const consensus::Options& flags = core.options();
-    const std::string& address = other.options().address;
-    return std::ranges::count(flags.seeds, address) > 0 ||
-           (flags.manifest &&
-            std::ranges::count(flags.manifest->founders, address,
-                               &consensus::Manifest::Founder::address) > 0);
+  static bool ListNames(const consensus::Manifest& list,
+                        const std::string& address) {
+    return std::ranges::count(list.founders, address,
+                              &consensus::Manifest::Founder::address) > 0;
   }
-
-  // Its flags lead to another ensemble, which does not take it.
-  static bool IsRefusedBySeeds(const Core& core) {
-    const auto* joining = std::get_if<consensus::Joining>(&core.role());
-    return joining != nullptr && consensus::IsFinal(joining->last_refusal);
+  static bool FlagsName(const Core& core, const std::string& address) {
+    const consensus::Options& flags = core.options();
+    return std::ranges::count(flags.seeds, address) > 0 ||
+           (flags.manifest && ListNames(*flags.manifest, address));
   }
 
   // The machines whose members run, and have not stopped.
@@ -144,71 +154,65 @@ class OperatorJudge {
     return running;
   }
 
-  // An election may be in progress, so a short gap counts as running.
-  bool IsAnotherRunning(const Core& core) const {
-    return std::ranges::any_of(ensembles_, [&](const auto& entry) {
-      return entry.first != IdOf(core) &&
-             now_ms() - entry.second.led_ms <= 10 * core.options().election_ms;
-    });
+  void Observe() {
+    clients_.Step();
+    const auto changes = history_.Observe();
+    for (const int index : changes.stopped) JudgeStop(index);
+    for (const int index : changes.joined) JudgeJoin(index);
   }
 
-  void NoteBeginning(const Core& core) {
-    const consensus::Configuration& first = core.configuration();
-    Ensemble& ensemble = ensembles_[IdOf(core)];
-    if (first.parent().IsNone()) {
-      ensemble.founders =
-          consensus::DescribeFounders(core.options().manifest.value());
-      ensemble.may_stop = IsAnotherRunning(core);
-    } else {
-      ensemble.founders = ensembles_[first.parent()].founders;
+  void JudgeStop(int index) {
+    const Core& core = *machines_.CoreOf(index);
+    const auto& ensemble = history_.of(IdOf(core));
+    const bool is_accepted = core.hard_state().removed
+                                 ? history_.machine(index).was_removed
+                                 : !ensemble.has_served ||
+                                       ensemble.is_retired ||
+                                       ensemble.began_beside_another ||
+                                       history_.ReturnedToSuccessor(index);
+    if (is_accepted) return;
+    site_.Fail(absl::StrCat("m", index + 1, " has stopped without cause: ",
+                            core.stop_reason()->reason));
+  }
+
+  void JudgeJoin(int index) {
+    const auto& list = site_.flags(index).manifest;
+    if (!list.has_value()) return;
+    if (ListNames(*list, kStagingAddress)) {
+      site_.Fail(absl::StrCat("the staging founder m", index + 1,
+                              " has joined production"));
     }
-    origins_.insert(ensemble.founders);
-  }
-
-  // Returns false if a member has stopped that must not.
-  bool Observe() {
-    for (int index = 0; index < site_.size(); ++index) {
-      const Core* core = machines_.CoreOf(index);
-      if (core == nullptr || IdOf(*core).IsNone()) continue;
-      if (!ensembles_.contains(IdOf(*core))) {
-        if (!HasOwnConfiguration(*core)) continue;
-        NoteBeginning(*core);
+    const auto& joined = history_.of(IdOf(*machines_.CoreOf(index)));
+    if (!joined.is_drill || joined.machines.contains(index)) return;
+    for (const int other : Running()) {
+      const Core& leader = *machines_.CoreOf(other);
+      if (IsLeader(other) && Lists(leader, *machines_.CoreOf(index)) &&
+          history_.of(IdOf(leader)).founders == DescribeFounders(*list) &&
+          history_.HasCalledThroughout(other, index)) {
+        site_.Fail(absl::StrCat("m", index + 1, " has joined a drill"));
       }
-      Ensemble& ensemble = ensembles_[IdOf(*core)];
-      if (!core->leader().IsNone()) ensemble.led_ms = now_ms();
-      if (IsLeader(index)) NoteLeader(*core, ensemble);
     }
-    for (int index = 0; index < site_.size(); ++index) {
-      if (site_.IsStopped(index) && !MayHaveStopped(*machines_.CoreOf(index)))
-        return false;
-    }
-    return true;
   }
 
-  bool MayHaveStopped(const Core& core) const {
-    if (consensus::NeedsNewId(*core.stop_reason())) return true;
-    const auto known = ensembles_.find(IdOf(core));
-    return core.hard_state().stop_cause == consensus::StopCause::kGaveWay &&
-           (known == ensembles_.end() || !known->second.has_served ||
-            known->second.may_stop);
-  }
-
-  void NoteLeader(const Core& core, Ensemble& ensemble) {
-    ensemble.has_served = true;
-    ensemble.acknowledged = std::max(ensemble.acknowledged, core.commit());
-    if (core.epoch() > ensemble.epoch) {
-      ensemble.epoch = core.epoch();
-      ensemble.leader_since_ms = now_ms();
+  void ExpectAllWrites(int leader) {
+    // A new leader may not have applied everything yet.
+    const EnsembleId ensemble = IdOf(*machines_.CoreOf(leader));
+    std::optional<uint64_t> lost = clients_.FindLost(ensemble, leader);
+    for (int step = 0; step < 40 && lost.has_value(); ++step) {
+      site_.Run(50 * kMillisecond);
+      lost = clients_.FindLost(ensemble, leader);
     }
-    for (const EnsembleId replaced : core.configuration().replaced())
-      ensembles_[replaced].may_stop = true;
+    if (lost.has_value()) {
+      site_.Fail(absl::StrCat("the acknowledged write ", *lost,
+                              " is missing at m", leader + 1));
+    }
   }
 
   std::string WhatIsMissing() {
     for (const int index : Running()) {
       const Core& core = *machines_.CoreOf(index);
       if (!HasOwnConfiguration(core)) continue;
-      std::string missing =
+      const std::string missing =
           IsLeader(index) ? MissingAtLeader(core) : MissingLeader(core);
       if (!missing.empty()) return absl::StrCat("m", index + 1, ": ", missing);
     }
@@ -235,28 +239,47 @@ class OperatorJudge {
                : "";
   }
 
+  // Whether the flags of the machine, and the ensembles that run, leave no
+  // doubt that it belongs to the ensemble of `leader`.
+  bool BelongsTo(int index, const Core& leader) {
+    const Core& core = *machines_.CoreOf(index);
+    if (!IdOf(core).IsNone()) return IdOf(core) == IdOf(leader);
+    const auto& list = site_.flags(index).manifest;
+    if (!list.has_value()) {
+      // Its seeds may be members of another ensemble, which does not take it.
+      const auto* joining = std::get_if<consensus::Joining>(&core.role());
+      return joining == nullptr || !consensus::IsFinal(joining->last_refusal);
+    }
+    const bool has_rival = std::ranges::any_of(Running(), [&](int other) {
+      const Core& rival = *machines_.CoreOf(other);
+      return IdOf(rival) != IdOf(leader) && Lists(rival, core);
+    });
+    const consensus::Configuration& members = leader.configuration();
+    return !has_rival &&
+           (history_.of(IdOf(leader)).founders == DescribeFounders(*list) ||
+            members.HasQuorum([&](MemberId id) {
+              return ListNames(*list, members.Find(id)->address);
+            }));
+  }
+
   std::string MissingAtLeader(const Core& leader) {
-    const Ensemble& own = ensembles_[IdOf(leader)];
-    if (leader.commit() < own.acknowledged)
-      return "acknowledged writes are gone";
+    const auto& own = history_.of(IdOf(leader));
     for (const int index : Running()) {
       const Core& core = *machines_.CoreOf(index);
-      const auto& members = leader.configuration().members();
-      const bool is_voters_machine =
-          std::ranges::any_of(members, [&](const consensus::Member& member) {
-            return member.voter && member.address == core.options().address;
+      const bool is_voters_machine = std::ranges::any_of(
+          leader.configuration().members(), [&](const consensus::Member& each) {
+            return each.voter && each.address == core.options().address;
           });
-      if (IdOf(core).IsNone() || IdOf(core) == IdOf(leader)) {
-        if (is_voters_machine && !IsRefusedBySeeds(core) &&
-            !leader.configuration().IsVoter(core.key()))
-          return absl::StrCat("machine m", index + 1, " does not vote again");
-        continue;
+      if (is_voters_machine && BelongsTo(index, leader) &&
+          !leader.configuration().IsVoter(core.key())) {
+        return absl::StrCat("machine m", index + 1, " does not vote again");
       }
+      if (!HasOwnConfiguration(core) || IdOf(core) == IdOf(leader)) continue;
       // An address that once had an unrelated ensemble is not asked again.
-      const bool asks = origins_.size() == 1 && FlagsName(leader, core) &&
-                        !leader.configuration().parent().IsNone();
-      if ((Lists(leader, core) || asks) && HasOwnConfiguration(core) &&
-          ensembles_[IdOf(core)].founders == own.founders &&
+      const bool asks = history_.HasOneOrigin() && !own.parent.IsNone() &&
+                        FlagsName(leader, core.options().address);
+      if ((Lists(leader, core) || asks) && !own.founders.empty() &&
+          history_.of(IdOf(core)).founders == own.founders &&
           !(consensus::RecentRival(leader) && consensus::RecentRival(core))) {
         return absl::StrCat("another ensemble at m", index + 1,
                             " goes unreported");
@@ -267,8 +290,8 @@ class OperatorJudge {
 
   Machines& machines_;
   Site<Machines>& site_;
-  std::map<EnsembleId, Ensemble> ensembles_;
-  std::set<std::string> origins_;  // the lists of founders that were used
+  SiteHistory<Machines> history_;
+  ClientWrites<Machines> clients_;
 };
 
 }  // namespace quorate::simulation

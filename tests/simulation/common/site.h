@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,18 +35,33 @@ struct Flags {
   std::vector<std::string> seeds = {};
 };
 
+// A client has learnt that `ensemble` has made this write.
+struct Acknowledgement {
+  EnsembleId ensemble;
+  uint64_t write = 0;
+};
+
 // Machines has these functions, which name a machine by its index:
 //   int Add(Flags)      a machine with an empty disk, which is down
 //   Start, Crash, Wipe(i, Flags), SetFlags(i, Flags), TakeNewId, SkewClock
-//   bool Rescue(i)                        false if it is refused
+//   bool Damage(i)                        true if it starts all the same
 //   Image Save(i), Restore(i, Image)      its disk, block by block
+//   Backup BackUp(i)
+//   EnsembleId Rescue(i, is_drill), RestoreBackup(i, Backup, is_drill)
+//                                         none if it is refused
 //   const Core* CoreOf(i)                 null while it is down
-//   Write(i), Change(i, MembershipChange), OrderFounding(i)
+//   Write(i), Change(i, MembershipChange), OrderFounding(i), Retire, Resume
+//   WriteAsClient(i, number), TakeAcknowledgements(), WritesAt(i)
 //   Separate(indices), HealNetwork(), RunFor(time)
 template <typename Machines>
 class Site {
  public:
   using Indices = std::vector<int>;
+  struct Wish {
+    uint64_t change_id = 0;
+    std::vector<MemberId> promote = {};
+    std::vector<MemberId> remove = {};
+  };
 
   Site(Machines& machines, SeededRandom& random)
       : machines_(machines), random_(random) {
@@ -78,6 +94,10 @@ class Site {
     invariants_.emplace_back(std::move(what), std::move(holds));
   }
 
+  void AfterEachStep(std::function<void()> action) {
+    after_step_ = std::move(action);
+  }
+
   int Add(Flags flags) {
     flags_.push_back(flags);
     const int index = machines_.Add(std::move(flags));
@@ -85,12 +105,17 @@ class Site {
     return index;
   }
 
-  // The flags of a founder whose list has the first `count` machines.
-  Flags ListFlags(int index, int count) const {
+  // The flags of a founder whose list has these machines, in ascending order.
+  Flags ListFlags(int index, const Indices& listed) const {
     consensus::Manifest manifest = {.founders = {}, .limits = limits_};
-    for (int i = 0; i < count; ++i)
+    for (const int i : listed)
       manifest.founders.push_back({IdOf(i), AddressOf(i)});
     return {IdOf(index), AddressOf(index), manifest};
+  }
+  static Indices First(int count) {
+    Indices some(static_cast<size_t>(count));
+    std::iota(some.begin(), some.end(), 0);
+    return some;
   }
   static Flags JoinFlags(int index, const Indices& seeds) {
     Flags flags = {IdOf(index), AddressOf(index)};
@@ -106,7 +131,7 @@ class Site {
   Indices Found(int count) {
     Indices founders;
     for (int i = 0; i < count; ++i)
-      founders.push_back(Add(ListFlags(i, count)));
+      founders.push_back(Add(ListFlags(i, First(count))));
     Start(founders);
     AwaitLeader(founders);
     Run(kSecond);
@@ -133,6 +158,19 @@ class Site {
     all.push_back(index);
     Change(all, {.remove = {IdOf(index)}});
     AwaitLeader(members);
+  }
+
+  // Asks the leader among `members` once, if there is one.
+  void OfferChange(const Indices& members, const Wish& wish) {
+    const int leader = LeaderOf(members);
+    if (leader < 0) return;
+    consensus::MembershipChange change;
+    change.change_id = wish.change_id;
+    change.expected_version =
+        machines_.CoreOf(leader)->configuration().version();
+    change.promote = wish.promote;
+    change.remove = wish.remove;
+    machines_.Change(leader, change);
   }
 
   // Writes at the leader until all of `members` have committed one more record.
@@ -192,6 +230,7 @@ class Site {
       machines_.RunFor(kStep);
       now_ += kStep;
       for (int index = 0; index < size(); ++index) Supervise(index);
+      if (after_step_) after_step_();
       for (const auto& [what, holds] : invariants_) {
         if (wrong_.empty() && !holds()) wrong_ = "it is not true that " + what;
       }
@@ -207,23 +246,15 @@ class Site {
     return absl::StrCat("m", index + 1, ":1");
   }
 
-  struct Wish {
-    std::vector<MemberId> promote = {};
-    std::vector<MemberId> remove = {};
-  };
-  void Change(const Indices& members, const Wish& wish) {
-    consensus::MembershipChange change;
-    change.change_id = random_.Next() | 1;
-    change.promote = wish.promote;
-    change.remove = wish.remove;
+  void Change(const Indices& members, Wish wish) {
+    wish.change_id = random_.Next() | 1;
     Await("a change is done", [&] {
       const int leader = LeaderOf(members);
-      if (leader < 0) return false;
-      const consensus::Core& core = *machines_.CoreOf(leader);
-      if (core.StateOfChange(change.change_id) == consensus::ChangeState::kDone)
+      if (leader >= 0 && machines_.CoreOf(leader)->StateOfChange(
+                             wish.change_id) == consensus::ChangeState::kDone) {
         return true;
-      change.expected_version = core.configuration().version();
-      machines_.Change(leader, change);
+      }
+      OfferChange(members, wish);
       return false;
     });
   }
@@ -249,6 +280,7 @@ class Site {
   std::vector<Flags> flags_;
   std::set<int> may_stop_;
   std::vector<std::pair<std::string, std::function<bool()>>> invariants_;
+  std::function<void()> after_step_;
   std::string wrong_;
   Micros now_ = 0;
   bool orders_foundings_ = true;

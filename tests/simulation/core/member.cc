@@ -84,6 +84,7 @@ absl::Status SimMember::Start() {
   options_.address = spec_.address;
   options_.manifest = spec_.manifest;
   options_.seeds = spec_.seeds;
+  options_.ensemble_to_join = std::exchange(spec_.ensemble_to_join, {});
   options_.fresh_ensemble_id = {world_.random.Next(), world_.random.Next() | 1};
 
   ++life_;
@@ -356,6 +357,11 @@ std::optional<consensus::Refusal> SimMember::OrderFounding() {
   auto refusal = core_->OrderFounding(/*skip_listening=*/false);
   Drain();
   return refusal;
+}
+
+void SimMember::Retire() {
+  core_->Retire(ensemble());
+  Drain();
 }
 
 void SimMember::SetDiskFull(bool full) {

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -62,6 +63,7 @@ struct MemberSpec {
   // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
+  EnsembleId ensemble_to_join = {};  // for the next start only
 };
 
 struct ReadAnswer {
@@ -108,6 +110,14 @@ class SimMember {
       const consensus::MembershipChange& change);
   absl::Status Transfer(MemberId target);
   std::optional<consensus::Refusal> OrderFounding();
+  void Retire();
+
+  // `observer` is called with the state before each record that is applied.
+  using ApplyObserver =
+      std::function<void(const AppliedState&, const consensus::Record&)>;
+  void ObserveApplying(ApplyObserver observer) {
+    apply_observer_ = std::move(observer);
+  }
 
   // --- What is known of it ---------------------------------------------------
   int index() const { return index_; }
@@ -184,6 +194,7 @@ class SimMember {
   consensus::Options options_;
   DiskOptions disk_options_;
   DriverOptions driver_;
+  ApplyObserver apply_observer_;
 
   // The machine.
   Disk disk_;

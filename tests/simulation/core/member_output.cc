@@ -357,6 +357,7 @@ void SimMember::ApplyDue() {
 }
 
 void SimMember::ApplyOne(const Record& record) {
+  if (apply_observer_) apply_observer_(applied_, record);
   applied_.Apply(record);
   const std::string problem = world_.ledger.Reach(ensemble(), applied_);
   if (!problem.empty()) world_.Report("applied_histories", index_, problem);

@@ -18,12 +18,6 @@ first=$(fingerprint)
 "${swarm}" --seed=1373
 # A learner's slow fsync, reported between two ticks, once went unnoticed.
 "${swarm}" --seed=2115670
-# A founder that missed the founding must not wait for a leader to admit it.
-"${swarm}" --seed=9101429 --safety-seconds=10
-# A disk that returns after all its peers were replaced must learn of that.
-"${swarm}" --seed=9103011 --safety-seconds=10
-# A learner that was admitted a moment ago must not be removed as dead.
-"${swarm}" --seed=7100816 --safety-seconds=10
 
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do

@@ -97,6 +97,7 @@ absl::Status WholeMember::Start() {
   options.core.address = spec_.address;
   options.core.manifest = spec_.manifest;
   options.core.seeds = spec_.seeds;
+  options.core.ensemble_to_join = std::exchange(spec_.ensemble_to_join, {});
   options.core.fresh_ensemble_id = {world_.random.Next(),
                                     world_.random.Next() | 1};
   world_.trace.Line(TraceKind::kDisk, index_, {life_},
@@ -149,6 +150,7 @@ absl::Status WholeMember::TakeNewId() {
   const MemberKey successor = {
       SuccessorId(replica().core().key().id, world_.random.Next()),
       Incarnation{world_.random.Next() | 1}};
+  spec_.ensemble_to_join = replica().core().EnsembleToJoin();
   Crash(CrashLoss::kNothing);
   RETURN_IF_ERROR(
       replica::FormatSuccessor(disk_, kDirectory, successor, options_.log)

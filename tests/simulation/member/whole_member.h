@@ -46,6 +46,7 @@ struct WholeMemberSpec {
   // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
+  EnsembleId ensemble_to_join = {};  // for the next start only
 };
 
 struct MemberDriverOptions {
