@@ -42,6 +42,7 @@ if [[ "${5:-}" == --more ]]; then
   run 9 registers,membership reprovision
   run 10 registers,never-back,membership clone,leftover
   ROUND=25s run 11 registers,never-back,membership reverted-disk,removed-member
+  run 14 registers,membership healing
   run 12 registers,membership parent
   run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
   run 13 zookeeper-stalls restart

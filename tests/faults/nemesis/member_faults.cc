@@ -52,6 +52,20 @@ absl::StatusOr<Begun> WipeDisk(Stage& stage, SeededRandom& random) {
       }};
 }
 
+absl::StatusOr<Begun> Heal(Stage& stage, SeededRandom& random) {
+  if (stage.Members().size() < 3) {
+    return absl::FailedPreconditionError(
+        "the others would not be a quorum without it");
+  }
+  ASSIGN_OR_RETURN(const Node victim, KillOne(stage, random));
+  stage.steward.AwaitHealing(victim);
+  RETURN_IF_ERROR(stage.site.Wipe(victim));
+  stage.site.LetHeal(victim);
+  RETURN_IF_ERROR(stage.site.Start(victim));
+  return Begun{.what = absl::StrCat(NameOf(victim),
+                                    " has lost its disk, and is left to heal")};
+}
+
 absl::Status SetBorder(Stage& stage, const std::vector<Node>& inside,
                        const LinkState& state) {
   for (const Node outer : stage.site.Members()) {
@@ -167,6 +181,9 @@ std::vector<Fault> MemberFaults() {
   return {{Of("wiped-disk", 2'000, 5'000),
            "a member starts on an empty disk, is refused and replaced", false,
            WipeDisk},
+          {Of("healing", 5'000, 8'000),
+           "a member starts on an empty disk, and must vote again by itself",
+           false, Heal},
           {Of("reprovision", 5'000, 8'000),
            "any members start on empty disks, perhaps cut off, and later get "
            "their own back",

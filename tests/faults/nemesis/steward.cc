@@ -32,6 +32,7 @@ constexpr absl::Duration kToStop = absl::Seconds(10);
 
 // Otherwise it is the id that a node has taken after it was wiped.
 bool IsNode(uint64_t id) { return id < kLineages; }
+Node NodeOf(uint64_t id) { return static_cast<Node>(id % kLineages); }
 
 // Of a leader that there is, or was.
 uint32_t NewestEpoch(const Site& site) {
@@ -80,6 +81,25 @@ void Steward::Lose(Node member) {
   lost_.insert(member);
 }
 
+void Steward::AwaitHealing(Node member) {
+  whole_ = false;
+  healing_ = member;
+}
+
+bool Steward::IsHealing(const MembersResponse& all) {
+  if (!healing_.has_value()) return false;
+  trouble_ = absl::StrCat(NameOf(*healing_), " has not healed by itself");
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    if (member.voter() && !IsNode(member.id()) &&
+        NodeOf(member.id()) == *healing_) {
+      // The faults know members by their first ids, so a newcomer takes over.
+      Lose(*std::exchange(healing_, std::nullopt));
+      return false;
+    }
+  }
+  return true;
+}
+
 absl::Status Steward::Readdress(Node member) {
   absl::Status status = site_.Readdress(member);
   if (status.ok()) whole_ = false;
@@ -105,7 +125,8 @@ void Steward::Step() {
                             all.status().message());
   } else if (!all->from_leader() || all->joint()) {
     trouble_ = all->joint() ? "a joint configuration" : "no leader";
-  } else if (!RemoveSuccessor(*admin, *all) && !UpdateAddress(*admin, *all)) {
+  } else if (!IsHealing(*all) && !RemoveSuccessor(*admin, *all) &&
+             !UpdateAddress(*admin, *all)) {
     Propose(*admin, *all);
   }
 }
@@ -136,7 +157,7 @@ bool Steward::IsChanging(client::AdminClient& admin) {
 bool Steward::RemoveSuccessor(client::AdminClient& admin,
                               const MembersResponse& all) {
   for (const coord::v1::MemberInfo& member : all.members()) {
-    if (IsNode(member.id())) continue;
+    if (IsNode(member.id()) || member.voter()) continue;
     ChangeMembershipRequest request;
     request.add_remove(member.id());
     Change(admin, std::move(request));
@@ -148,7 +169,7 @@ bool Steward::RemoveSuccessor(client::AdminClient& admin,
 bool Steward::UpdateAddress(client::AdminClient& admin,
                             const MembersResponse& all) {
   for (const coord::v1::MemberInfo& member : all.members()) {
-    const Node node = static_cast<Node>(member.id());
+    const Node node = NodeOf(member.id());
     const std::string address = site_.AddressOf(node);
     if (member.address() == address || lost_.contains(node)) continue;
     ChangeMembershipRequest request;
@@ -166,7 +187,7 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
   std::vector<Node> lost;
   std::set<Node> known;
   for (const coord::v1::MemberInfo& member : all.members()) {
-    const Node node = static_cast<Node>(member.id());
+    const Node node = NodeOf(member.id());
     known.insert(node);
     (lost_.count(node) != 0 ? lost
      : member.voter()       ? voters
@@ -188,7 +209,11 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
     return Change(admin, std::move(request));
   }
   if (!lost.empty()) {
-    request.add_remove(static_cast<uint64_t>(lost.front()));
+    const auto gone = std::ranges::find(
+        all.members(), lost.front(), [](const coord::v1::MemberInfo& member) {
+          return NodeOf(member.id());
+        });
+    request.add_remove(gone->id());
     // In one change, as four voters of whom one is dead would be worse off.
     if (voters.size() < size_ && !learners.empty()) {
       request.add_promote(static_cast<uint64_t>(learners.front()));

@@ -44,6 +44,9 @@ class Steward {
 
   // Its data is gone or damaged. REQUIRES: IsWhole().
   void Lose(Node member);
+  // Its data is gone, and it must vote again without any help. Only then do
+  // later steps replace it. REQUIRES: IsWhole().
+  void AwaitHealing(Node member);
   // Gives it a new address. Later steps update the ensemble's configuration.
   // REQUIRES: IsWhole().
   absl::Status Readdress(Node member);
@@ -71,6 +74,8 @@ class Steward {
  private:
   // True: a change is still under way.
   bool IsChanging(client::AdminClient& admin);
+  // Returns true while the member of AwaitHealing() does not vote yet.
+  bool IsHealing(const coord::v1::MembersResponse& all);
   // True: a learner has joined from an empty disk that is gone again.
   bool RemoveSuccessor(client::AdminClient& admin,
                        const coord::v1::MembersResponse& all);
@@ -87,6 +92,7 @@ class Steward {
   SeededRandom random_;
   Node spared_ = kClients;
   bool whole_ = true;
+  std::optional<Node> healing_;
   std::set<Node> lost_;
   std::set<Node> leaving_;  // somebody was asked to remove it
   std::set<Node> removed_;
