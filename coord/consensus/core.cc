@@ -43,6 +43,10 @@ namespace quorate::consensus {
 namespace {
 
 constexpr int64_t kDiskProbeMs = 2'000;
+// On a disk that is only slow, a write waits for at most this many syncs.
+constexpr int64_t kMostSyncsPerWrite = 6;
+// No slow disk explains a wait of this many times Options::disk_stall_ms.
+constexpr int64_t kMostStallsPerWrite = 10;
 // Long enough for a metrics scrape to see a single sighting.
 constexpr int64_t kConflictShownMs = 60'000;
 
@@ -640,19 +644,38 @@ void Core::FinishPersist() {
 }
 
 // Only a write measures a disk. In a quiet ensemble, rule 12 would judge a
-// learner by an old reading, and a voter would be listed as slow for ever.
+// learner by an old reading, and rule 15 would count on a voter whose disk
+// hangs. The write promises nothing, so no message waits for it.
 void Core::ProbeDisk() {
   if (leader().IsNone() || persists_.oldest_ms().has_value() ||
       now_ms_ - last_persist_ms_ < kDiskProbeMs) {
     return;
   }
-  if (!MayCampaign() || fsync_ms_ > configuration().limits().max_fsync_ms)
-    SaveHardState();
+  const bool is_only_voter = MayCampaign() && Effective().voters().size() == 1;
+  if (!is_only_voter || fsync_ms_ > configuration().limits().max_fsync_ms)
+    output_.hard_state = hard_state_;
 }
 
 bool Core::IsDiskStalled() const {
   return now_ms_ - persists_.oldest_ms().value_or(now_ms_) >
          options_.disk_stall_ms;
+}
+
+bool Core::IsDiskHung() const {
+  return IsDiskStalled() &&
+         now_ms_ - *persists_.oldest_ms() >
+             std::min(kMostSyncsPerWrite * fsync_ms_,
+                      kMostStallsPerWrite * options_.disk_stall_ms);
+}
+
+void Core::ReportMemory(MemberId member, uint64_t max_tree_bytes,
+                        uint64_t tree_bytes) {
+  auto* leader = std::get_if<Leader>(&role_);
+  if (leader == nullptr) return;
+  leader->tree_bytes = tree_bytes;
+  if (member == key().id) leader->own_max_tree_bytes = max_tree_bytes;
+  const auto peer = leader->peers.find(member);
+  if (peer != leader->peers.end()) peer->second.max_tree_bytes = max_tree_bytes;
 }
 
 // The driver cannot report a sync that never ends.

@@ -91,6 +91,10 @@ class Core final : private CoreActions {
   void StorageFailed(const std::string& what);
   // Slowest fsync of late, reported to the leader (rule 12).
   void ReportFsync(int64_t fsync_ms) { fsync_ms_ = fsync_ms; }
+  // For rule 12: the size of the tree, and the largest one that `member` has
+  // memory for, or 0. Only a leader keeps them, and only for its epoch.
+  void ReportMemory(MemberId member, uint64_t max_tree_bytes,
+                    uint64_t tree_bytes);
 
   // While the driver cannot apply what is committed, and has too much of it: a
   // follower acknowledges no further records, so that its leader soon sends no
@@ -200,7 +204,12 @@ class Core final : private CoreActions {
   // The size of the records that wait for this member's disk.
   uint64_t UnsyncedBytes() const;
   int64_t fsync_ms() const { return fsync_ms_; }  // see ReportFsync()
+  // The same, or the time for which a stalled disk has kept a write waiting.
+  int64_t FsyncMs() const;
+  // A write has waited for longer than Options::disk_stall_ms.
   bool IsDiskStalled() const;
+  // It has also waited far longer than this disk's recent syncs took.
+  bool IsDiskHung() const;
   int64_t now_ms() const { return now_ms_; }
   // Options::election_ms, or more after false alarms (election_timeout.h).
   int64_t election_timeout_ms() const { return timeout_.ms(); }
@@ -276,7 +285,6 @@ class Core final : private CoreActions {
   void HandOutCommitted();
   void FinishPersist();
   void ProbeDisk();
-  int64_t FsyncMs() const;
   // This output holds something that a message may have to wait for.
   bool PromisePending() const;
   bool MayCampaign() const;
@@ -370,8 +378,9 @@ class Core final : private CoreActions {
   Zxid applied_;
   int64_t now_ms_ = 0;
   int64_t election_at_ms_ = 0;
-  int fruitless_elections_ = 0;  // since a leader was heard, up to a bound
-  MemberId gone_leader_;         // see PeerGone(); none once it is heard again
+  int64_t last_election_ms_ = 0;  // when it last campaigned or voted
+  int fruitless_elections_ = 0;   // since a leader was heard, up to a bound
+  MemberId gone_leader_;          // see PeerGone(); none once it is heard again
   int64_t fsync_ms_ = 0;
   int64_t last_persist_ms_ = 0;
   int64_t store_commit_at_ms_ = 0;

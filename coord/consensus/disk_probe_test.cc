@@ -53,14 +53,35 @@ TEST(DiskProbeTest, ALearnerKeepsMeasuringItsDisk) {
   EXPECT_EQ(learner.syncs(), 5);
 }
 
-TEST(DiskProbeTest, AVoterMeasuresOnlyWhileItSeemsSlow) {
+TEST(DiskProbeTest, AQuietVoterNoticesThatItsDiskHangs) {
   IdleMember voter(2);
-  voter.core().ReportFsync(1'500);
-  voter.Run(4'000);
-  EXPECT_EQ(voter.syncs(), 2);
   voter.core().ReportFsync(1);
   voter.Run(10'000);
-  EXPECT_EQ(voter.syncs(), 2);
+  EXPECT_EQ(voter.syncs(), 5);
+  EXPECT_FALSE(voter.core().IsDiskHung());
+  voter.Run(4'200, /*disk_works=*/false);
+  EXPECT_TRUE(voter.core().IsDiskHung());
+}
+
+TEST(DiskProbeTest, ASlowDiskGetsMoreTimeButNotWithoutEnd) {
+  IdleMember voter(2);
+  voter.core().ReportFsync(60'000);
+  voter.Run(20'000, /*disk_works=*/false);
+  EXPECT_TRUE(voter.core().IsDiskStalled());
+  EXPECT_FALSE(voter.core().IsDiskHung());
+  voter.Run(3'000, /*disk_works=*/false);
+  EXPECT_TRUE(voter.core().IsDiskHung());
+}
+
+TEST(DiskProbeTest, TheOnlyVoterLeavesAFastDiskAlone) {
+  Core core(OptionsOf(1), MemberDisk(1, 1), 1);
+  for (int i = 0; i < 5; ++i) {
+    core.Tick(1'000);
+    Settle(core);
+  }
+  ASSERT_TRUE(core.IsLeader());
+  core.Tick(10'000);
+  EXPECT_EQ(core.TakeOutput().persist_id, 0u);
 }
 
 TEST(DiskProbeTest, ASyncThatNeverEndsIsReported) {

@@ -29,8 +29,13 @@
 namespace quorate::consensus {
 namespace {
 
-// Of the patience with an election.
-constexpr int kMostDoublings = 2;
+// How often the wait for an election doubles: after any failure, and in all.
+constexpr int kFreeDoublings = 2;
+constexpr int kMostDoublings = 4;
+// The candidate's sync and the voter's, each of which may wait for another one.
+constexpr int64_t kSyncsPerElection = 4;
+// A longer sync was a stall, and says nothing about the next one.
+constexpr int64_t kLongestSyncMs = 5'000;
 
 }  // namespace
 
@@ -39,13 +44,21 @@ void Core::ResetElectionTimer() {
                                               2 * options_.election_ms - 1);
 }
 
-// An election takes two syncs, one after the other. On disks or links that are
-// so slow that it has failed for that, the next one has more time.
+// An election takes two syncs, one after the other. This member knows only its
+// own disk, so the wait also doubles after each failure. Split votes fail
+// quickly, and must not make it long.
 void Core::AwaitElection() {
-  const int64_t patience_ms =
-      std::max(timeout_.ms(), options_.election_ms << fruitless_elections_);
-  election_at_ms_ = now_ms_ + random_.Between(patience_ms, 2 * patience_ms - 1);
-  fruitless_elections_ = std::min(fruitless_elections_ + 1, kMostDoublings);
+  const int64_t doubled_ms = options_.election_ms << fruitless_elections_;
+  const int64_t wait_ms = std::max(timeout_.ms(), doubled_ms);
+  const int64_t sync_ms = fsync_ms_ <= kLongestSyncMs ? fsync_ms_ : 0;
+  election_at_ms_ = now_ms_ + kSyncsPerElection * sync_ms +
+                    random_.Between(wait_ms, 2 * wait_ms - 1);
+  const bool last_timed_out = now_ms_ - last_election_ms_ >= doubled_ms / 2;
+  if (fruitless_elections_ <
+      (last_timed_out ? kMostDoublings : kFreeDoublings)) {
+    ++fruitless_elections_;
+  }
+  last_election_ms_ = now_ms_;
 }
 
 void Core::AdaptTimeout() {
@@ -165,7 +178,13 @@ void Core::DecideCampaign() {
                                 : MajorityVote(Effective().voters(), vote);
   // After a split vote, the rivals' next pre-votes cross and break the tie. A
   // lost pre-vote would only be lost again, so it waits for the timer.
-  if (result == VoteResult::kLost && !candidate.pre) return CampaignOrAsk();
+  if (result == VoteResult::kLost && !candidate.pre) {
+    const int64_t took_ms = now_ms_ - candidate.since_ms;
+    if (took_ms <= options_.heartbeat_ms) return CampaignOrAsk();
+    // On slow disks, a rival may be about to win. A higher epoch would depose
+    // it, and that can repeat for minutes.
+    election_at_ms_ = std::min(election_at_ms_, now_ms_ + took_ms);
+  }
   if (result != VoteResult::kWon) return;
   if (candidate.pre) {
     // In just the epoch that was asked for.

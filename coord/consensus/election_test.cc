@@ -237,5 +237,23 @@ TEST(ElectionTimeoutTest, GrowsOnlyForFalseAlarmsAndWithinItsBound) {
   }
 }
 
+TEST(SlowElectionTest, ALoserGivesItsRivalTimeToWin) {
+  Core core(OptionsOf(1), MemberDisk(1, 5), 1);
+  core.ReportFsync(1'000);
+  core.Tick(1'000);
+  for (const uint64_t id : {2, 3}) {
+    core.Step(From(id, 1, kEnsemble, PreVoteReply{1, true, 0}));
+  }
+  Settle(core);
+  core.Tick(2'000);
+  for (const uint64_t id : {2, 3, 4}) {
+    core.Step(From(id, 1, kEnsemble, VoteReply{1, false, 1}));
+  }
+  core.Tick(1'900);
+  EXPECT_FALSE(std::get<Candidate>(core.role()).pre);
+  core.Tick(100);
+  EXPECT_TRUE(std::get<Candidate>(core.role()).pre);
+}
+
 }  // namespace
 }  // namespace quorate::consensus

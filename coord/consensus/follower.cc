@@ -244,7 +244,7 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
   FollowCommit(follower, heartbeat.commit);
   HeartbeatAck ack = {epoch(),          heartbeat.read_round, heartbeat.sent_ms,
                       follower.matched, AckZxid(follower),    FsyncMs(),
-                      profile()};
+                      profile(),        IsDiskHung()};
   // It promises the epoch alone, and must not wait for pieces of a snapshot:
   // without it the leader gives up.
   if (persists_.durable_epoch() >= epoch()) {

@@ -139,6 +139,7 @@ struct HeartbeatAck {
   Zxid durable;   // as in Ack
   int64_t fsync_ms = 0;  // slowest fsync of late, as the follower's driver saw
   Profile profile = {};
+  bool disk_hung = false;  // see Core::IsDiskHung(); release 0.5.0 sends false
 };
 // Anyone to a leader of an epoch that is over for the sender.
 struct StaleEpoch {

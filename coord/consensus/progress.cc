@@ -73,6 +73,8 @@ MemberFacts Progress::Facts(const LogView& log) const {
     facts.inflight_bytes = log.BytesAfter(expected);
   }
   facts.fsync_ms = fsync_ms;
+  facts.disk_hung = disk_hung;
+  facts.max_tree_bytes = max_tree_bytes;
   facts.is_observer = profile.has_value() && profile->is_observer;
   return facts;
 }

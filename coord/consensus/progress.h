@@ -73,6 +73,8 @@ struct Progress {
   std::optional<int64_t> proven_since_ms;
   std::optional<int64_t> voter_since_ms;
   int64_t fsync_ms = 0;
+  bool disk_hung = false;
+  uint64_t max_tree_bytes = 0;
   int64_t answered_ms = 0;  // when the newest answered heartbeat was sent
   LinkTimer link;
 

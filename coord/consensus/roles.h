@@ -114,6 +114,9 @@ struct Leader {
   UnconfirmedChanges unconfirmed;
   AutopilotState autopilot{/*now_ms=*/0};
   std::optional<int64_t> own_voter_since_ms;  // nothing: it has no vote
+  // See Core::ReportMemory().
+  uint64_t tree_bytes = 0;
+  uint64_t own_max_tree_bytes = 0;
   PendingHandOver hand_over;
   // Version of the configuration whose removed members have been told.
   uint64_t told_version = 0;

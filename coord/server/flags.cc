@@ -189,7 +189,8 @@ void AddTuningFlags(ServerFlags& line, Settings& settings) {
   line.AddNumber("--disk-stall-ms",
                  {&replica.core.disk_stall_ms, 10, kMaxFlagMs},
                  "A leader whose disk stalls for this long transfers "
-                 "leadership, if the other voters form a quorum without it.");
+                 "leadership, if the other voters form a quorum without it. "
+                 "Any voter whose disk hangs for this long counts as down.");
   line.AddNumber("--min-session-ms", {&replica.min_session_ms, 10, kMaxFlagMs},
                  "Shortest session timeout granted to a client.");
   line.AddNumber("--max-session-ms", {&replica.max_session_ms, 10, kMaxFlagMs},

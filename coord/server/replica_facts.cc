@@ -21,7 +21,7 @@ namespace {
 using consensus::AdmissionFacts;
 using consensus::MemberFacts;
 
-// The voters in contact beyond a majority, on one side of a configuration.
+// The voters that are up beyond a majority, on one side of a configuration.
 int64_t SpareVoters(const AdmissionFacts& seen,
                     bool consensus::Member::* side) {
   size_t voters = 0;
@@ -29,7 +29,7 @@ int64_t SpareVoters(const AdmissionFacts& seen,
   for (const MemberFacts& member : seen.members) {
     if (!(seen.configuration->Find(member.key)->*side)) continue;
     ++voters;
-    if (IsInContact(member, seen.configuration->limits(), seen.now_ms)) {
+    if (IsUp(member, seen.configuration->limits(), seen.now_ms)) {
       ++in_contact;
     }
   }

@@ -1,5 +1,8 @@
 #include "coord/consensus/leader/hand_over.h"
 
+#include <algorithm>
+#include <cstdint>
+
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
@@ -9,6 +12,27 @@
 #include "coord/consensus/progress.h"
 
 namespace quorate::consensus {
+namespace {
+
+// A stalled leader hands over only to voters whose disks are this many times
+// faster. Otherwise leadership would go round while all disks are slow.
+constexpr int64_t kFasterDiskFactor = 8;
+
+// The time that a write may need on the heir's disk, behind those that wait.
+int64_t HeirWriteMs(const Progress& heir) {
+  constexpr int64_t kSyncs = 6;
+  constexpr int64_t kMaxSyncMs = 5'000;
+  return kSyncs * std::clamp<int64_t>(heir.fsync_ms, 0, kMaxSyncMs);
+}
+
+// Whether the member's records have to come from the leader's disk.
+bool WaitsForLeadersDisk(const Progress& peer) {
+  return peer.state == Progress::State::kSendingOldLog ||
+         peer.state == Progress::State::kSnapshotDue ||
+         peer.state == Progress::State::kSnapshotting;
+}
+
+}  // namespace
 
 absl::Status HandOver::Request(MemberId target) {
   if (target.IsNone()) target = FurthestVoter();
@@ -23,7 +47,9 @@ absl::Status HandOver::Request(MemberId target) {
 }
 
 void HandOver::Begin(MemberId target) {
-  leader_.hand_over.Begin(target, core_.now_ms() + core_.options().election_ms);
+  leader_.hand_over.Begin(target, core_.now_ms(),
+                          core_.now_ms() + core_.options().election_ms +
+                              HeirWriteMs(leader_.peers.at(target)));
   actions_.Emit({EventKind::kTransfer, target, Rule::kNone, core_.epoch(),
                  core_.log().last()});
   Tick();
@@ -39,9 +65,8 @@ void HandOver::Tick() {
     return;
   }
   const auto peer = leader_.peers.find(leader_.hand_over.target());
-  if (peer == leader_.peers.end() ||
-      leader_.hand_over.HasExpired(core_.now_ms())) {
-    leader_.hand_over.Cancel();  // It is gone or too slow.
+  if (peer == leader_.peers.end() || HasFailed(peer->second)) {
+    leader_.hand_over.Cancel();
     return;
   }
   if (peer->second.match != core_.log().last() &&
@@ -49,26 +74,39 @@ void HandOver::Tick() {
     return;
   }
   // The heir would wait for this member's vote as long as for its disk.
-  if (stalled && !OthersCanElect(core_.log().last())) return;
+  if (core_.IsDiskHung() && !OthersCanElect(core_.log().last())) return;
+  if (!leader_.hand_over.IsOrdered()) {
+    // A proposal would make the heir's log too short, so the pause lasts until
+    // its vote is durable.
+    leader_.hand_over.MarkOrdered(
+        core_.now_ms() + core_.options().election_ms +
+        std::max(core_.options().disk_stall_ms, HeirWriteMs(peer->second)));
+  }
   actions_.SendTo(peer->first, peer->second.address,
                   TransferNow{core_.epoch()});
 }
 
-// Whether the voters in contact whose votes need not wait for a disk are a
-// quorum without this one. Those are the ones that have `zxid`, and those that
-// wait for a snapshot, which this leader may never be able to write. The latter
-// are always a minority, so some member of the quorum has `zxid`.
+// The heir is too slow, its disk hangs, or it has fallen silent.
+bool HandOver::HasFailed(const Progress& heir) const {
+  const int64_t heard_ms =
+      std::max(heir.last_heard_ms.value_or(0), leader_.hand_over.since_ms());
+  return leader_.hand_over.HasExpired(core_.now_ms()) || heir.disk_hung ||
+         core_.now_ms() - heard_ms >= core_.election_timeout_ms();
+}
+
+// Whether the voters in contact whose disks are much faster than this one's are
+// a quorum without it. Each must have `zxid`, or wait for records that this
+// leader may never be able to read. The latter are always a minority, so some
+// member of the quorum has `zxid`.
 bool HandOver::OthersCanElect(Zxid zxid) const {
   return core_.Effective().HasQuorum([&](MemberId id) {
     const auto found = leader_.peers.find(id);
     if (found == leader_.peers.end()) return false;
     const Progress& peer = found->second;
-    const bool is_free =
-        peer.match >= zxid || (peer.state == Progress::State::kSnapshotDue &&
-                               peer.fsync_ms <= core_.options().disk_stall_ms);
-    return is_free &&
-           IsInContact(peer.Facts(core_.log()), core_.configuration().limits(),
-                       core_.now_ms());
+    const bool is_free = (peer.match >= zxid || WaitsForLeadersDisk(peer)) &&
+                         peer.fsync_ms <= core_.FsyncMs() / kFasterDiskFactor;
+    return is_free && IsUp(peer.Facts(core_.log()),
+                           core_.configuration().limits(), core_.now_ms());
   });
 }
 
@@ -79,7 +117,7 @@ MemberId HandOver::FurthestVoter() const {
   for (const auto& [id, peer] : leader_.peers) {
     const Member* member = core_.configuration().Find(id);
     if (member == nullptr || !member->voter) continue;
-    if (!IsInContact(peer.Facts(core_.log()), limits, core_.now_ms())) continue;
+    if (!IsUp(peer.Facts(core_.log()), limits, core_.now_ms())) continue;
     // Among equals, take the next id after this one. Leadership then goes round
     // if several members hand over because they are still loading.
     const bool is_next =

@@ -25,6 +25,7 @@ class HandOver {
 
  private:
   void Begin(MemberId target);
+  bool HasFailed(const Progress& heir) const;
   bool OthersCanElect(Zxid zxid) const;
   MemberId FurthestVoter() const;
 

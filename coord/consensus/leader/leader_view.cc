@@ -80,6 +80,7 @@ AdmissionFacts LeaderView::Facts() const {
   facts.now_ms = core_.now_ms();
   facts.leader = core_.key().id;
   facts.leader_address = core_.options().address;
+  facts.tree_bytes = leader_.tree_bytes;
   facts.leader_since_ms = leader_.since_ms;
   facts.last_promotion_ms = leader_.last_promotion_ms;
   facts.last_auto_removal_ms = leader_.autopilot.last_removal_ms();
@@ -91,7 +92,9 @@ AdmissionFacts LeaderView::Facts() const {
       own.last_heard_ms = core_.now_ms();
       own.heard_since_ms = leader_.since_ms;
       own.voter_since_ms = leader_.own_voter_since_ms;
-      own.fsync_ms = core_.fsync_ms();
+      own.fsync_ms = core_.FsyncMs();
+      own.disk_hung = core_.IsDiskHung();
+      own.max_tree_bytes = leader_.own_max_tree_bytes;
       facts.members.push_back(own);
     } else {
       facts.members.push_back(leader_.peers.at(member.id).Facts(core_.log()));

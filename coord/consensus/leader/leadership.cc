@@ -144,7 +144,9 @@ void Leadership::TakeAck(Progress& peer, Zxid acked) {
   if (!core_.log().Contains(acked) && acked > core_.log().base()) return;
   peer.match = acked;
   peer.received = std::max(peer.received, acked);
+  const MemberId sender = peer.key.id;  // A commit may remove the peer.
   AdvanceCommit();
+  if (leader_.hand_over.target() == sender) Use<HandOver>().Tick();
 }
 
 void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
@@ -154,6 +156,7 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
     peer->answered_ms = ack.sent_ms;
     peer->link.ObserveRoundTrip(core_.now_ms() - ack.sent_ms);
     peer->fsync_ms = ack.fsync_ms;
+    peer->disk_hung = ack.disk_hung;
     peer->profile = ack.profile;
     // The next answer may replace this one before a tick has seen it.
     if (ack.fsync_ms > core_.configuration().limits().max_fsync_ms) {
@@ -203,6 +206,8 @@ void Leadership::Handle(const Envelope& envelope, const StaleEpoch& stale) {
   if (stale.accepted_epoch <= core_.epoch()) return;
   const bool is_member = PeerOf(envelope, stale.epoch) != nullptr;
   if (!is_member && On(Guard::kRule19NoDisturbance)) return;
+  // The heir's campaign has begun, and its Vote waits for its disk.
+  if (leader_.hand_over.IsOrdered()) return;
   actions_.MoveToFreshEpoch(stale.accepted_epoch);
 }
 

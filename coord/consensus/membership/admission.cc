@@ -36,9 +36,9 @@ constexpr RuleCheck kFirst[] = {CheckNoResurrection, CheckOneAtATime,
 // and only if there is none, of the first that refuses: who is told to wait for
 // one rule while another one stays in the way waits in vain.
 constexpr RuleCheck kRest[] = {
-    CheckExpectedVersion, CheckBoundedJoining,   CheckAllProven,
-    CheckStability,       CheckSeasonedMajority, CheckLiveQuorum,
-    CheckCarefulRemoval,  CheckAutomaticRemoval,
+    CheckExpectedVersion, CheckBoundedJoining, CheckMemory,
+    CheckAllProven,       CheckStability,      CheckSeasonedMajority,
+    CheckLiveQuorum,      CheckCarefulRemoval, CheckAutomaticRemoval,
 };
 
 AdmissionDecision Refuse(Refusal refusal) {
@@ -190,6 +190,19 @@ bool IsInContact(const MemberFacts& member, const Limits& limits,
                  int64_t now_ms) {
   return member.last_heard_ms.has_value() &&
          now_ms - *member.last_heard_ms <= limits.contact_ms;
+}
+
+bool IsUp(const MemberFacts& member, const Limits& limits, int64_t now_ms) {
+  return IsInContact(member, limits, now_ms) && !member.disk_hung;
+}
+
+bool CanHoldTree(const MemberFacts& learner, const AdmissionFacts& facts) {
+  const uint64_t limit = learner.max_tree_bytes;
+  if (limit == 0 || limit >= facts.tree_bytes) return true;
+  return std::ranges::any_of(facts.members, [&](const MemberFacts& other) {
+    return facts.configuration->IsVoter(other.key) &&
+           other.max_tree_bytes != 0 && other.max_tree_bytes <= limit;
+  });
 }
 
 std::optional<int64_t> SeasonedAtMs(const MemberFacts& member,

@@ -45,6 +45,9 @@ struct MemberFacts {
   // The part of the lag that is too recent to be acknowledged (link_timer.h).
   uint64_t inflight_records = 0;
   uint64_t inflight_bytes = 0;
+  bool disk_hung = false;  // see Core::IsDiskHung()
+  // The largest tree that it has memory for; 0 if unlimited or unknown.
+  uint64_t max_tree_bytes = 0;
 
   uint64_t OverdueRecords() const {
     return lag_records - std::min(lag_records, inflight_records);
@@ -74,6 +77,7 @@ struct AdmissionFacts {
   // configured one if it was started elsewhere.
   MemberId leader;
   std::string leader_address;
+  uint64_t tree_bytes = 0;  // the memory that the tree takes now
 };
 
 struct AdmissionDecision {
@@ -120,6 +124,14 @@ std::optional<int64_t> SeasonedAtMs(const MemberFacts& member,
 // Rule 15's word: heard from within contact_ms.
 bool IsInContact(const MemberFacts& member, const Limits& limits,
                  int64_t now_ms);
+
+// Rule 15: it is in contact and its disk does not hang, so a quorum can count
+// on it.
+bool IsUp(const MemberFacts& member, const Limits& limits, int64_t now_ms);
+
+// Rule 12: whether the learner has memory for the tree, or at least as much as
+// some voter has.
+bool CanHoldTree(const MemberFacts& learner, const AdmissionFacts& facts);
 
 // Rule 17's word: not heard from for dead_ms, counted at the earliest from the
 // start of this leader's reign.

@@ -225,6 +225,17 @@ bool AdmissionCase::KeepsQuorum(absl::FunctionRef<bool(MemberId)> alive) const {
          (is_first_growth || HasMajority(resulting_voters, counts));
 }
 
+std::string DescribeHungDisks(const AdmissionFacts& facts) {
+  std::string text;
+  for (const MemberFacts& member : facts.members) {
+    if (member.disk_hung && facts.configuration->IsVoter(member.key)) {
+      absl::StrAppend(&text, "; voter ", ToString(member.key.id),
+                      " counts as down, because its disk is hung or full");
+    }
+  }
+  return text;
+}
+
 std::optional<Refusal> CheckNoResurrection(const AdmissionCase& c) {
   const absl::Status status = c.present.CheckIdentities(c.change);
   if (status.ok()) return std::nullopt;
@@ -308,6 +319,27 @@ std::optional<Refusal> CheckBoundedJoining(const AdmissionCase& c) {
   return refusal;
 }
 
+std::optional<Refusal> CheckMemory(const AdmissionCase& c) {
+  // When the leader replaces a lost voter, the quorum matters more.
+  if (c.change.automatic && !c.change.remove.empty()) return std::nullopt;
+  for (MemberId id : c.change.promote) {
+    const MemberFacts& learner = c.Facts(id);
+    if (CanHoldTree(learner, c.facts)) continue;
+    return Refusal{
+        Rule::kProvenLearner,
+        absl::StrCat("the tree takes ", c.facts.tree_bytes,
+                     " bytes of memory, and --max-tree-bytes of learner ",
+                     ToString(id), " is ", learner.max_tree_bytes,
+                     ", so it would make every create fail; restart it with "
+                     "more memory, or delete znodes"),
+        {{"member", static_cast<int64_t>(id.value)},
+         {"tree_bytes", static_cast<int64_t>(c.facts.tree_bytes)},
+         {"max_tree_bytes", static_cast<int64_t>(learner.max_tree_bytes)}},
+        {}};
+  }
+  return std::nullopt;
+}
+
 std::optional<Refusal> CheckAllProven(const AdmissionCase& c) {
   for (MemberId id : c.change.promote) {
     std::optional<Refusal> refusal =
@@ -374,8 +406,7 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
   if (!On(Guard::kRule15LiveQuorum)) return std::nullopt;
   if (!c.changes_voters && !c.moves_voter) return std::nullopt;
   const auto heard = [&](MemberId id) {
-    return !c.Promotes(id) &&
-           IsInContact(c.Facts(id), c.limits, c.facts.now_ms);
+    return !c.Promotes(id) && IsUp(c.Facts(id), c.limits, c.facts.now_ms);
   };
   const std::vector<MemberId>& present = c.present.voters();
   if (c.KeepsQuorum(heard)) return std::nullopt;
@@ -393,7 +424,8 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
         "be a quorum: ",
         others, " are in contact and ", Needed(present), " are needed; first ",
         present.size() == 2 ? "add a third voter"
-                            : "restart the voters that are down");
+                            : "restart the voters that are down",
+        DescribeHungDisks(c.facts));
     return refusal;
   }
   refusal.numbers = {
@@ -410,7 +442,8 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
       c.resulting_voters.size(), " resulting voters are in contact and ",
       Needed(c.resulting_voters), " are needed; of the ", present.size(),
       " current voters, ", refusal.numbers[3].second, " are in contact and ",
-      Needed(present), " are needed; first restart the voters that are down");
+      Needed(present), " are needed; first restart the voters that are down",
+      DescribeHungDisks(c.facts));
   return refusal;
 }
 

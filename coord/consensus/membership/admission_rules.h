@@ -8,6 +8,7 @@
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_ADMISSION_RULES_H_
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -46,11 +47,15 @@ struct AdmissionCase {
   bool is_first_growth;
 };
 
+// The end of a refusal by rule 15: one clause for each voter whose disk hangs.
+std::string DescribeHungDisks(const AdmissionFacts& facts);
+
 std::optional<Refusal> CheckNoResurrection(const AdmissionCase& c);    // 5
 std::optional<Refusal> CheckOneAtATime(const AdmissionCase& c);        // 7
 std::optional<Refusal> CheckSettledLeader(const AdmissionCase& c);     // 8
 std::optional<Refusal> CheckExpectedVersion(const AdmissionCase& c);   // 11
 std::optional<Refusal> CheckBoundedJoining(const AdmissionCase& c);    // 16
+std::optional<Refusal> CheckMemory(const AdmissionCase& c);            // 12
 std::optional<Refusal> CheckAllProven(const AdmissionCase& c);         // 12
 std::optional<Refusal> CheckStability(const AdmissionCase& c);         // 13
 std::optional<Refusal> CheckSeasonedMajority(const AdmissionCase& c);  // 14

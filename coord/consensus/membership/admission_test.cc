@@ -558,5 +558,32 @@ TEST(AdmissionDeathTest, NeedsFactsOnEveryMember) {
   EXPECT_DEATH(DecideAdmission(Promote(c, {9}), facts), "check failed");
 }
 
+TEST(AdmissionDiskTest, AVoterWhoseDiskHangsCountsAsDown) {
+  const Configuration present = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(present);
+  FactsOf(facts, 3).disk_hung = true;
+  ExpectRefusedForGood(Remove(present, {2}), facts, Rule::kLiveQuorum);
+  ExpectAccepted(Remove(present, {3}), facts);
+}
+
+TEST(AdmissionMemoryTest, ALearnerMustHoldTheTree) {
+  const Configuration present = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(present);
+  facts.tree_bytes = 5'000;
+  FactsOf(facts, 7).max_tree_bytes = 4'999;
+  const MembershipChange promotion = Promote(present, {7});
+  MembershipChange replacement = promotion;
+  replacement.remove = {MemberId{3}};
+  ExpectRefusedForGood(promotion, facts, Rule::kProvenLearner);
+  ExpectRefusedForGood(replacement, facts, Rule::kProvenLearner);
+  EXPECT_EQ(NumberOf(RefusalOf(promotion, facts), "tree_bytes"), 5'000);
+  EXPECT_EQ(NumberOf(RefusalOf(promotion, facts), "max_tree_bytes"), 4'999);
+  facts.tree_bytes = 4'999;
+  ExpectAccepted(promotion, facts);
+  facts.tree_bytes = 5'000;
+  FactsOf(facts, 2).max_tree_bytes = 4'999;  // The limit would not fall.
+  ExpectAccepted(promotion, facts);
+}
+
 }  // namespace
 }  // namespace quorate::consensus

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <optional>
+#include <tuple>
 
 #include "coord/base/ids.h"
 #include "coord/consensus/guard.h"
@@ -16,11 +16,13 @@ namespace quorate::consensus {
 namespace {
 
 // The learner that has been fit for the longest time, or else an unfit one;
-// none: there is no learner. A learner at a lost voter's address is kept for
-// that voter's replacement.
+// none: there is no learner. Those that can hold the tree go first. A learner
+// at a lost voter's address is kept for that voter's replacement.
 MemberId BestLearner(const AdmissionFacts& facts, bool replaces) {
-  const auto fit_since_ms = [](const MemberFacts& member) {
-    return member.proven_since_ms.value_or(std::numeric_limits<int64_t>::max());
+  const auto rank = [&](const MemberFacts& member) {
+    return std::tuple(!member.proven_since_ms.has_value(),
+                      !CanHoldTree(member, facts),
+                      member.proven_since_ms.value_or(0));
   };
   const MemberFacts* best = nullptr;
   for (const MemberFacts& member : facts.members) {
@@ -29,7 +31,7 @@ MemberId BestLearner(const AdmissionFacts& facts, bool replaces) {
     if (!replaces && DisplacedVoter(*facts.configuration, *known) != nullptr) {
       continue;
     }
-    if (best == nullptr || fit_since_ms(member) < fit_since_ms(*best)) {
+    if (best == nullptr || rank(member) < rank(*best)) {
       best = &member;
     }
   }

@@ -287,5 +287,16 @@ TEST(AutopilotTest, IsNeverBolderThanTheRules) {
   EXPECT_GT(replacements, 20);
 }
 
+TEST(AutopilotTest, TakesALearnerWithTooLittleMemoryOnlyToHeal) {
+  AdmissionFacts facts = Healthy(WithLearners({1, 2, 3}, {4, 5}, Automatic()));
+  facts.tree_bytes = 5'000;
+  FactsOf(facts, 4).max_tree_bytes = 1'000;
+  EXPECT_EQ(Choose(facts), (Chosen{5, 0}));
+  FactsOf(facts, 5).max_tree_bytes = 1'000;
+  EXPECT_EQ(Choose(facts), std::nullopt);
+  Silence(facts, 3, 20'000);
+  EXPECT_EQ(Choose(facts), (Chosen{4, 3}));
+}
+
 }  // namespace
 }  // namespace quorate::consensus

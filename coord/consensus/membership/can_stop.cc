@@ -10,6 +10,7 @@
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/admission_rules.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/quorum.h"
@@ -90,7 +91,8 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
     refusal.retry_after_ms = limits.contact_ms;
   } else {
     refusal.reason =
-        absl::StrCat(counted, "; first restart the voters that are down");
+        absl::StrCat(counted, "; first restart the voters that are down",
+                     DescribeHungDisks(facts));
   }
   return refusal;
 }
@@ -108,8 +110,7 @@ std::optional<Refusal> CheckCanStop(MemberId id, const AdmissionFacts& facts) {
   }
   const Limits& limits = present.limits();
   const auto in_contact = [&](MemberId other) {
-    return other != id &&
-           IsInContact(FactsOf(facts, other), limits, facts.now_ms);
+    return other != id && IsUp(FactsOf(facts, other), limits, facts.now_ms);
   };
   const auto fit = [&](MemberId other) {
     return in_contact(other) && KeepsUp(FactsOf(facts, other), limits);

@@ -6,6 +6,7 @@
 // contact and lack no more than rule 12 lets a learner lack hold a quorum of
 // the configuration, of each side by itself. One that is far behind counts as
 // down, too: with it alone, commits would stand still until it had caught up.
+// So does one whose disk hangs, even if it lacks nothing yet.
 // An ensemble of one or two voters has nobody to spare.
 //
 // The answer holds for this member alone, and is not remembered: a question is

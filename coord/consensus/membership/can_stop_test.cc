@@ -131,5 +131,12 @@ TEST(CanStopTest, AgreesWithCountingHeads) {
   }
 }
 
+TEST(CanStopTest, AVoterWhoseDiskHangsCountsAsDown) {
+  AdmissionFacts facts = Healthy(Founded({1, 2, 3}));
+  FactsOf(facts, 3).disk_hung = true;
+  EXPECT_EQ(InTheWay(2, facts), Rule::kLiveQuorum);
+  EXPECT_EQ(InTheWay(3, facts), Rule::kNone);
+}
+
 }  // namespace
 }  // namespace quorate::consensus

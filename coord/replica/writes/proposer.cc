@@ -417,6 +417,8 @@ absl::Status Proposer::Move(const AttachSession& attach) {
 void Proposer::OnReport(MemberId member, const MemberReport& report) {
   directory_.Add(member, report, core_.now_ms());
   tree_limit_ = directory_.TreeLimit(core_.configuration());
+  core_.ReportMemory(member, report.max_tree_bytes,
+                     state_.tree().FootprintBytes());
   // No earlier release can read a configuration with another limit.
   all_read_large_znodes_ =
       core_.configuration().limits().max_znode_bytes !=

@@ -204,7 +204,8 @@ absl::StatusOr<Message> Take(const v1::HeartbeatAck& m) {
                               .received = Zxid::FromValue(m.received()),
                               .durable = Zxid::FromValue(m.durable()),
                               .fsync_ms = m.fsync_ms(),
-                              .profile = TakeProfile(m.profile())});
+                              .profile = TakeProfile(m.profile()),
+                              .disk_hung = m.disk_hung()});
 }
 absl::StatusOr<Message> Take(const v1::StaleEpoch& m) {
   return Message(consensus::StaleEpoch{.epoch = m.epoch(),

@@ -146,6 +146,7 @@ struct Putter {
     out.set_received(m.received.value());
     out.set_durable(m.durable.value());
     out.set_fsync_ms(m.fsync_ms);
+    out.set_disk_hung(m.disk_hung);
     PutProfile(m.profile, *out.mutable_profile());
   }
   void operator()(const consensus::StaleEpoch& m) {

@@ -244,7 +244,8 @@ class Maker {
                                        .received = AnyZxid(),
                                        .durable = AnyZxid(),
                                        .fsync_ms = I64(),
-                                       .profile = AnyProfile()};
+                                       .profile = AnyProfile(),
+                                       .disk_hung = random_.Below(2) == 0};
       default:
         return consensus::StaleEpoch{.epoch = U32(), .accepted_epoch = U32()};
     }
