@@ -115,5 +115,67 @@ TEST_P(StalledDiskTest, WhatWaitsForTheDiskIsBounded) {
             harness.member(healthy).state().digest());
 }
 
+// The parameter says whether the client is one of ZooKeeper's.
+using SharedStallTest = testing::TestWithParam<bool>;
+
+INSTANTIATE_TEST_SUITE_P(Fenced, SharedStallTest, testing::Bool());
+
+TEST_P(SharedStallTest, AClientThatKeepsReconnectingKeepsItsSession) {
+  Options options;
+  options.zookeeper_address = "host:2181";
+  Harness harness(3, options);
+  const int leader = harness.Elect();
+  harness.Advance(1'500);
+  Hello hello;
+  hello.password = "0123456789abcdef";
+  hello.timeout_ms = 3'000;
+  hello.fenced = GetParam();
+  ConnectionId client = harness.Connect(leader, hello);
+  harness.Settle();
+  hello.session = harness.SessionOf(client);
+
+  for (int member = 1; member <= 3; ++member) harness.HoldDisk(member);
+  harness.Write(client, 1, CreateOf("/a"));
+  harness.Settle();
+  for (int member = 1; member <= 3; ++member) {
+    harness.Disconnect(client);
+    client = harness.Connect(member, hello);
+    harness.Advance(5'000);
+  }
+  for (int member = 1; member <= 3; ++member) harness.LetDiskGo(member);
+  harness.Advance(1'000);
+  EXPECT_TRUE(harness.WelcomeOf(client).has_value());
+  EXPECT_TRUE(harness.member(leader).state().sessions().Has(hello.session));
+}
+
+TEST(HandOverTest, BeginsWithTheAcknowledgementOfTheHeir) {
+  Harness harness(3);
+  const int leader = harness.Elect();
+  const int heir = harness.Follower();
+  harness.HoldDisk(heir);
+  harness.Call(leader, WriteRequest{.body = CreateOf("/a")});
+  harness.Settle();
+  ASSERT_TRUE(harness.member(leader)
+                  .TransferLeadership({static_cast<uint64_t>(heir)})
+                  .ok());
+  harness.LetDiskGo(heir);
+  harness.Settle();  // without a tick
+  EXPECT_TRUE(harness.member(heir).core().IsLeader());
+}
+
+TEST(HandOverTest, TheLeaderResumesIfTheDiskOfTheHeirHangs) {
+  Harness harness(3);
+  const int leader = harness.Elect();
+  const int heir = harness.Follower();
+  harness.HoldDisk(heir);
+  ASSERT_TRUE(harness.member(leader)
+                  .TransferLeadership({static_cast<uint64_t>(heir)})
+                  .ok());
+  const ConnectionId call =
+      harness.Call(leader, WriteRequest{.body = CreateOf("/a")});
+  harness.Advance(4'000);
+  EXPECT_TRUE(harness.LastReply(call).status.ok());
+}
+
 }  // namespace
 }  // namespace quorate::replica

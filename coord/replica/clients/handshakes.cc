@@ -166,8 +166,9 @@ void Handshakes::Advance(Connection& connection) {
       return AskForSession(connection);
     case Connection::State::kAttached:
       if (member_.state().applied() >= connection.serve_at)
-        WelcomeOrClose(connection);
-      return;
+        return WelcomeOrClose(connection);
+      // The client can send no ping before Welcome, which waits for the disks.
+      return connections_.Touch(connection);
     case Connection::State::kServing:
       return;
   }

@@ -91,8 +91,10 @@ void Connections::Pop(Connection& connection) {
 }
 
 void Connections::Touch(Connection& connection) {
+  const bool has_session = connection.state == Connection::State::kServing ||
+                           connection.state == Connection::State::kAttached;
   if (connection.touched || connection.is_call || connection.read_only ||
-      connection.state != Connection::State::kServing) {
+      !has_session) {
     return;
   }
   connection.touched = true;

@@ -380,11 +380,14 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
                               attach.password)) {
     answer.status = Error(ErrorKind::kWrongPassword,
                           "the session was opened with another password");
-  } else if (answer.status = Move(attach); answer.status.ok()) {
-    clock_.Touch(attach.session);
+  } else {
+    answer.status = Move(attach);
+    // The client is alive even if its session must wait for the disks to move.
+    if (answer.status.ok() || absl::IsUnavailable(answer.status))
+      clock_.Touch(attach.session);
     // All that the session has in the log, so that what comes after Welcome
     // was sent by the new connection.
-    answer.zxid = core_.log().last();
+    if (answer.status.ok()) answer.zxid = core_.log().last();
   }
   return answer;
 }
