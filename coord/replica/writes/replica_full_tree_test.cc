@@ -26,9 +26,10 @@ struct FullTreeTest : testing::Test {
   FullTreeTest() {
     harness.Write(client, ++request_id, CreateOf("/a", std::string(900, 'x')));
     for (int i = 0; i < 200; ++i) {
-      harness.Write(client, ++request_id,
-                    CreateOf(absl::StrCat("/a/", i), "",
-                             static_cast<tree::CreateMode>(i % 2)));
+      harness.Write(
+          client, ++request_id,
+          CreateOf(absl::StrCat("/a/", i), "",
+                   static_cast<tree::CreateMode>(i < 40 ? i % 2 : 0)));
     }
     harness.Advance(100);
   }
@@ -75,6 +76,38 @@ TEST_F(FullTreeTest, TakesWhatDoesNotGrowIt) {
                                    tree::DeleteRequest{"/a/0"},
                                    tree::SetDataRequest{"/a", ""}}}),
             kOk);
+}
+
+TEST_F(FullTreeTest, LocksAndElectionsUseABoundedReserve) {
+  constexpr auto kEphemeral = tree::CreateMode::kEphemeral;
+  EXPECT_EQ(Do(CreateOf("/election", "", tree::CreateMode::kContainer)), kOk);
+  EXPECT_EQ(Do(tree::MultiRequest{{CreateOf("/election/leader", "", kEphemeral),
+                                   tree::SetDataRequest{"/a/0", "10"}}}),
+            kOk);
+  EXPECT_EQ(Do(tree::MultiRequest{
+                {CreateOf("/lock", "", kEphemeral), CreateOf("/stored")}}),
+            kFull);
+  int locks = 0;
+  while (locks < 100 &&
+         Do(CreateOf(absl::StrCat("/lock", locks), "", kEphemeral)) == kOk) {
+    ++locks;
+  }
+  EXPECT_GT(locks, 0);
+  EXPECT_LE(Bytes(), kLimit + kLimit / 16);
+  EXPECT_EQ(Do(tree::DeleteRequest{"/lock0"}), kOk);
+  EXPECT_EQ(Do(CreateOf("/lock0", "", kEphemeral)), kOk);
+}
+
+TEST_F(FullTreeTest, TheLeaderKnowsWhatEachMemberCanHold) {
+  harness.Join(4);
+  harness.Advance(3'000);
+  const auto facts = harness.member(leader).core().Facts().value_or(
+      consensus::AdmissionFacts());
+  EXPECT_EQ(facts.tree_bytes, Bytes());
+  ASSERT_EQ(facts.members.size(), 4u);
+  for (const consensus::MemberFacts& member : facts.members) {
+    EXPECT_EQ(member.max_tree_bytes, kLimit);
+  }
 }
 
 TEST_F(FullTreeTest, DeletingGivesEveryByteBack) {

@@ -105,6 +105,18 @@ size_t FirstOpWithData(const MultiRequest& multi) {
                              multi.ops.begin());
 }
 
+constexpr uint64_t kLimitPerReserve = 16;
+
+// Locks and elections create small ephemerals and containers, and may add a few
+// bytes to a znode, as when Kafka's controller epoch gains a digit. Their
+// clients take a refusal as final.
+bool MayUseReserve(int64_t growth_bytes, int64_t transient_bytes) {
+  constexpr int64_t kMaxGrowthBytes = 16 << 10;
+  constexpr int64_t kMaxStoredBytes = 16;
+  return growth_bytes <= kMaxGrowthBytes &&
+         growth_bytes - transient_bytes <= kMaxStoredBytes;
+}
+
 // Prepares one request: one method a kind, those of RequestChecker included.
 class Preparer {
  public:
@@ -226,12 +238,17 @@ bool Outstanding::HasRoomFor(SessionId session, int64_t request_id,
          static_cast<int64_t>(kMaxRememberedResults);
 }
 
-absl::Status Outstanding::CheckGrowth(int64_t bytes,
+absl::Status Outstanding::CheckGrowth(int64_t bytes, int64_t transient_bytes,
                                       const SizeLimit& limit) const {
   if (bytes <= 0 || limit.max_bytes == 0) return absl::OkStatus();
   const int64_t after = static_cast<int64_t>(state_.tree().FootprintBytes()) +
                         growth_bytes_ + bytes;
   if (std::cmp_less_equal(after, limit.max_bytes)) return absl::OkStatus();
+  if (MayUseReserve(bytes, transient_bytes) &&
+      static_cast<uint64_t>(after) - limit.max_bytes <=
+          limit.max_bytes / kLimitPerReserve) {
+    return absl::OkStatus();
+  }
   return OverLimit(
       "max_tree_bytes",
       Error(ErrorCode::kQuotaExceeded, kRootPath,
@@ -268,7 +285,9 @@ Prepared Outstanding::Prepare(Zxid zxid, const Request& request,
       Preparer(zxid, request, session_status, pending_, checker, prepared),
       request.body);
   const int64_t growth = body.ok() ? checker.growth_bytes() : 0;
-  if (const absl::Status fits = CheckGrowth(growth, limit); !fits.ok()) {
+  if (const absl::Status fits =
+          CheckGrowth(growth, checker.transient_bytes(), limit);
+      !fits.ok()) {
     body = fits;
     if (const auto* multi = std::get_if<MultiRequest>(&request.body)) {
       prepared.op_errors = OpErrors(*multi, FirstOpWithData(*multi), fits);

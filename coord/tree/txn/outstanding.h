@@ -86,7 +86,8 @@ class Outstanding {
   // REQUIRES: zxids of the txns grow, and are after the state's; a session's
   // write that has a number is kNew.
   // A request that would grow the tree beyond `limit` fails with QuotaExceeded
-  // at the root, which can have no other quota.
+  // at the root, which can have no other quota. The small writes of locks and
+  // elections may exceed it by a sixteenth.
   Prepared Prepare(Zxid zxid, const Request& request,
                    const SizeLimit& limit = {});
 
@@ -105,7 +106,8 @@ class Outstanding {
   size_t size() const { return pending_.size() + requests_.size(); }
 
  private:
-  absl::Status CheckGrowth(int64_t bytes, const SizeLimit& limit) const;
+  absl::Status CheckGrowth(int64_t bytes, int64_t transient_bytes,
+                           const SizeLimit& limit) const;
   int64_t LastApplied(SessionId session) const;
   int64_t LastPrepared(SessionId session) const;
   // Counts the request's number, if it has one, as outstanding.

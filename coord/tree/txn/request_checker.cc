@@ -494,6 +494,7 @@ int64_t RequestChecker::OwnerFor(const CreateRequest& create) const {
 }
 
 void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
+  const int64_t growth_before = growth_bytes_;
   ++parent.num_children;
   if (!txn.counted_by_parent) parent.creations = Increment(parent.creations);
   PendingNode node;
@@ -512,6 +513,10 @@ void RequestChecker::PutCreated(const CreateTxn& txn, PendingNode parent) {
   node.data_bytes = static_cast<int64_t>(txn.data.size());
   growth_bytes_ +=
       ZnodeFootprint(txn.path, txn.ephemeral_owner) + node.data_bytes;
+  if (const NodeKind kind = KindOf(txn.ephemeral_owner);
+      kind == NodeKind::kEphemeral || kind == NodeKind::kContainer) {
+    transient_bytes_ += growth_bytes_ - growth_before;
+  }
   if (!PathOfQuotaLimits(txn.path).empty()) {
     node.limits = ParseQuotaLimits(txn.data);
   }

@@ -48,6 +48,8 @@ class RequestChecker {
   // At most how much the operations that have passed add to the tree's
   // footprint.
   int64_t growth_bytes() const { return growth_bytes_; }
+  // The part of that for new ephemerals and containers.
+  int64_t transient_bytes() const { return transient_bytes_; }
 
  private:
   void CountAcl(const Acl& acl);
@@ -70,6 +72,7 @@ class RequestChecker {
   std::vector<std::string>& over_soft_quota_;
   size_t& subtree_work_;
   int64_t growth_bytes_ = 0;
+  int64_t transient_bytes_ = 0;
 };
 
 }  // namespace quorate::tree
