@@ -49,6 +49,7 @@ bool SessionTable::Close(SessionId id) {
   const Session& session = *found->second;
   Observe(id, &session);
   digest_ -= session.digest();
+  result_bytes_ -= session.results.size_bytes();
   recent_id_ = SessionId();
   recent_ = nullptr;
   sessions_.erase(found);
@@ -88,6 +89,7 @@ bool SessionTable::Remember(SessionId id, int64_t request_id,
   Observe(id, &session);
   digest_ -= session.digest();
   ResultQueue& results = session.results;
+  result_bytes_ -= results.size_bytes();
   while (!results.empty() && session.FirstResult() <= acked_through) {
     results.PopFront();
   }
@@ -97,6 +99,7 @@ bool SessionTable::Remember(SessionId id, int64_t request_id,
          (results.size() > 1 && results.size_bytes() > kMaxRememberedBytes)) {
     results.PopFront();
   }
+  result_bytes_ += results.size_bytes();
   session.hash = HashOf(id, session);
   digest_ += session.digest();
   return true;
@@ -114,7 +117,9 @@ void SessionTable::RestoreResult(SessionId id, int64_t request_id,
                                  const RememberedResult& result) {
   Session& session = *sessions_.at(id);
   digest_ -= session.digest();
+  result_bytes_ -= session.results.size_bytes();
   session.results.Push(id, request_id, result);
+  result_bytes_ += session.results.size_bytes();
   digest_ += session.digest();
 }
 

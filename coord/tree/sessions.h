@@ -97,6 +97,8 @@ class SessionTable {
                                            int64_t request_id) const;
   const Map& sessions() const { return sessions_; }  // by id
   Digest digest() const { return digest_; }
+  // The size of the results of all sessions.
+  uint64_t result_bytes() const { return result_bytes_; }
 
   // `observer` must be removed before it dies.
   void AddObserver(SessionObserver* observer);
@@ -112,6 +114,7 @@ class SessionTable {
   mutable SessionId recent_id_;
   mutable Session* recent_ = nullptr;
   Digest digest_ = 0;
+  uint64_t result_bytes_ = 0;
   std::vector<SessionObserver*> observers_;
 };
 

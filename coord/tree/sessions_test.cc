@@ -186,5 +186,24 @@ TEST(TxnResultTest, TellsTheErrorAsItWas) {
   EXPECT_EQ(ErrorPathOf(StatusOf(result)), "/a");
 }
 
+TEST(SessionResultBytesTest, FollowTheResultsOfAllSessions) {
+  SessionTable table;
+  const SessionId first = {1};
+  const SessionId second = {2};
+  table.Open(first, 1'000, kPassword);
+  table.Open(second, 1'000, kPassword);
+  table.Remember(first, 1, 0, ResultAt(1));
+  const uint64_t one = table.result_bytes();
+  EXPECT_GT(one, 0u);
+  table.Remember(first, 2, 0, ResultAt(2));
+  table.RestoreCount(second, 1);
+  table.RestoreResult(second, 1, ResultAt(3));
+  EXPECT_EQ(table.result_bytes(), 3 * one);
+  table.Remember(first, 3, 2, ResultAt(4));
+  EXPECT_EQ(table.result_bytes(), 2 * one);
+  table.Close(second);
+  EXPECT_EQ(table.result_bytes(), one);
+}
+
 }  // namespace
 }  // namespace quorate::tree

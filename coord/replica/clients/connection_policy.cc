@@ -59,16 +59,16 @@ absl::Status ConnectionPolicy::CheckRequest(const Connection& connection,
   // many times that here. So it is held to its share only when others may need
   // theirs.
   const bool is_scarce = all_bytes > options_.max_waiting_bytes / 2;
-  if (connection.queue.size() >= options_.max_outstanding ||
+  const size_t unanswered = connection.queue.size() - connection.internal;
+  if (unanswered >= options_.max_outstanding ||
       (is_scarce && own_bytes > options_.max_outstanding_bytes &&
-       !connection.queue.empty())) {
+       unanswered > 0)) {
     return tree::OverLimit(
         "unanswered_requests",
         Error(
             ErrorKind::kOverloaded,
             absl::StrCat(
-                connection.queue.size(), " requests of ",
-                connection.queued_bytes,
+                unanswered, " requests of ", connection.queued_bytes,
                 " bytes are unanswered on this connection; wait for replies")));
   }
   uint64_t max_bytes = options_.max_waiting_bytes;

@@ -10,6 +10,7 @@
 #include "coord/replica/error.h"
 #include "coord/replica/reads/queries.h"
 #include "coord/replica/writes/request_size.h"
+#include "coord/replica/writes/result_budget.h"
 #include "coord/replica/writes/write_reply.h"
 #include "coord/tree/error.h"
 #include "coord/tree/sessions.h"
@@ -303,7 +304,9 @@ bool RequestQueues::AnswerNext(Connection& connection, Reply&& reply) {
   if (next.is_reserved && next.expected_bytes.has_value()) {
     policy_.Release(connection.id, *next.expected_bytes);
   }
+  const bool is_internal = next.is_internal;
   connections_.Pop(connection);
+  if (is_internal) return true;
   watch_dispatcher_.Send(connection.id, std::move(reply));
   if (connection.is_call) {
     Forget(connection);
@@ -469,7 +472,25 @@ void RequestQueues::OnWriteApplied(consensus::Zxid zxid, const tree::Txn& txn,
   if (IsNext(*connection, txn.request_id)) {
     AnswerNext(*connection, ReplyOf(zxid, std::move(result)));
   }
+  FreeResults(*connection);
   Serve(connection->id);
+}
+
+// The member numbers a fenced connection's writes, so it can add one. A check
+// changes nothing, and acknowledges all that is applied, like any such write.
+void RequestQueues::FreeResults(Connection& connection) {
+  const auto is_write = [](const QueuedRequest& queued) {
+    return std::holds_alternative<WriteRequest>(queued.request.body);
+  };
+  if (!connection.fenced ||
+      !ShouldFreeResults(member_.state().sessions(), connection.session) ||
+      std::ranges::any_of(connection.queue, is_write)) {
+    return;
+  }
+  QueuedRequest queued;
+  queued.request.body = WriteRequest{.body = tree::CheckRequest{"/"}};
+  queued.is_internal = true;
+  connections_.Push(connection, std::move(queued));
 }
 
 void RequestQueues::OnSessionClosed(consensus::Zxid zxid, const tree::Txn& txn,

@@ -93,6 +93,9 @@ class RequestQueues {
   void AnswerCall(Connection& connection, Reply reply);
   bool IsUnconfirmed(const QueuedRequest& queued) const;
 
+  // Acknowledges large results on behalf of an idle client that cannot do so.
+  void FreeResults(Connection& connection);
+
   void TickDeadlines();
   // The leader has not taken the write, and never will.
   void OnRefused(const WriteKey& key, const absl::Status& why);

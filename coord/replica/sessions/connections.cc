@@ -74,6 +74,7 @@ void Connections::StartServing(Connection& connection) {
 
 void Connections::Push(Connection& connection, QueuedRequest request) {
   ++queued_;
+  if (request.is_internal) ++connection.internal;
   queued_bytes_ += request.bytes;
   connection.queued_bytes += request.bytes;
   connection.queue.push_back(std::move(request));
@@ -82,6 +83,7 @@ void Connections::Push(Connection& connection, QueuedRequest request) {
 
 void Connections::Pop(Connection& connection) {
   const size_t bytes = connection.queue.front().bytes;
+  if (connection.queue.front().is_internal) --connection.internal;
   --queued_;
   queued_bytes_ -= bytes;
   connection.queued_bytes -= bytes;

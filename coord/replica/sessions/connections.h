@@ -39,8 +39,9 @@ struct QueuedRequest {
   int64_t random_id = 0;    // of a write without a session
   // Known; waits for those before it alone. nullptr, as most often: not known.
   std::unique_ptr<Reply> answer;
-  bool had_no_room = false;              // counted in Connection::refused
-  bool is_reserved = false;              // see ConnectionPolicy::Reserve()
+  bool had_no_room = false;  // counted in Connection::refused
+  bool is_internal = false;  // the member's own; the client gets no reply
+  bool is_reserved = false;  // see ConnectionPolicy::Reserve()
   std::optional<size_t> expected_bytes;  // of the answer, if it was measured
 
   Reply& Answer(Reply reply) {
@@ -83,6 +84,7 @@ struct Connection {
   std::deque<QueuedRequest> queue;
   size_t taken_in = 0;  // of the queue, so many are on their way
   uint64_t queued_bytes = 0;
+  size_t internal = 0;         // in the queue; see QueuedRequest::is_internal
   size_t refused = 0;          // in the queue, for want of room
   int64_t last_forwarded = 0;  // of the session's writes; 0: none
   uint64_t round = 1;          // see ForwardedRequest

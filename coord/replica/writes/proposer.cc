@@ -23,6 +23,7 @@
 #include "coord/replica/error.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/pending_writes.h"
+#include "coord/replica/writes/result_budget.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/tree/due_nodes.h"
 #include "coord/tree/error.h"
@@ -173,7 +174,9 @@ absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
     return Error(ErrorKind::kOverloaded,
                  "this submission of the write was refused already");
   }
-  absl::Status status = CheckRoomAndWork(request);
+  absl::Status status =
+      CheckResultBudget(state_.sessions(), request, tree_limit_.max_bytes);
+  if (status.ok()) status = CheckRoomAndWork(request);
   if (!outstanding_.HasRoomFor(request.session, request.request_id,
                                request.acked_through)) {
     status = Error(ErrorKind::kOverloaded,
