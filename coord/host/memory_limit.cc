@@ -12,6 +12,36 @@
 #include "absl/strings/str_split.h"
 
 namespace quorate::server {
+namespace {
+
+// Returns the number in the file, or UINT64_MAX if there is none, as for "max".
+uint64_t ReadLimit(const std::string& path) {
+  std::ifstream file(path);
+  uint64_t bytes = 0;
+  return file >> bytes ? bytes : UINT64_MAX;
+}
+
+// This covers the groups above the directory, which a container cannot see.
+uint64_t ReadHierarchicalLimit(const std::string& directory) {
+  std::ifstream file(directory + "/memory.stat");
+  std::string name;
+  for (uint64_t bytes = 0; file >> name >> bytes;) {
+    if (name == "hierarchical_memory_limit") return bytes;
+  }
+  return UINT64_MAX;
+}
+
+uint64_t ReadGroupLimit(const std::string& directory, bool is_version_1) {
+  if (is_version_1) {
+    return std::min(ReadLimit(directory + "/memory.limit_in_bytes"),
+                    ReadHierarchicalLimit(directory));
+  }
+  // Above memory.high, the kernel slows a process down almost to a halt.
+  return std::min(ReadLimit(directory + "/memory.max"),
+                  ReadLimit(directory + "/memory.high"));
+}
+
+}  // namespace
 
 uint64_t ControlGroupMemoryBytes(const std::string& root) {
   uint64_t least = UINT64_MAX;
@@ -25,10 +55,9 @@ uint64_t ControlGroupMemoryBytes(const std::string& root) {
     // The limits of the groups above count too. In a container, the container's
     // own group may be mounted as the root.
     for (std::string group = fields[2];; group.resize(group.rfind('/'))) {
-      std::ifstream limit(absl::StrCat(
-          root, "/sys/fs/cgroup", is_version_1 ? "/memory" : "", group,
-          is_version_1 ? "/memory.limit_in_bytes" : "/memory.max"));
-      if (uint64_t bytes = 0; limit >> bytes) least = std::min(least, bytes);
+      const std::string directory = absl::StrCat(
+          root, "/sys/fs/cgroup", is_version_1 ? "/memory" : "", group);
+      least = std::min(least, ReadGroupLimit(directory, is_version_1));
       if (group.find('/') == std::string::npos) break;
     }
   }

@@ -36,5 +36,22 @@ TEST_F(ControlGroupTest, AContainerOfVersion1SeesItsGroupAsTheRoot) {
   EXPECT_EQ(ControlGroupMemoryBytes(root), 3'000);
 }
 
+TEST_F(ControlGroupTest, TheThrottlingLimitOfVersion2Counts) {
+  Put("/proc/self/cgroup", "0::/a/b\n");
+  Put("/sys/fs/cgroup/a/b/memory.max", "2000\n");
+  Put("/sys/fs/cgroup/a/b/memory.high", "max\n");
+  EXPECT_EQ(ControlGroupMemoryBytes(root), 2'000);
+  Put("/sys/fs/cgroup/a/memory.high", "1500\n");
+  EXPECT_EQ(ControlGroupMemoryBytes(root), 1'500);
+}
+
+TEST_F(ControlGroupTest, AContainerOfVersion1SeesTheLimitOfAHiddenParent) {
+  Put("/proc/self/cgroup", "4:memory:/pod/abc\n");
+  Put("/sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+  Put("/sys/fs/cgroup/memory/memory.stat",
+      "cache 5\nhierarchical_memory_limit 4000\nhierarchical_memsw_limit 9\n");
+  EXPECT_EQ(ControlGroupMemoryBytes(root), 4'000);
+}
+
 }  // namespace
 }  // namespace quorate::server

@@ -94,6 +94,19 @@ std::vector<std::string> MemberAddresses(const consensus::Core& core) {
   return addresses;
 }
 
+void WarnIfTreeTooLarge(const replica::Replica& replica, uint64_t limit,
+                        Logger& logger) {
+  const uint64_t bytes = replica.state().tree().FootprintBytes();
+  if (limit == 0 || bytes <= limit) return;
+  logger.Log(LogLevel::kWarn,
+             "the tree is larger than this member has memory for",
+             {{"tree_bytes", bytes},
+              {"max_tree_bytes", limit},
+              {"advice",
+               "give the member more memory, or find what has grown with "
+               "`quorate du` and delete it"}});
+}
+
 std::optional<consensus::StopCause> StopCauseOf(const consensus::Core& core) {
   if (core.hard_state().refusal.empty()) return std::nullopt;
   return core.hard_state().stop_cause;
@@ -473,6 +486,11 @@ void Member::StartThreads() {
   outlets.serving = [this](bool serving) {
     server_->SetServing(serving);
     logger_.Log(LogLevel::kInfo, serving ? "serving" : "not serving");
+    if (!serving) return;
+    // Only now has the member applied its log.
+    replica_->Post([this](replica::Replica& replica) {
+      WarnIfTreeTooLarge(replica, settings_.replica.max_tree_bytes, logger_);
+    });
   };
   outlets.impairment = [this](absl::string_view why) {
     if (why.empty()) return;
