@@ -39,11 +39,10 @@ absl::Status Run(Context& context) {
 void AddHealthVerb(CommandLine& line, Context& context) {
   line.AddVerb(
           "health",
-          "exit with 0 only if a quorum answers in time. It also fails if "
-          "the tree is full, if the endpoints belong to different ensembles, "
-          "if a related "
-          "ensemble runs, or if a machine that lost its disk does not vote "
-          "yet and no other voter can be spared")
+          "exit with 0 only if a quorum stores a write in time. It also fails "
+          "if the tree is full, if the endpoints belong to different "
+          "ensembles, if a related ensemble runs, or if a machine that lost "
+          "its disk does not vote yet and no other voter can be spared")
       .Example("quorate health --timeout 2s")
       .Does([&context] { return Run(context); });
 }

@@ -24,14 +24,6 @@ constexpr char kMakeRoom[] =
     "directory. The members resume by themselves; then find what has grown "
     "with quorate du, delete it, and run quorate snapshot take";
 
-bool IsMajorityUpToDate(const coord::v1::MembersResponse& all) {
-  int balance = 0;
-  for (const coord::v1::MemberInfo& member : all.members()) {
-    if (member.voter()) balance += member.lag_records() == 0 ? 1 : -1;
-  }
-  return balance > 0;
-}
-
 absl::Status CheckTreeSize(const coord::v1::MembersResponse& all,
                            const Console& console) {
   constexpr uint64_t kWarningPercent = 80;
@@ -73,7 +65,6 @@ absl::Status CheckWritesAreStored(Context& context) {
         kMakeRoom);
   }
   RETURN_IF_ERROR(CheckTreeSize(all, context.console()));
-  if (all.from_leader() && IsMajorityUpToDate(all)) return absl::OkStatus();
   // A check changes nothing, and even its refusal goes through the log.
   const absl::Status stored = admin->Write(client::Check{"/"}).status();
   if (stored.ok() || client::IsError(stored, "NoAuth")) return absl::OkStatus();

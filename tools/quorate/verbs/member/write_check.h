@@ -9,8 +9,8 @@
 namespace quorate::tools {
 
 // Returns an error, with advice, if full or hung disks stop all writes, or if
-// the tree is full. It warns of a tree that is nearly full. It writes to the
-// log only if a majority of the voters is behind the leader.
+// the tree is full. It warns of a tree that is nearly full. It sends one
+// write that changes nothing, because only that proves that the disks work.
 absl::Status CheckWritesAreStored(Context& context);
 
 }  // namespace quorate::tools
