@@ -32,7 +32,11 @@ program(
 )
 
 folder_tests(
-    deps = [":member"],
+    optimised = ["disk_trouble_test.cc"],
+    deps = [
+        ":member",
+        "//tests/support",
+    ],
 )
 
 script_test(

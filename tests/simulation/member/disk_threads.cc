@@ -15,6 +15,7 @@ namespace quorate::simulation {
 namespace {
 
 constexpr Micros kDiskFullPause = 50 * kMillisecond;
+constexpr Micros kHungDiskPoll = 20 * kMillisecond;
 constexpr uint64_t kPrepareBytes = 256 << 10;
 
 }  // namespace
@@ -70,6 +71,14 @@ Micros DiskThreads::Duration() {
          world_.random.Between(times_.min_sync, times_.max_sync);
 }
 
+void DiskThreads::Complete(Micros delay, const bool& hangs,
+                           std::function<void()> action) {
+  listener_.Later(delay, [this, &hangs, action = std::move(action)] {
+    if (hangs) return Complete(kHungDiskPoll, hangs, action);
+    action();
+  });
+}
+
 // Reports are delivered later, so those of a call that lost the power are not.
 bool DiskThreads::HasPower() {
   if (!disk_.crashed()) return true;
@@ -83,7 +92,9 @@ void DiskThreads::Post(Tasks& thread, std::function<void()> task) {
 }
 
 void DiskThreads::RunFirst(Tasks& thread) {
-  listener_.Later(Duration(), [this, &thread] {
+  const bool& hangs =
+      &thread == &read_tasks_ ? times_.reads_hang : times_.writes_hang;
+  Complete(Duration(), hangs, [this, &thread] {
     thread.front()();
     thread.pop_front();
     if (HasPower() && !thread.empty()) RunFirst(thread);
@@ -112,7 +123,7 @@ void DiskThreads::StartLog() {
   log_is_busy_ = is_full || !log_jobs_.empty();
   if (!log_is_busy_) return;
   log_.Add(std::exchange(log_jobs_, {}));
-  listener_.Later(is_full ? kDiskFullPause : Duration(), [this] {
+  Complete(is_full ? kDiskFullPause : Duration(), times_.writes_hang, [this] {
     log_.Work();
     if (HasPower()) StartLog();
   });

@@ -31,6 +31,9 @@ struct DiskTimes {
   Micros min_sync = 200;
   Micros max_sync = 3'000;
   int slowness = 1;  // everything takes so many times as long
+  // While these are set, no such call returns.
+  bool writes_hang = false;
+  bool reads_hang = false;
 };
 
 // What the threads report to their process.
@@ -68,6 +71,8 @@ class DiskThreads final : private server::LogReport,
   using Tasks = std::deque<std::function<void()>>;
 
   Micros Duration();
+  // Runs `action` after `delay`, or later once `hangs` is false.
+  void Complete(Micros delay, const bool& hangs, std::function<void()> action);
   bool HasPower();
   void Post(Tasks& thread, std::function<void()> task);
   void RunFirst(Tasks& thread);

@@ -85,6 +85,7 @@ void WholeMember::SendChunk(consensus::Envelope envelope) {
   const auto shared =
       std::make_shared<consensus::Envelope>(std::move(envelope));
   Later(world_.random.Between(0, 2 * kMillisecond), [this, shared] {
+    if (options_.disk.reads_hang) return;  // The leader sends it again.
     auto& chunk = std::get<consensus::SnapshotChunk>(shared->message);
     auto reader = process_->storage->ReadSnapshot(chunk.meta.zxid);
     if (disk_.crashed()) return PowerLost();
