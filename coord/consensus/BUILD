@@ -69,6 +69,7 @@ folder_tests(
         "disk_probe_test.cc",
         "election_test.cc",
         "founding_test.cc",
+        "leader/offers_test.cc",
         "leader/old_log_sender_test.cc",
         "log/log_view_test.cc",
         "log/persist_queue_test.cc",

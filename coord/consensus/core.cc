@@ -555,7 +555,10 @@ void Core::Persisted(uint64_t persist_id) {
   output_.messages.insert(output_.messages.end(),
                           std::make_move_iterator(released.begin()),
                           std::make_move_iterator(released.end()));
-  if (std::holds_alternative<Follower>(role_)) SendAck();
+  if (auto* follower = std::get_if<Follower>(&role_)) {
+    SendAck();
+    TakeOffer(*follower);
+  }
   CountOwnVote();
   if (auto* leader = std::get_if<Leader>(&role_)) {
     Leadership(*this, *this, *leader).AdvanceCommit();

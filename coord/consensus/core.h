@@ -336,6 +336,7 @@ class Core final : private CoreActions {
   void SendHistory(uint64_t ask);
   void SendAck();
   void FollowCommit(Follower& follower, Zxid commit);
+  void TakeOffer(Follower& follower);
   Zxid AckZxid(const Follower& follower) const;
   void AskWhetherMember();
   void ForwardReads(Follower& follower);

@@ -34,13 +34,14 @@ bool IsDiskQueueFull(const Core& core) {
 }  // namespace
 
 void Core::BecomeFollower(MemberId leader, const std::string& address) {
+  Follower follower;
   if (auto* was = std::get_if<Follower>(&role_)) {
+    if (!On(Guard::kForgetOffer)) follower.offer = was->offer;
     FailReads(was->new_reads);
     for (const auto& [batch, reads] : was->reads) FailReads(reads.tokens);
   } else if (auto* led = std::get_if<Leader>(&role_)) {
     ReadConfirmer(*this, *this, *led).FailAll();
   }
-  Follower follower;
   follower.leader = leader;
   follower.leader_address = address;
   follower.heard_ms = now_ms_;
@@ -157,6 +158,8 @@ void Core::OnProposals(const Envelope& envelope, const Proposals& proposals) {
   }
   auto& follower = std::get<Follower>(role_);
   FollowCommit(follower, proposals.commit);
+  follower.offer = std::max(follower.offer, proposals.offer);
+  TakeOffer(follower);
   // What was appended just now is acknowledged when it is durable.
   const bool news =
       !proposals.records.empty() || follower.matched != matched_before;
@@ -211,6 +214,14 @@ void Core::FollowCommit(Follower& follower, Zxid commit) {
   if (commit > commit_ && log_.Contains(commit)) commit_ = commit;
 }
 
+// Commits what the leader would commit on receiving this member's Ack.
+void Core::TakeOffer(Follower& follower) {
+  if (!On(Guard::kTakeOfferWhenSynced))
+    return FollowCommit(follower, follower.offer);
+  if (persists_.durable_epoch() >= epoch())
+    FollowCommit(follower, std::min(follower.offer, AckZxid(follower)));
+}
+
 Zxid Core::AckZxid(const Follower& follower) const {
   if (!On(Guard::kSyncBeforeAck)) return follower.matched;
   if (!On(Guard::kAckWithinMatch)) return durable();
@@ -245,6 +256,8 @@ void Core::OnHeartbeat(const Envelope& envelope, const Heartbeat& heartbeat) {
   HeartbeatAck ack = {epoch(),          heartbeat.read_round, heartbeat.sent_ms,
                       follower.matched, AckZxid(follower),    FsyncMs(),
                       profile(),        IsDiskHung()};
+  // A restart forgets `matched` and the commit point, but not the log.
+  ack.synced = std::max(durable(), commit_);
   // It promises the epoch alone, and must not wait for pieces of a snapshot:
   // without it the leader gives up.
   if (persists_.durable_epoch() >= epoch()) {

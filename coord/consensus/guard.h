@@ -82,6 +82,15 @@ enum class Guard {
   kLongerServiceStays,
   kOwnEnsembleOnly,
   kListedVoterWaits,
+  kOfferWithinOwnSync,
+  kOfferCountsSynced,
+  kOfferAfterNewLeader,
+  kOfferAfterConfiguration,
+  kTakeOfferWhenSynced,
+  kForgetOffer,
+  kReadAfterOffers,
+  kReadIgnoresUnsynced,
+  kOwnReadsOnly,
   kCount,
 };
 

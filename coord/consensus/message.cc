@@ -49,6 +49,7 @@ struct Describer {
     std::string text = absl::StrCat("Proposals epoch=", m.epoch,
                                     " after=", ToString(m.preceding),
                                     " commit=", ToString(m.commit));
+    if (!m.offer.IsNone()) absl::StrAppend(&text, " offer=", ToString(m.offer));
     if (m.records.empty()) return text;
     return absl::StrCat(text, " records=", ToString(m.records.front().zxid),
                         "..", ToString(m.records.back().zxid));

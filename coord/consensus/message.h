@@ -112,7 +112,9 @@ struct Proposals {
   Epoch epoch = 0;
   Zxid preceding;
   Zxid commit;
-  std::vector<Record> records;  // empty: only carries `commit`
+  std::vector<Record> records;  // empty: only carries `commit` and `offer`
+  // Up to here, a quorum lacks only the receiver's copy. May be none.
+  Zxid offer = {};
 };
 struct Ack {
   Epoch epoch = 0;
@@ -140,6 +142,9 @@ struct HeartbeatAck {
   int64_t fsync_ms = 0;  // slowest fsync of late, as the follower's driver saw
   Profile profile = {};
   bool disk_hung = false;  // see Core::IsDiskHung(); release 0.5.0 sends false
+  // The sender has committed nothing beyond this, also before a restart.
+  // Release 0.5.0 sends none, and takes no offers.
+  Zxid synced = {};
 };
 // Anyone to a leader of an epoch that is over for the sender.
 struct StaleEpoch {

@@ -67,6 +67,12 @@ struct Progress {
   // Newest read round that it has answered.
   uint64_t read_round = 0;
 
+  // For leader/offers.h: the highest offer to it, the highest
+  // HeartbeatAck::synced, and the newest read round that came with one.
+  Zxid offered;
+  Zxid synced;
+  uint64_t synced_round = 0;
+
   // Health, on the leader's clock (see MemberFacts).
   std::optional<int64_t> last_heard_ms;
   int64_t heard_since_ms = 0;

@@ -9,29 +9,35 @@
 
 namespace quorate::consensus {
 
-void ReadQueue::Add(MemberId from, uint64_t token, Zxid zxid) {
-  reads_.push_back({from, token, zxid, round_ + 1});
+void ReadQueue::Add(Read read) {
+  read.round = round_ + 1;
+  reads_[read.from].push_back(read);
 }
 
 bool ReadQueue::WantsRound() const {
-  return !reads_.empty() && reads_.back().round > round_;
+  return std::ranges::any_of(reads_, [this](const auto& entry) {
+    return !entry.second.empty() && entry.second.back().round > round_;
+  });
 }
 
-std::vector<ReadQueue::Read> ReadQueue::Confirm(uint64_t round) {
-  std::vector<Read> confirmed;
-  // A round that has not started confirms nothing, whatever a message says.
-  const uint64_t newest = std::min(round, round_);
-  while (!reads_.empty() && reads_.front().round <= newest) {
-    confirmed.push_back(reads_.front());
-    reads_.pop_front();
+void ReadQueue::RemoveWhile(absl::FunctionRef<bool(const Read&)> is_answered) {
+  for (auto& [from, reads] : reads_) {
+    while (!reads.empty() && is_answered(reads.front())) reads.pop_front();
   }
-  return confirmed;
 }
 
 std::vector<ReadQueue::Read> ReadQueue::TakeAll() {
-  std::vector<Read> all(reads_.begin(), reads_.end());
+  std::vector<Read> all;
+  for (const auto& [from, reads] : reads_)
+    all.insert(all.end(), reads.begin(), reads.end());
   reads_.clear();
   return all;
+}
+
+size_t ReadQueue::size() const {
+  size_t count = 0;
+  for (const auto& [from, reads] : reads_) count += reads.size();
+  return count;
 }
 
 }  // namespace quorate::consensus

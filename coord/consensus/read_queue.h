@@ -10,8 +10,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 
@@ -23,11 +25,12 @@ class ReadQueue {
     MemberId from;       // none: asked at the leader itself
     uint64_t token = 0;  // the driver's token, or the follower's batch
     Zxid zxid;           // commit point at arrival
+    Zxid offered = {};   // the highest offer at arrival (leader/offers.h)
     uint64_t round = 0;  // confirmed once a quorum has answered this round
   };
 
   // Adds a read, to be confirmed by the next round to start.
-  void Add(MemberId from, uint64_t token, Zxid zxid);
+  void Add(Read read);
 
   // True if reads wait for a round that has not started.
   bool WantsRound() const;
@@ -38,17 +41,21 @@ class ReadQueue {
   // The newest round started; 0: none yet.
   uint64_t round() const { return round_; }
 
-  // A quorum has answered `round`: returns the reads that are confirmed.
-  std::vector<Read> Confirm(uint64_t round);
+  // Removes each member's reads in the order of their arrival, up to the first
+  // one for which `is_answered` returns false.
+  void RemoveWhile(absl::FunctionRef<bool(const Read&)> is_answered);
+
+  // Whether `member` has added a read in this epoch.
+  bool HasAsked(MemberId member) const { return reads_.contains(member); }
 
   // Removes and returns all, when leadership ends.
   std::vector<Read> TakeAll();
 
-  size_t size() const { return reads_.size(); }
+  size_t size() const;
 
  private:
   uint64_t round_ = 0;
-  std::deque<Read> reads_;  // ascending by round
+  std::map<MemberId, std::deque<Read>> reads_;  // each ascending by round
 };
 
 }  // namespace quorate::consensus

@@ -77,6 +77,7 @@ struct Follower {
   int64_t reached_ms = 0;
   // Last record known to match the leader's log.
   Zxid matched;
+  Zxid offer;                     // the highest Proposals::offer of this leader
   std::optional<Zxid> ack_limit;  // see Core::HoldAcks
   // Incoming snapshot; its zxid is none if there is none.
   Zxid snapshot;

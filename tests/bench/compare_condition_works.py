@@ -72,6 +72,7 @@ WORKS = {
     "write_leader": load(LEADER, 1),
     "steady_follower": load(FOLLOWER, 64, rate=500),
     "sync_follower": load(FOLLOWER, 16, op="get-linearizable", rate=100),
+    "sync_leader": load(LEADER, 16, op="get-linearizable", rate=100),
     "writes_16x1": load(ALL, 16),
     "writes_64x16": load(ALL, 64, outstanding=16),
     "writes_100k": load(FOLLOWER, 16, size=100_000),
@@ -87,8 +88,9 @@ UNNOTICED = Check("at most", 200, None)
 TABLE = [Target(what, of, [check], "quorate-zk") for what, of, check in (
     ("one write at the leader, p50, ms", "write_leader.p50_ms", AS_SHORT),
     ("500 writes/s at a follower, p50, ms", "steady_follower.p50_ms", AS_SHORT),
-    ("sync and read at a follower, p50, ms", "sync_follower.p50_ms",
-     Check("at most", 2.3, ("zookeeper", None))),
+    ("sync and read at a follower, p50, ms", "sync_follower.p50_ms", AS_SHORT),
+    # ZooKeeper's leader answers alone, and so is not linearizable.
+    ("sync and read at the leader, p50, ms", "sync_leader.p50_ms", UNNOTICED),
     ("writes/s, 16 x 1", "writes_16x1.rate", AS_MANY),
     ("writes/s, 64 x 16", "writes_64x16.rate", AS_MANY),
     ("writes/s of 100 kB at a follower, 16 x 1", "writes_100k.rate", AS_MANY),
@@ -103,6 +105,7 @@ def limits(condition: Condition) -> dict[str, dict[str, float]]:
     return {"write_leader": {"p50_ms": condition.write_ms},
             "steady_follower": {"p50_ms": condition.write_ms},
             "sync_follower": {"p50_ms": condition.round_trip_ms},
+            "sync_leader": {"p50_ms": condition.round_trip_ms},
             "writes_16x1": {"rate": 16 * per_second},
             "writes_64x16": {"rate": 64 * 16 * per_second},
             "writes_100k": {"rate": 16 * per_second}}

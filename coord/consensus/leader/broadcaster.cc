@@ -6,6 +6,7 @@
 
 #include "coord/consensus/conflict_handler.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/leader/offers.h"
 #include "coord/consensus/leader/synchroniser.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/message.h"
@@ -41,15 +42,21 @@ void Broadcaster::SendRecordsTo(Progress& peer) {
         proposals.records);
     peer.sent = proposals.records.back().zxid;
     peer.sent_ms = core_.now_ms();
-    peer.commit_sent = core_.commit();
-    actions_.SendTo(peer.key.id, peer.address, std::move(proposals));
+    proposals.offer = NextOffer(core_, leader_, peer);
+    Send(peer, std::move(proposals));
     sent_any = true;
   }
-  if (sent_any || peer.commit_sent == core_.commit()) return;
-  // There are no records to carry the commit point.
-  peer.commit_sent = core_.commit();
-  actions_.SendTo(peer.key.id, peer.address,
-                  Proposals{core_.epoch(), peer.sent, core_.commit(), {}});
+  if (sent_any) return;
+  // There are no records to carry the commit point or the offer.
+  const Zxid offer = NextOffer(core_, leader_, peer);
+  if (peer.commit_sent != core_.commit() || !offer.IsNone())
+    Send(peer, {core_.epoch(), peer.sent, core_.commit(), {}, offer});
+}
+
+void Broadcaster::Send(Progress& peer, Proposals proposals) {
+  peer.commit_sent = proposals.commit;
+  peer.offered = std::max(peer.offered, proposals.offer);
+  actions_.SendTo(peer.key.id, peer.address, std::move(proposals));
 }
 
 void Broadcaster::SendHeartbeats() {

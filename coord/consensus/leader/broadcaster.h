@@ -24,6 +24,7 @@ class Broadcaster {
 
  private:
   void SendRecordsTo(Progress& peer);
+  void Send(Progress& peer, Proposals proposals);
 
   const Core& core_;
   CoreActions& actions_;

@@ -1,6 +1,7 @@
 #include "coord/consensus/leader/leadership.h"
 
 #include <algorithm>
+#include <cstdint>
 
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/broadcaster.h"
@@ -65,7 +66,7 @@ void Leadership::TickPeer(Progress& peer) {
 }
 
 void Leadership::Flush() {
-  Use<ReadConfirmer>().StartRoundIfDue();
+  Use<ReadConfirmer>().Flush();
   Use<Broadcaster>().SendRecords();
   for (auto& [id, peer] : leader_.peers) {
     if (peer.state == Progress::State::kSendingOldLog) {
@@ -98,9 +99,6 @@ void Leadership::OnConfiguration() {
     }
     if (added) Synchroniser(core_, actions_).AskHistory(peer);
   }
-  // The remaining members may be a quorum already, and a leader that is alone
-  // gets no more answers that would show it.
-  Use<ReadConfirmer>().Confirm();
 }
 
 void Leadership::AdvanceCommit() {
@@ -163,7 +161,13 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
       peer->proven_since_ms.reset();
     }
   }
-  peer->read_round = std::max(peer->read_round, ack.read_round);
+  // A round that has not started confirms nothing, whatever a message says.
+  const uint64_t round = std::min(ack.read_round, leader_.reads.round());
+  peer->read_round = std::max(peer->read_round, round);
+  if (!ack.synced.IsNone()) {
+    peer->synced = std::max(peer->synced, ack.synced);
+    peer->synced_round = std::max(peer->synced_round, round);
+  }
   if (peer->IsSentRecords() && ack.sent_ms > peer->sent_ms &&
       ack.received < peer->sent) {
     // All that was sent before that heartbeat and is not there is lost.
@@ -172,7 +176,6 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
     peer->received = std::max(peer->received, ack.received);
   }
   ResolveDoubt();
-  Use<ReadConfirmer>().Confirm();
   TakeAck(*peer, ack.durable);
   Use<Reconfigurer>().ResolveWaitingChange();
 }

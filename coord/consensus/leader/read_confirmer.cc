@@ -5,6 +5,7 @@
 
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/broadcaster.h"
+#include "coord/consensus/leader/offers.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/message.h"
 
@@ -16,37 +17,38 @@ void ReadConfirmer::Add(MemberId from, uint64_t token) {
   const Zxid zxid = On(Guard::kReadAfterOwnCommit)
                         ? std::max(core_.commit(), leader_.newleader)
                         : core_.commit();
-  leader_.reads.Add(from, token, zxid);
-  if (On(Guard::kReadConfirmation)) return;
-  for (const ReadQueue::Read& read :
-       leader_.reads.Confirm(leader_.reads.StartRound())) {
-    Answer(read);
-  }
+  const Zxid offered =
+      On(Guard::kReadAfterOffers) ? HighestOffer(leader_) : Zxid();
+  leader_.reads.Add({from, token, zxid, offered});
 }
 
-void ReadConfirmer::StartRoundIfDue() {
+void ReadConfirmer::Flush() {
+  leader_.reads.RemoveWhile(
+      [this](const ReadQueue::Read& read) { return TryAnswer(read); });
   if (leader_.reads.WantsRound()) StartRound();
 }
 
 void ReadConfirmer::StartRound() {
   leader_.reads.StartRound();
   Broadcaster(core_, actions_, leader_).SendHeartbeats();
-  Confirm();  // A single voter is a quorum by itself.
 }
 
-void ReadConfirmer::Confirm() {
-  auto answered = [&](MemberId id) {
-    if (id == core_.key().id) return leader_.reads.round();
+// The leader, and the follower that has asked, were both in this epoch after
+// the read began. So they need not answer its round.
+bool ReadConfirmer::IsConfirmed(const ReadQueue::Read& read) const {
+  if (!On(Guard::kReadConfirmation)) return true;
+  const auto answered = [&](MemberId id) {
+    const bool has_asked =
+        On(Guard::kOwnReadsOnly) ? id == read.from : leader_.reads.HasAsked(id);
+    if (id == core_.key().id || (has_asked && !core_.IsUnsafe()))
+      return read.round;
     const auto peer = leader_.peers.find(id);
     return peer == leader_.peers.end() ? uint64_t{0} : peer->second.read_round;
   };
-  const uint64_t confirmed =
-      On(Guard::kQuorumOfBothInReads)
-          ? core_.Effective().QuorumNumber(answered)
-          : MajorityNumber(core_.Effective().voters(), answered);
-  for (const ReadQueue::Read& read : leader_.reads.Confirm(confirmed)) {
-    Answer(read);
-  }
+  return read.round <=
+         (On(Guard::kQuorumOfBothInReads)
+              ? core_.Effective().QuorumNumber(answered)
+              : MajorityNumber(core_.Effective().voters(), answered));
 }
 
 void ReadConfirmer::FailAll() {
@@ -55,15 +57,20 @@ void ReadConfirmer::FailAll() {
   }
 }
 
-void ReadConfirmer::Answer(const ReadQueue::Read& read) {
+// An offered record may never commit, because all disks but the leader's are
+// full. So the read waits here, where the followers' answers can release it.
+bool ReadConfirmer::TryAnswer(const ReadQueue::Read& read) {
+  const Zxid shown = MostCommittedByOffer(leader_, read.offered, read.round);
+  if (shown > core_.commit() || !IsConfirmed(read)) return false;
+  const Zxid zxid = std::max(read.zxid, shown);
   if (read.from.IsNone()) {
-    actions_.AnswerRead({read.token, true, read.zxid});
-    return;
+    actions_.AnswerRead({read.token, true, zxid});
+  } else if (const auto peer = leader_.peers.find(read.from);
+             peer != leader_.peers.end()) {
+    actions_.SendTo(read.from, peer->second.address,
+                    ReadReply{core_.epoch(), read.token, zxid});
   }
-  const auto peer = leader_.peers.find(read.from);
-  if (peer == leader_.peers.end()) return;
-  actions_.SendTo(read.from, peer->second.address,
-                  ReadReply{core_.epoch(), read.token, read.zxid});
+  return true;
 }
 
 }  // namespace quorate::consensus

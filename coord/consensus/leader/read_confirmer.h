@@ -20,17 +20,18 @@ class ReadConfirmer {
 
   // `from` is the follower that has asked, or none for the leader itself.
   void Add(MemberId from, uint64_t token);
-  // Starts a round if reads wait for one. Rounds may overlap. Every heartbeat
-  // repeats the newest one, in case its answers were lost.
-  void StartRoundIfDue();
+  // Answers the reads that are ready, and starts a round if others wait for
+  // one. Rounds may overlap. Every heartbeat repeats the newest one, in case
+  // its answers were lost.
+  void Flush();
   void StartRound();
-  // Answers the reads whose round a quorum has confirmed.
-  void Confirm();
   // Fails the leader's own reads. Followers give up by themselves.
   void FailAll();
 
  private:
-  void Answer(const ReadQueue::Read& read);
+  bool IsConfirmed(const ReadQueue::Read& read) const;
+  // Returns false if the read must wait.
+  bool TryAnswer(const ReadQueue::Read& read);
 
   const Core& core_;
   CoreActions& actions_;

@@ -168,7 +168,8 @@ absl::StatusOr<Message> Take(v1::Proposals& m) {
   consensus::Proposals proposals{.epoch = m.epoch(),
                                  .preceding = Zxid::FromValue(m.preceding()),
                                  .commit = Zxid::FromValue(m.commit()),
-                                 .records = {}};
+                                 .records = {},
+                                 .offer = Zxid::FromValue(m.offer())};
   proposals.records.reserve(static_cast<size_t>(m.records_size()));
   size_t room = 0;
   for (const v1::LogRecord& proto : m.records()) {
@@ -205,7 +206,8 @@ absl::StatusOr<Message> Take(const v1::HeartbeatAck& m) {
                               .durable = Zxid::FromValue(m.durable()),
                               .fsync_ms = m.fsync_ms(),
                               .profile = TakeProfile(m.profile()),
-                              .disk_hung = m.disk_hung()});
+                              .disk_hung = m.disk_hung(),
+                              .synced = Zxid::FromValue(m.synced())});
 }
 absl::StatusOr<Message> Take(const v1::StaleEpoch& m) {
   return Message(consensus::StaleEpoch{.epoch = m.epoch(),

@@ -120,6 +120,7 @@ struct Putter {
     out.set_epoch(m.epoch);
     out.set_preceding(m.preceding.value());
     out.set_commit(m.commit.value());
+    out.set_offer(m.offer.value());
     for (const consensus::Record& record : m.records) {
       PutRecord(record, *out.add_records());
     }
@@ -147,6 +148,7 @@ struct Putter {
     out.set_durable(m.durable.value());
     out.set_fsync_ms(m.fsync_ms);
     out.set_disk_hung(m.disk_hung);
+    out.set_synced(m.synced.value());
     PutProfile(m.profile, *out.mutable_profile());
   }
   void operator()(const consensus::StaleEpoch& m) {

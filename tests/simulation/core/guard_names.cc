@@ -63,6 +63,15 @@ constexpr const char* kSteps[] = {
     "longer service stays",
     "own ensemble only",
     "listed voter waits",
+    "offer within own sync",
+    "offer counts synced copies",
+    "offer after NEWLEADER",
+    "offer after configuration",
+    "take offer when synced",
+    "forget offer",
+    "read after offers",
+    "read ignores unsynced offers",
+    "request confirms own reads only",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

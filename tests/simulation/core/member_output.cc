@@ -364,6 +364,8 @@ void SimMember::ApplyOne(const Record& record) {
   if (record.CarriesConfiguration()) {
     world_.ledger.ApplyConfiguration(ensemble(), record.zxid);
   }
+  // Any member may show a record to its clients.
+  world_.ledger.Acknowledge(ensemble(), record.zxid);
   if (proposals_.empty()) return;
 
   const auto own = proposals_.find(record.zxid);
@@ -373,7 +375,6 @@ void SimMember::ApplyOne(const Record& record) {
                     absl::StrCat(ToString(record.zxid),
                                  " is not what was proposed under it"));
     }
-    world_.ledger.Acknowledge(ensemble(), record.zxid);
     ++world_.statistics.acknowledged;
   }
   // What was proposed before and did not come out never will.

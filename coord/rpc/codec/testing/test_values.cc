@@ -222,7 +222,8 @@ class Maker {
         consensus::Proposals proposals{.epoch = U32(),
                                        .preceding = AnyZxid(),
                                        .commit = AnyZxid(),
-                                       .records = {}};
+                                       .records = {},
+                                       .offer = AnyZxid()};
         for (size_t i = Some(); i > 0; --i) {
           proposals.records.push_back(Record());
         }
@@ -245,7 +246,8 @@ class Maker {
                                        .durable = AnyZxid(),
                                        .fsync_ms = I64(),
                                        .profile = AnyProfile(),
-                                       .disk_hung = random_.Below(2) == 0};
+                                       .disk_hung = random_.Below(2) == 0,
+                                       .synced = AnyZxid()};
       default:
         return consensus::StaleEpoch{.epoch = U32(), .accepted_epoch = U32()};
     }

@@ -46,12 +46,14 @@ void CommitQuorum::OnOutput(const MemberView& member,
       LeaderCommits(member, seen, output);
       decided = std::max(decided, core.commit());
     } else if (core.commit() > decided &&
-               !(seen.leads && core.commit().epoch() == seen.epoch)) {
+               !(seen.leads && core.commit().epoch() == seen.epoch) &&
+               !FollowerMayCommit(core, seen)) {
       Report(absl::StrCat(ToString(core.key()), " commits ",
                           ToString(core.commit()), "; the leaders are only at ",
                           ToString(decided)));
     } else {
-      // It led, committed and stepped down between two outputs.
+      // It took an offer; or it led, committed and stepped down between two
+      // outputs.
       decided = std::max(decided, core.commit());
     }
     seen.commit = core.commit();
@@ -60,6 +62,16 @@ void CommitQuorum::OnOutput(const MemberView& member,
   seen.epoch = core.epoch();
   const auto& newest = core.configurations().Newest().configuration;
   if (seen.configuration != newest) seen.configuration = newest;
+}
+
+// It may have moved on to a later epoch within the same output.
+bool CommitQuorum::FollowerMayCommit(const consensus::Core& core,
+                                     const Seen& seen) const {
+  const Zxid commit = core.commit();
+  const auto& configuration = core.configurations().At(commit);
+  return commit.epoch() >= seen.epoch && commit.counter() != 0 &&
+         configuration.zxid < decided_.at(core.hard_state().ensemble) &&
+         IsOnQuorum(*configuration.configuration, commit);
 }
 
 void CommitQuorum::LeaderCommits(const MemberView& member, const Seen& seen,

@@ -1,6 +1,7 @@
 // What a leader commits is on the disks of both majorities of the newest
 // configuration in its log; it is a record of the leader's own epoch, or stands
-// before one; and nobody else's commit point is ahead of the leaders'.
+// before one. A follower is ahead of the leaders only by records of its epoch
+// that are on those disks too, and never by NEWLEADER or a configuration.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_COMMIT_QUORUM_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_COMMIT_QUORUM_H_
@@ -46,6 +47,7 @@ class CommitQuorum : public Check {
     std::vector<History> before;
   };
 
+  bool FollowerMayCommit(const consensus::Core& core, const Seen& seen) const;
   void LeaderCommits(const MemberView& member, const Seen& seen,
                      const consensus::Output& output);
 

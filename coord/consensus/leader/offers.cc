@@ -1,0 +1,68 @@
+#include "coord/consensus/leader/offers.h"
+
+#include <algorithm>
+
+#include "coord/base/ids.h"
+#include "coord/consensus/guard.h"
+
+namespace quorate::consensus {
+namespace {
+
+// Only the leader commits NEWLEADER, a configuration, and the barrier after it.
+bool MayOffer(const Core& core, const Leader& leader) {
+  return !core.IsUnsafe() &&
+         (core.commit() >= leader.newleader ||
+          !On(Guard::kOfferAfterNewLeader)) &&
+         (core.commit() > core.configurations().Newest().zxid ||
+          !On(Guard::kOfferAfterConfiguration));
+}
+
+// Reads wait for an offer unless its receiver reports that it has not synced so
+// far. Release 0.5.0 never does, and neither does a member that is down.
+bool ReportsSyncs(const Core& core, const Progress& peer) {
+  return !peer.synced.IsNone() &&
+         core.now_ms() - peer.last_heard_ms.value_or(0) <
+             core.election_timeout_ms();
+}
+
+}  // namespace
+
+Zxid NextOffer(const Core& core, const Leader& leader, const Progress& peer) {
+  const Zxid own =
+      On(Guard::kOfferWithinOwnSync) ? core.durable() : core.log().last();
+  const Zxid known = std::max(core.commit(), peer.offered);
+  if (std::min(own, peer.sent) <= known || !MayOffer(core, leader) ||
+      !ReportsSyncs(core, peer)) {
+    return {};
+  }
+  const Zxid quorum = core.Effective().QuorumZxid([&](MemberId id) {
+    if (id == core.key().id) return own;
+    const auto other = leader.peers.find(id);
+    if (other == leader.peers.end()) return Zxid();
+    return id == peer.key.id || !On(Guard::kOfferCountsSynced)
+               ? other->second.sent
+               : other->second.match;
+  });
+  const Zxid offer = std::min(quorum, own);
+  return offer > known ? offer : Zxid();
+}
+
+Zxid HighestOffer(const Leader& leader) {
+  Zxid highest;
+  for (const auto& [id, peer] : leader.peers)
+    highest = std::max(highest, peer.offered);
+  return highest;
+}
+
+Zxid MostCommittedByOffer(const Leader& leader, Zxid offered, uint64_t round) {
+  Zxid most;
+  for (const auto& [id, peer] : leader.peers) {
+    Zxid committed = std::min(offered, peer.offered);
+    if (peer.synced_round >= round && On(Guard::kReadIgnoresUnsynced))
+      committed = std::min(committed, peer.synced);
+    most = std::max(most, committed);
+  }
+  return most;
+}
+
+}  // namespace quorate::consensus
