@@ -1,7 +1,9 @@
 // Checks ZooKeeper's Java client and Curator's recipes against an ensemble.
 //
 // Usage: java JavaClients.java HOSTS SASL_USER SASL_PASSWORD [COMMAND...]
-// The command, if given, must grow the ensemble to five members.
+// The command, if given, must grow the ensemble to five members. The
+// ensemble is then Quorate, whose own clients hold /quorate/lock and
+// /quorate/latch.
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
@@ -59,6 +61,7 @@ public class JavaClients {
       lock();
       counter();
       leaderLatch();
+      if (args.length > 3) quoratesHoldersAreRespected();
       cache();
       persistentWatches();
       multiRead();
@@ -132,6 +135,17 @@ public class JavaClients {
     first.close();
     expect(true, second.await(TIMEOUT_S, SECONDS));
     second.close();
+  }
+
+  static void quoratesHoldersAreRespected() throws Exception {
+    var mutex = new InterProcessMutex(clients.get(0), "/quorate/lock");
+    expect(false, mutex.acquire(1, SECONDS));
+    try (var latch = new LeaderLatch(clients.get(0), "/quorate/latch", "own")) {
+      latch.start();
+      await(2, () -> latch.getParticipants().size());
+      expect("quorate", latch.getLeader().getId());
+      expect(false, latch.hasLeadership());
+    }
   }
 
   static void cache() throws Exception {

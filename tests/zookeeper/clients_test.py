@@ -5,6 +5,7 @@ Usage: clients_test.py QUORATE COORDD C_CLIENT JAVA_SOURCE [TEST...]
 With AGAINST=zookeeper in the environment, three real servers take their place.
 """
 
+import contextlib
 import logging
 import os
 import queue
@@ -39,6 +40,20 @@ def setUpModule():
         ensemble = servers.ZooKeeper(scratch, 3)
         unittest.addModuleCleanup(ensemble.stop)
         ensemble.start()
+
+
+@contextlib.contextmanager
+def held_by_quorate(verb, path):
+    """Runs `quorate lock` or `quorate elect`, and waits until it holds."""
+    with subprocess.Popen(
+            [*ensemble.command, verb, path, "--data", "quorate",
+             "--session-timeout", "1m"], stdout=subprocess.PIPE) as holder:
+        try:
+            if not holder.stdout.readline():
+                raise AssertionError(f"quorate {verb} has failed")
+            yield
+        finally:
+            holder.terminate()
 
 
 class KazooTest(unittest.TestCase):
@@ -140,6 +155,17 @@ class KazooTest(unittest.TestCase):
         self.assertEqual(events.get(timeout=TIMEOUT_S).type, "CHANGED")
         self.assertEqual(client.get("/shared")[0], b"from gRPC")
 
+    @unittest.skipUnless(IS_QUORATE, "ZooKeeper has no gRPC port")
+    def test_kazoo_and_quorate_lock_exclude_each_other(self):
+        lock = self.connect().Lock("/both", extra_lock_patterns=["-lock-"])
+        with held_by_quorate("lock", "/both"):
+            self.assertFalse(lock.acquire(blocking=False))
+        self.assertTrue(lock.acquire(timeout=TIMEOUT_S))
+        refused = subprocess.run(
+            [*ensemble.command, "lock", "/both", "--wait", "0", "--", "true"],
+            stderr=subprocess.PIPE, text=True)
+        self.assertIn("LockHeld", refused.stderr)
+
 
 class ProgramsTest(unittest.TestCase):
 
@@ -159,6 +185,8 @@ class ProgramsTest(unittest.TestCase):
             "curator-client", "curator-framework", "curator-recipes", "guava"]]
         grow = []
         if IS_QUORATE:
+            self.enterContext(held_by_quorate("lock", "/quorate/lock"))
+            self.enterContext(held_by_quorate("elect", "/quorate/latch"))
             grow = [*ensemble.command, "cluster", "grow", "5"]
             self.addCleanup(ensemble.run, "cluster", "shrink", "3")
         self.run_program(*servers.JAVA, "-cp", ":".join([servers.JARS, *jars]),

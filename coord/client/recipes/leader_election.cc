@@ -26,6 +26,7 @@ absl::StatusOr<std::unique_ptr<LeaderElection>> LeaderElection::Stand(
   PlaceOptions place;
   place.directory = options.directory;
   place.prefix = "candidate-";
+  place.marker = kLatchMarker;
   place.data = options.data;
   const auto lost = [on_lost = options.on_lost](absl::Status why) {
     if (on_lost) on_lost(std::move(why));

@@ -29,6 +29,7 @@ absl::StatusOr<std::unique_ptr<Lock>> Lock::AcquirePlace(
   const absl::Status made = EnsurePath(session, options.directory);
   if (!made.ok()) return made;
   place_options.directory = options.directory;
+  place_options.marker = kLockMarker;
   place_options.data = options.data;
   place_options.fail_if_blocked = options.only_if_free;
   std::shared_ptr<PlaceInLine> place;

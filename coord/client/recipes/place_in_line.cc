@@ -76,7 +76,8 @@ std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
   // session's id no two sessions ever give the same name, so that one that has
   // not heard yet that its place is lost cannot delete another one's.
   const std::string name =
-      absl::StrCat(place->options_.prefix, absl::Hex(session.id()), "-");
+      absl::StrCat(place->options_.prefix, absl::Hex(session.id()), "-",
+                   place->options_.marker);
   session.AsyncWrite(Create{.path = ChildPath(place->options_.directory, name),
                             .data = place->options_.data,
                             .mode = CreateMode::kEphemeralSequential},

@@ -5,7 +5,8 @@
 // session is told, not all. A lost answer leaves no znode behind, since the
 // session creates it exactly once; nor does leaving before it was created.
 //
-// The znode's name is PREFIX-SESSION-NUMBER, the session's id in hexadecimal.
+// The znode's name is PREFIX-SESSION-MARKER-NUMBER, with the session's id in
+// hexadecimal. The marker is optional.
 // Others may stand in the line by other names: only the number counts, and, to
 // a reader of a read-write lock, the prefix.
 //
@@ -34,6 +35,11 @@
 
 namespace quorate::client {
 
+// Curator and kazoo find a contender's number by the text in front of it.
+// Curator's mutex needs kLockMarker there, and its leader latch kLatchMarker.
+inline constexpr char kLockMarker[] = "lock-";
+inline constexpr char kLatchMarker[] = "latch-";
+
 struct PlaceOptions {
   std::string directory;  // must exist
   std::string prefix;     // the name begins with it; ends with "-"
@@ -43,6 +49,8 @@ struct PlaceOptions {
   std::function<bool(absl::string_view name)> blocks;
   // Unavailable at once, instead of waiting.
   bool fail_if_blocked = false;
+  // Comes directly before the number. It is empty or ends with "-".
+  std::string marker = {};
 };
 
 class PlaceInLine : public std::enable_shared_from_this<PlaceInLine> {

@@ -16,8 +16,12 @@ absl::StatusOr<std::unique_ptr<Lock>> ReadWriteLock::AcquireRead(
     Session& session, LockOptions options) {
   PlaceOptions place;
   place.prefix = "read-";
+  // Any contender that is not known to be a reader may be a writer. The other
+  // two names are those of Curator's and kazoo's readers.
   place.blocks = [](absl::string_view name) {
-    return absl::StartsWith(name, "write-");
+    return !absl::StartsWith(name, "read-") &&
+           !absl::StrContains(name, "__READ__") &&
+           !absl::StrContains(name, "__rlock__");
   };
   return Lock::AcquirePlace(session, options, std::move(place));
 }

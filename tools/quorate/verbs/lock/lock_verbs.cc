@@ -38,7 +38,9 @@ namespace {
 constexpr absl::Duration kPollInterval = absl::Milliseconds(20);
 
 struct LockOptions {
-  std::string prefix;  // of the znode's name, as in the library's recipe
+  // Parts of the znode's name, as in the library's recipes.
+  std::string prefix;
+  std::string marker;
   std::string path;
   std::vector<std::string> command;
   std::string data;
@@ -68,7 +70,8 @@ class Claim {
          .prefix = options.prefix,
          .data = options.data,
          .blocks = nullptr,
-         .fail_if_blocked = options.wait == absl::ZeroDuration()},
+         .fail_if_blocked = options.wait == absl::ZeroDuration(),
+         .marker = options.marker},
         [granted](Token token) { granted->set_value(std::move(token)); },
         [lost](absl::Status why) { lost->set_value(std::move(why)); });
   }
@@ -191,13 +194,16 @@ absl::Status Run(Context& context, const LockOptions& options) {
 }
 
 Verb Add(CommandLine& line, Context& context, const std::string& name,
-         const std::string& prefix, const std::string& help) {
+         const std::string& prefix, const std::string& marker,
+         const std::string& path_help, const std::string& help) {
   auto options = std::make_shared<LockOptions>();
   options->prefix = prefix;
+  options->marker = marker;
   return line.AddVerb(name, help)
       .Positional("PATH", &options->path,
                   "the znode under which the clients queue; it is created if "
-                  "it is missing, and must not be used for anything else")
+                  "it is missing, and must not be used for anything else. " +
+                      path_help)
       .OptionalPositional(
           "COMMAND", &options->command,
           "after --, the command to run; it gets QUORATE_FENCING_TOKEN, and "
@@ -221,11 +227,17 @@ Verb Add(CommandLine& line, Context& context, const std::string& name,
 }  // namespace
 
 void AddLockVerbs(CommandLine& line, Context& context) {
-  Add(line, context, "lock", "lock-",
+  Add(line, context, "lock", "lock-", client::kLockMarker,
+      "Curator's InterProcessMutex and LeaderSelector respect this lock, and "
+      "so does kazoo's Lock with extra_lock_patterns=[\"-lock-\"]. Kazoo "
+      "without that option, and Curator's LeaderLatch and read-write lock, do "
+      "not",
       "run a command while holding a lock, and stop it if the lock is lost")
       .Example("quorate lock /locks/backup -- ./backup.sh")
       .Example("quorate lock /locks/cron --wait 0 -- ./hourly.sh");
-  Add(line, context, "elect", "candidate-",
+  Add(line, context, "elect", "candidate-", client::kLatchMarker,
+      "Curator's LeaderLatch respects this election. Its LeaderSelector and "
+      "kazoo's Election do not",
       "stand for election, run a command as the leader, and stop it if "
       "leadership is lost")
       .Example("quorate elect /scheduler --data \"$HOSTNAME\" -- ./scheduler")
