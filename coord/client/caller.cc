@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
@@ -29,6 +31,8 @@ namespace {
 // Between two rounds over all endpoints.
 constexpr absl::Duration kPause = absl::Milliseconds(100);
 constexpr absl::Duration kLongestPause = absl::Seconds(1);
+// How long a connection may take before the next endpoint is tried as well.
+constexpr absl::Duration kFirstConnectWait = absl::Seconds(1);
 // How many members may pass a call on to the leader that they believe in.
 constexpr int kMaxHops = 3;
 
@@ -64,6 +68,27 @@ absl::Status WhyNotConnected(const std::shared_ptr<grpc::Channel>& channel) {
                                      : absl::UnavailableError("cannot connect");
 }
 
+absl::Status NoConnectionInTime() {
+  return absl::UnavailableError("no connection in time");
+}
+
+bool HasFailed(grpc_connectivity_state state) {
+  return state == GRPC_CHANNEL_TRANSIENT_FAILURE ||
+         state == GRPC_CHANNEL_SHUTDOWN;
+}
+
+// Connects, and waits until the channel is ready or has failed.
+grpc_connectivity_state AwaitState(grpc::Channel& channel, absl::Time until) {
+  while (true) {
+    const grpc_connectivity_state state =
+        channel.GetState(/*try_to_connect=*/true);
+    if (state == GRPC_CHANNEL_READY || HasFailed(state) ||
+        !channel.WaitForStateChange(state, absl::ToChronoTime(until))) {
+      return state;
+    }
+  }
+}
+
 absl::Status AtEndpoint(absl::string_view endpoint, const absl::Status& why) {
   absl::Status status(why.code(), absl::StrCat(endpoint, ": ", why.message()));
   why.ForEachPayload([&](absl::string_view type, const absl::Cord& payload) {
@@ -85,49 +110,66 @@ absl::Status UnknownOutcomeError(absl::string_view why) {
       info);
 }
 
-absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
-                             std::shared_ptr<grpc::Channel>& channel) {
-  const absl::Time slow_from =
-      absl::Now() + absl::Milliseconds(kAddressAttemptMs / 2);
-  absl::Status status =
-      TryToConnect(endpoint, deadline, ChannelKind::kClient, channel);
-  const absl::Time now = absl::Now();
-  if (status.ok() || now < slow_from || now >= deadline) return status;
-  // The server may only have needed more time than kClient allows.
-  return TryToConnect(endpoint, deadline, ChannelKind::kSlowClient, channel);
+// What one pass over the endpoints has found.
+struct Caller::Round {
+  absl::Time deadline;
+  // How long to wait for an endpoint that is known to be silent.
+  absl::Duration pause;
+  std::optional<absl::Status> answered = {};  // the last refusal by a member
+  std::string unreachable = {};               // the errors of the others
+  // The attempts to connect that go on in the background, by endpoint.
+  std::map<std::string, std::shared_ptr<grpc::Channel>> connecting = {};
+};
+
+Caller::Connection Caller::ConnectionTo(const std::string& endpoint,
+                                        ChannelKind kind) {
+  const auto newest = tls_ ? tls_->Refreshed() : nullptr;
+  absl::MutexLock lock(&mutex_);
+  if (std::exchange(credentials_, newest) != newest) connections_.clear();
+  Connection& kept = connections_[endpoint];
+  if (kept.channel == nullptr) {
+    kept = {.channel = NewChannel(endpoint, {}, newest.get(), kind),
+            .opened = absl::Now(),
+            .waits_for_slow_server = kind == ChannelKind::kSlowClient};
+  }
+  return kept;
 }
 
-absl::Status Caller::TryToConnect(const std::string& endpoint,
-                                  absl::Time deadline, ChannelKind kind,
-                                  std::shared_ptr<grpc::Channel>& channel) {
-  {
-    const auto newest = tls_ ? tls_->Refreshed() : nullptr;
-    absl::MutexLock lock(&mutex_);
-    if (std::exchange(credentials_, newest) != newest) channels_.clear();
-    std::shared_ptr<grpc::Channel>& kept = channels_[endpoint];
-    if (kept == nullptr) kept = NewChannel(endpoint, {}, newest.get(), kind);
-    channel = kept;
+void Caller::Forget(const std::string& endpoint,
+                    const std::shared_ptr<grpc::Channel>& channel) {
+  absl::MutexLock lock(&mutex_);
+  const auto kept = connections_.find(endpoint);
+  if (kept != connections_.end() && kept->second.channel == channel) {
+    connections_.erase(kept);
   }
-  grpc_connectivity_state state = channel->GetState(/*try_to_connect=*/true);
-  while (state != GRPC_CHANNEL_READY) {
-    const bool failed = state == GRPC_CHANNEL_TRANSIENT_FAILURE ||
-                        state == GRPC_CHANNEL_SHUTDOWN;
-    if (failed ||
-        !channel->WaitForStateChange(state, absl::ToChronoTime(deadline))) {
-      const absl::Status why =
-          failed ? WhyNotConnected(channel)
-                 : absl::UnavailableError("no connection in time");
-      // The next call makes a new one, which need not wait before it tries.
-      absl::MutexLock lock(&mutex_);
-      const auto kept = channels_.find(endpoint);
-      if (kept != channels_.end() && kept->second == channel) {
-        channels_.erase(kept);
-      }
-      return AtEndpoint(endpoint, why);
-    }
-    state = channel->GetState(/*try_to_connect=*/true);
+}
+
+std::shared_ptr<grpc::Channel> Caller::AwaitChannel(const std::string& endpoint,
+                                                    absl::Time until) {
+  const Connection first = ConnectionTo(endpoint, ChannelKind::kClient);
+  if (!HasFailed(AwaitState(*first.channel, until)) ||
+      first.waits_for_slow_server ||
+      absl::Now() < first.opened + absl::Milliseconds(kAddressAttemptMs / 2)) {
+    return first.channel;
   }
-  return absl::OkStatus();
+  // The server may only have needed more time than kClient allows.
+  Forget(endpoint, first.channel);
+  const Connection second = ConnectionTo(endpoint, ChannelKind::kSlowClient);
+  AwaitState(*second.channel, until);
+  return second.channel;
+}
+
+absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
+                             std::shared_ptr<grpc::Channel>& channel) {
+  channel = AwaitChannel(endpoint, deadline);
+  const grpc_connectivity_state state =
+      channel->GetState(/*try_to_connect=*/false);
+  if (state == GRPC_CHANNEL_READY) return absl::OkStatus();
+  const absl::Status why =
+      HasFailed(state) ? WhyNotConnected(channel) : NoConnectionInTime();
+  // The next call makes a new one, which need not wait before it tries.
+  Forget(endpoint, channel);
+  return AtEndpoint(endpoint, why);
 }
 
 absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
@@ -155,53 +197,113 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
   return AtEndpoint(endpoint, status);
 }
 
+absl::Status Caller::CallIfConnected(const std::string& endpoint,
+                                     absl::Time until, Round& round,
+                                     CallKind kind, const OneCall& call) {
+  absl::Duration wait = kFirstConnectWait;
+  {
+    absl::MutexLock lock(&mutex_);
+    if (silent_.contains(endpoint)) wait = round.pause;
+  }
+  const std::shared_ptr<grpc::Channel> channel =
+      AwaitChannel(endpoint, std::min(until, absl::Now() + wait));
+  const grpc_connectivity_state state =
+      channel->GetState(/*try_to_connect=*/false);
+  const bool is_connecting = state != GRPC_CHANNEL_READY && !HasFailed(state);
+  if (is_connecting) round.connecting[endpoint] = channel;
+  absl::Status status = is_connecting
+                            ? AtEndpoint(endpoint, NoConnectionInTime())
+                            : CallOne(endpoint, until, kind, call);
+  absl::MutexLock lock(&mutex_);
+  if (is_connecting || (!status.ok() && absl::Now() >= until)) {
+    silent_.insert(endpoint);
+  } else {
+    silent_.erase(endpoint);
+  }
+  return status;
+}
+
+std::vector<std::string> Caller::EndpointsWithSilentLast() {
+  std::vector<std::string> ordered;
+  ordered.reserve(endpoints_.size());
+  absl::MutexLock lock(&mutex_);
+  for (const bool silent : {false, true}) {
+    for (const std::string& endpoint : endpoints_) {
+      if (silent_.contains(endpoint) == silent) ordered.push_back(endpoint);
+    }
+  }
+  return ordered;
+}
+
+std::optional<absl::Status> Caller::CallEach(Round& round, CallKind kind,
+                                             const OneCall& call) {
+  const std::vector<std::string> endpoints = EndpointsWithSilentLast();
+  for (size_t i = 0; i < endpoints.size(); ++i) {
+    // A member that does not answer leaves time for those after it.
+    const absl::Time now = absl::Now();
+    const absl::Time until =
+        now +
+        (round.deadline - now) / static_cast<int64_t>(endpoints.size() - i);
+    std::string endpoint = endpoints[i];
+    absl::Status status = CallIfConnected(endpoint, until, round, kind, call);
+    for (int hop = 0; hop < kMaxHops; ++hop) {
+      const std::optional<ErrorInfo> info = ErrorInfoOf(status);
+      if (!info || info->kind != "NotLeader" || info->leader_address.empty() ||
+          info->leader_address == endpoint) {
+        break;
+      }
+      endpoint = info->leader_address;
+      status = CallIfConnected(endpoint, until, round, kind, call);
+      if (!status.ok() && !ErrorInfoOf(status)) {
+        status = absl::Status(
+            status.code(),
+            absl::StrCat(
+                endpoints[i],
+                " is up, but only the leader can answer: ", status.message()));
+      }
+    }
+    if (status.ok() || !MayHelpElsewhere(status)) return status;
+    if (ErrorInfoOf(status)) {
+      round.answered = status;
+    } else {
+      absl::StrAppend(&round.unreachable, round.unreachable.empty() ? "" : "; ",
+                      status.message());
+    }
+  }
+  return std::nullopt;
+}
+
 absl::Status Caller::CallAny(absl::Time deadline, CallKind kind,
                              const OneCall& call) {
-  absl::Duration pause = kPause;
-  for (;;) {
-    std::optional<absl::Status> answered;
-    std::string unreachable;
-    for (size_t i = 0; i < endpoints_.size(); ++i) {
-      // A member that does not answer leaves time for those after it.
-      const absl::Time now = absl::Now();
-      const absl::Time until =
-          now + (deadline - now) / static_cast<int64_t>(endpoints_.size() - i);
-      std::string endpoint = endpoints_[i];
-      absl::Status status = CallOne(endpoint, until, kind, call);
-      for (int hop = 0; hop < kMaxHops; ++hop) {
-        const std::optional<ErrorInfo> info = ErrorInfoOf(status);
-        if (!info || info->kind != "NotLeader" ||
-            info->leader_address.empty() || info->leader_address == endpoint) {
-          break;
-        }
-        endpoint = info->leader_address;
-        status = CallOne(endpoint, until, kind, call);
-        if (!status.ok() && !ErrorInfoOf(status)) {
-          status = absl::Status(
-              status.code(),
-              absl::StrCat(endpoints_[i],
-                           " is up, but only the leader can answer: ",
-                           status.message()));
-        }
-      }
-      if (status.ok() || !MayHelpElsewhere(status)) return status;
-      if (ErrorInfoOf(status)) {
-        answered = status;
-      } else {
-        absl::StrAppend(&unreachable, unreachable.empty() ? "" : "; ",
-                        status.message());
-      }
+  Round round{.deadline = deadline, .pause = kPause};
+  std::vector<std::pair<std::string, std::shared_ptr<grpc::Channel>>> attempts;
+  std::optional<absl::Status> result;
+  while (true) {
+    result = CallEach(round, kind, call);
+    attempts.insert(attempts.end(), round.connecting.begin(),
+                    round.connecting.end());
+    if (result) break;
+    // Waiting for a connection takes the place of the pause.
+    const bool is_connecting = !round.connecting.empty();
+    const bool may_help =
+        is_connecting || (round.answered && MayHelpLater(*round.answered));
+    if (!may_help ||
+        absl::Now() + (round.answered ? round.pause : kPause) >= deadline) {
+      break;
     }
-    if (!answered) {
-      return absl::UnavailableError(
-          absl::StrCat("no endpoint answered: ", unreachable));
-    }
-    if (!MayHelpLater(*answered) || absl::Now() + pause >= deadline) {
-      return *answered;
-    }
-    absl::SleepFor(pause);
-    pause = std::min(pause * 2, kLongestPause);
+    if (!is_connecting) absl::SleepFor(round.pause);
+    round = {.deadline = deadline,
+             .pause = std::min(round.pause * 2, kLongestPause)};
   }
+  // TCP backs off, so an old attempt would be slow to notice a recovery.
+  for (const auto& [endpoint, channel] : attempts) {
+    if (channel->GetState(/*try_to_connect=*/false) != GRPC_CHANNEL_READY) {
+      Forget(endpoint, channel);
+    }
+  }
+  if (result) return *result;
+  return round.answered.value_or(absl::UnavailableError(
+      absl::StrCat("no endpoint answered: ", round.unreachable)));
 }
 
 }  // namespace quorate::client

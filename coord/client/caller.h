@@ -7,12 +7,14 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
@@ -57,6 +59,9 @@ class Caller {
   // one carries the call out or refuses it for good. While there is a member
   // that says to try again later (it has no leader, is overloaded, or its disk
   // is full), this is repeated until the deadline.
+  //
+  // An endpoint that neither accepts nor refuses a connection holds the others
+  // up for a second. Later calls try it last, until it answers again.
   absl::Status CallAny(absl::Time deadline, CallKind kind, const OneCall& call);
 
   // A channel that is connected. Unavailable if it cannot be.
@@ -66,17 +71,41 @@ class Caller {
   const std::vector<std::string>& endpoints() const { return endpoints_; }
 
  private:
-  absl::Status TryToConnect(const std::string& endpoint, absl::Time deadline,
-                            ChannelKind kind,
-                            std::shared_ptr<grpc::Channel>& channel);
+  struct Connection {
+    std::shared_ptr<grpc::Channel> channel;
+    absl::Time opened;
+    bool waits_for_slow_server = false;
+  };
+  struct Round;
+
+  // Returns the endpoint's connection, and opens one if there is none.
+  Connection ConnectionTo(const std::string& endpoint, ChannelKind kind);
+  // Makes the next call open a new connection.
+  void Forget(const std::string& endpoint,
+              const std::shared_ptr<grpc::Channel>& channel);
+  // Returns the channel once it is ready or has failed, or else at `until`.
+  std::shared_ptr<grpc::Channel> AwaitChannel(const std::string& endpoint,
+                                              absl::Time until);
+
+  // Calls each endpoint once. Returns the result of the whole call, if there is
+  // one.
+  std::optional<absl::Status> CallEach(Round& round, CallKind kind,
+                                       const OneCall& call);
+  // Like CallOne(), but waits only briefly for the connection.
+  absl::Status CallIfConnected(const std::string& endpoint, absl::Time until,
+                               Round& round, CallKind kind,
+                               const OneCall& call);
+  std::vector<std::string> EndpointsWithSilentLast();
 
   const std::vector<std::string> endpoints_;
   const std::shared_ptr<TlsSource> tls_;
   absl::Mutex mutex_;
   // With which the channels were made.
   std::shared_ptr<const TlsCredentials> credentials_ ABSL_GUARDED_BY(mutex_);
-  absl::flat_hash_map<std::string, std::shared_ptr<grpc::Channel>> channels_
+  absl::flat_hash_map<std::string, Connection> connections_
       ABSL_GUARDED_BY(mutex_);
+  // The endpoints whose last call or connection timed out.
+  absl::flat_hash_set<std::string> silent_ ABSL_GUARDED_BY(mutex_);
 };
 
 // Kind UnknownOutcome.

@@ -10,6 +10,7 @@
 #include "absl/time/time.h"
 #include "coord/client/error.h"
 #include "coord/client/error_detail.h"
+#include "coord/runtime/listener.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/security/server_credentials.h"
@@ -94,6 +95,64 @@ TEST(Caller, GoesOnFromAMemberThatClosesIfTheCallMayBeRepeated) {
       EXPECT_EQ(calls, 1);
     }
   }
+}
+
+// Like a frozen process: the kernel accepts connections, and nothing answers.
+class FrozenMember {
+ public:
+  std::string endpoint() const {
+    return absl::StrCat("127.0.0.1:", listener_->port());
+  }
+
+ private:
+  std::unique_ptr<Listener> listener_ = *Listener::Open({"127.0.0.1", 0});
+};
+
+TEST(Caller, AFrozenMemberDelaysOnlyTheFirstCall) {
+  const FrozenMember frozen;
+  const Member running;
+  Caller caller({frozen.endpoint(), running.endpoint()});
+  // A second for each call, or a share of the time for any, would exceed it.
+  const absl::Time limit = absl::Now() + absl::Seconds(30);
+  int calls = 0;
+  for (int i = 1; i <= 40; ++i) {
+    const absl::Status status = caller.CallAny(
+        absl::Now() + absl::Seconds(70), CallKind::kOnce,
+        [&](const std::shared_ptr<grpc::Channel>&, grpc::ClientContext&) {
+          ++calls;
+          return grpc::Status::OK;
+        });
+    ASSERT_TRUE(status.ok()) << status;
+    ASSERT_EQ(calls, i);
+    ASSERT_LT(absl::Now(), limit);
+  }
+}
+
+TEST(Caller, AFrozenMemberDoesNotUseUpTheTimeOfAnElection) {
+  const Member running;
+  const FrozenMember frozen;
+  Caller caller({running.endpoint(), frozen.endpoint()});
+  int calls = 0;
+  const absl::Status status = caller.CallAny(
+      absl::Now() + absl::Seconds(30), CallKind::kOnce,
+      [&](const std::shared_ptr<grpc::Channel>&, grpc::ClientContext&) {
+        return ++calls < 3 ? Refusal("NoLeader") : grpc::Status::OK;
+      });
+  EXPECT_TRUE(status.ok()) << status;
+  EXPECT_EQ(calls, 3);
+}
+
+TEST(Caller, WaitsForASlowConnectionUntilTheDeadline) {
+  const FrozenMember frozen;
+  const absl::Time deadline = absl::Now() + absl::Seconds(2);
+  const absl::Status status =
+      Caller({frozen.endpoint()})
+          .CallAny(deadline, CallKind::kOnce,
+                   [](const std::shared_ptr<grpc::Channel>&,
+                      grpc::ClientContext&) { return grpc::Status::OK; });
+  EXPECT_TRUE(absl::IsUnavailable(status)) << status;
+  EXPECT_FALSE(IsError(status, "UnknownOutcome"));
+  EXPECT_GT(absl::Now(), deadline - absl::Milliseconds(500));
 }
 
 TEST(Caller, AMessageThatIsTooLargeIsNeitherRetriedNorOfUnknownOutcome) {

@@ -1,6 +1,7 @@
 #include "tools/quorate/context.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -28,6 +29,7 @@
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
+#include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/quorate/pin_file.h"
 
@@ -57,6 +59,31 @@ bool IsStoppedCluster(const std::string& directory) {
 // True if the request has reached no member, so that it can be sent again.
 bool ReachedNoMember(const absl::Status& status) {
   return absl::IsUnavailable(status) && !client::ErrorInfoOf(status);
+}
+
+// A session starts at a random endpoint, and would give a frozen one a share of
+// its whole timeout. So this leaves out the silent endpoints if another one
+// serves. The session learns the addresses of all voters once it is open.
+std::vector<std::string> WithoutSilentEndpoints(client::AdminClient& probe,
+                                                absl::Duration probe_timeout) {
+  struct Probed {
+    bool serves = false;
+    bool is_silent = false;
+  };
+  const std::vector<std::string>& all = probe.endpoints();
+  const absl::Time slow = absl::Now() + probe_timeout / 2;
+  const std::vector<Probed> found =
+      AskInParallel(all, [&](const std::string& endpoint) {
+        const auto answer = probe.Status(endpoint);
+        return Probed{.serves = answer.ok() && answer->serving(),
+                      .is_silent = !answer.ok() && absl::Now() >= slow};
+      });
+  if (std::ranges::none_of(found, &Probed::serves)) return all;
+  std::vector<std::string> kept;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (!found[i].is_silent) kept.push_back(all[i]);
+  }
+  return kept;
 }
 
 // The same error, which says `more` behind its message.
@@ -191,6 +218,11 @@ absl::StatusOr<client::Session*> Context::Session() {
   const Progress progress(
       console_,
       absl::StrCat("connecting to ", absl::StrJoin(options.endpoints, ",")));
+  if (options.endpoints.size() > 1) {
+    const absl::Duration probe_timeout = std::min(absl::Seconds(1), timeout());
+    ASSIGN_OR_RETURN(const auto probe, NewAdmin(probe_timeout));
+    options.endpoints = WithoutSilentEndpoints(*probe, probe_timeout);
+  }
   absl::StatusOr<std::unique_ptr<client::Session>> session =
       client::Session::Open(std::move(options));
   if (!session.ok()) return AddLikelyCause(session.status());

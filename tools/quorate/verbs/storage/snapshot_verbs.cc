@@ -34,6 +34,7 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
+#include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
@@ -144,6 +145,23 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
   return SaveSnapshot(admin, endpoint, *files, file, on_progress);
 }
 
+// Puts the members that answer promptly first, so that a frozen one does not
+// use up the timeout.
+absl::StatusOr<std::vector<std::string>> PromptOnesFirst(
+    Context& context, const std::vector<std::string>& endpoints) {
+  if (endpoints.size() == 1) return endpoints;
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(1)));
+  const auto answers = AskInParallel(
+      endpoints, [&](const std::string& at) { return probe->Status(at); });
+  std::vector<std::string> ordered;
+  for (const bool prompt : {true, false}) {
+    for (size_t i = 0; i < endpoints.size(); ++i) {
+      if (answers[i].ok() == prompt) ordered.push_back(endpoints[i]);
+    }
+  }
+  return ordered;
+}
+
 absl::Status RunSave(Context& context, const SaveOptions& options) {
   const Console& console = context.console();
   const bool streams = options.file == "-";
@@ -161,8 +179,9 @@ absl::Status RunSave(Context& context, const SaveOptions& options) {
         options.file, " already exists; choose another name, or use --force"));
   }
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  ASSIGN_OR_RETURN(const std::vector<std::string> endpoints,
+  ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
                    EndpointsFor(*admin, options.from));
+  ASSIGN_OR_RETURN(endpoints, PromptOnesFirst(context, endpoints));
   const client::Zxid at_least = AcknowledgedZxid(*admin, context.console());
   absl::Status first_failure;
   for (const std::string& endpoint : endpoints) {

@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "tools/common/console.h"
@@ -26,10 +27,18 @@ absl::StatusOr<Clients> Clients::Ask(Context& context,
                    WithProgress(console, "waiting for the members",
                                 [&] { return admin->Members(); }));
   const std::vector members(all.members().begin(), all.members().end());
+  // A large dump may need the whole timeout, but a frozen member must not.
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(2)));
   auto answers = WithProgress(console, "asking every member", [&] {
-    return AskInParallel(members, [&](const coord::v1::MemberInfo& member) {
-      return admin->DumpMatching(member.address(), request);
-    });
+    return AskInParallel(
+        members,
+        [&](const coord::v1::MemberInfo& member)
+            -> absl::StatusOr<coord::v1::DumpResponse> {
+          if (member.id() != all.leader_id()) {
+            RETURN_IF_ERROR(probe->Status(member.address()).status());
+          }
+          return admin->DumpMatching(member.address(), request);
+        });
   });
   Clients found;
   absl::Status failure;
