@@ -88,5 +88,10 @@ for verb in "topic list" "topic describe t" "broker list"; do
     ${verb} --brokers "${own}"
 done
 expect 0 '{"warning":"*may be stale' topic list --json
+expect 3 "the brokers have lost the ensemble" topic create late \
+  --brokers "${own}" --timeout 1s
+echo line > "${SCRATCH}/line"
+INPUT="${SCRATCH}/line" expect 1 "NotDelivered: the brokers have lost" \
+  produce missing --brokers "${own}" --delivery-timeout 1s
 quorate cluster down > /dev/null
 report

@@ -17,6 +17,7 @@ library(
     grpc = True,
     level = 1,
     deps = [
+        "//broker/client",
         "//coord/base",
         "//coord/client",
         "//coord/runtime",

@@ -1,7 +1,9 @@
 #include "tools/quorate/no_quorum.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -10,6 +12,8 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/time.h"
+#include "broker/client/admin.h"
+#include "broker/client/client_options.h"
 #include "coord/client/admin.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -48,24 +52,63 @@ std::string DescribeNoQuorum(client::AdminClient& admin) {
       silent.empty() ? "" : "; no answer from ", absl::StrJoin(silent, ", "));
 }
 
+// For a command that knows only brokers. Returns "" if none answers, or if one
+// is connected to the ensemble.
+std::string DescribeLostEnsemble(const GlobalOptions& options) {
+  if (options.brokers.empty() && !options.brokers_variable) return "";
+  const auto brokers = options.Brokers(options.brokers);
+  if (!brokers.ok()) return "";
+  const int64_t timeout_ms = absl::ToInt64Milliseconds(kDiagnosisTimeout);
+  broker::ClientOptions client;
+  client.bootstrap = *brokers;
+  client.client_id = "quorate";
+  client.tls = options.Tls();
+  client.call_timeout_ms = timeout_ms;
+  const auto admin = broker::Admin::Create(std::move(client), timeout_ms);
+  if (!admin.ok()) return "";
+  const auto ask = [&](const std::string& at) {
+    return (*admin)->MetadataOf(at);
+  };
+  bool any_answers = false;
+  for (const auto& view : AskInParallel(*brokers, ask)) {
+    if (view.ok() && !view->lost_ensemble) return "";
+    any_answers = any_answers || view.ok();
+  }
+  return any_answers ? "the brokers have lost the ensemble, which has no "
+                       "quorum or is unreachable"
+                     : "";
+}
+
+std::string DescribeCause(Context& context) {
+  if (!context.KnowsMembers()) return DescribeLostEnsemble(context.options());
+  const auto admin = context.NewAdmin(kDiagnosisTimeout);
+  return admin.ok() ? DescribeNoQuorum(**admin) : "";
+}
+
 }  // namespace
 
 absl::Status ExplainNoQuorum(Context& context, const absl::Status& status) {
-  if (ExitCodeOf(status) != ExitCode::kUnreachable || !context.KnowsMembers()) {
+  const std::string kind = KindOf(status);
+  // A producer that runs out of time reports what became of its messages.
+  if (ExitCodeOf(status) != ExitCode::kUnreachable && kind != "NotDelivered" &&
+      kind != "DeadLettered") {
     return status;
   }
-  const auto admin = context.NewAdmin(kDiagnosisTimeout);
-  std::string message = admin.ok() ? DescribeNoQuorum(**admin) : "";
+  std::string message = DescribeCause(context);
   if (message.empty()) return status;
   // NoLeader says the same, but of one member only.
-  if (KindOf(status) != "NoLeader") {
+  if (kind != "NoLeader") {
     absl::StrAppend(&message, "; ", status.message());
   }
   absl::Status explained(status.code(), message);
   status.ForEachPayload([&](absl::string_view url, const absl::Cord& payload) {
     explained.SetPayload(url, payload);
   });
-  return explained;
+  if (kind != "Timeout" && kind != "NotController") return explained;
+  // Their usual advice is to wait longer, which would not help.
+  return WithHint(explained,
+                  "a majority of the voters must run and reach each other; "
+                  "quorate status shows the state of each");
 }
 
 }  // namespace quorate::tools

@@ -10,8 +10,8 @@ namespace quorate::tools {
 
 // If `status` means that nothing served the command in time, asks every
 // endpoint for its state. If members answer and none has a leader, returns the
-// same error with a message that says so and names them. Otherwise returns
-// `status`.
+// same error with a message that says so and names them. A command that knows
+// only brokers asks them instead. Otherwise returns `status`.
 absl::Status ExplainNoQuorum(Context& context, const absl::Status& status);
 
 }  // namespace quorate::tools

@@ -69,6 +69,8 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
     const Context& context) {
   constexpr auto kLocal = client::Consistency::kLocal;
   const Progress progress(context.console(), "asking the ensemble for brokers");
+  // This also records that the command depends on these members.
+  RETURN_IF_ERROR(context.Endpoints().status());
   Context ensemble(context.console(), /*shell=*/false);
   ensemble.options() = context.options();
   ASSIGN_OR_RETURN(const auto admin, ensemble.NewAdmin(context.timeout()));
