@@ -17,6 +17,7 @@ licences="${to}/share/doc/quorate/libraries"
 packaging/lay_out.sh "${scratch}" /usr "${commit}"
 mkdir --parents -- "${to}/lib/quorate/sasl2" "${licences}"
 cp --archive -- "${scratch}"/usr/{bin,share} "${scratch}/etc" "${to}"
+cp -- "${scratch}/usr/lib/quorate/libquorate-partition.so" "${to}/lib/quorate"
 # The libraries' copyright files refer to these, and the outage drill reads one.
 cp --recursive -- /usr/share/common-licenses "${to}/share"
 

@@ -219,6 +219,16 @@ class ImageTest(unittest.TestCase):
         for name in "quorate", "brokerd", "quorate-drill":
             self.assertIn("Usage:", run(*self.container(name, "--help")))
 
+    def test_the_archive_partitions_a_cluster_from_a_path_with_a_space(self):
+        home = self.folder / "my programs"
+        home.mkdir()
+        run("tar", "--extract", "--strip-components=1", "--file",
+            *self.folder.glob("*.tar.gz"), cwd=home)
+        cluster = [home / "bin/quorate", "--dir", home / "demo", "cluster"]
+        self.addCleanup(run, *cluster, "down")
+        run(*cluster, "up", "--coordd-flag=--segment-bytes=4194304")
+        self.assertIn("{1}: no quorum", run(*cluster, "partition", "1"))
+
     def test_the_libraries_have_their_licences(self):
         licences = self.root / "opt/quorate/share/doc/quorate/libraries"
         for package in ("bash", "busybox", "curl", "libc6", "libsasl2-modules",

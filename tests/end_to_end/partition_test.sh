@@ -6,15 +6,16 @@
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname "$0")/cluster.sh"
 
-mkdir "${SCRATCH}/bin"
-cp -- "${QUORATE_COORDD}" "${SCRATCH}/bin/"
-QUORATE_COORDD="${SCRATCH}/bin/coordd"
+# LD_PRELOAD cannot name a path with a space.
+mkdir "${SCRATCH}/my bin"
+cp -- "${QUORATE_COORDD}" "${SCRATCH}/my bin/"
+QUORATE_COORDD="${SCRATCH}/my bin/coordd"
 export QUORATE_DIR="${SCRATCH}/cluster"
 cluster_up "${QUORATE_DIR}" > /dev/null
 
 echo "members without the library"
 expect 5 "member 1 cannot be cut off*rolling-restart" cluster partition 1
-cp -- "$3" "${SCRATCH}/bin/"
+cp -- "$3" "${SCRATCH}/my bin/"
 expect 0 "" cluster rolling-restart
 
 echo "bad sides"
@@ -30,6 +31,7 @@ one=$(address_of 1 2> /dev/null)
 expect 0 "" put /config new
 expect 0 "new" get /config
 expect 0 "2 of {1 2 3}" member history
+expect 0 "${one} *voter *unknown *unknown" member list
 expect 3 "no quorum: reached member 1 (*) at ${one}, which has no leader" \
   put /refused x --endpoints "${one}" --timeout 1s
 expect 1 "NoNode" get /config --local --endpoints "${one}"
@@ -62,8 +64,39 @@ echo "resume finds the leader that was paused"
 paused=$(quorate cluster pause leader)
 await 0 "" put /config newer
 expect 0 "${paused/paused/resumed}" cluster resume leader
+
+echo "a frozen endpoint costs no share of the timeout"
 expect 0 "" cluster pause 1
+await 0 "" put /a/b/c x
+begun=${SECONDS}
+for command in "ls -R /a" "export /a" "snapshot save ${SCRATCH}/saved"; do
+  # shellcheck disable=SC2086 # It is split into words on purpose.
+  expect 0 "" ${command} --timeout 5m
+done
+((SECONDS - begun < 90)) || fail "three commands took $((SECONDS - begun)) s"
 expect 0 "" cluster pause 2
 expect 2 "several are paused; name one of them: 1, 2" cluster resume leader
+
+echo "without a quorum, cluster add obeys --timeout"
+begun=${SECONDS}
+expect 3 "no quorum: *hint: *a majority of the voters" cluster add --timeout 1s
+((SECONDS - begun < 55)) || fail "cluster add took $((SECONDS - begun)) s"
+
+echo "down stops the servers of a deleted directory"
+mapfile -t pids < <(running_pids "${QUORATE_DIR}")
+started_pids+=("${pids[@]}")
+(cd "${QUORATE_DIR}/member-1" && exec sleep 600) &
+bystander=$!
+started_pids+=("${bystander}")
+until [[ "$(readlink "/proc/${bystander}/cwd")" == */member-1 ]]; do sleep 0.01; done
+# A running member may create a file while its folder is being deleted.
+pause "${pids[@]}"
+rm -r "${QUORATE_DIR}"
+expect 0 "stopped 4 servers whose data in * had been deleted" cluster down
+for pid in "${pids[@]}"; do
+  if runs "${pid}"; then fail "process ${pid} still runs"; fi
+done
+kill -0 "${bystander}" || fail "a process that is no server was killed"
+expect 5 "holds no cluster" cluster down
 
 report

@@ -27,7 +27,9 @@
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -42,6 +44,7 @@ constexpr int64_t kStatusTimeoutMs = 1000;
 // Without --timeout.
 constexpr absl::Duration kLeaderPatience = absl::Seconds(10);
 constexpr absl::Duration kControllerPatience = absl::Seconds(15);
+constexpr absl::Duration kAdmissionTimeout = absl::Seconds(60);
 constexpr absl::Duration kSettlePatience = absl::Seconds(5);
 
 struct Seen {
@@ -333,6 +336,17 @@ absl::Status RunConnectString(const ClusterContext& context) {
 }
 
 absl::Status RunDown(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(const int orphans, KillOrphans(context.directory));
+  if (orphans > 0) {
+    const std::string text =
+        absl::StrCat("stopped ", orphans, orphans == 1 ? " server" : " servers",
+                     " whose data in ", context.directory, " had been deleted");
+    if (!FileExists(ClusterFilePath(context.directory))) {
+      context.console.Print({{"stopped", orphans}}, text);
+      return absl::OkStatus();
+    }
+    context.console.Remark(text);
+  }
   ASSIGN_OR_RETURN(LocalCluster cluster,
                    OpenCluster(context.console, context.directory));
   int running = 0;
@@ -460,8 +474,8 @@ absl::Status RunRestart(const ClusterContext& context,
 absl::Status RunAdd(const ClusterContext& context) {
   ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
   ASSIGN_OR_RETURN(const uint64_t id, cluster.Add());
-  RETURN_IF_ERROR(
-      StartMember(context.console, cluster, id, WaitFor::kAdmitted));
+  RETURN_IF_ERROR(StartMember(context.console, cluster, id, WaitFor::kAdmitted,
+                              context.timeout.value_or(kAdmissionTimeout)));
   const std::string& address = cluster.file().members.back().address;
   const std::string zookeeper =
       cluster.file().members.back().ZooKeeperAddress();

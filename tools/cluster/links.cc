@@ -45,13 +45,23 @@ std::string FindPartitionLibrary(const std::string& coordd) {
     for (const char* folder : {"/", "/../lib/quorate/"}) {
       std::string path =
           absl::StrCat(DirectoryOf(program), folder, kPartitionLibrary);
-      // LD_PRELOAD splits its value at these characters.
-      if (FileExists(path) && path.find_first_of(" :") == std::string::npos) {
-        return path;
-      }
+      if (FileExists(path)) return path;
     }
   }
   return "";
+}
+
+// LD_PRELOAD splits its value at spaces and colons. A library in such a path is
+// therefore loaded through a link in the member's working directory, `home`.
+absl::StatusOr<std::string> PreloadablePath(const std::string& library,
+                                            const std::string& home) {
+  if (library.find_first_of(" :") == std::string::npos) return library;
+  const std::string link = absl::StrCat(home, "/", kPartitionLibrary);
+  unlink(link.c_str());
+  if (symlink(library.c_str(), link.c_str()) != 0) {
+    return SystemError(absl::StrCat("cannot create ", link), errno);
+  }
+  return absl::StrCat("./", kPartitionLibrary);
 }
 
 absl::Status WriteSideTable(const std::string& path, const std::string& table) {
@@ -89,10 +99,13 @@ absl::StatusOr<std::vector<std::string>> PrepareLinks(
   if (library.empty()) return std::vector<std::string>();
   const std::string path = directory + kSideTableName;
   RETURN_IF_ERROR(WriteSideTable(path, ReadSideTable(directory)));
+  ASSIGN_OR_RETURN(
+      const std::string preload,
+      PreloadablePath(library, MemberDirectory(directory, member.id)));
   const char* others = std::getenv("LD_PRELOAD");
   return std::vector<std::string>{
       absl::StrCat("LD_PRELOAD=", others == nullptr ? "" : others, " ",
-                   library),
+                   preload),
       absl::StrCat(kSideTableVariable, "=", path),
       absl::StrCat(kOwnPortVariable, "=", PortOfMember(member))};
 }
@@ -114,8 +127,8 @@ absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
                                     " cannot be cut off, because it was "
                                     "started without ",
                                     kPartitionLibrary)),
-            "tools/build puts that library beside quorate, in a path without "
-            "spaces or colons; then run quorate cluster rolling-restart");
+            "tools/build puts that library beside quorate; then run quorate "
+            "cluster rolling-restart");
       }
       table[PortOfMember(member)] = static_cast<char>(side + 1);
     }

@@ -215,6 +215,12 @@ ProcessState StateOf(const Process& process) {
   return stat->state == 'T' ? ProcessState::kPaused : ProcessState::kRunning;
 }
 
+Process ProcessWithPid(int pid) {
+  const std::optional<ProcStat> stat = StatOf(pid);
+  if (!stat) return {};
+  return {.pid = pid, .start_ticks = stat->start_ticks, .boot_id = BootId()};
+}
+
 bool RunsElsewhere(const Process& process, const std::string& directory) {
   if (StateOf(process) == ProcessState::kGone) return false;
   const std::string link = absl::StrCat("/proc/", process.pid, "/cwd");

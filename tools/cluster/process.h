@@ -38,6 +38,9 @@ enum class ProcessState {
 };
 ProcessState StateOf(const Process& process);
 
+// The process that has this pid now, or no process.
+Process ProcessWithPid(int pid);
+
 // Whether it runs, and in another working directory than this one: whoever
 // copies a file that names a process copies no process. False if that cannot be
 // told, as for a process of another user.

@@ -108,9 +108,14 @@ std::vector<std::string> RowOf(const MembersResponse& all,
     row.resize(9);
     return row;
   }
-  row.push_back(FormatZxid(member.last_zxid()));
-  row.push_back(absl::StrCat(member.lag_records(), " (",
-                             FormatBytes(member.lag_bytes()), ")"));
+  if (member.last_zxid() == 0) {
+    // It has acknowledged nothing to this leader, but may well have data.
+    row.insert(row.end(), 2, "unknown");
+  } else {
+    row.push_back(FormatZxid(member.last_zxid()));
+    row.push_back(absl::StrCat(member.lag_records(), " (",
+                               FormatBytes(member.lag_bytes()), ")"));
+  }
   row.push_back(member.has_last_heard_ms()
                     ? absl::StrCat(FormatAge(member.last_heard_ms()), " ago")
                     : "");
