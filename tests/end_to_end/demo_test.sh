@@ -66,6 +66,8 @@ story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
 ! grep --quiet 'round 1' "${SCRATCH}/out" || fail "details without --verbose"
 grep --quiet '<td>2 of {1 2 3}</td><td>3 of {' \
   "${SCRATCH}/report/outage.html" || fail "the report lacks the majorities"
+grep --quiet 'class="joint"' "${SCRATCH}/report/outage.html" ||
+  fail "the chart marks no joint configuration"
 equal '' "$(processes_below "${SCRATCH}")" "processes after the demo"
 equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
   "directories after the demo"

@@ -92,7 +92,7 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
         "clients get conflicting metadata; ", sums.failed_at_first(),
         " writes have failed so far, and a retry saved ", sums.by_retry));
   }
-  RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/false));
+  RETURN_IF_ERROR(scene.FinishWrites());
   RETURN_IF_ERROR(CountDeadLetters(scene, act));
   scene.Mark(absl::StrCat("all lines are sent; ", act.queue.taken,
                           " are in the dead letter queue"));
@@ -120,7 +120,7 @@ absl::Status Recovery(Scene& scene, int misled, const ActFacts& outage,
                           " is the only controller and all replicas are in "
                           "sync"));
   RETURN_IF_ERROR(scene.WithholdAcknowledgement());
-  RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
+  RETURN_IF_ERROR(scene.FinishWrites());
   const int64_t duplicates = scene.mailroom().Duplicates();
   ASSIGN_OR_RETURN(act.queue, scene.mailroom().Replay());
   scene.Mark(absl::StrCat(act.queue.replayed, " of ", act.queue.taken,
@@ -201,7 +201,7 @@ absl::Status WithRules(const Production& production, Scene& scene,
   for (const JointConfiguration& joint : scene.record().joints) {
     production.timeline.Highlight(Describe(joint));
   }
-  RETURN_IF_ERROR(scene.FinishWrites(/*in_a_hurry=*/true));
+  RETURN_IF_ERROR(scene.FinishWrites());
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
   scene.Mark("the consumer has processed every message");
   RETURN_IF_ERROR(CountDeadLetters(scene, act));

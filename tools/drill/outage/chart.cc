@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -132,6 +133,47 @@ void DrawRefusals(const ActFacts& act, TimeChart& chart) {
   chart.Advance();
 }
 
+// When the member that `joint` promotes was first seen as a voter. A member
+// uses a configuration as soon as it has it, so that is the joint one's time.
+std::optional<int64_t> TimeOf(const JointConfiguration& joint,
+                              const ActFacts& act) {
+  for (const uint64_t id : joint.new_voters) {
+    if (std::ranges::count(joint.old_voters, id) > 0 ||
+        id > act.members.size()) {
+      continue;
+    }
+    for (const Span& span : act.members[id - 1].spans) {
+      if (span.belief.state == "follows" || IsInCharge(span.belief)) {
+        return span.begin_ms;
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+void DrawJoints(const ActFacts& act, TimeChart& chart) {
+  chart.LaneName("joint");
+  std::vector<int64_t> times_ms;
+  for (const JointConfiguration& joint : act.record.joints) {
+    const std::optional<int64_t> at_ms = TimeOf(joint, act);
+    if (!at_ms) continue;
+    times_ms.push_back(*at_ms);
+    chart.Add(absl::StrFormat(
+        "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"4.5\" class=\"joint\">"
+        "<title>%s</title></circle>\n",
+        chart.X(*at_ms), chart.y() + TimeChart::kLaneHeight / 2,
+        Escape(Describe(joint))));
+  }
+  if (times_ms.empty()) {
+    chart.Caption(act.begin_ms, act.begin_ms, "none");
+  } else {
+    chart.Caption(times_ms.front(), times_ms.back(),
+                  absl::StrCat(times_ms.size(), " joint configuration",
+                               times_ms.size() == 1 ? "" : "s"));
+  }
+  chart.Advance();
+}
+
 void DrawWrites(const ActFacts& act, const ActFacts& beside, double width,
                 TimeChart& chart) {
   const int64_t bar_ms = AxisStep(
@@ -191,6 +233,7 @@ std::string ActChart(const ActFacts& act, double width,
         return split && IsNewcomer(static_cast<uint64_t>(id));
       },
       chart);
+  DrawJoints(act, chart);
   DrawRefusals(act, chart);
   chart.Heading("Brokers");
   const int64_t controller = OriginalController(act);
@@ -216,6 +259,7 @@ std::string ChartStyle() {
 svg .number { font-size: 11px; pointer-events: none; }
 svg .bubble { fill: #fff; stroke: #777; }
 svg .mark { stroke: #777; stroke-dasharray: 2 3; }
+svg .joint { fill: #fff; stroke: #1f6fb4; stroke-width: 3; }
 svg .refusal { stroke: #fff; }
 svg .in-charge + .inside { font-weight: 700; letter-spacing: 0.5px; }
 svg .learner + .inside, svg .unattached + .inside { fill: #222; }

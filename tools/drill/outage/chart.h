@@ -10,8 +10,9 @@
 namespace quorate::tools {
 
 // From top to bottom: the numbered moments of the act, a lane for each member
-// and broker, the refused membership changes, and the writes by outcome. Its
-// writes have the same scale as those of `beside`, if that is given.
+// and broker, the joint configurations, the refused membership changes, and the
+// writes by outcome. Its writes have the same scale as those of `beside`, if
+// that is given.
 std::string ActChart(const ActFacts& act, double width,
                      const ActFacts* beside = nullptr);
 

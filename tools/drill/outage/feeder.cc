@@ -37,9 +37,7 @@ Outcome OutcomeOf(const broker::Delivery& delivery, bool refused) {
 }  // namespace
 
 Feeder::Feeder(FeedOptions options)
-    : options_(std::move(options)),
-      per_second_(options_.per_second),
-      pace_since_ms_(options_.now_ms()) {
+    : options_(std::move(options)), begin_ms_(options_.now_ms()) {
   thread_ = std::thread([this] { Run(); });
 }
 
@@ -58,16 +56,6 @@ void Feeder::Finish() {
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     finishing_ = true;
-  }
-  changed_.notify_all();
-}
-
-void Feeder::SetPace(double per_second) {
-  {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    per_second_ = per_second;
-    pace_since_ms_ = options_.now_ms();
-    pace_from_ = sent_;
   }
   changed_.notify_all();
 }
@@ -100,9 +88,9 @@ bool Feeder::AwaitTurn(int64_t number) {
   const int64_t lines = static_cast<int64_t>(options_.input.lines.size());
   std::unique_lock<std::mutex> lock(mutex_);
   while (!stopping_ && !(finishing_ && number >= lines)) {
-    const double since = static_cast<double>(number - pace_from_);
     const int64_t due_ms =
-        pace_since_ms_ + static_cast<int64_t>(1000.0 * since / per_second_);
+        begin_ms_ + static_cast<int64_t>(1000.0 * static_cast<double>(number) /
+                                         options_.per_second);
     const int64_t wait_ms = due_ms - options_.now_ms();
     if (wait_ms <= 0) return true;
     changed_.wait_for(lock, std::chrono::milliseconds(wait_ms));

@@ -47,7 +47,6 @@ class Feeder {
   // REQUIRES: every message that was taken has been told of.
   ~Feeder();
 
-  void SetPace(double per_second);
   // It ends by itself as soon as every line was taken by a producer once; at
   // once if they have been.
   void Finish();
@@ -70,13 +69,11 @@ class Feeder {
   void Note(int64_t sent_ms, bool refused, const broker::Delivery& delivery);
 
   const FeedOptions options_;
+  const int64_t begin_ms_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ = false;
   bool finishing_ = false;
-  double per_second_;
-  int64_t pace_since_ms_ = 0;  // message `pace_from_` is due then
-  int64_t pace_from_ = 0;
   int64_t sent_ = 0;
   std::vector<WriteFact> writes_;
   std::thread thread_;

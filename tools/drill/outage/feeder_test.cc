@@ -126,6 +126,7 @@ TEST(Feeder, OffersAgainWhatWasRefusedAndDoesNotCallThatAtOnce) {
 TEST(Feeder, SendsNothingBeforeItsTime) {
   const Input input = Lines({"one", "two", "three"});
   FakeProducer producer({Ended(DeliveryOutcome::kAcknowledged)}, 3);
+  std::atomic<int64_t> now_ms = 0;
   FeedOptions options{
       .input = input,
       .act = 1,
@@ -134,11 +135,11 @@ TEST(Feeder, SendsNothingBeforeItsTime) {
       .producers = {[&](broker::Message message, FeedOptions::Told told) {
         return producer.Send(std::move(message), std::move(told));
       }},
-      .now_ms = [] { return int64_t{0}; }};
+      .now_ms = [&] { return now_ms.load(); }};
   Feeder feeder(std::move(options));
   EXPECT_FALSE(feeder.HasSentAll());
+  now_ms = 2'000'000;  // All three are due, and Finish() wakes the feeder.
   feeder.Finish();
-  feeder.SetPace(1e9);  // all are due by now
   producer.Await();
   feeder.Stop();
   EXPECT_TRUE(feeder.HasSentAll());

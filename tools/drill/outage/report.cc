@@ -206,7 +206,7 @@ void PrintConclusion(const Console& console, const OutageFacts& facts) {
   console.out << console.Paint(
                      AllSeen(facts) ? Colour::kGreen : Colour::kRed,
                      absl::StrCat(met, " of ", claims, " claims were observed"))
-              << "; --verbose and the report list them." << std::endl;
+              << "; --verbose lists them." << std::endl;
 }
 
 std::vector<std::string> Unmet(const OutageFacts& facts) {

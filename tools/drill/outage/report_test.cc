@@ -7,8 +7,10 @@
 #include <string>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_format.h"
 #include "gtest/gtest.h"
 #include "tools/common/text.h"
+#include "tools/common/time_chart.h"
 #include "tools/drill/outage/chart.h"
 #include "tools/drill/outage/facts.h"
 #include "tools/drill/outage/html_report.h"
@@ -64,6 +66,23 @@ TEST(Chart, MarksRefusals) {
   EXPECT_TRUE(absl::StrContains(chart, ">2 by rule 14<"));
   EXPECT_FALSE(
       absl::StrContains(ActChart(facts.acts[0], 600), "class=\"refusal\""));
+}
+
+TEST(Chart, MarksAJointConfigurationWhereItsLearnerBecomesAVoter) {
+  ActFacts act = SampleFacts().acts[2];
+  EXPECT_FALSE(absl::StrContains(ActChart(act, 600), "class=\"joint\""));
+  const int64_t promoted_ms = act.begin_ms + 12'345;
+  act.members[3].spans = {{act.begin_ms, promoted_ms, {"learner", 2, 1}},
+                          {promoted_ms, act.end_ms, {"follows", 2, 1}}};
+  act.record.joints = {
+      {.version = 6, .old_voters = {1, 2, 3}, .new_voters = {1, 2, 3, 4}}};
+  const std::string chart = ActChart(act, 600);
+  const double x = TimeChart(act.begin_ms, act.end_ms, 600).X(promoted_ms);
+  EXPECT_TRUE(
+      absl::StrContains(chart, absl::StrFormat("<circle cx=\"%.1f\"", x)));
+  EXPECT_TRUE(absl::StrContains(
+      chart,
+      "class=\"joint\"><title>joint configuration v6 needed 2 of the old"));
 }
 
 TEST(Chart, ColoursLanesByEnsemble) {

@@ -37,10 +37,8 @@ constexpr absl::Duration kLongest = absl::Minutes(2);
 constexpr absl::Duration kRestartPatience = absl::Minutes(1);
 // How long writing the input takes if nothing else decides, and how many lines
 // are written a second at least.
-constexpr double kPassSeconds = 25;
+constexpr double kPassSeconds = 20;
 constexpr double kLeastPerSecond = 20;
-// How much faster the rest is written once everything has been seen.
-constexpr double kHurry = 4;
 
 double PaceOf(const Input& input) {
   return std::max(kLeastPerSecond,
@@ -228,8 +226,7 @@ void Scene::Mark(const std::string& text) {
   production_.timeline.Highlight(text);
 }
 
-absl::Status Scene::FinishWrites(bool in_a_hurry) {
-  if (in_a_hurry) feeder_->SetPace(kHurry * PaceOf(production_.input));
+absl::Status Scene::FinishWrites() {
   feeder_->Finish();
   absl::Status status = production_.patience.Until(
       [&] { return feeder_->HasSentAll(); }, kLongest, "every line to be sent");

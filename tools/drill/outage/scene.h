@@ -64,9 +64,8 @@ class Scene {
   absl::Status AwaitFlow();
   // A moment for the charts and the timeline.
   void Mark(const std::string& text);
-  // Goes on until every line was sent, as fast as is good for it, and all that
-  // was sent has ended one way or another.
-  absl::Status FinishWrites(bool in_a_hurry);
+  // Goes on until every line was sent and every write has ended.
+  absl::Status FinishWrites();
   // Waits until the consumer has processed all that it can be expected to.
   absl::Status AwaitProcessed(const ActFacts& act);
   // Keeps the act running until its writes and lanes show all of `claims`.
