@@ -51,6 +51,20 @@ container_engine() {
   return 1
 }
 
+# Says why container_engine has failed, and what to do.
+explain_container_engines() {
+  local engine installed=false
+  for engine in docker podman; do
+    [[ "${QUORATE_CONTAINER:-${engine}}" == "${engine}" ]] || continue
+    command -v "${engine}" > /dev/null || continue
+    installed=true
+    echo "${engine} is installed, but '${engine} info' fails. Check that it" \
+      "runs and that you may use it. It says:"
+    "${engine}" info 2>&1 > /dev/null | sed 's/^/  /' || true
+  done >&2
+  "${installed}" || echo "Install Docker or Podman." >&2
+}
+
 # setup_natively TASK...: installs the packages on this machine. Returns 1 if
 # the caller is to use tools/container instead, and exits if neither way works.
 setup_natively() {
@@ -69,8 +83,9 @@ setup_natively() {
     ! container_engine > /dev/null; then
     tools/setup "$@" >&2 && return
     if ! container_engine > /dev/null; then
-      echo "Or install Docker or Podman, and this command will run in a" \
-        "Debian container." >&2
+      echo "With Docker or Podman, this command runs in a Debian container" \
+        "instead." >&2
+      explain_container_engines
       exit 1
     fi
   fi

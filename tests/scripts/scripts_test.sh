@@ -5,7 +5,7 @@
 set -euo pipefail
 
 scratch=$(realpath -- "${TEST_TMPDIR}")
-root=${scratch}/checkout
+root="${scratch}/my checkout"
 mkdir -- "${root}" "${scratch}/bin"
 cp --recursive --dereference tools .devcontainer "${root}"
 cd -- "${scratch}"
@@ -21,6 +21,7 @@ case "${0##*/} $1" in
   "${ENGINE:-} --version") echo "${ENGINE} version 1" ;;
   "${ENGINE:-} info" | "${ENGINE:-} build") ;;
   "${ENGINE:-} run") exit 6 ;;
+  *" info") echo "permission denied" >&2 && exit 1 ;;
   *) exit 1 ;;
 esac
 END
@@ -56,6 +57,9 @@ echo "without an engine, the user learns both ways"
 expect 1 demo
 has output "Docker or Podman"
 has output bazel-bootstrap
+has output "docker is installed, but"
+has output "  permission denied"
+lacks output "Install Docker"
 
 echo "the demo moves into a container, with its files and its exit code"
 touch "my input"
@@ -77,6 +81,13 @@ export ENGINE=podman
 expect 6 test style unit
 has calls "TASKS=build test"
 has calls "tools/test style unit"
+
+echo "so does the build, and only a shell shares this machine's network"
+expect 6 build --config=quick
+has calls "tools/build --config=quick"
+lacks calls "--network host"
+expect 6 container --tasks build
+has calls "--network host"
 
 echo "--help of a command belongs to that command"
 expect 6 container quorate --help

@@ -242,6 +242,12 @@ class StyleTest(unittest.TestCase):
             "tests/folder/f_test.cc:1: no-target",
             "tests/other/d.cc:1: no-target"])
 
+    def test_no_two_paths_differ_only_in_case(self):
+        files = dict.fromkeys(["a/BUILD", "a/build", "B/x", "b/y",
+                               "c/BUILD.bazel", "c/build"], "")
+        self.assertEqual(self.findings(files),
+                         ["a/build:1: path-case", "b/y:1: path-case"])
+
     def test_generated_folders_are_skipped(self):
         text = f"#!/bin/sh\n# {MARKER}\n"
         self.assertEqual(self.findings({
