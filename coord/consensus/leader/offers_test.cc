@@ -73,5 +73,41 @@ TEST(OffersTest, AnAnswerOfAnOlderReleaseReleasesNoRead) {
   EXPECT_EQ(core.TakeOutput().reads.size(), 1u);
 }
 
+TEST(OffersTest, AReadShowsTheOfferToAMemberThatIsRemovedMeanwhile) {
+  Core core(OptionsOf(1), MemberDisk(1, 4), 1);
+  Lead(core, {2, 3});
+  core.Tick(300);
+  const std::vector<Envelope> asks = Settle(core);
+  for (const uint64_t id : {2, 3, 4})
+    AnswerAsEmpty(core, id, LastAsk(asks, {id}));
+  while (core.now_ms() < 2 * Limits().stabilisation_ms) {
+    Settle(core);
+    for (const uint64_t id : {2, 3, 4}) AnswerHeartbeat(core, id, kNewLeader);
+    core.Tick(100);
+  }
+  const Zxid write = core.Propose(MakeBytes("x")).value();
+  Settle(core);
+  core.Step(From(3, 1, kEnsemble, Ack{1, write}));
+  Settle(core);  // Members 2 and 4 get the offer.
+  core.RequestRead(7);
+  Settle(core);
+
+  MembershipChange removal;
+  removal.change_id = 1;
+  removal.expected_version = 1;
+  removal.remove = {{2}};
+  core.ChangeMembership(removal);
+  for (const uint64_t id : {3, 4}) AnswerHeartbeat(core, id, kNewLeader, 2);
+  ASSERT_TRUE(core.configuration().IsJoint());
+  Settle(core);
+  const Zxid joint = core.log().last();
+  for (const uint64_t id : {3, 4})
+    core.Step(From(id, 1, kEnsemble, Ack{1, joint}));
+  ASSERT_EQ(core.configuration().Find(MemberId{2}), nullptr);
+  const Output output = core.TakeOutput();
+  ASSERT_EQ(output.reads.size(), 1u);
+  EXPECT_EQ(output.reads.front().zxid, write);
+}
+
 }  // namespace
 }  // namespace quorate::consensus

@@ -62,7 +62,9 @@ void ReadConfirmer::FailAll() {
 bool ReadConfirmer::TryAnswer(const ReadQueue::Read& read) {
   const Zxid shown = MostCommittedByOffer(leader_, read.offered, read.round);
   if (shown > core_.commit() || !IsConfirmed(read)) return false;
-  const Zxid zxid = std::max(read.zxid, shown);
+  // `shown` leaves out members that were removed since. Their offers preceded
+  // the removal, and so are committed.
+  const Zxid zxid = std::max(read.zxid, std::min(read.offered, core_.commit()));
   if (read.from.IsNone()) {
     actions_.AnswerRead({read.token, true, zxid});
   } else if (const auto peer = leader_.peers.find(read.from);
