@@ -58,9 +58,14 @@ EnsembleChoice::Claim EnsembleChoice::ClaimOf(const Envelope& envelope,
   const Configuration& members = *veto.configuration;
   if (members.Find(MemberKey{state.member, state.incarnation}) != nullptr)
     return Claim::kExpectsIt;
+  // Any list has this machine's own entry, so that alone shows nothing.
+  const bool has_other_voter =
+      std::ranges::any_of(members.members(), [&](const Member& member) {
+        return member.voter && WithoutAlias(member.address) != options.address;
+      });
   const bool fits =
       members.founders_hash() == options.manifest->FoundersHash() ||
-      ListsMostVoters(*options.manifest, members) ||
+      (has_other_voter && ListsMostVoters(*options.manifest, members)) ||
       (members.format() == 0 && is_named);
   if (!fits) return Claim::kNone;
   const bool has_address =

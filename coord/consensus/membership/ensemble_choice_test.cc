@@ -77,6 +77,11 @@ TEST(EnsembleChoiceTest, AStagingFounderTakesNoIdFromProduction) {
   Core core = EmptyMachine(staging);
   Answer(core, {{1, Founders(3)}, {3, Founders(3)}});
   EXPECT_EQ(core.RoleName(), "founding");
+
+  // A learner may still replay a configuration whose only voter was here.
+  Core second = EmptyMachine(staging);
+  Answer(second, {{1, CopyAt(2, kDrill).members}});
+  EXPECT_EQ(second.RoleName(), "founding");
 }
 
 TEST(EnsembleChoiceTest, TheSameFoundersSufficeWhenTheyWereOutgrown) {
