@@ -239,7 +239,7 @@ class OperatorJudge {
                : "";
   }
 
-  // Whether the flags of the machine, and the ensembles that run, leave no
+  // Whether the flags of the machine, and the other ensembles, leave no
   // doubt that it belongs to the ensemble of `leader`.
   bool BelongsTo(int index, const Core& leader) {
     const Core& core = *machines_.CoreOf(index);
@@ -250,12 +250,8 @@ class OperatorJudge {
       const auto* joining = std::get_if<consensus::Joining>(&core.role());
       return joining == nullptr || !consensus::IsFinal(joining->last_refusal);
     }
-    const bool has_rival = std::ranges::any_of(Running(), [&](int other) {
-      const Core& rival = *machines_.CoreOf(other);
-      return IdOf(rival) != IdOf(leader) && Lists(rival, core);
-    });
     const consensus::Configuration& members = leader.configuration();
-    return !has_rival &&
+    return !history_.WasListedByAnother(index, IdOf(leader)) &&
            (history_.of(IdOf(leader)).founders == DescribeFounders(*list) ||
             members.HasQuorum([&](MemberId id) {
               return ListNames(*list, members.Find(id)->address);

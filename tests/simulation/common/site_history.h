@@ -36,6 +36,8 @@ class SiteHistory {
     bool is_retired = false;
     bool has_served = false;
     bool began_beside_another = false;
+    // When a running member of it last listed each address.
+    std::map<std::string, int64_t> listed_ms;
     std::set<int> machines;  // that belonged to it before the last step
     consensus::Epoch epoch = 0;
     int64_t elected_ms = 0;  // in that epoch
@@ -130,6 +132,17 @@ class SiteHistory {
            of(machine(leader).ensemble).elected_ms < since_ms;
   }
 
+  // Whether any ensemble but `own` has listed the machine since it was emptied.
+  bool WasListedByAnother(int index, EnsembleId own) {
+    const int64_t since_ms = machine(index).empty_since_ms.value_or(now_ms());
+    return std::ranges::any_of(ensembles_, [&](const auto& entry) {
+      const auto& listed_ms = entry.second.listed_ms;
+      const auto listed = listed_ms.find(site_.flags(index).address);
+      return entry.first != own && listed != listed_ms.end() &&
+             listed->second >= since_ms;
+    });
+  }
+
  private:
   using Core = consensus::Core;
 
@@ -173,7 +186,10 @@ class SiteHistory {
         core->configuration().ensemble() == id) {
       NoteFounding(*core, ensemble);
     }
-    if (!core->IsStopped()) NoteLeadership(*core, process, ensemble);
+    if (core->IsStopped()) return;
+    for (const consensus::Member& member : core->configuration().members())
+      ensemble.listed_ms[member.address] = now_ms();
+    NoteLeadership(*core, process, ensemble);
     if (site_.LeaderOf({index}) >= 0) NoteService(*core, ensemble);
   }
 

@@ -37,6 +37,13 @@ class ForeignMembers : public Actor {
   }
 
  private:
+  bool HaveAllFounded() const {
+    for (int index = 0; index < scene_.options.founders; ++index) {
+      if (scene_.cluster.member(index).ensemble().IsNone()) return false;
+    }
+    return true;
+  }
+
   MemberId DrawId() {
     const int copied = scene_.Pick([](int) { return true; });
     return scene_.cluster.member(copied).spec().id;
@@ -60,8 +67,9 @@ class ForeignMembers : public Actor {
   // is down meanwhile.
   void TakeOver() {
     const int victim = scene_.PickVictim();
-    // Earlier, its ensemble would rightly forbid the founding (rule 3).
-    if (victim < 0 || scene_.ensemble().IsNone()) return;
+    // Earlier, its ensemble would rightly forbid the founding (rule 3), or take
+    // the founders whose list names it (rule 6).
+    if (victim < 0 || !HaveAllFounded()) return;
     scene_.cluster.Crash(victim);
     scene_.plan(victim).restart_at = until_ + 10 * kMillisecond;
     // The same list of founders would make it related; see Reprovisioning.
@@ -103,8 +111,7 @@ class ForeignMembers : public Actor {
     // One more comes up at a place where it does not belong.
     const int victim = scene_.PickVictim();
     // Earlier, a founder would rightly join that ensemble instead of founding.
-    if (victim >= 0 && scene_.random().Below(2) == 0 &&
-        !scene_.ensemble().IsNone()) {
+    if (victim >= 0 && scene_.random().Below(2) == 0 && HaveAllFounded()) {
       scene_.cluster.Crash(victim);
       const int index = foreign_.back();
       MemberSpec spec = scene_.cluster.member(index).spec();
