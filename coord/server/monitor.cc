@@ -14,11 +14,13 @@
 #include "coord/rpc/server.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/http/server.h"
+#include "coord/runtime/json.h"
 #include "coord/runtime/process_stats.h"
 #include "coord/server/directory.h"
 #include "coord/server/metrics.h"
 #include "coord/server/replica_facts.h"
 #include "coord/zookeeper/monitoring.h"
+#include "coord/zookeeper/protocol/words.h"
 
 namespace quorate::server {
 namespace {
@@ -34,6 +36,12 @@ HttpAnswer NotReady(absl::string_view why) {
 // Whoever looks at an unsafe member is told.
 absl::string_view Mark(const ReplicaFacts& facts) {
   return facts.unsafe ? "; UNSAFE: static membership" : "";
+}
+
+bool IsReadOnly(zookeeper::Port* port) {
+  if (port == nullptr) return false;
+  const std::optional<zookeeper::Summaries> all = port->Describe("isro");
+  return all && all->replica.mode == "read-only";
 }
 
 }  // namespace
@@ -98,8 +106,15 @@ HttpAnswer Monitor::AreYouOk() {
   const absl::MutexLock lock(&mutex_);
   const std::optional<ReplicaFacts> facts =
       host_ == nullptr ? std::nullopt : AskForFacts(*host_, kLivePatience);
-  if (facts && !facts->withholds_ruok)
-    return {200, R"({"command":"ruok","error":null})", "application/json"};
+  if (facts && !facts->withholds_ruok) {
+    // As in ZooKeeper, the status stays 200 without a quorum. Otherwise
+    // liveness probes would restart the members that are left.
+    const bool serves = facts->serving || IsReadOnly(zookeeper_);
+    const Json answer = {
+        {"command", "ruok"},
+        {"error", serves ? Json() : Json(zookeeper::kNotServingText)}};
+    return {200, answer.dump(), "application/json"};
+  }
   return {503, R"({"command":"ruok","error":"this member is not back yet"})",
           "application/json"};
 }

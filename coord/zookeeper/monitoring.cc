@@ -103,8 +103,11 @@ std::vector<AdminCommand> AdminCommands() {
 
 std::string RenderMetrics(const Summaries& summaries) {
   std::string text;
+  const bool serves = !summaries.replica.mode.empty();
   for (const Figure& figure : Figures(summaries.replica, summaries.port)) {
     if (figure.kind == Figure::Kind::kOther) continue;
+    // Dashboards count the servers that serve by the presence of a gauge.
+    if (figure.kind == Figure::Kind::kGauge && !serves) continue;
     absl::StrAppend(
         &text, "# TYPE ", figure.name,
         figure.kind == Figure::Kind::kGauge ? " gauge\n" : " counter\n",

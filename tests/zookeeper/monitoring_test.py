@@ -27,17 +27,25 @@ def get(port: int, path: str) -> str:
 class MonitoringTest(unittest.TestCase):
 
     def setUp(self) -> None:
-        self.member, self.clients, self.admin, self.metrics = free_ports(4)
+        (self.member, self.clients, self.admin, self.metrics,
+         self.second) = free_ports(5)
 
-    def start(self) -> None:
+    def start(self, has_second: bool = False) -> None:
         scratch = self.enterContext(
             tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")))
         hosts = f"127.0.0.1:{self.clients}"
+        founding = f"--founders=7=127.0.0.1:{self.member}"
+        if has_second:
+            founding += f",8=127.0.0.1:{self.second}"
+            self.other = self.enterContext(subprocess.Popen([
+                sys.argv[2], f"--dir={scratch}/second", founding,
+                "--segment-bytes=4MiB", f"--listen=127.0.0.1:{self.second}",
+                "--log-level=warn"]))
+            self.addCleanup(self.other.kill)
         self.addCleanup(self.enterContext(subprocess.Popen([
             sys.argv[2], f"--dir={scratch}/data", "--segment-bytes=4MiB",
             f"--listen=127.0.0.1:{self.member}", "--log-level=warn",
-            f"--founders=7=127.0.0.1:{self.member}",
-            f"--zookeeper-listen={hosts}", "--zookeeper-words=srvr",
+            founding, f"--zookeeper-listen={hosts}", "--zookeeper-words=srvr",
             f"--zookeeper-admin-listen=127.0.0.1:{self.admin}",
             f"--zookeeper-metrics-listen=127.0.0.1:{self.metrics}"])).kill)
         wait_until(lambda: serves(hosts), "the member serves")
@@ -80,6 +88,20 @@ class MonitoringTest(unittest.TestCase):
         for name in ("fsynctime_sum", "avg_latency", "num_alive_connections",
                      "open_file_descriptor_count", "updatelatency_count"):
             self.assertGreater(values[name], 0, name)
+
+    def test_a_member_without_a_quorum_does_not_look_healthy(self) -> None:
+        def signs_of_health() -> set[str]:
+            lines = get(self.metrics, "/metrics").splitlines()
+            names = {line.split()[0] for line in lines}
+            self.assertLessEqual({"quorate_up", "commit_count"}, names)
+            if json.loads(get(self.admin, "/commands/ruok"))["error"] is None:
+                names.add("ruok")
+            return names & {"ruok", "uptime", "num_alive_connections"}
+
+        self.start(has_second=True)
+        wait_until(lambda: len(signs_of_health()) == 3, "it looks healthy")
+        self.other.kill()
+        wait_until(lambda: not signs_of_health(), "no sign of health is left")
 
 
 if __name__ == "__main__":
