@@ -82,6 +82,22 @@ quorate undo /two "${data}" --json > steps 2> /dev/null || true
 zxid=$(head --lines=1 steps | json_field zxid)
 expect 0 "4 created" undo /two "${data}" --before "${zxid}"
 
+# A deletion that has left the root in place is not mistaken for an older one.
+printf '%s\n' 'create /re' 'create /re/old' 'deleteall /re' \
+  'create /re'{,/a,/b} 'delete /re/'{a,b} | quorate > /dev/null
+expect 5 "deleted in 2 steps" undo /re "${data}"
+expect 1 "NoNode" get /re/old
+quorate undo /re "${data}" --json > steps 2> /dev/null || true
+zxid=$(tail --lines=1 steps | json_field zxid)
+expect 0 "2 created" undo /re "${data}" --before "${zxid}"
+
+# Nor does undo report success if what it has restored is lost again.
+printf '%s\n' 'create /again'{,/a,/b} 'deleteall /again' | quorate > /dev/null
+expect 0 "3 created" undo /again "${data}"
+printf 'delete %s\n' /again/{a,b} | quorate > /dev/null
+expect 5 "2 of its znodes were deleted again" undo /again "${data}"
+expect 5 "deleted in 2 steps" undo /again "${data}" --overwrite
+
 # A version does not fall, although the application has created the znode again.
 printf '%s\n' 'create /ids' 'set /ids x'{,,} 'delete /ids' 'create /ids x' |
   quorate > /dev/null

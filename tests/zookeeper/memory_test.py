@@ -23,6 +23,10 @@ from servers import TIMEOUT_S, free_ports, serves, wait_until
 
 QUORATE, COORDD = sys.argv[1:3]
 MIB = 1 << 20
+# A child inherits its parent's peak, so a fresh interpreter runs the command.
+PRINT_PEAK_KIB = """import resource, subprocess, sys
+subprocess.run(sys.argv[1:], check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)"""
 
 
 def frame(body: bytes) -> bytes:
@@ -124,6 +128,21 @@ class MemoryTest(unittest.TestCase):
         self.assertTrue(self.fill("/leak", 0, batch=100, batches=100))
         # As after an upgrade, the tree is far above the limit.
         self.check_recovery("--max-tree-bytes=1MiB")
+
+    def test_undo_needs_the_memory_of_one_tree(self) -> None:
+        self.found([256])
+        self.assertFalse(self.fill("/app", 1_000_000, batch=1, batches=30))
+        self.assertTrue(self.fill("/app", 2_000, batch=200, batches=200))
+        znodes = 1 + self.client.exists("/app").numChildren
+        self.quorate("deleteall", "/app")
+        directory, = (flag.removeprefix("--dir=") for flag in self.commands[0]
+                      if flag.startswith("--dir="))
+        output = subprocess.check_output(
+            [sys.executable, "-c", PRINT_PEAK_KIB, QUORATE, "undo", "/app",
+             directory, "--timeout=60s", f"--endpoints={self.endpoints[0]}"],
+            text=True)
+        self.assertIn(f" {znodes} created", output)
+        self.assertLess(int(output.split()[-1]) * 1024, 128 * MIB)
 
     def test_an_oversized_request_and_stalled_clients(self) -> None:
         self.found([256])

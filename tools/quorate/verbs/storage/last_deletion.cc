@@ -79,6 +79,8 @@ size_t HashOfZnode(absl::string_view path, absl::string_view data) {
   return absl::HashOf(path, data);
 }
 
+size_t HashOfZnodePath(absl::string_view path) { return absl::HashOf(path); }
+
 // A version that stood for other content must not be used again.
 int32_t VersionAfter(int32_t saved, int32_t seen) {
   return seen > saved ? std::min(seen, INT32_MAX - 1) + 1 : saved;
@@ -113,6 +115,16 @@ size_t DeletionFinder::ContinueDeletion(consensus::Zxid zxid,
   return open.index;
 }
 
+void DeletionFinder::NoteReturn(const tree::CreateTxn& create) {
+  const auto taken = taken_by_.find(HashOfZnode(create.path, create.data));
+  if (taken == taken_by_.end()) return;
+  const size_t index = taken->second;
+  --deletions_[index].znodes;
+  taken_by_.erase(taken);
+  if (create.restored && last_ && index >= *last_ && index < first_later_)
+    undone_.insert(HashOfZnodePath(create.path));
+}
+
 void DeletionFinder::Observe(consensus::Zxid zxid, const tree::Txn& txn,
                              const tree::Tree& before) {
   if (first_ms_ && zxid != observed_.Next())
@@ -131,26 +143,35 @@ void DeletionFinder::Observe(consensus::Zxid zxid, const tree::Txn& txn,
   }
   const bool is_sweep =
       std::holds_alternative<tree::DeleteContainerTxn>(txn.body);
+  bool takes_root = false;
   ForEachDeleted(txn, before, path_,
                  [&](const std::string& path, const tree::Znode& node) {
+                   const bool is_new =
+                       undone_.erase(HashOfZnodePath(path)) == 0;
                    if (is_sweep && path != path_) return;
                    const size_t index = ContinueDeletion(zxid, txn);
                    ++deletions_[index].znodes;
+                   deletions_[index].takes_new |= is_new;
                    if (taken_by_.size() < kMaxFollowedZnodes)
                      taken_by_[HashOfZnode(path, node.data())] = index;
                    if (path != path_) return;
-                   deletions_[index].takes_root = true;
+                   deletions_[index].takes_root = takes_root = true;
                    last_ = index;
                  });
-  ForEachOp<tree::CreateTxn>(txn, [&](const tree::CreateTxn& create) {
-    const auto taken = taken_by_.find(HashOfZnode(create.path, create.data));
-    if (taken == taken_by_.end()) return;
-    --deletions_[taken->second].znodes;
-    taken_by_.erase(taken);
-  });
+  if (takes_root) {
+    // What any session deletes from now on belongs to another installation.
+    open_.clear();
+    first_later_ = deletions_.size();
+  }
+  ForEachOp<tree::CreateTxn>(txn, [&](const auto& op) { NoteReturn(op); });
   // Writes without a session may come from different clients.
   if (txn.session.IsNone() || !OnlyDeletes(txn.body) || Deletes(txn, path_))
     open_.erase(txn.session.value);
+}
+
+std::vector<Deletion> DeletionFinder::Later() const {
+  return {deletions_.begin() + static_cast<ptrdiff_t>(first_later_),
+          deletions_.end()};
 }
 
 std::vector<Deletion> DeletionFinder::Earlier() const {
@@ -162,6 +183,7 @@ std::vector<Deletion> DeletionFinder::Earlier() const {
 }
 
 bool DeletionFinder::IsAmbiguous() const {
+  if (std::ranges::any_of(Later(), &Deletion::takes_new)) return true;
   const std::vector<Deletion> earlier = Earlier();
   if (earlier.size() != 1) return !earlier.empty();
   const Deletion& only = earlier.front();
@@ -173,29 +195,43 @@ bool DeletionFinder::MayHaveBegunEarlier() const {
          last()->time_ms - Deletion::kMaxPauseMs <= first_ms_;
 }
 
-LaterChanges::LaterChanges(Subtree& subtree) : root_(subtree.front().path) {
-  for (client::Create& znode : subtree) {
-    if (znode.restoration) saved_[znode.path] = &*znode.restoration;
-  }
-}
-
 void LaterChanges::Observe(const tree::Txn& txn, const tree::Tree& before) {
   ForEachDeleted(txn, before, root_,
                  [&](const std::string& path, const tree::Znode& node) {
-                   const auto found = saved_.find(path);
-                   if (found == saved_.end()) return;
-                   client::Restoration& saved = *found->second;
-                   saved.version = VersionAfter(saved.version, node.version());
-                   saved.aversion =
-                       VersionAfter(saved.aversion, node.aversion());
-                   saved.sequence = std::max(saved.sequence, node.creations());
+                   if (node.version() <= 0 && node.aversion() <= 0 &&
+                       node.creations() <= 0)
+                     return;
+                   Highest& seen = highest_[HashOfZnodePath(path)];
+                   seen.version = std::max(seen.version, node.version());
+                   seen.aversion = std::max(seen.aversion, node.aversion());
+                   seen.sequence = std::max(seen.sequence, node.creations());
                  });
   const auto* create = std::get_if<tree::CreateTxn>(&txn.body);
-  if (create != nullptr && create->restored && saved_.contains(create->path))
-    restored_.insert(create->path);
+  if (create != nullptr && create->restored &&
+      (tree::IsAtOrBelow(create->path, root_) ||
+       tree::IsAtOrBelow(root_, create->path)))
+    restored_.insert(HashOfZnodePath(create->path));
   // A restored container can be swept away before its children are back.
   const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body);
-  if (swept != nullptr) restored_.erase(swept->path);
+  if (swept != nullptr) restored_.erase(HashOfZnodePath(swept->path));
+}
+
+void LaterChanges::RaiseCounters(absl::string_view path,
+                                 client::Restoration& saved) const {
+  const auto found = highest_.find(HashOfZnodePath(path));
+  if (found == highest_.end()) return;
+  const Highest& seen = found->second;
+  // A counter that has wrapped around is negative, and 0 means "not seen".
+  if (seen.version > 0)
+    saved.version = VersionAfter(saved.version, seen.version);
+  if (seen.aversion > 0)
+    saved.aversion = VersionAfter(saved.aversion, seen.aversion);
+  if (seen.sequence > 0)
+    saved.sequence = std::max(saved.sequence, seen.sequence);
+}
+
+bool LaterChanges::WasRestored(absl::string_view path) const {
+  return restored_.contains(HashOfZnodePath(path));
 }
 
 }  // namespace quorate::tools

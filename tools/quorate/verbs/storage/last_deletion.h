@@ -8,17 +8,17 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/zxid.h"
+#include "coord/client/types.h"
 #include "coord/tree/tree.h"
 #include "coord/tree/txn/txn.h"
-#include "tools/quorate/verbs/tree/subtree_json.h"
 
 namespace quorate::tools {
 
@@ -40,9 +40,11 @@ struct Deletion {
   // were.
   size_t znodes = 0;
   bool takes_root = false;
+  // It took a znode that no undo of the root's last deletion had brought back.
+  bool takes_new = false;
 };
 
-// Collects the deletions in a subtree, up to the last one of its root.
+// Collects the deletions in a subtree, and finds the last one of its root.
 class DeletionFinder {
  public:
   explicit DeletionFinder(std::string path) : path_(std::move(path)) {}
@@ -55,8 +57,11 @@ class DeletionFinder {
   // The earlier deletions whose znodes an undo of last() would leave out,
   // oldest first. REQUIRES: there is a last().
   std::vector<Deletion> Earlier() const;
-  // Whether one of those may be a first attempt at the same mistake. Only a
-  // single znode that another session deleted passes for ordinary work.
+  // The deletions after last(), oldest first. They have left the root in place.
+  std::vector<Deletion> Later() const;
+  // Whether last() may not be the mistake. An earlier deletion may be a first
+  // attempt at it; only a single znode that another session deleted passes for
+  // ordinary work. A later one that takes new znodes is a more recent loss.
   bool IsAmbiguous() const;
   // Whether last() may continue deletes from before the first observed txn.
   bool MayHaveBegunEarlier() const;
@@ -74,10 +79,12 @@ class DeletionFinder {
   };
 
   size_t ContinueDeletion(consensus::Zxid zxid, const tree::Txn& txn);
+  void NoteReturn(const tree::CreateTxn& create);
 
   const std::string path_;
   std::vector<Deletion> deletions_;
   std::optional<size_t> last_;
+  size_t first_later_ = 0;                // in deletions_
   std::map<int64_t, OpenDeletion> open_;  // by session
   size_t changes_ = 0;
   std::optional<int64_t> first_ms_;
@@ -85,24 +92,34 @@ class DeletionFinder {
   bool has_missed_ = false;
   // The deletion that took each znode, by a hash of its path and data.
   absl::flat_hash_map<size_t, size_t> taken_by_;
+  // The hashes of the paths that an undo of last() has brought back.
+  absl::flat_hash_set<size_t> undone_;
 };
 
-// Follows a saved subtree through the txns after it. Raises its counters to the
-// highest that a znode of the same path had when it was deleted.
+// Follows a subtree and its ancestors through the txns after the moment that is
+// to be restored. It keeps only hashes of paths, to save memory.
 class LaterChanges {
  public:
-  // `subtree` must outlive this, and keep its znodes.
-  explicit LaterChanges(Subtree& subtree);
+  explicit LaterChanges(std::string root) : root_(std::move(root)) {}
 
   void Observe(const tree::Txn& txn, const tree::Tree& before);
 
-  // The znodes that an undo or an import has brought back.
-  const std::set<std::string>& restored() const { return restored_; }
+  // Raises saved counters to the highest that a znode of this path had when it
+  // was deleted.
+  void RaiseCounters(absl::string_view path, client::Restoration& saved) const;
+  // Whether an undo or an import has brought this znode back.
+  bool WasRestored(absl::string_view path) const;
 
  private:
-  absl::flat_hash_map<absl::string_view, client::Restoration*> saved_;
+  struct Highest {
+    int32_t version = 0;
+    int32_t aversion = 0;
+    int32_t sequence = 0;
+  };
+
   const std::string root_;
-  std::set<std::string> restored_;
+  absl::flat_hash_map<size_t, Highest> highest_;  // unless all are 0
+  absl::flat_hash_set<size_t> restored_;
 };
 
 }  // namespace quorate::tools

@@ -1,6 +1,12 @@
 #include "tools/quorate/verbs/storage/last_deletion.h"
 
+#include <deque>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+#include "coord/base/seeded_random.h"
 #include "coord/tree/acl.h"
+#include "coord/tree/path.h"
 #include "coord/tree/state_machine.h"
 #include "gtest/gtest.h"
 #include "tools/quorate/verbs/tree/saved_tree.h"
@@ -34,7 +40,13 @@ class LastDeletionTest : public testing::Test {
   void Save() {
     size_t ephemerals = 0;
     saved_ = SavedSubtree(state_.tree(), "/a/q", ephemerals);
-    later_.emplace(saved_);
+    later_.emplace("/a/q");
+  }
+  client::Restoration Raised(size_t index) const {
+    client::Restoration counters =
+        saved_[index].restoration.value_or(client::Restoration());
+    if (later_) later_->RaiseCounters(saved_[index].path, counters);
+    return counters;
   }
 
   Zxid zxid_{1, 0};
@@ -114,7 +126,10 @@ TEST_F(LastDeletionTest, KnowsWhatWasRestoredSince) {
   Create("/a/q/3");
   Log(8, 3, tree::DeleteTxn{"/a/q/1"});
   Log(0, 3, tree::DeleteContainerTxn{"/a/q/2"});
-  EXPECT_EQ(later_->restored(), (std::set<std::string>{"/a/q", "/a/q/1"}));
+  for (const char* path : {"/a/q", "/a/q/1"})
+    EXPECT_TRUE(later_->WasRestored(path)) << path;
+  for (const char* path : {"/a/q/2", "/a/q/3"})
+    EXPECT_FALSE(later_->WasRestored(path)) << path;
 }
 
 TEST_F(LastDeletionTest, CountersPassThoseThatClientsSawAfterTheChosenMoment) {
@@ -122,8 +137,140 @@ TEST_F(LastDeletionTest, CountersPassThoseThatClientsSawAfterTheChosenMoment) {
   Create("/a/q/4");
   Log(0, 1, tree::SetDataTxn{"/a/q", "x", 1});
   Log(0, 1, tree::DeleteRecursiveTxn{"/a"});
-  EXPECT_EQ(saved_[0].restoration, (client::Restoration{2, 0, 4}));
-  EXPECT_EQ(saved_[1].restoration, client::Restoration());
+  EXPECT_EQ(Raised(0), (client::Restoration{2, 0, 4}));
+  EXPECT_EQ(Raised(1), client::Restoration());
+}
+
+TEST_F(LastDeletionTest, ALaterDeletionCountsUnlessAnUndoBroughtItsZnodes) {
+  Log(0, 1, tree::DeleteRecursiveTxn{"/a/q"});
+  for (const char* path : {"/a/q", "/a/q/1"})
+    Create(path, "", tree::Counters());
+  Log(7, 2, tree::DeleteTxn{"/a/q/1"});
+  EXPECT_FALSE(finder_.IsAmbiguous());
+  // An import of other data is no undo.
+  Create("/a/q/2", "other data", tree::Counters());
+  const Zxid loss = Log(8, 3, tree::DeleteTxn{"/a/q/2"});
+  EXPECT_TRUE(finder_.IsAmbiguous());
+  EXPECT_EQ(finder_.Later().back().first, loss);
+}
+
+// Draws the life of an application below /app. The test knows by itself what
+// was lost last, and undoes as the command does.
+class RandomLosses {
+ public:
+  explicit RandomLosses(uint64_t seed) : random_(seed) {}
+
+  void Step() {
+    ++session_;
+    time_ms_ += static_cast<int64_t>(random_.Below(5'000));
+    const uint64_t choice = random_.Below(6);
+    if (choice < 2) return Install();
+    if (choice < 4) return Lose(/*is_whole=*/choice == 2);
+    Undo();
+  }
+
+  int restorations() const { return restorations_; }
+
+ private:
+  using Znodes = std::map<std::string, std::string>;
+
+  static Znodes ZnodesOf(const tree::StateMachine& state) {
+    size_t ephemerals = 0;
+    Znodes znodes;
+    for (const auto& znode : SavedSubtree(state.tree(), "/app", ephemerals))
+      znodes[znode.path] = znode.data;
+    return znodes;
+  }
+
+  static void Apply(Zxid zxid, tree::Txn txn, tree::StateMachine& state) {
+    txn.session = {};
+    EXPECT_TRUE(state.Apply(zxid, txn).ok());
+  }
+
+  void Log(tree::TxnBody body) {
+    const Zxid zxid(1, static_cast<uint32_t>(log_.size() + 1));
+    const tree::Txn& txn = log_[zxid] = tree::Txn{
+        .session = {session_}, .time_ms = time_ms_, .body = std::move(body)};
+    finder_.Observe(zxid, txn, state_.tree());
+    Apply(zxid, txn, state_);
+  }
+
+  void Create(const std::string& path, const std::string& data,
+              std::optional<tree::Counters> restored = std::nullopt) {
+    if (state_.tree().Find(path) != nullptr) return;
+    Log(tree::CreateTxn{path, texts_.emplace_back(data), tree::OpenAcl(), 0,
+                        false, restored});
+  }
+
+  // Names and data often repeat those of an earlier installation.
+  void Install() {
+    Create("/app", "");
+    for (uint64_t left = random_.Below(4); left > 0; --left) {
+      const std::string parent = absl::StrCat("/app/", random_.Below(3));
+      Create(parent, "");
+      Create(absl::StrCat(parent, "/", random_.Below(20)),
+             absl::StrCat(random_.Below(2)));
+    }
+  }
+
+  void Lose(bool is_whole) {
+    const Znodes znodes = ZnodesOf(state_);
+    if (znodes.size() < (is_whole ? 1 : 2)) return;
+    before_loss_ = znodes;
+    if (is_whole && random_.Below(2) == 0)
+      return Log(tree::DeleteRecursiveTxn{"/app"});
+    size_t left =
+        is_whole ? znodes.size() : 1 + random_.Below(znodes.size() - 1);
+    for (auto znode = znodes.rbegin(); left > 0; ++znode, --left)
+      Log(tree::DeleteTxn{znode->first});
+  }
+
+  void Undo() {
+    const Deletion* deletion = finder_.last();
+    if (deletion == nullptr || finder_.IsAmbiguous()) return;
+    tree::StateMachine replayed;
+    LaterChanges later("/app");
+    Znodes saved;
+    for (const auto& [zxid, txn] : log_) {
+      if (zxid == deletion->first) saved = ZnodesOf(replayed);
+      if (zxid >= deletion->first) later.Observe(txn, replayed.tree());
+      Apply(zxid, txn, replayed);
+    }
+    const size_t txns = log_.size();
+    for (const auto& [path, data] : saved) {
+      if (!later.WasRestored(path) &&
+          state_.tree().Find(tree::ParentPath(path)) != nullptr)
+        Create(path, data, tree::Counters());
+    }
+    if (log_.size() == txns) return;
+    ++restorations_;
+    EXPECT_EQ(saved, before_loss_);
+    for (const auto& znode : before_loss_)
+      EXPECT_NE(state_.tree().Find(znode.first), nullptr) << znode.first;
+  }
+
+  SeededRandom random_;
+  int64_t session_ = 0;
+  int64_t time_ms_ = 0;
+  std::deque<std::string> texts_;  // the data that the txns point to
+  std::map<Zxid, tree::Txn> log_;
+  tree::StateMachine state_;
+  DeletionFinder finder_{"/app"};
+  Znodes before_loss_;
+  int restorations_ = 0;
+};
+
+TEST(RandomLossesTest, UndoGivesTheStateBeforeTheLastLossOrChangesNothing) {
+  constexpr int kSeeds = 500;
+  int restorations = 0;
+  for (int seed = 1; seed <= kSeeds && !HasFailure(); ++seed) {
+    SCOPED_TRACE(absl::StrCat("seed ", seed));
+    RandomLosses losses(seed);
+    for (int step = 0; step < 16; ++step) losses.Step();
+    restorations += losses.restorations();
+  }
+  // An undo that always refuses must not pass.
+  EXPECT_GT(restorations, kSeeds / 4);
 }
 
 }  // namespace

@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <ostream>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +23,7 @@
 #include "coord/runtime/json.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/storage/hard_state_file.h"
+#include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "tools/cluster/saved_file.h"
 #include "tools/common/console.h"
@@ -73,6 +73,8 @@ absl::Status AskForMoment(const Console& console, const std::string& path,
                           const DeletionFinder& finder) {
   constexpr size_t kShownDeletions = 20;
   std::vector<Deletion> shown = finder.Earlier();
+  const std::vector<Deletion> later = finder.Later();
+  shown.insert(shown.end(), later.begin(), later.end());
   const size_t count = shown.size();
   std::ranges::stable_sort(shown, std::greater<>(), &Deletion::znodes);
   shown.resize(std::min(count, kShownDeletions));
@@ -94,8 +96,7 @@ absl::Status AskForMoment(const Console& console, const std::string& path,
       LocalError(absl::StrCat(
           "nothing was changed: the znodes of ", path, " were deleted in ",
           count + 1, " steps, and any of them may be the mistake",
-          count > kShownDeletions ? "; the largest and the last are listed"
-                                  : "")),
+          count > kShownDeletions ? "; only the largest are listed" : "")),
       "pass --before with the zxid of the first step that is to be undone; add "
       "--dry-run to see what would return");
 }
@@ -117,18 +118,19 @@ absl::Status CollectDeletions(const Console& console,
       WithProgress(console, "looking for earlier deletions", [&] {
         return replica::ReplayTxns(
             *files, options.directory,
-            {.time_ms = last.time_ms - kFirstAttemptMs}, last.zxid,
+            {.time_ms = last.time_ms - kFirstAttemptMs}, std::nullopt,
             std::bind_front(&DeletionFinder::Observe, &finder));
       });
   if (!coverage.ok()) return AsLocal(coverage.status());
   if (*coverage == replica::Coverage::kComplete) return absl::OkStatus();
   const std::string lack = absl::StrCat(
-      log, " lacks a part of the hour before the last deletion of ",
+      log,
+      " has a gap in the hour before, or the time after, the last deletion of ",
       options.path);
   if (!finder.HasSeenAllUpTo(last.zxid) || finder.MayHaveBegunEarlier()) {
     return WithHint(
         LocalError(absl::StrCat(lack, " (zxid ", ToString(last.zxid),
-                                "), so the mistake may have begun there")),
+                                "), so the mistake may lie there")),
         absl::StrCat("try another member's directory, or ", kChooseAMoment));
   }
   console.Warn(lack + "; znodes that were deleted then do not return");
@@ -153,8 +155,14 @@ void PrintDeletion(const Console& console, const std::string& path,
   }
 }
 
-absl::StatusOr<consensus::Zxid> SearchDeletion(const Console& console,
-                                               const UndoOptions& options) {
+struct ChosenDeletion {
+  consensus::Zxid first;
+  // The first deletion of znodes that an earlier run has restored, if any.
+  consensus::Zxid repeated;
+};
+
+absl::StatusOr<ChosenDeletion> SearchDeletion(const Console& console,
+                                              const UndoOptions& options) {
   DeletionFinder finder(options.path);
   RETURN_IF_ERROR(CollectDeletions(console, options, finder));
   if (finder.last() == nullptr) {
@@ -164,128 +172,109 @@ absl::StatusOr<consensus::Zxid> SearchDeletion(const Console& console,
         absl::StrCat("pass the persistent znode that was deleted, or ",
                      kChooseAMoment));
   }
-  if (finder.IsAmbiguous()) return AskForMoment(console, options.path, finder);
+  const std::vector<Deletion> later = finder.Later();
+  // Only a plain repetition leaves alone what was deleted again.
+  const bool repeats = options.to.empty() && !options.overwrite;
+  if (finder.IsAmbiguous() || (!later.empty() && !repeats))
+    return AskForMoment(console, options.path, finder);
   PrintDeletion(console, options.path, *finder.last());
   for (const Deletion& earlier : finder.Earlier()) {
     console.Warn(absl::StrCat(
         "another client deleted one znode at ", FormatTime(earlier.time_ms),
         "; to restore that too, pass --before ", ToString(earlier.first)));
   }
-  return finder.last()->first;
+  return ChosenDeletion{finder.last()->first, later.empty()
+                                                  ? consensus::Zxid()
+                                                  : later.front().first};
+}
+
+// The znodes to restore, each parent before its children. They point into the
+// past tree, because a copy would double the memory.
+using PastZnodes = std::vector<const tree::Znode*>;
+
+absl::StatusOr<PastZnodes> ListPastZnodes(const Console& console,
+                                          const tree::Tree& past,
+                                          const UndoOptions& options) {
+  const std::string& root = options.path;
+  PastZnodes znodes;
+  size_t ephemerals = 0;
+  for (const tree::Znode* node = past.Find(root); node != nullptr;
+       node = tree::Tree::Next(*node)) {
+    const std::string path = node->Path();
+    if (!tree::IsAtOrBelow(path, root)) break;
+    if (root == "/" && tree::IsAtOrBelow(path, tree::kSystemPath)) continue;
+    if (tree::KindOf(node->ephemeral_owner()) == tree::NodeKind::kEphemeral) {
+      ++ephemerals;
+      continue;
+    }
+    if (!options.to.empty())
+      RETURN_IF_ERROR(CheckPath(MovedPath(path, root, options.to)));
+    znodes.push_back(node);
+  }
+  if (ephemerals > 0) {
+    console.Warn(absl::StrCat("ephemeral znodes were left out: ", ephemerals));
+  }
+  if (!znodes.empty()) return znodes;
+  return KindError(
+      absl::StatusCode::kNotFound, "NoNode",
+      absl::StrCat("there was no persistent znode ", root, " at that time"));
 }
 
 // Ancestors that went with the subtree return with their own data and ACLs.
-// This removes the others from the front of `subtree`.
-absl::Status DropLivingAncestors(Context& context, const std::string& path,
-                                 const std::set<std::string>& done,
-                                 Subtree& subtree) {
+absl::Status AddLostAncestors(Context& context, const ZnodeSource& source,
+                              PastZnodes& znodes) {
   ASSIGN_OR_RETURN(client::Session * session, context.Session());
-  auto first = std::ranges::find(subtree, path, &client::Create::path);
-  for (; first != subtree.begin(); --first) {
-    const std::string& ancestor = first[-1].path;
-    const absl::Status found = session->Exists(ancestor).status();
+  for (const tree::Znode* node = znodes.front()->parent(); node != nullptr;
+       node = node->parent()) {
+    const std::string path = node->Path();
+    const absl::Status found = session->Exists(path).status();
     const bool is_missing = client::IsError(found, "NoNode");
     if (!is_missing && !client::IsError(found, "NoAuth"))
       RETURN_IF_ERROR(found);
-    if (!is_missing && !done.contains(ancestor)) break;
+    if (!is_missing && !source.is_done(path)) break;
+    znodes.insert(znodes.begin(), node);
   }
-  subtree.erase(subtree.begin(), first);
   return absl::OkStatus();
 }
 
-void AddAncestors(const tree::Tree& past, Subtree& subtree) {
-  for (const tree::Znode* node = past.Find(subtree.front().path)->parent();
-       node != nullptr; node = node->parent()) {
-    if (std::optional<client::Create> ancestor = SavedZnode(past, *node))
-      subtree.insert(subtree.begin(), *std::move(ancestor));
-  }
-}
-
-// Raises the counters of `subtree`, which is that of `moment`, and returns the
-// paths that were restored since.
-absl::StatusOr<std::set<std::string>> FollowLaterChanges(
+absl::StatusOr<replica::Coverage> FollowLaterChanges(
     const Console& console, const std::string& directory,
-    consensus::Zxid moment, Subtree& subtree) {
-  LaterChanges later(subtree);
-  const auto coverage = WithProgress(console, "reading the later changes", [&] {
+    const replica::Cutoff& cutoff, LaterChanges& later) {
+  return WithProgress(console, "reading the later changes", [&] {
     return replica::ReplayTxns(
-        *storage::MakePosixFileSystem(), directory, {.zxid = moment.Next()},
-        std::nullopt,
+        *storage::MakePosixFileSystem(), directory, cutoff, std::nullopt,
         [&](consensus::Zxid, const tree::Txn& txn, const tree::Tree& before) {
           later.Observe(txn, before);
         });
   });
-  if (!coverage.ok()) return AsLocal(coverage.status());
-  if (*coverage != replica::Coverage::kComplete) {
-    console.Warn(
-        "the log has a gap after that moment; a znode that was deleted during "
-        "the gap may have had higher counters");
-  }
-  return later.restored();
 }
 
 void PrintUndoPaths(const Console& console, const char* action,
-                    const std::vector<std::string>& paths) {
-  constexpr size_t kShownPaths = 20;
+                    const PathCount& paths) {
   if (console.json) return;
-  for (size_t i = 0; i < std::min(paths.size(), kShownPaths); ++i) {
-    console.out << "  " << action << " " << Printable(paths[i]) << "\n";
-  }
-  if (paths.size() > kShownPaths) {
-    console.out << "  " << action << " " << paths.size() - kShownPaths
-                << " more\n";
-  }
+  for (const std::string& path : paths.first())
+    console.out << "  " << action << " " << Printable(path) << "\n";
+  if (const size_t more = paths.size() - paths.first().size(); more > 0)
+    console.out << "  " << action << " " << more << " more\n";
   console.out << std::flush;
 }
 
-absl::StatusOr<Subtree> PastSubtree(const Console& console,
-                                    const tree::Tree& past,
-                                    const std::string& path) {
-  size_t ephemerals = 0;
-  Subtree subtree = SavedSubtree(past, path, ephemerals);
-  if (ephemerals > 0) {
-    console.Warn(absl::StrCat("ephemeral znodes were left out: ", ephemerals));
-  }
-  if (!subtree.empty()) return subtree;
-  return KindError(
-      absl::StatusCode::kNotFound, "NoNode",
-      absl::StrCat("there was no persistent znode ", path, " at that time"));
-}
-
-absl::Status RunUndo(Context& context, const UndoOptions& options) {
-  RETURN_IF_ERROR(CheckPath(options.path));
+// `repeated` is that of ChosenDeletion.
+absl::Status RestoreZnodes(Context& context, const UndoOptions& options,
+                           ZnodeSource source, consensus::Zxid moment,
+                           consensus::Zxid repeated) {
   const Console& console = context.console();
-  ASSIGN_OR_RETURN(replica::Cutoff cutoff, ParseCutoff(options.before));
-  // After a rescue, only the hard state names the present ensemble.
-  const auto owner = storage::ReadHardState(*storage::MakePosixFileSystem(),
-                                            options.directory);
-  if (owner.ok())
-    RETURN_IF_ERROR(
-        CheckOwnLog(context, options.directory, owner->state.ensemble));
-  if (options.before.empty()) {
-    ASSIGN_OR_RETURN(cutoff.zxid, SearchDeletion(console, options));
-  }
-  ASSIGN_OR_RETURN(replica::PastState past,
-                   LoadPastTree(console, options.directory, cutoff));
-  if (!owner.ok())
-    RETURN_IF_ERROR(CheckOwnLog(context, options.directory,
-                                past.meta.configuration->ensemble()));
-  ASSIGN_OR_RETURN(Subtree subtree,
-                   PastSubtree(console, past.state->tree(), options.path));
-  if (options.to.empty()) AddAncestors(past.state->tree(), subtree);
-  const consensus::Zxid moment = past.state->applied();
-  past.state.reset();
-  std::set<std::string> done;
-  if (options.to.empty()) {
-    ASSIGN_OR_RETURN(
-        done, FollowLaterChanges(console, options.directory, moment, subtree));
-    if (options.overwrite || !options.before.empty()) done.clear();
-    RETURN_IF_ERROR(DropLivingAncestors(context, options.path, done, subtree));
-  } else {
-    RETURN_IF_ERROR(MoveSubtree(subtree, options.to));
-  }
-  SubtreeImport job(context, std::move(subtree), std::move(done));
+  SubtreeImport job(context, std::move(source));
   RETURN_IF_ERROR(job.Plan());
+  // As before the deletion, a single znode passes for ordinary work.
+  if (job.left_out() > 1 && !job.has_writes() && !repeated.IsNone()) {
+    return WithHint(
+        LocalError(absl::StrCat(
+            "nothing was changed: that deletion has already been undone, and ",
+            job.left_out(), " of its znodes were deleted again")),
+        absl::StrCat("to restore them too, pass --before ",
+                     ToString(repeated)));
+  }
   if (job.left_out() > 0) {
     console.Warn(
         absl::StrCat("znodes that an earlier run restored, and that were "
@@ -312,6 +301,57 @@ absl::Status RunUndo(Context& context, const UndoOptions& options) {
   return absl::OkStatus();
 }
 
+absl::Status RunUndo(Context& context, const UndoOptions& options) {
+  RETURN_IF_ERROR(CheckPath(options.path));
+  const Console& console = context.console();
+  ASSIGN_OR_RETURN(replica::Cutoff cutoff, ParseCutoff(options.before));
+  // After a rescue, only the hard state names the present ensemble.
+  const auto owner = storage::ReadHardState(*storage::MakePosixFileSystem(),
+                                            options.directory);
+  if (owner.ok())
+    RETURN_IF_ERROR(
+        CheckOwnLog(context, options.directory, owner->state.ensemble));
+  ChosenDeletion chosen;
+  if (options.before.empty()) {
+    ASSIGN_OR_RETURN(chosen, SearchDeletion(console, options));
+    cutoff.zxid = chosen.first;
+  }
+  // This comes first, so that only one tree is in memory at a time.
+  LaterChanges later(options.path);
+  absl::StatusOr<replica::Coverage> coverage = replica::Coverage::kComplete;
+  if (options.to.empty())
+    coverage = FollowLaterChanges(console, options.directory, cutoff, later);
+  ASSIGN_OR_RETURN(const replica::PastState past,
+                   LoadPastTree(console, options.directory, cutoff));
+  if (!owner.ok())
+    RETURN_IF_ERROR(CheckOwnLog(context, options.directory,
+                                past.meta.configuration->ensemble()));
+  const tree::Tree& saved = past.state->tree();
+  ASSIGN_OR_RETURN(PastZnodes znodes, ListPastZnodes(console, saved, options));
+  if (!coverage.ok()) return AsLocal(coverage.status());
+  if (*coverage != replica::Coverage::kComplete) {
+    console.Warn(
+        "the log has a gap after that moment; a znode that was deleted during "
+        "the gap may have had higher counters");
+  }
+  ZnodeSource source;
+  source.get = [&](size_t index) {
+    client::Create znode =
+        SavedZnode(saved, *znodes[index]).value_or(client::Create());
+    if (znode.restoration) later.RaiseCounters(znode.path, *znode.restoration);
+    if (!options.to.empty())
+      znode.path = MovedPath(znode.path, options.path, options.to);
+    return znode;
+  };
+  if (!options.overwrite && options.before.empty())
+    source.is_done = std::bind_front(&LaterChanges::WasRestored, &later);
+  if (options.to.empty())
+    RETURN_IF_ERROR(AddLostAncestors(context, source, znodes));
+  source.size = znodes.size();
+  return RestoreZnodes(context, options, std::move(source),
+                       past.state->applied(), chosen.repeated);
+}
+
 }  // namespace
 
 void AddUndoVerb(CommandLine& line, Context& context) {
@@ -326,7 +366,7 @@ void AddUndoVerb(CommandLine& line, Context& context) {
       .Option("--before", &options->before, "ZXID|TIME",
               "restore the subtree as it was before this zxid or RFC 3339 time "
               "(default: before the last deletion of PATH, unless it went in "
-              "several steps)")
+              "several steps or znodes below it were deleted later)")
       .Option("--to", &options->to, "PATH",
               "put the root of the subtree here (default: where it was)")
       .Flag("--overwrite", &options->overwrite,

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <variant>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
@@ -48,29 +50,63 @@ bool LacksCounters(const client::Write& write,
           SequenceOf(*result.stat) < saved->sequence);
 }
 
+// Divides `count` items into batches of a few megabytes, because a Pipeline
+// bounds only the number of requests in flight.
+absl::Status ForEachImportBatch(
+    size_t count, absl::FunctionRef<client::Create(size_t)> znode_of,
+    absl::FunctionRef<absl::Status(size_t first, size_t size)> run) {
+  constexpr size_t kBatchBytes = size_t{2} << 20;
+  for (size_t first = 0, end = 0; first < count; first = end) {
+    for (size_t bytes = 0; end < count && bytes < kBatchBytes; ++end) {
+      const client::Create znode = znode_of(end);
+      bytes += znode.path.size() + znode.data.size();
+    }
+    RETURN_IF_ERROR(run(first, end - first));
+  }
+  return absl::OkStatus();
+}
+
+ZnodeSource SourceOfSubtree(Subtree subtree) {
+  const auto znodes = std::make_shared<const Subtree>(std::move(subtree));
+  return {.size = znodes->size(),
+          .get = [znodes](size_t index) { return (*znodes)[index]; }};
+}
+
 }  // namespace
+
+std::string MovedPath(absl::string_view path, absl::string_view from,
+                      const std::string& root) {
+  const absl::string_view below =
+      absl::StripPrefix(absl::StripPrefix(path, from), "/");
+  return below.empty() ? root : tree::JoinPath(root, below);
+}
 
 absl::Status MoveSubtree(Subtree& subtree, const std::string& root) {
   const std::string from = subtree.front().path;
   for (client::Create& znode : subtree) {
-    const absl::string_view below =
-        absl::StripPrefix(absl::StripPrefix(znode.path, from), "/");
-    znode.path = below.empty() ? root : tree::JoinPath(root, below);
+    znode.path = MovedPath(znode.path, from, root);
     RETURN_IF_ERROR(CheckPath(znode.path));
   }
   return absl::OkStatus();
 }
 
-bool SubtreeImport::NeedsLogin(size_t index) const {
-  const client::Create& znode = subtree_[index];
-  const bool has_children =
-      index + 1 < subtree_.size() &&
-      tree::IsAtOrBelow(subtree_[index + 1].path, znode.path);
-  return has_children && !znode.acl.empty() &&
-         std::ranges::none_of(znode.acl, [](const client::AclEntry& entry) {
-           return (entry.permissions & client::kCreate) != 0 &&
-                  (entry.scheme == "world" || entry.scheme == "auth");
-         });
+void PathCount::Add(const std::string& path) {
+  constexpr size_t kKeptPaths = 20;
+  if (size_++ < kKeptPaths) first_.push_back(path);
+}
+
+SubtreeImport::SubtreeImport(Context& context, Subtree subtree)
+    : SubtreeImport(context, SourceOfSubtree(std::move(subtree))) {}
+
+bool SubtreeImport::NeedsLogin(size_t index,
+                               const client::Create& znode) const {
+  const auto lets_create = [](const client::AclEntry& entry) {
+    return (entry.permissions & client::kCreate) != 0 &&
+           (entry.scheme == "world" || entry.scheme == "auth");
+  };
+  return !znode.acl.empty() && std::ranges::none_of(znode.acl, lets_create) &&
+         index + 1 < source_.size &&
+         tree::IsAtOrBelow(source_.get(index + 1).path, znode.path);
 }
 
 client::Acl SubtreeImport::AclWithLogin(client::Acl acl) const {
@@ -81,29 +117,23 @@ client::Acl SubtreeImport::AclWithLogin(client::Acl acl) const {
   return acl;
 }
 
-void SubtreeImport::PlanMissing(size_t index) {
-  client::Create znode = subtree_[index];
-  const std::string parent(tree::ParentPath(znode.path));
-  if (done_.contains(znode.path) || absent_.contains(parent)) {
-    absent_.insert(znode.path);
+void SubtreeImport::PlanMissing(size_t index, const client::Create& znode,
+                                const Level& parent) {
+  Level& own = levels_.back();
+  own.stays_away = parent.stays_away || source_.is_done(znode.path);
+  if (own.stays_away) {
+    ++left_out_;
     return;
   }
-  created_.push_back(znode.path);
-  client::Restoration saved = znode.restoration.value_or(client::Restoration());
-  if (saved.sequence != 0) counting_.insert(znode.path);
-  saved.counted_by_parent = counting_.contains(parent);
-  if (NeedsLogin(index)) {
-    acls_.push_back({.path = znode.path, .acl = znode.acl});
-    znode.acl = AclWithLogin(std::move(znode.acl));
-    // Setting the real ACL raises it again.
-    saved.aversion =
-        static_cast<int32_t>(static_cast<uint32_t>(saved.aversion) - 1);
-  }
-  if (saved != client::Restoration()) znode.restoration = saved;
-  writes_.emplace_back(std::move(znode));
+  created_.Add(znode.path);
+  own.counts_children = znode.restoration && znode.restoration->sequence != 0;
+  if (NeedsLogin(index, znode))
+    acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
+  steps_.push_back(
+      {.index = index, .counted_by_parent = parent.counts_children});
 }
 
-void SubtreeImport::PlanExisting(const client::Create& znode,
+void SubtreeImport::PlanExisting(size_t index, const client::Create& znode,
                                  const client::Data& data,
                                  const client::Acl& acl) {
   const client::Restoration saved =
@@ -111,12 +141,12 @@ void SubtreeImport::PlanExisting(const client::Create& znode,
   const int32_t sequence = SequenceOf(data.stat);
   const bool is_unfinished =
       !login_id_.empty() && acl == AclWithLogin(znode.acl);
-  const bool is_done = done_.contains(znode.path);
+  const bool is_done = source_.is_done(znode.path);
   // A child that its parent does not count lowers the parent's cversion. So
   // that happens only below a znode that this import has created.
-  if ((is_done || is_unfinished) && saved.sequence != 0 &&
-      sequence <= saved.sequence)
-    counting_.insert(znode.path);
+  levels_.back().counts_children = (is_done || is_unfinished) &&
+                                   saved.sequence != 0 &&
+                                   sequence <= saved.sequence;
   const bool is_behind =
       sequence < saved.sequence || data.stat.version < saved.version ||
       (!is_unfinished && data.stat.aversion < saved.aversion);
@@ -126,38 +156,75 @@ void SubtreeImport::PlanExisting(const client::Create& znode,
                    (znode.restoration && data.null_data != saved.null_data));
   const bool other_acl =
       !is_done && !is_unfinished && !znode.acl.empty() && acl != znode.acl;
-  if (other_data || other_acl) changed_.push_back(znode.path);
+  if (other_data || other_acl) changed_.Add(znode.path);
   if (other_acl || is_unfinished)
-    acls_.push_back({.path = znode.path, .acl = znode.acl});
+    acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
   if (other_data) {
-    client::SetData set{znode.path, znode.data};
-    if (saved.null_data || is_behind) set.restoration = saved;
-    writes_.emplace_back(std::move(set));
+    steps_.push_back({.index = index,
+                      .kind = Step::Kind::kOverwrite,
+                      .sets_counters = saved.null_data || is_behind});
   } else if (is_behind) {
     // Else a version or a sequential name would be used again.
-    client::SetData set{znode.path, data.data, data.stat.version};
-    set.restoration = client::Restoration{saved.version, saved.aversion,
-                                          saved.sequence, data.null_data};
-    writes_.emplace_back(std::move(set));
+    steps_.push_back({.index = index,
+                      .kind = Step::Kind::kRaiseCounters,
+                      .null_data = data.null_data,
+                      .version = data.stat.version});
+    if (data.data != znode.data) kept_data_[index] = data.data;
   }
+}
+
+client::Write SubtreeImport::MakeWrite(const Step& step) const {
+  client::Create znode = source_.get(step.index);
+  client::Restoration saved = znode.restoration.value_or(client::Restoration());
+  if (step.kind == Step::Kind::kSetAcl)
+    return client::SetAcl{.path = znode.path, .acl = znode.acl};
+  if (step.kind == Step::Kind::kCreate) {
+    saved.counted_by_parent = step.counted_by_parent;
+    if (NeedsLogin(step.index, znode)) {
+      znode.acl = AclWithLogin(std::move(znode.acl));
+      // Setting the real ACL raises it again.
+      saved.aversion =
+          static_cast<int32_t>(static_cast<uint32_t>(saved.aversion) - 1);
+    }
+    if (saved != client::Restoration()) znode.restoration = saved;
+    return znode;
+  }
+  client::SetData set{znode.path, std::move(znode.data)};
+  if (step.kind == Step::Kind::kOverwrite) {
+    if (step.sets_counters) set.restoration = saved;
+    return set;
+  }
+  if (const auto kept = kept_data_.find(step.index); kept != kept_data_.end())
+    set.data = kept->second;
+  set.version = step.version;
+  set.restoration = client::Restoration{saved.version, saved.aversion,
+                                        saved.sequence, step.null_data};
+  return set;
 }
 
 absl::Status SubtreeImport::PlanZnode(
     size_t index, const absl::StatusOr<client::ReadResult>& data,
     const absl::StatusOr<client::ReadResult>& acl) {
+  const client::Create znode = source_.get(index);
+  while (!levels_.empty() &&
+         !tree::IsAtOrBelow(znode.path, levels_.back().path))
+    levels_.pop_back();
+  const bool has_parent =
+      !levels_.empty() && levels_.back().path == tree::ParentPath(znode.path);
+  const Level parent = has_parent ? levels_.back() : Level();
+  levels_.push_back({.path = znode.path});
   if (client::IsError(data.status(), "NoNode")) {
-    PlanMissing(index);
+    PlanMissing(index, znode, parent);
     return absl::OkStatus();
   }
-  const client::Create& znode = subtree_[index];
-  if (done_.contains(znode.path) && client::IsError(data.status(), "NoAuth")) {
-    if (znode.restoration && znode.restoration->sequence != 0)
-      counting_.insert(znode.path);
+  if (source_.is_done(znode.path) && client::IsError(data.status(), "NoAuth")) {
+    levels_.back().counts_children =
+        znode.restoration && znode.restoration->sequence != 0;
     return absl::OkStatus();
   }
   RETURN_IF_ERROR(data.status());
   RETURN_IF_ERROR(acl.status());
-  PlanExisting(znode, std::get<client::Data>(*data),
+  PlanExisting(index, znode, std::get<client::Data>(*data),
                std::get<client::AclAndStat>(*acl).acl);
   return absl::OkStatus();
 }
@@ -166,35 +233,39 @@ absl::Status SubtreeImport::Plan() {
   ASSIGN_OR_RETURN(client::Session * session, context_.Session());
   const Progress progress(context_.console(),
                           "comparing with the existing znodes");
-  for (size_t i = 0; i < subtree_.size() && login_id_.empty(); ++i) {
-    if (!NeedsLogin(i)) continue;
+  for (size_t i = 0; i < source_.size && login_id_.empty(); ++i) {
+    if (!NeedsLogin(i, source_.get(i))) continue;
     login_ = GetImportLogin();
     ASSIGN_OR_RETURN(login_id_, DigestId(login_.credential));
     RETURN_IF_ERROR(session->AddCredential({"digest", login_.credential}));
   }
-  const auto make = [&](size_t i) -> client::Read {
-    if (i % 2 == 0) return client::GetData{subtree_[i / 2].path};
-    return client::GetAcl{subtree_[i / 2].path};
+  const auto compare = [&](size_t first, size_t size) {
+    const auto make = [&](size_t i) -> client::Read {
+      std::string path = source_.get(first + i / 2).path;
+      if (i % 2 == 0) return client::GetData{std::move(path)};
+      return client::GetAcl{std::move(path)};
+    };
+    absl::StatusOr<client::ReadResult> data;
+    const auto take = [&](size_t i, absl::StatusOr<client::ReadResult> found) {
+      if (i % 2 == 1) return PlanZnode(first + i / 2, data, found);
+      data = std::move(found);
+      return absl::OkStatus();
+    };
+    return Pipeline(*session, context_.timeout()).Read(2 * size, make, take);
   };
-  absl::StatusOr<client::ReadResult> data;
-  const auto take = [&](size_t i, absl::StatusOr<client::ReadResult> found) {
-    if (i % 2 == 1) return PlanZnode(i / 2, data, found);
-    data = std::move(found);
-    return absl::OkStatus();
-  };
-  RETURN_IF_ERROR(WithLoginAdvice(Pipeline(*session, context_.timeout())
-                                      .Read(2 * subtree_.size(), make, take)));
-  writes_.insert(writes_.end(), acls_.rbegin(), acls_.rend());
+  RETURN_IF_ERROR(
+      WithLoginAdvice(ForEachImportBatch(source_.size, source_.get, compare)));
+  steps_.insert(steps_.end(), acls_.rbegin(), acls_.rend());
   return absl::OkStatus();
 }
 
 absl::Status SubtreeImport::Apply(bool overwrite) {
-  if (!changed_.empty() && !overwrite) {
+  if (changed_.size() > 0 && !overwrite) {
     return WithHint(
         KindError(
             absl::StatusCode::kAlreadyExists, "NodeExists",
             absl::StrCat(
-                "nothing was changed: ", changed_.front(),
+                "nothing was changed: ", changed_.first().front(),
                 " exists with other data or another ACL (znodes that differ: ",
                 changed_.size(), ")")),
         "pass --overwrite to replace them, or --to PATH to put the subtree "
@@ -202,23 +273,31 @@ absl::Status SubtreeImport::Apply(bool overwrite) {
   }
   ASSIGN_OR_RETURN(client::Session * session, context_.Session());
   RETURN_IF_ERROR(WithLoginAdvice(
-      client::EnsurePath(*session, tree::ParentPath(subtree_.front().path))));
+      client::EnsurePath(*session, tree::ParentPath(source_.get(0).path))));
   Progress progress(context_.console(), "writing");
   const Interrupt interrupt;
   bool lacks_counters = false;
   const auto take = [&](size_t i,
                         const absl::StatusOr<client::WriteResult>& result) {
-    progress.Update(
-        absl::StrCat("made ", i, " of ", writes_.size(), " writes"));
-    if (result.ok()) lacks_counters |= LacksCounters(writes_[i], *result);
+    progress.Update(absl::StrCat("made ", i, " of ", steps_.size(), " writes"));
+    if (result.ok())
+      lacks_counters |= LacksCounters(MakeWrite(steps_[i]), *result);
     return interrupt.HasCome()
                ? KindError(absl::StatusCode::kAborted, "Interrupted",
                            "the import was interrupted")
                : result.status();
   };
-  const absl::Status status =
-      Pipeline(*session, context_.timeout())
-          .Write(writes_.size(), [&](size_t i) { return writes_[i]; }, take);
+  const auto write = [&](size_t first, size_t size) {
+    return Pipeline(*session, context_.timeout())
+        .Write(
+            size, [&](size_t i) { return MakeWrite(steps_[first + i]); },
+            [&](size_t i, const absl::StatusOr<client::WriteResult>& result) {
+              return take(first + i, result);
+            });
+  };
+  const absl::Status status = ForEachImportBatch(
+      steps_.size(), [&](size_t i) { return source_.get(steps_[i].index); },
+      write);
   if (lacks_counters) {
     context_.console().Warn(
         "versions, sequence counters and null data were not restored, because "
