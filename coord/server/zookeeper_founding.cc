@@ -172,6 +172,9 @@ void BlockOutdatedFiles(storage::FileSystem& files, const Settings& settings,
   if (settings.from_zookeeper.data.empty() ||
       importer::IsRehearsal(files, settings.directory))
     return;
+  // A member that has just joined needs the mark for the way back.
+  if (!importer::FindImportMark(files, settings.directory))
+    CheckZooKeeperUnchanged(files, settings).IgnoreError();
   const absl::Status blocked =
       importer::BlockZooKeeper(settings.from_zookeeper);
   if (blocked.ok()) return;

@@ -77,8 +77,22 @@ serves() {
   (exec 3<> "/dev/tcp/$1/2181" && printf srvr >&3 && grep --quiet Mode: <&3)
 }
 
+# Runs the page in a shell that, like a reader's, goes on after an error.
+# Usage: check_stops FAILING_COMMAND FORBIDDEN_COMMAND
+check_stops() {
+  local calls
+  # shellcheck disable=SC2016,SC2154
+  calls=$(FAILING=$1 bash -c 'scp() { :; }
+    ssh() { echo "$*"; [[ "$*" != *"${FAILING}"* ]]; }
+    '"${commands}"$'\n:')
+  [[ "${calls}" == *"$1"* && "${calls}" != *"$2"* ]] ||
+    { echo "the page runs '$2' after '$1' has failed" && return 1; }
+}
+
 prepare() {
   local number=0 host
+  check_stops "zookeeper convert" "disable --now zookeeper"
+  check_stops --dry-run "disable --now coordd"
   JAVA=$(realpath "$(command -v java)")
   export JAVA
   for host in {a,b,c}.example; do

@@ -99,6 +99,16 @@ class WayBackTest(unittest.TestCase):
             self.addCleanup(member.kill)
         self.zookeeper.await_serving()
 
+    def rejoin_empty(self, number):
+        """A member that has joined since the move can prove its descent."""
+        self.stop(number)
+        shutil.rmtree(self.scratch / f"q{number}")
+        member = self.members[number] = subprocess.Popen(self.command(number))
+        self.addCleanup(member.wait)
+        self.addCleanup(member.kill)
+        wait_until(lambda: any(self.scratch.glob(f"q{number}/imported-*")),
+                   "the new member has marked its directory")
+
     def go_back(self, number):
         report = self.quorate("go-back", number)
         self.zookeeper.restart(self.address[number])
@@ -172,6 +182,7 @@ class WayBackTest(unittest.TestCase):
 
         # Either of the two blocking files ends ZooKeeper.
         self.move()
+        self.rejoin_empty(3)
         self.stop(*ALL)
         self.assert_zookeeper_exits("run-quorate-zookeeper-go-back")
         self.blocking_files()[0].unlink()

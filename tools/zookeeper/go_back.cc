@@ -11,6 +11,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -23,6 +24,7 @@
 #include "coord/consensus/membership/quorum.h"
 #include "coord/offline/past_state.h"
 #include "coord/offline/restore.h"
+#include "coord/offline/saved_snapshot.h"
 #include "coord/offline/saved_state.h"
 #include "coord/replica/record_codec.h"
 #include "coord/runtime/listener.h"
@@ -67,7 +69,7 @@ bool ServesAsZooKeeper(const server::HostPort& address) {
 absl::StatusOr<Plan> ReadServerPlan(const std::string& zoo_cfg) {
   ASSIGN_OR_RETURN(Properties file, ReadProperties(zoo_cfg));
   Settings settings(std::move(file), {});
-  Plan plan = {.options = {.zoo_cfg = zoo_cfg}};
+  Plan plan = {.options = {.zoo_cfg = zoo_cfg, .keeps_host_names = true}};
   RETURN_IF_ERROR(ConvertServers(settings, plan));
   return plan;
 }
@@ -93,6 +95,40 @@ bool MayHaveEntry(const std::string& directory,
     if (matches(entry.path().filename().string())) return true;
   }
   return static_cast<bool>(error);
+}
+
+bool IsZooKeeperData(absl::string_view name) {
+  return (absl::StartsWith(name, "snapshot.") &&
+          name != importer::kBlockingSnapshot) ||
+         (absl::StartsWith(name, "log.") && name != importer::kBlockingLog);
+}
+
+bool HasDataFiles(const std::string& parent) {
+  const std::string directory = parent + "/version-2";
+  return !parent.empty() && FileExists(directory) &&
+         MayHaveEntry(directory, IsZooKeeperData);
+}
+
+// The members may be listed by address although zoo.cfg has names.
+bool IsSameAddress(const std::string& member, const server::HostPort& listed,
+                   const Plan& plan) {
+  const auto address = server::ParseHostPort(member);
+  if (!address.ok() || address->port != listed.port || listed.IsWildcard())
+    return false;
+  if (address->host == listed.host) return true;
+  const std::string resolved = plan.options.resolve(listed.host);
+  return !resolved.empty() && resolved == plan.options.resolve(address->host);
+}
+
+// Whether the snapshot is of that ensemble, or one of the two was rescued or
+// restored from the other.
+bool IsRelated(const replica::SavedSnapshotInfo& saved,
+               const consensus::Configuration& members) {
+  if (saved.ensemble == members.ensemble()) return true;
+  if (!members.parent().IsNone() && saved.ensemble == members.parent())
+    return true;
+  const auto meta = replica::DecodeSnapshotMeta(saved.zxid, 0, saved.meta);
+  return meta.ok() && meta->configuration->parent() == members.ensemble();
 }
 
 bool HasOnlyTheImport(const replica::PastState& past) {
@@ -170,22 +206,86 @@ class WayBack {
       if (rank.ok()) copies_.zookeeper = *rank;
     }
     if (unchanged.ok() || options_.overwrites) return absl::OkStatus();
-    return LocalError(
-        absl::StrCat(unchanged.message(),
-                     ". To keep ZooKeeper's data, move the member's directory "
-                     "away and start ZooKeeper. To replace it by the member's, "
-                     "stop ZooKeeper on all machines and pass --force"));
+    return LocalError(absl::StrCat(unchanged.message(), ". ", BothChoices()));
+  }
+
+  std::string BothChoices() const {
+    std::string steps = absl::StrCat("move ", options_.directory, " away");
+    if (importer::IsBlocked(plan_.zookeeper))
+      absl::StrAppend(&steps, ", ", importer::HowToUnblock(plan_.zookeeper));
+    const std::string mark = options_.directory + kImageMarkSuffix;
+    if (FileExists(mark)) absl::StrAppend(&steps, ", delete ", mark);
+    return absl::StrCat("To keep ZooKeeper's data, ", steps,
+                        " and start ZooKeeper. To replace it by the ",
+                        options_.snapshot.empty() ? "member's" : "snapshot",
+                        ", stop ZooKeeper on all machines and pass --force");
+  }
+
+  // Files that cannot be ranked may still hold data.
+  bool MustProtectFiles() const {
+    if (options_.overwrites) return false;
+    if (copies_.zookeeper) return !copies_.zookeeper->IsNone();
+    return HasDataFiles(plan_.zookeeper.data) ||
+           HasDataFiles(plan_.zookeeper.log);
+  }
+
+  // Whether coordd has run in this directory with ZooKeeper's present files.
+  bool HasTakenOverFiles() const {
+    const std::optional<consensus::Zxid> imported =
+        importer::FindImportMark(*files_, options_.directory);
+    // Release 0.4.0 gave the rank 0 to a server without logs.
+    return imported && (imported->IsNone() || !copies_.zookeeper ||
+                        imported == copies_.zookeeper ||
+                        importer::IsBlocked(plan_.zookeeper));
+  }
+
+  // The zxids of two histories say nothing about which one is wanted.
+  absl::Status RefuseUnrelated(const std::string& source) const {
+    if (!MustProtectFiles()) return absl::OkStatus();
+    return LocalError(absl::StrCat(
+        "expected data that continues ZooKeeper's files in ",
+        plan_.zookeeper.data, "; found no proof that ", source,
+        " does, so nothing was changed. ", BothChoices(),
+        plan_.voters.size() > 1
+            ? ". If the members on the other machines have the current data, "
+              "only move the member's directory away, and repeat this command"
+            : ""));
+  }
+
+  absl::Status LoadSnapshot() {
+    const std::string& path = options_.snapshot;
+    ASSIGN_OR_RETURN(const auto reader,
+                     replica::SavedSnapshotReader::Open(*files_, path));
+    if (members_ == nullptr) {
+      // The block has outlived a member that has lost its disk.
+      if (!HasTakenOverFiles() && !importer::IsBlocked(plan_.zookeeper))
+        RETURN_IF_ERROR(RefuseUnrelated(path));
+    } else if (!IsRelated(reader->info(), *members_)) {
+      if (!options_.overwrites) {
+        return LocalError(absl::StrCat(
+            "expected a snapshot of ensemble ", ToString(members_->ensemble()),
+            "; ", path, " is of ensemble ", ToString(reader->info().ensemble),
+            ". To keep the member's data, leave --snapshot out. To use the "
+            "snapshot instead, pass --force"));
+      }
+      copies_.last_write = {};
+    }
+    state_.reset();
+    report_.lacks_data.clear();
+    ASSIGN_OR_RETURN(state_, replica::LoadSavedSnapshot(*files_, path));
+    copies_.snapshot = state_->applied();
+    return absl::OkStatus();
   }
 
   absl::Status Load() {
     RETURN_IF_ERROR(progress_("loading", 0, 1));
-    RETURN_IF_ERROR(LoadLog());
-    if (!options_.snapshot.empty()) {
-      state_.reset();
-      report_.lacks_data.clear();
-      ASSIGN_OR_RETURN(state_,
-                       replica::LoadSavedSnapshot(*files_, options_.snapshot));
-      copies_.snapshot = state_->applied();
+    if (!plan_.is_voter && MustProtectFiles()) {
+      // An observer's member never reads these files, so there is no proof.
+      // None is needed, because ZooKeeper's leader updates them.
+      report_.lacks_data = "this server is an observer";
+    } else {
+      RETURN_IF_ERROR(LoadLog());
+      if (!options_.snapshot.empty()) RETURN_IF_ERROR(LoadSnapshot());
     }
     if (options_.overwrites && state_ != nullptr) copies_.zookeeper.reset();
     ASSIGN_OR_RETURN(const Copy copy, ChooseCopy(copies_));
@@ -240,8 +340,12 @@ class WayBack {
     }
     if (past.ok() && past->state != nullptr) {
       state_ = std::move(past->state);
+      members_ = past->meta.configuration;
       copies_.member = state_->applied();
       copies_.last_write = past->last_write;
+      // An imported history begins with a snapshot, not with an empty log.
+      if (past->oldest.IsNone() || !HasTakenOverFiles())
+        RETURN_IF_ERROR(RefuseUnrelated("the member in " + options_.directory));
     }
     if (!own.ok() || !past.ok()) {
       report_.lacks_data =
@@ -254,7 +358,7 @@ class WayBack {
                    MemberKey{own->member, own->incarnation})) {
       report_.lacks_data = "the member is no voter, so it may lack writes";
     } else if (options_.snapshot.empty() &&
-               !QuorumsOverlap(*past->meta.configuration, plan_)) {
+               !QuorumsOverlap(*members_, own->member, plan_)) {
       return LocalError(absl::StrCat(
           "a majority of the servers in ", options_.zoo_cfg,
           " may lack writes, because the members are now ",
@@ -401,6 +505,7 @@ class WayBack {
       storage::MakePosixFileSystem();
   std::unique_ptr<storage::FileLock> lock_;
   std::unique_ptr<tree::StateMachine> state_;
+  consensus::ConfigurationPtr members_;  // of the member's log
   Copies copies_;
   std::optional<Epoch> voted_in_;  // of a member that acknowledged no write
   GoBackReport report_;
@@ -408,20 +513,25 @@ class WayBack {
 
 }  // namespace
 
-bool QuorumsOverlap(const consensus::Configuration& members, const Plan& plan) {
+bool QuorumsOverlap(const consensus::Configuration& members, MemberId own,
+                    const Plan& plan) {
   if (members.IsJoint()) return false;
-  size_t shared = 0;
+  std::set<uint64_t> shared;
   for (size_t i = 0; i < plan.voters.size(); ++i) {
+    // A server's own line may have 0.0.0.0, and a lost disk changes the id.
     const auto stands_there = [&](const consensus::Member& member) {
-      return member.voter &&
-             (member.id.value == static_cast<uint64_t>(plan.voter_ids[i]) ||
-              member.address == plan.voters[i].ToString());
+      if (!member.voter) return false;
+      if (plan.voter_ids[i] == plan.id && member.id == own) return true;
+      return member.id.value == static_cast<uint64_t>(plan.voter_ids[i]) ||
+             IsSameAddress(member.address, plan.voters[i], plan);
     };
-    if (std::ranges::any_of(members.members(), stands_there)) ++shared;
+    const auto found = std::ranges::find_if(members.members(), stands_there);
+    if (found != members.members().end()) shared.insert(found->id.value);
   }
   const size_t servers = plan.voters.size();
   const size_t voters = members.voters().size();
-  return shared + MajorityOf(servers) + MajorityOf(voters) > servers + voters;
+  return shared.size() + MajorityOf(servers) + MajorityOf(voters) >
+         servers + voters;
 }
 
 absl::StatusOr<GoBackReport> GoBack(

@@ -16,6 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "coord/base/ids.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/runtime/host_port.h"
 #include "coord/zookeeper/import/report.h"
@@ -32,7 +33,7 @@ struct GoBackOptions {
   std::vector<server::HostPort> others = {};
   bool only_reports = false;  // the member may be running
   bool waits = true;          // for the other servers
-  bool overwrites = false;    // even if ZooKeeper has served since the move
+  bool overwrites = false;    // even if ZooKeeper's files have other writes
   absl::Duration timeout = absl::Minutes(10);  // of a member without data
 };
 
@@ -62,8 +63,9 @@ absl::Status BlockUntilWayBack(const std::string& zoo_cfg,
                                const std::string& directory);
 
 // Whether every majority of the servers in `plan` includes a machine of every
-// majority of the voters.
-bool QuorumsOverlap(const consensus::Configuration& members, const Plan& plan);
+// majority of the voters. `own` is the member on this machine.
+bool QuorumsOverlap(const consensus::Configuration& members, MemberId own,
+                    const Plan& plan);
 
 }  // namespace quorate::tools::zk
 

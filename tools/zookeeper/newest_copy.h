@@ -19,7 +19,12 @@ namespace quorate::tools::zk {
 // In ZooKeeper's dataDir, while go-back replaces the files.
 inline constexpr char kStagedName[] = "version-2.from-quorate";
 
-// The last zxids of the copies that one machine has.
+// After the member's directory, this names the file with which the image notes
+// that it has dealt with ZooKeeper's files. If the directory is lost later,
+// they are outdated.
+inline constexpr char kImageMarkSuffix[] = ".imported";
+
+// The last zxids of the copies that one machine has. All are of one history.
 struct Copies {
   std::optional<consensus::Zxid> zookeeper = {};
   std::optional<consensus::Zxid> member = {};

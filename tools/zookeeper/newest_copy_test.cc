@@ -11,7 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "coord/base/seeded_random.h"
 #include "coord/offline/restore.h"
 #include "coord/offline/saved_state.h"
@@ -22,6 +24,7 @@
 #include "coord/zookeeper/import/block.h"
 #include "coord/zookeeper/import/convert.h"
 #include "coord/zookeeper/import/marks.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tools/zookeeper/convert.h"
 #include "tools/zookeeper/go_back.h"
@@ -35,6 +38,12 @@ using consensus::Zxid;
 
 absl::Status Proceed(absl::string_view, uint64_t, uint64_t) {
   return absl::OkStatus();
+}
+
+replica::SavedSnapshotInfo InfoOf(EnsembleId ensemble) {
+  replica::SavedSnapshotInfo info;
+  info.ensemble = ensemble;
+  return info;
 }
 
 // Three machines with real files, on which the real commands run. Only the
@@ -200,7 +209,8 @@ class RandomMoves {
       if (i > 1) continue;
       saved_ = absl::StrCat(home_, "/saved", acknowledged_);
       EXPECT_TRUE(
-          replica::SaveState(*files_, saved_, *state, {}, nullptr).ok());
+          replica::SaveState(*files_, saved_, *state, InfoOf({1, 1}), nullptr)
+              .ok());
     }
     if (random_.Below(3) > 0) return;
     const uint64_t lost = lost_.emplace(behind % 3 + 1);
@@ -265,6 +275,166 @@ TEST(NewestCopyTest, NoOrderOfStepsFailuresAndRepeatsLosesAWrite) {
     for (int round = 0; round < 6 && !HasFailure(); ++round)
       moves.MoveAndGoBack();
   }
+}
+
+// One machine, whose ZooKeeper has written /precious at zxid 0:5. Its member
+// has an empty tree, and higher zxids.
+class TwoHistoriesTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    fs::remove_all(home_);
+    fs::create_directories(zookeeper_.data);
+    std::ofstream(zookeeper_.data + "/myid") << 1;
+    Configure("");
+    RunZooKeeper(Zxid(0, 5));
+    ASSERT_TRUE(replica::FormatMember(*files_, member_, {{1}, {1}}, log_).ok());
+  }
+
+  void Configure(const std::string& servers) {
+    std::ofstream(home_ + "/zoo.cfg")
+        << "dataDir=" << zookeeper_.data
+        << "\nclientPort=12181\nclientPortAddress=127.84."
+        << getpid() / 250 % 250 << "." << 1 + getpid() % 250 << "\n"
+        << servers;
+  }
+
+  void RunZooKeeper(Zxid zxid) {
+    tree::StateMachine state;
+    tree::Txn txn;
+    txn.body = tree::CreateTxn{"/precious", "", tree::OpenAcl()};
+    ASSERT_TRUE(state.Apply(zxid, txn).ok());
+    const std::string directory = zookeeper_.data + "/version-2";
+    fs::create_directory(directory);
+    for (const char* name : {"/acceptedEpoch", "/currentEpoch"})
+      fs::remove(directory + name);
+    ASSERT_EQ(zookeeper::exporter::WriteDataFiles(*files_, directory, state,
+                                                  {zxid, 0}, Proceed),
+              absl::OkStatus());
+  }
+
+  // The history begins with a snapshot, as after an import, or else with the
+  // record of the founding.
+  void RunMember(bool has_snapshot) {
+    const auto storage =
+        storage::MemberStorage::Open(*files_, member_, log_).value().storage;
+    const auto members = std::make_shared<const consensus::Configuration>(
+        consensus::Configuration::Found({1, 1}, {{{1}, {1}, "a:1", true}},
+                                        {.min_voters = 1}));
+    consensus::HardState own;
+    own.member = {1};
+    own.incarnation = {1};
+    storage::Batch batch;
+    if (has_snapshot) {
+      tree::StateMachine state;
+      ASSERT_TRUE(state.Skip(Zxid(1, 0)).ok());
+      ASSERT_TRUE(replica::FoundFromCopy(*storage, own, members, state).ok());
+    } else {
+      batch.hard_state = {.ensemble = {1, 1},
+                          .bytes = replica::EncodeHardState(own)};
+      batch.append.push_back(replica::ToLogRecord(
+          {consensus::kFoundingZxid, consensus::RecordKind::kFounding, nullptr,
+           members}));
+    }
+    batch.append.push_back(replica::ToLogRecord(
+        {Zxid(2, 0), consensus::RecordKind::kNewLeader, nullptr, nullptr}));
+    ASSERT_TRUE(storage->Write(batch).ok() && storage->Sync().ok());
+  }
+
+  void Mark(Zxid rank) {
+    ASSERT_TRUE(importer::MarkImport(*files_, member_, rank).ok());
+  }
+
+  std::string Save(EnsembleId ensemble) {
+    tree::StateMachine state;
+    EXPECT_TRUE(state.Skip(Zxid(9, 0)).ok());
+    const std::string path = absl::StrCat(home_, "/", ToString(ensemble));
+    EXPECT_TRUE(
+        replica::SaveState(*files_, path, state, InfoOf(ensemble), nullptr)
+            .ok());
+    return path;
+  }
+
+  // Returns the error's text, or "".
+  std::string TryGoBack(GoBackOptions options = {}) {
+    options.zoo_cfg = home_ + "/zoo.cfg";
+    options.directory = member_;
+    return std::string(GoBack(options, Proceed).status().message());
+  }
+
+  Zxid Rank() { return importer::RankFiles(*files_, zookeeper_).value(); }
+
+  void ExpectRefusal(const GoBackOptions& options = {}) {
+    EXPECT_THAT(TryGoBack(options),
+                testing::ContainsRegex("no proof.*To keep.*--force"));
+    EXPECT_EQ(Rank(), Zxid(0, 5));
+    EXPECT_FALSE(importer::IsRetired(*files_, member_));
+  }
+
+  const std::string home_ = AbsolutePath(testing::TempDir() + "/histories");
+  const std::string member_ = home_ + "/member";
+  const importer::Directories zookeeper_ = {home_ + "/zk"};
+  const storage::LogOptions log_ = {.segment_bytes = 8192, .history = {}};
+  const std::unique_ptr<storage::FileSystem> files_ =
+      storage::MakePosixFileSystem();
+};
+
+TEST_F(TwoHistoriesTest, AMemberThatNeverReadTheFilesNeedsForce) {
+  RunMember(/*has_snapshot=*/true);
+  ExpectRefusal();
+  ExpectRefusal({.snapshot = Save({1, 1})});
+  // It has taken over other files.
+  Mark(Zxid(0, 6));
+  ExpectRefusal();
+  EXPECT_EQ(TryGoBack({.overwrites = true}), "");
+  EXPECT_GT(Rank(), Zxid(2, 0));
+}
+
+TEST_F(TwoHistoriesTest, AMarkDoesNotHelpAMemberThatBeganEmpty) {
+  RunMember(/*has_snapshot=*/false);
+  Mark(Rank());
+  ExpectRefusal();
+}
+
+TEST_F(TwoHistoriesTest, ASnapshotMustBeOfTheMembersEnsemble) {
+  RunMember(/*has_snapshot=*/true);
+  Mark(Rank());
+  EXPECT_THAT(TryGoBack({.snapshot = Save({2, 2})}),
+              testing::HasSubstr("expected a snapshot of ensemble"));
+  EXPECT_EQ(TryGoBack({.snapshot = Save({1, 1})}), "");
+}
+
+TEST_F(TwoHistoriesTest, WithoutAMemberOnlyTheBlockAllowsASnapshot) {
+  fs::remove_all(member_);
+  const GoBackOptions options = {.snapshot = Save({1, 1})};
+  ExpectRefusal(options);
+  ASSERT_TRUE(importer::BlockZooKeeper(zookeeper_).ok());
+  EXPECT_EQ(TryGoBack(options), "");
+}
+
+TEST_F(TwoHistoriesTest, AnObserverKeepsItsFiles) {
+  Configure("server.1=127.0.0.1:1:3:observer\nserver.2=127.0.0.1:2:4\n");
+  RunMember(/*has_snapshot=*/true);
+  EXPECT_EQ(TryGoBack(), "");
+  EXPECT_EQ(Rank(), Zxid(0, 5));
+  EXPECT_TRUE(importer::IsRetired(*files_, member_));
+}
+
+TEST_F(TwoHistoriesTest, TheAdviceAfterATrialRemovesAllThatItLeft) {
+  RunMember(/*has_snapshot=*/true);
+  Mark(Rank());
+  ASSERT_TRUE(importer::BlockZooKeeper(zookeeper_).ok());
+  std::ofstream(member_ + kImageMarkSuffix).close();
+  RunZooKeeper(Zxid(0, 8));
+  const std::string error = TryGoBack();
+  const std::string advice = error.substr(error.find("To keep"));
+  for (const absl::string_view word :
+       absl::StrSplit(advice, absl::ByAnyChar(" ,"))) {
+    if (absl::StartsWith(word, home_)) fs::remove_all(std::string(word));
+  }
+  EXPECT_FALSE(importer::IsBlocked(zookeeper_));
+  EXPECT_FALSE(fs::exists(member_));
+  EXPECT_FALSE(fs::exists(member_ + kImageMarkSuffix));
+  EXPECT_EQ(Rank(), Zxid(0, 8));
 }
 
 TEST(NewestCopyTest, NoCopyReplacesANewerOne) {

@@ -378,7 +378,8 @@ void AddGoBackVerb(Verb& group, Context& context) {
             "have checked that they are serving")
       .Flag("--force", &options.overwrites,
             "continue even if ZooKeeper has accepted writes since the "
-            "migration; those writes will be lost")
+            "migration, or the new data is not known to continue its files; "
+            "ZooKeeper's writes will be lost")
       .Example(
           "quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg --dry-run")
       .Example("quorate zookeeper go-back /etc/zookeeper/conf/zoo.cfg")
