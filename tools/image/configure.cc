@@ -29,17 +29,14 @@
 #include "tools/zookeeper/account.h"
 #include "tools/zookeeper/convert.h"
 #include "tools/zookeeper/data_check.h"
+#include "tools/zookeeper/newest_copy.h"
 #include "tools/zookeeper/settings.h"
+#include "tools/zookeeper/tuning.h"
 
 namespace quorate::tools::image {
 namespace {
 
 using zk::Verdict;
-
-// After the member's directory, this names a file that says that ZooKeeper's
-// files have been dealt with. If the directory is lost later, they are
-// outdated.
-constexpr char kMarkSuffix[] = ".imported";
 
 // After the member's directory, this names the tree of WriteProtectedRoot().
 constexpr char kFirstTreeSuffix[] = ".first-tree";
@@ -195,7 +192,7 @@ bool ChoosePeers(const Container& container, bool lists_servers,
 // A member that began empty must not hide ZooKeeper's data.
 absl::Status CheckImported(const Container& container,
                            const std::string& directory) {
-  const std::string mark = directory + kMarkSuffix;
+  const std::string mark = directory + zk::kImageMarkSuffix;
   if (!FileExists(directory + "/state") || FileExists(mark) ||
       HasGoneBack(directory) ||
       !ValueOf(container.environment, "COORDD_FROM_ZOOKEEPER").empty()) {
@@ -210,7 +207,7 @@ absl::Status CheckImported(const Container& container,
 
 absl::Status WriteConfiguration(bool has_files, bool imports, zk::Plan& plan) {
   const std::string& directory = plan.options.directory;
-  const std::string mark = directory + kMarkSuffix;
+  const std::string mark = directory + zk::kImageMarkSuffix;
   const bool is_first =
       imports && (HasGoneBack(directory) ||
                   !(FileExists(mark) || FileExists(directory + "/state")));
@@ -317,6 +314,8 @@ absl::StatusOr<std::optional<zk::Plan>> Configure(const Container& container) {
   zk::Settings settings(setup.zoo_cfg, variables.jvm_flags);
   RETURN_IF_ERROR(
       zk::ConvertSettings(settings, zk::AccountFor(setup.directory), plan));
+  if (!plan.has_whitelist)
+    zk::AllowWords("the image's default", "mntr,ruok", plan);
   AddStatusPage({setup.zoo_cfg, variables.jvm_flags}, plan);
   ReportUnread(setup, plan);
   const bool founds = ChoosePeers(container, setup.ListsServers(), plan);

@@ -211,17 +211,39 @@ TEST_F(ConfigureTest, ConfluentsFileDoesNotHideItsVariables) {
   Environment environment = {{"ZOOKEEPER_CLIENT_PORT", "2181"}};
   EXPECT_THAT(Start(environment), HasSubstr("founders"));
   environment["ZOOKEEPER_SERVERS"] = "a:1:2;b:1:2";
-  EXPECT_THAT(Start(environment), HasSubstr("disagree about server.1"));
+  EXPECT_THAT(Start(environment), HasSubstr("founders = \"1=a:1,2=b:1\""));
+  environment["ZOOKEEPER_CLIENT_PORT"] = "2182";
+  EXPECT_THAT(Start(environment), HasSubstr("disagree about clientPort"));
+}
+
+TEST_F(ConfigureTest, AnswersThreeWordsUnlessThereIsAWhitelist) {
+  const auto three = HasSubstr("words = \"mntr,ruok,srvr\"");
+  for (const char* name :
+       {"ZOO_MY_ID", "ALLOW_ANONYMOUS_LOGIN", "ZOOKEEPER_CLIENT_PORT"}) {
+    Environment environment = {{name, "1"}, {"ZOO_SERVER_ID", "1"}};
+    EXPECT_THAT(Start(environment), three);
+    environment["JVMFLAGS"] = "-Dzookeeper.4lw.commands.whitelist=stat";
+    EXPECT_THAT(Start(environment), HasSubstr("words = \"srvr,stat\""));
+  }
+  EXPECT_THAT(Start({{"ZOO_4LW_COMMANDS_WHITELIST", "srvr"}}),
+              HasSubstr("words = \"srvr\""));
+  Put("/conf/zoo.cfg", "clientPort=2181\n");
+  EXPECT_THAT(Start({}), three);
+}
+
+TEST_F(ConfigureTest, ReadsNoFileForAVariableThatHasNoEffect) {
+  for (const char* name : {"ZOO_PID_FILE", "ZOO_CONF_FILE", "ZOO_LOG_FILE"})
+    EXPECT_THAT(Start({{name, root_ + "/missing"}}), HasSubstr("founders"));
+  for (const char* name : {"ZOO_SERVERS_FILE", "ZOO_SERVER_PASSWORDS_FILE"})
+    EXPECT_THAT(Start({{name, root_ + "/missing"}}), HasSubstr("error: "));
 }
 
 TEST_F(ConfigureTest, HasTheDefaultsOfEachImage) {
-  EXPECT_THAT(Start({{"ZOO_MY_ID", "1"}}), HasSubstr("words = \"srvr\""));
   const Environment bitnami = {{"ALLOW_ANONYMOUS_LOGIN", "yes"},
                                {"ZOO_TICK_TIME", "100"},
                                {"ZOO_ENABLE_PROMETHEUS_METRICS", "yes"}};
   const std::string config = Start(bitnami);
-  EXPECT_THAT(config, HasSubstr("words = \"mntr,srvr\""));
-  EXPECT_THAT(config, HasSubstr("max-session-ms = \"40000\""));
+  EXPECT_THAT(config, HasSubstr("max-session-ms = \"2000\""));
   EXPECT_THAT(config, HasSubstr("0.0.0.0:7000"));
   Put("/data/coordd.conf", "metrics = \"0.0.0.0:9141\"\n");
   for (int start = 0; start < 2; ++start)

@@ -55,9 +55,8 @@ absl::StatusOr<Environment> WithValuesFromFiles(const Environment& given) {
     absl::string_view name = variable;
     if (path.empty() || !absl::ConsumeSuffix(&name, "_FILE") ||
         !(absl::StartsWith(name, "ZOO_") || name == "JVMFLAGS") ||
-        absl::EndsWith(name, "STORE") || name == "ZOO_CONF" ||
-        absl::StartsWith(name, "ZOO_LOG") ||
-        absl::StartsWith(name, "ZOO_CFG_")) {
+        absl::EndsWith(name, "STORE") || absl::StartsWith(name, "ZOO_LOG") ||
+        absl::StartsWith(name, "ZOO_CFG_") || IsIgnored(std::string(name))) {
       continue;
     }
     const auto value = ReadText(path, zk::kMaxSettingsBytes);
@@ -101,13 +100,13 @@ std::string FindZooCfg(const Container& container) {
 }
 
 // Confluent's image overwrites its file, so there the variables were in force.
-absl::Status CheckFileAgrees(const Setup& setup) {
+absl::Status AddConfluentsVariables(Setup& setup) {
   if (setup.variables.vendor != Vendor::kConfluent ||
       !absl::EndsWith(setup.file, kConfluentFile)) {
     return absl::OkStatus();
   }
   for (const auto& [key, value] : setup.variables.zoo_cfg) {
-    if (ValueOf(setup.zoo_cfg, key) == value) continue;
+    if (setup.zoo_cfg.emplace(key, value).first->second == value) continue;
     return UsageError(absl::StrCat(
         "the variables and ", setup.file, " disagree about ",
         zk::Printable(key), "; remove either the variables or the file"));
@@ -126,7 +125,8 @@ Evidence EvidenceFor(const std::string& data, const Mounts& mounts) {
 // Services often set variables that their image ignores, so the variables only
 // decide where the volumes do not.
 absl::StatusOr<Layout> ChooseLayout(const Container& container,
-                                    const Mounts& mounts, const Setup& setup) {
+                                    const Mounts& mounts, const Setup& setup,
+                                    bool file_names_data) {
   const std::vector<Layout> layouts = KnownLayouts(container.root);
   // Bitnami's directory is no volume of this image, unless one is mounted.
   Layout best = *std::ranges::find(layouts,
@@ -140,7 +140,7 @@ absl::StatusOr<Layout> ChooseLayout(const Container& container,
     const auto known = std::ranges::find(layouts, data, &Layout::data);
     if (known != layouts.end()) best = *known;
     best.data = data;
-    if (!setup.file.empty() || EvidenceFor(data, mounts) != Evidence::kNone)
+    if (file_names_data || EvidenceFor(data, mounts) != Evidence::kNone)
       return best;
   }
   Evidence strongest = EvidenceFor(best.data, mounts);
@@ -223,16 +223,17 @@ absl::StatusOr<Setup> ReadSetup(const Container& container) {
   ASSIGN_OR_RETURN(setup.variables, ReadVariables(environment));
   setup.zoo_cfg = setup.variables.zoo_cfg;
   setup.file = FindZooCfg(container);
+  bool file_names_data = false;
   if (!setup.file.empty()) {
     ASSIGN_OR_RETURN(setup.zoo_cfg, zk::ReadProperties(setup.file));
-    RETURN_IF_ERROR(CheckFileAgrees(setup));
+    file_names_data = setup.zoo_cfg.contains("dataDir");
+    RETURN_IF_ERROR(AddConfluentsVariables(setup));
   }
   const Mounts mounts(container.root);
-  ASSIGN_OR_RETURN(const Layout layout, ChooseLayout(container, mounts, setup));
+  ASSIGN_OR_RETURN(const Layout layout,
+                   ChooseLayout(container, mounts, setup, file_names_data));
   // ZooKeeper reads no logs that a complete zoo.cfg does not name.
-  const bool is_complete =
-      !setup.file.empty() && setup.zoo_cfg.contains("dataDir");
-  if (!is_complete && HasZooKeeperFiles(layout.log))
+  if (!file_names_data && HasZooKeeperFiles(layout.log))
     setup.zoo_cfg.emplace("dataLogDir", layout.log);
   setup.data = layout.data;
   setup.has_files = HasZooKeeperFiles(setup.data) ||

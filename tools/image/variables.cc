@@ -234,11 +234,8 @@ void AddDefaults(Variables& variables) {
     zoo_cfg.emplace("clientPort", "2181");
   }
   if (!lists_servers) zoo_cfg.erase("standaloneEnabled");
-  if (variables.vendor == Vendor::kConfluent) return;
-  zoo_cfg.emplace("tickTime", "2000");
-  if (variables.vendor != Vendor::kBitnami) return;
-  zoo_cfg.emplace("4lw.commands.whitelist", "srvr, mntr");
-  zoo_cfg.emplace("maxSessionTimeout", "40000");
+  if (variables.vendor != Vendor::kConfluent)
+    zoo_cfg.emplace("tickTime", "2000");
 }
 
 // Confluent's and Bitnami's images do not start without one of these variables.
@@ -310,6 +307,11 @@ absl::StatusOr<Variables> ReadVariables(const Environment& environment) {
     AddAssignment(word, variables.zoo_cfg);
   AddDefaults(variables);
   return variables;
+}
+
+bool IsIgnored(const std::string& name) {
+  const absl::StatusOr<Variables> alone = ReadVariables({{name, "1"}});
+  return alone.ok() && !alone->ignored.empty();
 }
 
 }  // namespace quorate::tools::image

@@ -39,6 +39,9 @@ struct Variables {
 // Usage: a variable is malformed.
 absl::StatusOr<Variables> ReadVariables(const Environment& environment);
 
+// Whether a variable of this name neither has an effect nor may guard anything.
+bool IsIgnored(const std::string& name);
+
 }  // namespace quorate::tools::image
 
 #endif  // QUORATE_TOOLS_IMAGE_VARIABLES_H_

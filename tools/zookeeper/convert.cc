@@ -30,6 +30,7 @@
 #include "tools/zookeeper/logins.h"
 #include "tools/zookeeper/monitoring.h"
 #include "tools/zookeeper/newest_copy.h"
+#include "tools/zookeeper/probe.h"
 #include "tools/zookeeper/running_server.h"
 #include "tools/zookeeper/servers.h"
 #include "tools/zookeeper/settings.h"
@@ -208,7 +209,12 @@ absl::StatusOr<Plan> PlanConversion(
   Plan plan = {.options = std::move(options)};
   RETURN_IF_ERROR(ConvertFiles(owner, plan));
   // With --jvm-flags, the server that runs here may be another one.
-  if (plan.options.jvm_flags.empty()) DropUnusedAdminPort(plan);
+  const bool asks_server = plan.options.jvm_flags.empty();
+  if (asks_server) DropUnusedAdminPort(plan);
+  KeepWordsOfOldRelease(asks_server && plan.plain_port
+                            ? Probe::Exchange({*plan.plain_port}, "srvr")
+                            : "",
+                        plan);
   // A learner gets its data from the ensemble.
   if (plan.is_voter) CheckData(progress, plan);
   CheckReadable(owner, plan);

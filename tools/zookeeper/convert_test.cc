@@ -23,6 +23,7 @@
 #include "gtest/gtest.h"
 #include "tools/common/atomic_file.h"
 #include "tools/zookeeper/export.h"
+#include "tools/zookeeper/monitoring.h"
 
 namespace quorate::tools::zk {
 namespace {
@@ -347,6 +348,24 @@ TEST_F(ConvertTest, TheLargestMultiGetsTimeToBeApplied) {
   EXPECT_EQ(Flag("election-ms"), "unset");
   EXPECT_THAT(Breaks(kThree, "-Djute.maxbuffer=10000000"), IsEmpty());
   EXPECT_EQ(Flag("election-ms"), "1852");
+}
+
+TEST_F(ConvertTest, AnOldReleaseKeepsItsWordsUnlessItHasAWhitelist) {
+  const auto words = [&](const std::string& lines, const char* release) {
+    EXPECT_EQ(Run("clientPort=2181\n" + lines), absl::OkStatus());
+    KeepWordsOfOldRelease(
+        absl::StrCat("Zookeeper version: ", release, ", built on"), plan_);
+    return Flag("zookeeper-words");
+  };
+  const std::string most =
+      "conf,cons,crst,dump,envi,isro,mntr,ruok,srst,srvr,stat,";
+  EXPECT_EQ(words("", "3.4.14-4c25d480"), most + "wchs");
+  EXPECT_EQ(words("", "3.4.6-1569965"), most + "wchc,wchp,wchs");
+  EXPECT_EQ(words("", "3.10.0"), "srvr");
+  EXPECT_EQ(words("", "?"), "srvr");
+  EXPECT_THAT(Report(), HasSubstr("release is unknown"));
+  EXPECT_EQ(words("4lw.commands.whitelist=ruok", "3.4.14"), "ruok,srvr");
+  EXPECT_THAT(Report(), Not(HasSubstr("release is unknown")));
 }
 
 TEST_F(ConvertTest, PasswordsGoOnlyIntoPrivateFiles) {

@@ -1,15 +1,21 @@
 #include "tools/zookeeper/monitoring.h"
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 #include "tools/common/failure.h"
 #include "tools/zookeeper/probe.h"
+#include "tools/zookeeper/tuning.h"
 
 namespace quorate::tools::zk {
 namespace {
@@ -102,6 +108,28 @@ absl::Status ConvertMonitoring(Settings& settings, Plan& plan) {
            "it goes away, and so do Java agents such as the JMX exporter; use "
            "mntr or zookeeper-metrics-listen");
   return absl::OkStatus();
+}
+
+void KeepWordsOfOldRelease(absl::string_view srvr, Plan& plan) {
+  if (plan.has_whitelist) return;
+  std::vector<absl::string_view> parts;
+  if (absl::ConsumePrefix(&srvr, "Zookeeper version: "))
+    parts = absl::StrSplit(srvr, absl::ByAnyChar(".-,"));
+  parts.resize(3);
+  std::array<int, 3> release = {};
+  for (size_t i = 0; i < release.size(); ++i) {
+    if (absl::SimpleAtoi(parts[i], &release.at(i))) continue;
+    return plan.Add(Verdict::kWarning, "four-letter words",
+                    "ZooKeeper's release is unknown, so the default of 3.5 "
+                    "applies, which is srvr. For 3.4, which answers more, set "
+                    "4lw.commands.whitelist");
+  }
+  if (release >= std::array{3, 5, 0}) return;
+  AllowWords("the default of ZooKeeper 3.4",
+             "conf,cons,crst,dump,envi,isro,mntr,ruok,srst,stat,wchs", plan);
+  // Release 3.4.10 turned these two off.
+  if (release < std::array{3, 4, 10})
+    AllowWords("the default before 3.4.10", "wchc,wchp", plan);
 }
 
 void DropUnusedAdminPort(Plan& plan) {

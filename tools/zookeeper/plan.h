@@ -99,6 +99,7 @@ struct Plan {
   // Of the other participants. Unless their lines say, it is a guess.
   std::vector<server::HostPort> other_client_addresses = {};
   uint64_t max_znode_bytes = consensus::kDefaultZnodeBytes;
+  bool has_whitelist = false;  // of four-letter words
 
   // How clients can prove who they are.
   std::set<std::string> sasl_users = {};

@@ -154,16 +154,16 @@ void ConvertSize(Settings& settings, Plan& plan) {
   }
 }
 
+constexpr char kWhitelistKey[] = "4lw.commands.whitelist";
+
 void ConvertWords(Settings& settings, bool has_read_only_mode, Plan& plan) {
-  constexpr char kKey[] = "4lw.commands.whitelist";
-  std::vector<std::string> words =
-      server::SplitList(settings.TakeProperty(kKey).value_or(""));
+  const Settings::Value listed = settings.TakeProperty(kWhitelistKey);
+  plan.has_whitelist = listed.has_value();
   // ZooKeeper adds these by itself.
-  words.emplace_back("srvr");
-  if (has_read_only_mode) words.emplace_back("isro");
-  plan.Set(
-      kKey, "zookeeper-words",
-      absl::StrJoin(std::set<std::string>(words.begin(), words.end()), ","));
+  AllowWords(kWhitelistKey,
+             absl::StrCat(listed.value_or(""), ",srvr",
+                          has_read_only_mode ? ",isro" : ""),
+             plan);
 }
 
 const char* ReasonToIgnore(absl::string_view name) {
@@ -175,6 +175,20 @@ const char* ReasonToIgnore(absl::string_view name) {
 }
 
 }  // namespace
+
+void AllowWords(absl::string_view source, absl::string_view words, Plan& plan) {
+  constexpr char kFlag[] = "zookeeper-words";
+  std::set<std::string> all;
+  for (const std::string& list : {plan.Get(kFlag), std::string(words)}) {
+    for (const std::string& word : server::SplitList(list)) all.insert(word);
+  }
+  std::erase_if(plan.flags,
+                [&](const Plan::Flag& flag) { return flag.name == kFlag; });
+  std::erase_if(plan.findings, [](const Finding& finding) {
+    return finding.subject == kWhitelistKey;
+  });
+  plan.Set(source, kFlag, absl::StrJoin(all, ","));
+}
 
 absl::Status ConvertTuning(Settings& settings, Plan& plan) {
   RETURN_IF_ERROR(ConvertSessions(settings, plan));
