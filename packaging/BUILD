@@ -85,5 +85,6 @@ sh_test(
         ":make_archive",
         "//tests/compatibility:adopt_copy",
         "//tests/compatibility:released/0.4.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.5.0/volumes.tar.xz",
     ],
 )

@@ -171,23 +171,37 @@ class ImageTest(unittest.TestCase):
             with connected(sasl_options=login) as user:
                 user.create("/a")
 
-    def released_volumes(self, name):
-        """Returns the options that mount what the image of 0.4.0 has left."""
-        run("tar", "--extract", "--no-same-owner", "--directory", self.folder,
-            "--file=tests/compatibility/released/0.4.0/volumes.tar.xz", name)
-        member, = (self.folder / name).rglob("coordd")
+    def released_volumes(self, release, name):
+        """Returns the options that mount what a release's image has left."""
+        folder = Path(tempfile.mkdtemp(dir=self.folder))
+        run("tar", "--extract", "--no-same-owner", "--directory", folder,
+            f"--file=tests/compatibility/released/{release}/volumes.tar.xz",
+            name)
+        member, = folder.rglob("coordd")
         run("tests/compatibility/adopt_copy", member)
         return [word for path in ("data", "datalog", "var/lib/zookeeper/data")
-                for word in ("--bind", self.folder / name / path, "/" + path)]
+                for word in ("--bind", folder / name / path, "/" + path)]
 
-    def test_it_finds_a_member_of_0_4_0_beside_an_empty_volume(self):
-        with self.serving(*self.released_volumes("confluent")) as client:
-            self.assertEqual(client.get("/kept")[0], b"precious")
+    def test_it_finds_a_released_member_beside_an_empty_volume(self):
+        for release in "0.4.0", "0.5.0":
+            volumes = self.released_volumes(release, "confluent")
+            with self.serving(*volumes) as client:
+                self.assertEqual(client.get("/kept")[0], b"precious")
 
-    def test_a_volume_of_0_4_0_serves_goes_back_and_moves_again(self):
+    def test_a_protected_root_of_0_5_0_stays_protected(self):
+        with self.serving(*self.released_volumes("0.5.0", "bitnami"), "env",
+                          "ZOO_ENABLE_AUTH=yes", "ZOO_SERVER_USERS=a",
+                          "ZOO_SERVER_PASSWORDS=x") as stranger:
+            self.assertEqual(stranger.get("/kept")[0], b"precious")
+            self.assertRaises(NoAuthError, stranger.create, "/a")
+
+    def test_a_released_volume_serves_goes_back_and_moves_again(self):
         with self.assertRaisesRegex(AssertionError, "found none"):
             run(*self.container("quorate-go-back"))
-        volumes = self.released_volumes("moved")
+        for release in "0.4.0", "0.5.0":
+            self.go_back_and_move_again(self.released_volumes(release, "moved"))
+
+    def go_back_and_move_again(self, volumes):
         with self.serving(*volumes) as client:
             client.create("/kept/new")
         run(*self.container(*volumes, "quorate-go-back"))

@@ -2,7 +2,7 @@
 
 load("//tools/build_rules:defs.bzl", "program", "test")
 
-exports_files(["released/0.4.0/volumes.tar.xz"])
+exports_files(glob(["released/*/volumes.tar.xz"]))
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
@@ -68,7 +68,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.4.0/headers.txt"],
+    srcs = ["released/0.5.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -143,6 +143,7 @@ PROGRAMS = [
         "0.2.0",
         "0.3.0",
         "0.4.0",
+        "0.5.0",
     ]
 ]
 
@@ -161,6 +162,7 @@ PROGRAMS = [
     for release in [
         "0.3.0",
         "0.4.0",
+        "0.5.0",
     ]
     for states in ["released/%s/states.tar.xz" % release]
 ]
@@ -180,7 +182,10 @@ test(
     name = "protos_test",
     size = "small",
     srcs = ["protos_test.cc"],
-    data = glob(["released/*/protos.pb"]) + [":current_protos"],
+    data = [
+        "released/0.5.0/protos.pb",
+        ":current_protos",
+    ],
     grpc = True,
     deps = ["@com_google_protobuf//:protobuf"],
 )

@@ -66,28 +66,28 @@ Declarations Declared(const pb::FileDescriptorSet& files) {
   return all;
 }
 
-std::vector<std::string> Missing(const std::string& release,
-                                 const pb::FileDescriptorSet& current) {
+// The newest release has kept all that the earlier ones declared.
+pb::FileDescriptorSet Released() { return Read("released/0.5.0/protos.pb"); }
+
+std::vector<std::string> Missing(const pb::FileDescriptorSet& current) {
   std::vector<std::string> missing;
-  absl::c_set_difference(Declared(Read("released/" + release + "/protos.pb")),
-                         Declared(current), std::back_inserter(missing));
+  absl::c_set_difference(Declared(Released()), Declared(current),
+                         std::back_inserter(missing));
   return missing;
 }
 
 TEST(ProtosTest, KeepAllThatWasReleased) {
-  for (const char* release : {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
-    EXPECT_THAT(Missing(release, Read("current_protos.pb")),
-                testing::IsEmpty());
+  EXPECT_THAT(Missing(Read("current_protos.pb")), testing::IsEmpty());
 }
 
 TEST(ProtosTest, AChangedFieldOrMethodIsNoticed) {
-  pb::FileDescriptorSet changed = Read("released/0.1.0/protos.pb");
+  pb::FileDescriptorSet changed = Released();
   pb::FileDescriptorProto& file = *absl::c_find_if(
       *changed.mutable_file(),
       [](const auto& it) { return it.name() == "proto/coord/v1/coord.proto"; });
   file.mutable_message_type(0)->mutable_field(0)->set_number(999);
   file.mutable_service(0)->mutable_method(0)->set_name("Renamed");
-  EXPECT_THAT(Missing("0.1.0", changed), testing::SizeIs(2));
+  EXPECT_THAT(Missing(changed), testing::SizeIs(2));
 }
 
 }  // namespace
