@@ -350,7 +350,8 @@ class HurriedOperator {
     }
   }
 
-  // The machine boots without its volume, or the volume is mounted after all.
+  // The machine boots without its volume, or the volume is mounted after all,
+  // with the flags that it had.
   void LateDisk() {
     const bool returns = !unmounted_.empty() && random_.Below(4) != 0;
     const int index =
@@ -359,10 +360,13 @@ class HurriedOperator {
     machines_.Crash(index);
     if (returns) {
       absl::StrAppend(&diary_, " returns");
-      machines_.Restore(index, unmounted_.extract(index).mapped());
+      const auto [image, flags] = unmounted_.extract(index).mapped();
+      machines_.Restore(index, image);
+      site_.SetFlags(index, flags);
       machines_.Start(index);
     } else {
-      unmounted_.insert_or_assign(index, machines_.Save(index));
+      unmounted_.insert_or_assign(
+          index, std::pair(machines_.Save(index), site_.flags(index)));
       Reimage(index);
     }
   }
@@ -402,7 +406,7 @@ class HurriedOperator {
   Indices founders_;
   int used_ = 0;
   std::map<int, Backup> backups_;
-  std::map<int, Image> unmounted_;
+  std::map<int, std::pair<Image, Flags>> unmounted_;
   std::string diary_;
 };
 
