@@ -123,6 +123,23 @@ build_programs() {
   done
 }
 
+# Prints the folder in which to run Bazel. Bazel refuses a path with a space, so
+# for such a checkout this is a folder of links to its files, beside the cache.
+bazel_workspace() {
+  if [[ "${QUORATE_ROOT}" != *" "* ]]; then
+    echo "${QUORATE_ROOT}"
+    return
+  fi
+  local links entry
+  links="${BAZEL_CACHE}-links/$(cksum <<< "${QUORATE_ROOT}" | cut -d' ' -f1)"
+  mkdir -p -- "${links}"
+  for entry in "${QUORATE_ROOT}"/* "${QUORATE_ROOT}"/.[!.]*; do
+    [[ -L "${links}/${entry##*/}" || "${entry##*/}" == out ]] ||
+      ln -s -- "${entry}" "${links}"
+  done
+  echo "${links}"
+}
+
 # bazel COMMAND ARGUMENT...: runs Debian's Bazel, whatever comes first on PATH,
 # with the user's cache. Without a terminal, it reports progress less often.
 bazel() {
@@ -135,7 +152,8 @@ bazel() {
       [[ -t 2 ]] || options+=(--curses=no --show_progress_rate_limit=20)
       ;;
   esac
-  /usr/bin/bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \
+  env --chdir="$(bazel_workspace)" \
+    /usr/bin/bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \
     ${options[@]+"${options[@]}"} "$@"
 }
 
