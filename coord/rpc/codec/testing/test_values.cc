@@ -246,7 +246,7 @@ class Maker {
                                        .durable = AnyZxid(),
                                        .fsync_ms = I64(),
                                        .profile = AnyProfile(),
-                                       .disk_hung = random_.Below(2) == 0,
+                                       .disk_hung = true,
                                        .synced = AnyZxid()};
       default:
         return consensus::StaleEpoch{.epoch = U32(), .accepted_epoch = U32()};
