@@ -69,7 +69,7 @@ class OperatorJudge {
       for (const int other : Running()) {
         const Core& rival = *machines_.CoreOf(other);
         if (other == index || !history_.Reach(index, other)) continue;
-        if (IsLeader(other) && Lists(rival, core) &&
+        if (IsLeader(other) && ReachesQuorum(other) && Lists(rival, core) &&
             IdOf(rival) == history_.of(IdOf(core)).parent &&
             now_ms() - history_.of(IdOf(rival)).elected_ms > 1'000) {
           beside_parent.push_back(index);
@@ -154,6 +154,25 @@ class OperatorJudge {
     return running;
   }
 
+  bool HasQuorumAmong(const Core& core, const Indices& some) const {
+    return core.configuration().HasQuorum([&](MemberId id) {
+      return std::ranges::any_of(some, [&](int index) {
+        const Core& other = *machines_.CoreOf(index);
+        return IdOf(other) == IdOf(core) &&
+               other.key() == core.configuration().Find(id)->Key();
+      });
+    });
+  }
+
+  // A leader may not have noticed yet that a rescue has taken its last voter.
+  bool ReachesQuorum(int leader) {
+    Indices reached = Running();
+    std::erase_if(reached, [&](int index) {
+      return index != leader && !history_.Reach(leader, index);
+    });
+    return HasQuorumAmong(*machines_.CoreOf(leader), reached);
+  }
+
   void Observe() {
     clients_.Step();
     const auto changes = history_.Observe();
@@ -225,13 +244,7 @@ class OperatorJudge {
       return IdOf(*machines_.CoreOf(index)) != IdOf(core);
     });
     const auto has_quorum = [&](int index) {
-      const auto& configuration = machines_.CoreOf(index)->configuration();
-      return configuration.HasQuorum([&](MemberId id) {
-        return std::ranges::any_of(members, [&](int other) {
-          return machines_.CoreOf(other)->key() ==
-                 configuration.Find(id)->Key();
-        });
-      });
+      return HasQuorumAmong(*machines_.CoreOf(index), members);
     };
     return site_.LeaderOf(members) < 0 &&
                    std::ranges::all_of(members, has_quorum)
