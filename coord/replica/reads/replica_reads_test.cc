@@ -352,6 +352,8 @@ TEST(Calls, AreAppliedOnceThoughTheLeaderChanges) {
       return std::holds_alternative<consensus::Ack>(envelope.message) ||
              std::holds_alternative<consensus::HeartbeatAck>(envelope.message);
     };
+    // Without its own synced copy, the leader makes no offer to commit it.
+    harness.HoldDisk(leader);
     const size_t before = harness.member(follower).state().tree().size();
     const ConnectionId call = harness.Call(
         follower,
@@ -419,8 +421,11 @@ TEST(Calls, OfAMemberThatStopsSayWhetherTheOutcomeIsUnknown) {
       return std::holds_alternative<consensus::Ack>(envelope.message) ||
              std::holds_alternative<consensus::HeartbeatAck>(envelope.message);
     };
+    // A follower must not commit the write, and the read must wait for it.
+    if (!at_leader) harness.HoldDisk(member);
     const ConnectionId write =
         harness.Call(member, WriteRequest{0, 0, CreateOf("/a")});
+    harness.Settle();
     const ConnectionId read =
         harness.Call(member, ReadRequest{false, GetData{"/"}});
     harness.Settle();
