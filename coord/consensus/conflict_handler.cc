@@ -1,7 +1,6 @@
 #include "coord/consensus/conflict_handler.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,7 +21,6 @@
 namespace quorate::consensus {
 namespace {
 
-constexpr size_t kMaxClaims = 64;
 // Two claims prove a quorum only within this many election timeouts.
 constexpr int64_t kClaimElections = 10;
 // An ensemble that has no leader for longer than this has stopped serving.
@@ -72,7 +70,7 @@ Standing StandingOf(const Core& core) {
   if (const auto* follower = std::get_if<Follower>(&core.role());
       follower != nullptr && follower->standing.quorum_epoch != 0) {
     Standing standing = follower->standing;
-    standing.is_outlasted |= core.conflicts().is_outlasted;
+    standing.is_outlasted |= core.conflicts().is_outlasted();
     return standing;
   }
   const Configuration& configuration = core.configuration();
@@ -88,9 +86,9 @@ Standing StandingOf(const Core& core) {
     if (!standing.replaced.empty())
       standing.founders_hash = configuration.founders_hash();
     if (IsUnservedSuccessor(core)) standing.unserved_zxid = core.log().last();
-    standing.is_outlasted = core.conflicts().is_outlasted;
+    standing.is_outlasted = core.conflicts().is_outlasted();
   }
-  standing.serving_ms = core.conflicts().age.ServingMs(core.now_ms());
+  standing.serving_ms = core.conflicts().age().ServingMs(core.now_ms());
   if (const auto* leader = std::get_if<Leader>(&core.role());
       leader != nullptr && core.commit() >= leader->newleader) {
     standing.quorum_epoch = core.epoch();
@@ -100,7 +98,7 @@ Standing StandingOf(const Core& core) {
 }
 
 const Conflicts::Rival* RecentRival(const Core& core) {
-  const std::optional<Conflicts::Rival>& rival = core.conflicts().rival;
+  const std::optional<Conflicts::Rival>& rival = core.conflicts().rival();
   const bool is_recent =
       rival.has_value() && core.now_ms() - rival->heard_ms <=
                                kClaimElections * core.options().election_ms;
@@ -109,14 +107,11 @@ const Conflicts::Rival* RecentRival(const Core& core) {
 
 void ConflictHandler::Tick(int64_t elapsed_ms) {
   const Options& options = core_.options();
-  EnsembleAge& age = conflicts_.age;
+  EnsembleAge& age = conflicts_.age();
   if (const auto* founding = std::get_if<Founding>(&core_.role())) {
-    // Another founder can use a confirmation at any later time. The one that
-    // mints the id leaves this role at that very moment.
-    conflicts_.has_confirmed |= founding->confirms;
     const bool mints = !options.manifest->from_copies &&
                        options.manifest->founders.front().id == core_.key().id;
-    if (mints || !conflicts_.has_confirmed) age.Begin(core_.now_ms());
+    age.ObserveFounding(founding->confirms, mints, core_.now_ms());
   } else if (core_.leader().IsNone()) {
     // A process that was paused has not listened meanwhile.
     age.ObserveNoLeader(std::min(elapsed_ms, options.heartbeat_ms),
@@ -125,8 +120,15 @@ void ConflictHandler::Tick(int64_t elapsed_ms) {
     const auto* follower = std::get_if<Follower>(&core_.role());
     age.ObserveLeader(follower == nullptr ? 0 : follower->standing.serving_ms,
                       core_.now_ms());
-    conflicts_.is_outlasted |=
-        follower != nullptr && follower->standing.is_outlasted;
+    if (follower != nullptr && follower->standing.is_outlasted)
+      conflicts_.MarkOutlasted();
+  }
+  // Only a restore has version 1. An operator has confirmed a rescue, or has
+  // changed a restored ensemble, so neither yields once it has served.
+  const Configuration& configuration = core_.configuration();
+  if (!configuration.parent().IsNone() && configuration.version() != 1 &&
+      !IsUnservedSuccessor(core_)) {
+    age.ForgetBeginning();
   }
 }
 
@@ -164,10 +166,7 @@ void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
   if (relation == Relation::kUnrelated) {
     const bool knows_its_origin =
         theirs.founders_hash != 0 || !theirs.parent.IsNone();
-    if (knows_its_origin &&
-        conflicts_.unrelated_addresses.size() < kMaxClaims) {
-      conflicts_.unrelated_addresses.insert(envelope.from_address);
-    }
+    if (knows_its_origin) conflicts_.MarkUnrelated(envelope.from_address);
     return;
   }
   Note(Conflict::kEnsemble,
@@ -175,7 +174,8 @@ void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
                     " has a member at ", envelope.from_address,
                     theirs.is_stopped ? ", which has stopped" : ""));
   if (theirs.is_stopped) return;
-  conflicts_.rival = {envelope.ensemble, envelope.from_address, core_.now_ms()};
+  conflicts_.set_rival(
+      {envelope.ensemble, envelope.from_address, core_.now_ms()});
   if (core_.IsStopped() || !On(Guard::kGiveWay)) return;
   // Neither of these has acknowledged a write, so no proof is needed.
   if (relation == Relation::kRival && is_unserved &&
@@ -188,12 +188,12 @@ void ConflictHandler::JudgeEnsemble(const Envelope& envelope) {
   if (relation == Relation::kPredecessor &&
       !EnsembleAge::IsClearlyLonger(ours.serving_ms, theirs.serving_ms) &&
       ProvesQuorum(envelope, theirs)) {
-    conflicts_.is_outlasted = true;
+    conflicts_.MarkOutlasted();
   }
   const std::string why = WhyGiveWay(envelope, relation, theirs, ours);
   if (why.empty() || !ProvesQuorum(envelope, theirs)) return;
   if (relation == Relation::kRival)
-    conflicts_.proven_senior = envelope.ensemble;
+    conflicts_.set_proven_senior(envelope.ensemble);
   GiveWay(envelope, why);
 }
 
@@ -207,7 +207,7 @@ std::string ConflictHandler::WhyGiveWay(const Envelope& envelope,
                : "";
   }
   const bool began_later =
-      conflicts_.age.BeganDuring(theirs.serving_ms, core_.now_ms()) ||
+      conflicts_.age().BeganDuring(theirs.serving_ms, core_.now_ms()) ||
       !On(Guard::kOnlyProofStops);
   if (relation == Relation::kPredecessor) {
     return began_later || !ours.unserved_zxid.IsNone()
@@ -217,7 +217,7 @@ std::string ConflictHandler::WhyGiveWay(const Envelope& envelope,
   // A rival may be empty, so a successor's writes never yield to it.
   if (!ours.parent.IsNone())
     return ours.unserved_zxid.IsNone() ? "" : "which serves already";
-  const bool was_proved = envelope.ensemble == conflicts_.proven_senior;
+  const bool was_proved = envelope.ensemble == conflicts_.proven_senior();
   // Every packaged member has the same founders, so the other ensemble must
   // also list this founding address.
   return (began_later && IsCallFromLeader(envelope, core_)) || was_proved
@@ -230,7 +230,7 @@ bool ConflictHandler::HasReturnedTo(const Standing& successor,
   const Options& options = core_.options();
   const int64_t now_ms = core_.now_ms();
   const int64_t own_ms =
-      std::max(ours.serving_ms, conflicts_.age.ServingMs(now_ms));
+      std::max(ours.serving_ms, conflicts_.age().ServingMs(now_ms));
   // After a power cut, winning the race of the first elections proves nothing.
   // The successor's figure may be two heartbeats old.
   const bool started_together =
@@ -254,18 +254,8 @@ bool ConflictHandler::ProvesQuorum(const Envelope& envelope,
                                    const Standing& standing) {
   if (!On(Guard::kOnlyQuorumStops)) return true;
   if (standing.quorum_epoch == 0) return false;
-  std::erase_if(conflicts_.claims, [&](const auto& entry) {
-    return core_.now_ms() - entry.second.heard_ms >
-           kClaimElections * core_.options().election_ms;
-  });
-  if (conflicts_.claims.size() == kMaxClaims) conflicts_.claims.clear();
-  const Conflicts::Claim claim = {envelope.ensemble,
-                                  {standing.quorum_epoch, standing.quorum_ms},
-                                  core_.now_ms()};
-  Conflicts::Claim& first =
-      conflicts_.claims.try_emplace(envelope.from_address, claim).first->second;
-  if (first.ensemble != claim.ensemble) first = claim;
-  return claim.heartbeat > first.heartbeat;
+  return conflicts_.RecordClaim(envelope, standing, core_.now_ms(),
+                                kClaimElections * core_.options().election_ms);
 }
 
 void ConflictHandler::AnswerWhileStopped(const Envelope& envelope) {
@@ -289,9 +279,9 @@ void ConflictHandler::SendNotice(const Envelope& to, Conflict conflict,
   Refused notice = {.refusal = {rule, reason, {}, {}},
                     .acknowledged = Zxid(),
                     .conflict = conflict};
-  if (gave_way && conflicts_.rival.has_value()) {
-    notice.winner_address = conflicts_.rival->address;
-    notice.proven_senior = conflicts_.proven_senior;
+  if (const auto& rival = conflicts_.rival(); gave_way && rival.has_value()) {
+    notice.winner_address = rival->address;
+    notice.proven_senior = conflicts_.proven_senior();
   }
   actions_.SendTo(to.from.id, to.from_address, std::move(notice));
 }
@@ -302,7 +292,7 @@ void ConflictHandler::OnNotice(const Envelope& envelope,
        absl::StrCat("member ", ToString(envelope.from.id), " reports: ",
                     notice.refusal.reason.substr(0, kMaxRefusalBytes)));
   if (!notice.proven_senior.IsNone())
-    conflicts_.proven_senior = notice.proven_senior;
+    conflicts_.set_proven_senior(notice.proven_senior);
   // The winner refuses the request, and its refusal carries its standing.
   if (!notice.winner_address.empty() && On(Guard::kReferToWinner)) {
     actions_.SendTo(MemberId(), notice.winner_address,
@@ -321,17 +311,14 @@ std::string ConflictHandler::DescribeHistories(const Envelope& envelope,
 }
 
 void ConflictHandler::Distrust(const Envelope& envelope, Epoch epoch) {
-  conflicts_.distrusted = {envelope.from, epoch, envelope.stamp};
+  conflicts_.Distrust(envelope, epoch);
   if (core_.leader() == envelope.from.id) actions_.StepDown();
   RefuseIfDistrusted(envelope, epoch);
 }
 
 bool ConflictHandler::RefuseIfDistrusted(const Envelope& envelope,
                                          Epoch epoch) {
-  if (conflicts_.distrusted !=
-      Conflicts::Leadership{envelope.from, epoch, envelope.stamp}) {
-    return false;
-  }
+  if (!conflicts_.Distrusts(envelope, epoch)) return false;
   const std::string reason = DescribeHistories(envelope, epoch);
   Note(Conflict::kHistory, reason);
   actions_.Count(Rule::kIncarnation, envelope.from.id, reason);
@@ -355,7 +342,7 @@ void ConflictHandler::OnSecondLeader(const Envelope& envelope) {
 }
 
 void ConflictHandler::Note(Conflict conflict, std::string what) {
-  conflicts_.sightings[conflict] = {std::move(what), core_.now_ms()};
+  conflicts_.RecordSighting(conflict, std::move(what), core_.now_ms());
 }
 
 }  // namespace quorate::consensus

@@ -37,7 +37,7 @@ class ConflictHandler {
   ConflictHandler(const Core& core, CoreActions& actions, Conflicts& conflicts)
       : core_(core), actions_(actions), conflicts_(conflicts) {}
 
-  // Keeps Conflicts::age up to date.
+  // Keeps Conflicts::age() up to date.
   void Tick(int64_t elapsed_ms);
 
   // Takes any message of another ensemble, or of a member that has none. May

@@ -1,5 +1,5 @@
-// Conflicts: what a member remembers of other ensembles, other histories and
-// copies of itself. Nothing of it is durable.
+// Conflicts: what a member remembers of other ensembles and other histories.
+// Nothing of it is durable. ConflictHandler decides what follows from it.
 
 #ifndef QUORATE_COORD_CONSENSUS_CONFLICTS_H_
 #define QUORATE_COORD_CONSENSUS_CONFLICTS_H_
@@ -18,57 +18,75 @@
 
 namespace quorate::consensus {
 
-struct Conflicts {
-  // A claim to have a quorum; see Standing.
+class Conflicts {
+ public:
+  // A related ensemble that had not stopped when it was heard.
+  struct Rival {
+    EnsembleId ensemble;
+    std::string address;
+    int64_t heard_ms = 0;
+  };
+
+  // The age of this member's own ensemble.
+  const EnsembleAge& age() const { return age_; }
+  EnsembleAge& age() { return age_; }
+
+  // Records the sender's claim to have a quorum. Returns true if the sender has
+  // named an older heartbeat of the same ensemble within `max_age_ms`.
+  bool RecordClaim(const Envelope& envelope, const Standing& standing,
+                   int64_t now_ms, int64_t max_age_ms);
+
+  // The sender leads `epoch`, and lacks what this member has committed.
+  void Distrust(const Envelope& envelope, Epoch epoch);
+  bool Distrusts(const Envelope& envelope, Epoch epoch) const;
+
+  // The address belongs to an unrelated ensemble, and is not asked again.
+  void MarkUnrelated(const std::string& address);
+  bool IsUnrelated(const std::string& address) const;
+
+  void RecordSighting(Conflict conflict, std::string what, int64_t now_ms);
+  // Returns the newest sighting if it is recent; otherwise an empty string.
+  std::string RecentSighting(Conflict conflict, int64_t now_ms) const;
+
+  // The rival that was heard last.
+  const std::optional<Rival>& rival() const { return rival_; }
+  void set_rival(Rival rival) { rival_ = std::move(rival); }
+
+  // A founder of this member's ensemble has proved that this other ensemble was
+  // serving at the founding.
+  EnsembleId proven_senior() const { return proven_senior_; }
+  void set_proven_senior(EnsembleId ensemble) { proven_senior_ = ensemble; }
+
+  // An ensemble that this one was meant to replace has been seen to serve for
+  // about as long or longer. No later restart of that one makes it give way.
+  bool is_outlasted() const { return is_outlasted_; }
+  void MarkOutlasted() { is_outlasted_ = true; }
+
+ private:
   struct Claim {
     EnsembleId ensemble;
     std::pair<Epoch, int64_t> heartbeat;
     int64_t heard_ms = 0;
   };
-  std::map<std::string, Claim> claims;  // the first recent one of each address
-
-  // A leader whose history lacks what this member has committed.
   struct Leadership {
     MemberKey leader;
     Epoch epoch = 0;
     uint64_t stamp = 0;
     bool operator==(const Leadership&) const = default;
   };
-  std::optional<Leadership> distrusted;
-
-  // The related ensemble that was last heard and had not stopped.
-  struct Rival {
-    EnsembleId ensemble;
-    std::string address;
-    int64_t heard_ms = 0;
-  };
-  std::optional<Rival> rival;
-
-  EnsembleAge age;
-  // This founder has confirmed its manifest, perhaps before it was restarted.
-  bool has_confirmed = false;
-  // A founder of this member's ensemble has proved that this other ensemble was
-  // serving at the founding.
-  EnsembleId proven_senior;
-  // An ensemble that this one was meant to replace has been seen to serve for
-  // about as long or longer. No later restart of that one makes it give way.
-  bool is_outlasted = false;
-
-  // The newest sign of each kind of conflict.
   struct Sighting {
     std::string what;
     int64_t at_ms = 0;
   };
-  std::map<Conflict, Sighting> sightings;
 
-  // For placement.h.
-  std::string reached_address;  // a listed address that leads to this process
-  std::optional<int64_t> original_heard_ms;
-  int64_t probe_at_ms = 0;
-
-  // For successor_check.h.
-  int64_t ask_flags_at_ms = 0;
-  std::set<std::string> unrelated_addresses;  // which are not asked again
+  EnsembleAge age_;
+  std::map<std::string, Claim> claims_;  // the first recent one of each address
+  std::optional<Leadership> distrusted_;
+  std::set<std::string> unrelated_addresses_;
+  std::map<Conflict, Sighting> sightings_;
+  std::optional<Rival> rival_;
+  EnsembleId proven_senior_;
+  bool is_outlasted_ = false;
 };
 
 }  // namespace quorate::consensus

@@ -47,8 +47,6 @@ constexpr int64_t kDiskProbeMs = 2'000;
 constexpr int64_t kMostSyncsPerWrite = 6;
 // No slow disk explains a wait of this many times Options::disk_stall_ms.
 constexpr int64_t kMostStallsPerWrite = 10;
-// Long enough for a metrics scrape to see a single sighting.
-constexpr int64_t kConflictShownMs = 60'000;
 
 template <typename... Handlers>
 struct Overloaded : Handlers... {
@@ -200,7 +198,7 @@ void Core::StartAsMember() {
   } else if (options_.manifest.has_value() && !On(Guard::kRule6OneTruth)) {
     return StartFounding();
   }
-  SuccessorCheck(*this, *this, conflicts_).Start();
+  if (IsUnservedSuccessor(*this)) conflicts_.age().Begin(now_ms_);
   BecomeFollower(MemberId(), "");
   ResetElectionTimer();
 }
@@ -297,7 +295,7 @@ bool Core::Admissible(const Envelope& envelope) {
     return false;
   }
   if (is_foreign) return true;  // a newcomer
-  return !Placement(*this, *this, conflicts_).OnMessage(envelope) &&
+  return !placement_.OnMessage(*this, *this, envelope) &&
          AdmissibleSender(envelope);
 }
 
@@ -339,8 +337,9 @@ void Core::StartFounding() {
   if (auto refusal = Founder::CheckManifest(*this)) {
     return Stop(*std::move(refusal));
   }
-  conflicts_.has_confirmed = hard_state_.manifest_hash != 0;
-  if (!conflicts_.has_confirmed) conflicts_.age.Begin(now_ms_);
+  conflicts_.age().ObserveFounding(
+      /*has_confirmed=*/hard_state_.manifest_hash != 0, /*mints=*/false,
+      now_ms_);
   hard_state_.manifest_hash = options_.manifest->Hash();
   hard_state_.fixed_manifest_hash = options_.manifest->FixedHash();
   SaveHardState();
@@ -358,7 +357,7 @@ void Core::EnterEnsemble(EnsembleId ensemble) {
 }
 
 void Core::JoinInsteadOfFounding() {
-  conflicts_.age.ForgetBeginning();
+  conflicts_.age().ForgetBeginning();
   role_ = Joining{};
 }
 
@@ -534,9 +533,9 @@ void Core::Tick(int64_t elapsed_ms) {
   AdaptTimeout();
   ProbeDisk();
   if (now_ms_ >= store_commit_at_ms_) StoreCommit();
-  Placement(*this, *this, conflicts_).Tick();
+  placement_.Tick(*this, *this);
   ConflictHandler(*this, *this, conflicts_).Tick(elapsed_ms);
-  SuccessorCheck(*this, *this, conflicts_).Tick();
+  successor_check_.Tick(*this, *this);
   if (auto* founding = std::get_if<Founding>(&role_)) {
     Founder(*this, *this, founding).Tick();
   } else if (auto* joining = std::get_if<Joining>(&role_)) {
@@ -894,10 +893,7 @@ std::string Core::DescribeConflict(Conflict conflict) const {
     return gave_way == (conflict == Conflict::kEnsemble) ? hard_state_.refusal
                                                          : "";
   }
-  const auto seen = conflicts_.sightings.find(conflict);
-  const bool is_recent = seen != conflicts_.sightings.end() &&
-                         now_ms_ - seen->second.at_ms <= kConflictShownMs;
-  return is_recent ? seen->second.what : "";
+  return conflicts_.RecentSighting(conflict, now_ms_);
 }
 
 const Refusal* Core::stop_reason() const {

@@ -46,8 +46,10 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
 #include "coord/consensus/membership/ensemble_choice.h"
+#include "coord/consensus/membership/placement.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/membership/static_membership.h"
+#include "coord/consensus/membership/successor_check.h"
 #include "coord/consensus/message.h"
 #include "coord/consensus/options.h"
 #include "coord/consensus/output.h"
@@ -372,6 +374,8 @@ class Core final : private CoreActions {
   ElectionTimeout timeout_;
   Role role_;
   Conflicts conflicts_;
+  Placement placement_;
+  SuccessorCheck successor_check_;
   EnsembleChoice choice_;
   bool others_lack_quorum_ = false;
 

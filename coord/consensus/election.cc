@@ -101,8 +101,8 @@ void Core::PeerGone(const std::string& address) {
 }
 
 void Core::CampaignOrAsk() {
-  if (MayCampaign() && Placement(*this, *this, conflicts_).AllowsCampaign() &&
-      SuccessorCheck(*this, *this, conflicts_).AllowsCampaign()) {
+  if (MayCampaign() && placement_.AllowsCampaign(*this) &&
+      SuccessorCheck::AllowsCampaign(*this)) {
     const bool pre = On(Guard::kPreVote) && On(Guard::kRule19NoDisturbance);
     return StartCampaign(pre, NextEpoch(), 0);
   }

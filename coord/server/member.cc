@@ -538,7 +538,7 @@ void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
 void Member::Resume(const consensus::Core& core, bool rejoin) {
   if (has_ended_) return;
   consensus::Options next = settings_.replica.core;
-  const auto& rival = core.conflicts().rival;
+  const auto& rival = core.conflicts().rival();
   // The flags may name no member of the ensemble that it is to join.
   if (rejoin && rival) AddSeeds({rival->address}, next);
   resumed_ = Restart{

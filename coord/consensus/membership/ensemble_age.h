@@ -19,6 +19,14 @@ class EnsembleAge {
   void Begin(int64_t now_ms) { began_ms_ = now_ms; }
   void ForgetBeginning() { began_ms_.reset(); }
 
+  // This member is a founder. Another founder can use its confirmation at any
+  // later time, also one from before a restart. The founder that mints the id
+  // stops founding at that very moment, so it always knows the beginning.
+  void ObserveFounding(bool has_confirmed, bool mints, int64_t now_ms) {
+    has_confirmed_ |= has_confirmed;
+    if (mints || !has_confirmed_) Begin(now_ms);
+  }
+
   // Returns an upper bound on the ensemble's age. Only a process that has seen
   // the beginning knows one.
   std::optional<int64_t> AgeMs(int64_t now_ms) const {
@@ -62,6 +70,7 @@ class EnsembleAge {
 
  private:
   std::optional<int64_t> began_ms_;
+  bool has_confirmed_ = false;
   std::optional<int64_t> serving_since_ms_;
   int64_t leaderless_ms_ = 0;
 };

@@ -9,33 +9,33 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_PLACEMENT_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_PLACEMENT_H_
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "coord/consensus/actions.h"
-#include "coord/consensus/conflicts.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/message.h"
 
 namespace quorate::consensus {
 
+class Core;
+
 class Placement {
  public:
-  Placement(const Core& core, CoreActions& actions, Conflicts& conflicts)
-      : core_(core), actions_(actions), conflicts_(conflicts) {}
-
-  bool AllowsCampaign() const;
-  void Tick();
+  bool AllowsCampaign(const Core& core) const;
+  void Tick(const Core& core, CoreActions& actions);
   // Takes a message of the member's own ensemble. Returns true if it came from
   // the same id and incarnation, and is dealt with. May end the role.
-  bool OnMessage(const Envelope& envelope);
+  bool OnMessage(const Core& core, CoreActions& actions,
+                 const Envelope& envelope);
 
  private:
   // Returns the listed address if it is not known to lead here, or else "".
-  std::string UnprovenAddress() const;
+  std::string UnprovenAddress(const Core& core) const;
 
-  const Core& core_;
-  CoreActions& actions_;
-  Conflicts& conflicts_;
+  std::string reached_address_;  // a listed address that leads to this process
+  std::optional<int64_t> original_heard_ms_;
+  int64_t probe_at_ms_ = 0;
 };
 
 }  // namespace quorate::consensus

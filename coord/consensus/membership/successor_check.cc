@@ -3,6 +3,7 @@
 #include <string>
 
 #include "coord/consensus/conflict_handler.h"
+#include "coord/consensus/core.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/message.h"
@@ -32,37 +33,28 @@ bool IsUnservedSuccessor(const Core& core) {
               core.configuration().parent());
 }
 
-void SuccessorCheck::Start() {
-  if (IsUnservedSuccessor(core_)) conflicts_.age.Begin(core_.now_ms());
+bool SuccessorCheck::AllowsCampaign(const Core& core) {
+  return core.now_ms() >= core.options().listen_ms ||
+         !IsUnservedSuccessor(core) || !On(Guard::kSuccessorAsks);
 }
 
-bool SuccessorCheck::AllowsCampaign() const {
-  return core_.now_ms() >= core_.options().listen_ms ||
-         !IsUnservedSuccessor(core_) || !On(Guard::kSuccessorAsks);
-}
-
-void SuccessorCheck::Tick() {
-  if (core_.configuration().parent().IsNone()) return;
-  const bool is_unserved = IsUnservedSuccessor(core_);
-  // Only a restore has version 1. An operator has confirmed a rescue, or has
-  // changed a restored ensemble, so neither yields once it has served.
-  if (!is_unserved && core_.configuration().version() != 1)
-    conflicts_.age.ForgetBeginning();
-  if (core_.now_ms() < conflicts_.ask_flags_at_ms ||
-      !(is_unserved || core_.IsLeader()) || !On(Guard::kSuccessorAsks)) {
+void SuccessorCheck::Tick(const Core& core, CoreActions& actions) {
+  if (core.configuration().parent().IsNone()) return;
+  const bool is_unserved = IsUnservedSuccessor(core);
+  if (core.now_ms() < ask_at_ms_ || !(is_unserved || core.IsLeader()) ||
+      !On(Guard::kSuccessorAsks)) {
     return;
   }
-  const Options& options = core_.options();
-  conflicts_.ask_flags_at_ms =
-      core_.now_ms() +
-      (is_unserved ? 2 * options.heartbeat_ms : 4 * options.election_ms);
-  for (const std::string& address : core_.KnownAddresses()) {
-    if (core_.configuration().FindAddress(address) != nullptr ||
-        conflicts_.unrelated_addresses.contains(address)) {
+  const Options& options = core.options();
+  ask_at_ms_ = core.now_ms() + (is_unserved ? 2 * options.heartbeat_ms
+                                            : 4 * options.election_ms);
+  for (const std::string& address : core.KnownAddresses()) {
+    if (core.configuration().FindAddress(address) != nullptr ||
+        core.conflicts().IsUnrelated(address)) {
       continue;
     }
-    actions_.SendTo(MemberId(), address,
-                    JoinRequest{core_.profile(), StandingOf(core_)});
+    actions.SendTo(MemberId(), address,
+                   JoinRequest{core.profile(), StandingOf(core)});
   }
 }
 

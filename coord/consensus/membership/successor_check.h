@@ -9,29 +9,24 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_SUCCESSOR_CHECK_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_SUCCESSOR_CHECK_H_
 
+#include <cstdint>
+
 #include "coord/consensus/actions.h"
-#include "coord/consensus/conflicts.h"
-#include "coord/consensus/core.h"
 
 namespace quorate::consensus {
+
+class Core;
 
 // Whether the member was restored or rescued, and has not led since.
 bool IsUnservedSuccessor(const Core& core);
 
 class SuccessorCheck {
  public:
-  SuccessorCheck(const Core& core, CoreActions& actions, Conflicts& conflicts)
-      : core_(core), actions_(actions), conflicts_(conflicts) {}
-
-  // Call it when a member of an ensemble starts.
-  void Start();
-  void Tick();
-  bool AllowsCampaign() const;
+  static bool AllowsCampaign(const Core& core);
+  void Tick(const Core& core, CoreActions& actions);
 
  private:
-  const Core& core_;
-  CoreActions& actions_;
-  Conflicts& conflicts_;
+  int64_t ask_at_ms_ = 0;
 };
 
 }  // namespace quorate::consensus
