@@ -195,6 +195,22 @@ class ImageTest(unittest.TestCase):
             self.assertEqual(stranger.get("/kept")[0], b"precious")
             self.assertRaises(NoAuthError, stranger.create, "/a")
 
+    def test_a_protected_root_never_founds_together_with_real_data(self):
+        volumes = self.released_volumes("0.5.0", "moved")
+        run(*self.container(*volumes, "quorate-go-back"))
+        for number, mounts in (1, volumes), (2, ()):
+            server = self.enterContext(subprocess.Popen(self.container(
+                *mounts, "env", f"ZOO_SERVER_ID={number}",
+                f"ZOO_PORT_NUMBER=218{number}", "ZOO_ENABLE_AUTH=yes",
+                "ZOO_SERVER_USERS=a", "ZOO_SERVER_PASSWORDS=x",
+                "ZOO_SERVERS=127.0.0.1:2881:3881,127.0.0.1:2882:3882",
+                "COORDD_LIMIT=dead_ms=90s", *self.config["Cmd"]),
+                stderr=subprocess.PIPE, text=True))
+            self.addCleanup(server.kill)
+        outcomes = (line for line in server.stderr
+                    if "ensemble founded" in line or "another manifest" in line)
+        self.assertIn("another manifest", next(outcomes))
+
     def test_a_released_volume_serves_goes_back_and_moves_again(self):
         with self.assertRaisesRegex(AssertionError, "found none"):
             run(*self.container("quorate-go-back"))

@@ -80,7 +80,11 @@ absl::Status Bad(absl::string_view what) {
 
 uint64_t Manifest::Hash() const {
   Fnv1a hash = HashFounders(*this);
-  AddLimits(limits, hash);
+  // Release 0.5.0 marked an empty tree by raising this limit. Hashing it that
+  // way keeps its stored hashes valid, and lets both releases found together.
+  Limits hashed = limits;
+  if (from_empty_tree) ++hashed.max_lag_bytes;
+  AddLimits(hashed, hash);
   if (from_copies) hash.Add("copies");
   return hash.NotZero();
 }

@@ -29,6 +29,9 @@ struct Manifest {
   // Each founder has a copy of earlier data (Options::copy), and the ensemble
   // begins with the newest one.
   bool from_copies = false;
+  // The copies hold only an empty tree. Such founders must not found together
+  // with one that has real data, because its copy alone may be outdated.
+  bool from_empty_tree = false;
 
   // Hash over every field, never 0; equal manifests hash equally everywhere.
   uint64_t Hash() const;

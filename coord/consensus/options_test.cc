@@ -47,6 +47,8 @@ TEST(ManifestTest, EveryFieldCounts) {
       [](Manifest& m) { ++m.limits.min_voters; },
       [](Manifest& m) { m.limits.auto_promote = true; },
       [](Manifest& m) { m.limits.auto_remove_dead = true; },
+      [](Manifest& m) { m.from_copies = true; },
+      [](Manifest& m) { m.from_empty_tree = true; },
   };
   for (size_t i = 0; i < edits.size(); ++i) {
     Manifest edited = ThreeFounders();
@@ -54,6 +56,16 @@ TEST(ManifestTest, EveryFieldCounts) {
     EXPECT_NE(edited.Hash(), ThreeFounders().Hash()) << "edit " << i;
     EXPECT_NE(edited.Hash(), 0u) << "edit " << i;
   }
+}
+
+TEST(ManifestTest, AnEmptyTreeHashesAsInRelease050) {
+  Manifest then = ThreeFounders();
+  then.from_copies = true;
+  Manifest now = then;
+  then.limits.max_lag_bytes = 1'048'577;
+  now.from_empty_tree = true;
+  EXPECT_EQ(now.Hash(), then.Hash());
+  EXPECT_EQ(now.FixedHash(), then.FixedHash());
 }
 
 TEST(ManifestTest, ValidOnesPass) {

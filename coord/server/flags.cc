@@ -72,6 +72,7 @@ struct Raw {
   std::string join;
   std::string static_members;
   std::vector<std::string> limits;
+  bool from_empty_tree = false;
   uint64_t max_znode_bytes = consensus::kDefaultZnodeBytes;
   TlsFiles tls;
 };
@@ -127,6 +128,10 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "read. `quorate zookeeper convert` prepares this.")
       .Option("--from-zookeeper-logs", &raw.settings.from_zookeeper.log, "DIR",
               "With --from-zookeeper: the dataLogDir, if there is one.")
+      .Flag("--from-zookeeper-empty", &raw.from_empty_tree,
+            "With --from-zookeeper: the files hold only an empty tree and its "
+            "ACLs, so never found together with a member that has real data. "
+            "The image sets this for ZOO_ENABLE_AUTH.")
       .Option(
           "--unsafe-static-membership", &raw.static_members,
           "1=HOST:PORT,2=HOST:PORT,...",
@@ -138,6 +143,7 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
       .Needs("--limit", "--founders")
       .Needs("--from-zookeeper", "--founders")
       .Needs("--from-zookeeper-logs", "--from-zookeeper")
+      .Needs("--from-zookeeper-empty", "--from-zookeeper")
       .Excludes("--unsafe-static-membership", "--founders")
       .Excludes("--unsafe-static-membership", "--rejoin")
       .Excludes("--unsafe-static-membership", "--join");
@@ -226,6 +232,7 @@ absl::Status ReadManifest(const Raw& raw, consensus::Options& core) {
   manifest.limits.require_tls = !raw.tls.empty();
   manifest.limits.max_znode_bytes = static_cast<uint32_t>(raw.max_znode_bytes);
   manifest.from_copies = !raw.settings.from_zookeeper.data.empty();
+  manifest.from_empty_tree = raw.from_empty_tree;
   for (const std::string& limit : raw.limits) {
     if (absl::Status status = SetLimit(limit, manifest.limits); !status.ok()) {
       return FlagError("--limit", status.message());

@@ -5,7 +5,6 @@ folder_library(
     level = 1,
     deps = [
         "//coord/base",
-        "//coord/consensus",
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/tree",

@@ -17,7 +17,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/membership/limits.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/listener.h"
 #include "coord/runtime/posix_file_system.h"
@@ -240,11 +239,7 @@ absl::Status ProtectRoot(const Variables& variables, zk::Plan& plan) {
   }
   if (!FileExists(tree)) return absl::OkStatus();
   plan.Set("the root's ACL", "from-zookeeper", tree);
-  // Founders must agree on all limits. This harmless difference keeps an empty
-  // volume from founding together with volumes that have ZooKeeper's data.
-  plan.Set(
-      "", "limit",
-      absl::StrCat("max_lag_bytes=", consensus::Limits().max_lag_bytes + 1));
+  plan.Set("", "from-zookeeper-empty", "true");
   return is_new ? zk::WriteConversion(plan).status() : absl::OkStatus();
 }
 

@@ -275,6 +275,7 @@ TEST_F(ConfigureTest, OnlyANewMemberStartsFromAProtectedRoot) {
   Mount({"/data"});
   const std::string config = Start(environment);
   EXPECT_THAT(config, HasSubstr("coordd.first-tree"));
+  EXPECT_THAT(config, HasSubstr("\nfrom-zookeeper-empty = \"true\""));
   EXPECT_EQ(Start(environment), config);
   Mount({"/data"});
   Put("/data/coordd.conf", "");
