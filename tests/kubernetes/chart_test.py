@@ -15,11 +15,14 @@ import unittest
 import urllib.request
 from pathlib import Path
 
-from support import (ARCHIVE, IMAGE, PACKAGES, ROOT, Writer, connect, run, step,
-                     wait_until)
+from support import (ARCHIVE, IMAGE, PACKAGES, ROOT, VERSION, Writer, connect,
+                     run, step, wait_until)
 
 SANDBOX = Path(os.environ["SANDBOX"])
 CHART = PACKAGES / "quorate-chart.tgz"
+# tests/kubernetes/run puts the older releases here.
+RELEASES = ROOT / "out/kubernetes"
+PREVIOUS_RELEASE = "0.5.0"
 # Short waits make the test quicker, and long timeouts let it run on two cores.
 VALUES = {
     "image": IMAGE,
@@ -339,12 +342,28 @@ class HelmTest(ReleaseTest):
         writer.finish()
         observer.finish()
 
+    def test_an_upgrade_from_the_previous_release_keeps_serving(self):
+        def versions():
+            return {self.quorate("--version", ordinal).split()[1]
+                    for ordinal in range(3)}
+
+        self.chart = chart_of(PREVIOUS_RELEASE)
+        self.deploy(image=load_image(PREVIOUS_RELEASE))
+        self.await_voters(3)
+        self.assertEqual(versions(), {PREVIOUS_RELEASE})
+        observer, writer = Observer(self), Writer(self.connect())
+        step("upgrade")
+        self.helm(f"upgrade zk {CHART} --reuse-values --set image={IMAGE}")
+        self.await_voters(3)
+        self.assertEqual(versions(), {VERSION})
+        writer.finish()
+        observer.finish()
+
     def test_an_upgrade_from_0_3_0_keeps_serving(self):
-        self.values.update(image=load_old_image())
-        run(f"git -C {ROOT} archive bcef3c85 packaging | tar x")
+        self.values.update(image=load_image("0.3.0"))
         # The fourth member shares a node.
         for replicas in 3, 4:
-            self.helm("upgrade --install zk packaging/helm/quorate -f - --wait "
+            self.helm(f"upgrade --install zk {chart_of('0.3.0')} -f - --wait "
                       f"--timeout=10m --set replicas={replicas}", "admin")
         observer, writer = Observer(self), Writer(self.connect())
         upgrade = f"upgrade zk {CHART} --reuse-values --set image={IMAGE}"
@@ -397,24 +416,29 @@ def import_from_zookeeper():
     return "imported.snap"
 
 
-def load_old_image():
-    """Gives the nodes an image with the programs of release 0.3.0."""
+def chart_of(release):
+    return RELEASES / release / "packaging/helm/quorate"
+
+
+def load_image(release):
+    """Gives the nodes an image with the programs of an older release."""
+    name = f"quorate:{release}"
     run(f"""mkdir -p layout old/opt/quorate/bin; tar xf {ARCHIVE} -C layout
-        install {os.environ["QUORATE_OLD_BIN"]}/{{coordd,quorate}} \\
+        install {RELEASES / release}/out/bin/{{coordd,quorate}} \\
           old/opt/quorate/bin
         patchelf --force-rpath --set-rpath /opt/quorate/lib/quorate \\
           old/opt/quorate/bin/*
         tar cf old.tar -C old opt
         umoci raw add-layer --image layout:{IMAGE} --tag old old.tar
         jq '.manifests = [.manifests[-1] | .annotations = {{
-          "io.containerd.image.name": "docker.io/library/quorate:old"}}]' \\
+          "io.containerd.image.name": "docker.io/library/{name}"}}]' \\
           layout/index.json > index.json
         tar cf old.oci.tar index.json -C layout blobs oci-layout
         for file in {SANDBOX}/node?.pid; do
           nsenter --mount --target $(cat $file) \\
             ctr --namespace k8s.io images import - < old.oci.tar
         done""")
-    return "quorate:old"
+    return name
 
 
 if __name__ == "__main__":
