@@ -5,7 +5,7 @@ ARG BASE=debian:12
 FROM ${BASE}
 COPY setup /usr/local/lib/quorate/
 RUN /usr/local/lib/quorate/setup build && \
-    apt-get install --yes --quiet --no-install-recommends procps tini && \
+    apt-get install --yes --quiet --no-install-recommends procps socat tini && \
     apt-get clean
 # The demo needs only the layer above.
 ARG TASKS=all

@@ -89,6 +89,15 @@ lacks calls "--network host"
 expect 6 container --tasks build
 has calls "--network host"
 
+echo "on a Mac, a shell publishes a port for the status page instead"
+printf '#!/bin/sh\necho Darwin\n' > bin/uname
+chmod +x bin/uname
+expect 6 container --tasks build
+rm bin/uname
+port=$(grep --only-matching --perl-regexp 'TCP-LISTEN:\K\d+' output)
+has calls "--publish 127.0.0.1:${port}:${port} "
+lacks calls "--network host"
+
 echo "--help of a command belongs to that command"
 expect 6 container quorate --help
 has calls "quorate --help"
