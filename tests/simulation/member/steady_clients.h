@@ -1,8 +1,8 @@
 // SteadyClients: clients that do all that they can to keep their sessions.
 //
 // Like real ones, they ping, give up a connection that does not answer, and try
-// the members in turn. A client that is told that its session has expired is a
-// violation of "keeps_session". They replace the members' front ends.
+// the members in turn. An expired session violates "keeps_session". They
+// replace the members' front ends.
 
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_STEADY_CLIENTS_H_
 #define QUORATE_TESTS_SIMULATION_MEMBER_STEADY_CLIENTS_H_
