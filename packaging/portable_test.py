@@ -201,7 +201,7 @@ class ImageTest(unittest.TestCase):
         for number, mounts in (1, volumes), (2, ()):
             server = self.enterContext(subprocess.Popen(self.container(
                 *mounts, "env", f"ZOO_SERVER_ID={number}",
-                f"ZOO_PORT_NUMBER=218{number}", "ZOO_ENABLE_AUTH=yes",
+                f"ZOO_PORT_NUMBER=219{number}", "ZOO_ENABLE_AUTH=yes",
                 "ZOO_SERVER_USERS=a", "ZOO_SERVER_PASSWORDS=x",
                 "ZOO_SERVERS=127.0.0.1:2881:3881,127.0.0.1:2882:3882",
                 "COORDD_LIMIT=dead_ms=90s", *self.config["Cmd"]),
