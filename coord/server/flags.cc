@@ -122,6 +122,28 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
               "With --founders: set a limit of the membership rules. Give "
               "every founder the same limits. Defaults: " +
                   DescribeLimits())
+      .Option(
+          "--unsafe-static-membership", &raw.static_members,
+          "1=HOST:PORT,2=HOST:PORT,...",
+          "UNSAFE, only for demonstrating an outage. Disables the membership "
+          "rules: like a ZooKeeper server, the member trusts the list that it "
+          "is started with, which must include the member itself. Such members "
+          "never talk to safe members, and their data cannot be used in a safe "
+          "ensemble. Required on every start; ids are 1 to 999.")
+      .Needs("--limit", "--founders")
+      .Excludes("--unsafe-static-membership", "--founders")
+      .Excludes("--unsafe-static-membership", "--rejoin")
+      .Excludes("--unsafe-static-membership", "--join");
+  line.AddNumber("--max-znode-bytes",
+                 {&raw.max_znode_bytes, consensus::kDefaultZnodeBytes,
+                  consensus::kMaxZnodeBytes},
+                 "Largest request, like ZooKeeper's jute.maxbuffer. It applies "
+                 "only when the ensemble is created; to change it later, use "
+                 "`quorate member limits`.");
+}
+
+void AddImportFlags(ServerFlags& line, Raw& raw) {
+  line.flags()
       .Option("--from-zookeeper", &raw.settings.from_zookeeper.data, "DIR",
               "With --founders: start with the data and sessions of a stopped "
               "ZooKeeper ensemble. DIR is this machine's dataDir, and is only "
@@ -132,27 +154,9 @@ void AddMemberFlags(ServerFlags& line, Raw& raw) {
             "With --from-zookeeper: the files hold only an empty tree and its "
             "ACLs, so never found together with a member that has real data. "
             "The image sets this for ZOO_ENABLE_AUTH.")
-      .Option(
-          "--unsafe-static-membership", &raw.static_members,
-          "1=HOST:PORT,2=HOST:PORT,...",
-          "UNSAFE, only for demonstrating an outage. Disables the membership "
-          "rules: like a ZooKeeper server, the member trusts the list that it "
-          "is started with, which must include the member itself. Such members "
-          "never talk to safe members, and their data cannot be used in a safe "
-          "ensemble. Required on every start; ids are 1 to 999.")
-      .Needs("--limit", "--founders")
       .Needs("--from-zookeeper", "--founders")
       .Needs("--from-zookeeper-logs", "--from-zookeeper")
-      .Needs("--from-zookeeper-empty", "--from-zookeeper")
-      .Excludes("--unsafe-static-membership", "--founders")
-      .Excludes("--unsafe-static-membership", "--rejoin")
-      .Excludes("--unsafe-static-membership", "--join");
-  line.AddNumber("--max-znode-bytes",
-                 {&raw.max_znode_bytes, consensus::kDefaultZnodeBytes,
-                  consensus::kMaxZnodeBytes},
-                 "Largest request, like ZooKeeper's jute.maxbuffer. It applies "
-                 "only when the ensemble is created; to change it later, use "
-                 "`quorate member limits`.");
+      .Needs("--from-zookeeper-empty", "--from-zookeeper");
 }
 
 void AddMemoryFlags(ServerFlags& line, Settings& settings) {
@@ -346,6 +350,7 @@ ParsedFlags ParseFlags(int argc, const char* const* argv) {
   Raw raw;
   ServerFlags line("coordd", kAbout, kFooter);
   AddMemberFlags(line, raw);
+  AddImportFlags(line, raw);
   ZooKeeperFlags zookeeper(line);
   AddTlsFlags(line.flags(), raw.tls);
   line.flags().Flag("--check", &raw.settings.only_checks,

@@ -114,6 +114,16 @@ TEST(FlagsTest, AFounderThatReplacesAZooKeeperServer) {
             (std::vector<std::string>{"east", "west"}));
 }
 
+TEST(FlagsTest, AnEmptyTreeChangesTheManifestWhateverTheLimits) {
+  const auto hash_with = [](const char* flag) {
+    const ParsedFlags read =
+        Parse({"--dir=d", "--listen=a:1", "--founders=1=a:1",
+               "--from-zookeeper=data", "--limit=max_lag_bytes=5", flag});
+    return read.settings.value().replica.core.manifest.value().Hash();
+  };
+  EXPECT_NE(hash_with("--from-zookeeper-empty"), hash_with("--id=1"));
+}
+
 TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
   for (const char* listen : {"--listen=b:1", "--listen=c:1"}) {
     const ParsedFlags read =
