@@ -8,9 +8,10 @@
 //   auto candidate = LeaderElection::Stand(session, std::move(options));
 //
 // A leader that is cut off learns that it has lost when its session has
-// expired by its own clock, which is no later than the next is elected. But its
-// commands may be on their way still, or its process may have been stopped: so
-// show the token with every command (see fencing_token.h).
+// expired by its own clock. That normally happens before the next is elected,
+// but do not rely on it: the ensemble may have missed its last ping, its
+// process may be paused, or its commands may still be in flight. Send the token
+// with every command (see fencing_token.h).
 //
 // Thread-safe. The session must outlive it.
 
