@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-inline constexpr char kVersion[] = "0.6.0";
+inline constexpr char kVersion[] = "0.7.0";
 
 }  // namespace quorate
 
