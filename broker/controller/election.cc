@@ -1,6 +1,7 @@
 #include "broker/controller/election.h"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -57,10 +58,19 @@ absl::StatusOr<Found> Look(client::Session& session) {
   return found;
 }
 
+absl::StatusOr<bool> IsIsolated(client::Session& session,
+                                const Office& holder) {
+  const absl::StatusOr<client::Data> report = session.GetData(kIsolatedPath);
+  if (client::IsError(report.status(), "NoNode")) return false;
+  if (!report.ok()) return report.status();
+  return report->data == FormatOffice(holder);
+}
+
 }  // namespace
 
-absl::StatusOr<std::optional<Leadership>> Elect(client::Session& session,
-                                                BrokerId id) {
+absl::StatusOr<std::optional<Leadership>> Elect(
+    client::Session& session, BrokerId id,
+    const std::function<bool()>& reaches_majority) {
   const absl::StatusOr<Found> found = Look(session);
   if (!found.ok()) return found.status();
   client::Multi multi;
@@ -71,7 +81,15 @@ absl::StatusOr<std::optional<Leadership>> Elect(client::Session& session,
       return Leadership{TokenOf(session, found->holder, stat.czxid),
                         found->epoch.stat.version};
     }
-    if (found->holder.broker != id) return std::nullopt;
+    if (found->holder.broker != id) {
+      const absl::StatusOr<bool> isolated = IsIsolated(session, found->holder);
+      if (!isolated.ok()) return isolated.status();
+      if (!*isolated || !reaches_majority || !reaches_majority()) {
+        return std::nullopt;
+      }
+      // This fails if the controller has recovered in the meantime.
+      multi.ops.push_back(client::Delete{kIsolatedPath});
+    }
     multi.ops.push_back(client::Delete{kControllerPath, stat.version});
   }
   const Office office = {id, found->number + 1};

@@ -3,6 +3,7 @@
 #ifndef QUORATE_BROKER_CONTROLLER_ELECTION_H_
 #define QUORATE_BROKER_CONTROLLER_ELECTION_H_
 
+#include <functional>
 #include <optional>
 
 #include "absl/status/statusor.h"
@@ -19,11 +20,15 @@ namespace quorate::broker {
 // an earlier session of this broker has left is replaced. REQUIRES: broker `id`
 // is registered by `session`.
 //
+// A controller that has reported itself as isolated (kIsolatedPath) is replaced
+// if `reaches_majority` returns true. It is called only in that case.
+//
 // FailedPrecondition: there is no controller epoch; never taken for zero, for
 // such an ensemble is not the one that this cluster belongs to. DataLoss: a
 // znode is not as it was written. Others: of the session; ask again.
-absl::StatusOr<std::optional<Leadership>> Elect(client::Session& session,
-                                                BrokerId id);
+absl::StatusOr<std::optional<Leadership>> Elect(
+    client::Session& session, BrokerId id,
+    const std::function<bool()>& reaches_majority = nullptr);
 
 }  // namespace quorate::broker
 

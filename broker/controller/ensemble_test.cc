@@ -233,6 +233,7 @@ class ReignTest : public EnsembleTest {
     outside.wake = [] {};
     outside.doubt = [] {};
     outside.unreachable_ms = unreachable_ms_;
+    outside.probe_ms = probe_ms_;
     outside.balance_ms = balance_ms_;
     return std::make_unique<Reign>(leadership, session, std::move(outside));
   }
@@ -291,6 +292,7 @@ class ReignTest : public EnsembleTest {
   }
 
   int64_t unreachable_ms_ = 600'000;
+  int64_t probe_ms_ = 600'000;
   int64_t balance_ms_ = 600'000;
   TestLinks links_;
   Executor timer_{1};
@@ -539,7 +541,72 @@ TEST_F(ReignTest, LeadershipReturnsToThePreferredReplica) {
   Reelect();
   EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
   AnswerAll();
+  const PartitionState state = *counts_.newest->Find("t", 1);
+  EXPECT_FALSE(state.IsInSync(2)) << "it must catch up first";
+  IsrRequest request = {
+      .broker = state.leader,
+      .broker_epoch = counts_.newest->brokers.at(state.leader).broker_epoch,
+      .topic = "t",
+      .topic_id = counts_.newest->topics.at("t").topic_id,
+      .partition = 1,
+      .leader_epoch = state.leader_epoch,
+      .version = state.version,
+      .isr = state.replicas};
+  for (const BrokerId id : request.isr) {
+    request.isr_broker_epochs.push_back(
+        counts_.newest->brokers.at(id).broker_epoch);
+  }
+  reign_->AlterIsr(request, [](const absl::StatusOr<PartitionState>&) {});
+  reign_->Work();
   EXPECT_EQ(counts_.newest->Find("t", 1)->leader, 2);
+}
+
+TEST_F(ReignTest, AnIdleControllerNoticesAnUnreachableLeader) {
+  ASSERT_TRUE(CreateTopic("t", 3).ok());
+  unreachable_ms_ = probe_ms_ = 0;
+  Reelect();
+  for (const char* address : {"host:1", "host:2", "host:3"}) {
+    links_.Take(address).done(absl::OkStatus());
+  }
+  reign_->Work();
+  ASSERT_EQ(counts_.newest->Find("t", 1)->leader, 2);
+  links_.Take("host:1").done(absl::OkStatus());
+  links_.Take("host:3").done(absl::OkStatus());
+  reign_->Work();
+  EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
+}
+
+TEST_F(ReignTest, AnIsolatedControllerGivesWayOnlyToABetterOne) {
+  const auto stand = [this](bool reaches_majority) {
+    return Elect(*others_[2], 2, [=] { return reaches_majority; })
+        .value()
+        .has_value();
+  };
+  EXPECT_FALSE(stand(true)) << "the controller reaches everybody";
+  unreachable_ms_ = 0;
+  Reelect();
+  links_.Take("host:1").done(absl::OkStatus());
+  reign_->Work();
+  EXPECT_FALSE(stand(false));
+  reign_->Doubt();
+  EXPECT_FALSE(reign_->is_over());
+  EXPECT_TRUE(stand(true));
+  reign_->Doubt();
+  EXPECT_TRUE(reign_->is_over());
+}
+
+TEST_F(ReignTest, AControllerThatReachesAMajorityAgainStays) {
+  unreachable_ms_ = 0;
+  Reelect();
+  links_.Take("host:1").done(absl::OkStatus());
+  reign_->Work();
+  const auto elected = Elect(*others_[2], 2, [this] {
+    links_.Take("host:3").done(absl::OkStatus());
+    reign_->Work();
+    return true;
+  });
+  EXPECT_FALSE(elected.value().has_value());
+  EXPECT_FALSE(session_->Exists(kIsolatedPath).ok());
 }
 
 TEST_F(ReignTest, AControllerThatCannotReachItselfStepsDown) {

@@ -54,6 +54,13 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     }
   }
 
+  void Probe() {
+    absl::MutexLock lock(&mutex_);
+    for (auto& [id, target] : targets_) {
+      if (!target.is_busy) Send(target);
+    }
+  }
+
   uint64_t Acknowledged(const BrokerInfo& broker) const {
     absl::MutexLock lock(&mutex_);
     const Target* target = Find(broker);
@@ -107,7 +114,10 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
   }
 
   void SendIfDue(Target& target) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
-    if (target.is_busy || target.acknowledged >= image_->version) return;
+    if (!target.is_busy && target.acknowledged < image_->version) Send(target);
+  }
+
+  void Send(Target& target) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     target.is_busy = true;
     if (!target.contact.silent_since_ms) {
       target.contact.silent_since_ms = MonotonicMs();
@@ -151,8 +161,7 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     absl::MutexLock lock(&mutex_);
     Target* target = Find(id, generation);
     if (target == nullptr) return;
-    target->is_busy = false;
-    SendIfDue(*target);
+    Send(*target);
   }
 
   const OpenBrokerLink open_;
@@ -173,6 +182,7 @@ ImagePushers::~ImagePushers() { shared_->Stop(); }
 void ImagePushers::Push(std::shared_ptr<const ClusterImage> image) {
   shared_->Push(std::move(image));
 }
+void ImagePushers::Probe() { shared_->Probe(); }
 uint64_t ImagePushers::Acknowledged(const BrokerInfo& broker) const {
   return shared_->Acknowledged(broker);
 }

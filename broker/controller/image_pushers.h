@@ -39,6 +39,9 @@ class ImagePushers {
 
   // REQUIRES: a newer version of the same controller.
   void Push(std::shared_ptr<const ClusterImage> image);
+  // Sends the newest image again to every broker that owes no answer, so that
+  // one that has become unreachable is noticed.
+  void Probe();
 
   // The highest version that this life of the broker has acknowledged; 0: none,
   // or it does not stand in the newest image.

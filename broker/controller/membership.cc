@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "broker/controller/bootstrap.h"
+#include "broker/controller/cluster_reader.h"
 #include "broker/controller/election.h"
 #include "broker/controller/leadership.h"
 #include "broker/controller/planner.h"
@@ -190,12 +191,14 @@ absl::Status BrokerMembership::Begin(client::Session& session) {
         mailbox_.Post([this] { is_registration_in_doubt_ = true; });
       });
   if (!own.ok()) return own.status();
-  return session
-      .AddWatch(kControllerPath, client::WatchKind::kPersistent,
-                [this](const client::Event&) {
-                  mailbox_.Post([this] { is_office_in_doubt_ = true; });
-                })
-      .status();
+  for (const char* path : {kControllerPath, kIsolatedPath}) {
+    const auto watch = session.AddWatch(
+        path, client::WatchKind::kPersistent, [this](const client::Event&) {
+          mailbox_.Post([this] { is_office_in_doubt_ = true; });
+        });
+    if (!watch.ok()) return watch.status();
+  }
+  return absl::OkStatus();
 }
 
 absl::Status BrokerMembership::RegisterNow(client::Session& session) {
@@ -277,7 +280,7 @@ void BrokerMembership::RunTasks(int64_t wait_ms) {
 
 void BrokerMembership::StandForElection(client::Session& session) {
   const absl::StatusOr<std::optional<Leadership>> elected =
-      Elect(session, options_.id);
+      Elect(session, options_.id, [&] { return ReachesMajority(session); });
   if (elected.ok()) {
     // Each session comes to this, by way of all else that can fail.
     trouble_.End();
@@ -289,6 +292,18 @@ void BrokerMembership::StandForElection(client::Session& session) {
   Warn("cannot stand for election", elected.status());
   is_office_in_doubt_ = true;
   stand_at_ms_ = NowMs() + kRetryMs;
+}
+
+bool BrokerMembership::ReachesMajority(client::Session& session) {
+  const absl::StatusOr<RegisteredBrokers> found = ReadBrokers(session);
+  if (found.ok() &&
+      2 * outside_.count_reachable(found->brokers) > found->brokers.size()) {
+    return true;
+  }
+  // No watch fires when the network heals.
+  is_office_in_doubt_ = true;
+  stand_at_ms_ = NowMs() + kIdleMs;
+  return false;
 }
 
 void BrokerMembership::BeginReign(client::Session& session,

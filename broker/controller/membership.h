@@ -11,8 +11,10 @@
 #define QUORATE_BROKER_CONTROLLER_MEMBERSHIP_H_
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -54,6 +56,8 @@ struct MembershipOptions {
 // thread, and must not block for long.
 struct MembershipOutside {
   OpenBrokerLink open_link;
+  // Returns how many of these brokers answer. May block for a second.
+  std::function<size_t(const std::map<BrokerId, BrokerInfo>&)> count_reachable;
   Executor* timer = nullptr;
   server::Logger* logger = nullptr;
   std::vector<LeadershipListener*> listeners = {};
@@ -126,6 +130,7 @@ class BrokerMembership {
   // What has come since, and what is due.
   void Step(client::Session& session);
   void StandForElection(client::Session& session);
+  bool ReachesMajority(client::Session& session);
   void BeginReign(client::Session& session, const Leadership& leadership);
   void EndReign(client::Session& session);
   absl::StatusOr<uint64_t> TakeProducerId();

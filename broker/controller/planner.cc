@@ -80,6 +80,18 @@ class Partition {
                   [this](BrokerId id) { return cluster_.CanServe(id); });
   }
 
+  // The live members of the ISR. Those that have registered again are left out
+  // while another one can still vouch for the whole log.
+  Ids Trusted() const {
+    const Ids live = Live(state_.isr);
+    const Ids steady =
+        Filter(live, [this](BrokerId id) { return !RegisteredAgain(id); });
+    const bool any_reachable = std::ranges::any_of(steady, [this](BrokerId id) {
+      return !cluster_.unreachable.contains(id);
+    });
+    return any_reachable ? steady : live;
+  }
+
   // The state in the next leader epoch. REQUIRES: all of `isr` are registered.
   PartitionState Next(Ids replicas, BrokerId leader, const Ids& isr) const {
     PartitionState next = {.replicas = std::move(replicas),
@@ -109,7 +121,7 @@ class Partition {
     std::optional<PartitionState> next = Choose();
     if (!next) return next;
     --next->leader_epoch;
-    if (*next == state_ && !LeaderLivesAgain()) return std::nullopt;
+    if (*next == state_ && !RegisteredAgain(state_.leader)) return std::nullopt;
     ++next->leader_epoch;
     return next;
   }
@@ -125,9 +137,9 @@ class Partition {
     }
     return std::nullopt;
   }
-  // Whether the leader has registered since the znode was written.
-  bool LeaderLivesAgain() const {
-    const auto broker = cluster_.image.brokers.find(state_.leader);
+  // Whether the broker has registered since the znode was written.
+  bool RegisteredAgain(BrokerId id) const {
+    const auto broker = cluster_.image.brokers.find(id);
     return broker != cluster_.image.brokers.end() &&
            broker->second.broker_epoch > written_;
   }
@@ -141,15 +153,20 @@ class Partition {
   }
 
   std::optional<PartitionState> Choose() const {
-    Ids live = Live(state_.isr);
-    const Ids able = Serving(state_.isr);
-    const bool are_enough = std::cmp_greater_equal(
-        able.size(), std::max(topic_.config.min_insync_replicas, 1));
+    Ids live = Trusted();
+    const Ids able = Serving(live);
+    const auto needed =
+        static_cast<size_t>(std::max(topic_.config.min_insync_replicas, 1));
+    const bool are_enough = able.size() >= needed;
+    // A leader that is cut off may have dropped its followers from the ISR.
+    const size_t able_eligible =
+        state_.eligible_may_lag ? 0 : Serving(state_.eligible).size();
     // A silent leader may still serve its clients, and the fault may be the
     // controller's own. It is replaced only if the others can take writes.
     if (Has(live, state_.leader) && !Has(able, state_.leader) &&
-        !LeaderLivesAgain() &&
-        !(are_enough && cluster_.unreachable.contains(state_.leader))) {
+        !RegisteredAgain(state_.leader) &&
+        !(able.size() + able_eligible >= needed &&
+          cluster_.unreachable.contains(state_.leader))) {
       if (std::ranges::none_of(state_.isr,
                                [this](BrokerId id) { return IsLost(id); })) {
         return std::nullopt;
@@ -354,11 +371,10 @@ std::vector<PartitionChange> PlanPreferred(const ClusterState& cluster) {
         const PartitionState& state = partition.state();
         const BrokerId preferred = state.replicas.front();
         if (state.leader == preferred || Resigns(cluster, preferred) ||
-            !Has(partition.Serving(state.isr), preferred)) {
+            !Has(partition.Serving(partition.Trusted()), preferred)) {
           return std::nullopt;
         }
-        return partition.Next(state.replicas, preferred,
-                              partition.Live(state.isr));
+        return partition.Next(state.replicas, preferred, partition.Trusted());
       });
 }
 

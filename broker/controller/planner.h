@@ -7,6 +7,8 @@
 // epoch, and for as long as it keeps answering. Rules:
 // - A broker that is gone leaves the ISR, unless no member of it can serve:
 //   then the ISR stays as it is, as each has everything that was acknowledged.
+// - So does one that has registered again, because its disk may have been
+//   reverted, unless no other member is left that can be reached.
 // - Replicas that leave an ISR below its minimum size stay eligible to lead,
 //   because nothing more is acknowledged until the ISR has that size again.
 // - A leader stays while it is in sync, can serve and does not resign; else the
@@ -38,7 +40,8 @@ namespace quorate::broker {
 struct ClusterState {
   ClusterImage image = {};            // of it: brokers and topics
   std::set<BrokerId> resigning = {};  // see Resignations
-  // Of each partition of each topic: mzxid of its znode.
+  // Of each partition of each topic: mzxid of its znode. A write that leaves it
+  // without a leader does not count, so that restarts before it stay known.
   std::map<std::string, std::vector<uint64_t>> written = {};
   // Brokers that have not answered an image in their current broker epoch.
   std::set<BrokerId> unheard = {};

@@ -100,8 +100,10 @@ class World {
     return static_cast<BrokerId>(random_.Between(1, kBrokers));
   }
 
-  // Not those that were in sync with a disk that they have no more.
-  std::set<BrokerId> Live(const PartitionState& state) const {
+  // Not those that were in sync with a disk that they have no more. Nor those
+  // that have restarted since `written`, if another one has not.
+  std::set<BrokerId> Live(const PartitionState& state,
+                          uint64_t written = UINT64_MAX) const {
     std::set<BrokerId> live;
     for (const auto& [id, broker] : cluster_.image.brokers) live.insert(id);
     for (size_t i = 0; i < state.isr.size(); ++i) {
@@ -109,6 +111,14 @@ class World {
       if (!live.contains(id)) continue;
       const std::string& disk = cluster_.image.brokers.at(id).directory;
       if (disk != state.isr_directories.at(i)) live.erase(id);
+    }
+    const auto has_restarted = [&](BrokerId id) {
+      return cluster_.image.brokers.at(id).broker_epoch > written;
+    };
+    if (std::ranges::any_of(state.isr, [&](BrokerId id) {
+          return live.contains(id) && !has_restarted(id);
+        })) {
+      std::erase_if(live, has_restarted);
     }
     return live;
   }
@@ -171,7 +181,9 @@ class World {
     for (const PartitionChange& change : changes) {
       const PartitionState before =
           *cluster_.image.Find(change.topic, change.partition);
-      ASSERT_EQ(Judge(before, change.state, Live(before)), "") << what;
+      const uint64_t written =
+          cluster_.written.at(change.topic).at(change.partition);
+      ASSERT_EQ(Judge(before, change.state, Live(before, written)), "") << what;
       Write(change);
     }
   }
@@ -186,7 +198,9 @@ class World {
         const PartitionState& then = before.image.topics.at(name).partitions[i];
         PartitionState unchanged = now;
         unchanged.version = then.version;
-        ASSERT_EQ(Judge(then, unchanged, Live(then)), "") << name << "/" << i;
+        ASSERT_EQ(
+            Judge(then, unchanged, Live(then, before.written.at(name)[i])), "")
+            << name << "/" << i;
         if (now.leader == kNoBroker) continue;
         ASSERT_LT(cluster_.image.brokers.at(now.leader).broker_epoch,
                   cluster_.written.at(name)[i])

@@ -133,13 +133,10 @@ TEST(PlanLeaders, AResigningLeaderGivesWay) {
 }
 
 TEST(PlanLeaders, EachLifeOfALeaderHasAnEpoch) {
-  const PartitionState state = State({1, 2}, 1, {1, 2});
-  const PartitionState next =
-      Planned(Make({{1, 1'001}, {2, 11}}, {state}, 1'000));
+  const PartitionState next = Planned(
+      Make({{1, 1'001}, {2, 1'002}}, {State({1, 2}, 1, {1, 2})}, 1'000));
   EXPECT_EQ(next.leader, 1);
   EXPECT_EQ(next.leader_epoch, 6);
-  // A follower's life changes nothing: what it has is durable.
-  EXPECT_TRUE(PlanLeaders(Make({{1, 10}, {2, 1'001}}, {state}, 1'000)).empty());
 }
 
 // One partition with three replicas, two of which must be in sync.
@@ -155,7 +152,7 @@ class PartitionPlanTest : public testing::Test {
   PartitionState& state() { return cluster_.image.topics["t"].partitions[0]; }
   void Settle() {
     state() = Planned(cluster_);
-    cluster_.written["t"] = {++zxid_};
+    if (state().leader != kNoBroker) cluster_.written["t"] = {++zxid_};
     EXPECT_TRUE(PlanLeaders(cluster_).empty());
   }
   void Stop(const Ids& ids) {
@@ -257,12 +254,42 @@ TEST_F(PartitionPlanTest, AnOldLeaderDoesNotHoldItsHighWatermark) {
   EXPECT_TRUE(state().eligible_may_lag);
 }
 
-TEST_F(PartitionPlanTest, ABrokerThatRestartsLeadsNothingBeforeItAnswers) {
-  Register(1);
+TEST_F(PartitionPlanTest, ABrokerThatRestartsLeadsNothingBeforeItCatchesUp) {
+  Start(1);
   EXPECT_EQ(state().leader, 2);
+  EXPECT_EQ(state().isr, (Ids{2, 3}));
   EXPECT_TRUE(PlanPreferred(cluster_).empty());
-  Answer(1);
+  ASSERT_TRUE(AlterIsr({1, 2, 3}).ok());
   EXPECT_EQ(PlanPreferred(cluster_).size(), 1);
+}
+
+// As a new controller, it hears from itself first.
+TEST_F(PartitionPlanTest, ALeaderThatRestartsWaitsForThoseThatDidNot) {
+  cluster_.unheard = {2, 3};
+  Start(1);
+  EXPECT_EQ(state().leader, kNoBroker);
+  EXPECT_TRUE(PlanPreferred(cluster_).empty());
+  Answer(3);
+  EXPECT_EQ(state().leader, 3);
+  EXPECT_EQ(state().isr, (Ids{2, 3}));
+}
+
+TEST_F(PartitionPlanTest, ALeaderThatRestartsLeadsIfTheOthersAreDead) {
+  cluster_.unheard = {2, 3};
+  Start(1);
+  cluster_.unreachable = {2, 3};
+  Settle();
+  EXPECT_EQ(state().leader, 1);
+}
+
+TEST_F(PartitionPlanTest, ASilentLeaderThatDroppedItsFollowersIsReplaced) {
+  ASSERT_TRUE(AlterIsr({1}).ok());
+  cluster_.unreachable = {1, 2};
+  EXPECT_TRUE(PlanLeaders(cluster_).empty());
+  cluster_.unreachable = {1};
+  Settle();
+  EXPECT_EQ(state().leader, 2);
+  EXPECT_EQ(state().eligible, (Ids{1, 3}));
 }
 
 TEST_F(PartitionPlanTest, ASilentLeaderIsReplacedIfTheOthersAreEnough) {

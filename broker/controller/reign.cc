@@ -92,6 +92,7 @@ Reign::Reign(const Leadership& leadership, client::Session& session,
       session_(session),
       outside_(std::move(outside)),
       balance_at_ms_(NowMs() + outside_.balance_ms),
+      probe_at_ms_(NowMs() + outside_.probe_ms),
       push_failures_(kPushLogUs),
       pushers_(absl::make_unique<ImagePushers>(
           outside_.open_link, *outside_.timer,
@@ -146,6 +147,7 @@ void Reign::Decide() {
   cluster_.resigning = resignations_.Valid(cluster_.image.brokers, NowMs());
   RefreshContacts();
   StepDownIfUnreachable();
+  if (CheckReady().ok()) ReportIsolation();
   if (!CheckReady().ok()) return;
   // Who has registered anew may have lost its logs: brokers are told of it only
   // together with what it may lead. If that was not written, all is read and
@@ -157,6 +159,10 @@ void Reign::Decide() {
     (void)Commit(PlanPreferred(cluster_));
   }
   if (changed_ && is_planned && !is_over_) Publish();
+  if (!is_over_ && NowMs() >= probe_at_ms_) {
+    probe_at_ms_ = NowMs() + outside_.probe_ms;
+    pushers_->Probe();
+  }
 }
 
 int64_t Reign::WaitMs() const {
@@ -186,7 +192,7 @@ bool Reign::Load() {
   freed_ = FreedNames(freed->data, cluster_.image.version + 1);
   cluster_.image.controller = leadership_.token;
   TakeBrokers(*std::move(brokers));
-  if (!LoadEligible()) return false;
+  if (!LoadEligible() || !ClearIsolation()) return false;
   brokers_changed_ = false;
   is_loaded_ = true;
   retry_at_ms_ = 0;
@@ -202,6 +208,17 @@ bool Reign::LoadEligible() {
     return Write({client::Create{.path = kEligiblePath}}).ok();
   }
   Failed(outdated.status(), "cannot read the eligible replicas");
+  return false;
+}
+
+// The znode may be left by a former controller, or by a write that had no
+// answer.
+bool Reign::ClearIsolation() {
+  is_isolated_ = false;
+  const absl::Status found = session_.GetData(kIsolatedPath).status();
+  if (found.ok()) return Write({client::Delete{kIsolatedPath}}).ok();
+  if (client::IsError(found, "NoNode")) return true;
+  Failed(found, "cannot read /broker/isolated_controller");
   return false;
 }
 
@@ -266,6 +283,30 @@ void Reign::StepDownIfUnreachable() {
   End("this broker cannot be reached at its advertised address");
 }
 
+// The controller stays in office until a broker that reaches more of the others
+// replaces it. If it stepped down, brokers that are all cut off would take
+// turns.
+void Reign::ReportIsolation() {
+  const size_t unreachable = cluster_.unreachable.size();
+  const bool is_isolated =
+      unreachable > 0 && 2 * unreachable >= cluster_.image.brokers.size();
+  if (is_isolated == is_isolated_) return;
+  client::MultiOp op = client::Delete{kIsolatedPath};
+  if (is_isolated) {
+    op = client::Create{
+        .path = kIsolatedPath,
+        .data = FormatOffice(
+            {leadership_.token.broker_id, leadership_.token.controller_epoch}),
+        .mode = client::CreateMode::kEphemeral};
+  }
+  if (!Write({std::move(op)}).ok()) return;
+  is_isolated_ = is_isolated;
+  if (!is_isolated) return;
+  outside_.logger->Log(
+      LogLevel::kWarn, "the controller reaches no majority of the brokers",
+      {{"effect", "a broker that reaches a majority replaces it"}});
+}
+
 void Reign::Doubt() {
   if (is_over_) return;
   const absl::StatusOr<client::Data> office = session_.GetData(kControllerPath);
@@ -323,6 +364,7 @@ absl::Status Reign::Commit(const std::vector<PartitionChange>& changes) {
           cluster_.image.topics.at(change.topic).partitions.at(partition);
       state = change.state;
       state.version = stat.version;
+      if (state.leader == kNoBroker) continue;
       cluster_.written.at(change.topic).at(partition) = stat.mzxid;
     }
     changed_ = true;

@@ -59,6 +59,8 @@ struct ReignOutside {
   std::function<void()> doubt;
   // A broker that owes an answer for this long is unreachable.
   int64_t unreachable_ms = 5'000;
+  // How often every broker is asked for an answer, even if nothing has changed.
+  int64_t probe_ms = 2'000;
   // How often leadership returns to the preferred replicas.
   int64_t balance_ms = 10'000;
 };
@@ -128,11 +130,14 @@ class Reign {
   // Reads everything. False: not now.
   bool Load();
   bool LoadEligible();
+  bool ClearIsolation();
   bool RefreshBrokers();
   void TakeBrokers(RegisteredBrokers found);
   // Takes over what the brokers have answered, and who has not.
   void RefreshContacts();
   void StepDownIfUnreachable();
+  // Keeps kIsolatedPath in existence while it reaches no majority.
+  void ReportIsolation();
   // Writes the changes, as far as it gets, and takes over what was written.
   absl::Status Commit(const std::vector<PartitionChange>& changes);
   absl::StatusOr<client::WriteResult> Write(std::vector<client::MultiOp> ops);
@@ -173,6 +178,7 @@ class Reign {
   Resignations resignations_;
   bool is_over_ = false;
   bool has_stepped_down_ = false;
+  bool is_isolated_ = false;  // kIsolatedPath exists
   bool is_loaded_ = false;
   bool was_told_ = false;  // listeners, that it began
   bool brokers_changed_ = false;
@@ -180,6 +186,7 @@ class Reign {
   FreedNames freed_;
   int64_t retry_at_ms_ = 0;
   int64_t balance_at_ms_ = 0;
+  int64_t probe_at_ms_ = 0;
   std::vector<PendingIsr> isrs_;
   std::list<Waiter> waiters_;
   server::RateLimiter push_failures_;  // by Answered() alone

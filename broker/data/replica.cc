@@ -343,6 +343,26 @@ absl::Status Replica::CheckTopic(uint64_t topic_id) const {
                    topic_id, " in the request: it was deleted and recreated"));
 }
 
+// A replica that is in sync or eligible has every record that was acknowledged
+// with acks=all. So this log counts as lost, and is copied from the next
+// leader.
+void Replica::GiveWayIfIncomplete(BrokerId follower, PartitionReply& reply) {
+  const PartitionState& state = state_->state();
+  const bool logs_differ =
+      reply.divergence || Is(reply.status, ErrorKind::kOffsetOutOfRange);
+  if (!logs_differ ||
+      !(state.IsInSync(follower) || state.IsEligible(follower))) {
+    return;
+  }
+  StopFor(storage::DamagedError(
+      absl::StrCat(owner_->directory, "/", LogName(of_.topic, of_.partition)),
+      0,
+      absl::StrCat("the log lacks committed records that broker ", follower,
+                   " has; this disk may have been reverted")));
+  reply.status = CheckUsable();
+  reply.divergence.reset();
+}
+
 PartitionReply Replica::PlanFetch(const FetchQuery& query,
                                   const PartitionQuery& asked, size_t max_bytes,
                                   int64_t now_ms, ReadPlan* plan) {
@@ -364,6 +384,9 @@ PartitionReply Replica::PlanFetch(const FetchQuery& query,
       reply.status = parted.status();
       if (parted.ok() && parted->has_value()) {
         reply.divergence = {(*parted)->epoch, (*parted)->end_offset};
+      }
+      if (asked.leader_lacks_records) {
+        GiveWayIfIncomplete(query.replica_id, reply);
       }
       limit = state_->durable_end();
     } else {

@@ -153,6 +153,7 @@ class Replica : public std::enable_shared_from_this<Replica> {
   absl::StatusOr<bool> TakeLocked(const PartitionQuery& asked,
                                   const PartitionReply& reply,
                                   std::function<void()>* durable);
+  void GiveWayIfIncomplete(BrokerId follower, PartitionReply& reply);
   absl::Status CutTo(const PartitionReplica::Cut& cut);
   absl::Status AppendBatch(ProduceBatch* batch, const BatchHeader& header,
                            BatchReply* answer, int64_t* end_offset, Acks acks);
@@ -172,6 +173,8 @@ class Replica : public std::enable_shared_from_this<Replica> {
   bool told_failed_ = false;
   uint64_t failed_in_broker_epoch_ = 0;
   absl::Status retired_;
+  // The leader epoch whose leader lacks records that are committed here.
+  std::optional<int32_t> incomplete_leader_epoch_;
   uint64_t next_id_ = 1;
   std::map<uint64_t, Waiting> waiting_;
   std::vector<std::weak_ptr<Watcher>> watchers_;

@@ -28,8 +28,12 @@ std::optional<PartitionQuery> Replica::NextFetch(BrokerId leader) const {
   // What is not durable yet was appended by this replica as a leader, or just
   // now: its sync is under way.
   if (log_->durable_end() != log_->end_offset()) return std::nullopt;
-  return PartitionQuery{of_, log_->durable_end(), state_->leader_epoch(),
-                        log_->epochs().last_epoch(), topic_id_};
+  return PartitionQuery{of_,
+                        log_->durable_end(),
+                        state_->leader_epoch(),
+                        log_->epochs().last_epoch(),
+                        topic_id_,
+                        incomplete_leader_epoch_ == state_->leader_epoch()};
 }
 
 absl::StatusOr<bool> Replica::TakeFetched(const PartitionQuery& asked,
@@ -68,7 +72,10 @@ absl::StatusOr<bool> Replica::TakeLocked(const PartitionQuery& asked,
                                           reply.divergence->end_offset},
                                          log_->epochs(), log_->end_offset());
     if (!cut.ok()) {
-      StopFor(cut.status());
+      // The next fetch asks the leader to give way. If it stays, the logs may
+      // have forked, and a person must decide.
+      if (asked.leader_lacks_records) StopFor(cut.status());
+      incomplete_leader_epoch_ = asked.leader_epoch;
       return cut.status();
     }
     absl::Status done = CutTo(*cut);

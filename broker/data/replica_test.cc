@@ -17,6 +17,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/partition/partition_replica.h"
 #include "broker/record/record_batch.h"
+#include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "gtest/gtest.h"
 
@@ -137,6 +138,46 @@ TEST_F(ReplicaTest, ANewLeaderDoesNotTakeTheEndBack) {
   BeLedBy(1, 2, {1});
   EXPECT_EQ(*replica_->ListOffset(0, OffsetKind::kLatest, 0), 1);
   EXPECT_EQ(*replica_->ListOffset(0, OffsetKind::kTimestamp, 5), 0);
+}
+
+TEST_F(ReplicaTest, AFollowerAsksALeaderThatLacksCommittedRecordsToGiveWay) {
+  Produce();
+  replica_->Sync();
+  BeLedBy(2, 1);
+  PartitionReply reply;
+  reply.divergence = {0, 0};
+  const PartitionQuery first = replica_->NextFetch(2).value();
+  EXPECT_FALSE(first.leader_lacks_records);
+  EXPECT_FALSE(replica_->TakeFetched(first, reply, [] {}).ok());
+  EXPECT_TRUE(replica_->Info().failed.ok());
+  // This leader stays, so the follower goes offline and keeps its log.
+  const PartitionQuery second = replica_->NextFetch(2).value();
+  EXPECT_TRUE(second.leader_lacks_records);
+  EXPECT_FALSE(replica_->TakeFetched(second, reply, [] {}).ok());
+  EXPECT_FALSE(replica_->Info().failed.ok());
+  EXPECT_EQ(replica_->Info().durable_end, 1);
+}
+
+TEST_F(ReplicaTest, ALeaderGivesWayOnlyToAFollowerThatIsKnownToBeWhole) {
+  const auto fetch = [this](int32_t leader_epoch, int64_t offset) {
+    ReadPlan plan;
+    replica_->PlanFetch({.replica_id = 2},
+                        {.offset = offset,
+                         .leader_epoch = leader_epoch,
+                         .last_fetched_epoch = 0,
+                         .leader_lacks_records = true},
+                        1'000, 0, &plan);
+    return replica_->Info().failed;
+  };
+  Produce();
+  replica_->Sync();
+  BeLedBy(1, 1, {1});
+  EXPECT_TRUE(fetch(1, 5).ok()) << "it has acknowledged records without 2";
+  BeLedBy(1, 2);
+  EXPECT_TRUE(fetch(1, 5).ok()) << "a late fetch";
+  EXPECT_TRUE(fetch(2, 1).ok()) << "the logs agree";
+  EXPECT_EQ(storage::StorageErrorOf(fetch(2, 5)).kind,
+            storage::StorageErrorKind::kDamaged);
 }
 
 }  // namespace

@@ -28,6 +28,7 @@ struct PartitionQuery {
   int32_t leader_epoch = -1;        // -1: does not care; followers must
   int32_t last_fetched_epoch = -1;  // -1: none
   uint64_t topic_id = 0;            // 0: not said; followers do
+  bool leader_lacks_records = false;
 };
 
 struct FetchQuery {

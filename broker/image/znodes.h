@@ -20,6 +20,9 @@ inline constexpr char kRootPath[] = "/broker";
 inline constexpr char kControllerEpochPath[] = "/broker/controller_epoch";
 inline constexpr char kProducerIdsPath[] = "/broker/producer_ids";
 inline constexpr char kControllerPath[] = "/broker/controller";
+// Exists while the controller reaches no majority of the brokers. It has the
+// data of kControllerPath.
+inline constexpr char kIsolatedPath[] = "/broker/isolated_controller";
 inline constexpr char kBrokersPath[] = "/broker/ids";
 inline constexpr char kTopicsPath[] = "/broker/topics";
 inline constexpr char kGroupsPath[] = "/broker/groups";

@@ -140,7 +140,8 @@ absl::StatusOr<FetchQuery> FromProto(const v1::FetchRequest& request) {
     }
     if (!good.ok()) return good;
     query.partitions.push_back({of, part.offset(), part.leader_epoch(),
-                                part.last_fetched_epoch(), part.topic_id()});
+                                part.last_fetched_epoch(), part.topic_id(),
+                                part.leader_lacks_records()});
   }
   return query;
 }
@@ -158,6 +159,7 @@ void ToProto(const FetchQuery& query, v1::FetchRequest* request) {
     part.set_leader_epoch(asked.leader_epoch);
     part.set_last_fetched_epoch(asked.last_fetched_epoch);
     part.set_topic_id(asked.topic_id);
+    part.set_leader_lacks_records(asked.leader_lacks_records);
   }
 }
 

@@ -40,6 +40,7 @@
 #include "broker/rpc/fetch_client.h"
 #include "broker/rpc/group_service.h"
 #include "broker/rpc/health_service.h"
+#include "broker/rpc/reachability.h"
 #include "broker/rpc/server.h"
 #include "broker/rpc/topics_service.h"
 #include "broker/server/directory.h"
@@ -353,6 +354,8 @@ MembershipOutside BrokerImpl::Outside(
   MembershipOutside outside;
   outside.open_link =
       std::bind_front(OpenGrpcBrokerLink, std::cref(gatekeeper_));
+  outside.count_reachable =
+      std::bind_front(CountReachable, std::cref(gatekeeper_));
   outside.timer = &timer_;
   outside.logger = &logger_;
   outside.listeners = {&groups_};
@@ -407,8 +410,8 @@ void BrokerImpl::LogLost(const PartitionId& of, const absl::Status& why) {
        {"advice",
         is_damage
             ? "none needed if another replica is whole; it is copied again"
-            : "the log may hold records that the leader lacks; to discard "
-              "them, move its files away and restart the broker"}});
+            : "keep this log, as it may be the only copy of acknowledged "
+              "records; see 'Damaged logs' in the broker's manual"}});
   has_lost_a_log_.store(true);
   // This also makes the controller send an image, whose answer reports the log.
   if (is_open_.load()) membership_->RegisterAgain();
@@ -463,7 +466,12 @@ bool BrokerImpl::IsUpToDate() const {
     return false;
   }
   const std::shared_ptr<const ClusterImage> image = data_->image();
-  if (image == nullptr) return false;
+  // A deposed controller may be out of its successor's reach.
+  if (image == nullptr ||
+      (image->controller.broker_id == directory_->owner().id &&
+       !membership_->is_controller())) {
+    return false;
+  }
   const auto own = image->brokers.find(directory_->owner().id);
   return own != image->brokers.end() &&
          own->second.broker_epoch == broker_epoch_.load();

@@ -48,7 +48,7 @@ constexpr Access kTable[] = {
     {"/quorate.coord.v1.Peer/Messages", kMember},
     {"/quorate.coord.v1.Peer/Snapshots", kMember},
 
-    {"/quorate.broker.v1.Broker/Metadata", kUsers},
+    {"/quorate.broker.v1.Broker/Metadata", kUsers | kBroker},
     {"/quorate.broker.v1.Broker/InitProducer", kUsers},
     {"/quorate.broker.v1.Broker/Produce", kUsers},
     {"/quorate.broker.v1.Broker/Fetch", kUsers | kBroker},
