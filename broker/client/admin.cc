@@ -88,7 +88,8 @@ MetadataView ViewOf(MetadataAnswer answer) {
           .broker_id = answer.broker_id,
           .unsafe = answer.unsafe,
           .lost_ensemble = answer.lost_ensemble,
-          .image = std::move(answer.image)};
+          .image = std::move(answer.image),
+          .is_confirmed = answer.is_confirmed};
 }
 
 GroupView GroupFromWire(const v1::DescribeGroupResponse& wire) {
@@ -316,8 +317,8 @@ absl::Status Admin::DeleteGroup(const std::string& group) {
 
 absl::StatusOr<int64_t> Admin::ListOffset(const TopicPartition& partition,
                                           OffsetAt at, int64_t timestamp_ms) {
-  return broker::ListOffset(*cluster_, partition, /*topic_id=*/0, at,
-                            timestamp_ms, Deadline());
+  return ListConfirmedOffset(*cluster_, partition, /*topic_id=*/0, at,
+                             timestamp_ms, Deadline());
 }
 
 }  // namespace quorate::broker

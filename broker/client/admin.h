@@ -32,6 +32,8 @@ struct MetadataView {
   bool unsafe = false;             // it runs without its pin
   bool lost_ensemble = false;      // at present: the image may be old
   ClusterImage image = {};
+  // Of Metadata(): the controller has answered, so the image is current.
+  bool is_confirmed = false;
 };
 
 struct GroupMemberView {
@@ -75,8 +77,7 @@ class Admin {
       const std::string& name, uint64_t topic_id,
       const std::map<int32_t, std::vector<BrokerId>>& replicas);
 
-  // Of the broker that answers first, in turns; its image may be older than
-  // what another one said.
+  // The newest that any broker has.
   absl::StatusOr<MetadataView> Metadata();
   // Of this very broker, "host:port".
   absl::StatusOr<MetadataView> MetadataOf(const std::string& address);
@@ -96,7 +97,9 @@ class Admin {
   // an answer was lost.
   absl::Status DeleteGroup(const std::string& group);
 
-  // `timestamp_ms` since 1970, for kTimestamp alone.
+  // `timestamp_ms` since 1970, for kTimestamp alone. kLatest is past every
+  // record that was acknowledged with acks=all before the call; if neither the
+  // controller nor enough replicas confirm that, it fails with NotReady.
   absl::StatusOr<int64_t> ListOffset(const TopicPartition& partition,
                                      OffsetAt at, int64_t timestamp_ms = 0);
 

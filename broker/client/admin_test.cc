@@ -239,5 +239,49 @@ TEST(AdminTest, CommitsAndDescribesOffsets) {
   EXPECT_EQ(*admin->ListOffset({"t", 1}, OffsetAt::kLatest), 0);
 }
 
+TEST(AdminTest, ABrokerThatIsCutOffHidesNoTopic) {
+  FakeCluster cluster(3);
+  cluster.CutOff(1);
+  cluster.SetController(2);
+  cluster.AddTopic("t", 1);
+  for (int i = 0; i < 20; ++i) {
+    const auto view = NewAdmin(cluster.Addresses())->Metadata();
+    ASSERT_TRUE(view.ok()) << view.status();
+    EXPECT_TRUE(view->image.topics.contains("t"));
+    EXPECT_TRUE(view->is_confirmed);
+  }
+}
+
+TEST(AdminTest, TheEndOfALogNeedsAConfirmedLeader) {
+  FakeCluster cluster(2);
+  cluster.AddTopic("t", 2, {.replication_factor = 1});
+  cluster.CutOff(1);
+  cluster.SetFaultHook([](Method method, BrokerId broker) {
+    FakeCluster::Fault fault;
+    if (method == Method::kMetadata && broker == 2) {
+      fault.before = absl::UnavailableError("cut off");
+    }
+    return fault;
+  });
+  const auto admin = NewAdmin(cluster.Addresses(), "", 2'000);
+  EXPECT_FALSE(admin->Metadata().value().is_confirmed);
+  EXPECT_TRUE(admin->ListOffset({"t", 0}, OffsetAt::kLatest).ok());
+  EXPECT_TRUE(admin->ListOffset({"t", 1}, OffsetAt::kEarliest).ok());
+  const absl::Status end =
+      admin->ListOffset({"t", 1}, OffsetAt::kLatest).status();
+  EXPECT_TRUE(Is(end, ErrorKind::kNotReady)) << end;
+}
+
+TEST(AdminTest, SearchesForBrokersUntilThereAreSome) {
+  FakeCluster cluster(1);
+  std::atomic<int> searches = 0;
+  const auto admin = Admin::Create({.find_brokers = [&] {
+    return ++searches < 3 ? std::vector<std::string>() : cluster.Addresses();
+  }});
+  ASSERT_TRUE(admin.ok()) << admin.status();
+  EXPECT_TRUE((*admin)->ListGroups().ok());
+  EXPECT_EQ(searches, 3);
+}
+
 }  // namespace
 }  // namespace quorate::broker

@@ -4,6 +4,7 @@
 #define QUORATE_BROKER_CLIENT_CLIENT_OPTIONS_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ struct ClientOptions {
   // its view is. Exists to show the outage.
   bool unsafe_no_ensemble_pin = false;
   TlsFiles tls = {};
+  // If it is set, `bootstrap` may be empty. It is then called before each
+  // attempt, on any thread, until it returns some addresses.
+  std::function<std::vector<std::string>()> find_brokers = {};
 };
 
 }  // namespace quorate::broker

@@ -22,10 +22,11 @@
 #include "broker/client/client_options.h"
 #include "broker/client/clock.h"
 #include "broker/client/cluster_view.h"
+#include "broker/client/metadata_calls.h"
+#include "broker/client/metadata_round.h"
+#include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
-#include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
-#include "broker/image/image_codec.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/addresses.h"
 #include "coord/client/error.h"
@@ -33,8 +34,6 @@
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
-#include "proto/broker/v1/broker.grpc.pb.h"
-#include "proto/broker/v1/broker.pb.h"
 #include "proto/broker/v1/types.pb.h"
 
 namespace quorate::broker {
@@ -43,6 +42,8 @@ namespace {
 // How many brokers in a row may name another one as the controller before it
 // counts as a failed attempt.
 constexpr int kMaxHops = 3;
+// How long silent brokers are waited for once another has answered.
+constexpr int64_t kStragglerMs = 1'000;
 
 absl::Status CheckAddress(absl::string_view address) {
   const size_t colon = address.rfind(':');
@@ -87,7 +88,7 @@ absl::Status NoController(const absl::Status& last) {
 
 absl::StatusOr<std::shared_ptr<Cluster>> Cluster::Create(
     ClientOptions options) {
-  if (options.bootstrap.empty()) {
+  if (options.bootstrap.empty() && !options.find_brokers) {
     return absl::InvalidArgumentError(
         "expected the address of a broker, HOST:PORT; none is given");
   }
@@ -176,128 +177,119 @@ absl::Status Cluster::CallOne(const std::string& address, int64_t deadline_ms,
                       absl::StrCat(address, ": ", status.message()));
 }
 
-BrokerCall Cluster::MetadataCall(MetadataAnswer& answer) {
-  return [this, &answer](const std::shared_ptr<grpc::Channel>& channel,
-                         grpc::ClientContext& context) {
-    v1::MetadataRequest request;
-    v1::MetadataResponse response;
-    FillHeader(*request.mutable_header());
-    grpc::Status status =
-        v1::Broker::NewStub(channel)->Metadata(&context, request, &response);
-    if (!status.ok()) return status;
-    absl::StatusOr<ClusterImage> image = FromProto(response.image());
-    if (!image.ok()) return ToGrpc(image.status());
-    answer = {.ensemble_id = response.ensemble_id(),
-              .broker_id = response.broker_id(),
-              .unsafe = response.unsafe(),
-              .lost_ensemble = response.lost_ensemble(),
-              .image = *std::move(image)};
-    return status;
-  };
-}
-
 absl::StatusOr<MetadataAnswer> Cluster::AskOne(const std::string& address,
                                                int64_t deadline_ms) {
   MetadataAnswer answer;
   const absl::Status status =
-      CallOne(address, deadline_ms, MetadataCall(answer));
+      CallOne(address, deadline_ms, MetadataCall(*this, answer));
   if (!status.ok()) return status;
   return answer;
 }
 
 absl::Status Cluster::Learn(const std::string& address,
-                            const MetadataAnswer& answer) {
-  auto image = std::make_shared<const ClusterImage>(answer.image);
-  const std::lock_guard<std::mutex> lock(mutex_);
-  return view_
-      .Offer(address, answer.ensemble_id, answer.unsafe, std::move(image))
-      .status();
+                            const absl::StatusOr<MetadataAnswer>& answer) {
+  absl::Status status = answer.status();
+  if (answer.ok()) {
+    auto image = std::make_shared<const ClusterImage>(answer->image);
+    const std::lock_guard<std::mutex> lock(mutex_);
+    status = view_
+                 .Offer(address, answer->ensemble_id, answer->unsafe,
+                        std::move(image))
+                 .status();
+    if (status.ok() && !answer->lost_ensemble) responsive_ = address;
+  }
+  if (Is(status, ErrorKind::kWrongEnsemble) ||
+      (answer.ok() && IsAnothers(address, *answer))) {
+    channels_.Drop(address);
+  }
+  return status;
+}
+
+absl::StatusOr<std::vector<std::string>> Cluster::Addresses() {
+  std::unique_lock<std::mutex> lock(mutex_);
+  if (cancelled_) return Cancelled();
+  if (view_.addresses() == 0 && options_.find_brokers) {
+    lock.unlock();
+    std::vector<std::string> found = options_.find_brokers();
+    lock.lock();
+    if (!found.empty()) view_.SetBootstrap(std::move(found));
+  }
+  if (view_.addresses() == 0) {
+    return absl::UnavailableError("no broker was found");
+  }
+  return view_.NextAddresses();
+}
+
+absl::StatusOr<MetadataAnswer> Cluster::Survey(
+    int64_t deadline_ms, std::optional<TopicPartition> partition) {
+  // Without its pin, a client asks one broker at a time and believes it.
+  const bool believes_all = options_.unsafe_no_ensemble_pin;
+  MetadataRound round(std::move(partition));
+  MetadataCalls calls(*this, deadline_ms);
+  std::optional<int64_t> until_ms;
+  for (;;) {
+    // The previous answer may have named further brokers.
+    ASSIGN_OR_RETURN(const std::vector<std::string> addresses, Addresses());
+    for (const std::string& address : addresses) {
+      if (calls.Start(address) && believes_all) break;
+    }
+    std::optional<MetadataCalls::Result> result = calls.Next(until_ms);
+    if (!result) break;
+    const absl::Status status = Learn(result->address, result->answer);
+    if (absl::IsCancelled(status)) return status;
+    if (!status.ok()) {
+      round.AddFailure(status);
+      continue;
+    }
+    if (believes_all && !result->answer->lost_ensemble) {
+      result->answer->is_confirmed = true;
+      return std::move(result->answer);
+    }
+    round.Add(*std::move(result->answer));
+    const std::shared_ptr<const ClusterImage> newest = image();
+    if (round.IsComplete(*newest)) break;
+    if (!until_ms && round.IsUsable(*newest)) {
+      until_ms = MonotonicMs() + kStragglerMs;
+    }
+  }
+  return round.Result(image().get());
 }
 
 absl::StatusOr<std::shared_ptr<const ClusterImage>> Cluster::Refresh(
     int64_t deadline_ms) {
-  std::optional<absl::Status> answered;
-  bool all_wrong = true;
-  bool has_image = false;
-  std::string unreachable;
-  for (size_t i = 0; MonotonicMs() < deadline_ms; ++i) {
-    std::string address;
-    {
-      const std::lock_guard<std::mutex> lock(mutex_);
-      if (cancelled_) return Cancelled();
-      if (i >= view_.addresses()) break;  // the first may have named others
-      address = view_.NextAddress();
-    }
-    absl::StatusOr<MetadataAnswer> answer = AskOne(address, deadline_ms);
-    const absl::Status status =
-        answer.ok() ? Learn(address, *answer) : answer.status();
-    if (Is(status, ErrorKind::kWrongEnsemble) ||
-        (answer.ok() && IsAnothers(address, *answer)))
-      channels_.Drop(address);
-    if (status.ok()) {
-      if (!answer->lost_ensemble) return image();
-      // It may have been left behind: whoever else answers knows more.
-      has_image = true;
-      continue;
-    }
-    if (absl::IsCancelled(status)) return status;
-    if (client::ErrorInfoOf(status)) {
-      if (!Is(status, ErrorKind::kWrongEnsemble)) all_wrong = false;
-      if (!answered || Is(*answered, ErrorKind::kWrongEnsemble)) {
-        answered = status;
-      }
-    } else {
-      all_wrong = false;
-      absl::StrAppend(&unreachable, unreachable.empty() ? "" : "; ",
-                      status.message());
-    }
-  }
-  if (has_image) return image();
-  if (answered && (all_wrong || !Is(*answered, ErrorKind::kWrongEnsemble))) {
-    return *answered;
-  }
-  // Brokers of another ensemble, and silence of the others: those may be ours.
-  return absl::UnavailableError(absl::StrCat(
-      "no broker has answered: ", unreachable,
-      answered ? absl::StrCat("; ", std::string(answered->message())) : ""));
+  RETURN_IF_ERROR(Survey(deadline_ms).status());
+  return image();
 }
 
 absl::StatusOr<std::shared_ptr<const ClusterImage>> Cluster::RefreshUntil(
     int64_t deadline_ms) {
-  for (int failures = 1;; ++failures) {
-    absl::StatusOr<std::shared_ptr<const ClusterImage>> image =
-        Refresh(deadline_ms);
-    if (image.ok() || !IsWorthRetry(image.status())) return image;
-    const absl::Status paused = Pause(failures, deadline_ms);
-    if (absl::IsCancelled(paused)) return paused;
-    if (!paused.ok()) return image;
-  }
+  RETURN_IF_ERROR(AskAny(deadline_ms).status());
+  return image();
 }
 
 absl::StatusOr<MetadataAnswer> Cluster::AskAny(int64_t deadline_ms) {
-  MetadataAnswer answer;
-  const BrokerCall ask = MetadataCall(answer);
-  const absl::Status status =
-      CallAny(deadline_ms, [&](const std::shared_ptr<grpc::Channel>& channel,
-                               grpc::ClientContext& context) {
-        const grpc::Status asked = ask(channel, context);
-        return asked.ok() ? ToGrpc(Learn(context.peer(), answer)) : asked;
-      });
-  if (!status.ok()) return status;
-  return answer;
+  for (int failures = 1;; ++failures) {
+    absl::StatusOr<MetadataAnswer> answer = Survey(deadline_ms);
+    if (answer.ok() || !IsWorthRetry(answer.status())) return answer;
+    const absl::Status paused = Pause(failures, deadline_ms);
+    if (absl::IsCancelled(paused)) return paused;
+    if (!paused.ok()) return answer;
+  }
 }
 
 absl::Status Cluster::CallAny(int64_t deadline_ms, const BrokerCall& call) {
-  // Refresh() takes turns too, and stops at a live broker. The turn after that
-  // alone could be the same dead one each time.
   std::set<std::string> asked;
-  const Targets next = [this, &asked] {
+  const Targets next = [&]() -> absl::StatusOr<std::vector<std::string>> {
+    ASSIGN_OR_RETURN(std::vector<std::string> all, Addresses());
     const std::lock_guard<std::mutex> lock(mutex_);
-    std::vector<std::string> all = view_.NextAddresses();
-    const auto fresh = std::ranges::find_if(
-        all, [&](const std::string& one) { return !asked.contains(one); });
-    if (fresh == all.end()) asked.clear();
-    std::rotate(all.begin(), fresh, all.end());
+    // A silent broker would take the whole call timeout.
+    auto first = std::ranges::find(all, std::exchange(responsive_, ""));
+    if (first == all.end() || asked.contains(*first)) {
+      first = std::ranges::find_if(
+          all, [&](const std::string& one) { return !asked.contains(one); });
+    }
+    if (first == all.end()) asked.clear();
+    std::rotate(all.begin(), first, all.end());
     asked.insert(all.front());
     return all;
   };
@@ -307,12 +299,21 @@ absl::Status Cluster::CallAny(int64_t deadline_ms, const BrokerCall& call) {
 absl::Status Cluster::CallController(int64_t deadline_ms,
                                      const BrokerCall& call, bool* repeated,
                                      std::optional<int64_t> call_timeout_ms) {
-  // Any broker knows whom to ask instead.
-  const Targets controller = [this] {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    std::string address;
-    if (view_.image() != nullptr) address = ControllerAddress(*view_.image());
-    return address.empty() ? view_.NextAddresses() : std::vector{address};
+  const Targets controller = [&]() -> absl::StatusOr<std::vector<std::string>> {
+    if (call_timeout_ms) {
+      ASSIGN_OR_RETURN(const MetadataAnswer answer, Survey(deadline_ms));
+      if (!answer.is_confirmed) {
+        return absl::UnavailableError("only other brokers have answered");
+      }
+    } else if (image() == nullptr) {
+      const absl::Status surveyed = Survey(deadline_ms).status();
+      // A broker without an image may be the controller.
+      if (!Is(surveyed, ErrorKind::kNotReady)) RETURN_IF_ERROR(surveyed);
+    }
+    const std::shared_ptr<const ClusterImage> newest = image();
+    const std::string address = newest ? ControllerAddress(*newest) : "";
+    if (!address.empty()) return std::vector{address};
+    return Addresses();  // any broker knows whom to ask instead
   };
   const absl::Status status =
       CallUntil(deadline_ms, controller, call, repeated, call_timeout_ms);
@@ -335,6 +336,25 @@ absl::Status Cluster::CallLeader(const std::string& topic, int32_t partition,
         LeaderAddress(*view_.image(), topic, partition);
     if (!address.ok()) return address.status();
     return std::vector{*address};
+  };
+  return CallUntil(deadline_ms, leader, call, nullptr, {});
+}
+
+absl::Status Cluster::CallConfirmedLeader(const TopicPartition& partition,
+                                          int64_t deadline_ms,
+                                          const BrokerCall& call) {
+  const Targets leader = [&]() -> absl::StatusOr<std::vector<std::string>> {
+    ASSIGN_OR_RETURN(const MetadataAnswer answer,
+                     Survey(deadline_ms, partition));
+    ASSIGN_OR_RETURN(
+        std::string address,
+        LeaderAddress(answer.image, partition.topic, partition.partition));
+    if (answer.is_confirmed) return std::vector{std::move(address)};
+    return BrokerError(
+        ErrorKind::kNotReady,
+        absl::StrCat("neither the controller nor enough replicas confirm that ",
+                     address, " still leads ", ToString(partition),
+                     ", so its log may lack acknowledged records"));
   };
   return CallUntil(deadline_ms, leader, call, nullptr, {});
 }
@@ -370,7 +390,8 @@ absl::Status Cluster::CallUntil(int64_t deadline_ms, const Targets& targets,
     // That the time is over says less than what had been found before.
     if (last.ok() || MonotonicMs() < deadline_ms) last = status;
     if (!IsWorthRetry(status)) return status;
-    if (repeated != nullptr && !Is(status, ErrorKind::kNotController) &&
+    if (repeated != nullptr && addresses.ok() &&
+        !Is(status, ErrorKind::kNotController) &&
         !Is(status, ErrorKind::kNotReady)) {
       *repeated = true;
     }

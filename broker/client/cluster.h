@@ -21,6 +21,7 @@
 #include "broker/client/channels.h"
 #include "broker/client/client_options.h"
 #include "broker/client/cluster_view.h"
+#include "broker/client/topic_partition.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/seeded_random.h"
 
@@ -41,13 +42,15 @@ using BrokerCall =
     std::function<grpc::Status(const std::shared_ptr<grpc::Channel>& channel,
                                grpc::ClientContext& context)>;
 
-// What a broker that was asked by itself has said.
+// What a broker has said.
 struct MetadataAnswer {
   std::string ensemble_id = {};  // 16 bytes
   BrokerId broker_id = kNoBroker;
   bool unsafe = false;
   bool lost_ensemble = false;
   ClusterImage image = {};
+  // The controller has answered too, so the image is current.
+  bool is_confirmed = false;
 };
 
 class Cluster {
@@ -70,17 +73,15 @@ class Cluster {
   void FillHeader(v1::RequestHeader& header) const;
   std::shared_ptr<grpc::Channel> ChannelTo(const std::string& address);
 
-  // Asks the next broker, and then the others, once around or until one has an
-  // image and a connection to the ensemble. Each call begins with another
-  // broker, so that one whose view is old is not asked for ever. The error of
-  // the last that answered, or Unavailable. WrongEnsemble: every broker that
-  // answered belongs to another ensemble.
+  // Asks all brokers at once, until the controller has answered, and returns
+  // the newest image. If no broker has one, it returns a broker's error, or
+  // Unavailable. WrongEnsemble: every broker belongs to another ensemble.
   absl::StatusOr<std::shared_ptr<const ClusterImage>> Refresh(
       int64_t deadline_ms);
   // The same, again and again with back-off until the deadline.
   absl::StatusOr<std::shared_ptr<const ClusterImage>> RefreshUntil(
       int64_t deadline_ms);
-  // One answer, of whoever has an image; in turns, and repeated likewise.
+  // The same, but it also says whether the image may be stale.
   absl::StatusOr<MetadataAnswer> AskAny(int64_t deadline_ms);
   // Asks this broker alone, and learns nothing from it.
   absl::StatusOr<MetadataAnswer> AskOne(const std::string& address,
@@ -96,13 +97,20 @@ class Cluster {
   absl::Status CallAny(int64_t deadline_ms, const BrokerCall& call);
   // Calls the controller: finds it, follows NotController's addresses, repeats
   // what is worth it with back-off until the deadline. `repeated`, if given:
-  // whether an earlier attempt may have done already what was asked.
+  // whether an earlier attempt may have done already what was asked. A call
+  // with its own `call_timeout_ms` goes only to a controller that has just
+  // answered.
   absl::Status CallController(int64_t deadline_ms, const BrokerCall& call,
                               bool* repeated = nullptr,
                               std::optional<int64_t> call_timeout_ms = {});
   // Calls a partition's leader, as above.
   absl::Status CallLeader(const std::string& topic, int32_t partition,
                           int64_t deadline_ms, const BrokerCall& call);
+  // The same, but the controller or enough replicas must first confirm that the
+  // leader has not been replaced. It then has every record that was
+  // acknowledged with acks=all before this call. NotReady: they do not answer.
+  absl::Status CallConfirmedLeader(const TopicPartition& partition,
+                                   int64_t deadline_ms, const BrokerCall& call);
 
   // Waits before attempt `failures` + 1. Cancelled, or DeadlineExceeded if the
   // deadline comes first; then it does not wait.
@@ -118,10 +126,16 @@ class Cluster {
   // another ensemble.
   using Targets = std::function<absl::StatusOr<std::vector<std::string>>()>;
 
-  // Asks for metadata and puts the answer where it belongs.
-  BrokerCall MetadataCall(MetadataAnswer& answer);
-  // WrongEnsemble, BadRequest.
-  absl::Status Learn(const std::string& address, const MetadataAnswer& answer);
+  // Asks the brokers for metadata, once. With `partition`, its replicas can
+  // also confirm the result.
+  absl::StatusOr<MetadataAnswer> Survey(
+      int64_t deadline_ms, std::optional<TopicPartition> partition = {});
+  // The known brokers; each call begins with another. Unavailable: none is
+  // known.
+  absl::StatusOr<std::vector<std::string>> Addresses();
+  // Returns the answer's error, or WrongEnsemble or BadRequest.
+  absl::Status Learn(const std::string& address,
+                     const absl::StatusOr<MetadataAnswer>& answer);
   // One call, also to whom a broker names in its place.
   absl::Status CallAndFollow(std::string address, int64_t deadline_ms,
                              const BrokerCall& call,
@@ -137,6 +151,7 @@ class Cluster {
   mutable std::mutex mutex_;
   std::condition_variable cancelled_cv_;
   ClusterView view_;
+  std::string responsive_;  // the broker that answered last, for CallAny()
   SeededRandom random_;
   std::set<grpc::ClientContext*> under_way_;
   uint64_t interrupts_ = 0;

@@ -35,9 +35,13 @@ ClusterView::ClusterView(std::vector<std::string> bootstrap,
     : bootstrap_(std::move(bootstrap)),
       believes_all_(unsafe_no_ensemble_pin),
       ensemble_id_(std::move(ensemble_id)) {
-  QUORATE_CHECK(!bootstrap_.empty());
   Collect();
-  next_ = static_cast<size_t>(first % addresses_.size());
+  if (!addresses_.empty()) next_ = first % addresses_.size();
+}
+
+void ClusterView::SetBootstrap(std::vector<std::string> bootstrap) {
+  bootstrap_ = std::move(bootstrap);
+  Collect();
 }
 
 absl::StatusOr<bool> ClusterView::Offer(
@@ -75,6 +79,7 @@ std::string ClusterView::NextAddress() {
 }
 
 std::vector<std::string> ClusterView::NextAddresses() {
+  if (addresses_.empty()) return {};
   std::vector<std::string> all = {NextAddress()};
   for (size_t i = 1; i < addresses_.size(); ++i) {
     all.push_back(addresses_[(next_ + i) % addresses_.size()]);

@@ -24,7 +24,7 @@ namespace quorate::broker {
 class ClusterView {
  public:
   // As in ClientOptions. `first` picks the one of `bootstrap` that is asked
-  // first. REQUIRES: bootstrap is not empty.
+  // first.
   ClusterView(std::vector<std::string> bootstrap, std::string ensemble_id,
               bool unsafe_no_ensemble_pin, uint64_t first);
 
@@ -42,7 +42,11 @@ class ClusterView {
   // Who has shown the image runs without its pin.
   bool unsafe() const { return unsafe_; }
 
-  // Whom to ask for metadata: each call names the next one, in turns.
+  // Replaces the addresses that it was given.
+  void SetBootstrap(std::vector<std::string> bootstrap);
+
+  // Whom to ask for metadata: each call names the next one, in turns. REQUIRES:
+  // there is one.
   std::string NextAddress();
   // All of them, likewise: each call begins with the next one.
   std::vector<std::string> NextAddresses();
@@ -53,7 +57,7 @@ class ClusterView {
   // All that are worth asking: the brokers of the image, then `bootstrap_`.
   void Collect();
 
-  const std::vector<std::string> bootstrap_;
+  std::vector<std::string> bootstrap_;
   const bool believes_all_;
   std::string ensemble_id_;
   bool unsafe_ = false;

@@ -139,9 +139,9 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> Consumer::Committed() {
 
 absl::StatusOr<int64_t> Consumer::Offset(const TopicPartition& partition,
                                          OffsetAt at) {
-  return ListOffset(driver_->cluster(), partition,
-                    driver_->TopicId(partition.topic), at, 0,
-                    MonotonicMs() + kAskMs);
+  return ListConfirmedOffset(driver_->cluster(), partition,
+                             driver_->TopicId(partition.topic), at, 0,
+                             MonotonicMs() + kAskMs);
 }
 
 absl::StatusOr<int32_t> Consumer::PartitionCount(const std::string& topic) {

@@ -119,7 +119,8 @@ class Consumer {
   absl::Status Commit(const std::map<TopicPartition, int64_t>& offsets);
   // Of the group, all partitions.
   absl::StatusOr<std::map<TopicPartition, int64_t>> Committed();
-  // Where a partition begins or ends: of the topic that is read, if it is.
+  // Where a partition begins or ends: of the topic that is read, if it is. The
+  // end is confirmed as in Admin::ListOffset().
   absl::StatusOr<int64_t> Offset(const TopicPartition& partition, OffsetAt at);
   // Partitions of a topic. NoTopic.
   absl::StatusOr<int32_t> PartitionCount(const std::string& topic);

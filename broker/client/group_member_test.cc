@@ -56,6 +56,19 @@ TEST_F(GroupMemberTest, JoinsThoughTheOldControllerIsSilent) {
   EXPECT_TRUE(WaitFor(member, State::kJoined));
 }
 
+// A join would wait for the whole rebalance timeout.
+TEST_F(GroupMemberTest, SendsNoJoinToAFrozenBroker) {
+  brokers_.SetFaultHook(
+      [over = over_.get_future().share()](Method, BrokerId broker) {
+        if (broker == 1) over.wait();
+        return FakeCluster::Fault();
+      });
+  brokers_.SetController(2);
+  GroupMember member(cluster_, {.group = "g", .topics = {"t"}}, [] {});
+  EXPECT_TRUE(WaitFor(member, State::kJoined));
+  EXPECT_EQ(brokers_.Calls(Method::kJoin), 1);
+}
+
 TEST_F(GroupMemberTest, HearsThatItIsLostThoughTheOldControllerIsSilent) {
   Silence(Method::kHeartbeat);
   GroupMember member(

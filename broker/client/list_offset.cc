@@ -31,6 +31,35 @@ v1::OffsetAt AtToWire(OffsetAt at) {
   return v1::OFFSET_TIMESTAMP;
 }
 
+BrokerCall OffsetCall(const Cluster& cluster, const TopicPartition& partition,
+                      uint64_t topic_id, OffsetAt at, int64_t timestamp_ms,
+                      int64_t& offset) {
+  return [=, &cluster, &offset](const std::shared_ptr<grpc::Channel>& channel,
+                                grpc::ClientContext& context) {
+    v1::ListOffsetsRequest request;
+    v1::ListOffsetsResponse response;
+    cluster.FillHeader(*request.mutable_header());
+    v1::ListOffsetsPartition& wanted = *request.add_partitions();
+    wanted.set_topic(partition.topic);
+    wanted.set_partition(partition.partition);
+    wanted.set_at(AtToWire(at));
+    wanted.set_timestamp_ms(timestamp_ms);
+    wanted.set_topic_id(topic_id);
+    grpc::Status called =
+        v1::Broker::NewStub(channel)->ListOffsets(&context, request, &response);
+    if (!called.ok()) return called;
+    if (response.results_size() != 1) {
+      return ToGrpc(
+          BrokerError(ErrorKind::kBadRequest,
+                      "expected exactly one offset in the broker's reply"));
+    }
+    const v1::ListOffsetsResult& result = response.results(0);
+    if (result.has_error()) return ToGrpc(FromWire(result.error()));
+    offset = result.offset();
+    return called;
+  };
+}
+
 }  // namespace
 
 absl::StatusOr<int64_t> ListOffset(Cluster& cluster,
@@ -40,30 +69,23 @@ absl::StatusOr<int64_t> ListOffset(Cluster& cluster,
   int64_t offset = 0;
   const absl::Status status = cluster.CallLeader(
       partition.topic, partition.partition, deadline_ms,
-      [&](const std::shared_ptr<grpc::Channel>& channel,
-          grpc::ClientContext& context) {
-        v1::ListOffsetsRequest request;
-        v1::ListOffsetsResponse response;
-        cluster.FillHeader(*request.mutable_header());
-        v1::ListOffsetsPartition& wanted = *request.add_partitions();
-        wanted.set_topic(partition.topic);
-        wanted.set_partition(partition.partition);
-        wanted.set_at(AtToWire(at));
-        wanted.set_timestamp_ms(timestamp_ms);
-        wanted.set_topic_id(topic_id);
-        grpc::Status called = v1::Broker::NewStub(channel)->ListOffsets(
-            &context, request, &response);
-        if (!called.ok()) return called;
-        if (response.results_size() != 1) {
-          return ToGrpc(
-              BrokerError(ErrorKind::kBadRequest,
-                          "expected exactly one offset in the broker's reply"));
-        }
-        const v1::ListOffsetsResult& result = response.results(0);
-        if (result.has_error()) return ToGrpc(FromWire(result.error()));
-        offset = result.offset();
-        return called;
-      });
+      OffsetCall(cluster, partition, topic_id, at, timestamp_ms, offset));
+  if (!status.ok()) return status;
+  return offset;
+}
+
+absl::StatusOr<int64_t> ListConfirmedOffset(Cluster& cluster,
+                                            const TopicPartition& partition,
+                                            uint64_t topic_id, OffsetAt at,
+                                            int64_t timestamp_ms,
+                                            int64_t deadline_ms) {
+  if (at == OffsetAt::kEarliest) {
+    return ListOffset(cluster, partition, topic_id, at, 0, deadline_ms);
+  }
+  int64_t offset = 0;
+  const absl::Status status = cluster.CallConfirmedLeader(
+      partition, deadline_ms,
+      OffsetCall(cluster, partition, topic_id, at, timestamp_ms, offset));
   if (!status.ok()) return status;
   return offset;
 }

@@ -21,6 +21,14 @@ absl::StatusOr<int64_t> ListOffset(Cluster& cluster,
                                    uint64_t topic_id, OffsetAt at,
                                    int64_t timestamp_ms, int64_t deadline_ms);
 
+// The same, but an offset other than the earliest comes only from a leader that
+// has not been replaced. See Cluster::CallConfirmedLeader().
+absl::StatusOr<int64_t> ListConfirmedOffset(Cluster& cluster,
+                                            const TopicPartition& partition,
+                                            uint64_t topic_id, OffsetAt at,
+                                            int64_t timestamp_ms,
+                                            int64_t deadline_ms);
+
 }  // namespace quorate::broker
 
 #endif  // QUORATE_BROKER_CLIENT_LIST_OFFSET_H_

@@ -80,7 +80,8 @@ class Producer {
   // ends. If the queue then takes a second or more to refuse some, it is not
   // tried again, and the others have failed as well. DeadlineExceeded:
   // something was given up.
-  // Send() is refused from now on. Not to be called by a callback.
+  // Send() is refused from now on. Not to be called by a callback. Another
+  // thread may call it again, to shorten the wait.
   absl::Status Close(int64_t timeout_ms);
 
   ProducerStats stats() const;

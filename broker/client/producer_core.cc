@@ -150,7 +150,8 @@ bool ProducerCore::IsOpenFor(const Batch& batch, const Pending& pending) const {
 }
 
 int32_t ProducerCore::Choose(Topic& topic, const TopicState& state,
-                             const Pending& pending) {
+                             const Pending& pending, size_t size,
+                             size_t batch_bytes) {
   if (pending.record.key.has_value()) {
     return PartitionOfKey(*pending.record.key,
                           static_cast<int32_t>(state.partitions.size()));
@@ -159,7 +160,8 @@ int32_t ProducerCore::Choose(Topic& topic, const TopicState& state,
   if (topic.sticky >= 0) {
     const auto it = topic.partitions.find(topic.sticky);
     if (it == topic.partitions.end() || it->second.batches.empty() ||
-        !IsOpenFor(it->second.batches.back(), pending)) {
+        !IsOpenFor(it->second.batches.back(), pending) ||
+        it->second.batches.back().bytes + size > batch_bytes) {
       topic.sticky = -1;
     }
   }
@@ -206,11 +208,11 @@ void ProducerCore::Place(const std::string& name, Topic& topic, Pending pending,
         now_ms, wall_ms);
     return;
   }
+  const size_t wanted = std::min(limits_.batch_bytes, limit);
   const int32_t number = pending.partition.has_value()
                              ? *pending.partition
-                             : Choose(topic, state, pending);
+                             : Choose(topic, state, pending, size, wanted);
   Partition& partition = topic.partitions[number];
-  const size_t wanted = std::min(limits_.batch_bytes, limit);
   if (!partition.batches.empty()) {
     Batch& last = partition.batches.back();
     if (!IsOpenFor(last, pending) || last.bytes + size > wanted) {

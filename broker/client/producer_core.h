@@ -223,7 +223,8 @@ class ProducerCore {
              int64_t now_ms, int64_t wall_ms);
   void PlaceWaiting(int64_t now_ms, int64_t wall_ms);
   bool IsOpenFor(const Batch& batch, const Pending& pending) const;
-  int32_t Choose(Topic& topic, const TopicState& state, const Pending& pending);
+  int32_t Choose(Topic& topic, const TopicState& state, const Pending& pending,
+                 size_t size, size_t batch_bytes);
   int64_t DeadlineOf(const Batch& batch) const;
   void Wake(int64_t at_ms);
 

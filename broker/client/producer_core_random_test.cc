@@ -477,6 +477,31 @@ TEST_F(ProducerCoreTest, APartitionThatFailsDoesNotKeepWhatHasNoKey) {
   EXPECT_GE(acknowledged_, 5);
 }
 
+TEST_F(ProducerCoreTest, BatchesThatOverflowRotate) {
+  Begin(3);
+  core_.OnProducerId(1, 0, 0);
+  // Two of these fit into a batch.
+  for (int i = 0; i < 6; ++i) {
+    Message message = {.topic = "t",
+                       .record = {.value = std::string(100'000, 'v')}};
+    ASSERT_TRUE(core_.Send(std::move(message), 0, 0).ok());
+  }
+  const ProducerOutput output = core_.TakeOutput(0, 0);
+  ASSERT_EQ(output.calls.size(), 1u);
+  EXPECT_EQ(output.calls[0].batches.size(), 3u) << "one for each partition";
+}
+
+TEST_F(ProducerCoreTest, ALeaderThatTimesOutMayHaveBeenReplaced) {
+  Begin(1);
+  core_.OnProducerId(1, 0, 0);
+  ASSERT_TRUE(core_.Send({.topic = "t"}, 0, 0).ok());
+  const ProducerOutput output = core_.TakeOutput(0, 0);
+  ASSERT_EQ(output.calls.size(), 1u);
+  core_.OnProduced(output.calls[0].id,
+                   BrokerError(ErrorKind::kRequestTimedOut, ""), {}, 100, 100);
+  EXPECT_TRUE(core_.TakeOutput(100, 100).refresh_metadata);
+}
+
 // Whoever waits for the answer would wait until something else happens.
 TEST_F(ProducerCoreTest, WhatIsRefusedIsToldAtOnce) {
   Begin(1);

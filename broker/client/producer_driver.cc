@@ -152,7 +152,8 @@ absl::Status ProducerDriver::Close(int64_t timeout_ms) {
       work_.notify_one();
       ended_.wait(lock, [this] { return callbacks_.empty(); });
     }
-    stopping_ = true;
+    // Another thread may have closed it meanwhile, with less time.
+    if (std::exchange(stopping_, true)) return status;
     for (auto& [id, call] : calls_) call->context.TryCancel();
   }
   // Of this producer's own; nobody else uses it.

@@ -40,7 +40,7 @@ constexpr auto kRows = std::to_array<Row>({
     {ErrorKind::kNotEnoughReplicas, "NotEnoughReplicas",
      absl::StatusCode::kUnavailable, Retry::kLater},
     {ErrorKind::kRequestTimedOut, "RequestTimedOut",
-     absl::StatusCode::kDeadlineExceeded, Retry::kLater},
+     absl::StatusCode::kDeadlineExceeded, Retry::kAfterMetadata},
     {ErrorKind::kOverloaded, "Overloaded", absl::StatusCode::kResourceExhausted,
      Retry::kLater},
     {ErrorKind::kDiskFull, "DiskFull", absl::StatusCode::kResourceExhausted,

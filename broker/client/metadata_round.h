@@ -1,0 +1,55 @@
+// MetadataRound: the answers of the brokers to one request for metadata, and
+// what they prove. A broker that is cut off keeps serving an old image, and may
+// not know it.
+//
+// `newest` is always the newest image that the client has seen. Pure, and not
+// thread-safe.
+
+#ifndef QUORATE_BROKER_CLIENT_METADATA_ROUND_H_
+#define QUORATE_BROKER_CLIENT_METADATA_ROUND_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/client/cluster.h"
+#include "broker/client/topic_partition.h"
+#include "broker/image/cluster_image.h"
+
+namespace quorate::broker {
+
+class MetadataRound {
+ public:
+  // With `partition`, the question is whether its leader has been replaced.
+  explicit MetadataRound(std::optional<TopicPartition> partition)
+      : partition_(std::move(partition)) {}
+
+  void Add(MetadataAnswer answer);
+  void AddFailure(const absl::Status& status);
+
+  // Whether further answers could add nothing.
+  bool IsComplete(const ClusterImage& newest) const;
+  // Whether the client could go on without the brokers that are still silent.
+  bool IsUsable(const ClusterImage& newest) const;
+
+  // Returns the best answer, with `newest` as its image. Without any answer it
+  // fails as Cluster::Refresh() does, and `newest` may be null.
+  absl::StatusOr<MetadataAnswer> Result(const ClusterImage* newest) const;
+
+ private:
+  bool ControllerConfirms(const ClusterImage& newest) const;
+  bool ReplicasConfirm(const ClusterImage& newest) const;
+  absl::Status Failure() const;
+
+  const std::optional<TopicPartition> partition_;
+  std::map<BrokerId, MetadataAnswer> answers_;
+  absl::Status refusal_;  // of a broker that answered with an error
+  std::string silences_;  // the messages of the other failures
+};
+
+}  // namespace quorate::broker
+
+#endif  // QUORATE_BROKER_CLIENT_METADATA_ROUND_H_
