@@ -181,6 +181,16 @@ TEST(ReplayTest, WhatFailsAgainWaitsOn) {
   EXPECT_EQ(Replay(*spool, *producer, {.to_topic = "elsewhere"})->done, 3);
 }
 
+TEST(ReplayTest, EndsAfterOnePageIfNoBrokerAnswers) {
+  FakeCluster cluster(1);
+  const auto spool = NewSpool();
+  Fill(cluster, spool, 3);
+  cluster.Kill(1);
+  const auto result = Replay(*spool, *NewProducer(cluster), {.page = 1});
+  EXPECT_EQ(result->failed, 1);
+  EXPECT_EQ(spool->Stats()->waiting, 3);
+}
+
 TEST(ReplayTest, ManyLettersThatAreRefusedHoldUpNoOthers) {
   FakeCluster cluster(1);
   cluster.AddTopic("t", 1);

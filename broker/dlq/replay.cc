@@ -14,6 +14,7 @@
 #include "broker/client/producer.h"
 #include "broker/dlq/resend.h"
 #include "broker/dlq/spool.h"
+#include "broker/error/broker_error.h"
 #include "coord/client/error.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
@@ -34,6 +35,12 @@ absl::Status NotLocked(const SpoolDlq& spool, const absl::Status& why) {
                                         " is running; nothing was sent by this "
                                         "one"),
                            info);
+}
+
+// Whether no broker has answered, so that further pages would fail too.
+bool IsUnanswered(const Delivery& delivery) {
+  return Is(delivery.cause, ErrorKind::kNotReady) ||
+         (!client::ErrorInfoOf(delivery.cause) && IsWorthRetry(delivery.cause));
 }
 
 }  // namespace
@@ -81,6 +88,7 @@ absl::StatusOr<ReplayResult> Replay(SpoolDlq& spool, Producer& producer,
     result.done += static_cast<int64_t>(done.size());
     result.failed += static_cast<int64_t>(failed.size());
     if (options.on_progress) options.on_progress(result.done, result.failed);
+    if (std::ranges::all_of(deliveries, IsUnanswered)) break;
     filter.after_id = letters->back().id;
     filter.limit -= static_cast<int64_t>(letters->size());
   }

@@ -4,6 +4,7 @@
 // it, or kills it, loses nothing: what was sent and not marked is sent again
 // the next time, under the same message id, by which those who process the
 // topic know it (broker/processor). Letters that fail again go on waiting.
+// It ends early if no broker answers.
 
 #ifndef QUORATE_BROKER_DLQ_REPLAY_H_
 #define QUORATE_BROKER_DLQ_REPLAY_H_

@@ -245,13 +245,16 @@ absl::Status SpoolDlq::Put(const std::vector<DeadLetter>& letters) {
     }
   }
   const std::lock_guard<std::mutex> lock(mutex_);
-  return db_->Transaction([&]() -> absl::Status {
+  const absl::Status put = db_->Transaction([&]() -> absl::Status {
     for (const DeadLetter& letter : letters) {
       const absl::Status status = PutOne(letter);
       if (!status.ok()) return status;
     }
     return MakeRoom();
   });
+  // A spool that is moved or copied leaves its write-ahead log behind.
+  if (put.ok()) db_->Execute("PRAGMA wal_checkpoint(PASSIVE)").IgnoreError();
+  return put;
 }
 
 absl::StatusOr<std::vector<SpooledLetter>> SpoolDlq::List(

@@ -328,5 +328,22 @@ TEST(HeadersCodecTest, RefusesOtherBytes) {
   EXPECT_TRUE(absl::IsDataLoss(DecodeHeaders(bytes).status()));
 }
 
+TEST_F(SpoolTest, ARemovedSpoolTakesNoLetter) {
+  const auto spool = Open();
+  std::filesystem::remove(path_);
+  EXPECT_TRUE(client::IsError(spool->Put({Letter("a")}), "LocalFile"));
+}
+
+TEST_F(SpoolTest, AMovedSpoolHasItsLetters) {
+  const auto spool = Open();
+  ASSERT_TRUE(spool->Put({Letter("a")}).ok());
+  const std::string moved = path_ + ".moved";
+  std::filesystem::rename(path_, moved);
+  EXPECT_FALSE(spool->Put({Letter("b")}).ok());
+  const auto found = SpoolDlq::Open(moved, {.create = false});
+  ASSERT_TRUE(found.ok()) << found.status();
+  EXPECT_EQ((*found)->Stats()->waiting, 1);
+}
+
 }  // namespace
 }  // namespace quorate::broker

@@ -239,7 +239,19 @@ absl::StatusOr<Sqlite::Statement> Sqlite::Prepare(absl::string_view statement) {
   return Statement(this, prepared);
 }
 
+// In WAL mode, SQLite goes on writing to a file that nobody can find.
+absl::Status Sqlite::CheckNotMoved() const {
+  int has_moved = 0;
+  sqlite3_file_control(handle_, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
+  if (has_moved == 0) return absl::OkStatus();
+  return Error(absl::StatusCode::kInternal, "LocalFile",
+               absl::StrCat(path_,
+                            " was removed or moved while it was in use; put it "
+                            "back, or restart this program"));
+}
+
 absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
+  RETURN_IF_ERROR(CheckNotMoved());
   absl::Status status = Execute("BEGIN IMMEDIATE");
   if (!status.ok()) return status;
   // Where an error has ended it, each statement would be one of its own.
@@ -251,8 +263,9 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
     // Some errors have ended it already; then there is nothing to take back.
     static_cast<void>(
         sqlite3_exec(handle_, "ROLLBACK", nullptr, nullptr, nullptr));
+    return status;
   }
-  return status;
+  return CheckNotMoved();
 }
 
 bool Sqlite::IsInTransaction() const {

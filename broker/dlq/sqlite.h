@@ -77,6 +77,7 @@ class Sqlite {
   // Runs `body` in one transaction that may write: all of it is durable when
   // this is OK, and nothing of it otherwise. Some errors of a statement, such
   // as a full disk, end it: whatever `body` still writes then fails, too.
+  // It also fails if the file has been removed or moved.
   absl::Status Transaction(const std::function<absl::Status()>& body);
   bool IsInTransaction() const;
   // Rows that the last statement has changed.
@@ -91,6 +92,7 @@ class Sqlite {
   // Whether the schema has yet to be created. Only reads.
   absl::StatusOr<bool> CheckSchema(const Schema& schema, bool create);
   absl::Status UseWal();
+  absl::Status CheckNotMoved() const;
   absl::Status ErrorOf(int code) const;
 
   const std::string path_;

@@ -32,6 +32,8 @@ class TopicDlq final : public DeadLetterQueue {
   absl::Status Put(const std::vector<DeadLetter>& letters) override;
   std::vector<absl::Status> PutEach(
       const std::vector<DeadLetter>& letters) override;
+  // Makes all calls fail, also those that wait.
+  void Close() { producer_->Close(0).IgnoreError(); }
 
  private:
   TopicDlq(std::unique_ptr<Producer> producer, std::string topic);
