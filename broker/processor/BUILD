@@ -7,6 +7,7 @@ folder_library(
         "//broker/client",
         "//broker/dlq",
         "//broker/record",
+        "//coord/base",
         "//coord/client",
     ],
 )

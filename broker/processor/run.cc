@@ -17,6 +17,7 @@
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
 #include "broker/processor/processor.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 
 namespace quorate::broker {
@@ -85,6 +86,9 @@ class Runner {
         consumer_->Poll(kPollMs);
     if (!assigned_.ok()) return assigned_;
     if (!records.ok()) return records.status();
+    if (options_.after_poll) {
+      RETURN_IF_ERROR(options_.after_poll(*consumer_, !records->empty()));
+    }
     if (records->empty()) return absl::OkStatus();
     // Records of one topic at a time; those of a partition stay in order.
     std::map<std::string, std::vector<ConsumedRecord>> by_topic;

@@ -21,6 +21,9 @@ struct RunOptions {
   std::function<bool()> should_stop = {};
   // Between two attempts of a handler that fails.
   int64_t retry_ms = 200;
+  // Called after each poll, with whether it returned records. An error ends the
+  // run. May be empty.
+  std::function<absl::Status(const Consumer&, bool)> after_poll = {};
 };
 
 // OK: it was told to stop. Otherwise an error that does not go by itself, of

@@ -26,6 +26,26 @@ expect 5 "cannot open" produce t --file "${SCRATCH}/none" --brokers localhost:1
 expect 2 "--batch-bytes" produce t --batch-bytes 0 --brokers localhost:1
 expect 2 "--from" consume t --from middle --brokers localhost:1
 
+# Lines become dead letters if no broker can be found, and soon after a signal.
+seq 3 > "${SCRATCH}/three"
+expect 1 "3 messages are dead letters" produce t --file "${SCRATCH}/three" \
+  --dlq "${SCRATCH}/lost.spool" --endpoints localhost:1 --delivery-timeout 1s
+# stop_soon READY ARGUMENT...: signals the command once the file READY exists.
+stop_soon() {
+  "${QUORATE}" "${@:2}" --brokers localhost:1 --delivery-timeout 10m \
+    > "${SCRATCH}/stopped" 2>&1 &
+  started_pids+=($!)
+  until [[ -e "$1" ]]; do sleep 0.1; done
+  sleep 1
+  kill -TERM "${started_pids[-1]}"
+  await_exit "${started_pids[-1]}"
+  equal 1 "${exit_code}" "exit code of $2 after a signal"
+}
+stop_soon "${SCRATCH}/stop.spool" produce t --file "${SCRATCH}/three" \
+  --dlq "${SCRATCH}/stop.spool"
+stop_soon "${SCRATCH}/lost.spool-replay" dlq replay --spool "${SCRATCH}/lost.spool"
+await_text "${SCRATCH}/stopped" "Interrupted: 3 dead letters are still waiting"
+
 cluster_up "${SCRATCH}/cluster" --members 1 --brokers 3 > /dev/null
 export QUORATE_DIR="${SCRATCH}/cluster"
 expect 0 "" topic create t --partitions 3
@@ -131,15 +151,19 @@ expect 0 "" topic create short --retention-bytes 1 --segment-bytes 65536
 head -n 10 "${SCRATCH}/input" > "${SCRATCH}/ten"
 expect 0 "" produce short --file "${SCRATCH}/ten"
 expect 0 "" consume short --group away --max 3
+expect 0 "processed 10" process short --group slow --db "${SCRATCH}/slow.db" \
+  --until-end
 for ((tries = 0; tries < 600; ++tries)); do
   quorate produce short --file "${SCRATCH}/input" > /dev/null
   start=$(quorate group describe away --json |
     sed -n 's/.*"start":\([0-9]*\).*/\1/p')
-  if ((${start:-0} > 3)); then break; fi
+  if ((${start:-0} > 10)); then break; fi
 done
 expect 0 "short/0 has no offset 3 any more" consume short --group away \
   --until-end
 equal 0 "$(lag away)" "lag of who was away"
+expect 0 "short/0 has no offset 10 any more" process short --group slow \
+  --db "${SCRATCH}/slow.db" --until-end
 
 # What cannot be delivered waits, and is sent again.
 expect 1 "neither acknowledged nor" produce later --file "${SCRATCH}/input" \

@@ -70,7 +70,7 @@ constexpr KindFacts kKinds[] = {
     {"Overloaded", ExitCode::kAnswered,
      "retry later; if quorate status shows a full disk, free some space"},
     {"DiskFull", ExitCode::kAnswered,
-     "free space on the members' disks; the members then recover "
+     "free space on the disk that is full; members and brokers then recover "
      "automatically"},
     {"NoNode", ExitCode::kAnswered, "quorate ls lists the existing znodes"},
     {"NodeExists", ExitCode::kAnswered,

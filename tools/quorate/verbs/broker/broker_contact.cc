@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
-#include <ostream>
 #include <string>
 #include <utility>
 #include <variant>
@@ -25,7 +24,6 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
-#include "coord/runtime/json.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -40,40 +38,16 @@ namespace {
 // brokerd), and only then is there another.
 constexpr absl::Duration kControllerPatience = absl::Seconds(30);
 
-absl::StatusOr<broker::MetadataView> AskForNewest(broker::Admin& admin) {
-  absl::StatusOr<broker::MetadataView> view = admin.Metadata();
-  if (!view.ok()) return view;
-  const broker::BrokerId controller = view->image.controller.broker_id;
-  const auto found = view->image.brokers.find(controller);
-  if (controller == view->broker_id || found == view->image.brokers.end()) {
-    return view;
-  }
-  absl::StatusOr<broker::MetadataView> newer =
-      admin.MetadataOf(found->second.address);
-  return newer.ok() ? newer : view;
-}
+// For each request of a search for brokers that is repeated if it fails.
+constexpr absl::Duration kSearchTimeout = absl::Seconds(2);
 
-// Brokers that have lost the ensemble go on telling what they knew.
-void SayOld(const Console& console) {
-  constexpr char kOld[] =
-      "the broker that answered has lost its connection to the ensemble, so "
-      "its metadata may be stale";
-  if (console.json) {
-    console.err << Dump({{"warning", kOld}}) << std::endl;
-  } else {
-    console.Remark(absl::StrCat("warning: ", kOld, "; check quorate status"));
-  }
-}
-
+// It uses a context of its own, and so may run on any thread.
 absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
-    const Context& context) {
+    const Context& context, absl::Duration timeout) {
   constexpr auto kLocal = client::Consistency::kLocal;
-  const Progress progress(context.console(), "asking the ensemble for brokers");
-  // This also records that the command depends on these members.
-  RETURN_IF_ERROR(context.Endpoints().status());
   Context ensemble(context.console(), /*shell=*/false);
   ensemble.options() = context.options();
-  ASSIGN_OR_RETURN(const auto admin, ensemble.NewAdmin(context.timeout()));
+  ASSIGN_OR_RETURN(const auto admin, ensemble.NewAdmin(timeout));
   ASSIGN_OR_RETURN(
       const client::ReadResult ids,
       admin->Read(client::GetChildren{broker::kBrokersPath}, kLocal));
@@ -88,6 +62,21 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
     if (found.ok()) addresses.push_back(found->address);
   }
   return addresses;
+}
+
+absl::StatusOr<broker::ClientOptions> ClientOptionsFor(
+    const Context& context, std::vector<std::string> endpoints) {
+  broker::ClientOptions options;
+  options.bootstrap = std::move(endpoints);
+  options.client_id = "quorate";
+  options.tls = context.options().Tls();
+  options.call_timeout_ms =
+      std::min(options.call_timeout_ms, context.timeout_ms());
+  if (!context.options().pin_file.empty()) {
+    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
+    options.ensemble_id = std::move(pin.ensemble_id);
+  }
+  return options;
 }
 
 }  // namespace
@@ -116,7 +105,13 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists) {
   auto brokers = context.options().Brokers(lists);
   if (!brokers.ok() || !brokers->empty()) return brokers;
-  brokers = RegisteredBrokers(context);
+  // This also records that the command depends on these members.
+  brokers = context.Endpoints();
+  if (brokers.ok()) {
+    brokers = WithProgress(
+        context.console(), "asking the ensemble for brokers",
+        [&] { return RegisteredBrokers(context, context.timeout()); });
+  }
   if (brokers.ok() && !brokers->empty()) return brokers;
   const bool has_none = brokers.ok() || KindOf(brokers.status()) == "NoNode";
   if (!has_none && !context.options().UsesDefault()) return brokers;
@@ -133,16 +128,32 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists) {
   ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
                    BrokerEndpoints(context, lists));
-  broker::ClientOptions options;
-  options.bootstrap = std::move(endpoints);
-  options.client_id = "quorate";
-  options.tls = context.options().Tls();
-  options.call_timeout_ms =
-      std::min(options.call_timeout_ms, context.timeout_ms());
-  if (!context.options().pin_file.empty()) {
-    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
-    options.ensemble_id = std::move(pin.ensemble_id);
+  return ClientOptionsFor(context, std::move(endpoints));
+}
+
+absl::StatusOr<broker::ClientOptions> SearchingClientOptions(
+    const Context& context) {
+  ASSIGN_OR_RETURN(std::vector<std::string> given,
+                   context.options().Brokers(context.options().brokers));
+  if (!given.empty()) return ClientOptionsFor(context, std::move(given));
+  RETURN_IF_ERROR(context.Endpoints().status());
+  const auto found = RegisteredBrokers(context, kSearchTimeout);
+  if (found.ok() && !found->empty()) return ClientOptionsFor(context, *found);
+  const bool has_none = found.ok() || KindOf(found.status()) == "NoNode";
+  if (!has_none && ExitCodeOf(found.status()) != ExitCode::kUnreachable) {
+    return found.status();
   }
+  context.console().Warn(absl::StrCat(
+      has_none ? "no broker is registered with the ensemble"
+               : absl::StrCat("the ensemble named no broker (",
+                              found.status().message(), ")"),
+      "; the search goes on, and messages that time out become dead letters"));
+  ASSIGN_OR_RETURN(broker::ClientOptions options,
+                   ClientOptionsFor(context, {}));
+  options.find_brokers = [&context] {
+    return RegisteredBrokers(context, kSearchTimeout)
+        .value_or(std::vector<std::string>());
+  };
   return options;
 }
 
@@ -179,10 +190,20 @@ absl::StatusOr<broker::MetadataView> NewestView(Context& context) {
   ASSIGN_OR_RETURN(
       const auto admin,
       broker::Admin::Create(std::move(options), context.timeout_ms()));
-  absl::StatusOr<broker::MetadataView> view =
-      WithProgress(context.console(), "waiting for a broker",
-                   [&] { return AskForNewest(*admin); });
-  if (view.ok() && view->lost_ensemble) SayOld(context.console());
+  return WithProgress(context.console(), "waiting for a broker",
+                      [&] { return NewestView(context.console(), *admin); });
+}
+
+absl::StatusOr<broker::MetadataView> NewestView(const Console& console,
+                                                broker::Admin& admin) {
+  absl::StatusOr<broker::MetadataView> view = admin.Metadata();
+  if (!view.ok() || view->is_confirmed) return view;
+  console.Warn(
+      view->lost_ensemble
+          ? "the broker that answered has lost its connection to the "
+            "ensemble, so its metadata may be stale; check quorate status"
+          : "the controller has not answered, so the metadata may be "
+            "stale; check quorate controller show");
   return view;
 }
 
@@ -211,11 +232,9 @@ absl::StatusOr<std::vector<broker::TopicPartition>> SelectPartitions(
   return partitions;
 }
 
-absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
-    const Context& context, absl::Duration delivery_timeout) {
-  broker::ProducerOptions producer;
-  ASSIGN_OR_RETURN(producer.client,
-                   BrokerClientOptions(context, context.options().brokers));
+broker::ProducerOptions NewProducerOptions(broker::ClientOptions client,
+                                           absl::Duration delivery_timeout) {
+  broker::ProducerOptions producer = {.client = std::move(client)};
   auto& limits = producer.limits;
   limits.delivery_timeout_ms = absl::ToInt64Milliseconds(delivery_timeout);
   limits.request_timeout_ms =

@@ -15,6 +15,7 @@
 #include "broker/client/client_options.h"
 #include "broker/client/producer.h"
 #include "coord/runtime/command_line.h"
+#include "tools/common/console.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {
@@ -38,6 +39,12 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists);
 
+// The same for --brokers. But if the ensemble is unreachable or names no
+// broker, it only warns, and the client keeps asking. `context` must outlive
+// the client.
+absl::StatusOr<broker::ClientOptions> SearchingClientOptions(
+    const Context& context);
+
 // A queue of dead letters that is a topic: "TOPIC@HOST:PORT,...", or "TOPIC" of
 // the cluster that the other verbs ask.
 struct LetterQueue {
@@ -52,10 +59,10 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
 absl::StatusOr<std::unique_ptr<broker::Admin>> BrokerAdmin(
     const Context& context);
 
-// What the controller says, whom some broker names; if that one does not
-// answer, what that broker says. Warns if whoever has said it has lost the
-// ensemble.
+// The newest metadata that any broker has. Warns if it may be stale.
 absl::StatusOr<broker::MetadataView> NewestView(Context& context);
+absl::StatusOr<broker::MetadataView> NewestView(const Console& console,
+                                                broker::Admin& admin);
 
 // Returns a NoTopic error if `view` has no such topic.
 absl::StatusOr<broker::TopicState> FindTopic(const broker::MetadataView& view,
@@ -72,8 +79,8 @@ absl::StatusOr<std::vector<broker::BrokerId>> ParseBrokerIds(
     const std::string& flag, const std::string& text);
 
 // Options for a producer that tries each message for `delivery_timeout`.
-absl::StatusOr<broker::ProducerOptions> NewProducerOptions(
-    const Context& context, absl::Duration delivery_timeout);
+broker::ProducerOptions NewProducerOptions(broker::ClientOptions client,
+                                           absl::Duration delivery_timeout);
 
 // An error of who leads a partition. The ensemble calls some of its own the
 // same, but it is the brokers that must be looked at.

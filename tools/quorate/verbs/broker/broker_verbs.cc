@@ -125,6 +125,7 @@ void PrintViews(const Console& console, const Views& views) {
   Table table({"ASKED", "BROKER", "CONTROLLER", "EPOCH", "IMAGE", "ENSEMBLE"});
   std::set<std::string> opinions;
   bool unsafe = false;
+  bool is_current = false;
   for (const auto& [address, view] : views) {
     Json json = {{"asked", address}, {"answers", view.ok()}};
     if (!view.ok()) {
@@ -137,6 +138,8 @@ void PrintViews(const Console& console, const Views& views) {
     opinions.insert(absl::StrCat(token.broker_id, " ", token.controller_epoch,
                                  " ", ensemble));
     unsafe = unsafe || view->unsafe;
+    is_current = is_current ||
+                 (token.broker_id == view->broker_id && !view->lost_ensemble);
     json["broker"] = view->broker_id;
     json["controller"] = token.broker_id;
     json["controller_epoch"] = token.controller_epoch;
@@ -152,6 +155,11 @@ void PrintViews(const Console& console, const Views& views) {
     if (token.broker_id == view->broker_id) table.PaintLast(Colour::kGreen);
   }
   table.Print(console);
+  if (!is_current) {
+    console.Warn(
+        "no controller with a connection to the ensemble has answered, so "
+        "these answers may be stale; check quorate status");
+  }
   if (console.json) return;
   if (opinions.size() > 1) {
     console.out << "\n"

@@ -19,7 +19,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
@@ -40,6 +39,7 @@
 #include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/broker/line_format.h"
 #include "tools/quorate/verbs/broker/pipe_drain.h"
+#include "tools/quorate/verbs/broker/reading.h"
 #include "tools/quorate/verbs/broker/record_json.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -79,20 +79,6 @@ void Print(const Console& console, const ConsumeOptions& options,
   console.out << Dump(json) << "\n";
 }
 
-void SayReset(const Console& console, const broker::PositionReset& reset) {
-  if (console.json) {
-    const Json json = {{"partition", reset.partition.partition},
-                       {"missing", reset.missing},
-                       {"next", reset.next}};
-    console.err << Dump({{"reset", json}}) << std::endl;
-    return;
-  }
-  console.Remark(absl::StrCat(
-      ToString(reset.partition), " has no offset ", reset.missing,
-      reset.missing < reset.next ? " any more: retention deleted it" : "",
-      "; resuming at ", reset.next));
-}
-
 // The partitions of the topic that are wanted, and where each ends now.
 absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
     Context& context, const broker::ClientOptions& client,
@@ -102,7 +88,8 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
       broker::Admin::Create(
           client, absl::ToInt64Milliseconds(context.timeout(kPatience))));
   Progress progress(context.console(), "waiting for a broker");
-  ASSIGN_OR_RETURN(const broker::MetadataView view, admin->Metadata());
+  ASSIGN_OR_RETURN(const broker::MetadataView view,
+                   NewestView(context.console(), *admin));
   ASSIGN_OR_RETURN(const auto topic, FindTopic(view, options.topic));
   ASSIGN_OR_RETURN(const auto partitions,
                    SelectPartitions(options.topic, topic, options.partition));
@@ -121,51 +108,6 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
   }
   return ends;
 }
-
-// Says what is waited for, and ends it when that has taken too long.
-class Patience {
- public:
-  Patience(const Context& context, const ConsumeOptions& options)
-      : limit_(context.timeout(kPatience)), options_(options) {}
-
-  // After each poll. An error: nothing has come for the whole of --timeout, as
-  // something is in the way.
-  absl::Status Look(const Console& console, const broker::Consumer& consumer,
-                    bool has_come) {
-    const absl::Status obstacle =
-        has_come ? absl::OkStatus() : consumer.Obstacle();
-    if (obstacle.ok()) {
-      progress_ = nullptr;
-      return obstacle;
-    }
-    // Only a member may have no partitions.
-    const bool is_outside = consumer.Assignment().empty();
-    if (progress_ == nullptr) {
-      since_ = absl::Now();
-      progress_ = std::make_unique<Progress>(console, "");
-    }
-    progress_->Update(
-        is_outside
-            ? absl::StrCat("waiting for group ", options_.group)
-            : absl::StrCat("waiting for the leaders of ", options_.topic));
-    if (absl::Now() - since_ < limit_) return absl::OkStatus();
-    if (!is_outside) return PartitionError(obstacle, options_.topic);
-    if (KindOf(obstacle) == "Overloaded") {
-      return WithHint(obstacle,
-                      "quorate group list shows the groups, and quorate group "
-                      "delete removes one");
-    }
-    return WithHint(obstacle,
-                    "a group needs the controller, which needs the ensemble: "
-                    "check quorate controller show and quorate status");
-  }
-
- private:
-  const absl::Duration limit_;
-  const ConsumeOptions& options_;
-  absl::Time since_;
-  std::unique_ptr<Progress> progress_;  // nullptr: nothing is in the way
-};
 
 bool IsAtEnd(const broker::Consumer& consumer,
              const std::map<TopicPartition, int64_t>& ends) {
@@ -198,13 +140,14 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
                      const std::map<TopicPartition, int64_t>& ends,
                      const Interrupt& interrupt) {
   const Console& console = context.console();
-  Patience patience(context, options);
+  ObstacleWatch watch(console, context.timeout(kPatience), options.topic,
+                      options.group);
   int64_t count = 0;
   while (!interrupt.HasCome() && count < options.max) {
     ASSIGN_OR_RETURN(const std::vector<broker::ConsumedRecord> records,
                      consumer.Poll(kPollMs));
     if (!IsStillRead(console.out)) break;
-    RETURN_IF_ERROR(patience.Look(console, consumer, !records.empty()));
+    RETURN_IF_ERROR(watch.Check(consumer, !records.empty()));
     for (size_t i = 0; i < records.size(); ++i) {
       const broker::ConsumedRecord& record = records[i];
       const auto end = ends.find(record.partition);
@@ -232,9 +175,12 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
       console.Remark(absl::StrCat("other members of group ", options.group,
                                   " read all partitions of ", options.topic));
     }
-    break;
+    return absl::OkStatus();
   }
-  return absl::OkStatus();
+  // A reader that has closed the pipe wants no more.
+  const bool is_cut_short =
+      options.until_end && count < options.max && IsStillRead(console.out);
+  return is_cut_short ? InterruptedBeforeEnd(options.topic) : absl::OkStatus();
 }
 
 absl::Status Run(Context& context, const ConsumeOptions& options) {

@@ -30,6 +30,7 @@
 #include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
 #include "tools/quorate/verbs/broker/record_json.h"
+#include "tools/quorate/verbs/broker/signal_timer.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -183,13 +184,42 @@ absl::Status RunShow(Context& context, const DlqOptions& options) {
   return absl::OkStatus();
 }
 
+// Success means that no dead letter is left of those that were asked for.
+absl::Status ReplayVerdict(const broker::ReplayResult& result,
+                           const LetterFilter& filter, int64_t waiting) {
+  const std::string left = absl::StrCat(
+      waiting, " dead letters are still waiting; run the command again");
+  if (result.stopped && waiting > 0) {
+    return KindError(absl::StatusCode::kAborted, "Interrupted", left);
+  }
+  if (result.failed > 0) {
+    return KindError(
+        absl::StatusCode::kAborted, "NotDelivered",
+        absl::StrCat(result.failed,
+                     " dead letters could not be delivered and are "
+                     "still waiting; the first error: ",
+                     KindOf(result.first_failure), ": ",
+                     result.first_failure.message()));
+  }
+  const bool wants_all = filter.topic.empty() && filter.group.empty() &&
+                         result.done < filter.limit;
+  if (waiting == 0 || !wants_all) return absl::OkStatus();
+  return KindError(absl::StatusCode::kAborted, "NotDelivered",
+                   absl::StrCat(left,
+                                ". They arrived during this replay, or "
+                                "another replay is sending them"));
+}
+
 absl::Status RunReplay(Context& context, const DlqOptions& options) {
   ASSIGN_OR_RETURN(const auto store, Open(context, options));
-  ASSIGN_OR_RETURN(broker::ProducerOptions producer_options,
-                   NewProducerOptions(context, options.delivery_timeout));
+  ASSIGN_OR_RETURN(broker::ClientOptions client,
+                   BrokerClientOptions(context, context.options().brokers));
   ASSIGN_OR_RETURN(const auto producer,
-                   broker::Producer::Create(std::move(producer_options)));
+                   broker::Producer::Create(NewProducerOptions(
+                       std::move(client), options.delivery_timeout)));
   const Interrupt interrupt;
+  const SignalTimer stop_sending(interrupt, kSendAfterSignal,
+                                 [&] { producer->Close(0).IgnoreError(); });
   absl::StatusOr<broker::ReplayResult> result = broker::ReplayResult();
   {
     Progress progress(context.console(), "sending");
@@ -202,8 +232,9 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
   }
   if (!result.ok()) return result.status();
   ASSIGN_OR_RETURN(const LetterCounts counts, store->Count());
-  const Console& console = context.console();
-  console.Print(
+  result->stopped =
+      result->stopped || (interrupt.HasCome() && result->failed > 0);
+  context.console().Print(
       {{"done", result->done},
        {"failed", result->failed},
        {"interrupted", result->stopped},
@@ -211,13 +242,7 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
       absl::StrCat(result->done, " sent again, ", result->failed, " failed",
                    (result->stopped ? ", interrupted" : ""), "; ",
                    counts.waiting, " waiting"));
-  if (result->failed == 0) return absl::OkStatus();
-  return KindError(absl::StatusCode::kAborted, "NotDelivered",
-                   absl::StrCat(result->failed,
-                                " dead letters could not be delivered and are "
-                                "still waiting; the first error: ",
-                                KindOf(result->first_failure), ": ",
-                                result->first_failure.message()));
+  return ReplayVerdict(*result, options.filter, counts.waiting);
 }
 
 absl::Status RunDrop(Context& context, const DlqOptions& options) {
@@ -282,7 +307,8 @@ void AddDlqVerbs(CommandLine& line, Context& context) {
   Verb replay = AddBrokerCommand(
       dlq, context, "replay",
       "resend the waiting dead letters. Each is marked as done once "
-      "acknowledged, so the command can be interrupted and run again");
+      "acknowledged, so the command can be interrupted and run again. It exits "
+      "with 0 only if none of them is left");
   AddStore(replay, *options);
   AddFilter(replay, *options);
   replay.Option("--limit", Number{&options->filter.limit, 1, kEndless}, "N",

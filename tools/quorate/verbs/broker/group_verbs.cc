@@ -100,7 +100,8 @@ void FindBounds(broker::Admin& admin, const broker::ClusterImage& image,
 }
 
 absl::StatusOr<std::map<TopicPartition, Progressed>> ProgressOf(
-    broker::Admin& admin, const broker::GroupView& group) {
+    const Console& console, broker::Admin& admin,
+    const broker::GroupView& group) {
   std::map<TopicPartition, Progressed> progress;
   for (const broker::GroupMemberView& member : group.members) {
     for (const TopicPartition& partition : member.partitions) {
@@ -110,7 +111,7 @@ absl::StatusOr<std::map<TopicPartition, Progressed>> ProgressOf(
   for (const auto& [partition, offset] : group.offsets) {
     progress[partition].committed = offset;
   }
-  ASSIGN_OR_RETURN(const broker::MetadataView view, admin.Metadata());
+  ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(console, admin));
   // Where nothing is committed there is all to be read.
   std::set<std::string> topics;
   for (const auto& [where, entry] : progress) topics.insert(where.topic);
@@ -187,7 +188,7 @@ absl::Status RunDescribe(Context& context, const std::string& name) {
   {
     const Progress waiting(context.console(), "waiting for the controller");
     ASSIGN_OR_RETURN(group, admin->DescribeGroup(name));
-    ASSIGN_OR_RETURN(progress, ProgressOf(*admin, group));
+    ASSIGN_OR_RETURN(progress, ProgressOf(context.console(), *admin, group));
   }
   const Console& console = context.console();
   if (console.json) {
@@ -251,7 +252,8 @@ absl::Status RunReset(Context& context, ResetOptions options) {
   std::map<TopicPartition, int64_t> offsets;
   {
     const Progress waiting(context.console(), "waiting for the brokers");
-    ASSIGN_OR_RETURN(const broker::MetadataView view, admin->Metadata());
+    ASSIGN_OR_RETURN(const broker::MetadataView view,
+                     NewestView(context.console(), *admin));
     ASSIGN_OR_RETURN(const auto topic, FindTopic(view, options.topic));
     ASSIGN_OR_RETURN(offsets, OffsetsFor(*admin, topic, options));
     RETURN_IF_ERROR(admin->CommitOffsets(options.group, offsets,
@@ -273,9 +275,11 @@ absl::Status RunReset(Context& context, ResetOptions options) {
 
 void AddReset(Verb& group, Context& context) {
   auto options = std::make_shared<ResetOptions>();
-  Verb verb = AddBrokerCommand(group, context, "reset",
-                               "set a group's committed offsets for a topic; "
-                               "the group must have no members");
+  Verb verb =
+      AddBrokerCommand(group, context, "reset",
+                       "set a group's committed offsets for a topic; "
+                       "the group must have no members. quorate process "
+                       "ignores them, and follows its database");
   verb.Positional("GROUP", &options->group, "the group")
       .Positional("TOPIC", &options->topic, "the topic")
       .Option("--to", &options->to, "WHERE", "earliest, latest or an offset")

@@ -1,12 +1,16 @@
 // `quorate process`: runs the idempotent consumer of broker/processor, with a
 // handler that stores each message in a table.
 
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -18,6 +22,7 @@
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
 #include "broker/dlq/sqlite.h"
+#include "broker/error/broker_error.h"
 #include "broker/processor/processor.h"
 #include "broker/processor/run.h"
 #include "coord/base/status_macros.h"
@@ -27,6 +32,7 @@
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/reading.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -52,76 +58,123 @@ absl::Status StoreMessage(const broker::ConsumedRecord& consumed,
   return insert.Run();
 }
 
-// The offsets at which the partitions of a topic end, except for empty ones.
-struct TopicEnd {
+// What a topic holds that a database lacks.
+struct Backlog {
   uint64_t topic_id = 0;
-  std::map<broker::TopicPartition, int64_t> offsets;
+  // The offsets at which the partitions end, except for empty ones.
+  std::map<broker::TopicPartition, int64_t> ends;
+  // The gaps in partitions that retention has emptied.
+  std::vector<broker::PositionReset> expired;
 };
 
-absl::StatusOr<TopicEnd> FindTopicEnd(const Context& context,
-                                      const std::string& name) {
-  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
-  const Progress progress(context.console(), "waiting for the brokers");
-  ASSIGN_OR_RETURN(const broker::MetadataView view, admin->Metadata());
-  ASSIGN_OR_RETURN(const auto topic, FindTopic(view, name));
+absl::StatusOr<Backlog> FindBacklog(broker::Admin& admin,
+                                    broker::IdempotentProcessor& processor,
+                                    const std::string& name,
+                                    const broker::TopicState& topic) {
   ASSIGN_OR_RETURN(const auto partitions,
                    SelectPartitions(name, topic, std::nullopt));
-  TopicEnd end{.topic_id = topic.topic_id, .offsets = {}};
+  Backlog backlog{.topic_id = topic.topic_id, .ends = {}, .expired = {}};
   for (const broker::TopicPartition& partition : partitions) {
-    const auto last = admin->ListOffset(partition, broker::OffsetAt::kLatest);
+    // The position comes first, because other members may advance it.
+    ASSIGN_OR_RETURN(const std::optional<int64_t> position,
+                     processor.Position(topic.topic_id, partition));
+    const auto last = admin.ListOffset(partition, broker::OffsetAt::kLatest);
     if (!last.ok()) return PartitionError(last.status(), name);
     ASSIGN_OR_RETURN(const int64_t first,
-                     admin->ListOffset(partition, broker::OffsetAt::kEarliest));
-    if (first < *last) end.offsets[partition] = *last;
+                     admin.ListOffset(partition, broker::OffsetAt::kEarliest));
+    if (position.value_or(0) > *last) {
+      return broker::BrokerError(
+          broker::ErrorKind::kOffsetOutOfRange,
+          absl::StrCat("the database has processed ", ToString(partition),
+                       " up to offset ", *position, ", but its log ends at ",
+                       *last,
+                       ". The log has lost records, and new ones would "
+                       "be skipped; use a new group"));
+    }
+    if (first < *last) {
+      backlog.ends[partition] = *last;
+    } else if (position && *position < first) {
+      backlog.expired.push_back({partition, *position, first});
+    }
   }
-  return end;
+  return backlog;
 }
 
-bool HasReached(broker::IdempotentProcessor& processor, const TopicEnd& end) {
-  for (const auto& [partition, offset] : end.offsets) {
-    const auto position = processor.Position(end.topic_id, partition);
+bool HasReached(broker::IdempotentProcessor& processor,
+                const Backlog& backlog) {
+  for (const auto& [partition, offset] : backlog.ends) {
+    const auto position = processor.Position(backlog.topic_id, partition);
     if (!position.ok() || position->value_or(0) < offset) return false;
   }
   return true;
 }
 
-absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
-  ASSIGN_OR_RETURN(const TopicEnd end, FindTopicEnd(context, arguments.topic));
+absl::Status ProcessBacklog(Context& context, const ProcessArguments& arguments,
+                            broker::IdempotentProcessor& processor,
+                            const Backlog& backlog) {
   broker::RunOptions run;
   ASSIGN_OR_RETURN(run.consumer.client,
                    BrokerClientOptions(context, context.options().brokers));
   run.consumer.topics = {arguments.topic};
+  std::set<std::pair<int32_t, int64_t>> named_gaps;
+  run.consumer.on_reset = [&](const broker::PositionReset& reset) {
+    if (named_gaps.emplace(reset.partition.partition, reset.next).second) {
+      SayReset(context.console(), reset);
+    }
+  };
+  // The run may end before the consumer meets these.
+  std::ranges::for_each(backlog.expired, run.consumer.on_reset);
+  ObstacleWatch watch(context.console(),
+                      context.timeout(absl::InfiniteDuration()),
+                      arguments.topic, arguments.group);
+  run.after_poll = std::bind_front(&ObstacleWatch::Check, &watch);
+  const broker::ProcessorStats& stats = processor.stats();
+  const Interrupt interrupt;
+  const absl::Duration timeout = context.timeout(absl::Minutes(1));
+  absl::Time progress_at = absl::Now();
+  int64_t records = 0;
+  run.should_stop = [&] {
+    if (interrupt.HasCome()) return true;
+    if (!arguments.until_end) return false;
+    if (HasReached(processor, backlog)) return true;
+    if (records != stats.processed + stats.duplicates) {
+      records = stats.processed + stats.duplicates;
+      progress_at = absl::Now();
+    }
+    return absl::Now() - progress_at > timeout;
+  };
+  RETURN_IF_ERROR(broker::RunProcessor(processor, std::move(run)));
+  if (!arguments.until_end || HasReached(processor, backlog)) {
+    return absl::OkStatus();
+  }
+  if (interrupt.HasCome()) return InterruptedBeforeEnd(arguments.topic);
+  return TimeoutError(absl::StrCat("no message arrived for ",
+                                   absl::FormatDuration(timeout),
+                                   ", although the topic has more"));
+}
+
+absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
+  ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
+  std::optional<Progress> progress(std::in_place, context.console(),
+                                   "waiting for the brokers");
+  ASSIGN_OR_RETURN(const broker::MetadataView view,
+                   NewestView(context.console(), *admin));
+  ASSIGN_OR_RETURN(const auto topic, FindTopic(view, arguments.topic));
   ASSIGN_OR_RETURN(const auto processor, broker::IdempotentProcessor::Open(
                                              {.path = arguments.database,
                                               .create = kMessagesTable,
                                               .group = arguments.group},
                                              StoreMessage));
+  ASSIGN_OR_RETURN(const Backlog backlog,
+                   FindBacklog(*admin, *processor, arguments.topic, topic));
+  progress.reset();
+  absl::Status status = ProcessBacklog(context, arguments, *processor, backlog);
   const broker::ProcessorStats& stats = processor->stats();
-  const Interrupt interrupt;
-  const absl::Duration timeout = context.timeout(absl::Minutes(1));
-  absl::Time progress_at = absl::Now();
-  int64_t records = 0;
-  bool is_stuck = false;
-  run.should_stop = [&] {
-    if (interrupt.HasCome()) return true;
-    if (!arguments.until_end) return false;
-    if (HasReached(*processor, end)) return true;
-    if (records != stats.processed + stats.duplicates) {
-      records = stats.processed + stats.duplicates;
-      progress_at = absl::Now();
-    }
-    is_stuck = absl::Now() - progress_at > timeout;
-    return is_stuck;
-  };
-  absl::Status status = broker::RunProcessor(*processor, std::move(run));
   context.console().Print(
       {{"processed", stats.processed}, {"duplicates", stats.duplicates}},
       absl::StrCat("processed ", stats.processed, ", duplicates skipped ",
                    stats.duplicates));
-  if (!status.ok() || !is_stuck) return status;
-  return TimeoutError(absl::StrCat("no message arrived for ",
-                                   absl::FormatDuration(timeout),
-                                   ", although the topic has more"));
+  return status;
 }
 
 }  // namespace

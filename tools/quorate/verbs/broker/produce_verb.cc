@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "broker/client/admin.h"
 #include "broker/client/client_options.h"
 #include "broker/client/delivery.h"
 #include "broker/client/producer.h"
@@ -22,6 +23,7 @@
 #include "broker/dlq/topic_dlq.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/executor.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -33,6 +35,7 @@
 #include "tools/quorate/verbs/broker/failed_lines.h"
 #include "tools/quorate/verbs/broker/line_format.h"
 #include "tools/quorate/verbs/broker/line_source.h"
+#include "tools/quorate/verbs/broker/signal_timer.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -41,6 +44,11 @@ namespace {
 constexpr int64_t kMaxBatchBytes = 8 << 20;
 // Those that are closed before their messages have ended wait for so long more.
 constexpr int64_t kCloseSlackMs = 10'000;
+// How long after a signal a queue that is a topic may still take dead letters.
+constexpr absl::Duration kStoreAfterSignal = absl::Seconds(5);
+constexpr int64_t kQueueCheckMs = 1'000;
+// How long failed lines are collected before they are named.
+constexpr int64_t kNameFailuresMs = 2'000;
 
 struct ProduceOptions {
   std::string topic;
@@ -58,6 +66,18 @@ struct ProduceOptions {
 // What has become of the messages.
 class Tally {
  public:
+  // Until EndOfInput(), it names failed lines on `console` as they occur.
+  explicit Tally(const Console& console) : console_(console) {
+    NameFailuresSoon();
+  }
+
+  void EndOfInput() { timer_.Stop(); }
+  // Names the failed lines that have not been named yet.
+  void NameFailures() {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    std::exchange(unnamed_lines_, {}).Remark(console_);
+  }
+
   void OnDelivery(int64_t line, const broker::Delivery& delivery) {
     const std::lock_guard<std::mutex> lock(mutex_);
     if (delivery.outcome == broker::DeliveryOutcome::kFailed) {
@@ -90,17 +110,27 @@ class Tally {
   }
 
  private:
+  void NameFailuresSoon() {
+    timer_.After(kNameFailuresMs, [this] {
+      NameFailures();
+      NameFailuresSoon();
+    });
+  }
   void Fail(int64_t line, const absl::Status& why) {
+    if (!console_.json) unnamed_lines_.Add(line, why);
     failed_lines_.Add(line, why);
     ++causes_[KindOf(why)];
     if (first_failure_.ok()) first_failure_ = why;
   }
 
+  const Console& console_;
   mutable std::mutex mutex_;
   int64_t refused_ = 0;
   std::map<std::string, int64_t> causes_;
   absl::Status first_failure_;
   FailedLines failed_lines_;
+  FailedLines unnamed_lines_;
+  Executor timer_{1};
 };
 
 broker::Message MessageOf(const ProduceOptions& options,
@@ -160,7 +190,7 @@ absl::Status Interrupted(int64_t read, std::optional<int64_t> unsent,
 }
 
 void PrintSummary(const Console& console, const broker::ProducerStats& stats,
-                  const Tally& tally, int64_t read, bool interrupted) {
+                  Tally& tally, int64_t read, bool interrupted) {
   const int64_t failed = stats.failed + tally.refused();
   if (console.json) {
     Json json = {{"lines", read},
@@ -177,7 +207,7 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
     console.Print(json);
     return;
   }
-  tally.failed_lines().Remark(console);
+  tally.NameFailures();
   std::vector<std::pair<std::string, std::string>> pairs = {
       {"acknowledged",
        absl::StrCat(stats.acknowledged, " of ", read, ", ",
@@ -190,35 +220,54 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
   PrintPairs(console, pairs);
 }
 
-absl::StatusOr<broker::ProducerOptions> ProducerOptionsOf(
+// Otherwise nobody would notice it before the first message fails.
+void WarnIfQueueIsMissing(const Console& console, const LetterQueue& queue) {
+  const auto admin = broker::Admin::Create(queue.client, kQueueCheckMs);
+  if (!admin.ok()) return;
+  const absl::StatusOr<broker::MetadataView> view = (*admin)->Metadata();
+  if (view.ok() && view->image.topics.contains(queue.topic)) return;
+  console.Warn(absl::StrCat(
+      "dead letters cannot be stored at present: ",
+      (view.ok() ? FindTopic(*view, queue.topic).status() : view.status())
+          .message()));
+}
+
+// Returns null without --dlq-topic.
+absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
     const Context& context, const ProduceOptions& options) {
-  ASSIGN_OR_RETURN(broker::ProducerOptions producer,
-                   NewProducerOptions(context, options.delivery_timeout));
+  if (options.dlq_topic.empty()) return std::shared_ptr<broker::TopicDlq>();
+  if (!options.dlq.empty()) {
+    return UsageError("pass --dlq or --dlq-topic, not both");
+  }
+  ASSIGN_OR_RETURN(LetterQueue queue,
+                   ParseLetterQueue(context, options.dlq_topic));
+  WarnIfQueueIsMissing(context.console(), queue);
+  return broker::TopicDlq::Create({.client = std::move(queue.client)},
+                                  std::move(queue.topic));
+}
+
+absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
+    const Context& context, const ProduceOptions& options,
+    std::shared_ptr<broker::DeadLetterQueue> queue) {
+  const bool has_queue = queue != nullptr || !options.dlq.empty();
+  ASSIGN_OR_RETURN(
+      broker::ClientOptions client,
+      has_queue ? SearchingClientOptions(context)
+                : BrokerClientOptions(context, context.options().brokers));
+  broker::ProducerOptions producer =
+      NewProducerOptions(std::move(client), options.delivery_timeout);
   producer.client.unsafe_no_ensemble_pin = options.unsafe_no_pin;
   producer.limits.linger_ms = options.linger_ms;
   producer.limits.batch_bytes = static_cast<size_t>(options.batch_bytes);
   producer.max_block_ms = producer.limits.delivery_timeout_ms + kCloseSlackMs;
-  if (!options.dlq.empty() || !options.dlq_topic.empty()) {
-    // All of the input is to get there, however long nothing can be delivered:
-    // a queue that is full says so itself.
-    producer.limits.breaker.max_letters = 0;
+  // All of the input is to get there, however long nothing can be delivered:
+  // a queue that is full says so itself.
+  if (has_queue) producer.limits.breaker.max_letters = 0;
+  if (!options.dlq.empty()) {
+    ASSIGN_OR_RETURN(queue, broker::SpoolDlq::Open(options.dlq));
   }
-  if (!options.dlq_topic.empty()) {
-    if (!options.dlq.empty()) {
-      return UsageError("pass --dlq or --dlq-topic, not both");
-    }
-    ASSIGN_OR_RETURN(LetterQueue queue,
-                     ParseLetterQueue(context, options.dlq_topic));
-    ASSIGN_OR_RETURN(auto letters, broker::TopicDlq::Create(
-                                       {.client = std::move(queue.client)},
-                                       std::move(queue.topic)));
-    producer.dead_letters = std::move(letters);
-    return producer;
-  }
-  if (options.dlq.empty()) return producer;
-  ASSIGN_OR_RETURN(auto spool, broker::SpoolDlq::Open(options.dlq));
-  producer.dead_letters = std::move(spool);
-  return producer;
+  producer.dead_letters = std::move(queue);
+  return broker::Producer::Create(std::move(producer));
 }
 
 absl::Status Run(Context& context, const ProduceOptions& options) {
@@ -227,13 +276,15 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   }
   const Interrupt interrupt;
   ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
-  ASSIGN_OR_RETURN(broker::ProducerOptions producer_options,
-                   ProducerOptionsOf(context, options));
-  const int64_t patience_ms =
-      producer_options.limits.delivery_timeout_ms + kCloseSlackMs;
-  Tally tally;  // outlives the producer
-  ASSIGN_OR_RETURN(auto producer,
-                   broker::Producer::Create(std::move(producer_options)));
+  Tally tally(context.console());  // outlives the producer
+  ASSIGN_OR_RETURN(const auto topic_dlq, OpenQueueTopic(context, options));
+  ASSIGN_OR_RETURN(const auto producer,
+                   NewProducer(context, options, topic_dlq));
+  const SignalTimer stop_sending(interrupt, kSendAfterSignal,
+                                 [&] { producer->Close(0).IgnoreError(); });
+  const SignalTimer stop_storing(interrupt, kStoreAfterSignal, [&] {
+    if (topic_dlq != nullptr) topic_dlq->Close();
+  });
   int64_t read = 0;
   absl::Status input;
   LineFormat format(options.key_separator);
@@ -257,9 +308,11 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
         progress.Update(ProgressText(producer->stats()));
       }
     }
+    tally.EndOfInput();
     progress.Update("waiting for the last acknowledgements");
     // Whatever has no end in time becomes a dead letter, and is counted.
-    static_cast<void>(producer->Close(patience_ms));
+    static_cast<void>(producer->Close(
+        absl::ToInt64Milliseconds(options.delivery_timeout) + kCloseSlackMs));
   }
   const broker::ProducerStats stats = producer->stats();
   // Ctrl-C may have come behind the last line.

@@ -8,6 +8,7 @@
 #include <ostream>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -189,8 +190,16 @@ absl::Status RunList(Context& context) {
   return absl::OkStatus();
 }
 
-std::string Limit(int64_t value, const std::string& text) {
-  return value == 0 ? "no limit" : text;
+std::string RetentionText(const broker::TopicConfig& config) {
+  std::vector<std::string> limits;
+  if (config.retention_ms != 0)
+    limits.push_back(FormatAge(config.retention_ms));
+  if (config.retention_bytes != 0) {
+    limits.push_back(
+        absl::StrCat(FormatBytes(static_cast<uint64_t>(config.retention_bytes)),
+                     " a partition"));
+  }
+  return limits.empty() ? "no limit" : absl::StrJoin(limits, ", ");
 }
 
 std::string InSyncText(const PartitionState& partition) {
@@ -209,12 +218,7 @@ void Print(const Console& console, const std::string& name,
        {"id", FormatZxid(topic.topic_id)},
        {"replicas", absl::StrCat(config.replication_factor, ", at least ",
                                  config.min_insync_replicas, " in sync")},
-       {"retention",
-        absl::StrCat(
-            Limit(config.retention_ms, FormatAge(config.retention_ms)), ", ",
-            Limit(config.retention_bytes,
-                  FormatBytes(static_cast<uint64_t>(config.retention_bytes))),
-            " a partition")},
+       {"retention", RetentionText(config)},
        {"segments", FormatBytes(static_cast<uint64_t>(config.segment_bytes))},
        {"batches", absl::StrCat("at most ", FormatBytes(static_cast<uint64_t>(
                                                 config.max_batch_bytes)))}});
