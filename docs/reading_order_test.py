@@ -26,7 +26,8 @@ class ReadingOrderTest(unittest.TestCase):
         page = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
         section = page.split("## Read the protocol")[1].split("\n## ")[0]
         names = names_in(section)
-        self.assertIn(("coord/consensus/election.cc", "WouldVote"), names)
+        self.assertIn(("coord/consensus/election/election.cc", "WouldVote"),
+                      names)
         for file, name in names:
             with self.subTest(file=file, name=name):
                 source = (ROOT / file).read_text(encoding="utf-8")

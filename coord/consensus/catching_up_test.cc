@@ -7,6 +7,8 @@
 #include <variant>
 
 #include "coord/base/bytes.h"
+#include "coord/consensus/life_cycle/standing.h"
+#include "coord/consensus/state/compaction.h"
 #include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
@@ -26,12 +28,13 @@ class CatchingUpTest : public testing::Test {
     Lead(leader_);
     leader_.Tick(100);
     DeliverAll();
-    ASSERT_EQ(leader_.commit(), leader_.log().last());
+    ASSERT_EQ(leader_.state().commit(), leader_.state().log().last());
   }
 
   void Deliver(const Envelope& envelope) {
     for (Core* core : {&leader_, &follower_, &joiner_}) {
-      if (core->options().address == envelope.to_address) core->Step(envelope);
+      if (core->state().options().address == envelope.to_address)
+        core->Step(envelope);
     }
   }
 
@@ -49,7 +52,7 @@ class CatchingUpTest : public testing::Test {
 
   void ProposeBatches(int count) {
     const Bytes data =
-        MakeBytes(std::string(leader_.options().max_batch_bytes, 'x'));
+        MakeBytes(std::string(leader_.state().options().max_batch_bytes, 'x'));
     for (int i = 0; i < count; ++i) ASSERT_TRUE(leader_.Propose(data).ok());
   }
 
@@ -59,7 +62,7 @@ class CatchingUpTest : public testing::Test {
       leader_.Tick(50);
       follower_.Tick(50);
       for (Envelope& envelope : Settle(leader_)) {
-        if (envelope.to != follower_.key().id) continue;
+        if (envelope.to != follower_.state().key().id) continue;
         const auto* heartbeat = std::get_if<Heartbeat>(&envelope.message);
         if (heartbeat != nullptr && heartbeat->overtakes) {
           Deliver(envelope);
@@ -81,14 +84,14 @@ TEST_F(CatchingUpTest, SlowRecordsCauseNoElectionAndAreSentOnce) {
   for (int time = 0; time < 2; ++time) {
     ProposeBatches(4);
     RunWhileRecordsWait(5'000);
-    ASSERT_TRUE(leader_.IsLeader());
-    EXPECT_EQ(follower_.leader(), leader_.key().id);
+    ASSERT_TRUE(leader_.state().IsLeader());
+    EXPECT_EQ(follower_.state().leader(), leader_.state().key().id);
     for (const Envelope& envelope : std::exchange(waiting_, {})) {
       EXPECT_FALSE(std::holds_alternative<HistoryRequest>(envelope.message));
       Deliver(envelope);
     }
     DeliverAll();
-    EXPECT_EQ(follower_.commit(), leader_.log().last());
+    EXPECT_EQ(follower_.state().commit(), leader_.state().log().last());
   }
 }
 
@@ -97,7 +100,7 @@ TEST_F(CatchingUpTest, RecordsThatWereOvertakenAndLostAreSentAgain) {
   RunWhileRecordsWait(1'000);
   leader_.Tick(100);
   DeliverAll();
-  EXPECT_EQ(follower_.commit(), leader_.log().last());
+  EXPECT_EQ(follower_.state().commit(), leader_.state().log().last());
 }
 
 TEST_F(CatchingUpTest, AReadNeitherWaitsForAnEarlierRoundNorReliesOnIt) {
@@ -105,7 +108,8 @@ TEST_F(CatchingUpTest, AReadNeitherWaitsForAnEarlierRoundNorReliesOnIt) {
   for (const uint64_t token : {1u, 2u}) {
     leader_.RequestRead(token);
     for (const Envelope& envelope : Settle(leader_)) {
-      if (envelope.to == follower_.key().id) heartbeats.push_back(envelope);
+      if (envelope.to == follower_.state().key().id)
+        heartbeats.push_back(envelope);
     }
   }
   ASSERT_EQ(heartbeats.size(), 2u);
@@ -121,22 +125,24 @@ TEST_F(CatchingUpTest, AReadNeitherWaitsForAnEarlierRoundNorReliesOnIt) {
 TEST_F(CatchingUpTest, AJoinerThatAsksAFollowerWaitsForNoTimer) {
   joiner_.Tick(0);
   DeliverAll();
-  EXPECT_EQ(joiner_.commit(), leader_.log().last());
+  EXPECT_EQ(joiner_.state().commit(), leader_.state().log().last());
 }
 
 TEST_F(CatchingUpTest, AJoinerIsNotAdmittedByAnEarlierCommit) {
   ProposeBatches(1);
-  const Zxid earlier = leader_.log().last();
-  leader_.Step(From(4, 1, EnsembleId(), JoinRequest{joiner_.profile()}));
-  ASSERT_NE(leader_.configuration().Find(joiner_.key()), nullptr);
+  const Zxid earlier = leader_.state().log().last();
+  leader_.Step(
+      From(4, 1, EnsembleId(), JoinRequest{ProfileOf(joiner_.state())}));
+  ASSERT_NE(leader_.state().configuration().Find(joiner_.state().key()),
+            nullptr);
   leader_.Step(From(2, 1, kEnsemble, Ack{1, earlier}));
   for (const Envelope& envelope : Settle(leader_)) Deliver(envelope);
-  ASSERT_EQ(leader_.commit(), earlier);
-  EXPECT_TRUE(joiner_.hard_state().ensemble.IsNone());
+  ASSERT_EQ(leader_.state().commit(), earlier);
+  EXPECT_TRUE(joiner_.state().hard_state().ensemble.IsNone());
 }
 
 TEST_F(CatchingUpTest, MembersThatNameEachOtherAreNotFlooded) {
-  const Incarnation incarnation = joiner_.key().incarnation;
+  const Incarnation incarnation = joiner_.state().key().incarnation;
   joiner_.Step(
       From(2, 4, kEnsemble, JoinReply{incarnation, false, AddressOf(3), {}}));
   EXPECT_EQ(Settle(joiner_).size(), 1u);
@@ -148,15 +154,16 @@ TEST_F(CatchingUpTest, MembersThatNameEachOtherAreNotFlooded) {
 TEST_F(CatchingUpTest, ASnapshotBeginsDuringTheAdmissionButNotForADeadJoiner) {
   // The leader drops its oldest records once member 3 counts as dead.
   ProposeBatches(40);
-  for (int i = 0; i < 1'000 && leader_.log().base().IsNone(); ++i) {
+  for (int i = 0; i < 1'000 && leader_.state().log().base().IsNone(); ++i) {
     leader_.Tick(100);
     DeliverAll();
   }
-  ASSERT_FALSE(leader_.NeedsSnapshot());
-  leader_.Step(From(5, 1, EnsembleId(), JoinRequest{joiner_.profile()}));
-  EXPECT_TRUE(leader_.NeedsSnapshot());
+  ASSERT_FALSE(NeedsSnapshot(leader_.state()));
+  leader_.Step(
+      From(5, 1, EnsembleId(), JoinRequest{ProfileOf(joiner_.state())}));
+  EXPECT_TRUE(NeedsSnapshot(leader_.state()));
   DeliverAll();
-  EXPECT_FALSE(leader_.NeedsSnapshot());
+  EXPECT_FALSE(NeedsSnapshot(leader_.state()));
 }
 
 }  // namespace

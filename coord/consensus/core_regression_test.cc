@@ -19,10 +19,11 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/requests.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
@@ -51,11 +52,11 @@ TEST(CoreRegressionTest, FollowerBehindTheLogBaseIsNotShunned) {
     ASSERT_TRUE(core.Propose(MakeBytes("x")).ok());
   }
   Settle(core);
-  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
   Settle(core);
-  ASSERT_EQ(core.applied(), Zxid(1, 10));
+  ASSERT_EQ(core.state().applied(), Zxid(1, 10));
   TakeSnapshot(core, 3);
-  ASSERT_EQ(core.log().base(), Zxid(1, 10));
+  ASSERT_EQ(core.state().log().base(), Zxid(1, 10));
   // Member 2 has what it acknowledged, but that is compacted away here.
   core.Step(
       From(2, 1, kEnsemble,
@@ -92,7 +93,7 @@ TEST(CoreRegressionTest, ALostDiskIsNoticedThoughTheLogIsCompacted) {
   core.Step(From(3, 1, kEnsemble, Ack{1, Zxid(1, 2)}));
   Settle(core);
   TakeSnapshot(core, 3);
-  ASSERT_EQ(core.log().base(), Zxid(1, 2));
+  ASSERT_EQ(core.state().log().base(), Zxid(1, 2));
   reply.ask = 0;
   core.Step(From(2, 1, kEnsemble, reply));
   reply.ask = LastAsk(Settle(core), {2});
@@ -163,7 +164,7 @@ TEST(CoreRegressionTest, AMemberThatHasItsDiskBackIsShunnedNoMore) {
   messages = Settle(core);
   EXPECT_FALSE(Refuses(messages, {2}));
   core.Step(From(2, 1, kEnsemble, Ack{1, Zxid(1, 1)}));
-  EXPECT_EQ(core.commit(), Zxid(1, 1));
+  EXPECT_EQ(core.state().commit(), Zxid(1, 1));
 }
 
 // Each round of reads asks a member whose disk stands still, too.
@@ -210,12 +211,12 @@ TEST(CoreRegressionTest, ADiskThatHoldsAllIsNotMeantByARefusal) {
                   kFoundingZxid};
   core.Step(From(1, 2, kEnsemble, refused));
   Settle(core);
-  EXPECT_FALSE(core.IsStopped());
+  EXPECT_FALSE(core.state().IsStopped());
   refused.acknowledged = Zxid(1, 0);
   core.Step(From(1, 2, kEnsemble, refused));
   Settle(core);
-  EXPECT_TRUE(core.IsStopped());
-  EXPECT_EQ(core.hard_state().refusal, "it lost writes");
+  EXPECT_TRUE(core.state().IsStopped());
+  EXPECT_EQ(core.state().hard_state().refusal, "it lost writes");
 }
 
 TEST(CoreRegressionTest, LateAnswerToAnEarlierLifeAnswersNoRead) {
@@ -243,7 +244,7 @@ TEST(CoreRegressionTest, AHeartbeatTellsUntilWhenItsReceiverWasHeard) {
        std::vector<std::pair<int64_t, int64_t>>{
            {0, 300}, {100, 200}, {1'000, 0}, {kMost, 0}, {kLeast, 300}}) {
     core.Step(From(1, 2, kEnsemble, Heartbeat{1, Zxid(), 0, 0, missed_ms}));
-    EXPECT_EQ(std::get<Follower>(core.role()).reached_ms, reached_ms);
+    EXPECT_EQ(std::get<Follower>(core.state().role()).reached_ms, reached_ms);
   }
 }
 
@@ -255,8 +256,9 @@ Core MintingFounder() {
 }
 
 void Confirm(Core& core, uint64_t id, Incarnation heard = {1001}) {
-  core.Step(From(id, 1, EnsembleId(),
-                 FoundingConfirm{core.hard_state().manifest_hash, heard}));
+  core.Step(
+      From(id, 1, EnsembleId(),
+           FoundingConfirm{core.state().hard_state().manifest_hash, heard}));
   Settle(core);
 }
 
@@ -267,10 +269,10 @@ TEST(CoreRegressionTest, AConfirmationForAnEarlierDiskDoesNotCount) {
   Confirm(core, 3);
   for (const Incarnation other : {Incarnation(), Incarnation{5}}) {
     Confirm(core, 2, other);
-    EXPECT_EQ(core.RoleName(), "founding");
+    EXPECT_EQ(core.state().RoleName(), "founding");
   }
   Confirm(core, 2);
-  EXPECT_EQ(core.RoleName(), "follower");
+  EXPECT_EQ(core.state().RoleName(), "follower");
 }
 
 // Else the ensemble would begin with a voter that cannot be.
@@ -281,17 +283,17 @@ TEST(CoreRegressionTest, AConfirmationFromAnEarlierDiskDoesNotCount) {
   const auto confirm_anew = [&core](Incarnation heard) {
     Envelope envelope =
         From(2, 1, EnsembleId(),
-             FoundingConfirm{core.hard_state().manifest_hash, heard});
+             FoundingConfirm{core.state().hard_state().manifest_hash, heard});
     envelope.from.incarnation = {7};
     core.Step(envelope);
     Settle(core);
   };
   confirm_anew({});
   Confirm(core, 3);
-  EXPECT_EQ(core.RoleName(), "founding");
+  EXPECT_EQ(core.state().RoleName(), "founding");
   confirm_anew({1001});
-  ASSERT_EQ(core.RoleName(), "follower");
-  EXPECT_EQ(core.configuration().Find(MemberId{2})->incarnation,
+  ASSERT_EQ(core.state().RoleName(), "follower");
+  EXPECT_EQ(core.state().configuration().Find(MemberId{2})->incarnation,
             Incarnation{7});
 }
 
@@ -300,10 +302,10 @@ TEST(CoreRegressionTest, ConfirmationOfAStrangerDoesNotCount) {
   Settle(core);
   Confirm(core, 2);
   Confirm(core, 9);
-  EXPECT_EQ(core.RoleName(), "founding");
+  EXPECT_EQ(core.state().RoleName(), "founding");
   Confirm(core, 3);
-  EXPECT_EQ(core.RoleName(), "follower");
-  EXPECT_EQ(core.configuration().voters().size(), 3u);
+  EXPECT_EQ(core.state().RoleName(), "follower");
+  EXPECT_EQ(core.state().configuration().voters().size(), 3u);
 }
 
 // Its disk was wiped, and it has joined another ensemble.
@@ -312,12 +314,12 @@ TEST(CoreRegressionTest, AFounderThatVetoesHasNotConfirmed) {
   Settle(core);
   Confirm(core, 2);
   core.Step(From(2, 1, kEnsemble,
-                 FoundingVeto{core.hard_state().manifest_hash,
+                 FoundingVeto{core.state().hard_state().manifest_hash,
                               {Rule::kUnanimousBootstrap, "", {}, {}}}));
   Confirm(core, 3);
-  EXPECT_EQ(core.RoleName(), "founding");
+  EXPECT_EQ(core.state().RoleName(), "founding");
   Confirm(core, 2);  // it was wiped once more
-  EXPECT_EQ(core.RoleName(), "follower");
+  EXPECT_EQ(core.state().RoleName(), "follower");
 }
 
 // The same, but it has another id there, and so does not answer.
@@ -327,10 +329,10 @@ TEST(CoreRegressionTest, AFounderThatFellSilentHasNotConfirmed) {
   Confirm(core, 2);
   core.Tick(60'000);
   Confirm(core, 3);
-  EXPECT_EQ(core.RoleName(), "founding");
-  core.Tick(core.options().election_ms);  // the next one may be late
+  EXPECT_EQ(core.state().RoleName(), "founding");
+  core.Tick(core.state().options().election_ms);  // the next one may be late
   Confirm(core, 2);
-  EXPECT_EQ(core.RoleName(), "follower");
+  EXPECT_EQ(core.state().RoleName(), "follower");
 }
 
 TEST(CoreRegressionTest, BadManifestStopsInsteadOfCrashing) {
@@ -341,8 +343,8 @@ TEST(CoreRegressionTest, BadManifestStopsInsteadOfCrashing) {
   disk.hard_state.member = {1};
   disk.hard_state.incarnation = {1001};
   Core core(options, disk, 1);
-  ASSERT_TRUE(core.IsStopped());
-  EXPECT_EQ(core.stop_reason()->rule, Rule::kUnanimousBootstrap);
+  ASSERT_TRUE(core.state().IsStopped());
+  EXPECT_EQ(core.state().stop_reason()->rule, Rule::kUnanimousBootstrap);
 }
 
 TEST(CoreRegressionTest, EveryFounderWritesTheFoundingRecord) {
@@ -359,7 +361,7 @@ TEST(CoreRegressionTest, EveryFounderWritesTheFoundingRecord) {
       Founded{
           hash, {1002}, std::make_shared<const Configuration>(Founders(3))}));
   Settle(core);
-  EXPECT_EQ(core.durable(), kFoundingZxid);
+  EXPECT_EQ(core.state().durable(), kFoundingZxid);
   // And so it can tell a founder that the minting one never reached.
   core.Step(From(3, 2, EnsembleId(), FoundingConfirm{hash}));
   bool told = false;
@@ -379,15 +381,15 @@ TEST(CoreRegressionTest, CrashBetweenEnsembleIdAndFoundingRecord) {
   disk.hard_state.incarnation = {1001};
   disk.hard_state.manifest_hash = options.manifest->Hash();
   Core core(options, disk, 1);
-  EXPECT_EQ(core.RoleName(), "founding");
+  EXPECT_EQ(core.state().RoleName(), "founding");
   Settle(core);
   for (uint64_t id = 2; id <= 3; ++id) {
     core.Step(From(id, 1, EnsembleId(),
                    FoundingConfirm{disk.hard_state.manifest_hash, {1001}}));
   }
   Settle(core);
-  EXPECT_EQ(core.hard_state().ensemble, options.fresh_ensemble_id);
-  EXPECT_EQ(core.durable(), kFoundingZxid);
+  EXPECT_EQ(core.state().hard_state().ensemble, options.fresh_ensemble_id);
+  EXPECT_EQ(core.state().durable(), kFoundingZxid);
 }
 
 TEST(CoreRegressionTest, RemovedIdThatJoinsAgainIsTold) {
@@ -397,12 +399,12 @@ TEST(CoreRegressionTest, RemovedIdThatJoinsAgainIsTold) {
   Core core(OptionsOf(1), disk, 1);
   core.Tick(1000);
   Settle(core);
-  ASSERT_TRUE(core.IsLeader());
+  ASSERT_TRUE(core.state().IsLeader());
   core.Step(From(2, 1, EnsembleId(), JoinRequest{}));
   Settle(core);
   MembershipChange removal;
   removal.change_id = 99;
-  removal.expected_version = core.configuration().version();
+  removal.expected_version = core.state().configuration().version();
   removal.remove = {{2}};
   ASSERT_EQ(core.ChangeMembership(removal).outcome,
             AdmissionDecision::Outcome::kAccepted);
@@ -433,7 +435,9 @@ TEST(CoreRegressionTest, CampaignsInTheEpochThatWasAskedFor) {
 TEST(CoreRegressionTest, LateHeartbeatAckTellsNoFsyncTime) {
   Core core(OptionsOf(1), MemberDisk(1, 3), 1);
   Lead(core);
-  auto fsync_of_2 = [&] { return core.Facts()->members[1].fsync_ms; };
+  auto fsync_of_2 = [&] {
+    return AdmissionFactsOf(core.state())->members[1].fsync_ms;
+  };
   core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 0, 900, {}, {}, 5}));
   EXPECT_EQ(fsync_of_2(), 5);
   core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 0, 800, {}, {}, 500}));
@@ -445,13 +449,15 @@ TEST(CoreRegressionTest, LateHeartbeatAckTellsNoFsyncTime) {
 TEST(CoreRegressionTest, SlowFsyncBetweenTwoTicksEndsStability) {
   Core core(OptionsOf(1), MemberDisk(1, 3), 1);
   Lead(core);
-  auto stable_since = [&] { return core.Facts()->members[1].proven_since_ms; };
+  auto stable_since = [&] {
+    return AdmissionFactsOf(core.state())->members[1].proven_since_ms;
+  };
   auto report_fsync = [&](int64_t sent_ms, int64_t fsync_ms) {
-    const Zxid last = core.log().last();
+    const Zxid last = core.state().log().last();
     core.Step(From(2, 1, kEnsemble,
                    HeartbeatAck{1, 0, sent_ms, last, last, fsync_ms}));
   };
-  core.Step(From(2, 1, kEnsemble, Ack{1, core.log().last()}));
+  core.Step(From(2, 1, kEnsemble, Ack{1, core.state().log().last()}));
   report_fsync(900, 5);
   core.Tick(100);
   const auto before = stable_since();
@@ -468,7 +474,7 @@ TEST(CoreRegressionTest, LeavingLeaderRefusesFurtherChanges) {
   Lead(core);
   auto ack_all = [&] {
     for (uint64_t id = 2; id <= 3; ++id) {
-      core.Step(From(id, 1, kEnsemble, Ack{1, core.log().last()}));
+      core.Step(From(id, 1, kEnsemble, Ack{1, core.state().log().last()}));
     }
     Settle(core);
   };
@@ -495,7 +501,7 @@ TEST(CoreRegressionTest, LeavingLeaderRefusesFurtherChanges) {
   ack_all();  // final: from here on it only hands over
   MembershipChange more;
   more.change_id = 99;
-  more.expected_version = core.configuration().version();
+  more.expected_version = core.state().configuration().version();
   more.add_learners = {{{4}, {1004}, AddressOf(4), false, false}};
   decision = core.ChangeMembership(more);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kRefused);
@@ -507,7 +513,7 @@ TEST(CoreRegressionTest, AReadIsAnsweredThoughItsLeaderIsAloneMeanwhile) {
   Core core(OptionsOf(1), MemberDisk(1, 2), 1);
   Lead(core);
   const auto ack = [&] {
-    core.Step(From(2, 1, kEnsemble, Ack{1, core.log().last()}));
+    core.Step(From(2, 1, kEnsemble, Ack{1, core.state().log().last()}));
   };
   for (int i = 0; i < 150; ++i) {
     core.Tick(100);
@@ -523,11 +529,11 @@ TEST(CoreRegressionTest, AReadIsAnsweredThoughItsLeaderIsAloneMeanwhile) {
       << Describe(decision.refusal);
   core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 1, 0, {}, {}, 0}));
   Settle(core);
-  ASSERT_TRUE(core.configuration().IsJoint());
+  ASSERT_TRUE(core.state().configuration().IsJoint());
   core.RequestRead(5);
   ASSERT_TRUE(core.TakeOutput().reads.empty());
   ack();
-  ASSERT_FALSE(core.configuration().IsJoint());
+  ASSERT_FALSE(core.state().configuration().IsJoint());
   core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 2, 0, {}, {}, 0}));
   const Output output = core.TakeOutput();
   ASSERT_EQ(output.reads.size(), 1u);
@@ -557,7 +563,7 @@ TEST(CoreRegressionTest, AMemberWhoseDiskStandsStillIsNotFedForEver) {
       }
     }
     core.Tick(100);
-    core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+    core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
     core.Step(From(2, 1, kEnsemble,
                    HeartbeatAck{1, 0, 1'000'000, received,
                                 is_durable ? received : kFoundingZxid, 0}));
@@ -570,14 +576,14 @@ TEST(CoreRegressionTest, AMemberWhoseDiskStandsStillIsNotFedForEver) {
   EXPECT_LT(received_bytes, 13'000u);
   // A snapshot lets the leader forget what the member has yet to write.
   core.SnapshotTaken({Zxid(1, 5),
-                      core.ConfigurationAt(Zxid(1, 5)).configuration,
+                      core.state().ConfigurationAt(Zxid(1, 5)).configuration,
                       kFoundingZxid, 3});
-  ASSERT_EQ(core.log().base(), Zxid(1, 5));
+  ASSERT_EQ(core.state().log().base(), Zxid(1, 5));
   for (int i = 0; i < 10; ++i) exchange(false);
   EXPECT_LT(received_bytes, 13'000u);
 
   for (int i = 0; i < 100; ++i) exchange(true);
-  EXPECT_EQ(received, core.log().last()) << "its disk works again";
+  EXPECT_EQ(received, core.state().log().last()) << "its disk works again";
 }
 
 }  // namespace

@@ -16,11 +16,12 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/compaction.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
@@ -58,7 +59,7 @@ struct BusyLeader {
     core.Tick(100);
     ASSERT_TRUE(core.Propose(MakeBytes(std::string(1'000, 'x'))).ok());
     ask = std::max(ask, LastAsk(Settle(core), {2}));
-    core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+    core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
     core.Step(From(2, 1, kEnsemble, HeartbeatAck{1, 0, 0, Zxid(), Zxid(), 0}));
     ask = std::max(ask, LastAsk(Settle(core), {2}));
     if (++written % 20 == 0 && has_room) TakeSnapshot(core, size_bytes);
@@ -130,7 +131,7 @@ TEST(CoreSnapshotTest, ASnapshotDropsNothingThatWasAcknowledged) {
     if (loses_leader) {  // and forgets how far it matched
       core.Tick(10'000);
       Settle(core);
-      ASSERT_EQ(core.RoleName(), "candidate");
+      ASSERT_EQ(core.state().RoleName(), "candidate");
     }
 
     core.Step(From(1, 2, kEnsemble, PieceOf(Zxid(1, 5), 3, 0)));
@@ -139,7 +140,7 @@ TEST(CoreSnapshotTest, ASnapshotDropsNothingThatWasAcknowledged) {
       const auto* ack = std::get_if<SnapshotAck>(&envelope.message);
       if (ack != nullptr) next_offset = ack->next_offset;
     }
-    EXPECT_EQ(core.log().last(), Zxid(1, 8));
+    EXPECT_EQ(core.state().log().last(), Zxid(1, 8));
     EXPECT_EQ(next_offset, 3u) << "the leader asks for its history again";
   }
 }
@@ -168,9 +169,9 @@ TEST(CoreSnapshotTest, PiecesOfASnapshotAreRepeatedWithPatience) {
   Lead(core);
   ASSERT_TRUE(core.Propose(MakeBytes("x")).ok());
   Settle(core);
-  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
   Settle(core);
-  const Zxid zxid = core.applied();
+  const Zxid zxid = core.state().applied();
   TakeSnapshot(core);
   core.Tick(100);
   AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
@@ -211,13 +212,14 @@ TEST(CoreSnapshotTest, AMemberThatGetsNoFurtherDoesNotKeepTheLog) {
   options.retained_log_bytes = 0;
   BusyLeader leader(options, 5);
   const Core& core = leader.core;
-  ASSERT_EQ(core.SnapshotsInUse().size(), 1u);
+  ASSERT_EQ(SnapshotsInUse(core.state()).size(), 1u);
   for (int i = 0; i < 1'000; ++i) leader.Write();
-  EXPECT_LT(core.log().size_bytes(), 50'000u);
-  EXPECT_TRUE(core.SnapshotsInUse().empty());
+  EXPECT_LT(core.state().log().size_bytes(), 50'000u);
+  EXPECT_TRUE(SnapshotsInUse(core.state()).empty());
 
   AnswerAsEmpty(leader.core, 2, leader.ask);  // its disk works again
-  EXPECT_EQ(core.SnapshotsInUse(), std::set<Zxid>{core.snapshot()->zxid});
+  EXPECT_EQ(SnapshotsInUse(core.state()),
+            std::set<Zxid>{core.state().snapshot()->zxid});
 }
 
 // Its answer waits until all of the snapshot is read back and installed.
@@ -226,14 +228,15 @@ TEST(CoreSnapshotTest, TheLastPieceMayTakeAsLongAsTheInstallation) {
   options.retained_log_bytes = 0;
   options.snapshot_chunk_bytes = 500'000'000;
   BusyLeader leader(options, 1'000'000'000);
-  const std::set<Zxid> sent = leader.core.SnapshotsInUse();
+  const std::set<Zxid> sent = SnapshotsInUse(leader.core.state());
   ASSERT_EQ(sent.size(), 1u);
   leader.core.Step(
       From(2, 1, kEnsemble, SnapshotAck{1, *sent.begin(), 500'000'000}));
   for (int i = 0; i < 1'000; ++i) leader.Write();
-  EXPECT_EQ(leader.core.SnapshotsInUse(), sent);
+  EXPECT_EQ(SnapshotsInUse(leader.core.state()), sent);
   for (int i = 0; i < 1'000; ++i) leader.Write();
-  EXPECT_TRUE(leader.core.SnapshotsInUse().empty()) << "but not for ever";
+  EXPECT_TRUE(SnapshotsInUse(leader.core.state()).empty())
+      << "but not for ever";
 }
 
 // Each piece comes just before the leader would lose patience.
@@ -243,18 +246,18 @@ TEST(CoreSnapshotTest, AMemberThatIsTooSlowDoesNotKeepTheLog) {
   options.snapshot_chunk_bytes = 1;
   options.max_uncommitted_bytes = 500'000;
   BusyLeader leader(options, 1'000);
-  const Zxid first = leader.core.snapshot()->zxid;
+  const Zxid first = leader.core.state().snapshot()->zxid;
   uint64_t answered = leader.ask;
   uint64_t most = 0;
   for (int i = 1; i <= 3'000; ++i) {
     leader.Write();
-    most = std::max(most, leader.core.log().size_bytes());
+    most = std::max(most, leader.core.state().log().size_bytes());
     if (leader.ask != answered) {
       answered = leader.ask;
       AnswerAsEmpty(leader.core, 2, answered);
     }
     if (i % 190 != 0) continue;
-    const auto& peers = std::get<Leader>(leader.core.role()).peers;
+    const auto& peers = std::get<Leader>(leader.core.state().role()).peers;
     const Progress& peer = peers.at({2});
     leader.core.Step(From(
         2, 1, kEnsemble,
@@ -262,7 +265,7 @@ TEST(CoreSnapshotTest, AMemberThatIsTooSlowDoesNotKeepTheLog) {
   }
   EXPECT_GT(most, 500'000u) << "it had its time";
   EXPECT_LT(most, 550'000u);
-  const std::set<Zxid> sent = leader.core.SnapshotsInUse();
+  const std::set<Zxid> sent = SnapshotsInUse(leader.core.state());
   ASSERT_EQ(sent.size(), 1u) << "it is sent a newer one";
   EXPECT_GT(*sent.begin(), first);
 }
@@ -277,16 +280,17 @@ TEST(CoreSnapshotTest, ALeaderThatCannotTakeSnapshotsForgetsItsLogAllTheSame) {
   leader.has_room = false;
   // First member 2 is sent the old snapshot, then it waits for another.
   for (const bool is_sent : {true, false}) {
-    EXPECT_EQ(core.SnapshotsInUse().size(), is_sent ? 1u : 0u);
+    EXPECT_EQ(SnapshotsInUse(core.state()).size(), is_sent ? 1u : 0u);
     for (int i = 0; i < 300; ++i) leader.Write();
-    EXPECT_GT(core.log().size_bytes(), 90'000u) << "it may need that";
-    EXPECT_LT(core.log().size_bytes(), 120'000u);
+    EXPECT_GT(core.state().log().size_bytes(), 90'000u) << "it may need that";
+    EXPECT_LT(core.state().log().size_bytes(), 120'000u);
     AnswerAsEmpty(leader.core, 2, leader.ask);
-    EXPECT_TRUE(core.NeedsSnapshot());
+    EXPECT_TRUE(NeedsSnapshot(core.state()));
   }
   TakeSnapshot(leader.core);
   leader.Write();
-  EXPECT_EQ(core.SnapshotsInUse(), std::set<Zxid>{core.snapshot()->zxid});
+  EXPECT_EQ(SnapshotsInUse(core.state()),
+            std::set<Zxid>{core.state().snapshot()->zxid});
 }
 
 TEST(CoreSnapshotTest, ALostSnapshotIsReplacedEvenIfNobodyWrites) {
@@ -294,18 +298,18 @@ TEST(CoreSnapshotTest, ALostSnapshotIsReplacedEvenIfNobodyWrites) {
   options.retained_log_bytes = 0;
   BusyLeader leader(options, 5);
   Core& core = leader.core;
-  const Zxid lost = core.snapshot()->zxid;
+  const Zxid lost = core.state().snapshot()->zxid;
   core.SnapshotLost(lost);
   core.Tick(100);
   AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
-  EXPECT_TRUE(core.SnapshotsInUse().empty());
-  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  EXPECT_TRUE(SnapshotsInUse(core.state()).empty());
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
   Settle(core);
-  ASSERT_TRUE(core.NeedsSnapshot());
+  ASSERT_TRUE(NeedsSnapshot(core.state()));
   TakeSnapshot(core);
   core.Tick(100);
-  ASSERT_EQ(core.SnapshotsInUse().size(), 1u);
-  EXPECT_GT(*core.SnapshotsInUse().begin(), lost);
+  ASSERT_EQ(SnapshotsInUse(core.state()).size(), 1u);
+  EXPECT_GT(*SnapshotsInUse(core.state()).begin(), lost);
 }
 
 TEST(CoreSnapshotTest, AVoterDoesNotWaitForALearner) {
@@ -318,12 +322,12 @@ TEST(CoreSnapshotTest, AVoterDoesNotWaitForALearner) {
       Configuration::FromParts(parts).value());
   Core core(options, disk, 1);
   Lead(core);
-  core.Step(From(3, 1, kEnsemble, Ack{1, core.log().last()}));
+  core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
   Settle(core);
   TakeSnapshot(core);
   core.Tick(100);
   const std::vector<Envelope> requests = Settle(core);
-  const auto& peers = std::get<Leader>(core.role()).peers;
+  const auto& peers = std::get<Leader>(core.state().role()).peers;
   AnswerAsEmpty(core, 4, LastAsk(requests, {4}));
   ASSERT_EQ(peers.at({4}).state, Progress::State::kSnapshotting);
   AnswerAsEmpty(core, 2, LastAsk(requests, {2}));
@@ -341,7 +345,7 @@ TEST(CoreSnapshotTest, AMemberThatGetsNoFurtherLetsOthersHaveATurn) {
   ASSERT_TRUE(core.Propose(MakeBytes("x")).ok());
   Settle(core);
   for (const uint64_t id : {4u, 5u}) {
-    core.Step(From(id, 1, kEnsemble, Ack{1, core.log().last()}));
+    core.Step(From(id, 1, kEnsemble, Ack{1, core.state().log().last()}));
   }
   Settle(core);
   TakeSnapshot(core);
@@ -360,7 +364,7 @@ TEST(CoreSnapshotTest, AMemberThatGetsNoFurtherLetsOthersHaveATurn) {
     }
   };
   const auto is_fed = [&](uint64_t id) {
-    const Progress& peer = std::get<Leader>(core.role()).peers.at({id});
+    const Progress& peer = std::get<Leader>(core.state().role()).peers.at({id});
     return peer.state == Progress::State::kSnapshotting;
   };
   run(10'000);

@@ -25,9 +25,11 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/compaction.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
@@ -56,7 +58,7 @@ class Ensemble {
 
   Core* Leader() {
     for (auto& [id, core] : cores_) {
-      if (core->IsLeader() && !down_.contains(id)) return core.get();
+      if (core->state().IsLeader() && !down_.contains(id)) return core.get();
     }
     return nullptr;
   }
@@ -90,7 +92,8 @@ class Ensemble {
     for (int i = 0; i < 500; ++i) {
       Run(kTickMs);
       Core* leader = Leader();
-      if (leader != nullptr && leader->commit().epoch() == leader->epoch()) {
+      if (leader != nullptr &&
+          leader->state().commit().epoch() == leader->state().epoch()) {
         return *leader;
       }
     }
@@ -105,9 +108,10 @@ class Ensemble {
 
  private:
   bool Drive(uint64_t id, Core& core) {
-    if (takes_snapshots && core.NeedsSnapshot()) {
-      const auto entry = core.ConfigurationAt(core.applied());
-      core.SnapshotTaken({core.applied(), entry.configuration, entry.zxid, 35});
+    if (takes_snapshots && NeedsSnapshot(core.state())) {
+      const auto entry = core.state().ConfigurationAt(core.state().applied());
+      core.SnapshotTaken(
+          {core.state().applied(), entry.configuration, entry.zxid, 35});
     }
     Output output = core.TakeOutput();
     bool busy = output.persist_id != 0 || !output.messages.empty();
@@ -161,15 +165,15 @@ struct CoreOfThreeTest : testing::Test {
 TEST_F(CoreOfThreeTest, FoundsOnlyWhenEveryFounderHasConfirmed) {
   ensemble.Isolate(3);
   ensemble.Run(5000);
-  EXPECT_EQ(ensemble.At(1).RoleName(), "founding");
-  EXPECT_EQ(ensemble.At(2).RoleName(), "founding");
+  EXPECT_EQ(ensemble.At(1).state().RoleName(), "founding");
+  EXPECT_EQ(ensemble.At(2).state().RoleName(), "founding");
   ensemble.Heal(3);
   Core& leader = ensemble.Elect();
-  EXPECT_EQ(leader.hard_state().ensemble, (EnsembleId{0xabc, 1}));
+  EXPECT_EQ(leader.state().hard_state().ensemble, (EnsembleId{0xabc, 1}));
   ensemble.Run(1000);
   for (uint64_t id = 1; id <= 3; ++id) {
-    EXPECT_EQ(ensemble.At(id).configuration().version(), 1u);
-    EXPECT_EQ(ensemble.At(id).commit(), leader.commit());
+    EXPECT_EQ(ensemble.At(id).state().configuration().version(), 1u);
+    EXPECT_EQ(ensemble.At(id).state().commit(), leader.state().commit());
   }
 }
 
@@ -194,17 +198,18 @@ TEST(CoreTest, CommitsAndAppliesEverywhereInOrder) {
 TEST_F(CoreOfThreeTest, AcknowledgesOnlyWhatIsDurable) {
   Core& leader = ensemble.Elect();
   ensemble.Run(500);
-  const Zxid before = leader.commit();
+  const Zxid before = leader.state().commit();
   for (uint64_t id = 1; id <= 3; ++id) {
-    if (id != leader.key().id.value) ensemble.HoldDisk(id, true);
+    if (id != leader.state().key().id.value) ensemble.HoldDisk(id, true);
   }
   const Zxid zxid = *leader.Propose(MakeBytes("x"));
   ensemble.Run(400);
-  EXPECT_EQ(leader.commit(), before);  // the followers have it, not durably
+  EXPECT_EQ(leader.state().commit(),
+            before);  // the followers have it, not durably
   for (uint64_t id = 1; id <= 3; ++id) {
-    if (id != leader.key().id.value) ensemble.HoldDisk(id, false);
+    if (id != leader.state().key().id.value) ensemble.HoldDisk(id, false);
   }
-  EXPECT_EQ(leader.commit(), zxid);
+  EXPECT_EQ(leader.state().commit(), zxid);
 }
 
 TEST(CoreTest, CountsItselfOnlyWhenItsOwnDiskIsDone) {
@@ -214,11 +219,11 @@ TEST(CoreTest, CountsItselfOnlyWhenItsOwnDiskIsDone) {
   ensemble.HoldDisk(1, true);
   const Zxid zxid = *leader.Propose(MakeBytes("x"));
   ensemble.Settle();
-  EXPECT_LT(leader.commit(), zxid);
-  EXPECT_LT(leader.applied(), zxid);
+  EXPECT_LT(leader.state().commit(), zxid);
+  EXPECT_LT(leader.state().applied(), zxid);
   ensemble.HoldDisk(1, false);
-  EXPECT_EQ(leader.commit(), zxid);
-  EXPECT_EQ(leader.applied(), zxid);
+  EXPECT_EQ(leader.state().commit(), zxid);
+  EXPECT_EQ(leader.state().applied(), zxid);
 }
 
 TEST(CoreTest, VotesOnlyWhenTheVoteIsDurable) {
@@ -244,21 +249,22 @@ TEST(CoreTest, VotesOnlyWhenTheVoteIsDurable) {
 
 TEST_F(CoreOfThreeTest, ElectsAnotherLeaderAndTruncatesWhatWasNotCommitted) {
   Core& old = ensemble.Elect();
-  const uint64_t old_id = old.key().id.value;
+  const uint64_t old_id = old.state().key().id.value;
   ensemble.Isolate(old_id);
   ASSERT_TRUE(old.Propose(MakeBytes("lost")).ok());
   ensemble.Settle();
   ensemble.Run(3000);
   Core& leader = ensemble.Elect();
-  EXPECT_NE(leader.key(), old.key());
-  EXPECT_FALSE(old.IsLeader());  // it lost its quorum
+  EXPECT_NE(leader.state().key(), old.state().key());
+  EXPECT_FALSE(old.state().IsLeader());  // it lost its quorum
   ASSERT_TRUE(leader.Propose(MakeBytes("kept")).ok());
   ensemble.Run(200);
   ensemble.Heal(old_id);
   ensemble.Run(2000);
-  EXPECT_EQ(old.log().last(), leader.log().last());
+  EXPECT_EQ(old.state().log().last(), leader.state().log().last());
   EXPECT_EQ(*ensemble.applied[old_id].back().payload, "kept");
-  EXPECT_LE(leader.epoch(), 3u);  // the outcast could not raise the epoch
+  EXPECT_LE(leader.state().epoch(),
+            3u);  // the outcast could not raise the epoch
 }
 
 // Long before a time-out, and without a split vote, for every leader there was.
@@ -268,33 +274,33 @@ TEST(CoreTest, ElectsAtOnceWhenTheLeadersConnectionIsRefused) {
     ensemble.Found(voters);
     for (int deaths = 0; deaths < voters / 2; ++deaths) {
       const Core& dead = ensemble.Elect();
-      const Epoch before = dead.epoch();
+      const Epoch before = dead.state().epoch();
       ensemble.Run(1000);
-      ensemble.Isolate(dead.key().id.value);
+      ensemble.Isolate(dead.state().key().id.value);
       for (uint64_t id = 1; id <= static_cast<uint64_t>(voters); ++id) {
-        ensemble.At(id).PeerGone(dead.options().address);
+        ensemble.At(id).PeerGone(dead.state().options().address);
       }
       ensemble.Run(OptionsOf(1).heartbeat_ms * (deaths + 1));
       ASSERT_NE(ensemble.Leader(), nullptr);
-      EXPECT_EQ(ensemble.Leader()->epoch(), before + 1);
+      EXPECT_EQ(ensemble.Leader()->state().epoch(), before + 1);
     }
   }
 }
 
 TEST_F(CoreOfThreeTest, OneMembersBrokenConnectionDisturbsNobody) {
   Core& leader = ensemble.Elect();
-  const Epoch epoch = leader.epoch();
-  const uint64_t follower = leader.key().id.value % 3 + 1;
+  const Epoch epoch = leader.state().epoch();
+  const uint64_t follower = leader.state().key().id.value % 3 + 1;
   for (int i = 0; i < 20; ++i) {
-    ensemble.At(follower).PeerGone(leader.options().address);
+    ensemble.At(follower).PeerGone(leader.state().options().address);
     ensemble.At(follower).PeerGone(AddressOf(9));
-    leader.PeerGone(ensemble.At(follower).options().address);
+    leader.PeerGone(ensemble.At(follower).state().options().address);
     ensemble.Run(150);
     ASSERT_TRUE(leader.Propose(MakeBytes("x")).ok());
   }
-  EXPECT_EQ(ensemble.At(follower).leader(), leader.key().id);
-  EXPECT_EQ(ensemble.At(follower).epoch(), epoch);
-  EXPECT_EQ(ensemble.At(follower).commit(), leader.commit());
+  EXPECT_EQ(ensemble.At(follower).state().leader(), leader.state().key().id);
+  EXPECT_EQ(ensemble.At(follower).state().epoch(), epoch);
+  EXPECT_EQ(ensemble.At(follower).state().commit(), leader.state().commit());
 }
 
 TEST(CoreTest, RefusesProposalsWithAReason) {
@@ -303,7 +309,7 @@ TEST(CoreTest, RefusesProposalsWithAReason) {
   options.max_uncommitted_bytes = 100;
   ensemble.Found(3, options);
   Core& leader = ensemble.Elect();
-  const uint64_t other = leader.key().id.value % 3 + 1;
+  const uint64_t other = leader.state().key().id.value % 3 + 1;
   ensemble.Run(200);
   const absl::StatusOr<Zxid> refused =
       ensemble.At(other).Propose(MakeBytes("x"));
@@ -317,7 +323,7 @@ TEST(CoreTest, RefusesProposalsWithAReason) {
 
 TEST_F(CoreOfThreeTest, AnswersReadsAtLeaderAndFollower) {
   Core& leader = ensemble.Elect();
-  const uint64_t leader_id = leader.key().id.value;
+  const uint64_t leader_id = leader.state().key().id.value;
   const uint64_t other = leader_id % 3 + 1;
   ensemble.Run(200);
   const Zxid written = *leader.Propose(MakeBytes("x"));
@@ -335,7 +341,7 @@ TEST_F(CoreOfThreeTest, AnswersReadsAtLeaderAndFollower) {
 
 TEST_F(CoreOfThreeTest, AnswersEveryReadEvenIfItCannotBeConfirmed) {
   Core& leader = ensemble.Elect();
-  const uint64_t leader_id = leader.key().id.value;
+  const uint64_t leader_id = leader.state().key().id.value;
   const uint64_t other = leader_id % 3 + 1;
   ensemble.Run(200);
   ensemble.Isolate(leader_id);
@@ -354,21 +360,21 @@ TEST_F(CoreOfThreeTest, ShareOneConfirmationAmongManyReads) {
   ensemble.sent.clear();
   for (uint64_t token = 1; token <= 1000; ++token) leader.RequestRead(token);
   ensemble.Settle();
-  EXPECT_EQ(ensemble.reads[leader.key().id.value].size(), 1000u);
+  EXPECT_EQ(ensemble.reads[leader.state().key().id.value].size(), 1000u);
   EXPECT_EQ(CountSent<Heartbeat>(ensemble), 2);
 }
 
 TEST_F(CoreOfThreeTest, HandsLeadershipOver) {
   Core& old = ensemble.Elect();
   ensemble.Run(200);
-  const MemberId heir{old.key().id.value % 3 + 1};
+  const MemberId heir{old.state().key().id.value % 3 + 1};
   EXPECT_EQ(old.TransferLeadership(MemberId{9}).code(),
             absl::StatusCode::kInvalidArgument);
   ASSERT_TRUE(old.TransferLeadership(heir).ok());
   EXPECT_EQ(old.Propose(MakeBytes("x")).status().code(),
             absl::StatusCode::kUnavailable);
   ensemble.Settle();
-  EXPECT_EQ(ensemble.Elect().key().id, heir);
+  EXPECT_EQ(ensemble.Elect().state().key().id, heir);
 }
 
 TEST(CoreTest, MovesToAFreshEpochBeforeTheCounterEnds) {
@@ -377,16 +383,16 @@ TEST(CoreTest, MovesToAFreshEpochBeforeTheCounterEnds) {
   options.last_counter = 10;
   ensemble.Found(3, options);
   Core* leader = &ensemble.Elect();
-  const Epoch before = leader->epoch();
+  const Epoch before = leader->state().epoch();
   int accepted = 0;
   for (int i = 0; i < 200; ++i) {
     if (leader != nullptr && leader->Propose(MakeBytes("x")).ok()) ++accepted;
     ensemble.Run(kTickMs);
     leader = ensemble.Leader();
   }
-  EXPECT_GT(ensemble.Elect().epoch(), before + 3);
+  EXPECT_GT(ensemble.Elect().state().epoch(), before + 3);
   EXPECT_GT(accepted, 100);
-  EXPECT_LE(ensemble.Leader()->log().last().counter(), 12u);
+  EXPECT_LE(ensemble.Leader()->state().log().last().counter(), 12u);
 }
 
 TEST(CoreTest, AdmitsAJoinerAsALearnerAndSendsItASnapshot) {
@@ -400,23 +406,25 @@ TEST(CoreTest, AdmitsAJoinerAsALearnerAndSendsItASnapshot) {
     ASSERT_TRUE(leader.Propose(MakeBytes("x")).ok());
   }
   ensemble.Run(500);
-  const auto entry = leader.ConfigurationAt(leader.applied());
-  leader.SnapshotTaken({leader.applied(), entry.configuration, entry.zxid, 35});
-  EXPECT_EQ(leader.log().base(), leader.applied());
+  const auto entry = leader.state().ConfigurationAt(leader.state().applied());
+  leader.SnapshotTaken(
+      {leader.state().applied(), entry.configuration, entry.zxid, 35});
+  EXPECT_EQ(leader.state().log().base(), leader.state().applied());
 
   Options joining;
-  joining.seeds = {AddressOf(leader.key().id.value % 3 + 1)};
+  joining.seeds = {AddressOf(leader.state().key().id.value % 3 + 1)};
   ensemble.Add(4, joining);
-  EXPECT_EQ(ensemble.At(4).RoleName(), "joining");
+  EXPECT_EQ(ensemble.At(4).state().RoleName(), "joining");
   ensemble.Run(3000);
-  EXPECT_EQ(ensemble.At(4).RoleName(), "learner");
+  EXPECT_EQ(ensemble.At(4).state().RoleName(), "learner");
   EXPECT_EQ(CountSent<SnapshotChunk>(ensemble), 4);
-  EXPECT_EQ(ensemble.At(4).commit(), leader.commit());
-  EXPECT_EQ(ensemble.At(4).configuration(), leader.configuration());
+  EXPECT_EQ(ensemble.At(4).state().commit(), leader.state().commit());
+  EXPECT_EQ(ensemble.At(4).state().configuration(),
+            leader.state().configuration());
 
   MembershipChange promotion;
   promotion.change_id = 77;
-  promotion.expected_version = leader.configuration().version();
+  promotion.expected_version = leader.state().configuration().version();
   promotion.promote = {MemberId{4}};
   AdmissionDecision decision = leader.ChangeMembership(promotion);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kRefused);
@@ -425,10 +433,10 @@ TEST(CoreTest, AdmitsAJoinerAsALearnerAndSendsItASnapshot) {
   decision = leader.ChangeMembership(promotion);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kAccepted)
       << Describe(decision.refusal);
-  EXPECT_EQ(leader.StateOfChange(77), ChangeState::kPending);
+  EXPECT_EQ(StateOfChange(leader.state(), 77), ChangeState::kPending);
   ensemble.Run(1000);
-  EXPECT_EQ(leader.StateOfChange(77), ChangeState::kDone);
-  EXPECT_EQ(ensemble.At(4).RoleName(), "follower");
+  EXPECT_EQ(StateOfChange(leader.state(), 77), ChangeState::kDone);
+  EXPECT_EQ(ensemble.At(4).state().RoleName(), "follower");
   EXPECT_EQ(leader.ChangeMembership(promotion).outcome,
             AdmissionDecision::Outcome::kAlreadyMade);
 }
@@ -441,8 +449,8 @@ TEST(CoreTest, ForgetsWhatIsAppliedAndAsksForASnapshotWhenItIsWanted) {
   options.retained_log_bytes = 1'000;
   ensemble.Found(3, options);
   Core& leader = ensemble.Elect();
-  const uint64_t away = leader.key().id.value % 3 + 1;
-  const int64_t dead_ms = leader.configuration().limits().dead_ms;
+  const uint64_t away = leader.state().key().id.value % 3 + 1;
+  const int64_t dead_ms = leader.state().configuration().limits().dead_ms;
   ensemble.Isolate(away);
   ensemble.Run(dead_ms / 2);
   const auto write = [&](int bytes) {
@@ -453,31 +461,31 @@ TEST(CoreTest, ForgetsWhatIsAppliedAndAsksForASnapshotWhenItIsWanted) {
   };
   // For a while it is waited for: then it needs no snapshot.
   write(10'000);
-  EXPECT_GT(leader.log().size_bytes(), 10'000u);
+  EXPECT_GT(leader.state().log().size_bytes(), 10'000u);
   ensemble.Heal(away);
   ensemble.Run(500);
-  EXPECT_EQ(ensemble.At(away).applied(), leader.applied());
+  EXPECT_EQ(ensemble.At(away).state().applied(), leader.state().applied());
   write(1'000);
-  EXPECT_LE(leader.log().size_bytes(), 1'300u);
-  EXPECT_FALSE(leader.NeedsSnapshot());
+  EXPECT_LE(leader.state().log().size_bytes(), 1'300u);
+  EXPECT_FALSE(NeedsSnapshot(leader.state()));
 
   ensemble.Isolate(away);
   ensemble.Run(2 * dead_ms);
   write(10'000);
   for (uint64_t id = 1; id <= 3; ++id) {
-    EXPECT_LE(ensemble.At(id).log().size_bytes(), 1'300u);
+    EXPECT_LE(ensemble.At(id).state().log().size_bytes(), 1'300u);
   }
   ensemble.Heal(away);
   ensemble.Run(500);
-  ASSERT_TRUE(leader.NeedsSnapshot());
+  ASSERT_TRUE(NeedsSnapshot(leader.state()));
   // What comes meanwhile must follow on the snapshot.
-  const Zxid applied = leader.applied();
-  const auto entry = leader.ConfigurationAt(applied);
+  const Zxid applied = leader.state().applied();
+  const auto entry = leader.state().ConfigurationAt(applied);
   write(10'000);
   leader.SnapshotTaken({applied, entry.configuration, entry.zxid, 35});
-  EXPECT_FALSE(leader.NeedsSnapshot());
+  EXPECT_FALSE(NeedsSnapshot(leader.state()));
   ensemble.Run(500);
-  EXPECT_EQ(ensemble.At(away).applied(), leader.applied());
+  EXPECT_EQ(ensemble.At(away).state().applied(), leader.state().applied());
 }
 
 TEST_F(CoreOfThreeTest, RemovedLeaderHandsOverAndStops) {
@@ -486,37 +494,37 @@ TEST_F(CoreOfThreeTest, RemovedLeaderHandsOverAndStops) {
   MembershipChange removal;
   removal.change_id = 78;
   removal.expected_version = 1;
-  removal.remove = {leader.key().id};
+  removal.remove = {leader.state().key().id};
   const AdmissionDecision decision = leader.ChangeMembership(removal);
   ASSERT_EQ(decision.outcome, AdmissionDecision::Outcome::kAccepted)
       << Describe(decision.refusal);
   ensemble.Run(4000);
-  ASSERT_TRUE(leader.IsStopped());
-  EXPECT_EQ(leader.stop_reason()->rule, Rule::kOrderlyExit);
+  ASSERT_TRUE(leader.state().IsStopped());
+  EXPECT_EQ(leader.state().stop_reason()->rule, Rule::kOrderlyExit);
   Core& next = ensemble.Elect();
-  EXPECT_EQ(next.configuration().voters().size(), 2u);
-  EXPECT_EQ(next.StateOfChange(78), ChangeState::kDone);
+  EXPECT_EQ(next.state().configuration().voters().size(), 2u);
+  EXPECT_EQ(StateOfChange(next.state(), 78), ChangeState::kDone);
 }
 
 TEST(CoreTest, StopsWithAReasonIfTheDiskContradictsTheOptions) {
   Options options = OptionsOf(1);
-  EXPECT_EQ(Core(options, EmptyDisk(1), 1).stop_reason()->rule,
+  EXPECT_EQ(Core(options, EmptyDisk(1), 1).state().stop_reason()->rule,
             Rule::kNoSelfStart);  // neither manifest nor seeds
   options.manifest = ManifestOf(3);
   DurableState member = EmptyDisk(1);
   member.hard_state.ensemble = {7, 7};
-  EXPECT_FALSE(Core(options, member, 1).IsStopped());  // rule 6
+  EXPECT_FALSE(Core(options, member, 1).state().IsStopped());  // rule 6
   DurableState confirmed = EmptyDisk(1);
   confirmed.hard_state.manifest_hash = 5;
-  EXPECT_EQ(Core(options, confirmed, 1).stop_reason()->rule,
+  EXPECT_EQ(Core(options, confirmed, 1).state().stop_reason()->rule,
             Rule::kUnanimousBootstrap);
   DurableState removed = member;
   removed.hard_state.removed = true;
-  EXPECT_EQ(Core(OptionsOf(1), removed, 1).stop_reason()->rule,
+  EXPECT_EQ(Core(OptionsOf(1), removed, 1).state().stop_reason()->rule,
             Rule::kOrderlyExit);
   DurableState broken = member;
   broken.log.push_back({Zxid(3, 7), RecordKind::kTxn, nullptr, nullptr});
-  EXPECT_EQ(Core(OptionsOf(1), broken, 1).stop_reason()->rule,
+  EXPECT_EQ(Core(OptionsOf(1), broken, 1).state().stop_reason()->rule,
             Rule::kBadStorage);
 }
 
@@ -526,8 +534,8 @@ TEST(CoreTest, StopsWhenStorageFails) {
   Core& leader = ensemble.Elect();
   leader.RequestRead(5);
   leader.StorageFailed("fsync: input/output error");
-  ASSERT_TRUE(leader.IsStopped());
-  EXPECT_EQ(leader.stop_reason()->rule, Rule::kBadStorage);
+  ASSERT_TRUE(leader.state().IsStopped());
+  EXPECT_EQ(leader.state().stop_reason()->rule, Rule::kBadStorage);
   EXPECT_FALSE(leader.Propose(MakeBytes("x")).ok());
   EXPECT_EQ(leader.TakeOutput().reads.size(), 1u);
 }

@@ -15,7 +15,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"

@@ -14,7 +14,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/host/timings.h"
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"
@@ -209,7 +209,7 @@ void ReplicaThread::Observe(int64_t begin_us, size_t works) {
 }
 
 void ReplicaThread::ObserveQuorum(int64_t now_us) {
-  const consensus::Core& core = replica_->core();
+  const consensus::CoreState& core = replica_->core();
   if (!core.IsLeader()) {
     proposed_.clear();
     return;

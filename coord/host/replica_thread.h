@@ -26,7 +26,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/host/host.h"
 #include "coord/host/timings.h"
 #include "coord/replica/output.h"

@@ -14,8 +14,8 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "coord/host/host.h"
 #include "coord/host/timings.h"
 #include "coord/replica/client_message.h"

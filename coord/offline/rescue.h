@@ -6,7 +6,7 @@
 //   status = member->Rescue(fresh);
 //
 // Offline: the directory is locked from Open() on. What a rescue means, and
-// what it can lose, is told in coord/consensus/membership/rescue.h.
+// what it can lose, is told in coord/consensus/life_cycle/rescue.h.
 
 #ifndef QUORATE_COORD_OFFLINE_RESCUE_H_
 #define QUORATE_COORD_OFFLINE_RESCUE_H_
@@ -22,8 +22,8 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/life_cycle/rescue.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/membership/rescue.h"
 #include "coord/replica/recovery.h"
 #include "coord/runtime/file_system.h"
 #include "coord/storage/member_storage.h"

@@ -15,13 +15,13 @@
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/rescue.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/membership/rescue.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 #include "coord/offline/inspect.h"
 #include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
@@ -219,7 +219,8 @@ void ExpectLeads(Started started) {
   consensus::Options options;
   options.address = "host:2";
   consensus::Core core(options, std::move(started.recovered.durable), 1);
-  ASSERT_EQ(core.stop_reason(), nullptr) << core.stop_reason()->reason;
+  ASSERT_EQ(core.state().stop_reason(), nullptr)
+      << core.state().stop_reason()->reason;
   StateMachine& state = *started.recovered.state;
   for (int i = 0; i < 100; ++i) {
     core.Tick(50);
@@ -238,8 +239,9 @@ void ExpectLeads(Started started) {
           state.Apply(record.zxid, *tree::DecodeTxn(*record.payload)).ok());
     }
   }
-  EXPECT_TRUE(core.IsLeader());
-  EXPECT_GT(core.log().last().epoch(), 10'000u) << "an epoch is used once";
+  EXPECT_TRUE(core.state().IsLeader());
+  EXPECT_GT(core.state().log().last().epoch(), 10'000u)
+      << "an epoch is used once";
   for (const uint32_t i : {1, 2, 4}) {
     EXPECT_NE(state.tree().Find("/n" + std::to_string(i)), nullptr);
   }

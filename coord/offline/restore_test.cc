@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/bytes.h"
 #include "coord/consensus/core.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/testing/fault_file_system.h"
@@ -130,7 +131,8 @@ TEST(RestoreTest, TheMemberLeadsAndGoesOn) {
   consensus::Options options;
   options.address = "host:2181";
   consensus::Core core(options, std::move(recovered->durable), 1);
-  ASSERT_EQ(core.stop_reason(), nullptr) << core.stop_reason()->reason;
+  ASSERT_EQ(core.state().stop_reason(), nullptr)
+      << core.state().stop_reason()->reason;
   StateMachine& state = *recovered->state;
   const auto pump = [&] {
     core.Tick(50);
@@ -149,7 +151,8 @@ TEST(RestoreTest, TheMemberLeadsAndGoesOn) {
   bool proposed = false;
   for (int i = 0; i < 200; ++i) {
     pump();
-    if (!proposed && core.IsLeader() && core.CanPropose(100).ok()) {
+    if (!proposed && core.state().IsLeader() &&
+        consensus::CanPropose(core.state(), 100).ok()) {
       const absl::StatusOr<Zxid> zxid =
           core.Propose(MakeBytes(EncodeTxn(Create("/a/new"))));
       ASSERT_TRUE(zxid.ok()) << zxid.status();
@@ -157,7 +160,7 @@ TEST(RestoreTest, TheMemberLeadsAndGoesOn) {
       proposed = true;
     }
   }
-  EXPECT_TRUE(core.IsLeader());
+  EXPECT_TRUE(core.state().IsLeader());
   EXPECT_NE(state.tree().Find("/a/new"), nullptr);
   EXPECT_NE(state.tree().Find("/a/b"), nullptr);
 }

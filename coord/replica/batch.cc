@@ -2,8 +2,8 @@
 
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/record_codec.h"
 #include "coord/storage/hard_state_file.h"
 #include "coord/storage/member_storage.h"

@@ -3,7 +3,7 @@
 #ifndef QUORATE_COORD_REPLICA_BATCH_H_
 #define QUORATE_COORD_REPLICA_BATCH_H_
 
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/storage/member_storage.h"
 
 namespace quorate::replica {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/tree/acl.h"
 
 namespace quorate::replica {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/clients/connection_policy.h"
 #include "coord/replica/output.h"
@@ -22,7 +22,7 @@ namespace quorate::replica {
 class Outbox {
  public:
   // `address` is this member's. The references must outlive the outbox.
-  Outbox(const consensus::Core& core, std::string address,
+  Outbox(const consensus::CoreState& core, std::string address,
          ConnectionPolicy& policy, Counters& counters)
       : core_(core),
         address_(std::move(address)),
@@ -41,7 +41,7 @@ class Outbox {
   uint64_t client_bytes() const { return client_bytes_; }
 
  private:
-  const consensus::Core& core_;
+  const consensus::CoreState& core_;
   const std::string address_;
   ConnectionPolicy& policy_;
   Counters& counters_;

@@ -26,8 +26,8 @@
 
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/storage/member_storage.h"

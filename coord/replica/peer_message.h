@@ -17,7 +17,7 @@
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/digest.h"
 #include "coord/tree/session_id.h"

@@ -18,11 +18,11 @@
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/life_cycle/older_formats.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/older_formats.h"
 #include "coord/storage/log_record.h"
 
 namespace quorate::replica {

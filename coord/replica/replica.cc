@@ -23,9 +23,12 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/disk_health.h"
+#include "coord/consensus/state/leader_view.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/requests.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/batch.h"
 #include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
@@ -80,11 +83,11 @@ Replica::Impl::Impl(const Options& options, Recovered recovered, uint64_t seed)
     : options_(options),
       random_(seed),
       core_(options.core, std::move(recovered.durable), random_.Next()),
-      logged_at_start_(core_.log().last()),
+      logged_at_start_(core_.state().log().last()),
       state_(std::move(recovered.state)),
-      outbox_(core_, options.core.address, policy_, counters_),
+      outbox_(core_.state(), options.core.address, policy_, counters_),
       watch_dispatcher_(options_, connections_, outbox_, state_->applied()),
-      forwarder_(core_, outbox_, counters_),
+      forwarder_(core_.state(), outbox_, counters_),
       snapshots_(options_, core_, outbox_.output().jobs, counters_) {
   handshakes_.RecallSessions();
   ObserveCore();
@@ -94,8 +97,8 @@ void Replica::Impl::Step(const consensus::Envelope& envelope) {
   core_.Step(envelope);
   ObserveCore();
   const auto* heartbeat = std::get_if<consensus::Heartbeat>(&envelope.message);
-  if (heartbeat != nullptr && heartbeat->epoch == core_.epoch() &&
-      envelope.from.id == core_.leader() &&
+  if (heartbeat != nullptr && heartbeat->epoch == core().epoch() &&
+      envelope.from.id == core().leader() &&
       IsAdmissible(envelope.ensemble, envelope.from)) {
     leader_commit_ = heartbeat->commit;
   }
@@ -130,7 +133,7 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
 // A member whose snapshot is still being loaded has the whole log, so it may be
 // elected; but it can take no write until then.
 void Replica::Impl::LeaveLeadership() {
-  const auto* leader = std::get_if<consensus::Leader>(&core_.role());
+  const auto* leader = std::get_if<consensus::Leader>(&core().role());
   if (!snapshots_.IsInstalling() || leader == nullptr) return;
   if (leader->hand_over.IsActive()) return;
   // If nobody else can lead, it stays.
@@ -144,7 +147,7 @@ void Replica::Impl::FollowReadOnlyMode() {
   const bool read_only =
       options_.read_only_mode && !state_->applied().IsNone() &&
       state_->applied() >= logged_at_start_ && Impairment().empty() &&
-      LeaderlessMs() >= 2 * core_.election_timeout_ms();
+      LeaderlessMs() >= 2 * core().election_timeout_ms();
   if (std::exchange(read_only_, read_only) == read_only) return;
   if (read_only) {
     TakeSnapshot().IgnoreError();
@@ -155,28 +158,28 @@ void Replica::Impl::FollowReadOnlyMode() {
 
 void Replica::Impl::MeasureLag(int64_t elapsed_ms) {
   // Without a leader, no other member is known to be better off.
-  if (core_.leader().IsNone()) {
+  if (core().leader().IsNone()) {
     lag_.Reset();
     disk_lag_.Reset();
     return;
   }
   consensus::Zxid usable =
-      snapshots_.IsInstalling() ? state_->applied() : core_.applied();
-  if (AppliesOnlyDurable()) usable = std::min(usable, core_.durable());
+      snapshots_.IsInstalling() ? state_->applied() : core().applied();
+  if (AppliesOnlyDurable()) usable = std::min(usable, core().durable());
   // After a pause of the process, the member gets time to catch up.
   elapsed_ms = std::min(elapsed_ms, options_.core.election_ms);
-  lag_.Advance(elapsed_ms, std::max(leader_commit_, core_.commit()), usable);
-  disk_lag_.Advance(elapsed_ms, core_.commit(), core_.durable());
+  lag_.Advance(elapsed_ms, std::max(leader_commit_, core().commit()), usable);
+  disk_lag_.Advance(elapsed_ms, core().commit(), core().durable());
 }
 
 void Replica::Impl::ObserveCore() {
   if (!stop_reason_.ok()) return;
-  if (const consensus::Refusal* why = core_.stop_reason()) {
+  if (const consensus::Refusal* why = core().stop_reason()) {
     return Stop(RefusalError(*why));
   }
-  const bool leads = core_.IsLeader();
+  const bool leads = core().IsLeader();
   if (proposer_.has_value() &&
-      (!leads || proposer_->epoch() != core_.epoch())) {
+      (!leads || proposer_->epoch() != core().epoch())) {
     proposer_.reset();
   }
   // It refers to the state, which a snapshot on its way will replace.
@@ -185,15 +188,16 @@ void Replica::Impl::ObserveCore() {
     proposer_->SetDiskFull(disk_full_);
   }
   // Refusals are ignored meanwhile, so resend even if the same leader returns.
-  if (core_.leader().IsNone()) return forwarder_.writes().SendAllAgain();
-  const std::pair<MemberId, consensus::Epoch> leader(core_.leader(),
-                                                     core_.epoch());
-  const auto* follower = std::get_if<consensus::Follower>(&core_.role());
+  if (core().leader().IsNone()) return forwarder_.writes().SendAllAgain();
+  const std::pair<MemberId, consensus::Epoch> leader(core().leader(),
+                                                     core().epoch());
+  const auto* follower = std::get_if<consensus::Follower>(&core().role());
   // To hear a leader is not enough: what this member says may be lost. A new
   // one has yet to tell.
   const bool is_told = follower != nullptr && leader == leader_;
-  const int64_t missed_ms = is_told ? core_.now_ms() - follower->reached_ms : 0;
-  if (core_.IsLeadershipInDoubt()) {
+  const int64_t missed_ms =
+      is_told ? core().now_ms() - follower->reached_ms : 0;
+  if (consensus::IsLeadershipInDoubt(core())) {
     // Another leader may be timing this member's sessions already.
     led_ms_ = std::min(led_ms_, now_ms_ - options_.core.election_ms - 1);
   } else {
@@ -209,14 +213,14 @@ void Replica::Impl::ObserveCore() {
 }
 
 bool Replica::Impl::CanSend() const {
-  if (snapshots_.IsInstalling() || core_.leader().IsNone()) return false;
-  if (core_.IsLeader()) return proposer_.has_value() && proposer_->IsReady();
-  return state_->applied().epoch() == core_.epoch();
+  if (snapshots_.IsInstalling() || core().leader().IsNone()) return false;
+  if (core().IsLeader()) return proposer_.has_value() && proposer_->IsReady();
+  return state_->applied().epoch() == core().epoch();
 }
 
 bool Replica::Impl::CanAsk() const {
-  if (core_.IsLeader()) return proposer_.has_value() && proposer_->IsReady();
-  return !core_.leader().IsNone();
+  if (core().IsLeader()) return proposer_.has_value() && proposer_->IsReady();
+  return !core().leader().IsNone();
 }
 
 int64_t Replica::Impl::LeaderlessMs() const { return now_ms_ - led_ms_; }
@@ -324,11 +328,12 @@ void Replica::Impl::SetDiskFull(bool full) {
 // Rules 1 and 4. A member that is catching up may not have the configuration
 // that lists its leader yet.
 bool Replica::Impl::IsAdmissible(EnsembleId ensemble, MemberKey peer) const {
-  const EnsembleId own = core_.hard_state().ensemble;
+  const EnsembleId own = core().hard_state().ensemble;
   if (!stop_reason_.ok() || own.IsNone() || ensemble != own) return false;
-  const consensus::Member* known = core_.configuration().Find(peer.id);
+  const consensus::Member* known = core().configuration().Find(peer.id);
   if (known == nullptr) {
-    return !core_.IsUnsafe() && !peer.id.IsNone() && peer.id == core_.leader();
+    return !core().IsUnsafe() && !peer.id.IsNone() &&
+           peer.id == core().leader();
   }
   return known->incarnation == peer.incarnation;
 }
@@ -342,7 +347,7 @@ void Replica::Impl::PeerReconnected(EnsembleId ensemble, MemberKey peer) {
 
 void Replica::Impl::OnPeer(PeerEnvelope envelope) {
   if (!IsAdmissible(envelope.ensemble, envelope.from)) return;
-  if (!envelope.to.IsNone() && envelope.to != core_.key().id) return;
+  if (!envelope.to.IsNone() && envelope.to != core().key().id) return;
   const PeerMessage& message = envelope.message;
   if (auto* forward = std::get_if<Forward>(&envelope.message)) {
     for (ForwardedRequest& request : forward->requests) {
@@ -358,7 +363,7 @@ void Replica::Impl::OnPeer(PeerEnvelope envelope) {
   } else if (const auto* touches = std::get_if<SessionTouches>(&message)) {
     OnTouches(envelope, *touches);
   } else if (const auto* told = std::get_if<StateDigest>(&message)) {
-    if (envelope.from.id != core_.leader()) return;
+    if (envelope.from.id != core().leader()) return;
     const auto divergence = digests_.Told(told->zxid, told->digest);
     if (divergence.has_value()) Diverged(*divergence);
   }
@@ -399,17 +404,17 @@ void Replica::Impl::TellDigest() {
   if (!newest.has_value() || newest->first <= digest_told_) return;
   digest_told_ = newest->first;
   tell_digest_at_ms_ = now_ms_ + kTellDigestMs;
-  for (const consensus::Member& member : core_.configuration().members()) {
-    if (member.id == core_.key().id) continue;
+  for (const consensus::Member& member : core().configuration().members()) {
+    if (member.id == core().key().id) continue;
     outbox_.SendToPeer(member.id, member.address,
                        StateDigest{newest->first, newest->second});
   }
 }
 
 void Replica::Impl::SendReport() {
-  if (now_ms_ < report_at_ms_ || core_.IsLeader() || !CanAsk()) return;
+  if (now_ms_ < report_at_ms_ || core().IsLeader() || !CanAsk()) return;
   report_at_ms_ = now_ms_ + options_.resend_ms;
-  const auto& follower = std::get<consensus::Follower>(core_.role());
+  const auto& follower = std::get<consensus::Follower>(core().role());
   outbox_.SendToPeer(follower.leader, follower.leader_address,
                      SessionTouches{{}, OwnReport(options_)});
 }
@@ -434,12 +439,12 @@ Counters Replica::Impl::CountersNow() const {
 bool Replica::Impl::IsServing() const {
   // A newcomer may first get a state from before its admission, which does not
   // show whether it replaces a lost voter.
-  const consensus::Configuration& configuration = core_.configuration();
-  const bool knows_its_role = configuration.Find(core_.key()) != nullptr ||
-                              configuration.WasRemoved(core_.key().id);
+  const consensus::Configuration& configuration = core().configuration();
+  const bool knows_its_role = configuration.Find(core().key()) != nullptr ||
+                              configuration.WasRemoved(core().key().id);
   return stop_reason_.ok() && CanSend() && knows_its_role &&
          Impairment().empty() && state_->applied() >= logged_at_start_ &&
-         LeaderlessMs() < 2 * core_.election_timeout_ms();
+         LeaderlessMs() < 2 * core().election_timeout_ms();
 }
 
 absl::string_view Replica::Impl::Impairment() const {
@@ -449,8 +454,8 @@ absl::string_view Replica::Impl::Impairment() const {
   if (snapshots_.IsInstalling()) return "it is loading a snapshot";
   // A member that catches up always has some records on their way to its disk.
   const bool waits_for_disk =
-      disk_lag_.is_behind() || core_.IsDiskStalled() ||
-      (core_.durable() < lag_.awaited() && lag_.awaited() <= core_.commit());
+      disk_lag_.is_behind() || consensus::IsDiskStalled(core()) ||
+      (core().durable() < lag_.awaited() && lag_.awaited() <= core().commit());
   return waits_for_disk
              ? "it has fallen behind, because its disk is slow or hung"
              : "it has fallen behind the leader";
@@ -459,7 +464,7 @@ absl::string_view Replica::Impl::Impairment() const {
 // A leader without its files goes on answering, because its memory may hold the
 // last copy of the data. It hands over once the others commit without it.
 absl::Status Replica::Impl::CheckImpairment() const {
-  if (!IsBehind() && (!files_missing_ || core_.IsLeader()))
+  if (!IsBehind() && (!files_missing_ || core().IsLeader()))
     return absl::OkStatus();
   return Error(ErrorKind::kNotServing,
                absl::StrCat("this member is not serving: ", Impairment(),
@@ -490,7 +495,7 @@ void Replica::Step(PeerEnvelope envelope) {
   impl_->OnPeer(std::move(envelope));
 }
 void Replica::PeerGone(const std::string& address) {
-  impl_->core().PeerGone(address);
+  impl_->mutable_core().PeerGone(address);
   impl_->ObserveCore();
 }
 void Replica::PeerReconnected(EnsembleId ensemble, MemberKey peer) {
@@ -510,14 +515,14 @@ void Replica::StorageFailed(const absl::Status& status) { impl_->Stop(status); }
 void Replica::SetDiskFull(bool full) { impl_->SetDiskFull(full); }
 void Replica::SetFilesMissing(bool missing) { impl_->SetFilesMissing(missing); }
 void Replica::SnapshotLost(consensus::Zxid zxid) {
-  impl_->core().SnapshotLost(zxid);
+  impl_->mutable_core().SnapshotLost(zxid);
 }
 void Replica::LogWasRead(const consensus::LogRead& read,
                          std::vector<consensus::Record> records) {
-  impl_->core().LogWasRead(read, std::move(records));
+  impl_->mutable_core().LogWasRead(read, std::move(records));
 }
 void Replica::ReportFsync(int64_t fsync_ms) {
-  impl_->core().ReportFsync(fsync_ms);
+  impl_->mutable_core().ReportFsync(fsync_ms);
 }
 void Replica::SnapshotPieceWritten() { impl_->snapshots().PieceWritten(); }
 void Replica::SnapshotPublished(consensus::Zxid zxid, uint64_t size_bytes) {
@@ -563,7 +568,7 @@ void Replica::SubmitCall(ConnectionId call, const consensus::ClientPin& pin,
 consensus::AdmissionDecision Replica::ChangeMembership(
     const consensus::MembershipChange& change) {
   consensus::AdmissionDecision decision =
-      impl_->core().ChangeMembership(change);
+      impl_->mutable_core().ChangeMembership(change);
   impl_->ObserveCore();
   impl_->refused_changes().Note(change.change_id, decision);
   return decision;
@@ -574,23 +579,23 @@ const consensus::AdmissionDecision* Replica::RefusedChange(
 }
 consensus::AdmissionDecision Replica::PlanMembership(
     const consensus::MembershipChange& change) const {
-  return impl_->core().PlanMembership(change);
+  return consensus::PlanMembership(impl_->core(), change);
 }
 absl::Status Replica::TransferLeadership(MemberId target) {
-  return impl_->core().TransferLeadership(target);
+  return impl_->mutable_core().TransferLeadership(target);
 }
 absl::Status Replica::OrderFounding(bool skip_listening) {
-  const auto refusal = impl_->core().OrderFounding(skip_listening);
+  const auto refusal = impl_->mutable_core().OrderFounding(skip_listening);
   return refusal ? RefusalError(*refusal) : absl::OkStatus();
 }
 absl::Status Replica::Retire(EnsembleId ensemble) {
-  const auto refusal = impl_->core().Retire(ensemble);
+  const auto refusal = impl_->mutable_core().Retire(ensemble);
   return refusal ? RefusalError(*refusal) : absl::OkStatus();
 }
 void Replica::ReportOthersLackQuorum(bool lack) {
-  impl_->core().ReportOthersLackQuorum(lack);
+  impl_->mutable_core().ReportOthersLackQuorum(lack);
 }
-void Replica::StoreCommit() { impl_->core().StoreCommit(); }
+void Replica::StoreCommit() { impl_->mutable_core().StoreCommit(); }
 absl::Status Replica::EndSession(tree::SessionId session) {
   Proposer* const proposer = impl_->proposer();
   if (proposer == nullptr || !proposer->IsReady()) {
@@ -612,7 +617,7 @@ Output Replica::TakeOutput() { return impl_->TakeOutput(); }
 bool Replica::HasMoreOutput() const { return impl_->HasMoreOutput(); }
 bool Replica::AppliesNext() const { return impl_->AppliesNext(); }
 
-const consensus::Core& Replica::core() const { return impl_->core(); }
+const consensus::CoreState& Replica::core() const { return impl_->core(); }
 const tree::StateMachine& Replica::state() const { return impl_->state(); }
 Counters Replica::counters() const { return impl_->CountersNow(); }
 void Replica::ForEachWatch(tree::Watches::Visitor visit, absl::string_view path,

@@ -35,9 +35,9 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"
@@ -176,7 +176,7 @@ class Replica {
   bool AppliesNext() const;
 
   // --- What it knows --------------------------------------------------------
-  const consensus::Core& core() const;
+  const consensus::CoreState& core() const;
   const tree::StateMachine& state() const;
   Counters counters() const;
   // Calls `visit` for each pair of session and path that has watches here, with

@@ -68,7 +68,7 @@ bool Replica::Impl::AppliesOnlyDurable() const {
 
 bool Replica::Impl::HasRecordToApply() const {
   return !to_apply_.empty() &&
-         (!AppliesOnlyDurable() || to_apply_.front().zxid <= core_.durable());
+         (!AppliesOnlyDurable() || to_apply_.front().zxid <= core().durable());
 }
 
 bool Replica::Impl::MayApplyNext() {
@@ -148,7 +148,7 @@ void Replica::Impl::Diverged(const Divergence& divergence) {
 }
 
 std::string Replica::Impl::WhyDiverged() const {
-  if (!core_.IsUnsafe()) return "";
+  if (!core().IsUnsafe()) return "";
   return "; histories that diverge are what UNSAFE static membership leads to";
 }
 
@@ -171,7 +171,7 @@ void Replica::Impl::BeginInstall(uint64_t batch,
 // when they are many, as a quorum may need this member.
 void Replica::Impl::BoundWaiting() {
   core_.HoldAcks(to_apply_bytes_ > std::max(options_.core.max_uncommitted_bytes,
-                                            core_.snapshot()->size_bytes /
+                                            core().snapshot()->size_bytes /
                                                 kSnapshotBytesPerLogByte));
 }
 

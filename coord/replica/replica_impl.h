@@ -30,7 +30,7 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/clients/client_parts.h"
 #include "coord/replica/clients/connection_policy.h"
@@ -97,7 +97,7 @@ class Replica::Impl final : public MemberView {
   void SnapshotLoaded(
       absl::StatusOr<std::unique_ptr<tree::StateMachine>> state);
 
-  consensus::Core& core() { return core_; }
+  consensus::Core& mutable_core() { return core_; }
   const tree::Watches& watches() const { return watch_dispatcher_.watches(); }
   const Connections& connections() const { return connections_; }
   SnapshotManager& snapshots() { return snapshots_; }
@@ -111,7 +111,7 @@ class Replica::Impl final : public MemberView {
 
   // As a MemberView.
   int64_t now_ms() const override { return now_ms_; }
-  const consensus::Core& core() const override { return core_; }
+  const consensus::CoreState& core() const override { return core_.state(); }
   const tree::StateMachine& state() const override { return *state_; }
   Proposer* proposer() override { return proposer_ ? &*proposer_ : nullptr; }
   const absl::Status& stop_reason() const override { return stop_reason_; }

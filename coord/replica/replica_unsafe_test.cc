@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/testing/harness.h"
@@ -35,7 +35,7 @@ class ReplicaUnsafeTest : public testing::Test {
     for (int i = 0; i < 1000; ++i) {
       for (const int id : ids) {
         if (!harness_.IsUp(id)) continue;
-        const consensus::Core& core = harness_.member(id).core();
+        const consensus::CoreState& core = harness_.member(id).core();
         if (core.IsLeader() && core.applied().epoch() == core.epoch()) {
           return id;
         }

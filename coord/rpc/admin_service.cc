@@ -15,9 +15,9 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/admin_codec.h"
@@ -42,7 +42,8 @@ namespace {
 constexpr size_t kMaxAuditedBytes = 1'000;
 
 // Requiring TLS must not lock a member out.
-absl::Status CheckAllUseTls(const consensus::Core& core, const CallGate& gate) {
+absl::Status CheckAllUseTls(const consensus::CoreState& core,
+                            const CallGate& gate) {
   for (const consensus::Member& member : core.configuration().members()) {
     const MemberId id = member.id;
     if (id == core.key().id ? gate.gatekeeper().has_tls()
@@ -171,7 +172,7 @@ void Add(
     AskReplica<Response>(
         context, call,
         [context, call, request, ask](replica::Replica& replica) {
-          const consensus::Core& core = replica.core();
+          const consensus::CoreState& core = replica.core();
           context->loop.Add(
               [context, call, request, ensemble = core.hard_state().ensemble,
                own = LeaderProxy::IsMisdirected(call->parts(), core)

@@ -59,7 +59,7 @@ bool LeaderProxy::MayForward(const ServerCall::Parts& call) const {
 }
 
 bool LeaderProxy::IsMisdirected(const ServerCall::Parts& call,
-                                const consensus::Core& self) {
+                                const consensus::CoreState& self) {
   const auto& metadata = call.context.client_metadata();
   const auto ensemble = metadata.find(kForwardedKey);
   return ensemble != metadata.end() &&

@@ -10,7 +10,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/server_call.h"
 #include "coord/runtime/grpc/peer_channel.h"
@@ -34,7 +34,7 @@ class LeaderProxy {
   // Whether a call was passed on to `self` although it does not lead the
   // sender's ensemble.
   static bool IsMisdirected(const ServerCall::Parts& call,
-                            const consensus::Core& self);
+                            const consensus::CoreState& self);
   void Forward(EnsembleId ensemble, const std::string& leader,
                absl::string_view method, const grpc::ByteBuffer& request,
                Done done);

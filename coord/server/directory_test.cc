@@ -7,7 +7,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"

@@ -13,7 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/rate_limiter.h"
 

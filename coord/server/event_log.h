@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/runtime/histogram.h"
 #include "coord/runtime/logger.h"
 #include "coord/runtime/rate_limiter.h"

@@ -8,7 +8,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/runtime/logger.h"
 #include "gtest/gtest.h"
 

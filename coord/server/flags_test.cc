@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "coord/consensus/membership/founder.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/life_cycle/founder.h"
+#include "coord/consensus/state/options.h"
 #include "coord/runtime/logger.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
@@ -135,7 +135,7 @@ TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
     EXPECT_EQ(id.value, founds ? 2u : 1'000'005u);
     consensus::HardState state;
     state.member = id;
-    consensus::Founder::FoundOrJoin(state, core);
+    core = consensus::Founder::FoundOrJoin(state, core);
     EXPECT_EQ(core.manifest.has_value(), founds);
     EXPECT_EQ(core.seeds.size(), 2u) << "a founder asks them too";
   }

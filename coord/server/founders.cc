@@ -20,7 +20,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/resolve.h"
 #include "coord/runtime/units.h"

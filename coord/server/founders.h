@@ -11,7 +11,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 
 namespace quorate::server {
 

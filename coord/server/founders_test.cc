@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "gtest/gtest.h"
 
 namespace quorate::server {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 
 namespace quorate::server {
 

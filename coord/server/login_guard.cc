@@ -8,7 +8,7 @@ namespace {
 
 constexpr char kPackage[] = "/quorate.coord.v1.";
 
-bool IsAlone(const Settings& settings, const consensus::Core& core) {
+bool IsAlone(const Settings& settings, const consensus::CoreState& core) {
   const consensus::Options& flags = settings.replica.core;
   return core.configuration().members().size() <= 1 && flags.seeds.empty() &&
          (!flags.manifest || flags.manifest->founders.size() == 1);
@@ -24,7 +24,7 @@ void GuardStatusPage(const Settings& settings, Gatekeeper& gatekeeper) {
   }
 }
 
-void GuardMemberPort(const Settings& settings, const consensus::Core& core,
+void GuardMemberPort(const Settings& settings, const consensus::CoreState& core,
                      Gatekeeper& gatekeeper) {
   if (!settings.zookeeper_clients_only) return;
   for (const char* method :

@@ -3,7 +3,7 @@
 #ifndef QUORATE_COORD_SERVER_LOGIN_GUARD_H_
 #define QUORATE_COORD_SERVER_LOGIN_GUARD_H_
 
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/settings.h"
 
@@ -13,7 +13,7 @@ namespace quorate::server {
 void GuardStatusPage(const Settings& settings, Gatekeeper& gatekeeper);
 
 // Call it before the member's own port is opened.
-void GuardMemberPort(const Settings& settings, const consensus::Core& core,
+void GuardMemberPort(const Settings& settings, const consensus::CoreState& core,
                      Gatekeeper& gatekeeper);
 
 }  // namespace quorate::server

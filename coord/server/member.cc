@@ -18,12 +18,14 @@
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/ensemble_choice.h"
+#include "coord/consensus/life_cycle/founder.h"
+#include "coord/consensus/life_cycle/readiness.h"
+#include "coord/consensus/life_cycle/rescue.h"
+#include "coord/consensus/life_cycle/standing.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/membership/founder.h"
-#include "coord/consensus/membership/readiness.h"
-#include "coord/consensus/membership/rescue.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
 #include "coord/replica/error.h"
@@ -62,7 +64,7 @@ constexpr absl::Duration kHandOverPause = absl::Milliseconds(20);
 
 // A newcomer with a certificate trusts no plaintext before it knows better. The
 // configurations from before its admission are only history.
-bool RequiresTls(const consensus::Core& core, bool has_tls) {
+bool RequiresTls(const consensus::CoreState& core, bool has_tls) {
   const consensus::Configuration& configuration = core.configuration();
   return configuration.Find(core.key()) == nullptr
              ? has_tls
@@ -70,7 +72,7 @@ bool RequiresTls(const consensus::Core& core, bool has_tls) {
 }
 
 // Of the members, and of the founders and seeds that the flags name.
-std::vector<std::string> MemberHosts(const consensus::Core& core,
+std::vector<std::string> MemberHosts(const consensus::CoreState& core,
                                      const consensus::Options& flags) {
   std::vector<std::string> addresses = flags.seeds;
   if (flags.manifest) {
@@ -87,7 +89,7 @@ std::vector<std::string> MemberHosts(const consensus::Core& core,
   return hosts;
 }
 
-std::vector<std::string> MemberAddresses(const consensus::Core& core) {
+std::vector<std::string> MemberAddresses(const consensus::CoreState& core) {
   std::vector<std::string> addresses;
   for (const consensus::Member& member : core.configuration().members())
     addresses.push_back(member.address);
@@ -107,7 +109,8 @@ void WarnIfTreeTooLarge(const replica::Replica& replica, uint64_t limit,
                "`quorate du` and delete it"}});
 }
 
-std::optional<consensus::StopCause> StopCauseOf(const consensus::Core& core) {
+std::optional<consensus::StopCause> StopCauseOf(
+    const consensus::CoreState& core) {
   if (core.hard_state().refusal.empty()) return std::nullopt;
   return core.hard_state().stop_cause;
 }
@@ -143,7 +146,7 @@ Member::Failure Member::Start(
   if (absl::Status s = CheckTls((*replica)->core()); !s.ok())
     return {ExitCode::kUsage, std::string(s.message())};
   const consensus::Limits limits = (*replica)->core().configuration().limits();
-  const MemberId first_id = (*replica)->core().profile().first_id;
+  const MemberId first_id = consensus::ProfileOf((*replica)->core()).first_id;
   const int64_t tick_ms =
       std::max<int64_t>(settings_.replica.core.heartbeat_ms / 2, 1);
   replica_ = absl::make_unique<ReplicaThread>(
@@ -281,7 +284,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
   return replica;
 }
 
-void Member::WarnOfStaticMembership(const consensus::Core& core) {
+void Member::WarnOfStaticMembership(const consensus::CoreState& core) {
   logger_.Log(LogLevel::kWarn,
               "UNSAFE: this member runs with --unsafe-static-membership, "
               "without membership rules; it exists to show an outage, and "
@@ -296,7 +299,7 @@ absl::Status Member::WithAdvice(const absl::Status& why) const {
                       absl::StrCat(why.message(), "; to do: ", advice));
 }
 
-void Member::WarnOfAddress(const consensus::Core& core) {
+void Member::WarnOfAddress(const consensus::CoreState& core) {
   if (core.hard_state().ensemble.IsNone()) return;
   const consensus::Member* self = core.configuration().Find(core.key());
   if (self == nullptr || self->address == core.options().address) return;
@@ -311,7 +314,7 @@ void Member::WarnOfAddress(const consensus::Core& core) {
                              "` unless you already have")}});
 }
 
-void Member::WarnOfEditedList(const consensus::Core& core) {
+void Member::WarnOfEditedList(const consensus::CoreState& core) {
   const std::optional<consensus::Manifest>& manifest = core.options().manifest;
   if (!manifest || core.configuration().version() == 0 ||
       consensus::Founder::HasFoundedFromManifest(core)) {
@@ -328,14 +331,14 @@ void Member::WarnOfEditedList(const consensus::Core& core) {
 }
 
 // A member that starts with an ensemble has done this already.
-void Member::BlockZooKeeperOnce(const consensus::Core& core) {
+void Member::BlockZooKeeperOnce(const consensus::CoreState& core) {
   if (is_newcomer_ && !core.hard_state().ensemble.IsNone() &&
       !std::exchange(has_blocked_zookeeper_, true)) {
     BlockOutdatedFiles(*files_, settings_, logger_);
   }
 }
 
-void Member::AdviseNewcomer(const consensus::Core& core) {
+void Member::AdviseNewcomer(const consensus::CoreState& core) {
   const consensus::Member* self = core.configuration().Find(core.key());
   if (self == nullptr || !std::exchange(is_newcomer_, false) ||
       !self->IsLearner() || core.options().is_observer) {
@@ -351,9 +354,10 @@ void Member::AdviseNewcomer(const consensus::Core& core) {
               {{"advice", advice}});
 }
 
-absl::Status Member::CheckTls(const consensus::Core& core) {
+absl::Status Member::CheckTls(const consensus::CoreState& core) {
   const TlsSource* tls = settings_.tls.get();
-  if (!CheckOwnCertificate(tls, core.profile().first_id.value).ok()) {
+  if (!CheckOwnCertificate(tls, consensus::ProfileOf(core).first_id.value)
+           .ok()) {
     RETURN_IF_ERROR(CheckOwnCertificate(tls, core.key().id.value));
   }
   gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()));
@@ -367,7 +371,7 @@ absl::Status Member::CheckTls(const consensus::Core& core) {
   return absl::OkStatus();
 }
 
-void Member::FollowLimits(const consensus::Core& core) {
+void Member::FollowLimits(const consensus::CoreState& core) {
   if (zookeeper_ != nullptr)
     zookeeper_->SetMaxFrameBytes(core.configuration().limits().max_znode_bytes);
   if (!gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()))) return;
@@ -516,11 +520,12 @@ void Member::End(const absl::Status& why) {
   if (!std::exchange(has_ended_, true)) on_stop_(why);
 }
 
-void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
+void Member::OnStopped(const consensus::CoreState& core,
+                       const absl::Status& why) {
   if (has_ended_) return;
   advice_facts_.stop_cause = StopCauseOf(core);
   last_members_ = MemberAddresses(core);
-  ensemble_to_join_ = core.EnsembleToJoin();
+  ensemble_to_join_ = consensus::EnsembleToJoin(core);
   was_admitted_ = !core.hard_state().ensemble.IsNone();
   if (!core.IsStoppedInConflict()) {
     End(why);
@@ -535,10 +540,10 @@ void Member::OnStopped(const consensus::Core& core, const absl::Status& why) {
               {{"why", std::string(WithAdvice(why).message())}});
 }
 
-void Member::Resume(const consensus::Core& core, bool rejoin) {
+void Member::Resume(const consensus::CoreState& core, bool rejoin) {
   if (has_ended_) return;
   consensus::Options next = settings_.replica.core;
-  const auto& rival = core.conflicts().rival();
+  const auto& rival = core.life_cycle().conflicts.rival();
   // The flags may name no member of the ensemble that it is to join.
   if (rejoin && rival) AddSeeds({rival->address}, next);
   resumed_ = Restart{

@@ -15,7 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/host/disk/disk.h"
 #include "coord/host/replica_thread.h"
 #include "coord/host/timings.h"
@@ -82,14 +82,14 @@ class Member : private rpc::DeliverySink {
   absl::Status StartZooKeeperHttp();
   absl::StatusOr<replica::Recovered> LoadState();
   absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
-  void WarnOfStaticMembership(const consensus::Core& core);
-  void WarnOfAddress(const consensus::Core& core);
-  void WarnOfEditedList(const consensus::Core& core);
-  void AdviseNewcomer(const consensus::Core& core);
-  void BlockZooKeeperOnce(const consensus::Core& core);
-  absl::Status CheckTls(const consensus::Core& core);
+  void WarnOfStaticMembership(const consensus::CoreState& core);
+  void WarnOfAddress(const consensus::CoreState& core);
+  void WarnOfEditedList(const consensus::CoreState& core);
+  void AdviseNewcomer(const consensus::CoreState& core);
+  void BlockZooKeeperOnce(const consensus::CoreState& core);
+  absl::Status CheckTls(const consensus::CoreState& core);
   // Call it whenever the configuration may have changed.
-  void FollowLimits(const consensus::Core& core);
+  void FollowLimits(const consensus::CoreState& core);
   std::vector<std::string> Ports() const;
   absl::Status StartServer(MemberId first_id);
   absl::Status StartZooKeeperPort(const consensus::Limits& limits);
@@ -97,8 +97,8 @@ class Member : private rpc::DeliverySink {
   void Deliver(std::vector<replica::Delivery> deliveries) override;
   void StartThreads();
   // These two run on the replica's thread.
-  void OnStopped(const consensus::Core& core, const absl::Status& why);
-  void Resume(const consensus::Core& core, bool rejoin);
+  void OnStopped(const consensus::CoreState& core, const absl::Status& why);
+  void Resume(const consensus::CoreState& core, bool rejoin);
   // Ends this member, unless that was done before.
   void End(const absl::Status& why);
   void HandOver();

@@ -9,7 +9,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/host/timings.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server_options.h"

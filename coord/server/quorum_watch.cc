@@ -5,8 +5,9 @@
 #include <memory>
 
 #include "absl/time/time.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/membership/readiness.h"
+#include "coord/consensus/life_cycle/addresses.h"
+#include "coord/consensus/life_cycle/readiness.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/replica.h"
 #include "coord/runtime/monotonic_clock.h"
 
@@ -31,8 +32,9 @@ std::optional<QuorumWatch::Question> QuorumWatch::NextQuestion() {
   const auto answer = std::make_shared<std::promise<Question>>();
   std::future<Question> question = answer->get_future();
   host_.Post([answer](replica::Replica& replica) {
-    const consensus::Core& core = replica.core();
-    answer->set_value({consensus::AwaitsVote(core), core.KnownAddresses(),
+    const consensus::CoreState& core = replica.core();
+    answer->set_value({consensus::AwaitsVote(core),
+                       consensus::KnownAddresses(core),
                        core.options().election_ms, core.options().listen_ms});
   });
   while (question.wait_for(std::chrono::milliseconds(50)) !=

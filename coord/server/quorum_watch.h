@@ -1,6 +1,6 @@
 // QuorumWatch: while a member awaits its vote, asks the addresses that it knows
 // whether an ensemble has a quorum. `ruok` depends on the answer; see
-// coord/consensus/membership/readiness.h.
+// coord/consensus/life_cycle/readiness.h.
 
 #ifndef QUORATE_COORD_SERVER_QUORUM_WATCH_H_
 #define QUORATE_COORD_SERVER_QUORUM_WATCH_H_

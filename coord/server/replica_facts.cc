@@ -7,11 +7,13 @@
 #include <string>
 
 #include "absl/time/time.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/conflict_handler.h"
+#include "coord/consensus/life_cycle/readiness.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/quorum.h"
-#include "coord/consensus/membership/readiness.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/host/host.h"
 #include "coord/replica/replica.h"
 
@@ -53,7 +55,7 @@ LeaderFacts LeaderFactsOf(const AdmissionFacts& seen) {
 }  // namespace
 
 ReplicaFacts FactsOf(const replica::Replica& replica) {
-  const consensus::Core& core = replica.core();
+  const consensus::CoreState& core = replica.core();
   ReplicaFacts facts;
   facts.ensemble = core.hard_state().ensemble;
   facts.key = core.key();
@@ -74,16 +76,18 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
     facts.voters = configuration.voters().size();
     facts.learners = configuration.LearnerCount();
   }
-  if (const auto seen = core.Facts()) facts.as_leader = LeaderFactsOf(*seen);
+  if (const auto seen = consensus::AdmissionFactsOf(core))
+    facts.as_leader = LeaderFactsOf(*seen);
   facts.data_format =
       std::max(replica.state().format(), core.configuration().format());
   facts.how_to_get_vote = consensus::HowToGetVote(core);
   facts.withholds_ruok = consensus::WithholdsRuok(core);
   facts.ensemble_conflict =
-      !core.DescribeConflict(consensus::Conflict::kEnsemble).empty();
+      !consensus::DescribeConflict(core, consensus::Conflict::kEnsemble)
+           .empty();
   facts.history_conflict =
-      !core.DescribeConflict(consensus::Conflict::kHistory).empty();
-  facts.refusals = core.refusals();
+      !consensus::DescribeConflict(core, consensus::Conflict::kHistory).empty();
+  facts.refusals = core.outbox().refusals();
   facts.counters = replica.counters();
   facts.serving = replica.IsServing();
   facts.impairment = std::string(replica.Impairment());

@@ -47,7 +47,7 @@ struct ReplicaFacts {
   std::array<uint64_t, consensus::kRuleCount> refusals = {};
   replica::Counters counters;
   bool serving = false;
-  // For these two, see consensus/membership/readiness.h.
+  // For these two, see consensus/life_cycle/readiness.h.
   std::string how_to_get_vote;
   bool withholds_ruok = false;
   bool ensemble_conflict = false;

@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
 

@@ -6,7 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/replica/error.h"
 #include "coord/server/settings.h"
 #include "gtest/gtest.h"

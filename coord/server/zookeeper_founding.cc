@@ -186,7 +186,8 @@ void BlockOutdatedFiles(storage::FileSystem& files, const Settings& settings,
                                "` as root, unless this service's unit does")}});
 }
 
-std::optional<AgreedFounding> AgreedFoundingOf(const consensus::Core& core) {
+std::optional<AgreedFounding> AgreedFoundingOf(
+    const consensus::CoreState& core) {
   const auto* founding = std::get_if<consensus::Founding>(&core.role());
   if (founding == nullptr || founding->agreed == nullptr) return std::nullopt;
   return AgreedFounding{core.hard_state(), founding->agreed,

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/logger.h"
 #include "coord/server/settings.h"
@@ -46,7 +46,8 @@ struct AgreedFounding {
 };
 
 // Returns nullopt unless all founders have agreed on this member's files.
-std::optional<AgreedFounding> AgreedFoundingOf(const consensus::Core& core);
+std::optional<AgreedFounding> AgreedFoundingOf(
+    const consensus::CoreState& core);
 // The reason with which the member then stops.
 absl::Status ReadyToImport();
 

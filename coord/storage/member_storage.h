@@ -1,7 +1,7 @@
 // MemberStorage: everything that one member keeps on its disk.
 //
 // It is what the driver of the consensus core uses to carry out step 1 of
-// coord/consensus/output.h, and knows nothing of consensus: hard state,
+// coord/consensus/state/output.h, and knows nothing of consensus: hard state,
 // snapshot meta and record payloads are opaque.
 //
 //   absl::StatusOr<OpenedStorage> opened = MemberStorage::Open(files, dir, {});

@@ -10,7 +10,7 @@
 #include "coord/base/check.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/rpc/codec/client_codec.h"
 #include "coord/rpc/codec/peer_codec.h"

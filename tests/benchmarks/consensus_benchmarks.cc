@@ -18,9 +18,9 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 #include "coord/consensus/testing/test_facts.h"
 
 namespace quorate::consensus {
@@ -62,13 +62,13 @@ class InstantEnsemble {
       options.address = member.address;
       cores_.push_back(std::make_unique<Core>(options, disk, member.id.value));
     }
-    leader().Tick(2 * leader().options().election_ms);
+    leader().Tick(2 * leader().state().options().election_ms);
     for (int64_t ms = 0; ms <= founded->limits().stabilisation_ms; ms += 100) {
       Settle();
       leader().Tick(100);
     }
     Settle();
-    QUORATE_CHECK(leader().IsLeader());
+    QUORATE_CHECK(leader().state().IsLeader());
   }
 
   Core& leader() { return *cores_[0]; }
@@ -98,7 +98,8 @@ class InstantEnsemble {
   // Shortens the logs, as a snapshot does.
   void Compact() {
     for (const std::unique_ptr<Core>& core : cores_) {
-      SnapshotMeta meta = core->DescribeSnapshot(core->applied());
+      SnapshotMeta meta =
+          core->state().DescribeSnapshot(core->state().applied());
       meta.size_bytes = 1;
       core->SnapshotTaken(meta);
     }
@@ -120,7 +121,8 @@ void Replicate(benchmark::State& state) {
     logged += group;
     if (logged % (1 << 16) == 0) ensemble.Compact();
   }
-  QUORATE_CHECK(ensemble.leader().commit() == ensemble.leader().log().last());
+  QUORATE_CHECK(ensemble.leader().state().commit() ==
+                ensemble.leader().state().log().last());
 }
 BENCHMARK(Replicate)->ArgName("group")->Arg(1)->Arg(64);
 
@@ -135,7 +137,7 @@ void Commit(benchmark::State& state, bool joint) {
     state.PauseTiming();
     ensemble = std::make_unique<InstantEnsemble>(5);
     Core& leader = ensemble->leader();
-    MembershipChange change = NextChange(leader.configuration());
+    MembershipChange change = NextChange(leader.state().configuration());
     change.remove.push_back({5});
     if (joint) leader.ChangeMembership(change);
     std::vector<Envelope> confirmations;
@@ -145,15 +147,15 @@ void Commit(benchmark::State& state, bool joint) {
       ensemble->Propose();
       ensemble->Settle(&acks);
     }
-    const Zxid last = leader.log().last();
+    const Zxid last = leader.state().log().last();
     for (const Envelope& envelope : confirmations) leader.Step(envelope);
     leader.TakeOutput();
     QUORATE_CHECK(acks.size() == size_t{4} * kRecords);
-    QUORATE_CHECK(leader.configuration().IsJoint() == joint);
+    QUORATE_CHECK(leader.state().configuration().IsJoint() == joint);
     state.ResumeTiming();
 
     for (const Envelope& envelope : acks) leader.Step(envelope);
-    QUORATE_CHECK(leader.commit() == last);
+    QUORATE_CHECK(leader.state().commit() == last);
   }
 }
 BENCHMARK_CAPTURE(Commit, plain, false);

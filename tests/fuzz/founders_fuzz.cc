@@ -13,7 +13,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/runtime/host_port.h"
 #include "coord/server/founders.h"
 #include "tests/fuzz/fuzz.h"

@@ -10,11 +10,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/settings.h"
@@ -128,8 +129,9 @@ void Answer(const AdmissionDecision& decision, bool plan, std::string& out) {
 void AwaitRound(Cluster& cluster, int at, uint64_t change_id,
                 std::string& out) {
   const auto decision = [&] {
-    return cluster.IsUp(at) ? cluster.core(at).UnconfirmedDecision(change_id)
-                            : nullptr;
+    return cluster.IsUp(at)
+               ? consensus::UnconfirmedDecision(cluster.core(at), change_id)
+               : nullptr;
   };
   cluster.RunUntil(
       [&] {
@@ -217,11 +219,10 @@ absl::Status State(Stage& stage, Arguments& arguments, std::string& out) {
   const int at = arguments.Take("at") ? arguments.Member() : stage.Leader();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   if (at < 0) return absl::FailedPreconditionError("nobody leads; say at whom");
-  absl::StrAppend(
-      &out, "the change is ",
-      std::string(ChangeStateName(
-          stage.cluster().core(at).StateOfChange(stage.last_change))),
-      "\n");
+  absl::StrAppend(&out, "the change is ",
+                  std::string(ChangeStateName(consensus::StateOfChange(
+                      stage.cluster().core(at), stage.last_change))),
+                  "\n");
   return absl::OkStatus();
 }
 

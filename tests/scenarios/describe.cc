@@ -5,18 +5,18 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 #include "tests/scenarios/stage.h"
 #include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {
 namespace {
 
-using consensus::Core;
+using consensus::CoreState;
 using consensus::Record;
 using consensus::RecordKind;
 
@@ -31,7 +31,7 @@ std::string OfRefusal(const std::string& what,
 std::string DescribeStatus(Stage& stage, int member) {
   const std::string& name = stage.Name(member);
   if (!stage.cluster().IsUp(member)) return absl::StrCat(name, " is down");
-  const Core& core = stage.cluster().core(member);
+  const CoreState& core = stage.cluster().core(member);
   if (core.stop_reason() != nullptr) {
     return OfRefusal(absl::StrCat(name, " stopped"), *core.stop_reason());
   }

@@ -12,9 +12,9 @@
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/describe.h"
@@ -24,7 +24,7 @@
 namespace quorate::scenarios {
 namespace {
 
-using consensus::Core;
+using consensus::CoreState;
 using consensus::LogView;
 using consensus::Record;
 using simulation::Cluster;
@@ -85,7 +85,7 @@ absl::Status ExpectEpoch(Stage& stage, Arguments& arguments) {
 
 bool HasApplied(const Cluster& cluster, int member, const std::string& text) {
   if (!cluster.IsUp(member)) return false;
-  const Core& core = cluster.core(member);
+  const CoreState& core = cluster.core(member);
   const LogView& log = core.log();
   for (const Record* record = log.After(log.base()); record != nullptr;
        record = log.After(record->zxid)) {

@@ -9,8 +9,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/options.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/settings.h"
@@ -57,7 +57,7 @@ absl::Status Settings(Stage& stage, Arguments& arguments,
 // True if all of `members` know one commit point, that of the whole log.
 bool IsQuiet(const Cluster& cluster, const std::vector<int>& members) {
   for (int index : members) {
-    const consensus::Core& core = cluster.core(index);
+    const consensus::CoreState& core = cluster.core(index);
     if (core.configuration().version() == 0 ||
         core.commit() != core.log().last() ||
         core.commit() != cluster.core(members.front()).commit()) {
@@ -100,7 +100,7 @@ absl::Status Ensemble(Stage& stage, Arguments& arguments, std::string& out) {
   if (!quiet) return absl::DeadlineExceededError("no ensemble within 30 s");
   // Everybody has heard the leader, and the network is empty.
   cluster.RunFor(200 * kMillisecond);
-  const consensus::Core& leader = cluster.core(founders.front());
+  const consensus::CoreState& leader = cluster.core(founders.front());
   absl::StrAppend(&out, "1 leads epoch ", leader.epoch(), " with ",
                   leader.configuration().Describe(), "\n");
   return absl::OkStatus();

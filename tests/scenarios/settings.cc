@@ -5,7 +5,7 @@
 
 #include "absl/strings/string_view.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/core/cluster.h"
 
 namespace quorate::scenarios {

@@ -17,10 +17,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/event_log.h"
 #include "tests/simulation/common/trace.h"
@@ -45,7 +45,7 @@ Stage::Stage()
     : events_([this](int index) { return Name(index); },
               [](uint64_t id) { return ToString(MemberId{id}); },
               [this](int index, uint64_t version) -> std::string {
-                const consensus::Core& core = cluster().core(index);
+                const consensus::CoreState& core = cluster().core(index);
                 if (!core.IsLeader()) return "";
                 const consensus::Configuration& newest = core.configuration();
                 return newest.version() == version ? newest.Describe()

@@ -20,7 +20,7 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/client_pin.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "tests/scenarios/event_log.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/cluster.h"

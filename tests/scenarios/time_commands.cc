@@ -11,9 +11,10 @@
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/stage.h"
@@ -24,7 +25,7 @@
 namespace quorate::scenarios {
 namespace {
 
-using consensus::Core;
+using consensus::CoreState;
 using simulation::Cluster;
 using simulation::kSecond;
 using simulation::Micros;
@@ -89,7 +90,7 @@ bool IsPromotable(Stage& stage, int member) {
   change.expected_version = cluster.core(leader).configuration().version();
   change.promote = {cluster.member(member).spec().id};
   const consensus::AdmissionDecision decision =
-      cluster.core(leader).PlanMembership(change);
+      consensus::PlanMembership(cluster.core(leader), change);
   return decision.outcome == consensus::AdmissionDecision::Outcome::kAccepted;
 }
 
@@ -108,9 +109,9 @@ absl::Status Wait(Stage& stage, Arguments& arguments,
 absl::Status AwaitDone(Stage& stage, Arguments& arguments, std::string& out) {
   auto done = [&] {
     const int leader = stage.Leader();
-    return leader >= 0 &&
-           stage.cluster().core(leader).StateOfChange(stage.last_change) ==
-               consensus::ChangeState::kDone;
+    return leader >= 0 && consensus::StateOfChange(stage.cluster().core(leader),
+                                                   stage.last_change) ==
+                              consensus::ChangeState::kDone;
   };
   absl::Status status = Wait(stage, arguments, done, out);
   if (!status.ok() || !done()) return status;
@@ -241,7 +242,7 @@ absl::Status HealAndConverge(Stage& stage, Arguments& arguments,
         [&](int index) { return cluster.member(index).ensemble() == id; });
     if (!status.ok()) return status;
     any = true;
-    const Core& leader = cluster.core(cluster.Leader(id));
+    const CoreState& leader = cluster.core(cluster.Leader(id));
     absl::StrAppend(&out, name, "converges on ",
                     leader.configuration().Describe(), "\n");
   }

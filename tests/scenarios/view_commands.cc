@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/describe.h"
@@ -20,7 +20,7 @@
 namespace quorate::scenarios {
 namespace {
 
-using consensus::Core;
+using consensus::CoreState;
 
 absl::Status Status(Stage& stage, Arguments& arguments, std::string& out) {
   std::vector<int> members;
@@ -42,7 +42,7 @@ absl::Status Log(Stage& stage, Arguments& arguments, std::string& out) {
   if (!stage.cluster().IsUp(member)) {
     return absl::FailedPreconditionError("it is down");
   }
-  const Core& core = stage.cluster().core(member);
+  const CoreState& core = stage.cluster().core(member);
   const consensus::LogView& log = core.log();
   if (!log.base().IsNone()) {
     absl::StrAppend(&out, "up to ", ToString(log.base()),
@@ -63,7 +63,7 @@ absl::Status Config(Stage& stage, Arguments& arguments, std::string& out) {
   if (member < 0 || !stage.cluster().IsUp(member)) {
     return absl::FailedPreconditionError("nobody to ask");
   }
-  const Core& core = stage.cluster().core(member);
+  const CoreState& core = stage.cluster().core(member);
   const auto& newest = core.configurations().Newest();
   absl::StrAppend(&out, newest.configuration->Describe(),
                   newest.zxid > core.commit() ? " (not committed)" : "", "\n");
@@ -76,7 +76,7 @@ absl::Status Refusals(Stage& stage, Arguments& arguments, std::string& out) {
   if (!stage.cluster().IsUp(member)) {
     return absl::FailedPreconditionError("it is down");
   }
-  const auto& counts = stage.cluster().core(member).refusals();
+  const auto& counts = stage.cluster().core(member).outbox().refusals();
   std::string rules;
   for (int rule = 1; rule < consensus::kRuleCount; ++rule) {
     if (counts[rule] == 0) continue;

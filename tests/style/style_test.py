@@ -49,13 +49,13 @@ class StyleTest(unittest.TestCase):
             checker.check()
         return [": ".join(line.split(": ")[:2]) for line in checker.findings]
 
-    def cxx(self, text, path="coord/consensus/a.cc"):
+    def cxx(self, text, path="coord/consensus/log/a.cc"):
         """Returns the findings in one C++ file that has a target."""
         folder, name = os.path.split(path)
         return self.findings({
             path: text, f"{folder}/BUILD": f'srcs = ["{name}"]'})
 
-    def assert_rule(self, rule, text, line=1, path="coord/consensus/a.cc"):
+    def assert_rule(self, rule, text, line=1, path="coord/consensus/log/a.cc"):
         self.assertEqual(self.cxx(text, path), [f"{path}:{line}: {rule}"])
 
     def test_program_prints_and_fails(self):
@@ -96,6 +96,20 @@ class StyleTest(unittest.TestCase):
                 ("coord/replica/a.cc", "coord/runtime/file_system.h"),
                 ("coord/tree/a_test.cc", "coord/consensus/core.h")):
             self.assertEqual(self.cxx(f'#include "{name}"\n', path), [])
+
+    def test_no_include_runs_upward_in_consensus(self):
+        top = "coord/consensus/"
+        for lower, upper in (("election/a", "core"),
+                             ("leader/a", "follower/a"),
+                             ("life_cycle/a", "leader/a"),
+                             ("state/leader/a", "life_cycle/a"),
+                             ("log/a", "state/message"),
+                             ("membership/a", "log/record")):
+            self.assert_rule("layer", f'#include "{top}{upper}.h"\n',
+                             path=f"{top}{lower}.cc")
+            self.assertEqual(self.cxx(f'#include "{top}{lower}.h"\n',
+                                      f"{top}{upper}.cc"), [])
+        self.assert_rule("layer", "", path=f"{top}a.cc")
 
     def test_function_length(self):
         self.assertEqual(self.cxx(function(70)), [])
@@ -150,7 +164,7 @@ class StyleTest(unittest.TestCase):
                      "grpcpp/grpcpp.h", "google/protobuf/message.h",
                      "any/session.pb.h", "absl/time/clock.h",
                      "absl/synchronization/mutex.h", "absl/random/random.h"):
-            for layer in ("base", "consensus", "tree"):
+            for layer in ("base", "consensus/log", "tree"):
                 self.assert_rule("pure-include",
                                  f"// A.\n#include <{name}>\n", line=2,
                                  path=f"coord/{layer}/a.cc")
@@ -216,12 +230,12 @@ class StyleTest(unittest.TestCase):
         use = "std::string F(std::vector<int> x);  // std::map\n"
         self.assertEqual(
             self.cxx("#include <string>\n" + use),
-            ["coord/consensus/a.cc:2: missing-include"])
+            ["coord/consensus/log/a.cc:2: missing-include"])
         # What its own header includes will do.
-        path = "coord/consensus/a"
+        path = "coord/consensus/log/a"
         text = header(path + ".h", "#include <string>\n#include <vector>")
         self.assertEqual([], self.findings({
-            path + ".h": text, "coord/consensus/BUILD": '"a.h", "a.cc"',
+            path + ".h": text, "coord/consensus/log/BUILD": '"a.h", "a.cc"',
             path + ".cc": f'#include "{path}.h"\n' + use}))
 
     def test_every_file_has_a_target(self):

@@ -14,7 +14,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/membership/older_formats.h"
+#include "coord/consensus/life_cycle/older_formats.h"
 #include "coord/replica/record_codec.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/json.h"

@@ -4,17 +4,16 @@
 #ifndef QUORATE_COORD_CONSENSUS_LEADER_BROADCASTER_H_
 #define QUORATE_COORD_CONSENSUS_LEADER_BROADCASTER_H_
 
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class Broadcaster {
  public:
-  Broadcaster(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  Broadcaster(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   // Sends each member what it lacks, as far as flow control allows.
   void SendRecords();
@@ -24,10 +23,11 @@ class Broadcaster {
 
  private:
   void SendRecordsTo(Progress& peer);
+  // Returns false if the member has all records, or too many are in flight.
+  bool SendNextBatch(Progress& peer);
   void Send(Progress& peer, Proposals proposals);
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

@@ -6,10 +6,11 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
-#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/membership/admission.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/progress.h"
+#include "coord/consensus/state/disk_health.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/leader_view.h"
+#include "coord/consensus/state/message.h"
 
 namespace quorate::consensus {
 namespace {
@@ -36,30 +37,30 @@ bool WaitsForLeadersDisk(const Progress& peer) {
 
 absl::Status HandOver::Request(MemberId target) {
   if (target.IsNone()) target = FurthestVoter();
-  const Member* member = core_.configuration().Find(target);
-  if (member == nullptr || !member->voter || target == core_.key().id) {
+  const Member* member = state_.configuration().Find(target);
+  if (member == nullptr || !member->voter || target == state_.key().id) {
     return absl::InvalidArgumentError(
         absl::StrCat("no other voter ", ToString(target), " in ",
-                     core_.configuration().Describe()));
+                     state_.configuration().Describe()));
   }
   Begin(target);
   return absl::OkStatus();
 }
 
 void HandOver::Begin(MemberId target) {
-  leader_.hand_over.Begin(target, core_.now_ms(),
-                          core_.now_ms() + core_.options().election_ms +
+  leader_.hand_over.Begin(target, state_.now_ms(),
+                          state_.now_ms() + state_.options().election_ms +
                               HeirWriteMs(leader_.peers.at(target)));
-  actions_.Emit({EventKind::kTransfer, target, Rule::kNone, core_.epoch(),
-                 core_.log().last()});
+  state_.outbox().Emit({EventKind::kTransfer, target, Rule::kNone,
+                        state_.epoch(), state_.log().last()});
   Tick();
 }
 
 void HandOver::Tick() {
-  const bool stalled = core_.IsDiskStalled();
+  const bool stalled = IsDiskStalled(state_);
   if (!leader_.hand_over.IsActive()) {
-    const bool dispensable = stalled && OthersCanElect(core_.durable().Next());
-    if (!dispensable && !LeaderView(core_, leader_).IsLeaving()) return;
+    const bool dispensable = stalled && OthersCanElect(state_.durable().Next());
+    if (!dispensable && !LeaderView(state_, leader_).IsLeaving()) return;
     const MemberId heir = FurthestVoter();
     if (!heir.IsNone()) Begin(heir);
     return;
@@ -69,29 +70,28 @@ void HandOver::Tick() {
     leader_.hand_over.Cancel();
     return;
   }
-  if (peer->second.match != core_.log().last() &&
+  if (peer->second.match != state_.log().last() &&
       On(Guard::kTransferCaughtUp)) {
     return;
   }
   // The heir would wait for this member's vote as long as for its disk.
-  if (core_.IsDiskHung() && !OthersCanElect(core_.log().last())) return;
+  if (IsDiskHung(state_) && !OthersCanElect(state_.log().last())) return;
   if (!leader_.hand_over.IsOrdered()) {
     // A proposal would make the heir's log too short, so the pause lasts until
     // its vote is durable.
     leader_.hand_over.MarkOrdered(
-        core_.now_ms() + core_.options().election_ms +
-        std::max(core_.options().disk_stall_ms, HeirWriteMs(peer->second)));
+        state_.now_ms() + state_.options().election_ms +
+        std::max(state_.options().disk_stall_ms, HeirWriteMs(peer->second)));
   }
-  actions_.SendTo(peer->first, peer->second.address,
-                  TransferNow{core_.epoch()});
+  state_.SendTo(peer->first, peer->second.address, TransferNow{state_.epoch()});
 }
 
 // The heir is too slow, its disk hangs, or it has fallen silent.
 bool HandOver::HasFailed(const Progress& heir) const {
   const int64_t heard_ms =
       std::max(heir.last_heard_ms.value_or(0), leader_.hand_over.since_ms());
-  return leader_.hand_over.HasExpired(core_.now_ms()) || heir.disk_hung ||
-         core_.now_ms() - heard_ms >= core_.election_timeout_ms();
+  return leader_.hand_over.HasExpired(state_.now_ms()) || heir.disk_hung ||
+         state_.now_ms() - heard_ms >= state_.election_timeout_ms();
 }
 
 // Whether the voters in contact whose disks are much faster than this one's are
@@ -99,29 +99,29 @@ bool HandOver::HasFailed(const Progress& heir) const {
 // leader may never be able to read. The latter are always a minority, so some
 // member of the quorum has `zxid`.
 bool HandOver::OthersCanElect(Zxid zxid) const {
-  return core_.Effective().HasQuorum([&](MemberId id) {
+  return state_.Effective().HasQuorum([&](MemberId id) {
     const auto found = leader_.peers.find(id);
     if (found == leader_.peers.end()) return false;
     const Progress& peer = found->second;
     const bool is_free = (peer.match >= zxid || WaitsForLeadersDisk(peer)) &&
-                         peer.fsync_ms <= core_.FsyncMs() / kFasterDiskFactor;
-    return is_free && IsUp(peer.Facts(core_.log()),
-                           core_.configuration().limits(), core_.now_ms());
+                         peer.fsync_ms <= FsyncMs(state_) / kFasterDiskFactor;
+    return is_free && IsUp(peer.Facts(state_.log()),
+                           state_.configuration().limits(), state_.now_ms());
   });
 }
 
 MemberId HandOver::FurthestVoter() const {
-  const Limits& limits = core_.configuration().limits();
+  const Limits& limits = state_.configuration().limits();
   MemberId furthest;
   Zxid best;
   for (const auto& [id, peer] : leader_.peers) {
-    const Member* member = core_.configuration().Find(id);
+    const Member* member = state_.configuration().Find(id);
     if (member == nullptr || !member->voter) continue;
-    if (!IsUp(peer.Facts(core_.log()), limits, core_.now_ms())) continue;
+    if (!IsUp(peer.Facts(state_.log()), limits, state_.now_ms())) continue;
     // Among equals, take the next id after this one. Leadership then goes round
     // if several members hand over because they are still loading.
-    const bool is_next =
-        peer.match == best && furthest < core_.key().id && core_.key().id < id;
+    const bool is_next = peer.match == best && furthest < state_.key().id &&
+                         state_.key().id < id;
     if (!furthest.IsNone() && peer.match <= best && !is_next) continue;
     furthest = id;
     best = peer.match;

@@ -6,16 +6,14 @@
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class HandOver {
  public:
-  HandOver(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  HandOver(CoreState& state, Leader& leader) : state_(state), leader_(leader) {}
 
   // See Core::TransferLeadership().
   absl::Status Request(MemberId target);
@@ -29,8 +27,7 @@ class HandOver {
   bool OthersCanElect(Zxid zxid) const;
   MemberId FurthestVoter() const;
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

@@ -5,18 +5,18 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
-#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/leader/reconfigurer.h"
 #include "coord/consensus/leader/synchroniser.h"
-#include "coord/consensus/membership/bootstrap.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/bootstrap.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
+#include "coord/consensus/state/leader_view.h"
 
 namespace quorate::consensus {
 namespace {
 
-bool IsAdmitted(const Core& core, const MemberKey& member) {
+bool IsAdmitted(const CoreState& state, const MemberKey& member) {
   const Configuration& committed =
-      *core.configurations().At(core.commit()).configuration;
+      *state.configurations().At(state.commit()).configuration;
   return committed.Find(member) != nullptr;
 }
 
@@ -26,30 +26,31 @@ JoinReply JoinHandler::Answer(const Envelope& envelope,
                               const Profile& profile) {
   JoinReply reply;
   reply.incarnation = envelope.from.incarnation;
-  if (auto lost = RefuseLostDisk(core_.configuration(), envelope);
-      lost && core_.configurations().Newest().zxid <= core_.commit() &&
+  if (auto lost = RefuseLostDisk(state_.configuration(), envelope);
+      lost && state_.configurations().Newest().zxid <= state_.commit() &&
       On(Guard::kRule4Incarnation)) {
     reply.refusal = *std::move(lost);
-    actions_.Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
+    state_.outbox().Count(reply.refusal.rule, envelope.from.id,
+                          reply.refusal.reason);
     return reply;
   }
-  const Member* known = core_.configuration().Find(envelope.from.id);
+  const Member* known = state_.configuration().Find(envelope.from.id);
   if (known != nullptr) {
     if (known->incarnation != envelope.from.incarnation &&
         On(Guard::kRule4Incarnation)) {
       reply.refusal = OtherIncarnation(*known);
       // The refusal is not final while the configuration may be truncated.
-      if (core_.configurations().Newest().zxid > core_.commit()) {
-        reply.refusal.retry_after_ms = core_.options().election_ms;
+      if (state_.configurations().Newest().zxid > state_.commit()) {
+        reply.refusal.retry_after_ms = state_.options().election_ms;
       }
-      actions_.Count(reply.refusal.rule, envelope.from.id,
-                     reply.refusal.reason);
+      state_.outbox().Count(reply.refusal.rule, envelope.from.id,
+                            reply.refusal.reason);
     } else {
-      reply.admitted = IsAdmitted(core_, known->Key());
+      reply.admitted = IsAdmitted(state_, known->Key());
     }
     return reply;
   }
-  if (core_.configuration().WasRemoved(envelope.from.id) &&
+  if (state_.configuration().WasRemoved(envelope.from.id) &&
       On(Guard::kRule5NoResurrection)) {
     reply.refusal = {Rule::kNoResurrection,
                      absl::StrCat("id ", ToString(envelope.from.id),
@@ -57,10 +58,11 @@ JoinReply JoinHandler::Answer(const Envelope& envelope,
                                   "join under an id that was never used"),
                      {},
                      {}};
-    if (core_.configurations().Newest().zxid > core_.commit()) {
-      reply.refusal.retry_after_ms = core_.options().election_ms;
+    if (state_.configurations().Newest().zxid > state_.commit()) {
+      reply.refusal.retry_after_ms = state_.options().election_ms;
     }
-    actions_.Count(reply.refusal.rule, envelope.from.id, reply.refusal.reason);
+    state_.outbox().Count(reply.refusal.rule, envelope.from.id,
+                          reply.refusal.reason);
     return reply;
   }
   reply.refusal = AddLearner(envelope, profile);
@@ -73,21 +75,21 @@ JoinReply JoinHandler::Answer(const Envelope& envelope,
 
 void JoinHandler::NotifyAdmitted() {
   for (auto& [id, peer] : leader_.peers) {
-    if (!peer.awaits_admission || !IsAdmitted(core_, peer.key)) continue;
+    if (!peer.awaits_admission || !IsAdmitted(state_, peer.key)) continue;
     peer.awaits_admission = false;
-    actions_.SendTo(id, peer.address,
-                    JoinReply{peer.key.incarnation, /*admitted=*/true, "", {}});
+    state_.SendTo(id, peer.address,
+                  JoinReply{peer.key.incarnation, /*admitted=*/true, "", {}});
     // Without an ensemble, it has ignored the earlier requests.
-    Synchroniser(core_, actions_).AskHistory(peer);
+    Synchroniser(state_).AskHistory(peer);
   }
 }
 
 Refusal JoinHandler::AddLearner(const Envelope& envelope,
                                 const Profile& profile) {
-  if (profile.newest_format < core_.configuration().format()) {
+  if (profile.newest_format < state_.configuration().format()) {
     return {Rule::kNoSelfStart,
             absl::StrCat("the ensemble uses data format ",
-                         core_.configuration().format(), ", which member ",
+                         state_.configuration().format(), ", which member ",
                          ToString(envelope.from.id),
                          " cannot read; run it with release 0.4.0 or later"),
             {},
@@ -95,16 +97,16 @@ Refusal JoinHandler::AddLearner(const Envelope& envelope,
   }
   MembershipChange change;
   change.change_id = envelope.from.incarnation.value;
-  change.expected_version = core_.configuration().version();
+  change.expected_version = state_.configuration().version();
   change.add_learners.push_back({.id = envelope.from.id,
                                  .incarnation = envelope.from.incarnation,
                                  .address = envelope.from_address,
                                  .first_id = profile.first_id});
-  const AdmissionFacts facts = LeaderView(core_, leader_).Facts();
+  const AdmissionFacts facts = LeaderView(state_, leader_).Facts();
   DisplaceSilentMember(facts, change);
   MakeRoomForHealing(facts, change);
   const AdmissionDecision decision =
-      Reconfigurer(core_, actions_, leader_).Change(change);
+      Reconfigurer(state_, leader_).Change(change);
   if (decision.outcome == AdmissionDecision::Outcome::kInvalid) {
     return {Rule::kNoSelfStart, std::string(decision.error.message()), {}, {}};
   }

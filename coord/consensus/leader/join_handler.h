@@ -3,17 +3,16 @@
 #ifndef QUORATE_COORD_CONSENSUS_LEADER_JOIN_HANDLER_H_
 #define QUORATE_COORD_CONSENSUS_LEADER_JOIN_HANDLER_H_
 
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class JoinHandler {
  public:
-  JoinHandler(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  JoinHandler(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   JoinReply Answer(const Envelope& envelope, const Profile& profile);
   // Answers the joiners whose admission is now committed. One that misses this
@@ -24,8 +23,7 @@ class JoinHandler {
   // Returns the refusal, if there is one.
   Refusal AddLearner(const Envelope& envelope, const Profile& profile);
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

@@ -9,34 +9,35 @@ namespace quorate::consensus {
 namespace {
 
 // Only the leader commits NEWLEADER, a configuration, and the barrier after it.
-bool MayOffer(const Core& core, const Leader& leader) {
-  return !core.IsUnsafe() &&
-         (core.commit() >= leader.newleader ||
+bool MayOffer(const CoreState& state, const Leader& leader) {
+  return !state.IsUnsafe() &&
+         (state.commit() >= leader.newleader ||
           !On(Guard::kOfferAfterNewLeader)) &&
-         (core.commit() > core.configurations().Newest().zxid ||
+         (state.commit() > state.configurations().Newest().zxid ||
           !On(Guard::kOfferAfterConfiguration));
 }
 
 // Reads wait for an offer unless its receiver reports that it has not synced so
 // far. Release 0.5.0 never does, and neither does a member that is down.
-bool ReportsSyncs(const Core& core, const Progress& peer) {
+bool ReportsSyncs(const CoreState& state, const Progress& peer) {
   return !peer.synced.IsNone() &&
-         core.now_ms() - peer.last_heard_ms.value_or(0) <
-             core.election_timeout_ms();
+         state.now_ms() - peer.last_heard_ms.value_or(0) <
+             state.election_timeout_ms();
 }
 
 }  // namespace
 
-Zxid NextOffer(const Core& core, const Leader& leader, const Progress& peer) {
+Zxid NextOffer(const CoreState& state, const Leader& leader,
+               const Progress& peer) {
   const Zxid own =
-      On(Guard::kOfferWithinOwnSync) ? core.durable() : core.log().last();
-  const Zxid known = std::max(core.commit(), peer.offered);
-  if (std::min(own, peer.sent) <= known || !MayOffer(core, leader) ||
-      !ReportsSyncs(core, peer)) {
+      On(Guard::kOfferWithinOwnSync) ? state.durable() : state.log().last();
+  const Zxid known = std::max(state.commit(), peer.offered);
+  if (std::min(own, peer.sent) <= known || !MayOffer(state, leader) ||
+      !ReportsSyncs(state, peer)) {
     return {};
   }
-  const Zxid quorum = core.Effective().QuorumZxid([&](MemberId id) {
-    if (id == core.key().id) return own;
+  const Zxid quorum = state.Effective().QuorumZxid([&](MemberId id) {
+    if (id == state.key().id) return own;
     const auto other = leader.peers.find(id);
     if (other == leader.peers.end()) return Zxid();
     return id == peer.key.id || !On(Guard::kOfferCountsSynced)

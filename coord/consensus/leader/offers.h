@@ -11,15 +11,16 @@
 #include <cstdint>
 
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 // Returns a higher offer than the last one to `peer`, or none. REQUIRES: `peer`
 // is streaming.
-Zxid NextOffer(const Core& core, const Leader& leader, const Progress& peer);
+Zxid NextOffer(const CoreState& state, const Leader& leader,
+               const Progress& peer);
 
 // Returns the highest offer so far; none if there was none.
 Zxid HighestOffer(const Leader& leader);

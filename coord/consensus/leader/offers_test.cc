@@ -36,7 +36,7 @@ Core LeaderOfThree(Zxid synced) {
   AnswerHeartbeat(core, 2, synced);
   AnswerHeartbeat(core, 3, kNewLeader);
   Settle(core);
-  EXPECT_EQ(core.commit(), kNewLeader);
+  EXPECT_EQ(core.state().commit(), kNewLeader);
   return core;
 }
 
@@ -80,7 +80,7 @@ TEST(OffersTest, AReadShowsTheOfferToAMemberThatIsRemovedMeanwhile) {
   const std::vector<Envelope> asks = Settle(core);
   for (const uint64_t id : {2, 3, 4})
     AnswerAsEmpty(core, id, LastAsk(asks, {id}));
-  while (core.now_ms() < 2 * Limits().stabilisation_ms) {
+  while (core.state().now_ms() < 2 * Limits().stabilisation_ms) {
     Settle(core);
     for (const uint64_t id : {2, 3, 4}) AnswerHeartbeat(core, id, kNewLeader);
     core.Tick(100);
@@ -98,12 +98,12 @@ TEST(OffersTest, AReadShowsTheOfferToAMemberThatIsRemovedMeanwhile) {
   removal.remove = {{2}};
   core.ChangeMembership(removal);
   for (const uint64_t id : {3, 4}) AnswerHeartbeat(core, id, kNewLeader, 2);
-  ASSERT_TRUE(core.configuration().IsJoint());
+  ASSERT_TRUE(core.state().configuration().IsJoint());
   Settle(core);
-  const Zxid joint = core.log().last();
+  const Zxid joint = core.state().log().last();
   for (const uint64_t id : {3, 4})
     core.Step(From(id, 1, kEnsemble, Ack{1, joint}));
-  ASSERT_EQ(core.configuration().Find(MemberId{2}), nullptr);
+  ASSERT_EQ(core.state().configuration().Find(MemberId{2}), nullptr);
   const Output output = core.TakeOutput();
   ASSERT_EQ(output.reads.size(), 1u);
   EXPECT_EQ(output.reads.front().zxid, write);

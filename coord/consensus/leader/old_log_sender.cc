@@ -8,7 +8,7 @@
 
 #include "coord/consensus/leader/snapshot_sender.h"
 #include "coord/consensus/log/epoch_history.h"
-#include "coord/consensus/transfer_window.h"
+#include "coord/consensus/state/leader/transfer_window.h"
 
 namespace quorate::consensus {
 namespace {
@@ -26,39 +26,40 @@ Zxid LastSharedRecord(const HistoryReply& history, const EpochHistory& ours) {
 }
 
 // Records take longer to apply than as many bytes of a snapshot to load.
-uint64_t MaxMissedBytes(const Core& core) {
-  return core.snapshot().has_value() ? core.snapshot()->size_bytes / 2
-                                     : std::numeric_limits<uint64_t>::max();
+uint64_t MaxMissedBytes(const CoreState& state) {
+  return state.snapshot().has_value() ? state.snapshot()->size_bytes / 2
+                                      : std::numeric_limits<uint64_t>::max();
 }
 
 }  // namespace
 
 void OldLogSender::Start(Progress& peer, const HistoryReply& history) {
-  const Zxid shared = LastSharedRecord(history, core_.epochs());
-  if (!core_.options().driver_reads_log || core_.IsUnsafe() ||
-      shared.IsNone() || shared >= core_.log().base()) {
-    SnapshotSender(core_, actions_, leader_).Start(peer);
+  const Zxid shared = LastSharedRecord(history, state_.epochs());
+  if (!state_.options().driver_reads_log || state_.IsUnsafe() ||
+      shared.IsNone() || shared >= state_.log().base()) {
+    SnapshotSender(state_, leader_).Start(peer);
     return;
   }
   peer.state = Progress::State::kSendingOldLog;
   peer.sent = shared;
-  peer.old_log = OldLogTransfer(TransferWindow(core_.options().max_batch_bytes,
-                                               core_.options().heartbeat_ms));
+  peer.old_log = OldLogTransfer(TransferWindow(state_.options().max_batch_bytes,
+                                               state_.options().heartbeat_ms));
 }
 
 void OldLogSender::Continue(Progress& peer) {
-  peer.old_log.Acknowledged(peer.match, core_.now_ms());
-  if (!peer.old_log.MayRead(core_.options().max_inflight_bytes) ||
-      core_.durable() < leader_.newleader) {
+  peer.old_log.Acknowledged(peer.match, state_.now_ms());
+  if (!peer.old_log.MayRead(state_.options().max_inflight_bytes) ||
+      state_.durable() < leader_.newleader) {
     return;
   }
   peer.old_log.BeginRead();
-  actions_.ReadLog({.peer = peer.key.id,
-                    .newleader = leader_.newleader,
-                    .after = peer.sent,
-                    .last = core_.log().base(),
-                    .max_missed_bytes = MaxMissedBytes(core_),
-                    .batch_bytes = core_.options().max_batch_bytes});
+  state_.outbox().next().log_reads.push_back(
+      {.peer = peer.key.id,
+       .newleader = leader_.newleader,
+       .after = peer.sent,
+       .last = state_.log().base(),
+       .max_missed_bytes = MaxMissedBytes(state_),
+       .batch_bytes = state_.options().max_batch_bytes});
 }
 
 void OldLogSender::OnRead(const LogRead& read, std::vector<Record> records) {
@@ -71,26 +72,26 @@ void OldLogSender::OnRead(const LogRead& read, std::vector<Record> records) {
     return;
   }
   if (records.empty()) {
-    SnapshotSender(core_, actions_, leader_).Start(peer);
+    SnapshotSender(state_, leader_).Start(peer);
     return;
   }
   if (!peer.old_log.HasSentAny()) {
-    actions_.Emit(
+    state_.outbox().Emit(
         {EventKind::kSyncDiff, read.peer, Rule::kNone, 0, read.after});
   }
   uint64_t bytes = 0;
   for (const Record& record : records) bytes += record.SizeBytes();
   peer.sent = records.back().zxid;
-  peer.sent_ms = core_.now_ms();
-  peer.commit_sent = core_.commit();
-  peer.old_log.Sent(peer.sent, bytes, core_.now_ms());
-  if (core_.log().Contains(peer.sent)) {
+  peer.sent_ms = state_.now_ms();
+  peer.commit_sent = state_.commit();
+  peer.old_log.Sent(peer.sent, bytes, state_.now_ms());
+  if (state_.log().Contains(peer.sent)) {
     peer.state = Progress::State::kStreaming;
     peer.snapshot = {};
   }
-  actions_.SendTo(
-      read.peer, peer.address,
-      Proposals{core_.epoch(), read.after, core_.commit(), std::move(records)});
+  state_.SendTo(read.peer, peer.address,
+                Proposals{state_.epoch(), read.after, state_.commit(),
+                          std::move(records)});
 }
 
 }  // namespace quorate::consensus

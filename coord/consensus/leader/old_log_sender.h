@@ -7,20 +7,19 @@
 #include <vector>
 
 #include "coord/base/zxid.h"
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class OldLogSender {
  public:
-  OldLogSender(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  OldLogSender(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   // For a follower whose `history` shares no record with the log in memory.
   // Falls back to a snapshot, now or when a read fails.
@@ -30,8 +29,7 @@ class OldLogSender {
   void OnRead(const LogRead& read, std::vector<Record> records);
 
  private:
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "coord/base/bytes.h"
+#include "coord/consensus/state/compaction.h"
 #include "coord/consensus/testing/test_core.h"
 #include "gtest/gtest.h"
 
@@ -29,10 +30,10 @@ class OldLogSenderTest : public testing::Test {
     for (int i = 0; i < 100; ++i)
       ASSERT_TRUE(core_.Propose(MakeBytes("x")).ok());
     Settle(core_);
-    core_.Step(From(3, 1, kEnsemble, Ack{1, core_.log().last()}));
+    core_.Step(From(3, 1, kEnsemble, Ack{1, core_.state().log().last()}));
     Settle(core_);
     TakeSnapshot(core_);
-    ASSERT_EQ(core_.log().base(), Zxid(1, 100));
+    ASSERT_EQ(core_.state().log().base(), Zxid(1, 100));
   }
 
   void Returns(Zxid last) {
@@ -66,7 +67,7 @@ class OldLogSenderTest : public testing::Test {
   }
 
   Progress::State StateOfPeer() const {
-    return std::get<Leader>(core_.role()).peers.at({2}).state;
+    return std::get<Leader>(core_.state().role()).peers.at({2}).state;
   }
 
   Core core_{ReadingOptions(), MemberDisk(1, 3), 1};
@@ -82,15 +83,16 @@ TEST_F(OldLogSenderTest, SendsWhatWasMissedNoFasterThanItIsAcknowledged) {
   }
   EXPECT_EQ(sent, Zxid(1, 100));
   EXPECT_EQ(StateOfPeer(), Progress::State::kStreaming);
-  EXPECT_TRUE(core_.SnapshotsInUse().empty());
+  EXPECT_TRUE(SnapshotsInUse(core_.state()).empty());
 }
 
 TEST_F(OldLogSenderTest, SendsALostBatchAgain) {
   Returns(Zxid(1, 10));
   ASSERT_EQ(ServeReads(), Zxid(1, 11));
   core_.Tick(100);
-  core_.Step(From(2, 1, kEnsemble,
-                  HeartbeatAck{1, 0, core_.now_ms(), Zxid(), Zxid(), 0}));
+  core_.Step(
+      From(2, 1, kEnsemble,
+           HeartbeatAck{1, 0, core_.state().now_ms(), Zxid(), Zxid(), 0}));
   Returns(Zxid(1, 10));
   EXPECT_EQ(ServeReads(), Zxid(1, 11));
 }
@@ -111,11 +113,11 @@ class OlderSnapshotTest : public OldLogSenderTest {
     for (int i = 0; i < 100; ++i) {
       ASSERT_TRUE(core_.Propose(MakeBytes("x")).ok());
       Settle(core_);
-      core_.Step(From(3, 1, kEnsemble, Ack{1, core_.log().last()}));
+      core_.Step(From(3, 1, kEnsemble, Ack{1, core_.state().log().last()}));
       core_.Tick(100);
       Settle(core_);
     }
-    ASSERT_GT(core_.log().base(), kSnapshot);
+    ASSERT_GT(core_.state().log().base(), kSnapshot);
     core_.Tick(100);
     const uint64_t ask = LastAsk(Settle(core_), {2});
     core_.Step(From(2, 1, kEnsemble, HistoryReply{1, ask, Zxid(), Zxid(), {}}));
@@ -124,10 +126,11 @@ class OlderSnapshotTest : public OldLogSenderTest {
   void InstallSnapshot() {
     core_.Tick(100);
     Settle(core_);
-    ASSERT_EQ(core_.SnapshotsInUse(), std::set{kSnapshot});
-    ASSERT_FALSE(core_.NeedsSnapshot());
-    core_.Step(From(2, 1, kEnsemble,
-                    SnapshotAck{1, kSnapshot, core_.snapshot()->size_bytes}));
+    ASSERT_EQ(SnapshotsInUse(core_.state()), std::set{kSnapshot});
+    ASSERT_FALSE(NeedsSnapshot(core_.state()));
+    core_.Step(
+        From(2, 1, kEnsemble,
+             SnapshotAck{1, kSnapshot, core_.state().snapshot()->size_bytes}));
     const uint64_t ask = LastAsk(Settle(core_), {2});
     core_.Step(
         From(2, 1, kEnsemble, HistoryReply{1, ask, kSnapshot, kSnapshot, {}}));
@@ -140,11 +143,12 @@ TEST_F(OlderSnapshotTest, IsSentAtOnceAndContinuedFromTheDisk) {
   InstallSnapshot();
   Zxid sent = ServeReads();
   EXPECT_EQ(sent, kSnapshot.Next());
-  for (int round = 0; round < 10 && sent < core_.log().last(); ++round) {
+  for (int round = 0; round < 10 && sent < core_.state().log().last();
+       ++round) {
     core_.Step(From(2, 1, kEnsemble, Ack{1, sent}));
     sent = ServeReads();
   }
-  EXPECT_EQ(sent, core_.log().last());
+  EXPECT_EQ(sent, core_.state().log().last());
 }
 
 TEST_F(OlderSnapshotTest, IsFollowedByANewOneIfTheDiskCannotHelp) {
@@ -152,11 +156,12 @@ TEST_F(OlderSnapshotTest, IsFollowedByANewOneIfTheDiskCannotHelp) {
   const Output output = core_.TakeOutput();
   ASSERT_EQ(output.log_reads.size(), 1u);
   core_.LogWasRead(output.log_reads[0], {});
-  EXPECT_TRUE(core_.SnapshotsInUse().empty());
-  ASSERT_TRUE(core_.NeedsSnapshot());
+  EXPECT_TRUE(SnapshotsInUse(core_.state()).empty());
+  ASSERT_TRUE(NeedsSnapshot(core_.state()));
   TakeSnapshot(core_);
   core_.Tick(100);
-  EXPECT_EQ(core_.SnapshotsInUse(), std::set{core_.log().last()});
+  EXPECT_EQ(SnapshotsInUse(core_.state()),
+            std::set{core_.state().log().last()});
 }
 
 }  // namespace

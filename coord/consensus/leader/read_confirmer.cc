@@ -6,8 +6,7 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/leader/broadcaster.h"
 #include "coord/consensus/leader/offers.h"
-#include "coord/consensus/membership/quorum.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 
 namespace quorate::consensus {
 
@@ -15,8 +14,8 @@ void ReadConfirmer::Add(MemberId from, uint64_t token) {
   // Until NEWLEADER is committed the leader does not know how much its
   // predecessors committed, so the read waits for NEWLEADER at least.
   const Zxid zxid = On(Guard::kReadAfterOwnCommit)
-                        ? std::max(core_.commit(), leader_.newleader)
-                        : core_.commit();
+                        ? std::max(state_.commit(), leader_.newleader)
+                        : state_.commit();
   const Zxid offered =
       On(Guard::kReadAfterOffers) ? HighestOffer(leader_) : Zxid();
   leader_.reads.Add({from, token, zxid, offered});
@@ -30,7 +29,7 @@ void ReadConfirmer::Flush() {
 
 void ReadConfirmer::StartRound() {
   leader_.reads.StartRound();
-  Broadcaster(core_, actions_, leader_).SendHeartbeats();
+  Broadcaster(state_, leader_).SendHeartbeats();
 }
 
 // The leader, and the follower that has asked, were both in this epoch after
@@ -40,37 +39,30 @@ bool ReadConfirmer::IsConfirmed(const ReadQueue::Read& read) const {
   const auto answered = [&](MemberId id) {
     const bool has_asked =
         On(Guard::kOwnReadsOnly) ? id == read.from : leader_.reads.HasAsked(id);
-    if (id == core_.key().id || (has_asked && !core_.IsUnsafe()))
+    if (id == state_.key().id || (has_asked && !state_.IsUnsafe()))
       return read.round;
     const auto peer = leader_.peers.find(id);
     return peer == leader_.peers.end() ? uint64_t{0} : peer->second.read_round;
   };
   return read.round <=
-         (On(Guard::kQuorumOfBothInReads)
-              ? core_.Effective().QuorumNumber(answered)
-              : MajorityNumber(core_.Effective().voters(), answered));
-}
-
-void ReadConfirmer::FailAll() {
-  for (const ReadQueue::Read& read : leader_.reads.TakeAll()) {
-    if (read.from.IsNone()) actions_.AnswerRead({read.token, false, Zxid()});
-  }
+         state_.Effective().QuorumNumber(answered, Guard::kQuorumOfBothInReads);
 }
 
 // An offered record may never commit, because all disks but the leader's are
 // full. So the read waits here, where the followers' answers can release it.
 bool ReadConfirmer::TryAnswer(const ReadQueue::Read& read) {
   const Zxid shown = MostCommittedByOffer(leader_, read.offered, read.round);
-  if (shown > core_.commit() || !IsConfirmed(read)) return false;
+  if (shown > state_.commit() || !IsConfirmed(read)) return false;
   // `shown` leaves out members that were removed since. Their offers preceded
   // the removal, and so are committed.
-  const Zxid zxid = std::max(read.zxid, std::min(read.offered, core_.commit()));
+  const Zxid zxid =
+      std::max(read.zxid, std::min(read.offered, state_.commit()));
   if (read.from.IsNone()) {
-    actions_.AnswerRead({read.token, true, zxid});
+    state_.outbox().next().reads.push_back({read.token, true, zxid});
   } else if (const auto peer = leader_.peers.find(read.from);
              peer != leader_.peers.end()) {
-    actions_.SendTo(read.from, peer->second.address,
-                    ReadReply{core_.epoch(), read.token, zxid});
+    state_.SendTo(read.from, peer->second.address,
+                  ReadReply{state_.epoch(), read.token, zxid});
   }
   return true;
 }

@@ -6,17 +6,16 @@
 #include <cstdint>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/read_queue.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/read_queue.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class ReadConfirmer {
  public:
-  ReadConfirmer(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  ReadConfirmer(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   // `from` is the follower that has asked, or none for the leader itself.
   void Add(MemberId from, uint64_t token);
@@ -25,16 +24,13 @@ class ReadConfirmer {
   // its answers were lost.
   void Flush();
   void StartRound();
-  // Fails the leader's own reads. Followers give up by themselves.
-  void FailAll();
 
  private:
   bool IsConfirmed(const ReadQueue::Read& read) const;
   // Returns false if the read must wait.
   bool TryAnswer(const ReadQueue::Read& read);
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

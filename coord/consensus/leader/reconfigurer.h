@@ -6,20 +6,19 @@
 
 #include <optional>
 
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader_view.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class Reconfigurer {
  public:
-  Reconfigurer(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  Reconfigurer(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   // See Core::ChangeMembership().
   AdmissionDecision Change(const MembershipChange& change);
@@ -31,9 +30,11 @@ class Reconfigurer {
   void UpgradeFormat();
   // Takes the next step of a change, after the commit point has moved.
   void OnCommit();
+  // Makes the leader's peers those of the newest configuration.
+  void UpdatePeers();
 
  private:
-  LeaderView View() const { return {core_, leader_}; }
+  LeaderView View() const { return {state_, leader_}; }
   void CountIfRefused(const AdmissionDecision& decision);
   std::optional<Refusal> MissingAnswers(const UnconfirmedChange& waiting) const;
   void AppendChange(const MembershipChange& change,
@@ -42,8 +43,7 @@ class Reconfigurer {
   void ReportAutomaticWait(const MembershipChange& change, const Refusal& why);
   void NotifyRemoved();
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

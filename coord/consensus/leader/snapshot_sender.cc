@@ -5,9 +5,10 @@
 #include <optional>
 
 #include "coord/consensus/guard.h"
-#include "coord/consensus/leader/leader_view.h"
 #include "coord/consensus/leader/synchroniser.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/leader_view.h"
+#include "coord/consensus/state/log_writer.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::consensus {
 namespace {
@@ -23,25 +24,6 @@ constexpr uint64_t kInstalledBytesPerMs = 10'000;
 // The log after a snapshot may grow to this multiple of its size while it is
 // sent. A slower follower could not keep up with the log either.
 constexpr uint64_t kMostLogPerSnapshot = 4;
-// A snapshot of this many times the log in memory takes longer to write again
-// than the log after it takes to send.
-constexpr uint64_t kLargeSnapshotPerRetainedLog = 16;
-
-// Whether the records after `snapshot` may come from the leader's disk.
-bool MayContinueFromDisk(const Core& core, const SnapshotMeta& snapshot) {
-  return core.options().driver_reads_log && !core.IsUnsafe() &&
-         snapshot.size_bytes / kLargeSnapshotPerRetainedLog >=
-             core.options().retained_log_bytes;
-}
-
-// The disk may not have the records, or too many of them. So a member that
-// needs a second snapshot gets one that the log in memory continues.
-bool MaySendOlderSnapshot(const Core& core, const Progress& peer) {
-  const std::optional<SnapshotMeta>& newest = core.snapshot();
-  return peer.snapshot.zxid.IsNone() && newest.has_value() &&
-         !core.IsSnapshotLost(newest->zxid) &&
-         MayContinueFromDisk(core, *newest);
-}
 
 // On a slow link, a chunk is late rather than lost, and copies would hold up
 // the next one. So each copy doubles the time.
@@ -61,39 +43,31 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
 
 }  // namespace
 
-bool SnapshotSender::IsNeededForJoiner(const Core& core, const Leader& leader) {
-  return !core.log().base().IsNone() &&
-         std::ranges::any_of(leader.peers, [&](const auto& entry) {
-           const Progress& peer = entry.second;
-           return peer.awaits_admission && !MaySendOlderSnapshot(core, peer);
-         });
-}
-
 void SnapshotSender::Start(Progress& peer) {
   peer.state = Progress::State::kSnapshotDue;
   if (!TakeSlot(peer)) return;
-  if (!LeaderView(core_, leader_).SnapshotIsFit() &&
-      !MaySendOlderSnapshot(core_, peer)) {
+  const LeaderView view(state_, leader_);
+  if (!view.SnapshotIsFit() && !view.MaySendOlderSnapshot(peer)) {
     // The driver takes one of what is committed. If all UNSAFE members wait for
     // it, nothing ever is, so the elected history counts, as in ZooKeeper.
-    if (core_.IsUnsafe() && core_.durable() >= leader_.newleader) {
-      actions_.Commit(leader_.newleader);
+    if (state_.IsUnsafe() && state_.durable() >= leader_.newleader) {
+      LogWriter(state_).Commit(leader_.newleader);
     }
     return;
   }
   peer.state = Progress::State::kSnapshotting;
-  peer.snapshot = *core_.snapshot();
-  peer.window = TransferWindow(core_.options().snapshot_chunk_bytes,
-                               core_.options().heartbeat_ms);
-  peer.advanced_ms = core_.now_ms();
-  actions_.Emit({EventKind::kSyncSnapshot, peer.key.id, Rule::kNone, 0,
-                 peer.snapshot.zxid});
+  peer.snapshot = *state_.snapshot();
+  peer.window = TransferWindow(state_.options().snapshot_chunk_bytes,
+                               state_.options().heartbeat_ms);
+  peer.advanced_ms = state_.now_ms();
+  state_.outbox().Emit({EventKind::kSyncSnapshot, peer.key.id, Rule::kNone, 0,
+                        peer.snapshot.zxid});
   SendChunks(peer);
 }
 
 // A voter takes the slot of a learner, which later continues where it was.
 bool SnapshotSender::TakeSlot(const Progress& peer) {
-  const Configuration& configuration = core_.configuration();
+  const Configuration& configuration = state_.configuration();
   uint32_t transfers = 0;
   Progress* learner = nullptr;
   for (auto& [id, other] : leader_.peers) {
@@ -118,34 +92,34 @@ void SnapshotSender::SendChunks(Progress& peer) {
   // An empty snapshot has one chunk too.
   while (window.IsOpen()) {
     const uint64_t length = std::min(size_bytes - window.sent(),
-                                     core_.options().snapshot_chunk_bytes);
+                                     state_.options().snapshot_chunk_bytes);
     if (length == 0 && size_bytes != 0) return;
-    peer.asked_ms = core_.now_ms();
-    actions_.SendTo(peer.key.id, peer.address,
-                    SnapshotChunk{core_.epoch(), peer.snapshot, window.sent(),
-                                  length, nullptr});
-    window.Sent(length, core_.now_ms());
+    peer.asked_ms = state_.now_ms();
+    state_.SendTo(peer.key.id, peer.address,
+                  SnapshotChunk{state_.epoch(), peer.snapshot, window.sent(),
+                                length, nullptr});
+    window.Sent(length, state_.now_ms());
     if (length == 0) return;
   }
 }
 
 void SnapshotSender::Tick(Progress& peer) {
   const int64_t heard = peer.last_heard_ms.value_or(leader_.since_ms);
-  if (core_.now_ms() - heard >= core_.configuration().limits().dead_ms ||
-      core_.IsSnapshotLost(peer.snapshot.zxid)) {
-    Synchroniser(core_, actions_).AskHistory(peer);
+  if (state_.now_ms() - heard >= state_.configuration().limits().dead_ms ||
+      state_.IsSnapshotLost(peer.snapshot.zxid)) {
+    Synchroniser(state_).AskHistory(peer);
     return;
   }
-  const int64_t stuck_ms = StuckMs(peer, core_.options().snapshot_chunk_bytes);
-  const bool is_stuck = core_.now_ms() - peer.advanced_ms >= stuck_ms;
+  const int64_t stuck_ms = StuckMs(peer, state_.options().snapshot_chunk_bytes);
+  const bool is_stuck = state_.now_ms() - peer.advanced_ms >= stuck_ms;
   if ((is_stuck && IsInTheWay(peer)) || IsOutgrown(peer)) {
     peer.was_stuck = true;
-    Synchroniser(core_, actions_).AskHistory(peer);
+    Synchroniser(state_).AskHistory(peer);
     StartLongestWaiting();
     return;
   }
-  if (core_.now_ms() - peer.asked_ms >=
-      ResendMs(peer, core_.options().heartbeat_ms)) {
+  if (state_.now_ms() - peer.asked_ms >=
+      ResendMs(peer, state_.options().heartbeat_ms)) {
     peer.window.GoBack();
     SendChunks(peer);
   }
@@ -154,21 +128,21 @@ void SnapshotSender::Tick(Progress& peer) {
 // A newer snapshot would let the log be compacted, or others wait for the slot.
 // Otherwise a follower on a very slow link may take its time.
 bool SnapshotSender::IsInTheWay(const Progress& peer) const {
-  return core_.snapshot()->zxid > peer.snapshot.zxid ||
-         LeaderView(core_, leader_).AwaitsSnapshot();
+  return state_.snapshot()->zxid > peer.snapshot.zxid ||
+         LeaderView(state_, leader_).AwaitsSnapshot();
 }
 
 // The log that the follower needs next is gone, or is too long although a newer
 // snapshot exists.
 bool SnapshotSender::IsOutgrown(const Progress& peer) const {
-  if (!core_.log().Contains(peer.snapshot.zxid)) {
-    return !MayContinueFromDisk(core_, peer.snapshot);
+  if (!state_.log().Contains(peer.snapshot.zxid)) {
+    return !LeaderView(state_, leader_).MayContinueFromDisk(peer.snapshot);
   }
   const uint64_t most =
-      std::max(core_.options().max_uncommitted_bytes,
+      std::max(state_.options().max_uncommitted_bytes,
                kMostLogPerSnapshot * peer.snapshot.size_bytes);
-  return core_.snapshot()->zxid > peer.snapshot.zxid &&
-         core_.log().BytesAfter(peer.snapshot.zxid) > most;
+  return state_.snapshot()->zxid > peer.snapshot.zxid &&
+         state_.log().BytesAfter(peer.snapshot.zxid) > most;
 }
 
 // Otherwise the follower that has just lost the slot might get it back.
@@ -188,14 +162,14 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
   }
   if (ack.next_offset >= peer.snapshot.size_bytes) {
     peer.was_stuck = false;
-    Synchroniser(core_, actions_).AskHistory(peer);
+    Synchroniser(state_).AskHistory(peer);
     return;
   }
   TransferWindow& window = peer.window;
   const bool starts_again = ack.next_offset == 0 && window.acknowledged() > 0;
   if (ack.next_offset > window.acknowledged() || starts_again) {
-    window.Acknowledged(ack.next_offset, core_.now_ms());
-    peer.advanced_ms = core_.now_ms();
+    window.Acknowledged(ack.next_offset, state_.now_ms());
+    peer.advanced_ms = state_.now_ms();
   } else if (ack.next_offset == window.acknowledged() &&
              window.HasSeveralInFlight()) {
     window.GoBack();  // The follower could not use a chunk.

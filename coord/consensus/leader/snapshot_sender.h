@@ -5,18 +5,17 @@
 #ifndef QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
 #define QUORATE_COORD_CONSENSUS_LEADER_SNAPSHOT_SENDER_H_
 
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::consensus {
 
 class SnapshotSender {
  public:
-  SnapshotSender(const Core& core, CoreActions& actions, Leader& leader)
-      : core_(core), actions_(actions), leader_(leader) {}
+  SnapshotSender(CoreState& state, Leader& leader)
+      : state_(state), leader_(leader) {}
 
   // Starts a transfer, or lets the member wait for a free slot or a snapshot.
   void Start(Progress& peer);
@@ -25,10 +24,6 @@ class SnapshotSender {
   void Tick(Progress& peer);
   void OnAck(Progress& peer, const SnapshotAck& ack);
 
-  // Whether a member that is being admitted will need a snapshot that the log
-  // in memory continues. It can be written in the meantime.
-  static bool IsNeededForJoiner(const Core& core, const Leader& leader);
-
  private:
   bool TakeSlot(const Progress& peer);
   void SendChunks(Progress& peer);
@@ -36,8 +31,7 @@ class SnapshotSender {
   bool IsOutgrown(const Progress& peer) const;
   void StartLongestWaiting();
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
   Leader& leader_;
 };
 

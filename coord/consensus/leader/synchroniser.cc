@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::consensus {
 namespace {
@@ -25,21 +25,21 @@ bool IsIn(const HistoryReply& history, Zxid zxid) {
 }  // namespace
 
 void Synchroniser::SendRequest(const Progress& peer) {
-  actions_.SendTo(peer.key.id, peer.address,
-                  HistoryRequest{core_.epoch(), peer.ask, core_.epochs()});
+  state_.SendTo(peer.key.id, peer.address,
+                HistoryRequest{state_.epoch(), peer.ask, state_.epochs()});
 }
 
 void Synchroniser::AskHistory(Progress& peer) {
   peer.state = Progress::State::kAsking;
-  peer.asked_ms = core_.now_ms();
+  peer.asked_ms = state_.now_ms();
   peer.match_when_asked = peer.match;
   ++peer.ask;
   SendRequest(peer);
 }
 
 void Synchroniser::AskHistoryAgain(Progress& peer) {
-  if (core_.now_ms() - peer.asked_ms < core_.options().heartbeat_ms) return;
-  peer.asked_ms = core_.now_ms();
+  if (state_.now_ms() - peer.asked_ms < state_.options().heartbeat_ms) return;
+  peer.asked_ms = state_.now_ms();
   SendRequest(peer);
 }
 
@@ -52,8 +52,8 @@ bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
     return false;
   }
   const std::optional<Zxid> common =
-      core_.log().LastCommon(reply.base, reply.runs);
-  if (core_.IsUnsafe()) {
+      state_.log().LastCommon(reply.base, reply.runs);
+  if (state_.IsUnsafe()) {
     // A static list has no incarnations, so the present history is believed.
     const Zxid shared = common.value_or(Zxid());
     if (shared < peer.match) peer.match = peer.received = shared;
@@ -72,8 +72,9 @@ bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
   // history matches, so that one is sent even without records.
   peer.commit_sent.reset();
   const bool truncates = reply.last_zxid != *common;
-  actions_.Emit({truncates ? EventKind::kSyncTrunc : EventKind::kSyncDiff,
-                 peer.key.id, Rule::kNone, 0, *common});
+  state_.outbox().Emit(
+      {truncates ? EventKind::kSyncTrunc : EventKind::kSyncDiff, peer.key.id,
+       Rule::kNone, 0, *common});
   return false;
 }
 
@@ -87,12 +88,12 @@ void Synchroniser::Shun(Progress& peer, Zxid found) {
       ToString(peer.match), " and now has only ", ToString(found),
       ": its disk was copied back or lost writes; remove it and join under a "
       "new id");
-  actions_.Count(Rule::kIncarnation, peer.key.id, peer.shunned_for);
+  state_.outbox().Count(Rule::kIncarnation, peer.key.id, peer.shunned_for);
   NotifyShunned(peer);
 }
 
 void Synchroniser::NotifyShunned(const Progress& peer) {
-  actions_.SendTo(
+  state_.SendTo(
       peer.key.id, peer.address,
       Refused{{Rule::kIncarnation, peer.shunned_for, {}, {}}, peer.match});
   SendRequest(peer);

@@ -5,17 +5,15 @@
 #define QUORATE_COORD_CONSENSUS_LEADER_SYNCHRONISER_H_
 
 #include "coord/base/zxid.h"
-#include "coord/consensus/actions.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/progress.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/message.h"
 
 namespace quorate::consensus {
 
 class Synchroniser {
  public:
-  Synchroniser(const Core& core, CoreActions& actions)
-      : core_(core), actions_(actions) {}
+  Synchroniser(CoreState& state) : state_(state) {}
 
   void AskHistory(Progress& peer);
   // Repeats the same request, because the answer may still be in flight.
@@ -33,8 +31,7 @@ class Synchroniser {
   void SendRequest(const Progress& peer);
   void Shun(Progress& peer, Zxid found);
 
-  const Core& core_;
-  CoreActions& actions_;
+  CoreState& state_;
 };
 
 }  // namespace quorate::consensus

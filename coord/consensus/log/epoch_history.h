@@ -17,6 +17,14 @@
 
 namespace quorate::consensus {
 
+// A run of consecutive records of one epoch.
+struct EpochRun {
+  Epoch epoch = 0;
+  uint32_t first = 0;  // counter of the first record of the run
+  uint32_t last = 0;   // and of the last, inclusive
+  bool operator==(const EpochRun&) const = default;
+};
+
 struct EpochStart {
   Epoch epoch = 0;
   uint64_t stamp = 0;  // 0 before data format 4

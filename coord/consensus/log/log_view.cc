@@ -11,7 +11,6 @@
 #include "coord/base/check.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
 
 namespace quorate::consensus {
 

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "coord/base/zxid.h"
+#include "coord/consensus/log/epoch_history.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
 
 namespace quorate::consensus {
 

@@ -14,7 +14,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gtest/gtest.h"
 #include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"

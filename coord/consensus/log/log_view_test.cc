@@ -9,7 +9,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {

@@ -45,7 +45,7 @@ struct MemberFacts {
   // The part of the lag that is too recent to be acknowledged (link_timer.h).
   uint64_t inflight_records = 0;
   uint64_t inflight_bytes = 0;
-  bool disk_hung = false;  // see Core::IsDiskHung()
+  bool disk_hung = false;  // see state/disk_health.h
   // The largest tree that it has memory for; 0 if unlimited or unknown.
   uint64_t max_tree_bytes = 0;
 

@@ -9,8 +9,8 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/lost_disk.h"
 
 namespace quorate::consensus {
 namespace {

@@ -25,14 +25,31 @@
 namespace quorate::consensus {
 namespace {
 
-// Only for a mutation run with rule 9 off: what must never be counted.
-std::vector<MemberId> Pooled(const std::vector<MemberId>& incoming,
-                             const std::vector<MemberId>& outgoing) {
-  std::vector<MemberId> pooled;
-  std::set_union(incoming.begin(), incoming.end(), outgoing.begin(),
-                 outgoing.end(), std::back_inserter(pooled));
-  return pooled;
-}
+// The sets of voters of which each must have a majority. Only a test that has
+// switched a guard off gets any but those of the configuration.
+class Sides {
+ public:
+  Sides(const Configuration& configuration, std::optional<Guard> both)
+      : incoming_(&configuration.voters()) {
+    if (!configuration.IsJoint() || (both.has_value() && !On(*both))) return;
+    outgoing_ = &configuration.outgoing_voters();
+    if (On(Guard::kRule9BothMajorities)) return;
+    std::set_union(incoming_->begin(), incoming_->end(), outgoing_->begin(),
+                   outgoing_->end(), std::back_inserter(pooled_));
+    outgoing_ = nullptr;
+  }
+
+  const std::vector<MemberId>& incoming() const {
+    return pooled_.empty() ? *incoming_ : pooled_;
+  }
+  bool IsJoint() const { return outgoing_ != nullptr; }
+  const std::vector<MemberId>& outgoing() const { return *outgoing_; }
+
+ private:
+  const std::vector<MemberId>* incoming_;
+  const std::vector<MemberId>* outgoing_ = nullptr;
+  std::vector<MemberId> pooled_;
+};
 
 absl::Status Broken(absl::string_view what) {
   return absl::InvalidArgumentError(
@@ -230,37 +247,36 @@ std::optional<uint64_t> Configuration::VersionOfChange(
 }
 
 bool Configuration::HasQuorum(absl::FunctionRef<bool(MemberId)> holds) const {
-  if (!joint_) return HasMajority(voters_, holds);
-  if (!On(Guard::kRule9BothMajorities)) {
-    return HasMajority(Pooled(voters_, outgoing_), holds);
-  }
-  return HasMajority(voters_, holds) && HasMajority(outgoing_, holds);
+  const Sides sides(*this, std::nullopt);
+  return HasMajority(sides.incoming(), holds) &&
+         (!sides.IsJoint() || HasMajority(sides.outgoing(), holds));
 }
 
-Zxid Configuration::QuorumZxid(
-    absl::FunctionRef<Zxid(MemberId)> reached) const {
-  return Zxid::FromValue(
-      QuorumNumber([&](MemberId member) { return reached(member).value(); }));
+Zxid Configuration::QuorumZxid(absl::FunctionRef<Zxid(MemberId)> reached,
+                               std::optional<Guard> both) const {
+  const Sides sides(*this, both);
+  const Zxid incoming = MajorityZxid(sides.incoming(), reached);
+  if (!sides.IsJoint()) return incoming;
+  return std::min(incoming, MajorityZxid(sides.outgoing(), reached));
 }
 
 uint64_t Configuration::QuorumNumber(
-    absl::FunctionRef<uint64_t(MemberId)> reached) const {
-  if (!joint_) return MajorityNumber(voters_, reached);
-  if (!On(Guard::kRule9BothMajorities)) {
-    return MajorityNumber(Pooled(voters_, outgoing_), reached);
-  }
-  return std::min(MajorityNumber(voters_, reached),
-                  MajorityNumber(outgoing_, reached));
+    absl::FunctionRef<uint64_t(MemberId)> reached,
+    std::optional<Guard> both) const {
+  const Sides sides(*this, both);
+  const uint64_t incoming = MajorityNumber(sides.incoming(), reached);
+  if (!sides.IsJoint()) return incoming;
+  return std::min(incoming, MajorityNumber(sides.outgoing(), reached));
 }
 
 VoteResult Configuration::Vote(
-    absl::FunctionRef<std::optional<bool>(MemberId)> vote) const {
+    absl::FunctionRef<std::optional<bool>(MemberId)> vote,
+    std::optional<Guard> both) const {
   if (voters_.empty()) return VoteResult::kPending;
-  if (!joint_) return MajorityVote(voters_, vote);
-  if (!On(Guard::kRule9BothMajorities)) {
-    return MajorityVote(Pooled(voters_, outgoing_), vote);
-  }
-  return JointVote(MajorityVote(voters_, vote), MajorityVote(outgoing_, vote));
+  const Sides sides(*this, both);
+  const VoteResult incoming = MajorityVote(sides.incoming(), vote);
+  if (!sides.IsJoint()) return incoming;
+  return JointVote(incoming, MajorityVote(sides.outgoing(), vote));
 }
 
 std::string Configuration::Describe() const {

@@ -23,6 +23,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/guard.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/quorum.h"
 
@@ -188,11 +189,15 @@ class Configuration {
   std::optional<uint64_t> VersionOfChange(uint64_t change_id) const;
 
   // Questions to the quorum: each side by itself, then both together. They are
-  // false (none, pending) for an empty configuration.
+  // false (none, pending) for an empty configuration. With the guard `both`, a
+  // test can make one caller forget the outgoing voters.
   bool HasQuorum(absl::FunctionRef<bool(MemberId)> holds) const;
-  Zxid QuorumZxid(absl::FunctionRef<Zxid(MemberId)> reached) const;
-  uint64_t QuorumNumber(absl::FunctionRef<uint64_t(MemberId)> reached) const;
-  VoteResult Vote(absl::FunctionRef<std::optional<bool>(MemberId)> vote) const;
+  Zxid QuorumZxid(absl::FunctionRef<Zxid(MemberId)> reached,
+                  std::optional<Guard> both = {}) const;
+  uint64_t QuorumNumber(absl::FunctionRef<uint64_t(MemberId)> reached,
+                        std::optional<Guard> both = {}) const;
+  VoteResult Vote(absl::FunctionRef<std::optional<bool>(MemberId)> vote,
+                  std::optional<Guard> both = {}) const;
 
   // "v5 {1 2 3}", "v6 {1 2 3 4}<-{1 2 3} learners {5} removed {9}".
   std::string Describe() const;

@@ -17,8 +17,8 @@
 #include "coord/base/server_guard.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/older_formats.h"
 
 namespace quorate::consensus {
 namespace {

@@ -19,9 +19,9 @@
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::consensus {
 
@@ -90,7 +90,7 @@ inline void Lead(Core& core, const std::vector<uint64_t>& voters = {2}) {
     core.Step(From(id, 1, kEnsemble, VoteReply{1, true, 1}));
   }
   Settle(core);
-  QUORATE_CHECK(core.IsLeader());
+  QUORATE_CHECK(core.state().IsLeader());
 }
 
 // The number of the newest HistoryRequest to this member; 0: there is none.
@@ -120,8 +120,8 @@ inline DurableState EmptyDisk(uint64_t id) {
 
 // Of all that the core has applied.
 inline void TakeSnapshot(Core& core, uint64_t size_bytes = 5) {
-  const Zxid zxid = core.applied();
-  core.SnapshotTaken({zxid, core.ConfigurationAt(zxid).configuration,
+  const Zxid zxid = core.state().applied();
+  core.SnapshotTaken({zxid, core.state().ConfigurationAt(zxid).configuration,
                       kFoundingZxid, size_bytes});
 }
 

@@ -25,9 +25,10 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/compaction.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::consensus {
 
@@ -71,7 +72,7 @@ class StaticEnsemble {
     Member& member = members_[id];
     if (member.disk.hard_state.member.IsNone()) member.disk = StaticDisk(id);
     member.core = std::make_unique<Core>(options, member.disk, ++seed_);
-    QUORATE_CHECK(!member.core->IsStopped());
+    QUORATE_CHECK(!member.core->state().IsStopped());
     member.state = SnapshotState(member.disk.snapshot);
     Settle();
   }
@@ -103,8 +104,8 @@ class StaticEnsemble {
   // The member among `ids` that leads and has committed its epoch; 0: none.
   uint64_t LeaderOf(const std::set<uint64_t>& ids) {
     for (uint64_t id : ids) {
-      if (!Runs(id) || !At(id).IsLeader()) continue;
-      if (At(id).commit().epoch() == At(id).epoch()) return id;
+      if (!Runs(id) || !At(id).state().IsLeader()) continue;
+      if (At(id).state().commit().epoch() == At(id).state().epoch()) return id;
     }
     return 0;
   }
@@ -118,8 +119,8 @@ class StaticEnsemble {
   // True once `id` follows `leader` and has applied all that it has.
   bool AwaitFollows(uint64_t id, uint64_t leader) {
     for (int i = 0; i < 1000; ++i) {
-      if (At(id).leader() == MemberId{leader} &&
-          At(id).applied() == At(leader).log().last()) {
+      if (At(id).state().leader() == MemberId{leader} &&
+          At(id).state().applied() == At(leader).state().log().last()) {
         return true;
       }
       Run(kTickMs);
@@ -137,14 +138,14 @@ class StaticEnsemble {
   // As the driver does it: of all that was applied.
   void TakeSnapshot(uint64_t id) {
     Core& core = At(id);
-    const Zxid zxid = core.applied();
-    const auto entry = core.ConfigurationAt(zxid);
+    const Zxid zxid = core.state().applied();
+    const auto entry = core.state().ConfigurationAt(zxid);
     const SnapshotMeta meta{zxid, entry.configuration, entry.zxid, 1};
     snapshots_[zxid] = StateOf(id);
     core.SnapshotTaken(meta);
     DurableState& disk = members_[id].disk;
     disk.snapshot = meta;
-    const Zxid base = core.log().base();
+    const Zxid base = core.state().log().base();
     std::erase_if(disk.log, [&](const Record& r) { return r.zxid <= base; });
     disk.log_base = base;
   }
@@ -156,7 +157,7 @@ class StaticEnsemble {
       }
       Settle();
       for (auto& [id, member] : members_) {
-        if (member.core != nullptr && member.core->NeedsSnapshot()) {
+        if (member.core != nullptr && NeedsSnapshot(member.core->state())) {
           TakeSnapshot(id);
         }
       }

@@ -179,7 +179,7 @@ void Disk::DiskFull(bool full) {
 // The tree in memory is whole, so the member goes on and writes another.
 void Disk::SnapshotLost(consensus::Zxid zxid, const absl::Status& why) {
   host_.Post([this, zxid, why](Replica& replica) {
-    const consensus::Core& core = replica.core();
+    const consensus::CoreState& core = replica.core();
     if (core.snapshot().has_value() && core.snapshot()->zxid == zxid &&
         !core.IsSnapshotLost(zxid)) {
       logger_.Log(LogLevel::kWarn,

@@ -11,7 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/host/disk/housekeeping_thread.h"
 #include "coord/host/disk/log_source.h"
 #include "coord/host/disk/log_thread.h"

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/storage/log_cursor.h"
 #include "coord/storage/member_storage.h"
 

@@ -56,7 +56,7 @@ Reply ClientReads::AnswerRead(Connection& connection, const ReadRequest& read) {
         watch_dispatcher_.CheckCapacity(connection.session);
     if (!capacity.ok()) return NotTaken(capacity);
   }
-  const consensus::Core& core = member_.core();
+  const consensus::CoreState& core = member_.core();
   const size_t max_names = MaxListedNames(
       core.options().election_ms, core.configuration().voters().size() == 1);
   Answer answer =

@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/membership/readiness.h"
+#include "coord/consensus/life_cycle/readiness.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/clients/replies.h"
 #include "coord/replica/error.h"
 #include "coord/replica/sessions/password.h"

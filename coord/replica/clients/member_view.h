@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/writes/proposer.h"
 #include "coord/tree/state_machine.h"
 
@@ -20,7 +20,7 @@ class MemberView {
   virtual ~MemberView() = default;
 
   virtual int64_t now_ms() const = 0;
-  virtual const consensus::Core& core() const = 0;
+  virtual const consensus::CoreState& core() const = 0;
   // A snapshot replaces the state, so do not keep the reference.
   virtual const tree::StateMachine& state() const = 0;
   // Null unless this member leads.

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/error.h"
 #include "coord/replica/peer_message.h"
 #include "coord/tree/error.h"
@@ -18,7 +18,7 @@ constexpr int64_t kMaxCutOffMs = 10'000;
 
 // Returns for how long a leader has not heard a quorum. It steps down only
 // after an election timeout, which may be longer than a session.
-int64_t QuorumSilenceMs(const consensus::Core& core) {
+int64_t QuorumSilenceMs(const consensus::CoreState& core) {
   const auto& leader = std::get<consensus::Leader>(core.role());
   const uint64_t heard_ms = core.configuration().QuorumNumber([&](MemberId id) {
     const auto peer = leader.peers.find(id);
@@ -56,7 +56,7 @@ void SessionKeeper::SendTouches() {
 // two thirds of its timeout after its last answer, so this member may answer it
 // for one third.
 void SessionKeeper::CloseIfCutOff() {
-  const consensus::Core& core = member_.core();
+  const consensus::CoreState& core = member_.core();
   if (!core.leader().IsNone()) {
     const int64_t ago_ms =
         core.IsLeader() ? QuorumSilenceMs(core) : member_.LeaderlessMs();

@@ -25,7 +25,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/client_message.h"
 
 namespace quorate::replica {

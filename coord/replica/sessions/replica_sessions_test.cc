@@ -9,8 +9,8 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
 #include "coord/replica/options.h"
@@ -96,7 +96,7 @@ TEST(Sessions, LiveThoughTheirTouchIsLostInAReconnect) {
     harness.Advance(100);
     ASSERT_TRUE(harness.LastReply(client).status.ok());
     harness.drop_peer = nullptr;
-    const consensus::Core& core = harness.member(follower).core();
+    const consensus::CoreState& core = harness.member(follower).core();
     harness.member(leader).PeerReconnected(
         is_ours ? core.hard_state().ensemble : EnsembleId{1, 2}, core.key());
     harness.Advance(2'800);

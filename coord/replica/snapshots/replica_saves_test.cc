@@ -7,7 +7,7 @@
 
 #include "coord/base/bytes.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/replica.h"

@@ -11,7 +11,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/digest_log.h"
 #include "coord/replica/error.h"

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/log/durable_state.h"
+#include "coord/consensus/state/compaction.h"
 
 namespace quorate::replica {
 
@@ -21,20 +22,22 @@ SnapshotManager::SnapshotManager(const Options& options, consensus::Core& core,
 
 void SnapshotManager::TakeIfDue(tree::StateMachine& state, int64_t now_ms) {
   if (!snapshotter_.IsIdle() || now_ms < snapshot_after_ms_) return;
-  const uint64_t last_size =
-      core_.snapshot().has_value() ? core_.snapshot()->size_bytes : 0;
+  const uint64_t last_size = core_.state().snapshot().has_value()
+                                 ? core_.state().snapshot()->size_bytes
+                                 : 0;
   // A follower finds in the log what comes behind it.
-  const bool would_fit = state.applied() >= core_.log().base();
+  const bool would_fit = state.applied() >= core_.state().log().base();
   const uint64_t due_bytes = std::max(options_.snapshot_log_bytes,
                                       last_size / kSnapshotBytesPerLogByte);
-  if (applied_bytes_ < due_bytes && !(core_.NeedsSnapshot() && would_fit)) {
+  if (applied_bytes_ < due_bytes &&
+      !(consensus::NeedsSnapshot(core_.state()) && would_fit)) {
     return;
   }
   if (!Take(state).ok()) snapshot_after_ms_ = now_ms + kRetryMs;
 }
 
 absl::Status SnapshotManager::Take(tree::StateMachine& state) {
-  if (stopped_ || core_.hard_state().ensemble.IsNone() ||
+  if (stopped_ || core_.state().hard_state().ensemble.IsNone() ||
       install_.has_value()) {
     return absl::FailedPreconditionError(
         "the member has stopped, belongs to no ensemble, or is loading a "
@@ -43,22 +46,25 @@ absl::Status SnapshotManager::Take(tree::StateMachine& state) {
   if (!snapshotter_.IsIdle()) {
     return absl::FailedPreconditionError("a snapshot is under way");
   }
-  const consensus::Zxid newest =
-      core_.snapshot().has_value() ? core_.snapshot()->zxid : consensus::Zxid();
+  const consensus::Zxid newest = core_.state().snapshot().has_value()
+                                     ? core_.state().snapshot()->zxid
+                                     : consensus::Zxid();
   if (state.applied() <= newest) {
     return absl::FailedPreconditionError(
         absl::StrCat("nothing was applied since the snapshot at ",
                      consensus::ToString(newest)));
   }
   snapshot_bytes_ = std::exchange(applied_bytes_, 0);
-  snapshotter_.Begin(state, core_.DescribeSnapshot(state.applied()), jobs_);
+  snapshotter_.Begin(state, core_.state().DescribeSnapshot(state.applied()),
+                     jobs_);
   return absl::OkStatus();
 }
 
 // A restart needs the snapshot's last record in the log. So a snapshot that is
 // ahead of the log's sync pauses after its first piece, until a later tick.
 void SnapshotManager::MakePiece() {
-  if (snapshotter_.zxid() <= core_.durable()) snapshotter_.MakePiece(jobs_);
+  if (snapshotter_.zxid() <= core_.state().durable())
+    snapshotter_.MakePiece(jobs_);
 }
 
 void SnapshotManager::PieceWritten() {
@@ -85,8 +91,8 @@ void SnapshotManager::Failed(const absl::Status& status, int64_t now_ms) {
 
 // What the newest snapshot, which is on the disk, makes superfluous there.
 void SnapshotManager::GiveUpSuperseded(consensus::Zxid newest) {
-  auto in_use = core_.SnapshotsInUse();
-  consensus::Zxid last_dropped = std::min(core_.log().base(), newest);
+  auto in_use = consensus::SnapshotsInUse(core_.state());
+  consensus::Zxid last_dropped = std::min(core_.state().log().base(), newest);
   // A follower that is being sent a snapshot needs the log after it next.
   if (!in_use.empty()) last_dropped = std::min(last_dropped, *in_use.begin());
   if (savers_ > 0) in_use.insert(saved_);
@@ -119,8 +125,8 @@ void SnapshotManager::BeginInstall(uint64_t batch, consensus::Zxid zxid,
 
 bool SnapshotManager::BeginRollBack(int64_t now_ms) {
   AbandonOwn(now_ms);
-  if (!core_.snapshot().has_value()) return false;
-  install_ = Install{core_.snapshot()->zxid, /*batch=*/0, /*loads=*/1};
+  if (!core_.state().snapshot().has_value()) return false;
+  install_ = Install{core_.state().snapshot()->zxid, /*batch=*/0, /*loads=*/1};
   jobs_.emplace_back(LoadSnapshot{install_->zxid});
   return true;
 }

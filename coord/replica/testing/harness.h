@@ -29,7 +29,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"

@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/output.h"
 #include "coord/replica/peer_message.h"

@@ -19,7 +19,8 @@
 #include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/requests.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/error.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/pending_writes.h"
@@ -98,7 +99,7 @@ Proposer::Proposer(const Options& options, consensus::Core& core,
     : options_(options),
       core_(core),
       state_(state),
-      epoch_(core.epoch()),
+      epoch_(core.state().epoch()),
       outstanding_(state),
       payloads_(kPayloadsBytes),
       window_(2 * options.core.election_ms),
@@ -106,15 +107,16 @@ Proposer::Proposer(const Options& options, consensus::Core& core,
       // Those that are refused for being too many are remembered, too.
       recent_writes_(2 * options.request_deadline_ms, 2 * kMaxRecentWrites),
       opened_(kMaxRecentWrites) {
-  QUORATE_CHECK(core.IsLeader());
+  QUORATE_CHECK(core.state().IsLeader());
 }
 
 Verdict Proposer::Take(ForwardedRequest& request, int64_t time_ms) {
   request.time_ms = time_ms;
-  request.max_bytes = core_.configuration().limits().max_znode_bytes;
+  request.max_bytes = core_.state().configuration().limits().max_znode_bytes;
   request.max_path_bytes = all_read_large_znodes_ ? tree::kMaxPathBytes
                                                   : tree::kFirstFormatPathBytes;
-  request.may_restore = core_.configuration().format() >= tree::kFourthFormat;
+  request.may_restore =
+      core_.state().configuration().format() >= tree::kFourthFormat;
   request.may_drain =
       std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
       MayDrain();
@@ -162,7 +164,7 @@ Verdict Proposer::TakeOfSession(const ForwardedRequest& request) {
   if (!status.ok()) return Refused(status);
   return {Verdict::Kind::kTaken,
           {},
-          Propose(core_.log().last().Next(), request, true)};
+          Propose(core_.state().log().last().Next(), request, true)};
 }
 
 absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
@@ -243,7 +245,7 @@ Verdict Proposer::TakeOpenedAgain(const ForwardedRequest& request,
 Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
   const absl::Status room = CheckRoomAndWork(forwarded);
   if (!room.ok()) return Refused(room);
-  const consensus::Zxid zxid = core_.log().last().Next();
+  const consensus::Zxid zxid = core_.state().log().last().Next();
   if (!std::holds_alternative<tree::CreateSessionRequest>(forwarded.body)) {
     return {Verdict::Kind::kTaken, {}, Propose(zxid, forwarded, true)};
   }
@@ -283,7 +285,7 @@ bool Proposer::MayHashPasswords() const {
   if (state_.format() > tree::kFirstFormat) return true;
   bool all_have_reported = true;
   for (const auto& [id, peer] :
-       std::get<consensus::Leader>(core_.role()).peers) {
+       std::get<consensus::Leader>(core_.state().role()).peers) {
     const std::optional<int64_t> reported_ms = directory_.ReportedAt(id);
     const int64_t heard_without_report_ms =
         peer.last_heard_ms.value_or(0) -
@@ -307,12 +309,13 @@ absl::Status Proposer::CheckRoom(const tree::Request& request,
   // A large session waits until the log has room for a step of its close.
   const bool needs_drain =
       std::holds_alternative<tree::CloseSessionRequest>(request.body) &&
-      core_.configuration().format() >= tree::kFourthFormat &&
+      core_.state().configuration().format() >= tree::kFourthFormat &&
       tree::ExpectedWork(state_.tree(), request) > tree::kStepWork;
-  const absl::Status status = core_.CanPropose(std::max(
-      least_bytes, needs_drain
-                       ? kMaxDrainBytes
-                       : TxnSizeBound(request.identities, request.body)));
+  const absl::Status status = consensus::CanPropose(
+      core_.state(),
+      std::max(least_bytes,
+               needs_drain ? kMaxDrainBytes
+                           : TxnSizeBound(request.identities, request.body)));
   if (status.ok()) return status;
   return Error(absl::IsResourceExhausted(status) ? ErrorKind::kOverloaded
                                                  : ErrorKind::kNoLeader,
@@ -354,7 +357,7 @@ absl::Status Proposer::Propose(consensus::Zxid zxid,
     prepared.txn = outstanding_.Fail(zxid, request, prepared);
   }
   Log(prepared.txn);
-  QUORATE_CHECK(core_.log().last() == zxid);
+  QUORATE_CHECK(core_.state().log().last() == zxid);
   window_.Add(zxid, tree::OwnWork(request.body) + prepared.subtree_work);
   return prepared.status;
 }
@@ -390,7 +393,7 @@ SessionAttached Proposer::Attach(const AttachSession& attach) {
       clock_.Touch(attach.session);
     // All that the session has in the log, so that what comes after Welcome
     // was sent by the new connection.
-    if (answer.status.ok()) answer.zxid = core_.log().last();
+    if (answer.status.ok()) answer.zxid = core_.state().log().last();
   }
   return answer;
 }
@@ -415,38 +418,39 @@ absl::Status Proposer::Move(const AttachSession& attach) {
     Log({.session = attach.session,
          .time_ms = wall_ms_,
          .body = tree::MoveSessionTxn{attach.attachment}});
-    attachments_.SetLastFence(attach.session, core_.log().last());
+    attachments_.SetLastFence(attach.session, core_.state().log().last());
   }
   return absl::OkStatus();
 }
 
 void Proposer::OnReport(MemberId member, const MemberReport& report) {
-  directory_.Add(member, report, core_.now_ms());
-  tree_limit_ = directory_.TreeLimit(core_.configuration());
+  directory_.Add(member, report, core_.state().now_ms());
+  tree_limit_ = directory_.TreeLimit(core_.state().configuration());
   core_.ReportMemory(member, report.max_tree_bytes,
                      state_.tree().FootprintBytes());
   // No earlier release can read a configuration with another limit.
   all_read_large_znodes_ =
-      core_.configuration().limits().max_znode_bytes !=
+      core_.state().configuration().limits().max_znode_bytes !=
           consensus::kDefaultZnodeBytes ||
       std::max(state_.format(), CommonFormat()) >= tree::kLargeZnodesFormat;
 }
 
 // The configuration's format also vouches for members that are down.
 bool Proposer::MayDrain() const {
-  return core_.configuration().format() >= tree::kFourthFormat &&
-         core_.CanPropose(kMaxDrainBytes).ok();
+  return core_.state().configuration().format() >= tree::kFourthFormat &&
+         consensus::CanPropose(core_.state(), kMaxDrainBytes).ok();
 }
 
 uint32_t Proposer::CommonFormat() const {
-  return directory_.CommonFormat(core_.configuration(),
-                                 core_.now_ms() - 3 * options_.resend_ms);
+  return directory_.CommonFormat(
+      core_.state().configuration(),
+      core_.state().now_ms() - 3 * options_.resend_ms);
 }
 
 // An ensemble without a ZooKeeper port writes nothing here, and so remains
 // readable by release 0.1.0.
 void Proposer::PublishMembers() {
-  const auto& newest = core_.configurations().Newest();
+  const auto& newest = core_.state().configurations().Newest();
   if (state_.applied() < std::max(published_, newest.zxid) ||
       newest.configuration->IsJoint()) {
     return;
@@ -466,13 +470,13 @@ void Proposer::PublishMembers() {
   request.body = tree::SetDataRequest{tree::kConfigPath, data};
   if (!CheckRoom(request).ok()) return;
   if (data != present) {
-    Propose(core_.log().last().Next(), request, false).IgnoreError();
+    Propose(core_.state().log().last().Next(), request, false).IgnoreError();
   } else {
     Log({.session = {},
          .time_ms = wall_ms_,
          .body = tree::RaiseFormatTxn{format}});
   }
-  published_ = core_.log().last();
+  published_ = core_.state().log().last();
 }
 
 bool Proposer::Touch(tree::SessionId session, uint64_t attachment,
@@ -504,7 +508,7 @@ void Proposer::OnApplied(consensus::Zxid zxid, const tree::Txn* txn) {
 
 void Proposer::BecomeReady() {
   ready_ = true;
-  OnReport(core_.key().id, OwnReport(options_));
+  OnReport(core_.state().key().id, OwnReport(options_));
   for (const auto& [id, session] : state_.sessions().sessions()) {
     clock_.Add(id, session->timeout_ms);
     if (session->is_closing) closing_.insert(id);
@@ -516,11 +520,11 @@ void Proposer::BecomeReady() {
 // the same. So when a member falls silent, its sessions count as heard from
 // once more, at a time when it answers no pings any more.
 void Proposer::TouchCutOff(int64_t elapsed_ms) {
-  const auto& leader = std::get<consensus::Leader>(core_.role());
+  const auto& leader = std::get<consensus::Leader>(core_.state().role());
   const int64_t patience_ms = kCutOffHeartbeats * options_.core.heartbeat_ms;
   for (const auto& [id, peer] : leader.peers) {
     const int64_t silent_ms =
-        core_.now_ms() - peer.last_heard_ms.value_or(leader.since_ms);
+        core_.state().now_ms() - peer.last_heard_ms.value_or(leader.since_ms);
     if (silent_ms >= patience_ms && silent_ms - elapsed_ms < patience_ms) {
       clock_.TouchAllOf(id);
     }
@@ -535,7 +539,7 @@ size_t Proposer::Advance(int64_t elapsed_ms, int64_t time_ms) {
       std::clamp<int64_t>(elapsed_ms, 0, options_.core.election_ms));
   if (now_ms_ > wanted_until_ms_) wanted_bytes_ = 0;
   TouchCutOff(elapsed_ms);
-  OnReport(core_.key().id, OwnReport(options_));
+  OnReport(core_.state().key().id, OwnReport(options_));
   PublishMembers();
   // While this member stood still it could hear nobody.
   const size_t expired =
@@ -602,7 +606,7 @@ absl::Status Proposer::ProposeClose(tree::SessionId session,
   absl::Status room = CheckRoom(request);
   // This fails, and does nothing, while the previous step is outstanding.
   if (room.ok())
-    Propose(core_.log().last().Next(), request, false).IgnoreError();
+    Propose(core_.state().log().last().Next(), request, false).IgnoreError();
   return room;
 }
 
@@ -614,7 +618,7 @@ void Proposer::Sweep(int64_t time_ms) {
     request.time_ms = time_ms;
     request.body = tree::DeleteContainerRequest{std::move(path)};
     if (!CheckRoom(request).ok()) return;  // the next sweep finds them again
-    Propose(core_.log().last().Next(), request, false).IgnoreError();
+    Propose(core_.state().log().last().Next(), request, false).IgnoreError();
   }
 }
 

@@ -15,8 +15,8 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/error.h"
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
@@ -38,14 +38,14 @@ constexpr char kPassword[] = "0123456789abcdef";
 class ProposerTest : public testing::Test {
  protected:
   ProposerTest() : core_(CoreOptions(), FreshDisk(), 1) {
-    for (int i = 0; i < 100 && !core_.IsLeader(); ++i) {
+    for (int i = 0; i < 100 && !core_.state().IsLeader(); ++i) {
       core_.Tick(50);
       const consensus::Output output = core_.TakeOutput();
       Keep(output);
       core_.Persisted(output.persist_id);
     }
-    QUORATE_CHECK(core_.IsLeader());
-    options_.core = core_.options();
+    QUORATE_CHECK(core_.state().IsLeader());
+    options_.core = core_.state().options();
     proposer_ = std::make_unique<Proposer>(options_, core_, state_);
   }
 
@@ -213,7 +213,7 @@ TEST_F(ProposerTest, LetsTheNewestConnectionHaveTheSession) {
   EXPECT_EQ(Take(WriteOf(session, 1, 1)).kind, Verdict::Kind::kTaken);
   const SessionAttached attached = proposer_->Attach({session, kPassword, 2});
   EXPECT_TRUE(attached.status.ok());
-  EXPECT_EQ(attached.zxid, core_.log().last());
+  EXPECT_EQ(attached.zxid, core_.state().log().last());
   EXPECT_GT(attached.zxid, state_.applied());
   EXPECT_EQ(Take(WriteOf(session, 1, 2)).kind, Verdict::Kind::kMoved);
   EXPECT_FALSE(proposer_->Touch(session, 1, {1}));
@@ -312,7 +312,7 @@ TEST_F(ProposerTest, RefusesWhatMakesNoSense) {
   bad.back().body = tree::CreateSessionRequest{5'000, "short"};
   bad.push_back(WriteOf({}, 0, 6));
   bad.back().body = tree::CreateSessionRequest{5'000, ""};
-  const consensus::Zxid before = core_.log().last();
+  const consensus::Zxid before = core_.state().log().last();
   for (const ForwardedRequest& request : bad) {
     const Verdict verdict = Take(request);
     EXPECT_EQ(verdict.kind, Verdict::Kind::kRefused);
@@ -320,7 +320,7 @@ TEST_F(ProposerTest, RefusesWhatMakesNoSense) {
   }
   EXPECT_EQ(ErrorKindOf(proposer_->Attach({session, kPassword, 0}).status),
             ErrorKind::kBadRequest);
-  EXPECT_EQ(core_.log().last(), before);
+  EXPECT_EQ(core_.state().log().last(), before);
 }
 
 // A request of 38 KB became a txn of 10 MB, as "auth" stands for all that its
@@ -351,7 +351,8 @@ TEST_F(ProposerTest, TakesNoWriteWhoseTxnNoPeerWouldTake) {
     ++write.round;
   }
   ASSERT_EQ(verdict.kind, Verdict::Kind::kTaken);
-  const size_t bytes = core_.log().Get(core_.log().last()).payload->size();
+  const size_t bytes =
+      core_.state().log().Get(core_.state().log().last()).payload->size();
   EXPECT_LE(bytes, MaxTxnBytes(consensus::kDefaultZnodeBytes));
   EXPECT_GT(bytes, MaxTxnBytes(consensus::kDefaultZnodeBytes) / 10 * 9);
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/replica/testing/harness.h"
 #include "coord/tree/error.h"
 #include "gtest/gtest.h"
@@ -101,8 +102,8 @@ TEST_F(FullTreeTest, LocksAndElectionsUseABoundedReserve) {
 TEST_F(FullTreeTest, TheLeaderKnowsWhatEachMemberCanHold) {
   harness.Join(4);
   harness.Advance(3'000);
-  const auto facts = harness.member(leader).core().Facts().value_or(
-      consensus::AdmissionFacts());
+  const auto facts = consensus::AdmissionFactsOf(harness.member(leader).core())
+                         .value_or(consensus::AdmissionFacts());
   EXPECT_EQ(facts.tree_bytes, Bytes());
   ASSERT_EQ(facts.members.size(), 4u);
   for (const consensus::MemberFacts& member : facts.members) {

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "coord/consensus/log/log_view.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/error.h"
 #include "coord/tree/error.h"
 

@@ -13,7 +13,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/outbox.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
@@ -33,7 +33,7 @@ class WriteForwarder {
   using OnVerdict = absl::FunctionRef<void(const WriteKey&, const Verdict&)>;
 
   // The references must outlive the forwarder.
-  WriteForwarder(const consensus::Core& core, Outbox& outbox,
+  WriteForwarder(const consensus::CoreState& core, Outbox& outbox,
                  Counters& counters)
       : core_(core), outbox_(outbox), counters_(counters) {}
 
@@ -57,7 +57,7 @@ class WriteForwarder {
   void ProposeForwards(Proposer* proposer, int64_t wall_ms);
   void Propose(PeerEnvelope& envelope, Proposer* proposer, int64_t wall_ms);
 
-  const consensus::Core& core_;
+  const consensus::CoreState& core_;
   Outbox& outbox_;
   Counters& counters_;
   PendingWrites writes_;

@@ -12,15 +12,18 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/conflict_handler.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/conflict_handler.h"
+#include "coord/consensus/life_cycle/readiness.h"
+#include "coord/consensus/life_cycle/standing.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/can_stop.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/error_codec.h"
@@ -39,13 +42,13 @@ namespace v1 = coord::v1;
 namespace {
 
 using consensus::Configuration;
-using consensus::Core;
+using consensus::CoreState;
 
 // A dry run changes nothing, so any number does that no change is remembered
 // by.
 constexpr uint64_t kDryRunChangeId = 0x6472'7920'7275'6e21;
 
-std::string LeaderAddress(const Core& core) {
+std::string LeaderAddress(const CoreState& core) {
   if (core.IsLeader()) return core.options().address;
   const consensus::Member* leader = core.configuration().Find(core.leader());
   return leader == nullptr ? std::string() : leader->address;
@@ -61,7 +64,7 @@ const consensus::MemberFacts* FactsOf(
   return nullptr;
 }
 
-consensus::Zxid AckedBy(const Core& core, const MemberKey& key) {
+consensus::Zxid AckedBy(const CoreState& core, const MemberKey& key) {
   if (key == core.key()) return core.durable();
   const auto* leader = std::get_if<consensus::Leader>(&core.role());
   if (leader == nullptr) return consensus::Zxid();
@@ -201,7 +204,7 @@ v1::ChangeMembershipResponse::Outcome OutcomeOf(
   return v1::ChangeMembershipResponse::OUTCOME_INVALID;
 }
 
-void DescribeCore(const Core& core, v1::StatusResponse& status) {
+void DescribeCore(const CoreState& core, v1::StatusResponse& status) {
   const Configuration& configuration = core.configuration();
   status.set_ensemble_id(EncodeEnsembleId(core.hard_state().ensemble));
   status.set_parent_ensemble_id(EncodeEnsembleId(configuration.parent()));
@@ -220,18 +223,18 @@ void DescribeCore(const Core& core, v1::StatusResponse& status) {
   status.set_configuration_version(configuration.version());
   status.set_joint(configuration.IsJoint());
   status.set_unsafe(core.IsUnsafe());
-  status.set_waits_for(core.WaitsFor());
-  status.set_first_id(core.profile().first_id.value);
-  status.set_ensemble_conflict(
-      CleanUtf8(core.DescribeConflict(consensus::Conflict::kEnsemble),
-                kMaxErrorMessageBytes));
+  status.set_waits_for(consensus::WaitsFor(core));
+  status.set_first_id(consensus::ProfileOf(core).first_id.value);
+  status.set_ensemble_conflict(CleanUtf8(
+      consensus::DescribeConflict(core, consensus::Conflict::kEnsemble),
+      kMaxErrorMessageBytes));
   if (const auto* rival = consensus::RecentRival(core)) {
     status.set_rival_ensemble_id(EncodeEnsembleId(rival->ensemble));
     status.set_rival_address(CleanUtf8(rival->address, kMaxErrorMessageBytes));
   }
-  status.set_history_conflict(
-      CleanUtf8(core.DescribeConflict(consensus::Conflict::kHistory),
-                kMaxErrorMessageBytes));
+  status.set_history_conflict(CleanUtf8(
+      consensus::DescribeConflict(core, consensus::Conflict::kHistory),
+      kMaxErrorMessageBytes));
 }
 
 }  // namespace
@@ -257,9 +260,10 @@ v1::StatusResponse DescribeStatus(const replica::Replica& replica) {
 }
 
 v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
-  const Core& core = replica.core();
+  const CoreState& core = replica.core();
   const Configuration& configuration = core.configuration();
-  const std::optional<consensus::AdmissionFacts> facts = core.Facts();
+  const std::optional<consensus::AdmissionFacts> facts =
+      consensus::AdmissionFactsOf(core);
   v1::MembersResponse response;
   response.set_ensemble_id(EncodeEnsembleId(core.hard_state().ensemble));
   response.set_configuration_version(configuration.version());
@@ -346,7 +350,7 @@ absl::StatusOr<v1::UsageResponse> DescribeUsage(
 }
 
 absl::Status CheckLeads(const replica::Replica& replica) {
-  const Core& core = replica.core();
+  const CoreState& core = replica.core();
   if (core.IsLeader()) return absl::OkStatus();
   return NotLeaderError(LeaderAddress(core));
 }
@@ -401,12 +405,13 @@ v1::ChangeMembershipResponse DescribeDecision(
 
 v1::ChangeStateResponse DescribeChange(const replica::Replica& replica,
                                        uint64_t change_id) {
-  const Core& core = replica.core();
-  const consensus::ChangeState state = core.StateOfChange(change_id);
+  const CoreState& core = replica.core();
+  const consensus::ChangeState state =
+      consensus::StateOfChange(core, change_id);
   v1::ChangeStateResponse response;
   response.set_state(std::string(consensus::ChangeStateName(state)));
   const consensus::AdmissionDecision* unconfirmed =
-      core.UnconfirmedDecision(change_id);
+      consensus::UnconfirmedDecision(core, change_id);
   if (state != consensus::ChangeState::kUnknown) {
     response.set_version(
         core.configuration().VersionOfChange(change_id).value_or(
@@ -424,7 +429,8 @@ v1::ChangeStateResponse DescribeChange(const replica::Replica& replica,
 
 absl::StatusOr<v1::CanStopResponse> DescribeCanStop(
     const replica::Replica& replica, MemberId member) {
-  const std::optional<consensus::AdmissionFacts> facts = replica.core().Facts();
+  const std::optional<consensus::AdmissionFacts> facts =
+      consensus::AdmissionFactsOf(replica.core());
   if (!facts) return CheckLeads(replica);
   if (facts->configuration->Find(member) == nullptr) {
     return MalformedError(absl::StrCat("there is no member ", ToString(member),

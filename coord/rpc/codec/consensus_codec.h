@@ -4,7 +4,7 @@
 #define QUORATE_COORD_RPC_CODEC_CONSENSUS_CODEC_H_
 
 #include "absl/status/statusor.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "proto/coord/v1/peer.pb.h"
 
 namespace quorate::rpc {

@@ -3,7 +3,7 @@
 
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/record_codec.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error_codec.h"

@@ -14,7 +14,7 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error.h"

@@ -17,7 +17,7 @@
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/testing/test_values.h"

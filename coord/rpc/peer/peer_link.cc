@@ -23,7 +23,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
-#include "coord/consensus/transfer_window.h"
+#include "coord/consensus/state/leader/transfer_window.h"
 #include "coord/replica/replica.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/rpc/codec/peer_codec.h"

@@ -20,8 +20,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/lineage.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/host/deliveries.h"
 #include "coord/replica/client_message.h"
 #include "coord/replica/error.h"
@@ -47,7 +47,7 @@ constexpr size_t kMaxBytesInFlight = 8 << 20;
 
 // A machine that has lost a disk is listed as two members for a while. One
 // stream carries the messages of both, so it must stay open whichever runs.
-bool IsForThisMachine(const consensus::Core& self,
+bool IsForThisMachine(const consensus::CoreState& self,
                       const consensus::Envelope& envelope) {
   const consensus::Member* own = self.configuration().Find(self.key());
   // Under its new id, it needs the answers on that stream to be admitted.
@@ -56,7 +56,7 @@ bool IsForThisMachine(const consensus::Core& self,
          ((own != nullptr || is_empty) &&
           consensus::IsForSameMachine(envelope, self.hard_state()));
 }
-bool IsForThisMachine(const consensus::Core& self,
+bool IsForThisMachine(const consensus::CoreState& self,
                       const replica::PeerEnvelope& envelope) {
   const consensus::Member* to = self.configuration().Find(envelope.to);
   return to != nullptr &&
@@ -90,7 +90,7 @@ absl::Status CheckCertified(const consensus::Configuration& configuration,
 // Says why a message has come to the wrong member, as it does when a name
 // leads to an outdated address.
 template <typename Envelope>
-absl::Status CheckAddressee(const consensus::Core& self,
+absl::Status CheckAddressee(const consensus::CoreState& self,
                             const Envelope& envelope) {
   const EnsembleId ensemble = envelope.ensemble;
   const MemberId to = envelope.to;

@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/bytes.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"

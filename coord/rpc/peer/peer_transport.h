@@ -14,7 +14,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/host/host.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"

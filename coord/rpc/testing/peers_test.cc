@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/options.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server_options.h"

@@ -20,7 +20,7 @@
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"

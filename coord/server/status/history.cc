@@ -27,7 +27,7 @@ std::string Refusal(const consensus::Event& event) {
 
 // Returns a kind and a text, which is empty for an event that is not shown.
 std::pair<const char*, std::string> Describe(const consensus::Event& event,
-                                             const consensus::Core& core) {
+                                             const consensus::CoreState& core) {
   const std::string peer = absl::StrCat("member ", event.peer.value);
   switch (event.kind) {
     case EventKind::kBecameLeader:
@@ -60,7 +60,7 @@ std::pair<const char*, std::string> Describe(const consensus::Event& event,
 }  // namespace
 
 void History::Add(const std::vector<consensus::Event>& events,
-                  const consensus::Core& core) {
+                  const consensus::CoreState& core) {
   for (const consensus::Event& event : events) {
     auto [kind, text] = Describe(event, core);
     if (text.empty()) continue;

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "coord/consensus/core.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "coord/runtime/json.h"
 
 namespace quorate::server {
@@ -18,7 +18,7 @@ namespace quorate::server {
 class History {
  public:
   void Add(const std::vector<consensus::Event>& events,
-           const consensus::Core& core);
+           const consensus::CoreState& core);
   // Newest first.
   Json ToJson() const;
 

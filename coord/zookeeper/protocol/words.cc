@@ -8,8 +8,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "coord/consensus/membership/lost_disk.h"
-#include "coord/consensus/membership/readiness.h"
+#include "coord/consensus/life_cycle/readiness.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/tree/path.h"
 #include "coord/zookeeper/protocol/dumps.h"
 
@@ -213,7 +213,7 @@ ReplicaSummary::ReplicaSummary(const replica::Replica& replica,
   if (consensus::AwaitsVote(replica.core())) return;
   if (replica.IsReadOnly()) mode = "read-only";
   if (!replica.IsServing()) return;
-  const consensus::Core& core = replica.core();
+  const consensus::CoreState& core = replica.core();
   const consensus::Configuration& members = core.configuration();
   if (const auto* found = members.Find(leader_id))
     leader_address = found->address;

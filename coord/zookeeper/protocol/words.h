@@ -27,7 +27,7 @@ struct ReplicaSummary {
   MemberId leader_id;  // none if it is not known
   std::string leader_address;
   std::string mode;  // as ZooKeeper names it; empty if not serving
-  // For these two, see consensus/membership/readiness.h.
+  // For these two, see consensus/life_cycle/readiness.h.
   bool withholds_ruok = false;
   std::string how_to_get_vote;
   consensus::Zxid zxid;

@@ -14,7 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/operator_judge.h"
 #include "tests/simulation/common/rolling_robot.h"
 #include "tests/simulation/common/site.h"
@@ -68,7 +68,7 @@ class HurriedOperator {
   }
   // The machines that have ever been started.
   Indices Used() const { return Site<Machines>::First(used_); }
-  const consensus::Core* CoreOf(int index) const {
+  const consensus::CoreState* CoreOf(int index) const {
     return machines_.CoreOf(index);
   }
   EnsembleId EnsembleAt(int index) const {

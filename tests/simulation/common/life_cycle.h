@@ -20,7 +20,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/conflict_handler.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/site.h"
 
 namespace quorate::simulation {
@@ -207,8 +208,8 @@ class LifeCycle {
     site_.Write({1, 2});
     site_.Await("both sides raise the alert", [&] {
       const auto alerts = [this](int index) {
-        return !machines_.CoreOf(index)
-                    ->DescribeConflict(consensus::Conflict::kHistory)
+        return !consensus::DescribeConflict(*machines_.CoreOf(index),
+                                            consensus::Conflict::kHistory)
                     .empty();
       };
       return alerts(0) && (alerts(1) || alerts(2));

@@ -28,9 +28,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/conflict_handler.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/membership/bootstrap.h"
+#include "coord/consensus/life_cycle/bootstrap.h"
+#include "coord/consensus/life_cycle/conflict_handler.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/client_writes.h"
 #include "tests/simulation/common/site.h"
 #include "tests/simulation/common/site_history.h"
@@ -64,10 +64,10 @@ class OperatorJudge {
     Indices beside_parent;
     std::vector<std::pair<int, int>> twins;
     for (const int index : some) {
-      const Core& core = *machines_.CoreOf(index);
+      const CoreState& core = *machines_.CoreOf(index);
       if (!IsFresh(core)) continue;
       for (const int other : Running()) {
-        const Core& rival = *machines_.CoreOf(other);
+        const CoreState& rival = *machines_.CoreOf(other);
         if (other == index || !history_.Reach(index, other)) continue;
         if (IsLeader(other) && ReachesQuorum(other) && Lists(rival, core) &&
             IdOf(rival) == history_.of(IdOf(core)).parent &&
@@ -115,22 +115,22 @@ class OperatorJudge {
   }
 
  private:
-  using Core = consensus::Core;
+  using CoreState = consensus::CoreState;
 
   int64_t now_ms() const { return site_.now() / kMillisecond; }
-  static EnsembleId IdOf(const Core& core) {
+  static EnsembleId IdOf(const CoreState& core) {
     return core.hard_state().ensemble;
   }
   bool IsLeader(int index) const { return site_.LeaderOf({index}) >= 0; }
-  bool IsFresh(const Core& core) {
+  bool IsFresh(const CoreState& core) {
     return !IdOf(core).IsNone() && !history_.of(IdOf(core)).parent.IsNone() &&
            !history_.of(IdOf(core)).has_served;
   }
-  static bool HasOwnConfiguration(const Core& core) {
+  static bool HasOwnConfiguration(const CoreState& core) {
     return !IdOf(core).IsNone() &&
            core.configuration().ensemble() == IdOf(core);
   }
-  static bool Lists(const Core& core, const Core& other) {
+  static bool Lists(const CoreState& core, const CoreState& other) {
     return core.configuration().FindAddress(other.options().address) != nullptr;
   }
   static bool ListNames(const consensus::Manifest& list,
@@ -138,7 +138,7 @@ class OperatorJudge {
     return std::ranges::count(list.founders, address,
                               &consensus::Manifest::Founder::address) > 0;
   }
-  static bool FlagsName(const Core& core, const std::string& address) {
+  static bool FlagsName(const CoreState& core, const std::string& address) {
     const consensus::Options& flags = core.options();
     return std::ranges::count(flags.seeds, address) > 0 ||
            (flags.manifest && ListNames(*flags.manifest, address));
@@ -154,10 +154,10 @@ class OperatorJudge {
     return running;
   }
 
-  bool HasQuorumAmong(const Core& core, const Indices& some) const {
+  bool HasQuorumAmong(const CoreState& core, const Indices& some) const {
     return core.configuration().HasQuorum([&](MemberId id) {
       return std::ranges::any_of(some, [&](int index) {
-        const Core& other = *machines_.CoreOf(index);
+        const CoreState& other = *machines_.CoreOf(index);
         return IdOf(other) == IdOf(core) &&
                other.key() == core.configuration().Find(id)->Key();
       });
@@ -181,7 +181,7 @@ class OperatorJudge {
   }
 
   void JudgeStop(int index) {
-    const Core& core = *machines_.CoreOf(index);
+    const CoreState& core = *machines_.CoreOf(index);
     const auto& ensemble = history_.of(IdOf(core));
     const bool is_accepted = core.hard_state().removed
                                  ? history_.machine(index).was_removed
@@ -204,7 +204,7 @@ class OperatorJudge {
     const auto& joined = history_.of(IdOf(*machines_.CoreOf(index)));
     if (!joined.is_drill || joined.machines.contains(index)) return;
     for (const int other : Running()) {
-      const Core& leader = *machines_.CoreOf(other);
+      const CoreState& leader = *machines_.CoreOf(other);
       if (IsLeader(other) && Lists(leader, *machines_.CoreOf(index)) &&
           history_.of(IdOf(leader)).founders == DescribeFounders(*list) &&
           history_.HasCalledThroughout(other, index)) {
@@ -229,7 +229,7 @@ class OperatorJudge {
 
   std::string WhatIsMissing() {
     for (const int index : Running()) {
-      const Core& core = *machines_.CoreOf(index);
+      const CoreState& core = *machines_.CoreOf(index);
       if (!HasOwnConfiguration(core)) continue;
       const std::string missing =
           IsLeader(index) ? MissingAtLeader(core) : MissingLeader(core);
@@ -238,7 +238,7 @@ class OperatorJudge {
     return "";
   }
 
-  std::string MissingLeader(const Core& core) const {
+  std::string MissingLeader(const CoreState& core) const {
     Indices members = Running();
     std::erase_if(members, [&](int index) {
       return IdOf(*machines_.CoreOf(index)) != IdOf(core);
@@ -254,8 +254,8 @@ class OperatorJudge {
 
   // Whether the flags of the machine, and the other ensembles, leave no
   // doubt that it belongs to the ensemble of `leader`.
-  bool BelongsTo(int index, const Core& leader) {
-    const Core& core = *machines_.CoreOf(index);
+  bool BelongsTo(int index, const CoreState& leader) {
+    const CoreState& core = *machines_.CoreOf(index);
     if (!IdOf(core).IsNone()) return IdOf(core) == IdOf(leader);
     const auto& list = site_.flags(index).manifest;
     if (!list.has_value()) {
@@ -271,10 +271,10 @@ class OperatorJudge {
             }));
   }
 
-  std::string MissingAtLeader(const Core& leader) {
+  std::string MissingAtLeader(const CoreState& leader) {
     const auto& own = history_.of(IdOf(leader));
     for (const int index : Running()) {
-      const Core& core = *machines_.CoreOf(index);
+      const CoreState& core = *machines_.CoreOf(index);
       const bool is_voters_machine = std::ranges::any_of(
           leader.configuration().members(), [&](const consensus::Member& each) {
             return each.voter && each.address == core.options().address;

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/membership/readiness.h"
+#include "coord/consensus/life_cycle/readiness.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/site.h"
 
 namespace quorate::simulation {

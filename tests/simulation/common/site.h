@@ -21,8 +21,9 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/requests.h"
 #include "tests/simulation/common/event_queue.h"
 
 namespace quorate::simulation {
@@ -49,7 +50,7 @@ struct Acknowledgement {
 //   Backup BackUp(i)
 //   EnsembleId Rescue(i, is_drill), RestoreBackup(i, Backup, is_drill)
 //                                         none if it is refused
-//   const Core* CoreOf(i)                 null while it is down
+//   const CoreState* CoreOf(i)                 null while it is down
 //   Write(i), Change(i, MembershipChange), OrderFounding(i), Retire, Resume
 //   WriteAsClient(i, number), TakeAcknowledgements(), WritesAt(i)
 //   Separate(indices), HealNetwork(), RunFor(time)
@@ -198,12 +199,12 @@ class Site {
 
   // It has committed a record of the epoch that it leads or follows.
   bool Serves(int index) const {
-    const consensus::Core* core = machines_.CoreOf(index);
+    const consensus::CoreState* core = machines_.CoreOf(index);
     return core != nullptr && !core->leader().IsNone() &&
            core->commit().epoch() == core->epoch();
   }
   bool IsStopped(int index) const {
-    const consensus::Core* core = machines_.CoreOf(index);
+    const consensus::CoreState* core = machines_.CoreOf(index);
     return core != nullptr && core->IsStopped();
   }
   // Returns -1 if none of `members` leads and serves.
@@ -250,8 +251,9 @@ class Site {
     wish.change_id = random_.Next() | 1;
     Await("a change is done", [&] {
       const int leader = LeaderOf(members);
-      if (leader >= 0 && machines_.CoreOf(leader)->StateOfChange(
-                             wish.change_id) == consensus::ChangeState::kDone) {
+      if (leader >= 0 &&
+          consensus::StateOfChange(*machines_.CoreOf(leader), wish.change_id) ==
+              consensus::ChangeState::kDone) {
         return true;
       }
       OfferChange(members, wish);
@@ -260,7 +262,7 @@ class Site {
   }
 
   void Supervise(int index) {
-    const consensus::Core* core = machines_.CoreOf(index);
+    const consensus::CoreState* core = machines_.CoreOf(index);
     if (core == nullptr) return;
     if (core->RoleName() == "founding") {
       if (orders_foundings_) machines_.OrderFounding(index);

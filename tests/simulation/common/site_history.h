@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/site.h"
 
 namespace quorate::simulation {
@@ -144,17 +144,17 @@ class SiteHistory {
   }
 
  private:
-  using Core = consensus::Core;
+  using CoreState = consensus::CoreState;
 
   int64_t now_ms() const { return site_.now() / kMillisecond; }
 
   // An election may be in progress, so a short gap counts as running.
-  bool IsRunning(const Ensemble& ensemble, const Core& any) const {
+  bool IsRunning(const Ensemble& ensemble, const CoreState& any) const {
     return now_ms() - ensemble.led_until_ms <= 10 * any.options().election_ms;
   }
 
   void Observe(int index, Changes& changes) {
-    const Core* core = machines_.CoreOf(index);
+    const CoreState* core = machines_.CoreOf(index);
     Machine& process = machine(index);
     if (core == nullptr || !process.uptime_ms ||
         core->now_ms() < *process.uptime_ms || core->key() != process.key) {
@@ -193,7 +193,7 @@ class SiteHistory {
     if (site_.LeaderOf({index}) >= 0) NoteService(*core, ensemble);
   }
 
-  void NoteFounding(const Core& core, Ensemble& ensemble) {
+  void NoteFounding(const CoreState& core, Ensemble& ensemble) {
     ensemble.founders = DescribeFounders(core.options().manifest.value());
     origins_.insert(ensemble.founders);
     ensemble.began_beside_another =
@@ -204,7 +204,8 @@ class SiteHistory {
         });
   }
 
-  void NoteLeadership(const Core& core, Machine& process, Ensemble& ensemble) {
+  void NoteLeadership(const CoreState& core, Machine& process,
+                      Ensemble& ensemble) {
     if (core.leader().IsNone()) {
       if (now_ms() - process.led_until_ms > 6 * core.options().election_ms)
         process.led_since_ms.reset();
@@ -222,7 +223,7 @@ class SiteHistory {
     process.led_until_ms = ensemble.led_until_ms = now_ms();
   }
 
-  void NoteService(const Core& leader, Ensemble& ensemble) {
+  void NoteService(const CoreState& leader, Ensemble& ensemble) {
     if (!std::exchange(ensemble.has_served, true)) {
       for (const EnsembleId replaced : ensemble.meant_to_replace)
         ensemble.began_beside_another |= IsRunning(of(replaced), leader);

@@ -18,13 +18,14 @@
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/requests.h"
 
 namespace quorate::simulation {
 
@@ -324,7 +325,7 @@ absl::StatusOr<AdmissionDecision> Cluster::Change(
 absl::StatusOr<AdmissionDecision> Cluster::Plan(
     int index, const MembershipChange& change) const {
   if (absl::Status status = RequireServing(index); !status.ok()) return status;
-  return core(index).PlanMembership(change);
+  return consensus::PlanMembership(core(index), change);
 }
 
 absl::Status Cluster::Transfer(int index, MemberId target) {

@@ -32,12 +32,12 @@
 #include "coord/base/bytes.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/trace.h"
 #include "tests/simulation/core/checks/check.h"
@@ -86,7 +86,7 @@ class Cluster {
   // The newest member (highest index) with this address; -1: none.
   int IndexOfAddress(const std::string& address) const;
   // REQUIRES: it runs.
-  const consensus::Core& core(int index) const {
+  const consensus::CoreState& core(int index) const {
     return members_[index]->core();
   }
   bool IsUp(int index) const { return members_[index]->running(); }

@@ -8,14 +8,14 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/core/cluster.h"
 
 namespace quorate::simulation {
 
-using consensus::Core;
+using consensus::CoreState;
 using consensus::Zxid;
 
 namespace {
@@ -55,7 +55,7 @@ std::string Cluster::MissingForConvergence(
     const EnsembleId& ensemble, absl::FunctionRef<bool(int)> counts) const {
   const int leader = Leader(ensemble);
   if (leader < 0) return "there is no leader";
-  const Core& lead = core(leader);
+  const CoreState& lead = core(leader);
   if (lead.configuration().IsJoint()) {
     return "the configuration is joint: " + lead.configuration().Describe();
   }
@@ -124,7 +124,7 @@ std::string Cluster::Describe(int index) const {
         ToString(disk.log.empty() ? disk.log_base : disk.log.back().zxid));
     return text;
   }
-  const Core& it = core(index);
+  const CoreState& it = core(index);
   absl::StrAppend(
       &text, std::string(it.RoleName()), " epoch=", it.epoch(),
       " leader=", it.leader().value, " log=", ToString(it.log().base()), "..",

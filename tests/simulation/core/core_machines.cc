@@ -8,7 +8,8 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/lineage.h"
-#include "coord/consensus/membership/rescue.h"
+#include "coord/consensus/life_cycle/ensemble_choice.h"
+#include "coord/consensus/life_cycle/rescue.h"
 
 namespace quorate::simulation {
 
@@ -45,7 +46,7 @@ void CoreMachines::SetFlags(int index, const Flags& flags) {
 void CoreMachines::TakeNewId(int index) {
   MemberSpec& spec = cluster_.member(index).spec();
   if (!CoreOf(index)->IsStoppedInConflict())
-    spec.ensemble_to_join = CoreOf(index)->EnsembleToJoin();
+    spec.ensemble_to_join = consensus::EnsembleToJoin(*CoreOf(index));
   spec.id = SuccessorId(spec.id, cluster_.random().Next());
   cluster_.Wipe(index);
   Start(index);

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/site.h"
 #include "tests/simulation/core/cluster.h"
 
@@ -39,7 +39,7 @@ class CoreMachines {
   EnsembleId RestoreBackup(int index, const Disk& backup, bool is_drill);
   EnsembleId Rescue(int index, bool is_drill);
 
-  const consensus::Core* CoreOf(int index) const {
+  const consensus::CoreState* CoreOf(int index) const {
     return cluster_.IsUp(index) ? &cluster_.core(index) : nullptr;
   }
   void Write(int index) { cluster_.ProposeNext(index).IgnoreError(); }

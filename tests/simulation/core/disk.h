@@ -26,7 +26,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/common/event_queue.h"
 
 namespace quorate::simulation {

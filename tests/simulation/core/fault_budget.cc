@@ -12,14 +12,14 @@
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/configuration_history.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/lost_disk.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
 namespace {

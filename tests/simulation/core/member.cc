@@ -48,11 +48,11 @@ SimMember::SimMember(World& world, int index, MemberSpec spec,
       driver_(driver) {}
 
 MemberView SimMember::View() const {
-  return {index_, world_.queue.now(), core_.get()};
+  return {index_, world_.queue.now(), running() ? &core() : nullptr};
 }
 
 EnsembleId SimMember::ensemble() const {
-  return running() ? core_->hard_state().ensemble
+  return running() ? core().hard_state().ensemble
                    : disk_.durable().hard_state.ensemble;
 }
 
@@ -112,7 +112,7 @@ void SimMember::Stop() {
 
 void SimMember::Crash() {
   if (!running()) return;
-  if (!core_->durable().IsNone() && applied_.zxid > core_->durable()) {
+  if (!core().durable().IsNone() && applied_.zxid > core().durable()) {
     world_.statistics.CountFault(FaultKind::kCrashAheadOfDisk);
   }
   if (disk_.Crash(world_.random)) {

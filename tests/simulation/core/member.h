@@ -28,9 +28,9 @@
 #include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/applied_state.h"
 #include "tests/simulation/core/disk.h"
@@ -126,7 +126,7 @@ class SimMember {
   bool running() const { return core_ != nullptr; }
   bool paused() const { return paused_; }
   // REQUIRES: running().
-  const consensus::Core& core() const { return *core_; }
+  const consensus::CoreState& core() const { return core_->state(); }
   const AppliedState& applied() const { return applied_; }
   std::optional<ReadAnswer> answer(uint64_t token) const;
   // The ensemble it belongs to, by its disk if it is down.

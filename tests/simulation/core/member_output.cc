@@ -16,8 +16,9 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration_history.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/compaction.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/member.h"
 
 namespace quorate::simulation {
@@ -59,7 +60,7 @@ void SimMember::Drain() {
 void SimMember::FailStorage(const std::string& what) {
   storage_failed_ = true;
   core_->StorageFailed(what);
-  if (!core_->IsStopped()) {
+  if (!core().IsStopped()) {
     world_.Report("stop_on_bad_storage", index_, "it goes on after " + what);
   }
   Drain();
@@ -113,9 +114,9 @@ void SimMember::HashOutput(const Output& output) {
   Trace& trace = world_.trace;
   trace.Add(output.persist_id);
   trace.Add(output.messages.size() << 32 | output.committed.size());
-  trace.Add(core_->commit().value());
-  trace.Add(core_->log().last().value());
-  trace.Add(uint64_t{core_->epoch()} << 32 | output.reads.size());
+  trace.Add(core().commit().value());
+  trace.Add(core().log().last().value());
+  trace.Add(uint64_t{core().epoch()} << 32 | output.reads.size());
 }
 
 void SimMember::CountEvents(const std::vector<Event>& events) {
@@ -297,7 +298,7 @@ void SimMember::InstallReceived() {
     to_apply_.pop_front();
   }
   proposals_.erase(proposals_.begin(), proposals_.upper_bound(state->zxid));
-  disk_.DropSnapshots(core_->SnapshotsInUse());
+  disk_.DropSnapshots(consensus::SnapshotsInUse(core()));
   AnswerReads();
 }
 
@@ -306,17 +307,17 @@ void SimMember::MaybeStartSnapshot() {
   const bool is_due =
       driver_.snapshot_records > 0 &&
       applied_.count >= snapshot_count_ + driver_.snapshot_records;
-  if (!is_due && !core_->NeedsSnapshot()) return;
-  if (disk_full_ || core_->IsStopped()) return;
+  if (!is_due && !consensus::NeedsSnapshot(core())) return;
+  if (disk_full_ || core().IsStopped()) return;
   // A newer snapshot may have been received and not be durable so far.
-  const auto& newest = core_->snapshot();
+  const auto& newest = core().snapshot();
   if (newest.has_value() && newest->zxid >= applied_.zxid) return;
 
   OwnSnapshot own;
   own.content =
       EncodeSnapshot(applied_, static_cast<uint64_t>(index_) << 32 | life_,
                      driver_.snapshot_bytes);
-  own.meta = core_->DescribeSnapshot(applied_.zxid);
+  own.meta = core().DescribeSnapshot(applied_.zxid);
   own.meta.size_bytes = own.content->size();
   own.count = applied_.count;
   own_snapshot_ = std::move(own);
@@ -324,13 +325,13 @@ void SimMember::MaybeStartSnapshot() {
 }
 
 void SimMember::OnSnapshotStored() {
-  if (own_snapshot_->meta.zxid > core_->durable()) {
+  if (own_snapshot_->meta.zxid > core().durable()) {
     return Schedule(10 * kMillisecond, EventType::kSnapshot);
   }
   const OwnSnapshot own = *std::exchange(own_snapshot_, std::nullopt);
-  const auto& newest = core_->snapshot();
+  const auto& newest = core().snapshot();
   if (newest.has_value() && newest->zxid >= own.meta.zxid) return;
-  if (core_->IsStopped()) return;
+  if (core().IsStopped()) return;
   ++world_.statistics.snapshots_taken;
   world_.trace.Line(TraceKind::kDisk, index_, {own.meta.zxid.value()}, [&] {
     return absl::StrCat("stored a snapshot at ", ToString(own.meta.zxid));
@@ -339,9 +340,9 @@ void SimMember::OnSnapshotStored() {
   snapshot_count_ = own.count;
   core_->SnapshotTaken(own.meta);
   if (world_.random.Chance(kDropLogPerMillion)) {
-    disk_.DropLogUpTo(std::min(core_->log().base(), own.meta.zxid));
+    disk_.DropLogUpTo(std::min(core().log().base(), own.meta.zxid));
   }
-  disk_.DropSnapshots(core_->SnapshotsInUse());
+  disk_.DropSnapshots(consensus::SnapshotsInUse(core()));
   Drain();
 }
 

@@ -10,8 +10,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "coord/consensus/membership/older_formats.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/membership/displacement.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/trace.h"
 

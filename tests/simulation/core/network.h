@@ -18,7 +18,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/types/span.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/links.h"
 #include "tests/simulation/common/trace.h"

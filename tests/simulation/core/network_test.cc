@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/common/event_queue.h"

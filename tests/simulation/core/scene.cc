@@ -8,7 +8,7 @@
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
 #include "coord/base/lineage.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
 
 namespace quorate::simulation {
 

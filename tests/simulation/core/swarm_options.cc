@@ -6,7 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/common/draw.h"
 
 namespace quorate::simulation {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/membership/can_stop.h"
+#include "coord/consensus/state/requests.h"
 #include "coord/replica/replica.h"
 #include "tests/simulation/member/ensemble.h"
 #include "tests/simulation/member/ensemble_options.h"
@@ -190,7 +191,8 @@ class TroubleRun {
   }
 
   bool MayStop(int leader, MemberId id) {
-    const auto facts = ensemble_.member(leader).replica().core().Facts();
+    const auto facts =
+        consensus::AdmissionFactsOf(ensemble_.member(leader).replica().core());
     return facts.has_value() &&
            !consensus::CheckCanStop(id, *facts).has_value();
   }

@@ -10,9 +10,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/membership/lost_disk.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "coord/replica/replica.h"
 
 namespace quorate::simulation {

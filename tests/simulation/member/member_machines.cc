@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
 #include "coord/base/lineage.h"
+#include "coord/consensus/life_cycle/ensemble_choice.h"
 #include "coord/offline/rescue.h"
 #include "coord/offline/restore.h"
 #include "coord/replica/record_codec.h"
@@ -63,7 +64,7 @@ void MemberMachines::TakeNewId(int index) {
   WholeMember& member = ensemble_.member(index);
   member.spec().id = SuccessorId(CoreOf(index)->key().id, world_.random.Next());
   if (!CoreOf(index)->IsStoppedInConflict())
-    member.spec().ensemble_to_join = CoreOf(index)->EnsembleToJoin();
+    member.spec().ensemble_to_join = consensus::EnsembleToJoin(*CoreOf(index));
   member.Wipe();
   Start(index);
 }
@@ -169,7 +170,7 @@ EnsembleId MemberMachines::Rescue(int index, bool is_drill) {
   return stopped.ok() && (*stopped)->Rescue(id, drill).ok() ? id : EnsembleId();
 }
 
-const consensus::Core* MemberMachines::CoreOf(int index) const {
+const consensus::CoreState* MemberMachines::CoreOf(int index) const {
   const WholeMember& member = ensemble_.member(index);
   return member.running() ? &member.replica().core() : nullptr;
 }

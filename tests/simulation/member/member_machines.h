@@ -12,7 +12,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 #include "tests/simulation/common/site.h"
 #include "tests/simulation/member/ensemble.h"
 
@@ -47,7 +47,7 @@ class MemberMachines {
   EnsembleId RestoreBackup(int index, const Backup& backup, bool is_drill);
   EnsembleId Rescue(int index, bool is_drill);
 
-  const consensus::Core* CoreOf(int index) const;
+  const consensus::CoreState* CoreOf(int index) const;
   void Write(int index);
   void Change(int index, const consensus::MembershipChange& change);
   void OrderFounding(int index);

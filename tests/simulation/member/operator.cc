@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 #include "coord/replica/replica.h"
 #include "tests/simulation/member/nemesis.h"
 
@@ -27,7 +27,7 @@ bool Nemesis::IsDestroyed(MemberId id) const {
 bool Nemesis::MayWipe(int victim) {
   const int leader = ensemble_.Leader();
   if (leader < 0) return false;
-  const consensus::Core& core = ensemble_.member(leader).replica().core();
+  const consensus::CoreState& core = ensemble_.member(leader).replica().core();
   const Configuration& configuration = core.configuration();
   const auto& newest = core.configurations().Newest();
   if (newest.zxid > core.commit() || configuration.IsJoint()) return false;

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "coord/consensus/membership/older_formats.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/membership/displacement.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "tests/simulation/common/trace.h"
 

@@ -13,7 +13,7 @@
 #include <variant>
 #include <vector>
 
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/common/links.h"

@@ -15,7 +15,8 @@
 #include "coord/base/ids.h"
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/life_cycle/ensemble_choice.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/replica/output.h"
 #include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
@@ -150,7 +151,7 @@ absl::Status WholeMember::TakeNewId() {
   const MemberKey successor = {
       SuccessorId(replica().core().key().id, world_.random.Next()),
       Incarnation{world_.random.Next() | 1}};
-  spec_.ensemble_to_join = replica().core().EnsembleToJoin();
+  spec_.ensemble_to_join = consensus::EnsembleToJoin(replica().core());
   Crash(CrashLoss::kNothing);
   RETURN_IF_ERROR(
       replica::FormatSuccessor(disk_, kDirectory, successor, options_.log)
@@ -260,7 +261,7 @@ void WholeMember::Feed(absl::FunctionRef<void(replica::Replica&)> input) {
 
 void WholeMember::Observe() {
   const replica::Replica& replica = *process_->replica;
-  const consensus::Core& core = replica.core();
+  const consensus::CoreState& core = replica.core();
   if (!observed_.IsNone() && core.hard_state().ensemble != observed_) return;
   ledger_.Observe(index_, core.commit(), core.log(), replica.state());
 }

@@ -9,8 +9,8 @@
 
 #include "absl/status/statusor.h"
 #include "coord/base/bytes.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"
 #include "coord/storage/snapshot_reader.h"

@@ -18,7 +18,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/error.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"

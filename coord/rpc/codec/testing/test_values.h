@@ -9,7 +9,7 @@
 
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
 #include "coord/rpc/codec/peer_codec.h"
 

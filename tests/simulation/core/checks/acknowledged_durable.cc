@@ -5,10 +5,10 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 

@@ -12,7 +12,7 @@
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/core/checks/check.h"
 #include "tests/simulation/core/checks/history.h"
 #include "tests/simulation/core/checks/per_member.h"

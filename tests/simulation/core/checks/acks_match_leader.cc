@@ -5,10 +5,10 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
@@ -37,7 +37,7 @@ void AcksMatchLeader::OnOutput(const MemberView& member,
 }
 
 void AcksMatchLeader::NoteReign(const MemberView& member) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Reign*& reign = reign_of_[member.index];
   if (!core.IsLeader()) {
     // From here on its log may be cut, and nobody counts acks of that epoch.

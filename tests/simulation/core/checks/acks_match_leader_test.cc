@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "coord/base/zxid.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
@@ -18,7 +18,7 @@ class AcksMatchLeaderTest : public testing::Test {
   AcksMatchLeaderTest() {
     check_.OnStart(View(0, *leader_), DiskOf(1, Founding({1})));
     consensus::Output output;
-    output.append = {NewLeader(leader_->epoch())};
+    output.append = {NewLeader(leader_->state().epoch())};
     check_.OnOutput(View(0, *leader_), output);
     check_.OnStart(View(1, *follower_), DiskOf(2, Founding({1})));
   }
@@ -36,20 +36,20 @@ class AcksMatchLeaderTest : public testing::Test {
 };
 
 TEST_F(AcksMatchLeaderTest, AcceptsWhatTheLeaderHas) {
-  Ack(leader_->epoch(), Zxid(leader_->epoch(), 0));
-  Ack(leader_->epoch(), consensus::kFoundingZxid);
+  Ack(leader_->state().epoch(), Zxid(leader_->state().epoch(), 0));
+  Ack(leader_->state().epoch(), consensus::kFoundingZxid);
   EXPECT_EQ(Violations(), 0u);
 }
 
 TEST_F(AcksMatchLeaderTest, AcceptsALateAckToAReignThatIsOver) {
   const auto restarted = Start(DiskOf(1, Founding({1})));
   check_.OnStart(View(0, *restarted), DiskOf(1, Founding({1})));
-  Ack(leader_->epoch(), Zxid(leader_->epoch(), 9));
+  Ack(leader_->state().epoch(), Zxid(leader_->state().epoch(), 9));
   EXPECT_EQ(Violations(), 0u);
 }
 
 TEST_F(AcksMatchLeaderTest, RejectsARecordOfAnotherHistory) {
-  Ack(leader_->epoch(), Zxid(0, 7));
+  Ack(leader_->state().epoch(), Zxid(0, 7));
   EXPECT_EQ(Violations(), 1u);
 }
 

@@ -10,16 +10,16 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/progress.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/leader/progress.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
 namespace {
@@ -75,7 +75,7 @@ bool RemovesByItself(const consensus::Output& output,
                      });
 }
 
-bool IsShunned(const consensus::Core& core, MemberId id) {
+bool IsShunned(const consensus::CoreState& core, MemberId id) {
   const auto& peers = std::get<consensus::Leader>(core.role()).peers;
   const auto peer = peers.find(id);
   return peer != peers.end() && peer->second.state == Progress::State::kShunned;
@@ -215,7 +215,7 @@ void AdmissionPace::Appended(const MemberView& member, Leader& leader,
 
 PaceFacts AdmissionPace::FactsOf(const MemberView& member, const Leader& leader,
                                  const Configuration& before) const {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const Limits& limits = before.limits();
   const LogView& log = core.log();
   const ReignContacts& contacts = leader.contacts;
@@ -272,7 +272,7 @@ void AdmissionPace::CheckTransfers(const MemberView& member,
                     return event.kind == consensus::EventKind::kSyncSnapshot;
                   });
   if (!begins) return;
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const auto& peers = std::get<consensus::Leader>(core.role()).peers;
   const auto transfers =
       std::count_if(peers.begin(), peers.end(), [](const auto& entry) {

@@ -8,7 +8,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
@@ -149,7 +149,7 @@ TEST(AdmissionPace, RejectsALearnerThatTheLeaderNeverHeard) {
   check.OnOutput(View(0, *leader), output);
   EXPECT_TRUE(check.violations().empty());
   // The core would refuse; an output that promotes at once is made by hand.
-  const consensus::Zxid next = leader->log().last();
+  const consensus::Zxid next = leader->state().log().last();
   output = {};
   output.append = {ConfigurationRecord(next, Joint(learner, {2}, {}))};
   check.OnOutput(View(0, *leader), output);

@@ -5,12 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
 namespace {
@@ -28,7 +28,7 @@ bool AsksForVotes(const Message& message) {
          std::holds_alternative<consensus::Vote>(message);
 }
 
-bool Campaigns(const consensus::Core& core) {
+bool Campaigns(const consensus::CoreState& core) {
   return core.IsLeader() ||
          std::holds_alternative<consensus::Candidate>(core.role());
 }
@@ -42,7 +42,7 @@ void AdmittedBeforeService::OnStart(const MemberView& member,
 
 void AdmittedBeforeService::OnOutput(const MemberView& member,
                                      const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   bool campaigns = Campaigns(core);
   for (const consensus::Envelope& envelope : output.messages) {
     CheckMessage(member, envelope);
@@ -60,7 +60,7 @@ void AdmittedBeforeService::OnOutput(const MemberView& member,
 
 void AdmittedBeforeService::CheckMessage(const MemberView& member,
                                          const consensus::Envelope& envelope) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   if (envelope.from != core.key()) {
     Report(absl::StrCat(ToString(core.key()), " sends as ",
                         ToString(envelope.from)));
@@ -90,7 +90,7 @@ void AdmittedBeforeService::CheckNewcomer(const MemberView& member,
 }
 
 bool AdmittedBeforeService::Votes(const MemberView& member) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const std::vector<ConfigurationMirror::Entry>& entries =
       mirrors_[member.index].entries();
   auto votes = [&](const ConfigurationMirror::Entry& entry) {

@@ -9,7 +9,7 @@
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMITTED_BEFORE_SERVICE_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_ADMITTED_BEFORE_SERVICE_H_
 
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/core/checks/check.h"
 #include "tests/simulation/core/checks/configuration_mirror.h"
 #include "tests/simulation/core/checks/per_member.h"

@@ -16,12 +16,12 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
@@ -29,8 +29,8 @@ namespace quorate::simulation {
 // cluster for ever; a wiped disk gives the same index another incarnation.
 struct MemberView {
   int index = 0;
-  int64_t now_us = 0;           // simulated time
-  const consensus::Core* core;  // never null in the calls below
+  int64_t now_us = 0;                // simulated time
+  const consensus::CoreState* core;  // never null in the calls below
 };
 
 struct Violation {

@@ -16,9 +16,9 @@
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
@@ -120,15 +120,17 @@ std::unique_ptr<Core> StartLeader(const DurableState& disk) {
     core->Tick(50);
     core->Persisted(core->TakeOutput().persist_id);
     core->Persisted(core->TakeOutput().persist_id);
-    if (core->IsLeader()) break;
+    if (core->state().IsLeader()) break;
   }
-  QUORATE_CHECK(core->IsLeader());
+  QUORATE_CHECK(core->state().IsLeader());
   core->Persisted(core->TakeOutput().persist_id);
   core->TakeOutput();
   return core;
 }
 
-MemberView View(int index, const Core& core) { return {index, 0, &core}; }
+MemberView View(int index, const Core& core) {
+  return {index, 0, &core.state()};
+}
 
 consensus::Envelope Message(uint64_t from, uint64_t to,
                             consensus::Message message) {

@@ -18,8 +18,8 @@
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/check.h"
 
 namespace quorate::simulation {

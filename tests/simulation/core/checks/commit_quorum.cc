@@ -5,11 +5,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/both_majorities.h"
 
 namespace quorate::simulation {
@@ -19,7 +19,7 @@ using consensus::Zxid;
 
 void CommitQuorum::OnStart(const MemberView& member,
                            const consensus::DurableState& recovered) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   OnDisk& disk = disks_[core.key()];
   History found;
   found.FollowDisk(recovered);
@@ -38,7 +38,7 @@ void CommitQuorum::OnDurable(const MemberView& member,
 
 void CommitQuorum::OnOutput(const MemberView& member,
                             const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Seen& seen = seen_[member.index];
   if (core.commit() != seen.commit) {
     Zxid& decided = decided_[core.hard_state().ensemble];
@@ -65,7 +65,7 @@ void CommitQuorum::OnOutput(const MemberView& member,
 }
 
 // It may have moved on to a later epoch within the same output.
-bool CommitQuorum::FollowerMayCommit(const consensus::Core& core,
+bool CommitQuorum::FollowerMayCommit(const consensus::CoreState& core,
                                      const Seen& seen) const {
   const Zxid commit = core.commit();
   const auto& configuration = core.configurations().At(commit);
@@ -76,7 +76,7 @@ bool CommitQuorum::FollowerMayCommit(const consensus::Core& core,
 
 void CommitQuorum::LeaderCommits(const MemberView& member, const Seen& seen,
                                  const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const Zxid commit = core.commit();
   if (commit.epoch() != core.epoch()) {
     // As a follower, earlier in the same output, it may have learnt of it.

@@ -47,7 +47,8 @@ class CommitQuorum : public Check {
     std::vector<History> before;
   };
 
-  bool FollowerMayCommit(const consensus::Core& core, const Seen& seen) const;
+  bool FollowerMayCommit(const consensus::CoreState& core,
+                         const Seen& seen) const;
   void LeaderCommits(const MemberView& member, const Seen& seen,
                      const consensus::Output& output);
 

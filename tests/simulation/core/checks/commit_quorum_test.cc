@@ -61,7 +61,7 @@ TEST_F(CommitQuorumTest, RejectsALeaderThatCommitsWhatIsNotOnItsDisk) {
   const DurableState disk = DiskOf(1, Founding({1}));
   const auto before = Start(disk);
   const auto leader = StartLeader(disk);
-  ASSERT_EQ(leader->commit().epoch(), leader->epoch());
+  ASSERT_EQ(leader->state().commit().epoch(), leader->state().epoch());
   check_.OnStart(View(1, *before), disk);
   check_.OnOutput(View(1, *leader), {});
   EXPECT_EQ(Violations(), 1u);
@@ -72,8 +72,8 @@ TEST_F(CommitQuorumTest, AcceptsALeaderThatCommitsWhatIsOnItsDisk) {
   const auto before = Start(disk);
   const auto leader = StartLeader(disk);
   check_.OnStart(View(1, *before), disk);
-  disk.log.push_back(NewLeader(leader->epoch()));
-  disk.log.push_back(Txn(leader->commit()));
+  disk.log.push_back(NewLeader(leader->state().epoch()));
+  disk.log.push_back(Txn(leader->state().commit()));
   check_.OnDurable(View(1, *leader), disk);
   check_.OnOutput(View(1, *leader), {});
   EXPECT_EQ(Violations(), 0u);
@@ -86,7 +86,7 @@ TEST_F(CommitQuorumTest, RejectsAFollowerAheadOfAllLeaders) {
   disk.snapshot = consensus::SnapshotMeta{
       Zxid(0, 1), disk.log.front().configuration, Zxid(0, 1), 1};
   const auto after = Start(disk);
-  ASSERT_GT(after->commit(), before->commit());
+  ASSERT_GT(after->state().commit(), before->state().commit());
   check_.OnOutput(View(1, *after), {});
   EXPECT_EQ(Violations(), 1u);
 }

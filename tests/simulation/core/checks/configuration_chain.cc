@@ -9,12 +9,12 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 namespace {
@@ -171,7 +171,7 @@ void ConfigurationChain::OnOutput(const MemberView& member,
 
 void ConfigurationChain::Appended(const MemberView& member,
                                   const consensus::Record& record) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   // Followers append what a leader was judged for.
   if (!core.IsLeader() || record.zxid.epoch() != core.epoch()) return;
   const auto* before = mirrors_[member.index].Before(record.zxid);

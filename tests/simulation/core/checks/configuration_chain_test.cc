@@ -7,7 +7,7 @@
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
@@ -148,7 +148,7 @@ class ConfigurationChainTest : public testing::Test {
 TEST_F(ConfigurationChainTest, RejectsAChangeBehindAnUncommittedOne) {
   const auto leader = StartLeader(disk_);
   check_.OnStart(View(0, *leader), disk_);
-  const Zxid next = leader->commit().Next();
+  const Zxid next = leader->state().commit().Next();
   Append(*leader, next, second_);
   EXPECT_THAT(check_.violations(), IsEmpty());
   Append(*leader, next.Next(), WithLearners(second_, {3}));

@@ -9,7 +9,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 

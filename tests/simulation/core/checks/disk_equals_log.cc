@@ -5,11 +5,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/same_record.h"
 
 namespace quorate::simulation {
@@ -39,7 +39,7 @@ void DiskEqualsLog::OnDurable(const MemberView& member,
 
 void DiskEqualsLog::OnOutput(const MemberView& member,
                              const consensus::Output& /*output*/) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   if (disks_[member.index].Contains(core.durable())) return;
   Report(absl::StrCat(ToString(core.key()), " takes ", ToString(core.durable()),
                       " for durable; on its disk is ",

@@ -6,11 +6,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/both_majorities.h"
 
 namespace quorate::simulation {
@@ -45,7 +45,7 @@ void ElectedByQuorum::OnDurable(const MemberView& member,
 
 void ElectedByQuorum::OnOutput(const MemberView& member,
                                const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   // One output may hold several votes, and one sync several outputs; the disk
   // then shows only the last vote, but it promises the others as well.
   if (output.hard_state.has_value() && !output.hard_state->voted_for.IsNone()) {

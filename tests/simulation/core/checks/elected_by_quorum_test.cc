@@ -3,7 +3,7 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
@@ -107,7 +107,7 @@ TEST_F(ElectedByQuorumTest, WatchesCores) {
   ElectedByQuorum other;
   other.OnStart(View(0, *leader), disk);
   consensus::DurableState voted = disk;
-  voted.hard_state = leader->hard_state();
+  voted.hard_state = leader->state().hard_state();
   other.OnDurable(View(0, *leader), voted);
   other.OnOutput(View(0, *leader), {});
   EXPECT_TRUE(other.violations().empty());

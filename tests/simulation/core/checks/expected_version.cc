@@ -2,9 +2,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/state/core_state.h"
 
 namespace quorate::simulation {
 

@@ -2,8 +2,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
 
 namespace quorate::simulation {
 namespace {
@@ -29,7 +29,8 @@ void ForeignEnsemble::OnMessageDone(const MemberView& member,
   Compare(envelope, before_, StateOf(*member.core));
 }
 
-ForeignEnsemble::State ForeignEnsemble::StateOf(const consensus::Core& core) {
+ForeignEnsemble::State ForeignEnsemble::StateOf(
+    const consensus::CoreState& core) {
   return {core.hard_state(), core.role().index(),
           core.leader(),     core.log().last(),
           core.commit(),     core.configuration().version()};

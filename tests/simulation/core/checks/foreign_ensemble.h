@@ -8,9 +8,9 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/core/checks/check.h"
 
 namespace quorate::simulation {
@@ -35,7 +35,7 @@ class ForeignEnsemble : public Check {
 
     bool operator==(const State&) const = default;
   };
-  static State StateOf(const consensus::Core& core);
+  static State StateOf(const consensus::CoreState& core);
   // The pure part.
   void Compare(const consensus::Envelope& envelope, const State& before,
                const State& after);

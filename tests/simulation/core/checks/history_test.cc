@@ -2,7 +2,7 @@
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 

@@ -5,11 +5,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/history.h"
 
 namespace quorate::simulation {
@@ -27,7 +27,7 @@ void LeaderCompleteness::OnStart(const MemberView& member,
 
 void LeaderCompleteness::OnOutput(const MemberView& member,
                                   const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const EnsembleId& ensemble = core.hard_state().ensemble;
   History& log = logs_[member.index];
   log.FollowLog(output);

@@ -4,7 +4,7 @@
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 #include "tests/simulation/core/checks/history.h"
@@ -84,7 +84,7 @@ TEST_F(LeaderCompletenessTest, WatchesCores) {
   const auto leader = StartLeader(disk);
   check_.OnStart(View(0, *leader), disk);
   consensus::Output output;
-  output.append = {NewLeader(leader->epoch())};
+  output.append = {NewLeader(leader->state().epoch())};
   check_.OnOutput(View(0, *leader), output);
   EXPECT_EQ(Violations(), 1u);
 }

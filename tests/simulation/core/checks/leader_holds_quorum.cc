@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/both_majorities.h"
 
 namespace quorate::simulation {
@@ -26,7 +26,7 @@ void LeaderHoldsQuorum::OnMessage(const MemberView& member,
 
 void LeaderHoldsQuorum::OnOutput(const MemberView& member,
                                  const consensus::Output& /*output*/) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Leader& leader = leaders_[member.index];
   leader.contacts.Note(core);
   // A leader looks at its clock when it ticks; so do we.

@@ -5,10 +5,10 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 namespace {
@@ -40,7 +40,7 @@ void LeaderStickiness::OnStart(const MemberView& member,
 bool LeaderStickiness::HearsAnother(const MemberView& member,
                                     const Listener& listener,
                                     MemberId candidate) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   return !core.IsLeader() && !listener.leader.IsNone() &&
          core.leader() == listener.leader && listener.leader != candidate &&
          core.now_ms() - listener.heard_ms < core.options().election_ms;
@@ -51,7 +51,7 @@ void LeaderStickiness::OnMessage(const MemberView& member,
   const auto* request = std::get_if<consensus::PreVote>(&envelope.message);
   const auto* vote = std::get_if<consensus::Vote>(&envelope.message);
   if (request == nullptr && vote == nullptr) return;
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Listener& listener = listeners_[member.index];
   listener.epoch_before = core.epoch();
   listener.must_refuse = HearsAnother(member, listener, envelope.from.id);
@@ -68,7 +68,7 @@ void LeaderStickiness::OnMessage(const MemberView& member,
 
 void LeaderStickiness::OnMessageDone(const MemberView& member,
                                      const consensus::Envelope& envelope) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Listener& listener = listeners_[member.index];
   if (const consensus::Epoch epoch = EpochOfLeader(envelope.message)) {
     // A late message of the same leader's earlier reign is not heard.

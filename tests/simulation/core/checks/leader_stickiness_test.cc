@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
@@ -44,7 +44,7 @@ TEST_F(LeaderStickinessTest, AcceptsARefusal) {
 
 TEST_F(LeaderStickinessTest, AcceptsAVoteThatTheLeaderAskedFor) {
   Deliver(Message(3, 1, consensus::Vote{4, {9, 9}, 3}));
-  ASSERT_EQ(core_->epoch(), 4u);
+  ASSERT_EQ(core_->state().epoch(), 4u);
   EXPECT_EQ(Violations(), 0u);
 }
 
@@ -96,7 +96,7 @@ TEST_F(LeaderStickinessTest, RejectsAVoteWhileTheLeaderIsHeard) {
   // The core is made to grant by what the check does not know of.
   core_->Tick(500);
   core_->Step(vote);
-  ASSERT_EQ(core_->epoch(), 4u);
+  ASSERT_EQ(core_->state().epoch(), 4u);
   check_.OnMessageDone(View(0, *core_), vote);
   EXPECT_EQ(Violations(), 1u);
 }

@@ -3,7 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
+#include "coord/consensus/state/core_state.h"
 
 namespace quorate::simulation {
 

@@ -3,10 +3,10 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/same_record.h"
 
 namespace quorate::simulation {

@@ -5,9 +5,9 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 namespace {
@@ -22,7 +22,7 @@ MemberKey KeyOf(const HardState& state) {
 
 void NothingGoesBack::OnStart(const MemberView& member,
                               const consensus::DurableState& recovered) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   marks_[member.index] = {core.hard_state(), core.commit(), core.applied(), 0};
   HardState& durable = durable_[member.index];
   durable = recovered.hard_state;
@@ -38,7 +38,7 @@ void NothingGoesBack::OnStart(const MemberView& member,
 
 void NothingGoesBack::OnOutput(const MemberView& member,
                                const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Marks& before = marks_[member.index];
   if (output.truncate_after.has_value() &&
       *output.truncate_after < before.commit) {

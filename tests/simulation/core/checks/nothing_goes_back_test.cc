@@ -2,7 +2,7 @@
 
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
@@ -113,7 +113,7 @@ TEST_F(NothingGoesBackTest, RejectsCuttingBelowTheCommitPoint) {
   NothingGoesBack check;
   check.OnStart(View(0, *leader), DiskOf(1, Founding({1})));
   consensus::Output output;
-  output.truncate_after = leader->commit();
+  output.truncate_after = leader->state().commit();
   check.OnOutput(View(0, *leader), output);
   EXPECT_TRUE(check.violations().empty());
   output.truncate_after = Zxid(0, 1);

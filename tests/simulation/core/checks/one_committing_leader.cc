@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/both_majorities.h"
 
 namespace quorate::simulation {
@@ -53,7 +53,7 @@ void OneCommittingLeader::OnOutput(const MemberView& member,
 }
 
 void OneCommittingLeader::Note(const MemberView& member) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Standing& standing = standings_[member.index];
   leaders_ += (core.IsLeader() ? 1 : 0) - (standing.leads ? 1 : 0);
   standing.leads = core.IsLeader();

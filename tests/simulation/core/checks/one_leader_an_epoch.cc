@@ -3,14 +3,14 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
 void OneLeaderAnEpoch::OnOutput(const MemberView& member,
                                 const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   // A reign may begin and end between two outputs.
   for (const consensus::Event& event : output.events) {
     if (event.kind != consensus::EventKind::kBecameLeader) continue;

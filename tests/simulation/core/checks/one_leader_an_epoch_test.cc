@@ -1,6 +1,6 @@
 #include "tests/simulation/core/checks/one_leader_an_epoch.h"
 
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 
@@ -26,7 +26,7 @@ TEST(OneLeaderAnEpoch, RejectsTwoLeadersOfOneEpoch) {
   // Each takes itself for the only voter: what trusting own lists leads to.
   const auto one = StartLeader(DiskOf(1, Founding({1})));
   const auto two = StartLeader(DiskOf(2, Founding({2})));
-  ASSERT_EQ(one->epoch(), two->epoch());
+  ASSERT_EQ(one->state().epoch(), two->state().epoch());
   OneLeaderAnEpoch check;
   check.OnOutput(View(0, *one), {});
   EXPECT_TRUE(check.violations().empty());
@@ -41,7 +41,7 @@ TEST(OneLeaderAnEpoch, RejectsAReignThatIsOverBeforeTheOutput) {
   output.events.push_back({consensus::EventKind::kBecameLeader,
                            MemberId(),
                            consensus::Rule::kNone,
-                           one->epoch(),
+                           one->state().epoch(),
                            {}});
   OneLeaderAnEpoch check;
   check.OnOutput(View(0, *one), {});

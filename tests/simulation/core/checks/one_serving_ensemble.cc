@@ -6,19 +6,19 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
 namespace {
 
-using consensus::Core;
+using consensus::CoreState;
 using consensus::Envelope;
 
 // Longer than an order lasts at a founder that is paused meanwhile.
 constexpr int64_t kOldOrderUs = 20'000'000;
 
-bool IsFounderAddress(const Core& core, const std::string& address) {
+bool IsFounderAddress(const CoreState& core, const std::string& address) {
   return std::ranges::count(core.options().manifest->founders, address,
                             &consensus::Manifest::Founder::address) > 0;
 }
@@ -36,7 +36,7 @@ void OneServingEnsemble::OnOrder(const MemberView& member) {
 
 void OneServingEnsemble::OnMessage(const MemberView& member,
                                    const Envelope& envelope) {
-  const Core& core = *member.core;
+  const CoreState& core = *member.core;
   Process& process = processes_[member.index];
   process.was_stopped = core.IsStopped();
   // UnanimousFounding covers an ensemble at another founder's address.
@@ -49,7 +49,7 @@ void OneServingEnsemble::OnMessage(const MemberView& member,
 
 void OneServingEnsemble::OnMessageDone(const MemberView& member,
                                        const Envelope& envelope) {
-  const Core& core = *member.core;
+  const CoreState& core = *member.core;
   const EnsembleId own = core.hard_state().ensemble;
   if (own.IsNone() || envelope.ensemble.IsNone() || envelope.ensemble == own ||
       processes_[member.index].was_stopped) {
@@ -80,7 +80,7 @@ void OneServingEnsemble::OnOutput(const MemberView& member,
   const EnsembleId own = member.core->hard_state().ensemble;
   if (own.IsNone()) return;
   Origin& origin = ensembles_[own];
-  const Core& core = *member.core;
+  const CoreState& core = *member.core;
   origin.had_quorum |= core.IsLeader() && core.commit().epoch() == core.epoch();
   if (core.configuration().ensemble() == own)
     origin.parent = core.configuration().parent();

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 

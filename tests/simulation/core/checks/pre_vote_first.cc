@@ -6,11 +6,11 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 #include "tests/simulation/core/checks/both_majorities.h"
 
 namespace quorate::simulation {
@@ -27,7 +27,7 @@ void PreVoteFirst::OnStart(const MemberView& member,
 
 void PreVoteFirst::OnMessage(const MemberView& member,
                              const consensus::Envelope& envelope) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   if (envelope.ensemble != core.hard_state().ensemble) return;
   Asker& asker = askers_[member.index];
   if (const auto* reply =
@@ -43,7 +43,7 @@ void PreVoteFirst::OnMessage(const MemberView& member,
 
 void PreVoteFirst::OnOutput(const MemberView& member,
                             const consensus::Output& output) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   Asker& asker = askers_[member.index];
   for (const consensus::Event& event : output.events) {
     if (event.kind != consensus::EventKind::kCampaign) continue;

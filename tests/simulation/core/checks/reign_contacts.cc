@@ -9,11 +9,11 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/roles.h"
 
 namespace quorate::simulation {
 namespace {
@@ -43,7 +43,7 @@ Epoch AnsweredEpoch(const consensus::Message& message) {
 
 }  // namespace
 
-void ReignContacts::Note(const consensus::Core& core) {
+void ReignContacts::Note(const consensus::CoreState& core) {
   const auto* leader = std::get_if<consensus::Leader>(&core.role());
   if (leader == nullptr) {
     epoch_ = 0;
@@ -82,7 +82,7 @@ void ReignContacts::Note(const consensus::Core& core) {
   contacts_ = std::move(contacts);
 }
 
-void ReignContacts::Deliver(const consensus::Core& core,
+void ReignContacts::Deliver(const consensus::CoreState& core,
                             const consensus::Envelope& envelope) {
   if (epoch_ == 0 || envelope.ensemble != core.hard_state().ensemble ||
       AnsweredEpoch(envelope.message) != epoch_) {

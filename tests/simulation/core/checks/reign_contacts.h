@@ -10,9 +10,9 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
 
 namespace quorate::simulation {
 
@@ -33,9 +33,9 @@ class ReignContacts {
   };
 
   // `core` has stepped: a reign may have begun or ended, a configuration come.
-  void Note(const consensus::Core& core);
+  void Note(const consensus::CoreState& core);
   // `envelope` is being delivered to `core`.
-  void Deliver(const consensus::Core& core,
+  void Deliver(const consensus::CoreState& core,
                const consensus::Envelope& envelope);
 
   bool leads() const { return epoch_ != 0; }

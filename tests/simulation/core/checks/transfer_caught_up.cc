@@ -4,11 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/message.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/message.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
@@ -36,7 +36,7 @@ void TransferCaughtUp::OnOutput(const MemberView& member,
 
 void TransferCaughtUp::CheckOrder(const MemberView& member,
                                   const consensus::Envelope& order) {
-  const consensus::Core& core = *member.core;
+  const consensus::CoreState& core = *member.core;
   const consensus::Member* heir = core.configuration().Find(order.to);
   // What this output appends came after the order, or was there before.
   if (heir != nullptr && disks_[heir->Key()].Contains(last_[member.index])) {

@@ -1,7 +1,7 @@
 #include "tests/simulation/core/checks/transfer_caught_up.h"
 
 #include "coord/consensus/log/durable_state.h"
-#include "coord/consensus/message.h"
+#include "coord/consensus/state/message.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 

@@ -4,12 +4,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/log/record.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 
 namespace quorate::simulation {
 
@@ -31,7 +31,7 @@ void UnanimousFounding::OnOutput(const MemberView& member,
                                  const consensus::Output& output) {
   for (const consensus::Record& record : output.append) {
     if (record.kind != consensus::RecordKind::kFounding) continue;
-    const consensus::Core& core = *member.core;
+    const consensus::CoreState& core = *member.core;
     const bool mints =
         minters_.try_emplace(record.configuration->ensemble(), core.key())
             .second;

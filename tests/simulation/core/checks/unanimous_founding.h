@@ -9,7 +9,7 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/core/checks/check.h"
 
 namespace quorate::simulation {

@@ -2,8 +2,8 @@
 
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/membership/configuration.h"
-#include "coord/consensus/options.h"
-#include "coord/consensus/output.h"
+#include "coord/consensus/state/options.h"
+#include "coord/consensus/state/output.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/checks/check_test_support.h"
 

@@ -36,7 +36,7 @@ class DiskFaults : public Actor {
  private:
   void MaybeCrashAheadOfDisk(int victim) {
     if (!scene_.cluster.IsUp(victim)) return;
-    const consensus::Core& core = scene_.cluster.core(victim);
+    const consensus::CoreState& core = scene_.cluster.core(victim);
     if (core.applied() > core.durable() && scene_.random().Below(3) == 0) {
       scene_.cluster.Crash(victim);
     }

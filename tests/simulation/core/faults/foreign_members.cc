@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "coord/base/ids.h"
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/scene.h"

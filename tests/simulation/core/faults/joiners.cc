@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/scene.h"

@@ -7,11 +7,11 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/fault_budget.h"
 #include "tests/simulation/core/faults/faults.h"

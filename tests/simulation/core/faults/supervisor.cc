@@ -2,9 +2,9 @@
 #include <variant>
 
 #include "absl/status/status.h"
-#include "coord/consensus/core.h"
 #include "coord/consensus/membership/rule.h"
-#include "coord/consensus/roles.h"
+#include "coord/consensus/state/core_state.h"
+#include "coord/consensus/state/roles.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/fault_budget.h"
 #include "tests/simulation/core/faults/faults.h"

@@ -1,7 +1,7 @@
 #include <memory>
 #include <utility>
 
-#include "coord/consensus/options.h"
+#include "coord/consensus/state/options.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/scene.h"

@@ -13,7 +13,7 @@
 #include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
-#include "coord/consensus/membership/older_formats.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"

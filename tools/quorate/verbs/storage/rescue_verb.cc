@@ -17,7 +17,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/membership/rescue.h"
+#include "coord/consensus/life_cycle/rescue.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/file_system.h"
