@@ -6,52 +6,14 @@ set -euo pipefail
 
 life_cycle=$(realpath -- "$1")
 histories=$(realpath -- "$2")
-scratch=$(mktemp --directory)
-trap 'rm --recursive --force -- "${scratch}"' EXIT
-cd "${scratch}"
-
-fail() {
-  printf '%s\n' "$@"
-  exit 1
-}
-
-# compile MODEL OPTIMISATION DEFINITION...
-compile() {
-  spin "${@:3}" -a "$1" > /dev/null
-  gcc "$2" -w -DSAFETY -DNOREDUCE -DNOFAIR -o pan pan.c
-}
-
-# holds PAN_OPTION...: a complete search finds no run that breaks an outcome.
-holds() {
-  local report
-  report=$(./pan -n -w22 "$@")
-  [[ "${report}" == *"errors: 0"* && "${report}" != *"too small"* &&
-    "${report}" != *"not completed"* ]] ||
-    fail "${report}" "expected a complete search without an error"
-  grep "states, stored" <<< "${report}"
-}
-
-# violates WHAT PAN_OPTION...: the search finds a run that fails an assertion.
-violates() {
-  local report
-  report=$(./pan -n -w22 "${@:2}")
-  [[ "${report}" == *"pan:1: assertion violated"* ]] ||
-    fail "${report}" "expected to find: $1"
-  echo "found: $1"
-}
-
-# Prints a number, or the number that the model defines for a name.
-number() {
-  [[ "$1" != [0-9] ]] || { echo "$1" && return; }
-  grep --only-matching --perl-regexp "^#define $1 \K\d+" "${life_cycle}" ||
-    fail "the model does not define $1" >&2
-}
+# shellcheck source=tests/model/spin.sh
+source tests/model/spin.sh
 
 # finds VARIANT OUTCOME_OR_SAMPLE
 finds() {
   local variant only
-  variant=$(number "$1")
-  only=$(number "$2")
+  variant=$(number "${life_cycle}" "$1")
+  only=$(number "${life_cycle}" "$2")
   VARIANT="${variant}" ONLY="${only}" violates "$2 in variant $1" -m10000
 }
 
