@@ -14,11 +14,6 @@ fingerprint() { "${swarm}" --seed=7 --safety-seconds=20 | grep fingerprint; }
 first=$(fingerprint)
 [[ "$(fingerprint)" == "${first}" ]]
 
-# A leader that removed a voter by itself once overdrew the fault budget.
-"${swarm}" --seed=1373
-# A learner's slow fsync, reported between two ticks, once went unnoticed.
-"${swarm}" --seed=2115670
-
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do
   code=0

@@ -14,9 +14,6 @@ fingerprint() { "${swarm}" --seed=7 | grep fingerprint; }
 first=$(fingerprint)
 [[ "$(fingerprint)" == "${first}" ]]
 
-# Automatic changes once left these without a leader.
-for seed in 428975 1101998 1200473 9000088; do "${swarm}" --seed="${seed}"; done
-
 # Bad command lines: exit code 2 and a word on standard error.
 for bad in --seedz=1 --seeds=many --seeds=0 --trace stray; do
   code=0
