@@ -10,6 +10,11 @@ ROOT = Path(__file__).resolve().parents[1]
 ROW = re.compile(r"\]\(([^)]+\.(?:cc|h))\) \|([^|]*)\|$", re.MULTILINE)
 
 
+def reading_order() -> str:
+    page = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
+    return page.split("## Read the protocol")[1].split("\n## ")[0]
+
+
 def names_in(table: str) -> list[tuple[str, str]]:
     return [(file, name) for file, cell in ROW.findall(table)
             for name in re.findall(r"`(\w+)`", cell)]
@@ -23,15 +28,23 @@ def defines(source: str, name: str) -> bool:
 
 class ReadingOrderTest(unittest.TestCase):
     def test_each_file_defines_its_names(self) -> None:
-        page = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
-        section = page.split("## Read the protocol")[1].split("\n## ")[0]
-        names = names_in(section)
+        names = names_in(reading_order())
         self.assertIn(("coord/consensus/election/election.cc", "WouldVote"),
                       names)
         for file, name in names:
             with self.subTest(file=file, name=name):
                 source = (ROOT / file).read_text(encoding="utf-8")
                 self.assertTrue(defines(source, name))
+
+    def test_the_count_of_lines_is_right_within_a_tenth(self) -> None:
+        files = set(re.findall(r"\]\(([^)]+\.(?:cc|h))\)", reading_order()))
+        lines = sum((ROOT / file).read_bytes().count(b"\n") for file in files)
+        readme = (ROOT / "README.md").read_text(encoding="utf-8")
+        for text in (reading_order(), readme):
+            stated = re.findall(r"joint consensus [^.]*about ([\d,]+) lines",
+                                text)
+            self.assertAlmostEqual(int(stated[0].replace(",", "")), lines,
+                                   delta=lines / 10)
 
     def test_a_call_or_comment_is_no_definition(self) -> None:
         source = ("// Old() is gone.\nstruct Ack {\n};\n"
