@@ -91,6 +91,7 @@ enum class Guard {
   kReadAfterOffers,
   kReadIgnoresUnsynced,
   kOwnReadsOnly,
+  kLearnersWait,
   kCount,
 };
 

@@ -23,10 +23,7 @@ void Broadcaster::SendRecordsTo(Progress& peer) {
     Synchroniser(state_).AskHistory(peer);  // It was compacted.
     return;
   }
-  // A member whose disk has stalled still answers heartbeats, and keeps in
-  // memory what it is sent.
-  const bool may_send =
-      peer.UnsyncedBytes(state_.log()) < state_.options().max_uncommitted_bytes;
+  const bool may_send = MaySendRecords(peer);
   bool sent_any = false;
   while (may_send && SendNextBatch(peer)) sent_any = true;
   if (sent_any) return;
@@ -34,6 +31,20 @@ void Broadcaster::SendRecordsTo(Progress& peer) {
   const Zxid offer = NextOffer(state_, leader_, peer);
   if (peer.commit_sent != state_.commit() || !offer.IsNone())
     Send(peer, {state_.epoch(), peer.sent, state_.commit(), {}, offer});
+}
+
+bool Broadcaster::MaySendRecords(const Progress& peer) const {
+  // Rule 20: with an uncommitted NEWLEADER, a learner would refuse its vote to
+  // a candidate of an earlier epoch that has promoted it, and could not win
+  // itself. No member might then be able to.
+  if (state_.commit() < leader_.newleader &&
+      !state_.configuration().IsVoter(peer.key) && On(Guard::kLearnersWait)) {
+    return false;
+  }
+  // A member whose disk has stalled still answers heartbeats, and keeps in
+  // memory what it is sent.
+  return peer.UnsyncedBytes(state_.log()) <
+         state_.options().max_uncommitted_bytes;
 }
 
 bool Broadcaster::SendNextBatch(Progress& peer) {

@@ -23,6 +23,7 @@ class Broadcaster {
 
  private:
   void SendRecordsTo(Progress& peer);
+  bool MaySendRecords(const Progress& peer) const;
   // Returns false if the member has all records, or too many are in flight.
   bool SendNextBatch(Progress& peer);
   void Send(Progress& peer, Proposals proposals);

@@ -72,6 +72,7 @@ constexpr const char* kSteps[] = {
     "read after offers",
     "read ignores unsynced offers",
     "request confirms own reads only",
+    "learners wait",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);
