@@ -152,21 +152,27 @@ class Partition {
     return Has(best, state_.leader) ? state_.leader : best.front();
   }
 
+  size_t MinInSync() const {
+    return static_cast<size_t>(std::max(topic_.config.min_insync_replicas, 1));
+  }
+  // A leader that is cut off may have dropped its followers from the ISR. It is
+  // enough that one of them may lead, because the others then catch up.
+  bool CanTakeOver(const Ids& able) const {
+    const bool has_successor =
+        !able.empty() ||
+        (!state_.eligible_may_lag && !Serving(state_.eligible).empty());
+    return has_successor && Serving(state_.replicas).size() >= MinInSync();
+  }
+
   std::optional<PartitionState> Choose() const {
     Ids live = Trusted();
     const Ids able = Serving(live);
-    const auto needed =
-        static_cast<size_t>(std::max(topic_.config.min_insync_replicas, 1));
-    const bool are_enough = able.size() >= needed;
-    // A leader that is cut off may have dropped its followers from the ISR.
-    const size_t able_eligible =
-        state_.eligible_may_lag ? 0 : Serving(state_.eligible).size();
+    const bool are_enough = able.size() >= MinInSync();
     // A silent leader may still serve its clients, and the fault may be the
     // controller's own. It is replaced only if the others can take writes.
     if (Has(live, state_.leader) && !Has(able, state_.leader) &&
         !RegisteredAgain(state_.leader) &&
-        !(able.size() + able_eligible >= needed &&
-          cluster_.unreachable.contains(state_.leader))) {
+        !(cluster_.unreachable.contains(state_.leader) && CanTakeOver(able))) {
       if (std::ranges::none_of(state_.isr,
                                [this](BrokerId id) { return IsLost(id); })) {
         return std::nullopt;

@@ -283,13 +283,14 @@ TEST_F(PartitionPlanTest, ALeaderThatRestartsLeadsIfTheOthersAreDead) {
 }
 
 TEST_F(PartitionPlanTest, ASilentLeaderThatDroppedItsFollowersIsReplaced) {
+  ASSERT_TRUE(AlterIsr({1, 3}).ok());
   ASSERT_TRUE(AlterIsr({1}).ok());
   cluster_.unreachable = {1, 2};
   EXPECT_TRUE(PlanLeaders(cluster_).empty());
   cluster_.unreachable = {1};
   Settle();
-  EXPECT_EQ(state().leader, 2);
-  EXPECT_EQ(state().eligible, (Ids{1, 3}));
+  EXPECT_EQ(state().leader, 3);
+  EXPECT_EQ(state().eligible, Ids{1});
 }
 
 TEST_F(PartitionPlanTest, ASilentLeaderIsReplacedIfTheOthersAreEnough) {
