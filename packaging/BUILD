@@ -86,5 +86,6 @@ sh_test(
         "//tests/compatibility:adopt_copy",
         "//tests/compatibility:released/0.4.0/volumes.tar.xz",
         "//tests/compatibility:released/0.5.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.6.0/volumes.tar.xz",
     ],
 )

@@ -68,7 +68,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.5.0/headers.txt"],
+    srcs = ["released/0.6.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -144,6 +144,7 @@ PROGRAMS = [
         "0.3.0",
         "0.4.0",
         "0.5.0",
+        "0.6.0",
     ]
 ]
 
@@ -163,6 +164,7 @@ PROGRAMS = [
         "0.3.0",
         "0.4.0",
         "0.5.0",
+        "0.6.0",
     ]
     for states in ["released/%s/states.tar.xz" % release]
 ]
@@ -183,7 +185,7 @@ test(
     size = "small",
     srcs = ["protos_test.cc"],
     data = [
-        "released/0.5.0/protos.pb",
+        "released/0.6.0/protos.pb",
         ":current_protos",
     ],
     grpc = True,
