@@ -88,6 +88,7 @@ absl::Status NoController(const absl::Status& last) {
 
 absl::StatusOr<std::shared_ptr<Cluster>> Cluster::Create(
     ClientOptions options) {
+  options.bootstrap = client::SplitEndpointLists(options.bootstrap);
   if (options.bootstrap.empty() && !options.find_brokers) {
     return absl::InvalidArgumentError(
         "expected the address of a broker, HOST:PORT; none is given");

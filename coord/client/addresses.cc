@@ -3,9 +3,23 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/string_view.h"
 #include "coord/runtime/resolve.h"
 
 namespace quorate::client {
+
+std::vector<std::string> SplitEndpointLists(
+    const std::vector<std::string>& lists) {
+  std::vector<std::string> endpoints;
+  for (const std::string& list : lists) {
+    for (const absl::string_view endpoint : absl::StrSplit(list, ',')) {
+      endpoints.emplace_back(absl::StripAsciiWhitespace(endpoint));
+    }
+  }
+  return endpoints;
+}
 
 std::vector<std::string> WithEachAddress(
     const std::vector<std::string>& endpoints) {

@@ -1,4 +1,5 @@
-// One name for several servers, as a Kubernetes service has.
+// Endpoints that stand for several servers: a list, or one name with several
+// addresses, as a Kubernetes service has.
 
 #ifndef QUORATE_COORD_CLIENT_ADDRESSES_H_
 #define QUORATE_COORD_CLIENT_ADDRESSES_H_
@@ -7,6 +8,10 @@
 #include <vector>
 
 namespace quorate::client {
+
+// Splits each "a:1,b:2", as the programs print it, into its endpoints.
+std::vector<std::string> SplitEndpointLists(
+    const std::vector<std::string>& lists);
 
 // If the only endpoint is such a name, adds its addresses, so that all are
 // tried: gRPC would always take the first that connects. The name stays, for

@@ -368,6 +368,7 @@ absl::Status GrpcAdminClient::SaveSnapshot(
 
 absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Create(
     AdminOptions options) {
+  options.endpoints = SplitEndpointLists(options.endpoints);
   const absl::Status valid = CheckEndpoints(options.endpoints);
   if (!valid.ok()) return valid;
   if (options.timeout_ms <= 0) {

@@ -11,7 +11,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "absl/strings/str_split.h"
 #include "coord/client/error.h"
 #include "coord/client/fencing_token.h"
 #include "coord/client/recipes/leader_election.h"
@@ -68,8 +67,7 @@ absl::Status Work(const std::vector<std::string>& endpoints) {
 
 int main(int argc, char** argv) {
   const std::string endpoints = argc > 1 ? argv[1] : "127.0.0.1:7400";
-  const absl::Status status =
-      quorate::client::Work(absl::StrSplit(endpoints, ','));
+  const absl::Status status = quorate::client::Work({endpoints});
   if (!status.ok()) {
     std::fprintf(stderr, "%s\n", std::string(status.message()).c_str());
     return 1;

@@ -190,6 +190,7 @@ absl::Status CheckOptions(const SessionOptions& options) {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
+  options.endpoints = SplitEndpointLists(options.endpoints);
   const absl::Status valid = CheckOptions(options);
   if (!valid.ok()) return valid;
   ASSIGN_OR_RETURN(const auto tls, TlsSource::Open(options.tls));
