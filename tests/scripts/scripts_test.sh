@@ -19,7 +19,8 @@ echo "${0##*/} $*" >> "${CALLS}"
 case "${0##*/} $1" in
   "dpkg-query "*) ;;
   "${ENGINE:-} --version") echo "${ENGINE} version 1" ;;
-  "${ENGINE:-} info" | "${ENGINE:-} build") ;;
+  "${ENGINE:-} info") echo "${ENGINE_INFO:-}" ;;
+  "${ENGINE:-} build") ;;
   "${ENGINE:-} run") exit 6 ;;
   *" info") echo "permission denied" >&2 && exit 1 ;;
   *) exit 1 ;;
@@ -96,6 +97,11 @@ expect 6 container --tasks build
 rm bin/uname
 port=$(grep --only-matching --perl-regexp 'TCP-LISTEN:\K\d+' output)
 has calls "--publish 127.0.0.1:${port}:${port} "
+lacks calls "--network host"
+
+echo "so does rootless Docker, whose host network is not this machine's"
+ENGINE=docker ENGINE_INFO=name=rootless expect 6 container --tasks build
+has calls "--publish 127.0.0.1:"
 lacks calls "--network host"
 
 echo "--help of a command belongs to that command"
