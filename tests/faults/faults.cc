@@ -66,6 +66,7 @@ struct Flags {
   std::string workloads = {};
   std::string faults = {};
   std::string directory = {};
+  std::string programs = {};
   std::string html = {};
   std::string broken = {};
   bool keep = false;
@@ -97,6 +98,9 @@ void Declare(CommandLine& line, Flags& flags) {
       .Option("--broken", &flags.broken, "NAME",
               "run what is broken on purpose; exit code 0 only if that is "
               "found out")
+      .Option(
+          "--programs", &flags.programs, "DIR",
+          "test the coordd, brokerd and quorate in DIR [beside this program]")
       .Option("--dir", &flags.directory, "DIR",
               "for data, logs and histories; empty or new [a temporary one]")
       .Flag("--keep", &flags.keep, "keep it even if nothing was violated")
@@ -174,6 +178,9 @@ std::string CommandOf(const Flags& flags, const RunFacts& facts) {
   if (!flags.faults.empty()) {
     absl::StrAppend(&command, " --faults ", flags.faults);
   }
+  if (!flags.programs.empty()) {
+    absl::StrAppend(&command, " --programs ", flags.programs);
+  }
   if (!flags.broken.empty()) {
     absl::StrAppend(&command, " --broken ", flags.broken);
   }
@@ -203,13 +210,16 @@ absl::Status Break(const std::string& name, RunOptions& run) {
   return absl::OkStatus();
 }
 
-// All stand beside this program.
-absl::Status FindPrograms(RunOptions& run) {
+// They are beside this program, unless `directory` names another place.
+absl::Status FindPrograms(const std::string& directory, RunOptions& run) {
   std::error_code error;
   const std::filesystem::path here =
       std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
+  const std::filesystem::path place =
+      directory.empty() ? here : std::filesystem::absolute(directory, error);
+  run.quorate = place / run.quorate;  // Only one workload needs it.
   for (std::string* program : {&run.coordd, &run.brokerd, &run.libfaulty}) {
-    *program = here / *program;
+    *program = (program == &run.libfaulty ? here : place) / *program;
     if (!tools::FileExists(*program)) {
       return tools::LocalError(absl::StrCat("there is no ", *program,
                                             "; run tools/faults, which "
@@ -260,7 +270,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   flags.run.faults = Names(flags.faults);
   absl::Status status =
       flags.broken.empty() ? absl::OkStatus() : Break(flags.broken, flags.run);
-  if (status.ok()) status = FindPrograms(flags.run);
+  if (status.ok()) status = FindPrograms(flags.programs, flags.run);
   if (!status.ok()) return status;
   tools::Workplace place;
   status = place.Make(flags.directory, flags.keep);

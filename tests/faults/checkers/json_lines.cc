@@ -7,6 +7,7 @@
 #include "nlohmann/json.hpp"
 #include "tests/faults/checkers/broker_log.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/commands.h"
 #include "tests/faults/checkers/effects.h"
 #include "tests/faults/checkers/ephemerals.h"
 #include "tests/faults/checkers/fenced_lock.h"
@@ -93,6 +94,10 @@ FIELDS(LeaderSighting, call, ensemble, member, epoch, version, voters, outgoing,
        learners, removed)
 FIELDS(DoneChange, call, ensemble, epoch, version, removed)
 FIELDS(AcknowledgedWrite, call, ensemble, zxid)
+// The lines are in the files of each command.
+FIELDS(CommandRun, number, arguments, started, signalled, ended, exit_code,
+       last_error)
+FIELDS(FaultPeriod, from, to, spares_majority)
 
 namespace {
 
@@ -129,6 +134,7 @@ void ForEachList(History& history, Take take) {
     take("effect", history.effects);
     take("log", history.log);
   }
+  if constexpr (requires { history.faults; }) take("fault", history.faults);
   if constexpr (requires { history.leaders; }) {
     take("leader", history.leaders);
     take("change", history.changes);
@@ -169,5 +175,6 @@ HISTORY(BrokerHistory)
 HISTORY(EffectHistory)
 HISTORY(GroupHistory)
 HISTORY(MembershipHistory)
+HISTORY(CommandHistory)
 
 }  // namespace quorate::faults

@@ -34,6 +34,8 @@ struct Begun {
   std::function<absl::Status()> end = nullptr;
   // Called some times a second while it lasts. nullptr: nothing to do.
   std::function<absl::Status()> again = nullptr;
+  // It affects one broker only, and the others are a majority that must serve.
+  bool spares_majority = false;
 };
 
 struct Fault {
@@ -53,6 +55,7 @@ std::vector<Fault> ProcessFaults();
 std::vector<Fault> DiskFaults();
 std::vector<Fault> ClockFaults();
 std::vector<Fault> BrokerLogFaults();
+std::vector<Fault> BrokerOutages();
 std::vector<Fault> MemberFaults();  // who belongs to the ensemble, and its data
 std::vector<Fault> ImageFaults();
 

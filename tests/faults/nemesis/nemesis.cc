@@ -82,6 +82,7 @@ void Nemesis::BeginOne(const ScheduledFault& scheduled, Micros until) {
   FaultRecord record = {.fault = scheduled.fault, .begin = Now()};
   absl::StatusOr<Begun> begun = fault.begin(stage_, random);
   record.struck = begun.ok();
+  record.spares_majority = begun.ok() && begun->spares_majority;
   record.what =
       begun.ok() ? begun->what : std::string(begun.status().message());
   record.end = Now();

@@ -30,6 +30,7 @@ struct FaultRecord {
   bool struck = false;
   Micros begin = 0;
   Micros end = 0;
+  bool spares_majority = false;  // see Begun
 };
 
 class Nemesis {

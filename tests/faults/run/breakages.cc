@@ -67,6 +67,10 @@ const std::vector<Breakage>& AllBreakages() {
       {.name = "lone-effects",
        .clients = ClientBreakage::kLoneEffects,
        .workloads = {"processing"},
+       .faults = {"resets"}},
+      {.name = "short-reads",
+       .clients = ClientBreakage::kShortReads,
+       .workloads = {"commands"},
        .faults = {"resets"}}};
   return *all;
 }

@@ -31,6 +31,7 @@ struct RunOptions {
   // Programs, and the library that is preloaded.
   std::string coordd = "coordd";
   std::string brokerd = "brokerd";
+  std::string quorate = "quorate";
   std::string libfaulty = "libfaulty.so";
 };
 

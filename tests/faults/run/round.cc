@@ -16,6 +16,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/commands.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/nemesis.h"
 #include "tests/faults/nemesis/schedule.h"
@@ -83,7 +84,8 @@ class Round {
                       .directory = directory,
                       .seed = plan_.seed,
                       .length_ms = absl::ToInt64Milliseconds(plan_.length),
-                      .broken = plan_.broken})});
+                      .broken = plan_.broken,
+                      .quorate = plan_.quorate})});
       const absl::Status ready = all_.back().workload->Prepare();
       if (!ready.ok()) {
         facts_.troubles.push_back(
@@ -127,9 +129,20 @@ class Round {
     }
   }
 
+  std::vector<FaultPeriod> FaultPeriods() const {
+    std::vector<FaultPeriod> periods;
+    for (const FaultRecord& record : nemesis_.records()) {
+      if (!record.struck) continue;
+      periods.push_back({record.begin, record.end, record.spares_majority});
+    }
+    return periods;
+  }
+
   void Judge() {
     const Circumstances circumstances = {
-        .unrest = nemesis_.unrest(), .changes = stage_.steward.TakeChanges()};
+        .unrest = nemesis_.unrest(),
+        .changes = stage_.steward.TakeChanges(),
+        .faults = FaultPeriods()};
     std::vector<Tally::Sample> samples;
     for (const Named& one : all_) {
       WorkloadFacts facts = {.workload = one.name};

@@ -28,6 +28,7 @@ struct RoundPlan {
   std::string directory = {};  // for the workloads' files; is there, and empty
   Micros run_began = 0;
   ClientBreakage broken = ClientBreakage::kNone;
+  std::string quorate = {};  // the path of the program
 };
 
 // Errors end up in the facts. `tell` is told what happens; `should_stop`: it is

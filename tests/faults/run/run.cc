@@ -65,6 +65,7 @@ absl::StatusOr<std::vector<Kind>> Choose(const std::vector<Kind>& all,
   }
   if (!names.empty()) return chosen;
   for (const Kind& kind : all) {
+    if (kind.only_if_named) continue;
     if (brokers || !kind.needs_brokers) chosen.push_back(kind);
   }
   return chosen;
@@ -96,9 +97,6 @@ absl::StatusOr<Choices> ChoicesOf(const RunOptions& options) {
   auto faults = Choose(AllFaults(), options.faults, "fault", brokers,
                        [](const Fault& fault) { return fault.kind.name; });
   if (!faults.ok()) return faults.status();
-  std::erase_if(*faults, [&](const Fault& fault) {
-    return fault.only_if_named && options.faults.empty();
-  });
   Choices choices = {.workloads = *std::move(workloads)};
   for (const Fault& fault : *faults) choices.faults.push_back(fault.kind);
   return choices;
@@ -154,7 +152,8 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
         .faults = choices.faults,
         .directory = absl::StrCat(options.directory, "/round-", number),
         .run_began = began,
-        .broken = options.broken};
+        .broken = options.broken,
+        .quorate = options.quorate};
     std::error_code error;
     std::filesystem::create_directory(plan.directory, error);
     RoundFacts round = PlayRound(plan, stage, tell, should_stop);

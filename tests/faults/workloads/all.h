@@ -22,6 +22,7 @@ std::unique_ptr<Workload> MakeMembership(Setting setting);
 std::unique_ptr<Workload> MakeBrokerLog(Setting setting);
 std::unique_ptr<Workload> MakeGroups(Setting setting);
 std::unique_ptr<Workload> MakeProcessing(Setting setting);
+std::unique_ptr<Workload> MakeCommands(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperRegisters(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperSequentialNames(Setting setting);
 std::unique_ptr<Workload> MakeZooKeeperMultis(Setting setting);
@@ -35,6 +36,7 @@ struct WorkloadKind {
   std::string what = {};  // for people
   bool needs_brokers = false;
   std::unique_ptr<Workload> (*make)(Setting setting) = nullptr;
+  bool only_if_named = false;
 };
 
 const std::vector<WorkloadKind>& AllWorkloads();

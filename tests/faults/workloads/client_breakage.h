@@ -12,6 +12,7 @@ enum class ClientBreakage {
   kOldTokens,     // what a lock guards takes every fencing token
   kHastyCommits,  // members of a group commit more than they have read
   kLoneEffects,   // an effect is durable before it is noted that it was made
+  kShortReads,    // `quorate consume` stops after ten records
 };
 
 }  // namespace quorate::faults

@@ -18,6 +18,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/client/session.h"
+#include "tests/faults/checkers/commands.h"
 #include "tests/faults/checkers/ephemerals.h"
 #include "tests/faults/checkers/membership.h"
 #include "tests/faults/checkers/verdict.h"
@@ -34,12 +35,14 @@ struct Setting {
   uint64_t seed = 0;      // of all that its clients choose
   int64_t length_ms = 0;  // from Start() to Stop(), about
   ClientBreakage broken = ClientBreakage::kNone;
+  std::string quorate = {};  // the path of the program
 };
 
 // What the nemesis knows and no client can.
 struct Circumstances {
   std::vector<Unrest> unrest = {};
   std::vector<DoneChange> changes = {};  // of the membership
+  std::vector<FaultPeriod> faults = {};
 };
 
 class Workload {
