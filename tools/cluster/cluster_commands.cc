@@ -16,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/json.h"
@@ -93,12 +94,23 @@ std::string RoleText(const Seen& seen) {
                       seen.status->unsafe() ? ", UNSAFE" : "");
 }
 
-std::string RoleText(const SeenBroker& seen, int32_t id) {
+// A broker that is cut off has not heard of the later elections.
+bool IsOutOfDate(const broker::ClusterImage& image,
+                 const std::vector<SeenBroker>& all) {
+  return std::ranges::any_of(all, [&](const SeenBroker& other) {
+    return other.image.ok() && other.image->controller.controller_epoch >
+                                   image.controller.controller_epoch;
+  });
+}
+
+std::string RoleText(const SeenBroker& seen, int32_t id,
+                     const std::vector<SeenBroker>& all) {
   if (seen.state != ProcessState::kRunning) return "";
   if (!seen.image.ok()) return "does not answer";
-  return absl::StrCat(
-      seen.image->controller.broker_id == id ? "controller" : "broker",
-      seen.unsafe ? ", UNSAFE" : "");
+  const char* role =
+      seen.image->controller.broker_id == id ? "controller" : "broker";
+  if (IsOutOfDate(*seen.image, all)) role = "broker, out of date";
+  return absl::StrCat(role, seen.unsafe ? ", UNSAFE" : "");
 }
 
 // Opens the cluster and finds the node, then does `act`, and says so.
@@ -203,7 +215,8 @@ Json StatusJson(const ClusterMember& member, const Seen& seen) {
   return json;
 }
 
-Json StatusJson(const ClusterBroker& broker, const SeenBroker& seen) {
+Json StatusJson(const ClusterBroker& broker, const SeenBroker& seen,
+                const std::vector<SeenBroker>& all) {
   const bool gone = seen.state == ProcessState::kGone;
   Json json = {{"broker", broker.id},
                {"process", NameOf(seen.state)},
@@ -212,7 +225,8 @@ Json StatusJson(const ClusterBroker& broker, const SeenBroker& seen) {
                {"metrics", broker.metrics},
                {"answers", seen.image.ok()}};
   if (seen.image.ok()) {
-    json["controller"] = seen.image->controller.broker_id == broker.id;
+    json["controller"] = seen.image->controller.broker_id == broker.id &&
+                         !IsOutOfDate(*seen.image, all);
     json["unsafe"] = seen.unsafe;
   }
   return json;
@@ -249,7 +263,7 @@ void PrintStatus(const Console& console, const ClusterFile& cluster,
   }
   for (size_t i = 0; i < brokers.size(); ++i) {
     const ClusterBroker& broker = cluster.brokers[i];
-    const std::string role = RoleText(brokers[i], broker.id);
+    const std::string role = RoleText(brokers[i], broker.id, brokers);
     add(BrokerName(broker.id), brokers[i].state, broker.process.pid, role,
         broker.address, broker.metrics, "");
     if (brokers[i].state != ProcessState::kRunning || !brokers[i].image.ok()) {
@@ -305,7 +319,8 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
       console.out << Dump(StatusJson(cluster.members[i], seen[i])) << "\n";
     }
     for (size_t i = 0; i < brokers.size(); ++i) {
-      console.out << Dump(StatusJson(cluster.brokers[i], brokers[i])) << "\n";
+      console.out << Dump(StatusJson(cluster.brokers[i], brokers[i], brokers))
+                  << "\n";
     }
     console.out << std::flush;
   } else {

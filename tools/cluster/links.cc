@@ -31,8 +31,8 @@ namespace {
 constexpr char kPartitionLibrary[] = "libquorate-partition.so";
 constexpr char kSideTableName[] = "/partition";
 
-uint16_t PortOfMember(const ClusterMember& member) {
-  const std::string port = member.address.substr(member.address.rfind(':') + 1);
+uint16_t PortOfAddress(const std::string& address) {
+  const std::string port = address.substr(address.rfind(':') + 1);
   return static_cast<uint16_t>(std::strtoul(port.c_str(), nullptr, 10));
 }
 
@@ -52,7 +52,7 @@ std::string FindPartitionLibrary(const std::string& coordd) {
 }
 
 // LD_PRELOAD splits its value at spaces and colons. A library in such a path is
-// therefore loaded through a link in the member's working directory, `home`.
+// therefore loaded through a link in the server's working directory, `home`.
 absl::StatusOr<std::string> PreloadablePath(const std::string& library,
                                             const std::string& home) {
   if (library.find_first_of(" :") == std::string::npos) return library;
@@ -90,24 +90,36 @@ bool HasMappedSideTable(const Process& process) {
   return false;
 }
 
+absl::Status CheckCanBeCut(const std::string& name, const Process& process,
+                           const std::string& restart) {
+  if (StateOf(process) == ProcessState::kGone || HasMappedSideTable(process)) {
+    return absl::OkStatus();
+  }
+  return WithHint(
+      LocalError(absl::StrCat(
+          name, " cannot be cut off, because it was started without ",
+          kPartitionLibrary)),
+      absl::StrCat("tools/build puts that library beside quorate; then run "
+                   "quorate cluster ",
+                   restart));
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<std::string>> PrepareLinks(
     const std::string& directory, const ClusterFile& cluster,
-    const ClusterMember& member) {
+    const std::string& address, const std::string& home) {
   const std::string library = FindPartitionLibrary(cluster.coordd);
   if (library.empty()) return std::vector<std::string>();
   const std::string path = directory + kSideTableName;
   RETURN_IF_ERROR(WriteSideTable(path, ReadSideTable(directory)));
-  ASSIGN_OR_RETURN(
-      const std::string preload,
-      PreloadablePath(library, MemberDirectory(directory, member.id)));
+  ASSIGN_OR_RETURN(const std::string preload, PreloadablePath(library, home));
   const char* others = std::getenv("LD_PRELOAD");
   return std::vector<std::string>{
       absl::StrCat("LD_PRELOAD=", others == nullptr ? "" : others, " ",
                    preload),
       absl::StrCat(kSideTableVariable, "=", path),
-      absl::StrCat(kOwnPortVariable, "=", PortOfMember(member))};
+      absl::StrCat(kOwnPortVariable, "=", PortOfAddress(address))};
 }
 
 absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
@@ -117,20 +129,18 @@ absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
     return absl::OkStatus();
   }
   std::string table(kSideTableBytes, '\0');
-  for (const ClusterMember& member : cluster.members) {
-    for (size_t side = 0; side < sides.size(); ++side) {
-      if (std::ranges::count(sides[side], member.id) == 0) continue;
-      if (StateOf(member.process) != ProcessState::kGone &&
-          !HasMappedSideTable(member.process)) {
-        return WithHint(
-            LocalError(absl::StrCat("member ", member.id,
-                                    " cannot be cut off, because it was "
-                                    "started without ",
-                                    kPartitionLibrary)),
-            "tools/build puts that library beside quorate; then run quorate "
-            "cluster rolling-restart");
-      }
-      table[PortOfMember(member)] = static_cast<char>(side + 1);
+  for (size_t side = 0; side < sides.size(); ++side) {
+    for (const ClusterMember& member : cluster.members) {
+      if (std::ranges::count(sides[side].members, member.id) == 0) continue;
+      RETURN_IF_ERROR(CheckCanBeCut(absl::StrCat("member ", member.id),
+                                    member.process, "rolling-restart"));
+      table[PortOfAddress(member.address)] = static_cast<char>(side + 1);
+    }
+    for (const ClusterBroker& broker : cluster.brokers) {
+      if (std::ranges::count(sides[side].brokers, broker.id) == 0) continue;
+      const std::string name = BrokerName(broker.id);
+      RETURN_IF_ERROR(CheckCanBeCut(name, broker.process, "restart " + name));
+      table[PortOfAddress(broker.address)] = static_cast<char>(side + 1);
     }
   }
   return WriteSideTable(path, table);
@@ -138,22 +148,30 @@ absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
 
 Sides ReadSides(const std::string& directory, const ClusterFile& cluster) {
   const std::string table = ReadSideTable(directory);
-  Sides sides;
+  // Index 0 collects the servers that are on no side.
+  Sides sides(UINT8_MAX + 1);
+  const auto side_of = [&](const std::string& address) -> Side& {
+    return sides[static_cast<uint8_t>(table[PortOfAddress(address)])];
+  };
   for (const ClusterMember* member : cluster.Present()) {
-    const size_t side = static_cast<uint8_t>(table[PortOfMember(*member)]);
-    if (side == 0) continue;
-    if (sides.size() < side) sides.resize(side);
-    sides[side - 1].push_back(member->id);
+    side_of(member->address).members.push_back(member->id);
   }
-  std::erase(sides, std::vector<uint64_t>());
+  for (const ClusterBroker& broker : cluster.brokers) {
+    side_of(broker.address).brokers.push_back(broker.id);
+  }
+  sides.erase(sides.begin());
+  std::erase(sides, Side());
   return sides;
 }
 
 std::string DescribeSides(const Sides& sides) {
-  return absl::StrJoin(
-      sides, " and ", [](std::string* out, const std::vector<uint64_t>& ids) {
-        absl::StrAppend(out, "{", absl::StrJoin(ids, " "), "}");
-      });
+  return absl::StrJoin(sides, " and ", [](std::string* out, const Side& side) {
+    std::string names = absl::StrJoin(side.members, " ");
+    for (const int32_t id : side.brokers) {
+      absl::StrAppend(&names, names.empty() ? "" : " ", BrokerName(id));
+    }
+    absl::StrAppend(out, "{", names, "}");
+  });
 }
 
 }  // namespace quorate::tools

@@ -1,4 +1,4 @@
-// The links between the members of a local cluster, which a preloaded library
+// The links between the servers of a local cluster, which a preloaded library
 // cuts (preload/partition.cc). The caller holds the cluster's lock while it
 // changes them. Errors are Local.
 
@@ -15,22 +15,29 @@
 
 namespace quorate::tools {
 
-// Groups of member ids. A member reaches only its own group, and members that
-// are in none. Empty if the cluster is not partitioned.
-using Sides = std::vector<std::vector<uint64_t>>;
+// Its members and brokers reach only each other, and those that are on no side.
+struct Side {
+  std::vector<uint64_t> members = {};
+  std::vector<int32_t> brokers = {};
 
-// Returns the environment that preloads the library into `member`; it is empty
-// if the library is not installed.
+  bool operator==(const Side&) const = default;
+};
+// Empty if the cluster is not partitioned.
+using Sides = std::vector<Side>;
+
+// Returns the environment that preloads the library into the server that
+// listens at `address` and runs in `home`; it is empty if the library is not
+// installed.
 absl::StatusOr<std::vector<std::string>> PrepareLinks(
     const std::string& directory, const ClusterFile& cluster,
-    const ClusterMember& member);
+    const std::string& address, const std::string& home);
 
-// Fails without a change if a running member on a side lacks the library.
+// Fails without a change if a running server on a side lacks the library.
 absl::Status SetSides(const std::string& directory, const ClusterFile& cluster,
                       const Sides& sides);
 Sides ReadSides(const std::string& directory, const ClusterFile& cluster);
 
-// "{1} and {2 3}".
+// "{1} and {2 3 broker-1}".
 std::string DescribeSides(const Sides& sides);
 
 }  // namespace quorate::tools

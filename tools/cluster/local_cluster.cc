@@ -312,11 +312,11 @@ absl::Status LocalCluster::Launch(const ClusterNode& node,
     for (std::string& flag : TlsArguments(own))
       arguments.push_back(std::move(flag));
   }
-  std::vector<std::string> environment;
-  if (!node.is_broker) {
-    ASSIGN_OR_RETURN(environment,
-                     PrepareLinks(directory_, file_, *file_.Find(node.id)));
-  }
+  const std::string& address = node.is_broker
+                                   ? file_.FindBroker(broker)->address
+                                   : file_.Find(node.id)->address;
+  ASSIGN_OR_RETURN(std::vector<std::string> environment,
+                   PrepareLinks(directory_, file_, address, home));
   KeepLogShort(log);
   return StartDetached(
              {.executable = node.is_broker ? file_.brokerd : file_.coordd,

@@ -1,6 +1,7 @@
 #include "tools/cluster/partition_commands.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -14,11 +15,13 @@
 #include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
+#include "tools/cluster/cluster_brokers.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/links.h"
@@ -31,42 +34,46 @@ namespace quorate::tools {
 namespace {
 
 constexpr absl::Duration kNoticeTimeout = absl::Seconds(20);
+// A broker is missed only when its session has expired.
+constexpr absl::Duration kBrokerNoticeTimeout = absl::Seconds(40);
 constexpr int64_t kSidePollTimeoutMs = 1'000;
 
 absl::StatusOr<Sides> ParseSides(const ClusterContext& context,
-                                 const ClusterFile& cluster,
+                                 const LocalCluster& cluster,
                                  const std::vector<std::string>& words) {
-  std::set<uint64_t> rest;
-  for (const ClusterMember* member : cluster.Present()) rest.insert(member->id);
+  Side rest = {.members = cluster.Ids(), .brokers = cluster.BrokerIds()};
   Sides sides;
   for (const std::string& word : words) {
-    std::vector<uint64_t>& side = sides.emplace_back();
+    Side& side = sides.emplace_back();
     for (const absl::string_view name : absl::StrSplit(word, ',')) {
       ASSIGN_OR_RETURN(const ClusterNode node,
-                       FindNode(context, cluster, std::string(name)));
-      if (node.is_broker) {
-        return UsageError(
-            "only members can be partitioned; to silence a broker, use quorate "
-            "cluster pause");
-      }
-      if (rest.erase(node.id) == 0) {
+                       FindNode(context, cluster.file(), std::string(name)));
+      const auto broker = static_cast<int32_t>(node.id);
+      if (node.is_broker && std::erase(rest.brokers, broker) > 0) {
+        side.brokers.push_back(broker);
+      } else if (!node.is_broker && std::erase(rest.members, node.id) > 0) {
+        side.members.push_back(node.id);
+      } else {
         return UsageError(
             absl::StrCat(NameOf(node), " is named twice, or was removed"));
       }
-      side.push_back(node.id);
     }
-    std::ranges::sort(side);
+    std::ranges::sort(side.members);
+    std::ranges::sort(side.brokers);
   }
-  if (!rest.empty()) sides.emplace_back(rest.begin(), rest.end());
+  // Unless a broker is named, the brokers stay connected to every side.
+  if (rest.brokers == cluster.BrokerIds()) rest.brokers.clear();
+  if (rest != Side()) sides.push_back(std::move(rest));
   if (sides.size() > 1) return sides;
   return UsageError("a partition needs at least two sides, as in: 1,2 3");
 }
 
-// What the running members of one side report.
+// What the running servers of one side report.
 struct SideState {
   uint64_t leader = 0;  // 0: none of them leads
   bool has_majority = false;
   bool is_settled = true;  // they serve if, and only if, they have a majority
+  int32_t controller = 0;  // 0: its brokers do not agree on one of them
 };
 
 bool AreMajority(const coord::v1::MembersResponse& all,
@@ -81,8 +88,8 @@ bool AreMajority(const coord::v1::MembersResponse& all,
   return lead > 0 && (!all.joint() || outgoing_lead > 0);
 }
 
-SideState PollSide(const ClusterFile& cluster,
-                   const std::vector<uint64_t>& side) {
+SideState PollMembers(const ClusterFile& cluster,
+                      const std::vector<uint64_t>& side) {
   client::AdminOptions options{
       .endpoints = {}, .timeout_ms = kSidePollTimeoutMs, .tls = cluster.tls};
   std::vector<const ClusterMember*> running;
@@ -113,13 +120,71 @@ SideState PollSide(const ClusterFile& cluster,
   return state;
 }
 
+// Sets the controller once the side's running brokers agree on one of them, and
+// list exactly each other as registered.
+void PollBrokers(const ClusterFile& cluster, const std::vector<int32_t>& side,
+                 SideState& state) {
+  const std::vector<SeenBroker> seen = LookAtBrokers(cluster);
+  std::set<int32_t> running;
+  std::set<int32_t> controllers;
+  std::set<std::set<int32_t>> registered;
+  for (size_t i = 0; i < seen.size(); ++i) {
+    if (std::ranges::count(side, cluster.brokers[i].id) == 0 ||
+        seen[i].state != ProcessState::kRunning) {
+      continue;
+    }
+    running.insert(cluster.brokers[i].id);
+    const auto image = seen[i].image.value_or(broker::ClusterImage());
+    controllers.insert(image.controller.broker_id);
+    std::set<int32_t> ids;
+    for (const auto& [id, info] : image.brokers) ids.insert(id);
+    registered.insert(std::move(ids));
+  }
+  if (running.empty()) return;
+  if (controllers.size() == 1 && running.contains(*controllers.begin()) &&
+      registered.size() == 1 && *registered.begin() == running) {
+    state.controller = *controllers.begin();
+  } else {
+    state.is_settled = false;
+  }
+}
+
+SideState PollSide(const ClusterFile& cluster, const Side& side) {
+  SideState state = PollMembers(cluster, side.members);
+  if (state.has_majority && !side.brokers.empty()) {
+    PollBrokers(cluster, side.brokers, state);
+  }
+  return state;
+}
+
+std::string DescribeState(const Side& side, const SideState& state) {
+  if (side.members.empty()) return "cut off from the ensemble";
+  std::string text = state.has_majority ? "no leader yet" : "no quorum";
+  if (state.leader != 0) text = absl::StrCat("member ", state.leader, " leads");
+  if (state.controller != 0) {
+    absl::StrAppend(&text, ", ", BrokerName(state.controller),
+                    " is the controller");
+  }
+  if (state.is_settled) return text;
+  return absl::StrCat(text, "; not all members ",
+                      side.brokers.empty() ? "" : "and brokers ",
+                      "have noticed");
+}
+
+bool HasBrokers(const Sides& sides) {
+  return std::ranges::any_of(
+      sides, [](const Side& side) { return !side.brokers.empty(); });
+}
+
 void ReportSides(const ClusterContext& context, const ClusterFile& cluster,
                  const Sides& sides) {
   const absl::Time deadline =
-      absl::Now() + context.timeout.value_or(kNoticeTimeout);
-  for (const std::vector<uint64_t>& side : sides) {
+      absl::Now() + context.timeout.value_or(HasBrokers(sides)
+                                                 ? kBrokerNoticeTimeout
+                                                 : kNoticeTimeout);
+  for (const Side& side : sides) {
     const SideState state =
-        WithProgress(context.console, "waiting for the members to notice", [&] {
+        WithProgress(context.console, "waiting for the servers to notice", [&] {
           SideState polled = PollSide(cluster, side);
           while (!polled.is_settled && absl::Now() < deadline) {
             absl::SleepFor(absl::Milliseconds(100));
@@ -127,16 +192,15 @@ void ReportSides(const ClusterContext& context, const ClusterFile& cluster,
           }
           return polled;
         });
-    std::string text = state.has_majority ? "no leader yet" : "no quorum";
-    if (state.leader != 0) {
-      text = absl::StrCat("member ", state.leader, " leads");
+    Json json = {{"members", side.members},
+                 {"leader", state.leader},
+                 {"settled", state.is_settled}};
+    if (HasBrokers(sides)) {
+      json["brokers"] = side.brokers;
+      json["controller"] = state.controller;
     }
-    context.console.Print(
-        {{"members", side},
-         {"leader", state.leader},
-         {"settled", state.is_settled}},
-        absl::StrCat(DescribeSides({side}), ": ", text,
-                     state.is_settled ? "" : "; not all members have noticed"));
+    context.console.Print(json, absl::StrCat(DescribeSides({side}), ": ",
+                                             DescribeState(side, state)));
   }
 }
 
@@ -145,8 +209,7 @@ void ReportSides(const ClusterContext& context, const ClusterFile& cluster,
 absl::Status RunPartition(const ClusterContext& context,
                           const std::vector<std::string>& words) {
   ASSIGN_OR_RETURN(const LocalCluster cluster, OpenFounded(context));
-  ASSIGN_OR_RETURN(const Sides sides,
-                   ParseSides(context, cluster.file(), words));
+  ASSIGN_OR_RETURN(const Sides sides, ParseSides(context, cluster, words));
   RETURN_IF_ERROR(SetSides(cluster.directory(), cluster.file(), sides));
   ReportSides(context, cluster.file(), sides);
   return absl::OkStatus();
@@ -155,8 +218,12 @@ absl::Status RunPartition(const ClusterContext& context,
 absl::Status RunHeal(const ClusterContext& context) {
   ASSIGN_OR_RETURN(const LocalCluster cluster,
                    OpenCluster(context.console, context.directory));
+  Side all = {.members = cluster.Ids()};
+  if (HasBrokers(ReadSides(cluster.directory(), cluster.file()))) {
+    all.brokers = cluster.BrokerIds();
+  }
   RETURN_IF_ERROR(SetSides(cluster.directory(), cluster.file(), {}));
-  ReportSides(context, cluster.file(), {cluster.Ids()});
+  ReportSides(context, cluster.file(), {all});
   return absl::OkStatus();
 }
 

@@ -1,5 +1,5 @@
-// `quorate cluster partition` and `heal`. Both wait a while for the members to
-// notice, and then print which member leads each side.
+// `quorate cluster partition` and `heal`. Both wait a while for the servers to
+// notice, and then print the leader and the controller of each side.
 
 #ifndef QUORATE_TOOLS_CLUSTER_PARTITION_COMMANDS_H_
 #define QUORATE_TOOLS_CLUSTER_PARTITION_COMMANDS_H_
@@ -12,8 +12,9 @@
 
 namespace quorate::tools {
 
-// Each word lists the members of one side, as in "1,2" or "leader". The members
-// that are not named form one more side. Replaces any earlier partition.
+// Each word lists the servers of one side, as in "1,2", "leader" or
+// "3,controller". The members that are not named form one more side. So do the
+// other brokers, if any broker is named. Replaces any earlier partition.
 absl::Status RunPartition(const ClusterContext& context,
                           const std::vector<std::string>& words);
 absl::Status RunHeal(const ClusterContext& context);

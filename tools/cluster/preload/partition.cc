@@ -1,8 +1,9 @@
-// Preloaded into the members of a local cluster, so that coordd needs no switch
-// for partitions and the user no root. It registers a gRPC interceptor, which
-// cancels every call to the port of a member on another side.
+// Preloaded into the members and brokers of a local cluster, so that they need
+// no switch for partitions and the user no root. It registers a gRPC
+// interceptor, which cancels every call to the port of a server on another
+// side.
 //
-// Each member opens its own streams to its peers, so cutting the outgoing ones
+// Each server opens its own streams to its peers, so cutting the outgoing ones
 // on both sides is enough. Clients call inwards and are not affected.
 
 #include <fcntl.h>

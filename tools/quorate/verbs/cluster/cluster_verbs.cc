@@ -130,13 +130,15 @@ void AddPartition(Verb& group, Context& context) {
   auto sides = std::make_shared<std::vector<std::string>>();
   group
       .AddVerb("partition",
-               "cut the network between groups of members; clients and brokers "
-               "still reach every member")
+               "cut the network between groups of members and brokers; clients "
+               "still reach all of them")
       .Positional("SIDE", sides.get(),
-                  "the members of one side, as ID,ID,... or leader; the "
-                  "members that are not named form one more side")
+                  "one side, as a list such as 1,2,broker-1, leader or "
+                  "controller; the rest forms one more side, but brokers reach "
+                  "every side unless one of them is named")
       .Example("quorate cluster partition 1,2 3 --dir demo")
       .Example("quorate cluster partition leader --dir demo")
+      .Example("quorate cluster partition controller --dir demo")
       .Does(OnCluster(context, RunPartition, sides));
   group.AddVerb("heal", "end the partition")
       .Example("quorate cluster heal --dir demo")
