@@ -60,6 +60,7 @@ done
   fail "the first refusal is not a rule's"
 story='*Act 1*Act 2*it skipped [1-9]*Act 3*rule 2 (*rule 14 (*'
 story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
+story+='Lesson 4*to 7 voters*'
 # shellcheck disable=SC2053 # It is a pattern.
 [[ "$(< "${SCRATCH}/out")" == ${story} ]] ||
   fail "the story is incomplete: $(< "${SCRATCH}/out")"

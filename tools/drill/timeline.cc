@@ -1,16 +1,39 @@
 #include "tools/drill/timeline.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <ostream>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
 #include "tools/common/console.h"
 
 namespace quorate::tools {
+
+void InsertByTime(TimelineEntry entry, std::vector<TimelineEntry>& entries) {
+  const auto place =
+      std::ranges::upper_bound(entries, entry.at_ms, {}, &TimelineEntry::at_ms);
+  entries.insert(place, std::move(entry));
+}
+
+void PrintParagraph(const Console& console, absl::string_view heading,
+                    absl::string_view paragraph) {
+  constexpr size_t kColumns = 80;
+  console.out << "\n" << console.Paint(Colour::kBold, heading) << "\n";
+  while (paragraph.size() > kColumns) {
+    const size_t space = paragraph.rfind(' ', kColumns);
+    if (space == absl::string_view::npos) break;
+    console.out << paragraph.substr(0, space) << "\n";
+    paragraph.remove_prefix(space + 1);
+  }
+  console.out << paragraph << std::endl;
+}
 
 int64_t Timeline::NowMs() const {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
@@ -20,16 +43,7 @@ int64_t Timeline::NowMs() const {
 
 void Timeline::Introduce(absl::string_view heading,
                          absl::string_view paragraph) const {
-  constexpr size_t kColumns = 80;
-  if (console_.json) return;
-  console_.out << "\n" << console_.Paint(Colour::kBold, heading) << "\n";
-  while (paragraph.size() > kColumns) {
-    const size_t space = paragraph.rfind(' ', kColumns);
-    if (space == absl::string_view::npos) break;
-    console_.out << paragraph.substr(0, space) << "\n";
-    paragraph.remove_prefix(space + 1);
-  }
-  console_.out << paragraph << std::endl;
+  if (!console_.json) PrintParagraph(console_, heading, paragraph);
 }
 
 void Timeline::Say(absl::string_view text) {
@@ -37,9 +51,10 @@ void Timeline::Say(absl::string_view text) {
   entries_.push_back({NowMs(), std::string(text)});
 }
 
-void Timeline::Highlight(absl::string_view text) {
-  const int64_t at_ms = NowMs();
-  entries_.push_back({at_ms, std::string(text)});
+void Timeline::Highlight(absl::string_view text,
+                         std::optional<int64_t> happened_ms) {
+  const int64_t at_ms = happened_ms.value_or(NowMs());
+  InsertByTime({at_ms, std::string(text)}, entries_);
   if (console_.json) return;
   console_.out << absl::StrFormat("  %6.1f s  %s", at_ms / 1000.0, text)
                << std::endl;

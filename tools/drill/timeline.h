@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,13 @@ struct TimelineEntry {
   std::string text = {};
 };
 
+// Keeps `entries` sorted by time.
+void InsertByTime(TimelineEntry entry, std::vector<TimelineEntry>& entries);
+
+// Prints a heading, and a paragraph that is wrapped at 80 columns.
+void PrintParagraph(const Console& console, absl::string_view heading,
+                    absl::string_view paragraph);
+
 // Not thread-safe, except for NowMs().
 class Timeline {
  public:
@@ -27,8 +35,10 @@ class Timeline {
 
   // Records a detail, which is printed only with `verbose`.
   void Say(absl::string_view text);
-  // Records and prints a step of the story.
-  void Highlight(absl::string_view text);
+  // Records and prints a step of the story. Pass `happened_ms` if the step
+  // happened earlier than now.
+  void Highlight(absl::string_view text,
+                 std::optional<int64_t> happened_ms = std::nullopt);
   // Prints a heading and a paragraph without recording them.
   void Introduce(absl::string_view heading, absl::string_view paragraph) const;
   int64_t NowMs() const;  // since the run began

@@ -75,11 +75,13 @@ absl::StatusOr<int> MisleadBroker(const Production& production, Scene& scene) {
 absl::StatusOr<int> Outage(const Production& production, Scene& scene,
                            ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
+  scene.UpdateLanes();
   for (const TreeLook& look : scene.record().trees) {
     if (!IsNewcomer(look.leader)) continue;
     scene.Mark(
         absl::StrCat("member ", look.leader, " is a second leader; its tree ",
-                     look.has_old_data ? "has the old data" : "is empty"));
+                     look.has_old_data ? "has the old data" : "is empty"),
+        FirstSeen(act, look.leader, {"leads"}));
   }
   ASSIGN_OR_RETURN(const int misled, MisleadBroker(production, scene));
   RETURN_IF_ERROR(production.patience.Wait(kTrouble));
@@ -155,12 +157,14 @@ absl::Status OutageAndRecovery(const Production& production, Scene& scene,
 
 // Names the rules that have stopped the hurried growth, each with a
 // request that it refused.
-void MarkRules(Scene& scene) {
+void MarkRules(Scene& scene, const ActFacts& act) {
+  scene.UpdateLanes();
   const Record& record = scene.record();
   if (Judge(Claim::kNewcomersWait, record).met) {
     scene.Mark(
         "rule 2 (no self-start): empty members cannot vote, so the four elect "
-        "no leader and join as learners");
+        "no leader and join as learners",
+        FirstSeen(act, kOldMembers + 1, {"learner"}));
   }
   std::map<uint32_t, const Ask*> refused;
   for (const Ask& ask : record.asks) {
@@ -169,10 +173,12 @@ void MarkRules(Scene& scene) {
     // The last request, made when every learner was ready, is the telling one.
     if (shown == nullptr || ask.ready) shown = &ask;
   }
-  for (const auto& [rule, ask] : refused) {
-    scene.Mark(absl::StrCat("rule ", rule, " (", ask->refusal->rule_name,
-                            ") refused \"", ask->what,
-                            "\": ", ask->refusal->message));
+  for (const Ask& ask : record.asks) {
+    if (!ask.refusal || refused[ask.refusal->rule] != &ask) continue;
+    scene.Mark(
+        absl::StrCat("rule ", ask.refusal->rule, " (", ask.refusal->rule_name,
+                     ") refused \"", ask.what, "\": ", ask.refusal->message),
+        ask.at_ms);
   }
 }
 
@@ -180,7 +186,7 @@ void MarkRules(Scene& scene) {
 absl::Status WithRules(const Production& production, Scene& scene,
                        ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
-  MarkRules(scene);
+  MarkRules(scene, act);
   // This broker leads no partition. Moving a leader costs a retry with or
   // without the rules, and the act shows which ensemble the broker finds.
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
@@ -195,12 +201,13 @@ absl::Status WithRules(const Production& production, Scene& scene,
                           belief.whom));
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   RETURN_IF_ERROR(scene.runner().Grow());
+  scene.UpdateLanes();
+  for (const JointConfiguration& joint : scene.record().joints) {
+    production.timeline.Highlight(Describe(joint), TimeOf(joint, act));
+  }
   scene.Mark(absl::StrCat("the ensemble has grown to ",
                           scene.record().voters.size(),
-                          " voters, one at a time"));
-  for (const JointConfiguration& joint : scene.record().joints) {
-    production.timeline.Highlight(Describe(joint));
-  }
+                          " voters, one at a time, as cluster apply does it"));
   RETURN_IF_ERROR(scene.FinishWrites());
   RETURN_IF_ERROR(scene.AwaitProcessed(act));
   scene.Mark("the consumer has processed every message");

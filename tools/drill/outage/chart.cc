@@ -133,24 +133,6 @@ void DrawRefusals(const ActFacts& act, TimeChart& chart) {
   chart.Advance();
 }
 
-// When the member that `joint` promotes was first seen as a voter. A member
-// uses a configuration as soon as it has it, so that is the joint one's time.
-std::optional<int64_t> TimeOf(const JointConfiguration& joint,
-                              const ActFacts& act) {
-  for (const uint64_t id : joint.new_voters) {
-    if (std::ranges::count(joint.old_voters, id) > 0 ||
-        id > act.members.size()) {
-      continue;
-    }
-    for (const Span& span : act.members[id - 1].spans) {
-      if (span.belief.state == "follows" || IsInCharge(span.belief)) {
-        return span.begin_ms;
-      }
-    }
-  }
-  return std::nullopt;
-}
-
 void DrawJoints(const ActFacts& act, TimeChart& chart) {
   chart.LaneName("joint");
   std::vector<int64_t> times_ms;
@@ -223,7 +205,8 @@ void DrawMarks(const ActFacts& act, TimeChart& chart) {
 std::string ActChart(const ActFacts& act, double width,
                      const ActFacts* beside) {
   TimeChart chart(act.begin_ms, act.end_ms, width);
-  chart.Advance(kMarksHeight);
+  const bool has_marks = beside == nullptr;
+  if (has_marks) chart.Advance(kMarksHeight);
   chart.Heading("Members of the ensemble");
   // Without a split, a promoted newcomer may lead the original ensemble.
   const bool split = SplitRounds(act.record) > 0;
@@ -241,7 +224,7 @@ std::string ActChart(const ActFacts& act, double width,
       act.brokers, [=](int64_t id) { return split && id != controller; },
       chart);
   DrawWrites(act, beside == nullptr ? act : *beside, width, chart);
-  DrawMarks(act, chart);
+  if (has_marks) DrawMarks(act, chart);
   return chart.Finish(act.title);
 }
 

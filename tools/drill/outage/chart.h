@@ -11,8 +11,8 @@ namespace quorate::tools {
 
 // From top to bottom: the numbered moments of the act, a lane for each member
 // and broker, the joint configurations, the refused membership changes, and the
-// writes by outcome. Its writes have the same scale as those of `beside`, if
-// that is given.
+// writes by outcome. With `beside` it is one half of a comparison: the writes
+// have the scale of that act, and the moments, which need a key, are left out.
 std::string ActChart(const ActFacts& act, double width,
                      const ActFacts* beside = nullptr);
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -60,6 +61,25 @@ int MostControllers(const ActFacts& act) {
     controllers = std::max(controllers, sample.different);
   }
   return controllers;
+}
+
+std::optional<int64_t> FirstSeen(const ActFacts& act, uint64_t member,
+                                 const std::vector<std::string>& states) {
+  if (member == 0 || member > act.members.size()) return std::nullopt;
+  for (const Span& span : act.members[member - 1].spans) {
+    if (std::ranges::count(states, span.belief.state) > 0) return span.begin_ms;
+  }
+  return std::nullopt;
+}
+
+std::optional<int64_t> TimeOf(const JointConfiguration& joint,
+                              const ActFacts& act) {
+  for (const uint64_t id : joint.new_voters) {
+    if (std::ranges::count(joint.old_voters, id) > 0) continue;
+    if (const auto at_ms = FirstSeen(act, id, {"follows", "leads"}))
+      return at_ms;
+  }
+  return std::nullopt;
 }
 
 double WriteSums::failed_at_first_share() const {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -148,6 +149,14 @@ struct ActFacts {
 // that the brokers named at one time.
 int MostLeaders(const ActFacts& act);
 int MostControllers(const ActFacts& act);
+
+// When a member was first seen in one of these states of Belief.
+std::optional<int64_t> FirstSeen(const ActFacts& act, uint64_t member,
+                                 const std::vector<std::string>& states);
+// When the member that `joint` promotes was first seen as a voter. A member
+// uses a configuration as soon as it has it, so that is the joint one's time.
+std::optional<int64_t> TimeOf(const JointConfiguration& joint,
+                              const ActFacts& act);
 
 struct OutageFacts {
   uint64_t seed = 0;

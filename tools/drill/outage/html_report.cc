@@ -18,6 +18,7 @@
 #include "tools/drill/finding.h"
 #include "tools/drill/outage/chart.h"
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/outage/lessons.h"
 #include "tools/drill/record.h"
 
 namespace quorate::tools {
@@ -315,6 +316,16 @@ std::string RefusalsTable(const OutageFacts& facts) {
   return html + "</table>\n";
 }
 
+std::string LessonsSection(const OutageFacts& facts) {
+  std::string items;
+  for (const Lesson& lesson : LessonsOf(facts)) {
+    items += Element("li", absl::StrCat("<b>", Escape(lesson.title), ".</b> ",
+                                        Escape(lesson.evidence)));
+  }
+  if (items.empty()) return "";
+  return Element("h2", "What the incident teaches") + Element("ol", items);
+}
+
 }  // namespace
 
 std::string HtmlReport(const OutageFacts& facts) {
@@ -323,7 +334,7 @@ std::string HtmlReport(const OutageFacts& facts) {
   if (acts.size() == 3) body += Comparison(acts[0], acts[2]);
   for (const ActFacts& act : acts) body += ActSection(act);
   absl::StrAppend(&body, RefusalsTable(facts), CountsTable(facts),
-                  RunDetails(facts));
+                  RunDetails(facts), LessonsSection(facts));
   return Page("Quorate: the outage", kStyle + ChartStyle(), body);
 }
 

@@ -12,6 +12,8 @@
 #include "tools/common/table.h"
 #include "tools/drill/finding.h"
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/outage/lessons.h"
+#include "tools/drill/timeline.h"
 
 namespace quorate::tools {
 namespace {
@@ -108,10 +110,6 @@ Json ActJson(const ActFacts& act) {
   return json;
 }
 
-std::string CountOf(int64_t count, const char* noun) {
-  return absl::StrCat(Grouped(count), " ", noun, count == 1 ? "" : "s");
-}
-
 std::string OutcomeOfAct(const ActFacts& act) {
   const WriteSums sums = SumUp(act.writes);
   return absl::StrCat(
@@ -182,31 +180,24 @@ void PrintConclusion(const Console& console, const OutageFacts& facts) {
   console.out << "\n" << console.Paint(Colour::kBold, "Conclusion") << "\n";
   size_t claims = 0;
   size_t met = 0;
-  int64_t sent = 0;
-  int64_t lost = 0;
-  int64_t twice = 0;
   for (const ActFacts& act : facts.acts) {
     claims += act.findings.size();
     met += CountMet(act.findings);
-    sent += SumUp(act.writes).sent();
-    lost += act.in_the_end.missing();
-    twice += act.in_the_end.doubled();
   }
   if (facts.stopped.empty() && facts.acts.size() == 3) {
-    const QueueFacts& queue = facts.acts[1].queue;
     console.out << "Without the rules: " << OutcomeOfAct(facts.acts[0]) << "\n"
-                << "With the rules:    " << OutcomeOfAct(facts.acts[2]) << "\n"
-                << "The recovery replayed "
-                << CountOf(queue.replayed, "dead letter")
-                << ", and the consumer skipped "
-                << CountOf(queue.duplicates, "duplicate") << ".\nOf "
-                << CountOf(sent, "message") << ", " << lost << " were lost and "
-                << twice << " were processed twice.\n";
+                << "With the rules:    " << OutcomeOfAct(facts.acts[2]) << "\n";
   }
   console.out << console.Paint(
                      AllSeen(facts) ? Colour::kGreen : Colour::kRed,
                      absl::StrCat(met, " of ", claims, " claims were observed"))
               << "; --verbose lists them." << std::endl;
+  int number = 0;
+  for (const Lesson& lesson : LessonsOf(facts)) {
+    PrintParagraph(console,
+                   absl::StrCat("Lesson ", ++number, ": ", lesson.title),
+                   lesson.evidence);
+  }
 }
 
 std::vector<std::string> Unmet(const OutageFacts& facts) {

@@ -15,7 +15,8 @@ namespace quorate::tools {
 // The claims of each act, and a table of the counts.
 void PrintSummary(const Console& console, const OutageFacts& facts);
 
-// Prints what the three acts have shown, and how many claims were observed.
+// Prints what the three acts have shown, how many claims were observed, and the
+// lessons.
 void PrintConclusion(const Console& console, const OutageFacts& facts);
 
 // "act 1: two-controllers (...)" for each claim that was not met.

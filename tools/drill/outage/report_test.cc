@@ -52,10 +52,18 @@ TEST(HtmlReport, IntroducesTheOutageAndComparesActsOneAndThree) {
         "<div class=\"pair\"><div><h2>Act 1", "<b>2</b><span>leaders",
         "<b>2</b><span>controllers", "</div><div><h2>Act 3",
         "<b>1</b><span>controller<", "<h2>Act 2", "<td>14 (seasoned majority)",
-        "<td>none (not a learner yet)"}) {
+        "<td>none (not a learner yet)", "exponential back-off",
+        "dead letter queue", "idempotent", "quorate cluster apply"}) {
     at = page.find(part, at);
     ASSERT_NE(at, std::string::npos) << part;
   }
+}
+
+TEST(Chart, AComparisonHasNoNumberedMoments) {
+  const OutageFacts facts = SampleFacts();
+  EXPECT_TRUE(absl::StrContains(ActChart(facts.acts[0], 600), "bubble"));
+  EXPECT_FALSE(absl::StrContains(ActChart(facts.acts[0], 600, &facts.acts[2]),
+                                 "bubble"));
 }
 
 TEST(Chart, MarksRefusals) {

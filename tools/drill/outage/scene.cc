@@ -221,9 +221,10 @@ void Scene::BeginAct(ActFacts& act) {
   feeder_ = feeders_.back().get();
 }
 
-void Scene::Mark(const std::string& text) {
-  act_->marks.push_back({production_.timeline.NowMs(), text});
-  production_.timeline.Highlight(text);
+void Scene::Mark(const std::string& text, std::optional<int64_t> happened_ms) {
+  const int64_t at_ms = happened_ms.value_or(production_.timeline.NowMs());
+  InsertByTime({at_ms, text}, act_->marks);
+  production_.timeline.Highlight(text, at_ms);
 }
 
 absl::Status Scene::FinishWrites() {

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -62,8 +63,11 @@ class Scene {
   // Waits until all writes sent so far have ended and the consumer has started
   // to process them.
   absl::Status AwaitFlow();
-  // A moment for the charts and the timeline.
-  void Mark(const std::string& text);
+  // A moment for the charts and the timeline; see Timeline::Highlight().
+  void Mark(const std::string& text,
+            std::optional<int64_t> happened_ms = std::nullopt);
+  // Brings the lanes of the act up to date.
+  void UpdateLanes() { watcher_->CopyTo(*act_); }
   // Goes on until every line was sent and every write has ended.
   absl::Status FinishWrites();
   // Waits until the consumer has processed all that it can be expected to.

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
 #include "tools/common/console.h"
 #include "tools/drill/outage/facts.h"
@@ -34,11 +35,13 @@ TEST(Conclusion, ComparesTheActsByWhatWasMeasured) {
   facts.acts[2].findings[0].met = false;
   std::ostringstream out;
   PrintConclusion(Console{.out = out, .err = out}, facts);
+  const std::string text = absl::StrReplaceAll(out.str(), {{"\n", " "}});
   for (const char* part :
        {"Without the rules: 2 leaders and 2 controllers, and 60 of 600",
-        "1 controller, and 0 of 600", "30 dead letters", "1 duplicate.",
-        "3 were lost", "5 of 6 claims"}) {
-    EXPECT_TRUE(absl::StrContains(out.str(), part)) << part << out.str();
+        "1 controller, and 0 of 600", "retries saved 30 of the 60 writes",
+        "30 dead letters", "1 duplicate,", "3 were lost", "5 of 6 claims",
+        "Lesson 4", "quorate cluster apply"}) {
+    EXPECT_TRUE(absl::StrContains(text, part)) << part << text;
   }
 }
 
