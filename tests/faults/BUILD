@@ -31,6 +31,12 @@ script_test(
     tags = ["exclusive"],
 )
 
+script_test(
+    name = "commands_test",
+    arguments = PROGRAMS + ["//tools/quorate"],
+    tags = ["exclusive"],
+)
+
 # Two rounds run at a time, each in the network namespace of its own sandbox.
 sh_test(
     name = "more_rounds_test",
