@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "coord/consensus/guard.h"
 #include "coord/consensus/membership/limits.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/core/run_seed.h"
@@ -102,6 +103,32 @@ TEST(RunSeedTest, TheSameSeedGivesTheSameRun) {
   options = DrawSwarmOptions(12);
   options.safety_phase = 10 * kSecond;
   EXPECT_NE(RunSeed(options, nullptr).fingerprint, first.fingerprint);
+}
+
+// Three founders that change often, so that few seeds are needed.
+SwarmOptions GrowingEnsemble(uint64_t seed) {
+  SwarmOptions options = DrawSwarmOptions(seed);
+  options.founders = 3;
+  options.rates = {
+      .crash = 60 * kSecond, .join = 2 * kSecond, .change = kSecond / 4};
+  options.proposals_per_second = 2;
+  options.safety_phase = 20 * kSecond;
+  return options;
+}
+
+TEST(RunSeedTest, FindsALearnerThatBlocksEveryElection) {
+  for (uint64_t seed = 1; seed <= 300; ++seed) {
+    consensus::SwitchOff(consensus::Guard::kLearnersWait);
+    const SeedResult result = RunSeed(GrowingEnsemble(seed), nullptr);
+    consensus::SwitchOff(consensus::Guard::kNone);
+    if (result.violations.empty()) continue;
+    SCOPED_TRACE(testing::Message()
+                 << "seed " << seed << ": " << result.violations.front().text);
+    EXPECT_EQ(result.violations.front().check, "liveness");
+    EXPECT_TRUE(RunSeed(GrowingEnsemble(seed), nullptr).violations.empty());
+    return;
+  }
+  FAIL() << "no seed has found the fault";
 }
 
 }  // namespace

@@ -78,6 +78,11 @@ class LivenessPhase {
     for (size_t left = intact.size(); left > 1; --left) {
       std::swap(intact[left - 1], intact[scene_.random().Below(left)]);
     }
+    // The fewer members are healed, the harder the test.
+    std::ranges::stable_partition(
+        intact, [&](int index) { return core_.contains(index); });
+    std::ranges::stable_partition(
+        intact, [&](int index) { return index != scene_.lost; });
     // A displaced voter and the newcomer at its address cannot both run.
     std::ranges::stable_partition(intact, [&](int index) {
       const MemberId id =

@@ -30,8 +30,9 @@ void RunSafetyPhase(Scene& scene) {
   std::vector<std::unique_ptr<Actor>> actors = MakeAllFaults(scene);
   actors.push_back(MakeWorkload(scene));
   const Micros end = cluster.now() + scene.options.safety_phase;
-  while (cluster.now() < end && cluster.violations().empty()) {
-    cluster.RunFor(scene.random().Between(kShortestTurn, kLongestTurn));
+  while (cluster.now() < end && cluster.violations().empty() &&
+         scene.lost < 0) {
+    scene.RunTurn(scene.random().Between(kShortestTurn, kLongestTurn));
     for (const auto& actor : actors) actor->Step();
   }
 }

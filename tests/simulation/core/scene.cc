@@ -29,6 +29,21 @@ int Scene::Leader() {
   return ensemble().IsNone() ? -1 : cluster.Leader(ensemble());
 }
 
+// A change is appended only after a round of heartbeats, or at a tick if it is
+// automatic. So the moment at which a request is accepted is too early.
+void Scene::RunTurn(Micros duration) {
+  const int leader = Leader();
+  const bool may_begin =
+      leader >= 0 && !cluster.core(leader).configuration().IsJoint();
+  joint_begun = cluster.RunUntil(
+      [&] {
+        return may_begin && cluster.IsUp(leader) &&
+               cluster.core(leader).IsLeader() &&
+               cluster.core(leader).configuration().IsJoint();
+      },
+      duration);
+}
+
 int Scene::Pick(absl::FunctionRef<bool(int)> wanted) {
   // Reservoir of one: the same draw for everyone that is wanted.
   int picked = -1;

@@ -54,6 +54,9 @@ class Scene {
   // Its leader of the highest epoch; -1: none.
   int Leader();
 
+  // Lets `duration` pass, or less if the leader appends a joint configuration.
+  void RunTurn(Micros duration);
+
   // A random member that satisfies `wanted`; -1: there is none.
   int Pick(absl::FunctionRef<bool(int)> wanted);
   // Any running member of the ensemble under test, most often the leader.
@@ -80,9 +83,12 @@ class Scene {
 
   Cluster& cluster;
   const SwarmOptions& options;
-  // The operator has just begun a change of voters: nobody but the leader
-  // knows.
+  // The leader has just appended a joint configuration, which no other member
+  // has yet. Valid for one turn.
   bool joint_begun = false;
+  // A member that a fault has taken away for good; -1: none. That ends the
+  // safety phase, so that the liveness phase judges this very state.
+  int lost = -1;
 
  private:
   std::vector<Plan> plans_;

@@ -14,7 +14,7 @@ namespace {
 
 // A joint configuration lasts for a few milliseconds, so that faults at random
 // hardly ever meet it. These wait for it: the leader keeps a majority of one
-// side only, or crashes with the news.
+// side only, or crashes with the news, or its successor fails too.
 class JointFaults : public Actor {
  public:
   explicit JointFaults(Scene& scene)
@@ -28,9 +28,11 @@ class JointFaults : public Actor {
       until_ = 0;
     }
     if (!scene_.joint_begun) return;
-    scene_.joint_begun = false;
     const int leader = scene_.Leader();
-    if (!enabled_ || leader < 0) return;
+    if (!enabled_ || leader < 0 ||
+        !scene_.cluster.core(leader).configuration().IsJoint()) {
+      return;
+    }
     switch (scene_.random().Below(8)) {
       case 0:
         return CutOff(leader, /*keep_incoming=*/true);
@@ -38,6 +40,8 @@ class JointFaults : public Actor {
         return CutOff(leader, /*keep_incoming=*/false);
       case 2:
         return scene_.cluster.Crash(leader);
+      case 3:
+        return InterruptTwoLeaders(leader);
       default:
         return;
     }
@@ -66,6 +70,37 @@ class JointFaults : public Actor {
     until_ = scene_.cluster.now() +
              scene_.random().Between(100 * kMillisecond,
                                      scene_.options.max_fault_duration);
+  }
+
+  // Only the leader stores the joint configuration. The next leader reaches
+  // only some members, and is lost. The logs then differ in three ways.
+  void InterruptTwoLeaders(int first) {
+    Cluster& cluster = scene_.cluster;
+    const consensus::Zxid joint = cluster.core(first).log().last();
+    cluster.Isolate(first);
+    cluster.RunUntil(
+        [&] {
+          return !cluster.IsUp(first) || cluster.core(first).durable() >= joint;
+        },
+        kSecond);
+    cluster.Crash(first);
+    cluster.network().HealMember(first);
+    cluster.network().LoseInFlight(first, /*per_million=*/1'000'000);
+    if (!cluster.RunUntil([&] { return scene_.Leader() >= 0; }, 5 * kSecond))
+      return;
+    const int second = scene_.Leader();
+    const bool reaches_only_learners = scene_.random().Below(2) == 0;
+    for (int i = 0; i < cluster.size(); ++i) {
+      if (i == second || !cluster.IsUp(i)) continue;
+      const bool is_cut = reaches_only_learners
+                              ? cluster.core(second).configuration().IsVoter(
+                                    cluster.core(i).key())
+                              : scene_.random().Below(2) == 0;
+      if (is_cut) cluster.CutLink(second, i);
+    }
+    cluster.RunFor(scene_.random().Between(10, 200) * kMillisecond);
+    cluster.Crash(second);
+    scene_.lost = second;
   }
 
   Scene& scene_;
