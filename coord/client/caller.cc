@@ -211,6 +211,10 @@ absl::Status Caller::CallIfConnected(const std::string& endpoint,
       channel->GetState(/*try_to_connect=*/false);
   const bool is_connecting = state != GRPC_CHANNEL_READY && !HasFailed(state);
   if (is_connecting) round.connecting[endpoint] = channel;
+  // If this call times out, it is not sent again, so it gets all the time left.
+  if (kind == CallKind::kOnce && state == GRPC_CHANNEL_READY) {
+    until = round.deadline;
+  }
   absl::Status status = is_connecting
                             ? AtEndpoint(endpoint, NoConnectionInTime())
                             : CallOne(endpoint, until, kind, call);

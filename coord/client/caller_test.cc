@@ -142,6 +142,25 @@ TEST(Caller, AFrozenMemberDoesNotUseUpTheTimeOfAnElection) {
   EXPECT_EQ(calls, 3);
 }
 
+TEST(Caller, OnlyARepeatableCallSavesTimeForOtherEndpoints) {
+  const Member first;
+  const Member second;
+  for (const CallKind kind : {CallKind::kRepeatable, CallKind::kOnce}) {
+    const absl::Time deadline = absl::Now() + absl::Minutes(10);
+    absl::Time given;
+    const absl::Status status =
+        Caller({first.endpoint(), second.endpoint()})
+            .CallAny(deadline, kind,
+                     [&](const std::shared_ptr<grpc::Channel>&,
+                         grpc::ClientContext& context) {
+                       given = absl::FromChrono(context.deadline());
+                       return grpc::Status::OK;
+                     });
+    EXPECT_TRUE(status.ok()) << status;
+    EXPECT_EQ(given > deadline - absl::Seconds(1), kind == CallKind::kOnce);
+  }
+}
+
 TEST(Caller, WaitsForASlowConnectionUntilTheDeadline) {
   const FrozenMember frozen;
   const absl::Time deadline = absl::Now() + absl::Seconds(2);
