@@ -54,5 +54,27 @@ TEST(OtherClients, AWriterKeepsItsPrefixAndEndsWithTheMarker) {
   EXPECT_TRUE(SequenceOf(name).has_value()) << name;
 }
 
+// Curator's parents are containers, which the leader deletes once they are
+// empty.
+TEST(OtherClients, ALockSurvivesTheSweepOfItsDirectory) {
+  SlowSession session;
+  ASSERT_TRUE(EnsurePath(session, "/app/l").ok());
+  session.HoldFrom("/app/l/lock-1-");
+  PlaceOptions options;
+  options.directory = "/app/l";
+  options.prefix = "lock-";
+  absl::Status granted = absl::UnknownError("not granted");
+  const auto place = PlaceInLine::Enter(
+      session, options,
+      [&](const absl::StatusOr<FencingToken>& token) {
+        granted = token.status();
+      },
+      [](const absl::Status& /*why*/) {});
+  session.znodes.clear();
+  session.CatchUp();
+  EXPECT_TRUE(granted.ok()) << granted;
+  EXPECT_TRUE(session.znodes.contains(place->path()));
+}
+
 }  // namespace
 }  // namespace quorate::client

@@ -22,6 +22,18 @@ namespace {
 
 // Characters of a sequence number, at least; a "-" counts.
 constexpr size_t kSequenceWidth = 10;
+constexpr int kEnsureAttempts = 4;
+
+absl::Status CreateEachOnPath(Session& session, absl::string_view path) {
+  for (size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
+    const std::string each(path.substr(0, end));
+    const absl::Status ensured =
+        Ensured(session.Write(Create{.path = each}).status(),
+                [&] { return session.Exists(each).status(); });
+    if (!ensured.ok()) return ensured;
+    if (end == absl::string_view::npos) return absl::OkStatus();
+  }
+}
 
 }  // namespace
 
@@ -65,16 +77,12 @@ absl::Status Ensured(const absl::Status& created,
 }
 
 absl::Status EnsurePath(Session& session, absl::string_view path) {
-  const absl::Status exists = session.Exists(std::string(path)).status();
-  if (!IsError(exists, "NoNode")) return exists;
-  for (size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
-    const std::string each(path.substr(0, end));
-    const absl::Status ensured =
-        Ensured(session.Write(Create{.path = each}).status(),
-                [&] { return session.Exists(each).status(); });
-    if (!ensured.ok()) return ensured;
-    if (end == absl::string_view::npos) return absl::OkStatus();
+  absl::Status status = session.Exists(std::string(path)).status();
+  // A parent may be an empty container, which the leader deletes at any time.
+  for (int i = 0; i < kEnsureAttempts && IsError(status, "NoNode"); ++i) {
+    status = CreateEachOnPath(session, path);
   }
+  return status;
 }
 
 Write IfOwn(Zxid czxid, MultiOp op) {

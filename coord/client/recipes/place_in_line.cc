@@ -1,5 +1,6 @@
 #include "coord/client/recipes/place_in_line.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -25,12 +26,32 @@ namespace quorate::client {
 namespace {
 
 constexpr char kBlockedPayload[] = "quorate.Blocked";
+constexpr int kDirectoryRetries = 3;
 
 absl::Status BlockedError(const std::string& blocker) {
   absl::Status status =
       absl::UnavailableError(absl::StrCat(blocker, " is ahead of it"));
   status.SetPayload(kBlockedPayload, absl::Cord(blocker));
   return status;
+}
+
+// Curator makes the directory a container, which the leader deletes at any time
+// while it is empty. It is then created again, up to `retries` times.
+void CreateInDirectory(
+    Session& session, const Create& create, int retries,
+    const std::function<void(absl::StatusOr<WriteResult>)>& done) {
+  session.AsyncWrite(create, [&session, create, retries,
+                              done](absl::StatusOr<WriteResult> result) {
+    if (retries == 0 || !IsError(result.status(), "NoNode")) {
+      done(std::move(result));
+      return;
+    }
+    for (size_t end = create.path.find('/', 1); end != std::string::npos;
+         end = create.path.find('/', end + 1)) {
+      session.AsyncWrite(Create{.path = create.path.substr(0, end)}, nullptr);
+    }
+    CreateInDirectory(session, create, retries - 1, done);
+  });
 }
 
 }  // namespace
@@ -78,12 +99,14 @@ std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
   const std::string name =
       absl::StrCat(place->options_.prefix, absl::Hex(session.id()), "-",
                    place->options_.marker);
-  session.AsyncWrite(Create{.path = ChildPath(place->options_.directory, name),
-                            .data = place->options_.data,
-                            .mode = CreateMode::kEphemeralSequential},
-                     [place](absl::StatusOr<WriteResult> result) {
-                       place->OnCreated(std::move(result));
-                     });
+  CreateInDirectory(session,
+                    {.path = ChildPath(place->options_.directory, name),
+                     .data = place->options_.data,
+                     .mode = CreateMode::kEphemeralSequential},
+                    kDirectoryRetries,
+                    [place](absl::StatusOr<WriteResult> result) {
+                      place->OnCreated(std::move(result));
+                    });
   return place;
 }
 

@@ -112,9 +112,11 @@ class Claim {
 
   // Without a quorum this fails, and then no other client is to blame.
   absl::StatusOr<bool> HasRival() {
-    ASSIGN_OR_RETURN(const client::ReadResult line,
-                     session_.Read(client::GetChildren{options_.path}));
-    return std::get<client::Children>(line).names.size() > 1;
+    const auto line = session_.GetChildren(options_.path);
+    // The directory was an empty container, and is being created again.
+    if (KindOf(line.status()) == "NoNode") return false;
+    RETURN_IF_ERROR(line.status());
+    return line->names.size() > 1;
   }
 
   absl::Status HeldError() const {
