@@ -265,7 +265,9 @@ absl::Status HardStateFile::Rescue(const HardState& state) {
 absl::Status HardStateFile::WriteNext(HardStateSlot slot) {
   ++slot.sequence;
   if (absl::Status s = WriteSlot(slot); !s.ok()) {
-    if (!IsDiskFull(s)) broken_ = s;
+    // If the state is unchanged, the failure loses nothing: the newer slot is
+    // untouched, and the next write replaces all of the failed one.
+    if (!IsDiskFull(s) && slot.state != slot_.state) broken_ = s;
     return s;
   }
   slot_ = std::move(slot);

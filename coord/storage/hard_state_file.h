@@ -95,7 +95,7 @@ class HardStateFile {
   // Makes `state` durable with one sync. kMisuse: too long, or of another
   // ensemble than before, though the member `has_data` of that. kDiskFull:
   // refused before the sync, the old state stands. After any other error every
-  // later call returns the same.
+  // later call returns the same, unless `state` was the stored one already.
   absl::Status Write(const HardState& state, bool has_data = true);
 
   // The same for a member that is rescued: `state` is of a fresh ensemble, and

@@ -184,6 +184,23 @@ TEST_F(HardStateFileTest, AFullDiskMayBeTriedAgainAFailedSyncNot) {
   EXPECT_EQ(file_->Write(Vote(2)), status);
 }
 
+TEST_F(HardStateFileTest, AFailedRewriteOfTheSameStateLosesNothing) {
+  for (uint64_t i = 0; i < 40; ++i) {
+    const uint64_t failing_call = disk_.calls() + 1 + i % 2;
+    disk_.FailAt(failing_call, failing_call, EIO);
+    EXPECT_FALSE(file_->Write(Vote(i)).ok());
+    if (i % 3 == 0) {
+      disk_.Crash(CrashLoss::kAnySectors);
+      Open();
+      EXPECT_EQ(file_->state(), Vote(i));
+    }
+    ASSERT_TRUE(file_->Write(Vote(i + 1)).ok());
+    disk_.Crash(CrashLoss::kEverything);
+    Open();
+    EXPECT_EQ(file_->state(), Vote(i + 1));
+  }
+}
+
 TEST_F(HardStateFileTest, NoFileIsNoState) {
   ASSERT_TRUE(disk_.CreateDirectory("e").ok());
   EXPECT_EQ(KindOfOpen("e"), StorageErrorKind::kUnused);

@@ -225,7 +225,16 @@ absl::Status MemberStorage::status() const {
 
 absl::Status MemberStorage::Write(const Batch& batch) {
   absl::Status s = status();
-  return s.ok() ? Note(DoWrite(batch)) : s;
+  if (!s.ok()) return s;
+  const bool changes_nothing = batch.hard_state == hard_state() &&
+                               batch.append.empty() &&
+                               batch.snapshot_pieces.empty() &&
+                               !batch.install_snapshot && !batch.truncate_after;
+  if (!changes_nothing) return Note(DoWrite(batch));
+  // Such a write only tests the disk, so its own failure is not final.
+  if (s = Note(DoSync()); !s.ok()) return s;
+  s = state_->Write(*batch.hard_state);
+  return IsDiskFull(s) ? Note(s) : s;
 }
 
 absl::Status MemberStorage::DoWrite(const Batch& batch) {

@@ -176,6 +176,14 @@ void Disk::DiskFull(bool full) {
   host_.Post([full](Replica& replica) { replica.SetDiskFull(full); });
 }
 
+void Disk::ProbeFailed(const absl::Status& why) {
+  logger_.Log(LogLevel::kError, "the test of the idle disk failed",
+              {{"why", std::string(why.message())},
+               {"effect",
+                "the disk counts as hung until a write succeeds; the member "
+                "stops if it fails to store new data"}});
+}
+
 // The tree in memory is whole, so the member goes on and writes another.
 void Disk::SnapshotLost(consensus::Zxid zxid, const absl::Status& why) {
   host_.Post([this, zxid, why](Replica& replica) {

@@ -56,6 +56,7 @@ class Disk final : private LogReport, private SnapshotReport {
   // On the log's thread.
   void Written(uint64_t id) override;
   void DiskFull(bool full) override;
+  void ProbeFailed(const absl::Status& why) override;
   void Fsync(int64_t slowest_ms) override;
   void SegmentWanted() override;
   // On any of the threads.

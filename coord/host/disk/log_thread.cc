@@ -55,7 +55,7 @@ absl::Status LogThread::Stop() {
 
 bool LogThread::Take(std::vector<LogJob>* jobs) {
   std::unique_lock lock(mutex_);
-  if (worker_.state() == LogWorker::State::kDiskFull) {
+  if (worker_.WantsRetry()) {
     wanted_.wait_for(lock, kDiskFullPause, [this] { return stopping_; });
   } else {
     wanted_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });

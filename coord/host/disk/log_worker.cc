@@ -40,8 +40,12 @@ LogWorker::State LogWorker::Work() {
     // What is written does not wait until there is room for the next batch.
     status.Update(SyncGroup());
     if (status.ok() && !jobs_.empty()) status = RunFirst();
-    if (storage::IsDiskFull(status)) {
-      SetState(State::kDiskFull);
+    const bool probe_failed = IsFailedProbe(status);
+    if (probe_failed && state_ != State::kProbeFailed) {
+      report_.ProbeFailed(status);
+    }
+    if (probe_failed || storage::IsDiskFull(status)) {
+      SetState(probe_failed ? State::kProbeFailed : State::kDiskFull);
       status = RunAllWork();
       if (status.ok()) return state_;
     }
@@ -55,6 +59,12 @@ LogWorker::State LogWorker::Work() {
   }
   if (state_ == State::kIdle && !storage_.IsPrepared()) report_.SegmentWanted();
   return state_;
+}
+
+// Any other I/O error has broken the storage.
+bool LogWorker::IsFailedProbe(const absl::Status& status) const {
+  return !status.ok() && storage_.status().ok() &&
+         storage::StorageErrorOf(status).kind == storage::StorageErrorKind::kIo;
 }
 
 void LogWorker::SetState(State state) {
@@ -71,7 +81,15 @@ absl::Status LogWorker::WriteWaiting() {
     if (write == nullptr) break;
     const bool syncs = write->batch.hard_state.has_value();
     const int64_t begin_us = syncs ? clock_() : 0;
-    if (absl::Status s = WriteOne(write->batch); !s.ok()) return s;
+    if (absl::Status s = WriteOne(write->batch); !s.ok()) {
+      if (!IsFailedProbe(s) || jobs_.size() == 1 ||
+          !std::holds_alternative<replica::WriteBatch>(jobs_[1].work)) {
+        return s;
+      }
+      // The next batch tests the disk instead, and its report covers both.
+      jobs_.pop_front();
+      continue;
+    }
     if (syncs)
       group_.hard_state_us =
           std::max(group_.hard_state_us, clock_() - begin_us);

@@ -6,7 +6,9 @@
 // and reported together. Work that is not a batch runs when everything before
 // it is durable. Disk full stops the batches where they are, until Work() is
 // called again and finds room; other work goes on ahead of them, as it may be
-// what makes room. Any other error is final: it is reported once, and nothing
+// what makes room. A probe is a batch that changes nothing, and only tests an
+// idle disk. If it fails, it is repeated in the same way, so the disk counts as
+// hung meanwhile. Any other error is final: it is reported once, and nothing
 // more is done (rule 21).
 //
 // Not thread-safe.
@@ -36,6 +38,8 @@ class LogReport {
   virtual void Written(uint64_t id) = 0;
   virtual void StorageFailed(const absl::Status& status) = 0;
   virtual void DiskFull(bool full) = 0;
+  // Called once for each series of failures.
+  virtual void ProbeFailed(const absl::Status& /*why*/) {}
   virtual void Fsync(int64_t slowest_ms) = 0;
   // The next segment is not ready, and somebody else ought to make it so.
   virtual void SegmentWanted() = 0;
@@ -54,7 +58,7 @@ struct LogJob {
 
 class LogWorker {
  public:
-  enum class State : uint8_t { kIdle, kDiskFull, kFailed };
+  enum class State : uint8_t { kIdle, kDiskFull, kProbeFailed, kFailed };
 
   // Records that are given to the storage at once, in bytes: it wants each
   // batch to fit into one segment of the log.
@@ -69,18 +73,24 @@ class LogWorker {
   // Goes on until nothing waits, or it cannot.
   State Work();
   State state() const { return state_; }
+  // Whether Work() must be called again after a pause.
+  bool WantsRetry() const {
+    return state_ == State::kDiskFull || state_ == State::kProbeFailed;
+  }
 
   // Before the process ends. Nothing may wait, unless the worker has failed.
   absl::Status Settle();
 
  private:
-  // Each returns kDiskFull to be tried again, or what is final.
+  // Each returns kDiskFull or a probe's error to be tried again, or what is
+  // final.
   absl::Status WriteWaiting();
   absl::Status WriteOne(const storage::Batch& batch);
   absl::Status SyncGroup();
   // REQUIRES: the first job is work.
   absl::Status RunFirst();
   absl::Status RunAllWork();
+  bool IsFailedProbe(const absl::Status& status) const;
   void SetState(State state);
 
   storage::MemberStorage& storage_;

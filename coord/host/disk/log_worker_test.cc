@@ -219,6 +219,43 @@ TEST_F(LogWorkerTest, AnyOtherErrorIsFinal) {
   EXPECT_EQ(on_disk_.disk.calls(), after);
 }
 
+class FailedProbeTest : public LogWorkerTest {
+ protected:
+  FailedProbeTest() {
+    PrepareAll();
+    on_disk_.disk.FailAt(on_disk_.disk.calls() + 2, 1'000'000, EIO);
+    replica::WriteBatch probe = MakeBatch(1, 1, /*records=*/0);
+    probe.batch.hard_state = on_disk_.storage->hard_state();
+    Add(std::move(probe));
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(worker_.Work(), State::kProbeFailed);
+    EXPECT_TRUE(worker_.WantsRetry());
+    EXPECT_EQ(report_.Take(), Lines{});
+  }
+};
+
+TEST_F(FailedProbeTest, IsRepeatedUntilTheDiskWorks) {
+  on_disk_.disk.FailAt(0, 0, EIO);
+  EXPECT_EQ(worker_.Work(), State::kIdle);
+  EXPECT_EQ(report_.Take().at(0), "written 1");
+  Add(MakeBatch(2, 1));
+  EXPECT_EQ(worker_.Work(), State::kIdle);
+  EXPECT_EQ(LastOnDisk(), 1u);
+}
+
+TEST_F(FailedProbeTest, ARecordThatFailsStillStopsTheMember) {
+  Add(MakeBatch(2, 1));
+  EXPECT_EQ(worker_.Work(), State::kFailed);
+  EXPECT_EQ(report_.Take(), Lines{"failed"});
+}
+
+TEST_F(FailedProbeTest, AVoteThatFailsStillStopsTheMember) {
+  replica::WriteBatch vote = MakeBatch(2, 1, /*records=*/0);
+  vote.batch.hard_state = storage::HardState{.ensemble = {}, .bytes = "vote"};
+  Add(std::move(vote));
+  EXPECT_EQ(worker_.Work(), State::kFailed);
+  EXPECT_EQ(report_.Take(), Lines{"failed"});
+}
+
 TEST_F(LogWorkerTest, WorkThatBreaksTheStorageIsFinal) {
   Add([this](storage::MemberStorage& storage) {
     const uint64_t calls = on_disk_.disk.calls();

@@ -119,11 +119,11 @@ void DiskThreads::PostToLog(server::LogJob job) {
 
 // Jobs that arrive while the worker is busy share its next sync.
 void DiskThreads::StartLog() {
-  const bool is_full = log_.state() == server::LogWorker::State::kDiskFull;
-  log_is_busy_ = is_full || !log_jobs_.empty();
+  const bool retries = log_.WantsRetry();
+  log_is_busy_ = retries || !log_jobs_.empty();
   if (!log_is_busy_) return;
   log_.Add(std::exchange(log_jobs_, {}));
-  Complete(is_full ? kDiskFullPause : Duration(), times_.writes_hang, [this] {
+  Complete(retries ? kDiskFullPause : Duration(), times_.writes_hang, [this] {
     log_.Work();
     if (HasPower()) StartLog();
   });
