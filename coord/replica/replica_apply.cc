@@ -18,6 +18,7 @@
 #include "coord/replica/error.h"
 #include "coord/replica/replica_impl.h"
 #include "coord/replica/sessions/password.h"
+#include "coord/runtime/file_system.h"
 #include "coord/tree/state_machine.h"
 #include "coord/tree/txn/txn_codec.h"
 #include "coord/tree/txn/work.h"
@@ -85,7 +86,10 @@ void Replica::Impl::ForgetCommitted() {
 }
 
 absl::Status Replica::Impl::ApplyRecord(const consensus::Record& record) {
-  snapshots_.CountApplied(record.SizeBytes());
+  // A record from before the start may have had a sync of its own.
+  const bool is_replayed = record.zxid <= logged_at_start_;
+  snapshots_.CountApplied(record.SizeBytes() +
+                          (is_replayed ? storage::kSectorBytes : 0));
   if (record.kind == consensus::RecordKind::kTxn) {
     const absl::StatusOr<tree::Txn> txn = tree::DecodeTxn(
         record.payload != nullptr ? *record.payload : absl::string_view());
@@ -190,7 +194,12 @@ void Replica::Impl::Written(uint64_t id) {
     withheld_write_ = id;
     return;
   }
+  const consensus::Zxid was_durable = core().durable();
   core_.Persisted(id);
+  // Each sync pads the log to a whole sector.
+  if (core().durable() != was_durable) {
+    snapshots_.CountApplied(storage::kSectorBytes);
+  }
   snapshots_.Written(id);
   ObserveCore();
 }

@@ -66,16 +66,54 @@ TEST(Snapshots, AreTakenWhenTheLogHasGrown) {
   EXPECT_EQ(harness.WelcomeOf(again)->last_request_id, 200);
 }
 
+// Makes tiny writes in `syncs` groups, and returns how many snapshots it takes.
+uint64_t SnapshotsAfter(Harness& harness, int syncs, int writes_per_sync) {
+  const int leader = harness.Elect();
+  for (int i = 0; i < syncs; ++i) {
+    const ConnectionId client = harness.Open(leader);
+    for (int write = 1; write <= writes_per_sync; ++write) {
+      harness.Write(client, write, tree::CheckRequest{"/"}, write - 1);
+    }
+    harness.Settle();
+  }
+  return harness.member(leader).counters().snapshots_taken;
+}
+
+TEST(Snapshots, CountASectorForEachSync) {
+  Options options;
+  options.snapshot_log_bytes = 100 * 512;
+  Harness lone_writes(1, options);
+  EXPECT_EQ(SnapshotsAfter(lone_writes, 50, 1), 1u);
+  Harness batched_writes(1, options);
+  EXPECT_EQ(SnapshotsAfter(batched_writes, 1, 100), 0u);
+}
+
+TEST(Snapshots, AreNotPutOffByRestarts) {
+  Options options;
+  options.snapshot_log_bytes = 100 * 512;
+  Harness harness(1, options);
+  for (int i = 0; i < 5; ++i) {
+    SnapshotsAfter(harness, 10, 1);
+    harness.Crash(1);
+    harness.Restart(1);
+  }
+  EXPECT_EQ(harness.disk(1).num_snapshots(), 1u);
+}
+
 TEST(Snapshots, OfABigStateWaitForAnEighthAsMuchLog) {
   Options options = SmallOptions();
   options.snapshot_log_bytes = 2 << 10;
+  options.snapshot_piece_bytes = 64 << 10;
   Harness harness(1, options);
   const int leader = harness.Elect();
   const ConnectionId client = harness.Open(leader);
   // As many znodes as there were writes, which take about as much in the log.
   std::vector<int64_t> taken_at;
-  for (int64_t write = 1; write <= 600; ++write) {
-    Fill(harness, client, write, 1);
+  for (int64_t write = 1; write <= 300; ++write) {
+    harness.Write(client, write,
+                  CreateOf(absl::StrCat("/n", write), std::string(4'000, 'x')),
+                  write - 1);
+    harness.Settle();
     const uint64_t taken = harness.member(leader).counters().snapshots_taken;
     if (taken > taken_at.size()) taken_at.push_back(write);
   }
