@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/string_view.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
@@ -48,6 +49,24 @@ class Candidates {
   Set::const_iterator ttl_node_;
 };
 
+std::vector<std::string> FindChildless(
+    const Tree& tree, size_t max, std::string& position,
+    absl::FunctionRef<bool(const Znode&)> is_wanted) {
+  std::vector<std::string> found;
+  Candidates candidates(tree, position);
+  for (size_t work = 0; work < max; work += PathWork(position)) {
+    const std::string* path = candidates.Next();
+    if (path == nullptr) {
+      position.clear();
+      return found;
+    }
+    const Znode& node = *tree.Find(*path);
+    if (node.num_children() == 0 && is_wanted(node)) found.push_back(*path);
+    position = *path;
+  }
+  return found;
+}
+
 }  // namespace
 
 bool IsDue(int64_t ephemeral_owner, int32_t creations, int64_t mtime_ms,
@@ -66,23 +85,20 @@ bool IsDue(int64_t ephemeral_owner, int32_t creations, int64_t mtime_ms,
 
 std::vector<std::string> DueNodes(const StateMachine& state, int64_t now_ms,
                                   size_t max, std::string& position) {
-  std::vector<std::string> due;
-  Candidates candidates(state.tree(), position);
-  for (size_t work = 0; work < max; work += PathWork(position)) {
-    const std::string* path = candidates.Next();
-    if (path == nullptr) {
-      position.clear();
-      return due;
-    }
-    const Znode& node = *state.tree().Find(*path);
-    if (node.num_children() == 0 &&
-        IsDue(node.ephemeral_owner(), node.creations(), node.mtime_ms(),
-              now_ms)) {
-      due.push_back(*path);
-    }
-    position = *path;
-  }
-  return due;
+  return FindChildless(state.tree(), max, position, [&](const Znode& node) {
+    return IsDue(node.ephemeral_owner(), node.creations(), node.mtime_ms(),
+                 now_ms);
+  });
+}
+
+std::vector<std::string> UnusedContainers(const StateMachine& state,
+                                          int64_t until_ms, size_t max,
+                                          std::string position) {
+  return FindChildless(state.tree(), max, position, [&](const Znode& node) {
+    return KindOf(node.ephemeral_owner()) == NodeKind::kContainer &&
+           node.creations() == 0 && node.version() == 0 &&
+           node.data().empty() && node.ctime_ms() <= until_ms;
+  });
 }
 
 }  // namespace quorate::tree

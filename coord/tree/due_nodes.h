@@ -28,6 +28,13 @@ bool IsDue(int64_t ephemeral_owner, int32_t creations, int64_t mtime_ms,
 std::vector<std::string> DueNodes(const StateMachine& state, int64_t now_ms,
                                   size_t max, std::string& position);
 
+// Looks at the same nodes as DueNodes() does from `position`. Returns the
+// containers that have had neither children nor data, and were created no later
+// than `until_ms`.
+std::vector<std::string> UnusedContainers(const StateMachine& state,
+                                          int64_t until_ms, size_t max,
+                                          std::string position);
+
 }  // namespace quorate::tree
 
 #endif  // QUORATE_COORD_TREE_DUE_NODES_H_

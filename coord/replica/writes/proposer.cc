@@ -610,7 +610,28 @@ absl::Status Proposer::ProposeClose(tree::SessionId session,
   return room;
 }
 
+// Curator creates a znode's parents as containers first. If a full tree then
+// refuses the znode, they never have a child, so they would stay in the reserve
+// for ever. A young one may be about to get its child.
+void Proposer::SweepReserve(int64_t time_ms) {
+  const uint64_t limit = tree_limit_.max_bytes;
+  if (limit == 0 || state_.tree().FootprintBytes() <= limit) return;
+  for (const std::string& path : tree::UnusedContainers(
+           state_, time_ms - options_.sweep_ms, kSweepNodes, sweep_position_)) {
+    tree::Request request;
+    request.time_ms = time_ms;
+    request.identities.Add({"super", ""});
+    // This fails if an outstanding write has used or replaced the container.
+    request.body = tree::MultiRequest{
+        {tree::CheckRequest{path, 0, state_.tree().Find(path)->czxid()},
+         tree::DeleteRequest{path}}};
+    if (!CheckRoom(request).ok()) return;
+    Propose(core_.state().log().last().Next(), request, false).IgnoreError();
+  }
+}
+
 void Proposer::Sweep(int64_t time_ms) {
+  SweepReserve(time_ms);
   std::vector<std::string> due =
       tree::DueNodes(state_, time_ms, kSweepNodes, sweep_position_);
   for (std::string& path : due) {

@@ -144,6 +144,7 @@ class Proposer {
   // Proposes the end of the session, or the next step towards it.
   absl::Status ProposeClose(tree::SessionId session, int64_t request_id);
   void ContinueClosing();
+  void SweepReserve(int64_t time_ms);
   void Sweep(int64_t time_ms);
 
   const Options& options_;

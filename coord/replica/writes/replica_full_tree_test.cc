@@ -99,6 +99,28 @@ TEST_F(FullTreeTest, LocksAndElectionsUseABoundedReserve) {
   EXPECT_EQ(Do(CreateOf("/lock0", "", kEphemeral)), kOk);
 }
 
+TEST_F(FullTreeTest, ContainersOfRefusedCreatesLeaveTheReserve) {
+  constexpr auto kContainer = tree::CreateMode::kContainer;
+  const auto lock = CreateOf("/lock", "", tree::CreateMode::kEphemeral);
+  ASSERT_EQ(Do(CreateOf("/has_data", "x", kContainer)), kOk);
+  for (int job = 0; job < 20; ++job) {
+    const std::string parent = absl::StrCat("/j", job);
+    harness.Write(client, ++request_id, CreateOf(parent, "", kContainer));
+    harness.Write(client, ++request_id, CreateOf(parent + "/state"));
+  }
+  ASSERT_EQ(Do(lock), kFull);
+  harness.Advance(2'000);
+  EXPECT_EQ(Do(lock), kOk);
+  EXPECT_EQ(Do(tree::CheckRequest{"/has_data"}), kOk);
+}
+
+TEST_F(FullTreeTest, AnUnusedContainerStaysWhileTheTreeHasCapacity) {
+  ASSERT_EQ(Do(tree::SetDataRequest{"/a", ""}), kOk);
+  ASSERT_EQ(Do(CreateOf("/unused", "", tree::CreateMode::kContainer)), kOk);
+  harness.Advance(3'000);
+  EXPECT_EQ(Do(tree::CheckRequest{"/unused"}), kOk);
+}
+
 TEST_F(FullTreeTest, TheLeaderKnowsWhatEachMemberCanHold) {
   harness.Join(4);
   harness.Advance(3'000);
