@@ -24,7 +24,6 @@
 #include "coord/replica/error.h"
 #include "coord/replica/sessions/password.h"
 #include "coord/replica/writes/pending_writes.h"
-#include "coord/replica/writes/result_budget.h"
 #include "coord/replica/writes/txn_bound.h"
 #include "coord/tree/due_nodes.h"
 #include "coord/tree/error.h"
@@ -103,6 +102,7 @@ Proposer::Proposer(const Options& options, consensus::Core& core,
       outstanding_(state),
       payloads_(kPayloadsBytes),
       window_(2 * options.core.election_ms),
+      result_budget_(state.sessions()),
       recent_openings_(2 * options.request_deadline_ms, kMaxRecentWrites),
       // Those that are refused for being too many are remembered, too.
       recent_writes_(2 * options.request_deadline_ms, 2 * kMaxRecentWrites),
@@ -176,8 +176,7 @@ absl::Status Proposer::CheckNew(const ForwardedRequest& request) {
     return Error(ErrorKind::kOverloaded,
                  "this submission of the write was refused already");
   }
-  absl::Status status =
-      CheckResultBudget(state_.sessions(), request, tree_limit_.max_bytes);
+  absl::Status status = result_budget_.Check(request, tree_limit_.max_bytes);
   if (status.ok()) status = CheckRoomAndWork(request);
   if (!outstanding_.HasRoomFor(request.session, request.request_id,
                                request.acked_through)) {
@@ -494,6 +493,7 @@ void Proposer::OnApplied(consensus::Zxid zxid, const tree::Txn* txn) {
     return;
   }
   if (txn == nullptr) return;
+  result_budget_.Update(txn->session);
   if (const auto* create = std::get_if<tree::CreateSessionTxn>(&txn->body)) {
     clock_.Add(txn->session, create->timeout_ms);
   } else if (std::holds_alternative<tree::DrainSessionTxn>(txn->body)) {
@@ -511,6 +511,7 @@ void Proposer::BecomeReady() {
   OnReport(core_.state().key().id, OwnReport(options_));
   for (const auto& [id, session] : state_.sessions().sessions()) {
     clock_.Add(id, session->timeout_ms);
+    result_budget_.Update(id);
     if (session->is_closing) closing_.insert(id);
   }
 }

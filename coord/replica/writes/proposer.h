@@ -33,6 +33,7 @@
 #include "coord/replica/sessions/recent_sessions.h"
 #include "coord/replica/sessions/session_clock.h"
 #include "coord/replica/writes/recent_writes.h"
+#include "coord/replica/writes/result_budget.h"
 #include "coord/replica/writes/work_window.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/state_machine.h"
@@ -161,6 +162,7 @@ class Proposer {
   tree::Outstanding outstanding_;
   BytesPacker payloads_;  // of txns
   WorkWindow window_;
+  ResultBudget result_budget_;
   size_t wanted_bytes_ = 0;  // by the largest write that found the log full
   int64_t wanted_until_ms_ = 0;
   SessionClock clock_;

@@ -35,21 +35,30 @@ bool MayHaveLargeResult(const tree::RequestBody& body) {
 
 }  // namespace
 
-absl::Status CheckResultBudget(const tree::SessionTable& sessions,
-                               const tree::Request& request,
-                               uint64_t max_tree_bytes) {
+void ResultBudget::Update(tree::SessionId session) {
+  if (const auto counted = bytes_by_session_.extract(session.value)) {
+    total_bytes_ -= counted.mapped();
+  }
+  if (!HoldsLargeResults(sessions_, session)) return;
+  const uint64_t bytes = sessions_.Find(session)->results.size_bytes();
+  bytes_by_session_[session.value] = bytes;
+  total_bytes_ += bytes;
+}
+
+absl::Status ResultBudget::Check(const tree::Request& request,
+                                 uint64_t max_tree_bytes) const {
   const uint64_t budget = std::max(kLeastResultBudgetBytes, max_tree_bytes / 4);
   // A session that holds large results must be able to acknowledge them.
-  if (max_tree_bytes == 0 || sessions.result_bytes() < budget ||
-      HoldsLargeResults(sessions, request.session) ||
+  if (max_tree_bytes == 0 || total_bytes_ < budget ||
+      HoldsLargeResults(sessions_, request.session) ||
       !MayHaveLargeResult(request.body)) {
     return absl::OkStatus();
   }
   return tree::OverLimit(
       "remembered_results",
       Error(ErrorKind::kOverloaded,
-            absl::StrCat("sessions remember ", sessions.result_bytes(),
-                         " bytes of results, and the limit is ", budget,
+            absl::StrCat("sessions remember ", total_bytes_,
+                         " bytes of large results, and the limit is ", budget,
                          "; retry later, send smaller multis, or close idle "
                          "sessions whose last write was a large multi")));
 }

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "coord/tree/session_id.h"
 #include "coord/tree/sessions.h"
@@ -16,11 +17,27 @@
 
 namespace quorate::replica {
 
-// Returns Overloaded if the session's write would add a large result and the
-// budget is used up. The budget follows from `max_tree_bytes`; 0 means none.
-absl::Status CheckResultBudget(const tree::SessionTable& sessions,
-                               const tree::Request& request,
-                               uint64_t max_tree_bytes);
+// Counts only the sessions whose results are large. No write can free a small
+// result, because it leaves a result of its own. Not thread-safe.
+class ResultBudget {
+ public:
+  // `sessions` must outlive this.
+  explicit ResultBudget(const tree::SessionTable& sessions)
+      : sessions_(sessions) {}
+
+  // Call it whenever the session's results may have changed.
+  void Update(tree::SessionId session);
+
+  // Returns Overloaded if the session's write would add a large result and the
+  // budget is used up. The budget follows from `max_tree_bytes`; 0 means none.
+  absl::Status Check(const tree::Request& request,
+                     uint64_t max_tree_bytes) const;
+
+ private:
+  const tree::SessionTable& sessions_;
+  absl::flat_hash_map<int64_t, uint64_t> bytes_by_session_;
+  uint64_t total_bytes_ = 0;
+};
 
 // Whether the session's results are large, and so much is remembered in all
 // that freeing them is worth a write.

@@ -33,6 +33,13 @@ struct ResultBudgetTest : testing::Test {
 
   // Opens a session whose only write has a result of almost 1 MiB.
   ConnectionId WriteLargeMulti(bool fenced) {
+    const ConnectionId client = WriteMulti(fenced, 250);
+    harness.Advance(kTickMs);
+    return client;
+  }
+
+  // The result takes 4 kB for each check.
+  ConnectionId WriteMulti(bool fenced, size_t checks) {
     Hello hello;
     hello.password = absl::StrCat("password", 10'000'000 + ++sessions);
     hello.timeout_ms = 600'000;
@@ -40,9 +47,8 @@ struct ResultBudgetTest : testing::Test {
     const ConnectionId client = harness.Connect(leader, hello);
     harness.Settle();
     tree::MultiRequest multi;
-    multi.ops.assign(250, tree::CheckRequest{path});
+    multi.ops.assign(checks, tree::CheckRequest{path});
     harness.Write(client, 1, multi);
-    harness.Advance(kTickMs);
     return client;
   }
 
@@ -69,6 +75,23 @@ TEST_F(ResultBudgetTest, LargeMultisWaitUntilThereIsCapacity) {
   harness.Settle();
   EXPECT_TRUE(harness.LastReply(clients.back()).status.ok());
   EXPECT_TRUE(harness.LastReply(WriteLargeMulti(false)).status.ok());
+}
+
+TEST_F(ResultBudgetTest, SmallResultsBlockNoLargeMulti) {
+  for (int i = 0; i < 1'500; ++i) WriteMulti(true, 3);
+  harness.Advance(kTickMs);
+  ASSERT_GT(RememberedBytes(), 16 * kMiB);
+  EXPECT_TRUE(harness.LastReply(WriteLargeMulti(true)).status.ok());
+}
+
+TEST_F(ResultBudgetTest, ANewLeaderCountsTheResultsThatItFinds) {
+  for (int i = 0; i < kSessions; ++i) WriteLargeMulti(false);
+  harness.Crash(leader);
+  harness.Restart(leader);
+  harness.Elect();
+  harness.Advance(1'500);
+  EXPECT_EQ(ErrorKindOf(harness.LastReply(WriteLargeMulti(false)).status),
+            ErrorKind::kOverloaded);
 }
 
 TEST_F(ResultBudgetTest, ZooKeeperClientsNeverNoticeTheBudget) {
