@@ -56,6 +56,10 @@ Verdict Refused(absl::Status why) {
   return {Verdict::Kind::kRefused, std::move(why)};
 }
 
+tree::SessionId SessionOpenedAt(consensus::Zxid zxid) {
+  return tree::SessionId{static_cast<int64_t>(zxid.value())};
+}
+
 // Nothing of what a peer sends is trusted to make sense.
 absl::Status CheckSense(const ForwardedRequest& request) {
   const bool opens =
@@ -105,8 +109,7 @@ Proposer::Proposer(const Options& options, consensus::Core& core,
       result_budget_(state.sessions()),
       recent_openings_(2 * options.request_deadline_ms, kMaxRecentWrites),
       // Those that are refused for being too many are remembered, too.
-      recent_writes_(2 * options.request_deadline_ms, 2 * kMaxRecentWrites),
-      opened_(kMaxRecentWrites) {
+      recent_writes_(2 * options.request_deadline_ms, 2 * kMaxRecentWrites) {
   QUORATE_CHECK(core.state().IsLeader());
 }
 
@@ -195,10 +198,10 @@ Verdict Proposer::TakeWithoutSession(const ForwardedRequest& request) {
   RecentWrites& recent =
       key.password.empty() ? recent_writes_ : recent_openings_;
   const bool has_room = recent.HasRoom(now_ms_);  // forgets what is old
-  if (const absl::Status* decision = recent.Find(key)) {
-    if (!decision->ok()) return Refused(*decision);
+  if (const RecentWrites::Decision* decision = recent.Find(key)) {
+    if (!decision->status.ok()) return Refused(decision->status);
     return key.password.empty() ? Verdict{Verdict::Kind::kComing, {}}
-                                : TakeOpenedAgain(request, key.password);
+                                : TakeOpenedAgain(request, decision->session);
   }
   if (!has_room) {
     return Refused(Error(
@@ -217,15 +220,18 @@ Verdict Proposer::TakeWithoutSession(const ForwardedRequest& request) {
   const bool comes_again =
       absl::IsUnavailable(verdict.why) ||
       (!key.password.empty() && absl::IsResourceExhausted(verdict.why));
-  if (!comes_again) recent.Remember(key, verdict.why, now_ms_);
+  if (comes_again) return verdict;
+  RecentWrites::Decision decision = {verdict.why};
+  if (verdict.why.ok() && !key.password.empty()) {
+    decision.session = SessionOpenedAt(core_.state().log().last());
+  }
+  recent.Remember(key, decision, now_ms_);
   return verdict;
 }
 
 // The same request again, or that of the same client by another connection.
 Verdict Proposer::TakeOpenedAgain(const ForwardedRequest& request,
-                                  const std::string& password) {
-  const tree::SessionId session = opened_.Find(password);
-  QUORATE_CHECK(!session.IsNone());
+                                  tree::SessionId session) {
   const bool is_closing = !outstanding_.CheckSession(session).ok() &&
                           state_.sessions().Has(session);
   if (is_closing) {
@@ -250,7 +256,7 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
   }
   tree::Request request = forwarded;
   auto* create = std::get_if<tree::CreateSessionRequest>(&request.body);
-  request.session = tree::SessionId{static_cast<int64_t>(zxid.value())};
+  request.session = SessionOpenedAt(zxid);
   create->timeout_ms = std::clamp(create->timeout_ms, options_.min_session_ms,
                                   options_.max_session_ms);
   if (create->password.size() != tree::kSessionPasswordBytes ||
@@ -262,15 +268,13 @@ Verdict Proposer::OpenSession(const ForwardedRequest& forwarded) {
         "sessions", Error(ErrorKind::kOverloaded,
                           absl::StrCat(kMaxSessions, " sessions are open"))));
   }
-  const std::string hash = HashPassword(create->password);
   // A password that looks like a hash must not be taken for one later.
   if (IsPasswordHash(create->password) ||
       (forwarded.accepts_hash && MayHashPasswords() &&
        !absl::StartsWith(create->password, kDerivedTag))) {
-    create->password = hash;
+    create->password = HashPassword(create->password);
   }
   Propose(zxid, request, true).IgnoreError();
-  opened_.Add(hash, request.session);
   if (forwarded.attachment != 0) {
     attachments_.Attach(request.session, forwarded.attachment);
   }
@@ -539,6 +543,8 @@ size_t Proposer::Advance(int64_t elapsed_ms, int64_t time_ms) {
   window_.Advance(
       std::clamp<int64_t>(elapsed_ms, 0, options_.core.election_ms));
   if (now_ms_ > wanted_until_ms_) wanted_bytes_ = 0;
+  recent_openings_.Forget(now_ms_);
+  recent_writes_.Forget(now_ms_);
   TouchCutOff(elapsed_ms);
   OnReport(core_.state().key().id, OwnReport(options_));
   PublishMembers();

@@ -30,7 +30,6 @@
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/sessions/attachments.h"
-#include "coord/replica/sessions/recent_sessions.h"
 #include "coord/replica/sessions/session_clock.h"
 #include "coord/replica/writes/recent_writes.h"
 #include "coord/replica/writes/result_budget.h"
@@ -115,7 +114,7 @@ class Proposer {
   absl::Status CheckNew(const ForwardedRequest& request);
   Verdict TakeWithoutSession(const ForwardedRequest& request);
   Verdict TakeOpenedAgain(const ForwardedRequest& request,
-                          const std::string& password);
+                          tree::SessionId session);
   Verdict OpenSession(const ForwardedRequest& request);
   bool MayHashPasswords() const;
   // OK, or why nothing can be taken now, Unavailable or ResourceExhausted; or
@@ -180,8 +179,6 @@ class Proposer {
     uint64_t round = 0;
   };
   absl::flat_hash_map<int64_t, RefusedRound> refused_rounds_;
-  // By this leader; at least those in recent_openings_.
-  RecentSessions opened_;
 };
 
 }  // namespace quorate::replica

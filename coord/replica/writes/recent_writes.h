@@ -16,22 +16,29 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "coord/replica/writes/pending_writes.h"
+#include "coord/tree/session_id.h"
 
 namespace quorate::replica {
 
 class RecentWrites {
  public:
+  struct Decision {
+    absl::Status status;           // OK if the write was taken
+    tree::SessionId session = {};  // the session that it has opened, if any
+  };
+
   // Remembers for `keep_ms`; of more than `max_size` writes, takes none.
   RecentWrites(int64_t keep_ms, size_t max_size)
       : keep_ms_(keep_ms), max_size_(max_size) {}
 
-  // What was decided on the write: OK if it was taken. nullptr: it is new.
-  const absl::Status* Find(const WriteKey& key) const;
+  // Returns nullptr if the write is new.
+  const Decision* Find(const WriteKey& key) const;
   // False: a new one cannot be remembered now, so it must not be decided on.
   bool HasRoom(int64_t now_ms);
   // REQUIRES: HasRoom(), and it is new.
-  void Remember(const WriteKey& key, const absl::Status& decision,
-                int64_t now_ms);
+  void Remember(const WriteKey& key, const Decision& decision, int64_t now_ms);
+  // Frees the memory of the decisions that are older than `keep_ms`.
+  void Forget(int64_t now_ms);
 
   size_t size() const { return decisions_.size(); }
   // Of these, the ones that were taken.
@@ -39,7 +46,6 @@ class RecentWrites {
 
  private:
   static std::string Name(const WriteKey& key);
-  void Forget(int64_t now_ms);
 
   struct Entry {
     int64_t at_ms;
@@ -49,7 +55,7 @@ class RecentWrites {
   const int64_t keep_ms_;
   const size_t max_size_;
   size_t num_taken_ = 0;
-  absl::flat_hash_map<std::string, absl::Status> decisions_;
+  absl::flat_hash_map<std::string, Decision> decisions_;
   std::deque<Entry> by_age_;
 };
 
