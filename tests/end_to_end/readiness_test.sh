@@ -74,8 +74,12 @@ publish
 await_vote 3
 
 echo "a machine that is new in the list is not ready until it votes"
+[[ "$(quorate health 2>&1)" != *warning* ]] || fail "health warns without cause"
 stop 1
 list 2 3 4
+await 0 "quorate member remove 1" health
+[[ "$(quorate health 2> /dev/null)" == healthy:* ]] ||
+  fail "the warning is on standard output"
 start 4
 for each in ruok srvr; do
   await_output "quorate member replace 1 --by 4" word 4 "${each}"

@@ -1,17 +1,21 @@
 #include "tools/quorate/verbs/member/membership_check.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/console.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/quorate/verbs/member/refusal.h"
@@ -23,22 +27,35 @@ namespace {
 // An endpoint that is down must not hold up a probe for long.
 constexpr absl::Duration kCheckTimeout = absl::Milliseconds(500);
 
-absl::Status CheckHealing(const coord::v1::MembersResponse& all) {
+absl::Status CheckSpareVoter(const coord::v1::MembersResponse& all,
+                             const Console& console) {
   const coord::v1::MemberInfo* stand_in = nullptr;
   size_t voters = 0;
-  size_t in_contact = 0;
+  std::vector<uint64_t> silent;
   for (const coord::v1::MemberInfo& member : all.members()) {
     const bool votes = all.joint() ? member.outgoing_voter() : member.voter();
     if (!votes && member.stands_in_for() != 0) stand_in = &member;
     if (!votes) continue;
     ++voters;
-    if (member.has_last_heard_ms() &&
-        member.last_heard_ms() <= all.limits().contact_ms()) {
-      ++in_contact;
+    if (!member.has_last_heard_ms() ||
+        member.last_heard_ms() > all.limits().contact_ms()) {
+      silent.push_back(member.id());
     }
   }
-  if (stand_in == nullptr || !all.from_leader() ||
-      in_contact > consensus::MajorityOf(voters)) {
+  if (!all.from_leader() || silent.empty() ||
+      voters - silent.size() > consensus::MajorityOf(voters)) {
+    return absl::OkStatus();
+  }
+  if (stand_in == nullptr) {
+    // Only a warning, because probes must pass while a member restarts.
+    const std::string ids = absl::StrJoin(silent, " ");
+    console.Warn(absl::StrCat(
+        "one more failure would end the quorum, because these voters are "
+        "down: ",
+        ids,
+        "; start them, or if they are gone for good, replace them or run "
+        "`quorate member remove ",
+        ids, "`"));
     return absl::OkStatus();
   }
   return RefusedBy(
@@ -86,7 +103,7 @@ absl::Status CheckMembership(Context& context) {
   // A client without a role may use `health`, but may not list the members.
   if (!all.ok()) return absl::OkStatus();
   RETURN_IF_ERROR(CheckNoRival(*probe, *all));
-  return CheckHealing(*all);
+  return CheckSpareVoter(*all, context.console());
 }
 
 }  // namespace quorate::tools

@@ -10,7 +10,7 @@ namespace quorate::tools {
 
 // Fails if the endpoints belong to two ensembles. Also fails while a machine
 // that has lost its disk does not vote yet, if one more loss would end the
-// quorum.
+// quorum. If a voter is down for another reason, that is only a warning.
 absl::Status CheckMembership(Context& context);
 
 }  // namespace quorate::tools
