@@ -60,6 +60,18 @@ for command in "can-stop 2" "transfer 2" "update 2 m9:7400" "remove 2"; do
     fail "member ${command} does not name ${new}"
 done
 
+echo "a second replacement succeeds only once the machine votes again"
+stop 2
+rm --recursive m2
+expect 2 "by is required" member replace 2 --retry-for 1s
+quorate member replace 2 --retry-for 2m > replaced &
+replacing=$!
+start 2
+wait "${replacing}" || fail "member replace gave up"
+grep --quiet "removed {2 ${new}}" replaced ||
+  fail "member ${new} was not replaced: $(< replaced)"
+await_vote 2
+
 echo "an empty machine whose name still leads elsewhere does not say imok"
 stop 3
 rm --recursive m3

@@ -15,6 +15,7 @@
 #include "coord/client/admin.h"
 #include "coord/consensus/membership/displacement.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -65,51 +66,96 @@ absl::StatusOr<NewMember> FindNewcomer(client::AdminClient& admin,
   return AskNewcomer(admin, by);
 }
 
-// Returns the id of the member that has joined from the address of `old_id`, or
-// 0 if none has. The leader may have made it a voter already.
-uint64_t StandInFor(const MembersResponse& all, uint64_t old_id) {
-  const MemberInfo* old = FindMember(all, old_id);
-  for (const MemberInfo& member : all.members()) {
-    if (WasRemoved(all, old_id) && member.voter() &&
-        IsSameLineage({member.id()}, {old_id})) {
-      return member.id();
-    }
-    if (old != nullptr && member.id() != old_id &&
-        (member.stands_in_for() == old_id ||
-         member.address() == consensus::WithoutAlias(old->address()))) {
-      return member.id();
+// Returns the address of the machine that is or was member `id`, or "".
+std::string AddressOfMachine(const MembersResponse& all, uint64_t id) {
+  const MemberInfo* found = FindMember(all, id);
+  if (found == nullptr && WasRemoved(all, id)) {
+    for (const MemberInfo& member : all.members()) {
+      if (member.first_id() == id ||
+          (found == nullptr && IsSameLineage({member.id()}, {id}))) {
+        found = &member;
+      }
     }
   }
-  return 0;
+  return found == nullptr ? "" : consensus::WithoutAlias(found->address());
 }
 
-// Waits while an empty member at the address of `old_id` is joining. Returns
-// the members, one of which is to replace `old_id`.
-absl::StatusOr<MembersResponse> AwaitStandIn(Context& context, uint64_t old_id,
-                                             absl::Time deadline) {
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(2)));
-  const Progress progress(context.console(), "waiting for the machine to join");
-  while (true) {
-    ASSIGN_OR_RETURN(MembersResponse all, admin->Members());
-    if (StandInFor(all, old_id) != 0) return all;
-    const MemberInfo* old = FindMember(all, old_id);
-    if (old == nullptr) break;
-    const auto there = probe->Status(old->address());
-    if (!there.ok() || there->incarnation() == old->incarnation()) break;
-    if (absl::Now() >= deadline) {
-      return TimeoutError(absl::StrCat(
-          "the member at ", old->address(), " has not joined yet; its role is ",
-          there->role(), ": ", there->waits_for()));
+// Whether no change is in progress. `all` must have the history.
+bool IsSettled(const MembersResponse& all) {
+  return !all.joint() &&
+         (all.history().empty() || all.history().rbegin()->committed());
+}
+
+// Returns the member at `address` that the leader has heard within `period`.
+const MemberInfo* HeardAt(const MembersResponse& all,
+                          const std::string& address, absl::Duration period) {
+  for (const MemberInfo& member : all.members()) {
+    if (consensus::WithoutAlias(member.address()) == address &&
+        member.has_last_heard_ms() &&
+        absl::Milliseconds(member.last_heard_ms()) < period) {
+      return &member;
     }
-    absl::SleepFor(absl::Milliseconds(200));
   }
+  return nullptr;
+}
+
+absl::Status ByIsRequired(uint64_t id) {
   return UsageError(absl::StrCat(
       "--by is required, because no empty member runs at the address of a "
       "member ",
-      old_id,
+      id,
       ": give the id of a learner, or HOST:PORT of a running member that is "
       "waiting to join"));
+}
+
+absl::Status WhyNotJoined(Context& context, uint64_t id,
+                          const std::string& address) {
+  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(2)));
+  const auto there = probe->Status(address);
+  if (!there.ok()) return ByIsRequired(id);
+  return TimeoutError(absl::StrCat("the member at ", address,
+                                   " has not joined yet; its role is ",
+                                   there->role(), ": ", there->waits_for()));
+}
+
+// Waits until the leader hears the machine of member `id`, and returns the
+// member that runs there. Earlier contact proves nothing, because the machine
+// may have been wiped a moment before this command. Sets `all` to the members.
+absl::StatusOr<MemberInfo> AwaitMachine(Context& context, uint64_t id,
+                                        absl::Duration timeout,
+                                        MembersResponse& all) {
+  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  const Progress progress(
+      context.console(),
+      "waiting for the machine to join; if it is gone for good, use --by");
+  const int64_t start_ms = MonotonicMs();
+  std::string address;
+  for (;; absl::SleepFor(absl::Milliseconds(200))) {
+    const absl::Duration waited = absl::Milliseconds(MonotonicMs() - start_ms);
+    const absl::StatusOr<MembersResponse> answer = admin->MembersWithHistory();
+    if (answer.ok() && answer->from_leader() && IsSettled(*answer)) {
+      all = *answer;
+      address = AddressOfMachine(all, id);
+      if (address.empty()) return ByIsRequired(id);
+      if (const MemberInfo* member = HeardAt(all, address, waited)) {
+        return *member;
+      }
+    }
+    if (waited < timeout) continue;
+    if (!address.empty()) return WhyNotJoined(context, id, address);
+    RETURN_IF_ERROR(answer.status());
+    return TimeoutError(
+        "there is no leader, or another change is in progress; see quorate "
+        "status");
+  }
+}
+
+ChangeMembershipResponse AlreadyMade(const MembersResponse& all) {
+  ChangeMembershipResponse made;
+  made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
+  made.set_version(all.configuration_version());
+  made.set_configuration(all.configuration());
+  return made;
 }
 
 // Makes a learner of it, unless it is a member: it may have joined by itself.
@@ -180,38 +226,42 @@ absl::StatusOr<ChangeMembershipResponse> AwaitReplaced(
     const absl::Status& failure) {
   const absl::Time deadline = absl::Now() + kJointTimeout;
   while (absl::Now() < deadline) {
-    const absl::StatusOr<MembersResponse> all = admin.Members();
+    const absl::StatusOr<MembersResponse> all = admin.MembersWithHistory();
     const MemberInfo* member = all.ok() ? FindMember(*all, new_id) : nullptr;
     if (member == nullptr || !member->voter()) break;
-    if (WasRemoved(*all, old_id)) {
-      ChangeMembershipResponse made;
-      made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
-      made.set_version(all->configuration_version());
-      made.set_configuration(all->configuration());
-      return made;
+    if (IsSettled(*all)) {
+      if (WasRemoved(*all, old_id)) return AlreadyMade(*all);
+      break;
     }
-    if (!all->joint()) break;
     absl::SleepFor(absl::Milliseconds(50));
   }
   return failure;
 }
 
 absl::Status RunReplace(Context& context, ReplaceOptions options) {
-  ASSIGN_OR_RETURN(const uint64_t old_id, ParseMemberId(options.old_member));
+  ASSIGN_OR_RETURN(uint64_t old_id, ParseMemberId(options.old_member));
   ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
   if (!options.change.retry_for) options.change.retry_for = kDefaultRetry;
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  ASSIGN_OR_RETURN(const MembersResponse all,
-                   options.by.empty()
-                       ? AwaitStandIn(context, old_id,
-                                      absl::Now() + *options.change.retry_for)
-                       : admin->Members());
-  if (options.by.empty()) options.by = absl::StrCat(StandInFor(all, old_id));
-  ASSIGN_OR_RETURN(const NewMember newcomer,
-                   FindNewcomer(*admin, all, options.by));
-
   ChangeMembershipRequest request;
   request.set_change_id(change_id);
+  ASSIGN_OR_RETURN(MembersResponse all, admin->Members());
+  if (options.by.empty()) {
+    ASSIGN_OR_RETURN(
+        const MemberInfo there,
+        AwaitMachine(context, old_id, *options.change.retry_for, all));
+    if (there.stands_in_for() == 0) {
+      if (there.id() == old_id || !there.voter()) return ByIsRequired(old_id);
+      PrintChange(context.console(), request, AlreadyMade(all),
+                  options.change.no_wait);
+      return absl::OkStatus();
+    }
+    // If the machine has healed before, it replaces a later id than its first.
+    old_id = there.stands_in_for();
+    options.by = absl::StrCat(there.id());
+  }
+  ASSIGN_OR_RETURN(const NewMember newcomer,
+                   FindNewcomer(*admin, all, options.by));
   request.add_promote(newcomer.id());
   request.add_remove(old_id);
   absl::StatusOr<ChangeMembershipResponse> response =
