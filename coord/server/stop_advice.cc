@@ -82,7 +82,9 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
           JoinAnew(facts, peers));
     case Rule::kOrderlyExit:
     case Rule::kNoResurrection:
-      return JoinAnew(facts, peers);
+      return JoinAnew(facts, peers) +
+             " ; or start it with --rejoin, and it joins under a new id by "
+             "itself";
     case Rule::kUnanimousBootstrap:
       return absl::StrCat(
           "if this list of founders is correct and all founders use it: mv ",

@@ -43,6 +43,7 @@ TEST(StopAdviceTest, NamesTheCommandThatHelps) {
        "coordd --dir EMPTY_DIR --id NEW_ID --listen 0.0.0.0:7400 --join "
        "a:7400,c:7400"},
       {Rule::kNoResurrection, "coordd --dir EMPTY_DIR"},
+      {Rule::kNoResurrection, "start it with --rejoin"},
       {Rule::kUnanimousBootstrap, "mv /data /data.old"},
   };
   for (const auto& each : cases) {

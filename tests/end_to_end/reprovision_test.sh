@@ -80,4 +80,17 @@ await_text m3.log "joining under a new id"
 await 0 "precious" get /config --endpoints 127.0.0.3:7400
 expect 0 "learners {$(id_at 3)}" member list
 compgen -G 'm3/removed-3-*/state' > /dev/null || fail "the old data is gone"
+
+echo "after a rescue, an emptied machine with --join returns as the manual says"
+old=$(ensemble_id)
+stop 1 2 3
+expect 0 "is now the only voter" rescue m1 --confirm "${old}"
+found --await-init
+mv m2 m2.old
+start 2 --join "${first}"
+await_text m2.log "start it with --rejoin"
+await_exit "${pid[2]}"
+start 2 --join "${first}" --rejoin
+await 0 "precious" get /config --endpoints 127.0.0.2:7400
+expect 0 "done" member promote "$(id_at 2)" --retry-for 60s --endpoints "${first}"
 report
