@@ -8,6 +8,7 @@
 
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/rpc/codec/ids_codec.h"
 #include "coord/runtime/grpc/peer_channel.h"
@@ -45,8 +46,9 @@ gpr_timespec InMilliseconds(int ms) {
 
 // One call of Admin/Members. It must not move until `queue` has returned it.
 struct MembersCall {
-  MembersCall(PeerChannel& to, grpc::CompletionQueue& queue)
-      : channel(to), stub(to.Get()) {
+  MembersCall(const std::string& at, PeerChannel& to,
+              grpc::CompletionQueue& queue)
+      : address(at), channel(to), stub(to.Get()) {
     context.set_deadline(InMilliseconds(kProbeTimeoutMs));
     grpc::ByteBuffer request;
     coord::v1::MembersRequest members;
@@ -58,6 +60,7 @@ struct MembersCall {
     reader->Finish(&bytes, &status, this);
   }
 
+  const std::string& address;
   PeerChannel& channel;
   grpc::GenericStub stub;
   grpc::ClientContext context;
@@ -69,14 +72,20 @@ struct MembersCall {
 void AddAnswer(MembersCall& call, int64_t recent_ms,
                QuorumProbe::Answers& answers) {
   call.channel.Ended(call.status);
-  answers.was_denied |= call.status.error_code() == grpc::UNAUTHENTICATED ||
-                        call.status.error_code() == grpc::PERMISSION_DENIED;
+  const bool is_denied = call.status.error_code() == grpc::UNAUTHENTICATED ||
+                         call.status.error_code() == grpc::PERMISSION_DENIED;
+  answers.was_denied |= is_denied;
+  if (call.status.ok() || is_denied) answers.answering.insert(call.address);
   coord::v1::MembersResponse response;
   if (!call.status.ok() || !ParseBuffer(call.bytes, response).ok()) return;
   ServingEnsemble ensemble = {
       DecodeEnsembleId(response.ensemble_id()).value_or(EnsembleId())};
   if (ensemble.id.IsNone()) return;
   answers.has_member = true;
+  for (const coord::v1::MemberInfo& member : response.members()) {
+    if (member.voter())
+      answers.voters.insert(consensus::WithoutAlias(member.address()));
+  }
   if (!HasHeardQuorum(response, recent_ms)) return;
   for (const std::string& id : response.replaced_ensemble_ids())
     ensemble.replaced.push_back(DecodeEnsembleId(id).value_or(EnsembleId()));
@@ -93,7 +102,7 @@ QuorumProbe::Answers QuorumProbe::Ask(const std::set<std::string>& addresses,
   for (const std::string& address : addresses) {
     const auto channel = channels_.try_emplace(
         address, address, ChannelKind::kBetweenMembers, gatekeeper_);
-    calls.emplace_back(channel.first->second, queue);
+    calls.emplace_back(address, channel.first->second, queue);
   }
   Answers answers;
   for (size_t open = calls.size(); open > 0;) {

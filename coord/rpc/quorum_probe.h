@@ -30,6 +30,8 @@ class QuorumProbe {
     std::vector<ServingEnsemble> serving;
     bool has_member = false;  // of any ensemble
     bool was_denied = false;
+    std::set<std::string> answering;  // addresses; a denial counts too
+    std::set<std::string> voters;     // the addresses that the answers name
   };
 
   // `gatekeeper` must outlive this.

@@ -1,8 +1,20 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
 
+# The simulators link it too.
+library(
+    name = "ordered_start",
+    srcs = ["ordered_start.cc"],
+    hdrs = ["ordered_start.h"],
+)
+
 folder_library(
     name = "server",
+    exclude = [
+        "ordered_start.cc",
+        "ordered_start.h",
+    ],
     deps = [
+        ":ordered_start",
         "//coord/base",
         "//coord/consensus",
         "//coord/credential",

@@ -165,7 +165,10 @@ void CheckRejoin(storage::FileSystem& files, Settings& settings,
                           std::ranges::count(other.replaced, state.ensemble) >
                               0;
                  });
-  if (!core.ensemble_to_join.IsNone()) return;
+  if (!core.ensemble_to_join.IsNone()) {
+    restart.has_seen_quorum = true;
+    return;
+  }
   logger.Log(LogLevel::kError,
              "keeping the data, because no ensemble serves that this member "
              "could rejoin");

@@ -168,7 +168,8 @@ Member::Failure Member::Start(
   watchdog_ = std::make_unique<Watchdog>(*files_, settings_.directory,
                                          *replica_, logger_);
   StartThreads();
-  quorum_watch_ = std::make_unique<QuorumWatch>(*replica_, gatekeeper_);
+  quorum_watch_ = std::make_unique<QuorumWatch>(*replica_, gatekeeper_, logger_,
+                                                restart_.has_seen_quorum);
   monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
 }
@@ -249,6 +250,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
     monitor_.SetPhase("damaged: waiting for the others' quorum");
     RETURN_IF_ERROR(HealDamagedDirectory(recovered.status(), *files_, settings_,
                                          gatekeeper_, logger_));
+    restart_.has_seen_quorum = true;
     recovered = LoadState();
   }
   if (!recovered.ok()) return recovered.status();
@@ -564,7 +566,8 @@ std::optional<Restart> Member::NextStart(const absl::Status& why) const {
                                    : Restart::Step::kJoinUnderNewId,
                  .new_ids = was_admitted_ ? 1 : restart_.new_ids + 1,
                  .seeds = next.seeds,
-                 .ensemble = ensemble_to_join_};
+                 .ensemble = ensemble_to_join_,
+                 .has_seen_quorum = quorum_watch_->has_seen_quorum()};
 }
 
 void Member::Shutdown() {

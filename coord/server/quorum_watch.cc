@@ -1,5 +1,6 @@
 #include "coord/server/quorum_watch.h"
 
+#include <algorithm>
 #include <chrono>
 #include <future>
 #include <memory>
@@ -12,16 +13,14 @@
 #include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::server {
-namespace {
 
-// In election timeouts: members that report no quorum for a shorter time may
-// only be electing a leader.
-constexpr int64_t kElectionsWithoutQuorum = 8;
-
-}  // namespace
-
-QuorumWatch::QuorumWatch(rpc::ReplicaHost& host, const Gatekeeper& gatekeeper)
-    : host_(host), probe_(gatekeeper), thread_([this] { Run(); }) {}
+QuorumWatch::QuorumWatch(rpc::ReplicaHost& host, const Gatekeeper& gatekeeper,
+                         Logger& logger, bool has_seen_quorum)
+    : host_(host),
+      logger_(logger),
+      probe_(gatekeeper),
+      has_seen_quorum_(has_seen_quorum),
+      thread_([this] { Run(); }) {}
 
 QuorumWatch::~QuorumWatch() {
   stop_.Signal();
@@ -33,9 +32,8 @@ std::optional<QuorumWatch::Question> QuorumWatch::NextQuestion() {
   std::future<Question> question = answer->get_future();
   host_.Post([answer](replica::Replica& replica) {
     const consensus::CoreState& core = replica.core();
-    answer->set_value({consensus::AwaitsVote(core),
-                       consensus::KnownAddresses(core),
-                       core.options().election_ms, core.options().listen_ms});
+    answer->set_value({consensus::AwaitsVote(core), !core.leader().IsNone(),
+                       consensus::KnownAddresses(core), core.options()});
   });
   while (question.wait_for(std::chrono::milliseconds(50)) !=
          std::future_status::ready) {
@@ -44,25 +42,65 @@ std::optional<QuorumWatch::Question> QuorumWatch::NextQuestion() {
   return question.get();
 }
 
+OrderedStart::Survey QuorumWatch::AskOthers(const Question& question) {
+  const consensus::Options& options = question.options;
+  std::set<std::string> addresses = question.addresses;
+  // --join may name only some of the machines, so the voters count as listed.
+  if (!options.manifest) addresses.insert(voters_.begin(), voters_.end());
+  addresses.erase(options.address);
+  const rpc::QuorumProbe::Answers answers = probe_.Ask(
+      addresses, 4 * options.election_ms, [this] { return IsStopped(); });
+  voters_ = answers.voters;
+  const auto runs = [&](const std::string& address) {
+    return address == options.address || answers.answering.contains(address);
+  };
+  return {.has_quorum = has_seen_quorum_ || question.has_leader ||
+                        !answers.serving.empty(),
+          .was_denied = answers.was_denied,
+          .has_member = answers.has_member,
+          .all_listed_answer =
+              options.manifest
+                  ? std::ranges::all_of(options.manifest->founders, runs,
+                                        &consensus::Manifest::Founder::address)
+                  : std::ranges::all_of(addresses, runs) &&
+                        std::ranges::all_of(voters_, runs)};
+}
+
+// A name that is published only once the machine is ready never will be.
+void QuorumWatch::CheckOwnAddress(const Question& question, bool is_kept_out) {
+  constexpr int kCallsBeforeWarning = 5;
+  if (unanswered_own_calls_ == kCallsBeforeWarning) return;
+  const std::string& address = question.options.address;
+  const bool is_silent =
+      is_kept_out && probe_.Ask({address}, 0, [this] { return IsStopped(); })
+                         .answering.empty();
+  unanswered_own_calls_ = is_silent ? unanswered_own_calls_ + 1 : 0;
+  if (unanswered_own_calls_ < kCallsBeforeWarning) return;
+  logger_.Log(LogLevel::kWarn, "this member cannot reach its own address",
+              {{"address", address},
+               {"advice",
+                "it cannot join, and is not ready, until the others reach it "
+                "there; publish the name now, in Kubernetes with "
+                "publishNotReadyAddresses: true on the Service"}});
+}
+
 void QuorumWatch::Run() {
-  int64_t doubt_us = MonotonicUs();  // when a quorum was last possible
+  std::optional<OrderedStart> start;
   while (const std::optional<Question> question = NextQuestion()) {
     if (!question->awaits_vote) return;
-    const rpc::QuorumProbe::Answers answers =
-        probe_.Ask(question->addresses, 4 * question->election_ms,
-                   [this] { return IsStopped(); });
-    const bool may_have_quorum = !answers.serving.empty() || answers.was_denied;
-    if (may_have_quorum) doubt_us = MonotonicUs();
-    const int64_t needed_ms =
-        answers.has_member ? kElectionsWithoutQuorum * question->election_ms
-                           : question->listen_ms;
-    const bool lack =
-        !may_have_quorum && MonotonicUs() - doubt_us >= needed_ms * 1'000;
+    const consensus::Options& options = question->options;
+    if (!start) {
+      start.emplace(options.election_ms, options.listen_ms, MonotonicMs());
+    }
+    const OrderedStart::Survey survey = AskOthers(*question);
+    const bool may_be_waiting = start->MayBeWaiting(survey, MonotonicMs());
+    has_seen_quorum_ = start->has_seen_quorum();
     if (IsStopped()) return;
-    host_.Post([lack](replica::Replica& replica) {
-      replica.ReportOthersLackQuorum(lack);
+    host_.Post([may_be_waiting](replica::Replica& replica) {
+      replica.ReportOthersLackQuorum(may_be_waiting);
     });
-    if (stop_.WaitForSignal(absl::Milliseconds(question->election_ms))) return;
+    CheckOwnAddress(*question, survey.has_member && !question->has_leader);
+    if (stop_.WaitForSignal(absl::Milliseconds(options.election_ms))) return;
   }
 }
 

@@ -26,6 +26,8 @@ struct Restart {
   std::vector<std::string> seeds = {};
   // The ensemble that a new id is for, if it knows one.
   EnsembleId ensemble = {};
+  // See ordered_start.h.
+  bool has_seen_quorum = false;
 };
 
 }  // namespace quorate::server

@@ -78,10 +78,15 @@ rm --recursive m3
 host[3]=13
 start 3
 await_output "not currently serving" word 13 ruok
+await_text m3.log publishNotReadyAddresses
+
+echo "neither does it when a neighbour then reboots"
+stop 1
 for _ in {1..30}; do
   [[ "$(word 13 ruok)" != imok ]] || fail "imok before the machine votes"
   sleep 0.2
 done
+start 1
 publish
 await_vote 3
 
