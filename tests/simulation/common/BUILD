@@ -4,7 +4,10 @@ folder_library(
     name = "common",
     testonly = True,
     level = 1,
-    deps = ["//coord/base"],
+    deps = [
+        "//coord/base",
+        "//coord/server:ordered_start",
+    ],
 )
 
 folder_tests(

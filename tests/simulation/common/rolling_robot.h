@@ -5,13 +5,16 @@
 #ifndef QUORATE_TESTS_SIMULATION_COMMON_ROLLING_ROBOT_H_
 #define QUORATE_TESTS_SIMULATION_COMMON_ROLLING_ROBOT_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/life_cycle/readiness.h"
 #include "coord/consensus/state/core_state.h"
+#include "coord/server/ordered_start.h"
 #include "tests/simulation/common/site.h"
 
 namespace quorate::simulation {
@@ -28,10 +31,18 @@ class RollingRobot {
         random_(random),
         list_(std::move(voters)) {}
 
+  // Sometimes a neighbour reboots while a machine heals.
   void ReimageEach() {
-    for (const int index : list_) {
-      machines_.Wipe(index, site_.flags(index));
-      machines_.Start(index);
+    for (size_t i = 0; i < list_.size(); ++i) {
+      const int index = list_[i];
+      Reimage(index);
+      if (random_.Below(2) == 0 && Await(&RollingRobot::IsAdmitted, index)) {
+        const int neighbour = list_[(i + list_.size() - 1) % list_.size()];
+        machines_.Crash(neighbour);
+        const bool passes = Await(&RollingRobot::PassesRuok, index);
+        machines_.Start(neighbour);
+        if (passes) continue;
+      }
       if (!Await(&RollingRobot::PassesRuok, index)) return;
     }
   }
@@ -66,7 +77,29 @@ class RollingRobot {
   static constexpr Micros kStep = 50 * kMillisecond;
   static constexpr int kSteps = 160;
 
-  // The others have a quorum, unless the robot itself has ended it.
+  void Reimage(int index) {
+    machines_.Wipe(index, site_.flags(index));
+    machines_.Start(index);
+    const consensus::Options& options = machines_.CoreOf(index)->options();
+    start_.emplace(options.election_ms, options.listen_ms,
+                   site_.now() / kMillisecond);
+  }
+
+  // Does for the reimaged machine what coordd's QuorumWatch does.
+  void Survey(int index) {
+    server::OrderedStart::Survey survey = {
+        .has_quorum = site_.LeaderOf(list_) >= 0, .all_listed_answer = true};
+    for (const int other : list_) {
+      const consensus::CoreState* core = machines_.CoreOf(other);
+      survey.all_listed_answer &= core != nullptr;
+      survey.has_member |= other != index && core != nullptr &&
+                           !core->hard_state().ensemble.IsNone();
+    }
+    machines_.ReportOthersLackQuorum(
+        index, start_->MayBeWaiting(survey, site_.now() / kMillisecond));
+  }
+
+  bool IsAdmitted(int index) const { return site_.Serves(index); }
   bool PassesRuok(int index) const {
     return !consensus::WithholdsRuok(*machines_.CoreOf(index));
   }
@@ -76,8 +109,10 @@ class RollingRobot {
   }
 
   bool Await(bool (RollingRobot::*passes)(int) const, int index) {
-    for (int step = 0; step < kSteps && !(this->*passes)(index); ++step)
+    for (int step = 0; step < kSteps && !(this->*passes)(index); ++step) {
+      if (start_) Survey(index);
       site_.Run(kStep);
+    }
     return (this->*passes)(index);
   }
 
@@ -91,6 +126,7 @@ class RollingRobot {
   Site<Machines>& site_;
   SeededRandom& random_;
   Indices list_;
+  std::optional<server::OrderedStart> start_;  // of the last reimaged machine
 };
 
 }  // namespace quorate::simulation

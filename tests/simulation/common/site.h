@@ -52,6 +52,7 @@ struct Acknowledgement {
 //                                         none if it is refused
 //   const CoreState* CoreOf(i)                 null while it is down
 //   Write(i), Change(i, MembershipChange), OrderFounding(i), Retire, Resume
+//   ReportOthersLackQuorum(i, bool)
 //   WriteAsClient(i, number), TakeAcknowledgements(), WritesAt(i)
 //   Separate(indices), HealNetwork(), RunFor(time)
 template <typename Machines>

@@ -49,6 +49,9 @@ class CoreMachines {
   void OrderFounding(int index) { cluster_.member(index).OrderFounding(); }
   void Retire(int index) { cluster_.member(index).Retire(); }
   void Resume(int index);
+  void ReportOthersLackQuorum(int index, bool lack) {
+    cluster_.member(index).ReportOthersLackQuorum(lack);
+  }
 
   void WriteAsClient(int index, uint64_t write);
   std::vector<Acknowledgement> TakeAcknowledgements() {

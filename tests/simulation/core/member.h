@@ -111,6 +111,9 @@ class SimMember {
   absl::Status Transfer(MemberId target);
   std::optional<consensus::Refusal> OrderFounding();
   void Retire();
+  void ReportOthersLackQuorum(bool lack) {
+    core_->ReportOthersLackQuorum(lack);
+  }
 
   // `observer` is called with the state before each record that is applied.
   using ApplyObserver =

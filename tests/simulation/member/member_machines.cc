@@ -199,6 +199,12 @@ void MemberMachines::OrderFounding(int index) {
   });
 }
 
+void MemberMachines::ReportOthersLackQuorum(int index, bool lack) {
+  ensemble_.member(index).Feed([lack](replica::Replica& replica) {
+    replica.ReportOthersLackQuorum(lack);
+  });
+}
+
 void MemberMachines::Retire(int index) {
   ensemble_.member(index).Feed([](replica::Replica& replica) {
     replica.Retire(replica.core().hard_state().ensemble).IgnoreError();

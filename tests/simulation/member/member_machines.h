@@ -53,6 +53,7 @@ class MemberMachines {
   void OrderFounding(int index);
   void Retire(int index);
   void Resume(int index);
+  void ReportOthersLackQuorum(int index, bool lack);
 
   void WriteAsClient(int index, uint64_t write);
   std::vector<Acknowledgement> TakeAcknowledgements() {
