@@ -68,5 +68,22 @@ TEST(AddressUpdateTest, ALeaderCountsAtTheAddressWhereItRuns) {
   EXPECT_EQ(Decide(facts, 1, "other:1").refusal.rule, Rule::kLiveQuorum);
 }
 
+TEST(AddressUpdateTest, TheOnlyVoterNeedsItsUpdateBeforeAPromotion) {
+  Configuration::Parts parts = Founded({1, 2}).parts();
+  parts.members.back().voter = false;
+  parts.limits.min_voters = 1;
+  AdmissionFacts facts = Healthy(Configuration::FromParts(parts).value());
+  const MembershipChange promote = Promote(*facts.configuration, {2});
+  facts.leader = {1};
+  facts.leader_address = parts.members.front().address;
+  EXPECT_EQ(DecideAdmission(promote, facts).outcome, Outcome::kAccepted);
+
+  facts.leader_address = "new:1";
+  const Refusal refusal = DecideAdmission(promote, facts).refusal;
+  EXPECT_EQ(refusal.rule, Rule::kLiveQuorum);
+  EXPECT_NE(refusal.reason.find("member update 1 new:1"), std::string::npos);
+  EXPECT_EQ(Decide(facts, 1).outcome, Outcome::kAccepted);
+}
+
 }  // namespace
 }  // namespace quorate::consensus

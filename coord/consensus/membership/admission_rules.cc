@@ -176,6 +176,26 @@ bool HasOtherDisk(const AdmissionCase& c, MemberId id) {
                                   : stands_in(c.change.promote.front(), id);
 }
 
+// The only voter leads at any address. Once there is a second one, it must be
+// reachable at its listed address, and could not campaign to correct that.
+std::optional<Refusal> CheckOnlyVotersAddress(const AdmissionCase& c) {
+  const Member* leader = c.present.Find(c.facts.leader);
+  if (leader == nullptr || c.present.voters() != std::vector{leader->id} ||
+      c.Removes(leader->id) ||
+      WithoutAlias(leader->address) == c.facts.leader_address) {
+    return std::nullopt;
+  }
+  Refusal refusal;
+  refusal.rule = Rule::kLiveQuorum;
+  refusal.reason = absl::StrCat(
+      "the only voter runs at ", c.facts.leader_address, " but is known at ",
+      leader->address,
+      ", so a second voter might not reach it after a restart; first run "
+      "`quorate member update ",
+      ToString(leader->id), " ", c.facts.leader_address, "`");
+  return refusal;
+}
+
 }  // namespace
 
 AdmissionCase::AdmissionCase(const MembershipChange& requested,
@@ -405,6 +425,7 @@ std::optional<Refusal> CheckSeasonedMajority(const AdmissionCase& c) {
 std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
   if (!On(Guard::kRule15LiveQuorum)) return std::nullopt;
   if (!c.changes_voters && !c.moves_voter) return std::nullopt;
+  if (auto refusal = CheckOnlyVotersAddress(c)) return refusal;
   const auto heard = [&](MemberId id) {
     return !c.Promotes(id) && IsUp(c.Facts(id), c.limits, c.facts.now_ms);
   };
