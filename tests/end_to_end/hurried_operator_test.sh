@@ -60,6 +60,12 @@ await_text m2.log "set the damaged data aside"
 await_output "Mode: follower" word 2 srvr
 await 0 healthy health
 
+echo "a reimaged machine with an outdated list heals if --join names a member"
+stop 2
+rm --recursive m2
+start_with 2 --founders "2=${at[2]},8=127.0.0.8:7400" --join "${at[1]}"
+await_output "Mode: follower" word 2 srvr
+
 echo "a longer list stops no member, and its new machine joins as a learner"
 short=${list}
 list+=",4=${at[4]}"

@@ -77,15 +77,19 @@ EnsembleChoice::Claim EnsembleChoice::ClaimOf(const Envelope& envelope,
       std::ranges::any_of(members.members(), [&](const Member& member) {
         return member.voter && WithoutAlias(member.address) != options.address;
       });
-  const bool fits =
-      members.founders_hash() == options.manifest->FoundersHash() ||
-      (has_other_voter && ListsMostVoters(*options.manifest, members)) ||
-      (members.format() == 0 && is_named);
-  if (!fits) return Claim::kNone;
   const bool has_address =
       std::ranges::any_of(members.members(), [&](const Member& member) {
         return WithoutAlias(member.address) == options.address;
       });
+  // The list of a reimaged machine may be outdated, while --join is current.
+  const bool is_seed =
+      std::ranges::count(options.seeds, envelope.from_address) > 0;
+  const bool fits =
+      members.founders_hash() == options.manifest->FoundersHash() ||
+      (has_other_voter && ListsMostVoters(*options.manifest, members)) ||
+      (members.format() == 0 && is_named) ||
+      (has_address && has_other_voter && is_seed);
+  if (!fits) return Claim::kNone;
   if (has_address) return Claim::kHasAddress;
   // A drill on the data of this machine's own ensemble has removed its id.
   const bool is_drill = !members.parent().IsNone() &&

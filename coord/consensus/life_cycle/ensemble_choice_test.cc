@@ -95,6 +95,22 @@ TEST(EnsembleChoiceTest, TheSameFoundersSufficeWhenTheyWereOutgrown) {
   EXPECT_EQ(EnsembleToJoin(core.state()), kEnsemble);
 }
 
+TEST(EnsembleChoiceTest, WithAnOutdatedListItJoinsTheMembersThatJoinNames) {
+  Options options = OptionsOf(2);
+  options.manifest.emplace().founders = {{{2}, AddressOf(2)},
+                                         {{8}, AddressOf(8)}};
+  options.seeds = {AddressOf(3)};
+  options.listen_ms = kListenMs;
+  DurableState disk = EmptyDisk(2);
+  disk.hard_state.incarnation = {77};
+  Core core(options, disk, 1);
+  Answer(core, {{1, Founders(3)}});
+  EXPECT_EQ(core.state().RoleName(), "founding");
+  Answer(core, {{1, Founders(3)}, {3, Founders(3)}});
+  ASSERT_TRUE(core.state().IsStopped());
+  EXPECT_EQ(EnsembleToJoin(core.state()), kEnsemble);
+}
+
 TEST(EnsembleChoiceTest, ADrillThatAnswersFirstDoesNotGetTheMachine) {
   Core core = EmptyMachine(ManifestOf(3));
   Answer(core, {CopyAt(3, kDrill)}, kListenMs / 2);
