@@ -23,8 +23,8 @@ MemberId StandsInFor(const CoreState& state);
 // yet, or is a learner that replaces a lost voter or that its own list names.
 bool AwaitsVote(const CoreState& state);
 
-// `ruok` is also the check of an ordered start. It passes while there is no
-// quorum, because the machines that would complete one may wait for it.
+// `ruok` is also the check of an ordered start. It passes without a vote while
+// the machines that would complete a quorum may be waiting for it.
 bool WithholdsRuok(const CoreState& state);
 
 // Returns what gives a learner that AwaitsVote() its vote. Empty for any other
