@@ -1,9 +1,9 @@
 #include "tests/faults/checkers/commands.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -187,6 +187,7 @@ constexpr CommandRule kCommandRules[] = {
 
 Verdict CheckCommands(const CommandHistory& history) {
   Verdict verdict;
+  std::set<int> operations;
   for (const CommandRule& rule : kCommandRules) {
     int count = 0;
     std::string first;
@@ -194,7 +195,7 @@ Verdict CheckCommands(const CommandHistory& history) {
       const CommandRun& run = history.operations[i];
       const std::string wrong = rule.check(history, run);
       if (wrong.empty()) continue;
-      verdict.operations.push_back(static_cast<int>(i));
+      operations.insert(static_cast<int>(i));
       if (++count == 1) first = absl::StrCat(run.number, " ", wrong);
     }
     if (count == 0) continue;
@@ -202,9 +203,7 @@ Verdict CheckCommands(const CommandHistory& history) {
     absl::StrAppend(&verdict.why, verdict.why.empty() ? "" : "; ", rule.name,
                     " (", count, "x): command ", first);
   }
-  std::ranges::sort(verdict.operations);
-  const auto repeated = std::ranges::unique(verdict.operations);
-  verdict.operations.erase(repeated.begin(), repeated.end());
+  verdict.operations.assign(operations.begin(), operations.end());
   return verdict;
 }
 
