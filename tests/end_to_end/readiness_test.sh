@@ -91,7 +91,8 @@ publish
 await_vote 3
 
 echo "a machine that is new in the list is not ready until it votes"
-[[ "$(quorate health 2>&1)" != *warning* ]] || fail "health warns without cause"
+count_warnings() { quorate health 2>&1 | grep --count warning; }
+await_output 0 count_warnings
 stop 1
 list 2 3 4
 await 0 "quorate member remove 1" health
