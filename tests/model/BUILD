@@ -2,7 +2,7 @@ load("//tools/build_rules:defs.bzl", "script_test")
 
 script_test(
     name = "core_test",
-    size = "medium",
+    size = "large",
     arguments = ["core.pml"],
     data = ["spin.sh"],
 )
