@@ -56,7 +56,8 @@ void Timeline::Highlight(absl::string_view text,
   const int64_t at_ms = happened_ms.value_or(NowMs());
   InsertByTime({at_ms, std::string(text)}, entries_);
   if (console_.json) return;
-  console_.out << absl::StrFormat("  %6.1f s  %s", at_ms / 1000.0, text)
+  console_.out << absl::StrFormat("  %6.1f s  %s",
+                                  static_cast<double>(at_ms) / 1000.0, text)
                << std::endl;
 }
 
