@@ -5,7 +5,9 @@
 #include "coord/consensus/guard.h"
 #include "coord/consensus/membership/limits.h"
 #include "gtest/gtest.h"
+#include "tests/simulation/core/faults/faults.h"
 #include "tests/simulation/core/run_seed.h"
+#include "tests/simulation/core/scene.h"
 #include "tests/simulation/core/swarm_options.h"
 
 namespace quorate::simulation {
@@ -88,6 +90,29 @@ TEST_F(ClusterTest, AFullDiskRecoversByItself) {
   cluster_.RunFor(400 * kMillisecond);
   EXPECT_LT(cluster_.core(leader).commit(), *zxid);
   EXPECT_TRUE(cluster_.Converge(30 * kSecond).ok());
+}
+
+TEST_F(ClusterTest, LostDisksHideNoDamageOnAMachineThatMayBeAdmitted) {
+  cluster_.RunFor(kSecond);
+  const int joiner =
+      cluster_.Add({.seeds = {cluster_.member(0).spec().address}});
+  cluster_.network().Isolate(joiner);
+  ASSERT_TRUE(cluster_.Start(joiner).ok());
+  SwarmOptions options;
+  options.rates.lost_disk = 100 * kMillisecond;
+  Scene scene(cluster_, options);
+  const auto lost_disks = MakeLostDisks(scene);
+  int wipes = 0;
+  for (int turn = 0; turn < 100; ++turn) {
+    cluster_.RunFor(100 * kMillisecond);
+    lost_disks->Step();
+    ASSERT_FALSE(cluster_.member(joiner).disk().IsDamaged());
+    ASSERT_FALSE(cluster_.member(joiner).disk().WillMisdirect());
+    if (cluster_.IsUp(joiner)) continue;
+    ++wipes;
+    ASSERT_TRUE(cluster_.Start(joiner).ok());
+  }
+  EXPECT_GT(wipes, 0) << "the joiner was never chosen";
 }
 
 TEST(RunSeedTest, TheSameSeedGivesTheSameRun) {

@@ -155,6 +155,19 @@ bool MayLoseDisk(const Cluster& cluster, const EnsembleId& ensemble,
                      });
 }
 
+bool MayBeAdmitted(const Cluster& cluster, const EnsembleId& ensemble,
+                   int index) {
+  const consensus::HardState& state =
+      cluster.member(index).disk().durable().hard_state;
+  const MemberKey key{state.member, state.incarnation};
+  const auto relevant = RelevantConfigurations(cluster, ensemble);
+  return std::any_of(relevant.begin(), relevant.end(),
+                     [&](const ConfigurationPtr& configuration) {
+                       return configuration->Find(key) == nullptr &&
+                              !configuration->WasRemoved(key.id);
+                     });
+}
+
 bool IsRelevantVoter(const Cluster& cluster, const EnsembleId& ensemble,
                      int index) {
   const consensus::HardState& state =

@@ -44,6 +44,12 @@ bool IsWithinBudget(const Cluster& cluster,
 bool MayLoseDisk(const Cluster& cluster, const EnsembleId& ensemble,
                  int victim);
 
+// True if the ensemble may still admit `index`. The budget does not count such
+// a machine, so its disk must not get damage that shows only at its next start:
+// a leader could admit and promote it before then, without asking.
+bool MayBeAdmitted(const Cluster& cluster, const EnsembleId& ensemble,
+                   int index);
+
 // True if `index` votes in a relevant configuration, or is the same data
 // directory.
 bool IsRelevantVoter(const Cluster& cluster, const EnsembleId& ensemble,

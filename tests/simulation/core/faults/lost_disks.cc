@@ -29,11 +29,14 @@ class LostDisks : public Actor {
              MayLoseDisk(scene_.cluster, ensemble, i);
     });
     if (victim < 0) return;
+    const bool spared = MayBeAdmitted(scene_.cluster, ensemble, victim);
     switch (scene_.random().Below(4)) {
       case 0:
-        return Rot(victim);
+        if (!spared) Rot(victim);
+        return;
       case 1:
-        return scene_.cluster.MisdirectNextWrite(victim);
+        if (!spared) scene_.cluster.MisdirectNextWrite(victim);
+        return;
       case 2:
         return scene_.Wipe(victim);
       default:
