@@ -1,5 +1,5 @@
-// ExitCode: what the program `quorate` tells its caller. Also in docs/cli.md
-// and in the help; none is ever given another meaning.
+// ExitCode: what the program `quorate` tells its caller. The help lists them
+// too. None is ever given another meaning.
 
 #ifndef QUORATE_TOOLS_COMMON_EXIT_CODE_H_
 #define QUORATE_TOOLS_COMMON_EXIT_CODE_H_
