@@ -5,12 +5,16 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <memory>
 #include <string>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "coord/base/check.h"
 #include "grpcpp/channel.h"
+#include "grpcpp/generic/generic_stub.h"
 #include "gtest/gtest.h"
 
 namespace quorate::client {
@@ -62,6 +66,40 @@ TEST(ChannelTest, OneGivenUpWhileItConnectsLeavesNoConnection) {
   ASSERT_EQ(write(connection, settings, sizeof(settings)), 9);
   ReadToEnd(connection);  // for ever, if the client forgets it
   close(connection);
+}
+
+// With gRPC's retry layer, some of these calls never end.
+TEST(ChannelTest, AStreamEndsIfItIsCancelledWhileItsConnectionFails) {
+  const std::string closed = SilentMember().endpoint();
+  for (int round = 0; round < 3'000; ++round) {
+    grpc::GenericStub stub(
+        MakeGrpcChannel(closed, ChannelKind::kBetweenMembers));
+    grpc::CompletionQueue queue;
+    grpc::ClientContext context;
+    grpc::ByteBuffer message;
+    grpc::Status status;
+    const auto stream = stub.PrepareCall(&context, "/any/Method", &queue);
+    const auto await_operation = [&] {
+      void* tag = nullptr;
+      bool ok = false;
+      // A lost call would also hang the destructors.
+      QUORATE_CHECK(queue.AsyncNext(&tag, &ok,
+                                    std::chrono::system_clock::now() +
+                                        std::chrono::seconds(30)) ==
+                    grpc::CompletionQueue::GOT_EVENT);
+    };
+    stream->StartCall(&context);
+    stream->Read(&message, &message);
+    const std::jthread canceller([&] {
+      std::this_thread::sleep_for(std::chrono::microseconds(round % 300));
+      context.TryCancel();
+    });
+    await_operation();
+    await_operation();
+    stream->Finish(&status, &status);
+    await_operation();
+    EXPECT_FALSE(status.ok());
+  }
 }
 
 }  // namespace

@@ -13,6 +13,9 @@ namespace {
 constexpr int kMaxClientMessageBytes = 256 << 20;
 constexpr int kMaxBrokerMessageBytes = 16 << 20;
 constexpr int kShortestPauseMs = 100;  // gRPC allows no less.
+// A handshake may take 5 s, as in ZooKeeper. A silent address is still tried
+// again after the keepalive timeout, which gRPC also gives to TCP.
+constexpr int kPeerAttemptMs = 8'000;
 
 struct Reconnects {
   int attempt_timeout_ms;
@@ -56,6 +59,9 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
+  // gRPC 1.51's retry layer never ends a call that is cancelled while its
+  // connection fails. Every caller decides about retries itself.
+  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
   // Long enough to fall back to a second name server. gRPC's default is 120 s.
   arguments.SetInt(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 10'000);
   const bool is_client = kind != ChannelKind::kBetweenMembers &&
@@ -81,15 +87,14 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     }
     case ChannelKind::kBetweenMembers:
       // A restarted member serves only once its leader has reached it.
-      // A handshake may take 5 s, as in ZooKeeper. A silent address is still
-      // tried again after the keepalive timeout, which gRPC also gives to TCP.
-      SetReconnects(arguments, {8'000, kShortestPauseMs, kShortestPauseMs});
+      SetReconnects(arguments,
+                    {kPeerAttemptMs, kShortestPauseMs, kShortestPauseMs});
       SetKeepalive(arguments, /*interval_ms=*/2'000, /*timeout_ms=*/2'000);
       break;
     case ChannelKind::kBetweenBrokers:
       server = Role::kBroker;
       broker::KeepCallbackThreads();
-      SetReconnects(arguments, {1'000, kShortestPauseMs, 1'000});
+      SetReconnects(arguments, {kPeerAttemptMs, kShortestPauseMs, 1'000});
       SetBrokerKeepalive(arguments);
       arguments.SetMaxReceiveMessageSize(kMaxBrokerMessageBytes);
       break;
