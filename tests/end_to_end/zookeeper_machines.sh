@@ -24,10 +24,11 @@ systemctl() {
     fi
   elif [[ "$1" == disable ]]; then
     kill "$(< zookeeper.pid)"
-    tail --pid="$(< zookeeper.pid)" --sleep-interval=0.05 --follow /dev/null
+    timeout 30 tail --pid="$(< zookeeper.pid)" --sleep-interval=0.05 \
+      --follow /dev/null || { cat log && exit 1; }
   else
     "${JAVA}" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-      -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-nop.jar \
+      -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \
       org.apache.zookeeper.server.quorum.QuorumPeerMain \
       /etc/zookeeper/conf/zoo.cfg &>> log &
     echo $! > zookeeper.pid

@@ -59,7 +59,10 @@ constexpr absl::Duration kHeadStart = absl::Seconds(10);
 
 bool ServesAsZooKeeper(const server::HostPort& address) {
   return std::ranges::any_of(std::vector{false, true}, [&](bool uses_tls) {
-    const std::string answer = Probe::Exchange({address, uses_tls}, "srvr");
+    // One frozen server must not use up the time for the others.
+    const std::string answer = Probe::Exchange(
+        {.address = address, .uses_tls = uses_tls, .reply_timeout_s = 2},
+        "srvr");
     return !absl::StrContains(answer, "-quorate-") &&
            (absl::StrContains(answer, "Mode: leader") ||
             absl::StrContains(answer, "Mode: follower"));
@@ -410,10 +413,11 @@ class WayBack {
     if (!options_.snapshot.empty() || plan_.voters.size() <= 1)
       return absl::OkStatus();
     if (report_.lacks_data.empty()) {
-      if (report_.keeps_files) return absl::OkStatus();
       // A server that is ahead of the elected one, by writes that were never
       // acknowledged, copies its snapshot too. But if it arrives while that one
       // is not yet serving, it is ordered to cut its log, has none, and exits.
+      // A server that keeps its files waits too, or its vote could start that
+      // election without one of the first majority.
       const auto place =
           static_cast<size_t>(std::ranges::find(plan_.voter_ids, plan_.id) -
                               plan_.voter_ids.begin());

@@ -88,6 +88,21 @@ class RandomMoves {
     }
   }
 
+  // Goes back although no member has stored anything.
+  bool WaitsWithItsOwnFiles(uint64_t id) {
+    EXPECT_EQ(Convert(id), absl::OkStatus());
+    bool has_waited = false;
+    const auto report = GoBack({.zoo_cfg = Data(id) + ".cfg",
+                                .directory = Member(id),
+                                .timeout = absl::Seconds(1)},
+                               [&](auto /*step*/, auto /*done*/, auto total) {
+                                 has_waited |= total == 0;
+                                 return absl::OkStatus();
+                               });
+    EXPECT_TRUE(report.ok() && report->keeps_files) << report.status();
+    return has_waited;
+  }
+
  private:
   static constexpr std::array<uint64_t, 3> kAll = {1, 2, 3};
   using State = std::unique_ptr<tree::StateMachine>;
@@ -451,6 +466,12 @@ TEST(NewestCopyTest, NoCopyReplacesANewerOne) {
   EXPECT_EQ(ChooseCopy({.member = recent, .snapshot = old, .last_write = old})
                 .value(),
             Copy::kSnapshot);
+}
+
+TEST(WayBackOrderTest, AServerThatKeepsItsFilesLetsTheFirstMajorityElect) {
+  RandomMoves machines(1);
+  EXPECT_FALSE(machines.WaitsWithItsOwnFiles(2));
+  EXPECT_TRUE(machines.WaitsWithItsOwnFiles(3));
 }
 
 }  // namespace

@@ -26,7 +26,6 @@ using zookeeper::JuteReader;
 using zookeeper::Opcode;
 
 constexpr timeval kConnectTimeout = {2, 0};
-constexpr timeval kReplyTimeout = {20, 0};
 constexpr int32_t kSessionTimeoutMs = 30'000;
 constexpr size_t kMaxFrameBytes = size_t{64} << 20;
 constexpr size_t kMaxTextBytes = size_t{64} << 10;
@@ -34,7 +33,7 @@ constexpr size_t kReplyHeaderBytes = 16;
 constexpr int32_t kAnyXid = 1;  // Replies come in order.
 
 // Returns -1 if no address of the host accepts.
-int ConnectSocket(const server::HostPort& address) {
+int ConnectSocket(const server::HostPort& address, timeval reply_timeout) {
   addrinfo hints = {};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -52,7 +51,7 @@ int ConnectSocket(const server::HostPort& address) {
       continue;
     }
     for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
-      setsockopt(fd, SOL_SOCKET, option, &kReplyTimeout, sizeof(timeval));
+      setsockopt(fd, SOL_SOCKET, option, &reply_timeout, sizeof(timeval));
     connected = fd;
   }
   freeaddrinfo(found);
@@ -63,7 +62,7 @@ int ConnectSocket(const server::HostPort& address) {
 
 std::unique_ptr<Probe> Probe::Connect(const ProbeTarget& target) {
   (void)std::signal(SIGPIPE, SIG_IGN);
-  const int socket = ConnectSocket(target.address);
+  const int socket = ConnectSocket(target.address, {target.reply_timeout_s, 0});
   if (socket < 0) return nullptr;
   auto probe = absl::WrapUnique(new Probe(socket));
   if (target.uses_tls && !probe->StartTls(target)) return nullptr;

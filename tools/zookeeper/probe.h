@@ -28,6 +28,7 @@ struct ProbeTarget {
   bool uses_tls = false;
   std::string cert = {};  // the files to show, if any
   std::string key = {};
+  int reply_timeout_s = 20;
 };
 
 class Probe {
