@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "tools/common/markup.h"
@@ -29,7 +30,10 @@ double TimeChart::X(int64_t at_ms) const {
 }
 
 double TimeChart::TextWidth(absl::string_view text) {
-  return 6.2 * static_cast<double>(text.size());
+  // Capitals are wider, and labels in capitals are bold.
+  const auto capitals = std::ranges::count_if(text, absl::ascii_isupper);
+  return 6.2 * static_cast<double>(text.size()) +
+         3.0 * static_cast<double>(capitals);
 }
 
 void TimeChart::Add(absl::string_view svg) { absl::StrAppend(&body_, svg); }

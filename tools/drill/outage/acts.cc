@@ -14,6 +14,7 @@
 #include "tools/drill/claims.h"
 #include "tools/drill/outage/claims.h"
 #include "tools/drill/outage/facts.h"
+#include "tools/drill/outage/lessons.h"
 #include "tools/drill/outage/scene.h"
 #include "tools/drill/record.h"
 #include "tools/drill/schedule.h"
@@ -44,15 +45,23 @@ absl::Status CountDeadLetters(Scene& scene, ActFacts& act) {
   return absl::OkStatus();
 }
 
-// Restarts a broker until it connects to the second ensemble. Returns its id.
-// It leads a partition at first, which is what makes a producer retry.
-absl::StatusOr<int> MisleadBroker(const Production& production, Scene& scene) {
+// Chooses the broker that acts one and three restart. It leads a partition, so
+// its restart makes producers retry, with or without the rules.
+absl::StatusOr<int> ChooseBrokerToRestart(Scene& scene) {
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   const int id = scene.OtherBrokers().back();
   scene.Mark(
       absl::StrCat("broker ", id,
                    ", a partition leader, restarts with all seven addresses"));
-  for (int i = 0; i < kMostRestarts; ++i) {
+  return id;
+}
+
+// Restarts a broker until it connects to the second ensemble. Returns its id.
+absl::StatusOr<int> MisleadBroker(const Production& production, Scene& scene,
+                                  ActFacts& act) {
+  ASSIGN_OR_RETURN(const int id, ChooseBrokerToRestart(scene));
+  while (act.broker_restarts < kMostRestarts) {
+    ++act.broker_restarts;
     ASSIGN_OR_RETURN(const Belief belief,
                      scene.RestartBroker(id, scene.Endpoints(1, kAllMembers)));
     if (belief.state == "controls") {
@@ -83,7 +92,7 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
                      look.has_old_data ? "has the old data" : "is empty"),
         FirstSeen(act, look.leader, {"leads"}));
   }
-  ASSIGN_OR_RETURN(const int misled, MisleadBroker(production, scene));
+  ASSIGN_OR_RETURN(const int misled, MisleadBroker(production, scene, act));
   RETURN_IF_ERROR(production.patience.Wait(kTrouble));
   RETURN_IF_ERROR(scene.AwaitEvidence(
       {OutageClaim::kTwoControllers, OutageClaim::kConflictingMetadata,
@@ -113,10 +122,10 @@ absl::Status Recovery(Scene& scene, int misled, const ActFacts& outage,
   ASSIGN_OR_RETURN(
       const Belief belief,
       scene.RestartBroker(misled, scene.Endpoints(1, kOldMembers)));
-  scene.Mark(
-      absl::StrCat("broker ", misled,
-                   " restarts with the three addresses and follows controller ",
-                   belief.whom));
+  scene.Mark(absl::StrCat(
+      "broker ", misled,
+      " restarts with the three addresses and follows controller ", belief.whom,
+      "; the producers that it misled find the topic again"));
   RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
   scene.Mark(absl::StrCat("broker ", scene.Controller(),
                           " is the only controller and all replicas are in "
@@ -182,24 +191,20 @@ void MarkRules(Scene& scene, const ActFacts& act) {
   }
 }
 
-// Act three.
-absl::Status WithRules(const Production& production, Scene& scene,
+// Act three. It restarts the broker as often as act one did.
+absl::Status WithRules(const Production& production, Scene& scene, int restarts,
                        ActFacts& act) {
   RETURN_IF_ERROR(AddMembersAtOnce(production, scene));
   MarkRules(scene, act);
-  // This broker leads no partition. Moving a leader costs a retry with or
-  // without the rules, and the act shows which ensemble the broker finds.
-  RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
-  const int id = scene.OtherBrokers().front();
+  ASSIGN_OR_RETURN(const int id, ChooseBrokerToRestart(scene));
+  for (; act.broker_restarts < restarts; ++act.broker_restarts) {
+    RETURN_IF_ERROR(
+        scene.RestartBroker(id, scene.Endpoints(1, kAllMembers)).status());
+    RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
+  }
   scene.Mark(absl::StrCat(
-      "broker ", id,
-      ", which leads no partition, restarts with all seven addresses"));
-  ASSIGN_OR_RETURN(const Belief belief,
-                   scene.RestartBroker(id, scene.Endpoints(1, kAllMembers)));
-  scene.Mark(absl::StrCat("broker ", id,
-                          " finds its own ensemble and follows controller ",
-                          belief.whom));
-  RETURN_IF_ERROR(scene.AwaitWhole(/*with_topic=*/true));
+      "after ", CountOf(restarts, "restart"), ", as in act 1, broker ", id,
+      " is in its own ensemble and follows controller ", scene.Controller()));
   RETURN_IF_ERROR(scene.runner().Grow());
   scene.UpdateLanes();
   for (const JointConfiguration& joint : scene.record().joints) {
@@ -275,13 +280,13 @@ absl::Status PlaySafeAct(const Production& production,
   absl::Status status = scene.Raise();
   if (status.ok()) {
     scene.BeginAct(act);
-    status = WithRules(production, scene, act);
+    status = WithRules(production, scene, acts.front().broker_restarts, act);
     status.Update(scene.EndAct());
     act.in_the_end = act.processed;
   }
   AddFindings(act, Quick().rules,
               {OutageClaim::kJointSteps, OutageClaim::kOneController,
-               OutageClaim::kNoWriteFailed, OutageClaim::kWritesGoOn,
+               OutageClaim::kNeverDeadLettered, OutageClaim::kWritesGoOn,
                OutageClaim::kExactlyOnce});
   return status;
 }

@@ -184,12 +184,14 @@ void DrawWrites(const ActFacts& act, const ActFacts& beside, double width,
   chart.StackedBars(bars, bar_ms, kBarsHeight, highest);
 }
 
-void DrawMarks(const ActFacts& act, TimeChart& chart) {
+void DrawMarks(const ActFacts& act, double width, TimeChart& chart) {
   double centre = 0;
   for (size_t i = 0; i < act.marks.size(); ++i) {
     const double x = chart.X(act.marks[i].at_ms);
-    // Marks that are close in time are moved apart.
-    centre = std::max(x, centre + 2 * kMarkRadius + 1);
+    // Marks that are close in time are moved apart, but all stay in the chart.
+    constexpr double kPitch = 2 * kMarkRadius + 1;
+    const auto remaining = static_cast<double>(act.marks.size() - i);
+    centre = std::min(std::max(x, centre + kPitch), width - remaining * kPitch);
     chart.AddBehind(Line(x, kMarksHeight + 2, x, chart.y(), "mark"));
     chart.AddBehind(Line(centre, 2 * kMarkRadius, x, kMarksHeight + 2, "mark"));
     chart.Add(absl::StrFormat(
@@ -224,7 +226,7 @@ std::string ActChart(const ActFacts& act, double width,
       act.brokers, [=](int64_t id) { return split && id != controller; },
       chart);
   DrawWrites(act, beside == nullptr ? act : *beside, width, chart);
-  if (has_marks) DrawMarks(act, chart);
+  if (has_marks) DrawMarks(act, width, chart);
   return chart.Finish(act.title);
 }
 

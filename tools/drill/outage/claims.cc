@@ -52,17 +52,18 @@ Evidence ConflictingMetadata(const ActFacts& act) {
                        lacking, " of them a broker did not know the topic")};
 }
 
-// Claims that some writes, or none, ended with one of the outcomes.
-template <bool kSome, Outcome... kOutcomes>
+// Claims that some writes, or all, ended with one of the outcomes.
+template <bool kAll, Outcome... kOutcomes>
 Evidence Writes(const ActFacts& act) {
   const WriteSums sums = SumUp(act.writes);
   const int64_t count = (sums.Of(kOutcomes) + ...);
-  return {sums.sent() > 0 && (count > 0) == kSome, Share(count, sums.sent())};
+  return {count > 0 && (!kAll || count == sums.sent()),
+          Share(count, sums.sent())};
 }
 template <Outcome... kOutcomes>
-constexpr auto kSomeWrites = Writes<true, kOutcomes...>;
+constexpr auto kSomeWrites = Writes<false, kOutcomes...>;
 template <Outcome... kOutcomes>
-constexpr auto kNoWrite = Writes<false, kOutcomes...>;
+constexpr auto kEveryWrite = Writes<true, kOutcomes...>;
 
 Evidence NoneTwice(const ActFacts& act) {
   const ProcessedFacts& seen = act.processed;
@@ -75,8 +76,8 @@ Evidence OneAgain(const ActFacts& act) {
   const std::set<int64_t> controllers = AtTheEnd(act.brokers);
   const bool met = leaders.size() == 1 && !leaders.contains(0) &&
                    controllers.size() == 1 && !controllers.contains(0);
-  return {met, absl::StrCat("leader: ", Ids(leaders),
-                            "; controller: ", Ids(controllers))};
+  return {met, absl::StrCat("member ", Ids(leaders), " leads, and broker ",
+                            Ids(controllers), " is the controller")};
 }
 
 Evidence OneController(const ActFacts& act) {
@@ -163,8 +164,8 @@ constexpr ClaimRow<OutageClaim, ActFacts> kClaims[] = {
     {OutageClaim::kDeadLettered, "dead-lettered",
      "others go to the dead letter queue", kSomeWrites<Outcome::kDeadLettered>},
     {OutageClaim::kNoneFailed, "none-failed",
-     "no write is lost; each is acknowledged or dead-lettered",
-     kNoWrite<Outcome::kFailed>},
+     "every write is acknowledged or dead-lettered",
+     kEveryWrite<Outcome::kAtOnce, Outcome::kByRetry, Outcome::kDeadLettered>},
     {OutageClaim::kNoneTwice, "none-twice", "no message is processed twice",
      NoneTwice},
     {OutageClaim::kOneAgain, "one-again",
@@ -182,12 +183,9 @@ constexpr ClaimRow<OutageClaim, ActFacts> kClaims[] = {
      "in the end every line is processed exactly once", ExactlyOnce},
     {OutageClaim::kOneController, "one-controller",
      "all brokers agree on one controller throughout", OneController},
-    {OutageClaim::kNoWriteFailed, "no-write-failed",
-     "no write fails, not even at first",
-     kNoWrite<Outcome::kByRetry, Outcome::kDeadLettered, Outcome::kFailed>},
     {OutageClaim::kNeverDeadLettered, "never-dead-lettered",
-     "no write is lost or dead-lettered",
-     kNoWrite<Outcome::kDeadLettered, Outcome::kFailed>},
+     "every write is acknowledged, at once or after a retry",
+     kEveryWrite<Outcome::kAtOnce, Outcome::kByRetry>},
     {OutageClaim::kWritesGoOn, "writes-go-on",
      "the brokers accept writes throughout", WritesGoOn},
 };

@@ -35,7 +35,6 @@ enum class OutageClaim {
   // Safe.
   kOneController,  // all brokers, all the time
   kJointSteps,     // each promotion added one voter, in a joint configuration
-  kNoWriteFailed,  // not even at first
   kNeverDeadLettered,  // acknowledged, every one
   kWritesGoOn,         // never kLongestPauseMs without one
 };

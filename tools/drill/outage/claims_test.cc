@@ -13,13 +13,13 @@ namespace quorate::tools {
 namespace {
 
 constexpr OutageClaim kAll[] = {
-    OutageClaim::kTwoControllers,    OutageClaim::kConflictingMetadata,
-    OutageClaim::kWritesFailed,      OutageClaim::kSavedByRetry,
-    OutageClaim::kDeadLettered,      OutageClaim::kNoneFailed,
-    OutageClaim::kNoneTwice,         OutageClaim::kOneAgain,
-    OutageClaim::kQueueDrained,      OutageClaim::kExactlyOnce,
-    OutageClaim::kOneController,     OutageClaim::kNoWriteFailed,
-    OutageClaim::kNeverDeadLettered, OutageClaim::kWritesGoOn};
+    OutageClaim::kTwoControllers, OutageClaim::kConflictingMetadata,
+    OutageClaim::kWritesFailed,   OutageClaim::kSavedByRetry,
+    OutageClaim::kDeadLettered,   OutageClaim::kNoneFailed,
+    OutageClaim::kNoneTwice,      OutageClaim::kOneAgain,
+    OutageClaim::kQueueDrained,   OutageClaim::kExactlyOnce,
+    OutageClaim::kOneController,  OutageClaim::kNeverDeadLettered,
+    OutageClaim::kWritesGoOn};
 
 bool Met(OutageClaim claim, const ActFacts& act) {
   return Judge(claim, act).met;
@@ -83,7 +83,7 @@ TEST(Claims, OfWrites) {
   EXPECT_EQ(row(OutageClaim::kSavedByRetry), (Row{false, true, false, false}));
   EXPECT_EQ(row(OutageClaim::kDeadLettered), (Row{false, false, true, false}));
   EXPECT_EQ(row(OutageClaim::kNoneFailed), (Row{true, true, true, false}));
-  EXPECT_EQ(row(OutageClaim::kNoWriteFailed), (Row{true, false, false, false}));
+  EXPECT_EQ(Judge(OutageClaim::kNoneFailed, queued).seen, "2 of 2 (100.0 %)");
   EXPECT_EQ(row(OutageClaim::kNeverDeadLettered),
             (Row{true, true, false, false}));
 }

@@ -122,6 +122,8 @@ struct MetadataSample {
   int answers = 0;
   int different = 0;  // controllers that were named
   int topic_known = 0;
+  // The brokers that lead more partitions than at their previous answer.
+  std::vector<int> new_leaders = {};
 };
 
 // --- Acts --------------------------------------------------------------------
@@ -132,6 +134,7 @@ struct ActFacts {
   std::string story = {};
   int64_t begin_ms = 0;
   int64_t end_ms = 0;
+  int broker_restarts = 0;  // with all seven addresses
   std::vector<Lane> members = {};
   std::vector<Lane> brokers = {};
   std::vector<TimelineEntry> marks = {};  // the moments that charts show

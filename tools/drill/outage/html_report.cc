@@ -118,8 +118,9 @@ std::string Overview(const ActFacts& act, const ActFacts& beside) {
       Tile(Grouped(leaders), leaders == 1 ? "leader" : "leaders"),
       Tile(Grouped(controllers),
            controllers == 1 ? "controller" : "controllers"),
-      Tile(Percent(sums.failed_at_first_share()), "of writes failed at first"),
-      Tile(Grouped(sums.dead_lettered), "dead-lettered"), "</div>\n",
+      Tile(Grouped(sums.dead_lettered),
+           absl::StrCat("of ", Grouped(sums.sent()), " dead-lettered")),
+      Tile(Grouped(sums.by_retry), "saved by a retry"), "</div>\n",
       ActChart(act, kHalfWidth, &beside));
 }
 

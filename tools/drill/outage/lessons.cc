@@ -49,8 +49,8 @@ std::vector<Lesson> LessonsOf(const OutageFacts& facts) {
            "The provisioner of \"quorate cluster apply\" grew the ensemble to ",
            CountOf(std::ssize(growth.record.voters), "voter"), " through ",
            CountOf(std::ssize(growth.record.joints), "joint configuration"),
-           ". In that act, ", Grouped(during_growth.failed_at_first()), " of ",
-           CountOf(during_growth.sent(), "write"), " failed at first.")}};
+           ". In that act, ", Grouped(during_growth.dead_lettered), " of ",
+           CountOf(during_growth.sent(), "write"), " were dead-lettered.")}};
 }
 
 }  // namespace quorate::tools

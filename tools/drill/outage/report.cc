@@ -112,11 +112,11 @@ Json ActJson(const ActFacts& act) {
 
 std::string OutcomeOfAct(const ActFacts& act) {
   const WriteSums sums = SumUp(act.writes);
-  return absl::StrCat(
-      CountOf(MostLeaders(act), "leader"), " and ",
-      CountOf(MostControllers(act), "controller"), ", and ",
-      Grouped(sums.failed_at_first()), " of ", Grouped(sums.sent()),
-      " writes (", Percent(sums.failed_at_first_share()), ") failed at first.");
+  return absl::StrCat(CountOf(MostLeaders(act), "leader"), " and ",
+                      CountOf(MostControllers(act), "controller"), "; ",
+                      Grouped(sums.dead_lettered), " of ", Grouped(sums.sent()),
+                      " writes were dead-lettered, and a retry saved ",
+                      Grouped(sums.by_retry), ".");
 }
 
 }  // namespace

@@ -286,6 +286,15 @@ absl::Status Scene::EndAct(const std::vector<OutageClaim>& final_state) {
   ActFacts& act = *act_;
   feeder_->Stop();
   const absl::Status awaited = AwaitEvidence(final_state);
+  for (const MetadataSample& sample : act.metadata) {
+    for (const int id : sample.new_leaders) {
+      InsertByTime(
+          {sample.at_ms,
+           absl::StrCat("the controller hands a partition to broker ", id,
+                        "; writes to its former leader are retried")},
+          act.marks);
+    }
+  }
   act.record = record_;
   const absl::StatusOr<ProcessedFacts> processed = Processed(act);
   if (processed.ok()) act.processed = *processed;

@@ -37,10 +37,10 @@ TEST(Conclusion, ComparesTheActsByWhatWasMeasured) {
   PrintConclusion(Console{.out = out, .err = out}, facts);
   const std::string text = absl::StrReplaceAll(out.str(), {{"\n", " "}});
   for (const char* part :
-       {"Without the rules: 2 leaders and 2 controllers, and 60 of 600",
-        "1 controller, and 0 of 600", "retries saved 30 of the 60 writes",
-        "30 dead letters", "1 duplicate,", "3 were lost", "5 of 6 claims",
-        "Lesson 4", "quorate cluster apply"}) {
+       {"Without the rules: 2 leaders and 2 controllers; 30 of 600",
+        "1 controller; 0 of 600", "a retry saved 30.",
+        "retries saved 30 of the 60 writes", "30 dead letters", "1 duplicate,",
+        "3 were lost", "5 of 6 claims", "Lesson 4", "quorate cluster apply"}) {
     EXPECT_TRUE(absl::StrContains(text, part)) << part << text;
   }
 }

@@ -165,7 +165,10 @@ void Watcher::Poll() {
   }
   std::set<int64_t> controllers;
   for (size_t i = 0; i < looks.size(); ++i) {
-    const BrokerLook& look = last_[brokers[i].first] = looks[i];
+    const BrokerLook& look = looks[i];
+    const BrokerLook before = std::exchange(last_[brokers[i].first], look);
+    if (look.leads > before.leads && before.topic_known)
+      sample.new_leaders.push_back(brokers[i].first);
     AddSample(broker_lanes_[i], sample.at_ms, look.belief);
     if (look.belief.whom == 0) continue;
     ++sample.answers;
