@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <iterator>
 #include <string>
 #include <utility>
@@ -78,7 +77,7 @@ void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
   if (on_path.empty()) ++num_paths_;
   Watch& watch = on_path[session];
   if (watch.kinds == 0 || watch.generation != own.generation) {
-    if (watch.kinds & kRecursiveBit) --recursive_;
+    if (watch.kinds & kRecursiveBit) recursive_.Remove(path);
     watch = {0, own.generation};
     // A cache often watches children in the order in which they are listed.
     own.paths.insert(own.paths.end(), std::string(path));
@@ -87,7 +86,7 @@ void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
     ++size_;
   }
   if (kind == WatchKind::kRecursive && !(watch.kinds & kRecursiveBit)) {
-    ++recursive_;
+    recursive_.Add(path);
   }
   watch.kinds |= Bit(kind);
 }
@@ -124,7 +123,7 @@ absl::Status Watches::Take(SessionId session, absl::string_view path,
     return Error(ErrorCode::kNoWatcher, path);
   }
   Watch& watch = ShardOf(path).at(path).at(session);
-  if (watch.kinds & kinds & kRecursiveBit) --recursive_;
+  if (watch.kinds & kinds & kRecursiveBit) recursive_.Remove(path);
   watch.kinds &= static_cast<Kinds>(~kinds);
   if (watch.kinds == 0) {
     Erase(session, path, watch.generation);
@@ -143,7 +142,7 @@ void Watches::Erase(SessionId session, absl::string_view path,
       entry->second.generation != generation) {
     return;
   }
-  if (entry->second.kinds & kRecursiveBit) --recursive_;
+  if (entry->second.kinds & kRecursiveBit) recursive_.Remove(path);
   on_path->second.erase(entry);
   if (!on_path->second.empty()) return;
   shard.erase(on_path);
@@ -227,10 +226,8 @@ std::vector<WatchFiring> Watches::Fire(absl::Span<const TreeEvent> events) {
     const Kinds firing = KindsToldOf(event.type);
     std::vector<SessionId> fired;
     Collect(event.path, firing, firing & (kDataBit | kChildBit), fired);
-    if (recursive_ > 0 && event.type != EventType::kChildrenChanged) {
-      absl::string_view above = event.path;
-      while (above != kRootPath) {
-        above = ParentPath(above);
+    if (!recursive_.empty() && event.type != EventType::kChildrenChanged) {
+      for (const absl::string_view above : recursive_.AncestorsOf(event.path)) {
         Collect(above, kRecursiveBit, 0, fired);
       }
       std::sort(fired.begin(), fired.end());
@@ -260,12 +257,11 @@ void Watches::FireGaps(const TreeEvent& event, Visited& visited,
   std::vector<SessionId> spent = collect(event.path, once, once);
   if (!spent.empty()) firings.push_back({event, std::move(spent)});
   fire_gap(event.path, WatchKind::kPersistent);
-  if (recursive_ == 0 || event.type == EventType::kChildrenChanged) return;
-  absl::string_view path = event.path;
-  fire_gap(path, WatchKind::kRecursive);
-  while (path != kRootPath) {
-    path = ParentPath(path);
-    fire_gap(path, WatchKind::kRecursive);
+  if (recursive_.empty() || event.type == EventType::kChildrenChanged) return;
+  fire_gap(event.path, WatchKind::kRecursive);
+  const AncestorFilter::Paths above = recursive_.AncestorsOf(event.path);
+  for (auto path = above.rbegin(); path != above.rend(); ++path) {
+    fire_gap(*path, WatchKind::kRecursive);
   }
 }
 
@@ -279,12 +275,8 @@ bool Watches::Matches(WatchKind kind, absl::string_view path, EventType type,
 void Watches::ForEachAt(absl::string_view path, SessionId session,
                         Visitor visit) const {
   const std::string below = path.size() > 1 ? absl::StrCat(path, "/") : "";
-  // Of `path` and its ancestors, those that have watches, from the root down.
-  std::deque<absl::string_view> watched;
-  for (absl::string_view at = path; !below.empty(); at = ParentPath(at)) {
-    if (FindPath(at) != nullptr) watched.push_front(at);
-    if (at.size() <= 1) break;
-  }
+  AncestorFilter::Paths watched = recursive_.AncestorsOf(path);
+  if (!below.empty() && FindPath(path) != nullptr) watched.push_back(path);
   for (const auto& [id, own] : by_session_) {
     if (!session.IsNone() && id != session) continue;
     for (const absl::string_view at : watched) {

@@ -12,8 +12,8 @@
 // to its path, whether there is a znode or not.
 //
 // The state is this member's alone: no part of snapshots or the digest. An
-// event costs the watches that it fires, times a logarithm, and one look-up for
-// each level of its path. Sessions are told in the order of their ids. Not
+// event costs the watches that it fires, times a logarithm, and one pass over
+// its path. Sessions are told in the order of their ids. Not
 // thread-safe.
 
 #ifndef QUORATE_COORD_TREE_WATCHES_H_
@@ -36,6 +36,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
+#include "coord/tree/ancestor_filter.h"
 #include "coord/tree/event.h"
 #include "coord/tree/session_id.h"
 
@@ -154,8 +155,8 @@ class Watches {
   uint32_t last_generation_ = 0;
   size_t num_paths_ = 0;
   size_t size_ = 0;
-  size_t path_bytes_ = 0;  // of all pairs
-  size_t recursive_ = 0;   // pairs that have kRecursive
+  size_t path_bytes_ = 0;     // of all pairs
+  AncestorFilter recursive_;  // the paths of pairs that have kRecursive
 };
 
 }  // namespace quorate::tree
