@@ -10,7 +10,7 @@ exports_files(GUARDED)
 
 folder_library(
     name = "partition",
-    alone = GUARDED,
+    apart = [GUARDED],
     deps = [
         "//broker/error",
         "//broker/image",

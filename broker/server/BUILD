@@ -23,6 +23,7 @@ folder_library(
         "directory.cc",
         "directory.h",
     ],
+    level = 1,
     deps = [
         ":directory",
         "//broker/controller",

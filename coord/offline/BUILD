@@ -2,6 +2,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "offline",
+    level = 1,
     deps = [
         "//coord/base",
         "//coord/consensus",

@@ -11,9 +11,12 @@ exports_files(GUARDED)
 
 folder_library(
     name = "replica",
-    alone = GUARDED + [
-        "record_codec.cc",
-        "writes/txn_bound.cc",
+    apart = [
+        GUARDED,
+        [
+            "record_codec.cc",
+            "writes/txn_bound.cc",
+        ],
     ],
     deps = [
         "//coord/base",

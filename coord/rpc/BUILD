@@ -2,14 +2,12 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "rpc",
-    alone = [
-        "grpc_status.cc",
-        "snapshot_stream.cc",
-    ],
+    alone = ["grpc_status.cc"],
     apart = [
         [
             "peer/peer_link.cc",
             "peer/peer_service.cc",
+            "snapshot_stream.cc",
         ],
     ],
     grpc = True,

@@ -13,6 +13,8 @@ folder_library(
         "ordered_start.cc",
         "ordered_start.h",
     ],
+    grpc = True,
+    level = 1,
     deps = [
         ":ordered_start",
         "//coord/base",
@@ -42,6 +44,7 @@ folder_library(
 library(
     name = "main",
     srcs = ["main.cc"],
+    level = 1,
     deps = [
         ":server",
         "//coord/runtime",

@@ -12,7 +12,8 @@ exports_files(GUARDED)
 
 folder_library(
     name = "tree",
-    alone = GUARDED + ["txn/outstanding.cc"],
+    alone = ["txn/outstanding.cc"],
+    apart = [GUARDED],
     deps = ["//coord/base"],
 )
 

@@ -11,14 +11,14 @@ The C++ rules take these arguments, and those of the native rule:
     is also used in another file of the folder.
   apart: groups of such files. Each group is compiled together.
 
-The other files are compiled a dozen at a time, because they use the same
+The other files are compiled two dozen at a time, because they use the same
 headers and templates. A unit of the product is its files' unchanged text, one
 after the other. Only in test code does combine.py keep private names apart.
 """
 
 load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
 
-_FILES_PER_UNIT = 12
+_FILES_PER_UNIT = 24
 
 # The compiler sees what #include would give it. Included files would have to be
 # declared as headers, and then an edit would recompile every dependent library.

@@ -2,15 +2,15 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library"
 
 folder_library(
     name = "cluster",
-    alone = [
-        "cluster_brokers.cc",
-        "cluster_commands.cc",
-        "rolling_restart.cc",
-    ],
     apart = [
+        [
+            "cluster_brokers.cc",
+            "cluster_commands.cc",
+        ],
         [
             "links.cc",
             "partition_commands.cc",
+            "rolling_restart.cc",
         ],
         [
             "await_serving.cc",
@@ -22,7 +22,7 @@ folder_library(
         "process.*",
     ],
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         ":process",
         "//broker/client",
@@ -56,7 +56,7 @@ library(
         "port.h",
         "process.h",
     ],
-    level = 1,
+    level = 0,
     deps = [
         "//coord/base",
         "//coord/runtime",

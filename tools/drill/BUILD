@@ -2,12 +2,14 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program"
 
 folder_library(
     name = "drill",
-    alone = [
-        "observer.cc",
-        "rules_operator.cc",
+    apart = [
+        [
+            "observer.cc",
+            "rules_operator.cc",
+        ],
     ],
     grpc = True,
-    level = 1,
+    level = 0,
     deps = [
         "//coord/base",
         "//coord/client",

@@ -25,14 +25,19 @@ SERVICES = [
     ],
 ) for service in SERVICES]
 
-[cc_grpc(
-    name = service + "_grpc",
-    srcs = [service + ".proto"],
-    deps = [
-        ":%s_proto" % service,
+# The stubs share most of their templates, so they compile faster together.
+cc_grpc(
+    name = "services_grpc",
+    srcs = [service + ".proto" for service in SERVICES],
+    deps = [":%s_proto" % service for service in SERVICES] + [
         ":types_proto",
         "//proto/coord/v1:error_proto",
     ],
+)
+
+[alias(
+    name = service + "_grpc",
+    actual = ":services_grpc",
 ) for service in SERVICES]
 
 filegroup(

@@ -29,30 +29,34 @@ cc_proto(
     ],
 )
 
-cc_grpc(
-    name = "coord_grpc",
-    srcs = ["coord.proto"],
-    deps = [
-        ":coord_proto",
-        ":error_proto",
-        ":tree_proto",
-    ],
-)
-
 cc_proto(
     name = "admin_proto",
     srcs = ["admin.proto"],
     deps = [":error_proto"],
 )
 
+# The stubs share most of their templates, so they compile faster together.
 cc_grpc(
-    name = "admin_grpc",
-    srcs = ["admin.proto"],
+    name = "client_grpc",
+    srcs = [
+        "admin.proto",
+        "coord.proto",
+    ],
     deps = [
         ":admin_proto",
+        ":coord_proto",
         ":error_proto",
+        ":tree_proto",
     ],
 )
+
+[alias(
+    name = name,
+    actual = ":client_grpc",
+) for name in [
+    "admin_grpc",
+    "coord_grpc",
+]]
 
 cc_proto(
     name = "peer_proto",

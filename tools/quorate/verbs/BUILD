@@ -2,40 +2,27 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "verbs",
-    alone = ["container/container_verbs.cc"],
     apart = [
         [
-            "broker/process_verb.cc",
-            "member/member_history_verb.cc",
-            "overview.cc",
-        ],
-        [
-            "broker/broker_verbs.cc",
-            "broker/consume_verb.cc",
-            "tree/tree_verbs.cc",
-        ],
-        [
             "broker/dlq_verbs.cc",
-            "cluster/cluster_verbs.cc",
-            "member/init_verb.cc",
+            "broker/reassign_verb.cc",
+            "broker/topic_store.cc",
+            "member/member_list_verb.cc",
+            "member/status_verb.cc",
+            "storage/import_verb.cc",
             "storage/wal_verbs.cc",
+            "tree/quota_verbs.cc",
         ],
         [
             "broker/group_verbs.cc",
-            "broker/reassign_verb.cc",
-            "tree/acl_verbs.cc",
-            "tree/multi_verb.cc",
-        ],
-        [
-            "broker/topic_store.cc",
-            "broker/topic_verbs.cc",
-            "member/health_verb.cc",
-            "storage/import_verb.cc",
-        ],
-        [
-            "member/member_limits_verb.cc",
-            "member/status_verb.cc",
+            "member/init_verb.cc",
             "storage/wal_text.cc",
+            "tree/tree_verbs.cc",
+        ],
+        [
+            "broker/broker_verbs.cc",
+            "container/container_verbs.cc",
+            "member/member_limits_verb.cc",
         ],
     ],
     grpc = True,
