@@ -39,6 +39,8 @@ struct Verb::Parsed {
 namespace {
 
 constexpr char kUnknownWordPayload[] = "quorate.UnknownWord";
+// CLI11 shows no group for a positional argument, so this only marks it.
+constexpr char kForeignGroup[] = "Foreign";
 
 absl::Status UnknownWordError(const std::string& word,
                               const std::string& message) {
@@ -297,6 +299,15 @@ std::string FullName(const CLI::App& app) {
   return absl::StrCat(FullName(*app.get_parent()), " ", app.get_name());
 }
 
+// Whether `word` is an option of the verb, or of a parent, that takes a value.
+bool TakesValue(const CLI::App* verb, const std::string& word) {
+  for (; verb != nullptr; verb = verb->get_parent()) {
+    if (const CLI::Option* option = verb->get_option_no_throw(word))
+      return option->get_expected_min() > 0;
+  }
+  return false;
+}
+
 }  // namespace
 
 Verb& Verb::Positional(const std::string& name, Target target,
@@ -316,6 +327,13 @@ Verb& Verb::OptionalPositional(const std::string& name, Target target,
       return std::string(word.empty() ? "the value is empty" : "");
     });
   }
+  return *this;
+}
+
+Verb& Verb::ForeignCommand(std::vector<std::string>* words,
+                           const std::string& help) {
+  AddOption(app_, "COMMAND", Unit::kNone, words, help, &parsed_->notes)
+      ->group(kForeignGroup);
   return *this;
 }
 
@@ -408,6 +426,7 @@ Verb CommandLine::AddVerb(const std::string& name, const std::string& help) {
 absl::StatusOr<Action> CommandLine::Parse(
     const std::vector<std::string>& arguments) {
   help_.clear();
+  arguments_ = arguments;
   *root_->parsed_ = {};
   // After "--name=", CLI11 would take the next word for the value.
   for (const std::string& word : arguments) {
@@ -439,13 +458,56 @@ const std::vector<std::string>& CommandLine::notes() const {
   return root_->parsed_->notes;
 }
 
+std::vector<std::string> CommandLine::warnings() const {
+  const CLI::App& verb = Reached(*app_);
+  const CLI::Option* command = verb.get_option_no_throw("COMMAND");
+  if (command == nullptr || command->get_group() != kForeignGroup) return {};
+  // Walks back from the end, until it has passed all words of the command.
+  size_t remaining = command->count();
+  const auto dashes = std::ranges::find(arguments_, "--");
+  std::vector<std::string> warnings;
+  for (auto word = arguments_.end();
+       remaining > 0 && --word != arguments_.begin();) {
+    if (word >= dashes) {
+      if (word != dashes) --remaining;
+      continue;
+    }
+    const bool is_value =
+        word[-1].starts_with('-') && TakesValue(&verb, word[-1]);
+    if (is_value) continue;
+    if (*word == Unshield(command->results()[remaining - 1])) {
+      --remaining;
+      continue;
+    }
+    warnings.insert(warnings.begin(),
+                    absl::StrCat(FullName(verb), " takes ",
+                                 word->substr(0, word->find('=')),
+                                 " as its own option; to pass it to the "
+                                 "command, put -- before the command"));
+  }
+  return warnings;
+}
+
 std::string UnknownWordIn(const absl::Status& status) {
   return std::string(
       status.GetPayload(kUnknownWordPayload).value_or(absl::Cord()));
 }
 
 absl::Status CommandLine::Explain(int code, const std::string& what) const {
-  const CLI::App& verb = Reached(*app_);
+  // CLI11 skips a mistyped first word, and may find a command in a later one.
+  const std::vector<std::string> skipped = app_->remaining(false);
+  const bool is_mistyped =
+      !skipped.empty() && !skipped.front().starts_with('-') &&
+      std::ranges::find(arguments_, Unshield(skipped.front())) <
+          std::ranges::find_if(
+              arguments_,
+              [&](const std::string& word) {
+                return std::ranges::any_of(app_->get_subcommands(),
+                                           [&](const CLI::App* given) {
+                                             return given->check_name(word);
+                                           });
+              });
+  const CLI::App& verb = is_mistyped ? *app_ : Reached(*app_);
   const std::vector<std::string> names = NamesOf(verb);
   const std::string help = absl::StrCat("; see ", FullName(verb), " --help");
   const std::vector<std::string> extras = app_->remaining(true);

@@ -74,6 +74,10 @@ class Verb {
   // May be left out; only behind those that must be given.
   Verb& OptionalPositional(const std::string& name, Target target,
                            const std::string& help);
+  // The words of another program's command, as the last, optional argument. An
+  // option among them is still ours unless it follows "--"; see warnings().
+  Verb& ForeignCommand(std::vector<std::string>* words,
+                       const std::string& help);
   // `--name VALUE`.
   Verb& Option(const std::string& names, Target target,
                const std::string& value_name, const std::string& help);
@@ -130,6 +134,8 @@ class CommandLine {
   // What the user should hear about the last Parse(): the unit that each time
   // without one was given.
   const std::vector<std::string>& notes() const;
+  // One for each option that the last Parse() took out of a ForeignCommand().
+  std::vector<std::string> warnings() const;
 
   // Names of the verbs below `group`, such as {} or {"member"}, in the order in
   // which they were added; empty if there is no such group.
@@ -144,6 +150,7 @@ class CommandLine {
 
   std::unique_ptr<CLI::App> app_;
   std::unique_ptr<Verb> root_;
+  std::vector<std::string> arguments_;
   std::string help_;
 };
 

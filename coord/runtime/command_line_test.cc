@@ -238,5 +238,42 @@ TEST_F(ConfigOptionTest, ErrorsNameTheLineAndTheOption) {
   EXPECT_THAT(Parse("fast"), HasSubstr("--dir is required"));
 }
 
+TEST(CommandLineWordsTest, BlamesAMistypedFirstWord) {
+  CommandLine line("tool", "");
+  std::string path;
+  line.AddVerb("create", "").Positional("PATH", &path, "");
+  line.AddVerb("topic", "").AddVerb("create", "");
+  EXPECT_THAT(
+      std::string(line.Parse({"topics", "create", "x"}).status().message()),
+      HasSubstr("unknown command \"topics\"; did you mean topic?"));
+  EXPECT_THAT(
+      std::string(line.Parse({"create", "x", "topics"}).status().message()),
+      HasSubstr("unexpected argument \"topics\""));
+}
+
+TEST(CommandLineWordsTest, WarnsOfOptionsThatItTakesFromAForeignCommand) {
+  const auto warnings = [](const std::vector<std::string>& arguments) {
+    CommandLine line("tool", "");
+    std::string text;
+    std::vector<std::string> command;
+    bool json = false;
+    line.global().Flag("--json", &json, "");
+    line.AddVerb("lock", "")
+        .Positional("PATH", &text, "")
+        .ForeignCommand(&command, "")
+        .Option("--data", &text, "TEXT", "");
+    EXPECT_TRUE(line.Parse(arguments).ok());
+    return line.warnings();
+  };
+  EXPECT_THAT(
+      warnings({"lock", "/l", "job", "--data", "job", "x", "--json"}),
+      testing::ElementsAre(HasSubstr("--data as"), HasSubstr("--json as")));
+  EXPECT_EQ(warnings({"lock", "/l", "job", "--data=1"}).size(), 1u);
+  EXPECT_EQ(warnings({"lock", "/l", "df", "-h"}).size(), 1u);
+  EXPECT_EQ(warnings({"lock", "/l", "--data", "1", "job", "-5"}).size(), 0u);
+  EXPECT_EQ(warnings({"lock", "/l", "--", "job", "--json"}).size(), 0u);
+  EXPECT_EQ(warnings({"lock", "/l", "--json"}).size(), 0u);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -8,6 +8,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
@@ -16,12 +17,14 @@
 namespace quorate::tree {
 namespace {
 
-absl::Status BadPath(absl::string_view path, absl::string_view reason,
-                     size_t at) {
-  // The path may hold anything: show only its length and the place.
-  return Error(ErrorCode::kBadArguments, "",
-               absl::StrCat("invalid path of ", path.size(), " bytes: ", reason,
-                            " at byte ", at));
+absl::Status BadPath(absl::string_view path, absl::string_view advice) {
+  // The path may hold anything, and be of any length.
+  constexpr size_t kMostShown = 60;
+  return Error(
+      ErrorCode::kBadArguments, "",
+      absl::StrCat("invalid path \"",
+                   absl::CHexEscape(path.substr(0, kMostShown)),
+                   path.size() > kMostShown ? "..." : "", "\": ", advice));
 }
 
 uint8_t ByteAt(absl::string_view text, size_t at) {
@@ -81,24 +84,28 @@ uint8_t Rank(char c) { return c == '/' ? 0 : static_cast<uint8_t>(c); }
 }  // namespace
 
 absl::Status ValidatePath(absl::string_view path) {
-  if (path.empty()) return BadPath(path, "it is empty", 0);
+  if (path.empty()) return BadPath(path, "it is empty; the root is /");
   if (path.size() > kMaxPathBytes) {
-    return OverLimit("path", BadPath(path, "it is too long", kMaxPathBytes));
+    return OverLimit("path",
+                     BadPath(path, absl::StrCat("it is too long; use at most ",
+                                                kMaxPathBytes, " bytes")));
   }
-  if (path[0] != '/') return BadPath(path, "it must start with /", 0);
+  if (path[0] != '/') return BadPath(path, "it must start with /");
   if (path.size() == 1) return absl::OkStatus();
   if (path.back() == '/') {
-    return BadPath(path, "it must not end with /", path.size() - 1);
+    return BadPath(path, "remove the last /");
   }
   for (size_t at = 1, start = 1, names = 0; at <= path.size();) {
     if (at == path.size() || path[at] == '/') {
       const absl::string_view name = path.substr(start, at - start);
-      if (name.empty()) return BadPath(path, "an empty name", at);
+      if (name.empty()) return BadPath(path, "replace // by /");
       if (name == "." || name == "..") {
-        return BadPath(path, "a relative name", start);
+        return BadPath(path, "write it without the names . and ..");
       }
       if (++names > kMaxPathNames) {
-        return OverLimit("path", BadPath(path, "too many names", at));
+        return OverLimit(
+            "path", BadPath(path, absl::StrCat("too many names; use at most ",
+                                               kMaxPathNames)));
       }
       start = ++at;
       continue;
@@ -110,10 +117,13 @@ absl::Status ValidatePath(absl::string_view path) {
     const size_t begin = at;
     uint32_t code_point = 0;
     if (!Decode(path, at, code_point)) {
-      return BadPath(path, "not UTF-8 of at most three bytes", begin);
+      return BadPath(path,
+                     absl::StrCat("the character at byte ", begin,
+                                  " is not UTF-8 of at most three bytes"));
     }
     if (IsForbidden(code_point)) {
-      return BadPath(path, "a forbidden character", begin);
+      return BadPath(
+          path, absl::StrCat("remove the forbidden character at byte ", begin));
     }
   }
   return absl::OkStatus();

@@ -20,7 +20,7 @@ start() {
 stop() {
   local machine
   for machine in "$@"; do kill "${pid[machine]}"; done
-  for machine in "$@"; do wait "${pid[machine]}"; done
+  for machine in "$@"; do reap "${pid[machine]}"; done
 }
 
 # Its length needs data format 3.

@@ -33,8 +33,9 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   expect 2 "unknown option --nonsense" ${verb} --nonsense
 done
 
-overview="Examples:*Znode commands:*  delete, del, rm *Ensemble commands:*"
-overview+="  member *Broker commands:*  process *  version *Options:"
+overview="Examples:*Ensemble commands:?  cluster *  member *  drill *Znode commands:*"
+overview+="  delete, del, rm *Broker commands:*  process *  version *Options:"
+[[ "$(quorate --help)" != *"  container "* ]] || fail "the help shows container"
 expect 0 "${overview}" --help
 expect 0 "${overview}" help
 
@@ -64,13 +65,13 @@ for path in "" a a/b / // /a/ /a//b /a/./b /a/../b $'/a\nb' $'/\xff'; do
     /) ;; # The root is a path.
     *)
       for verb in get stat delete ls watch create; do
-        expect 2 "bad path" "${verb}" "${path}"
+        expect 2 "invalid path" "${verb}" "${path}"
       done
-      expect 2 "bad path" set "${path}" data
-      expect 2 "bad path" acl get "${path}"
-      expect 2 "bad path" acl set "${path}" world:anyone:r
-      expect 2 "bad path" quota get "${path}"
-      expect 2 "bad path" quota delete "${path}"
+      expect 2 "invalid path" set "${path}" data
+      expect 2 "invalid path" acl get "${path}"
+      expect 2 "invalid path" acl set "${path}" world:anyone:r
+      expect 2 "invalid path" quota get "${path}"
+      expect 2 "invalid path" quota delete "${path}"
       ;;
   esac
 done
@@ -297,7 +298,7 @@ quorate "${mine[@]}" acl set / world:anyone:cdrwa > /dev/null
 
 INPUT="${SCRATCH}/ops"
 printf 'create /m\nset /none2 x\n' > "${INPUT}"
-expect 1 "op 2 (set /none2) failed with NoNode" multi
+expect 1 "NoNode: nothing was changed; operation 2 (set /none2) failed" multi
 INPUT=
 expect 1 "NoNode" get /m
 quorate set /none -- -5 > /dev/null

@@ -80,16 +80,25 @@ await() {
   fail "quorate $*: never exit code ${code} and \"${text}\": ${output}"
 }
 
-# await_end PID FILE: the process is over, sooner or later.
+# await_end PID [LOG]: waits for a process that is due to stop. After 30 s it
+# kills the process, and fails with its log, by default its standard error.
 await_end() {
-  local end=$((SECONDS + 120))
-  while runs "$1"; do
+  local end=$((SECONDS + 30)) words=${2:-/proc/$1/fd/2}
+  while grep -qs '^State:\s*[RSDTt]' "/proc/$1"/task/*/status; do
     if ((SECONDS >= end)); then
-      fail "process $1 does not end: $(tail --lines=5 "$2")"
+      fail "still running after 30 s: $(tr '\0' ' ' < "/proc/$1/cmdline")"
+      [[ ! -f "${words}" ]] || tail --lines=40 -- "${words}" >&2
+      kill -KILL "$1"
       return
     fi
-    sleep 0.1
+    sleep 0.05
   done
+}
+
+# reap PID: the same for a process of this shell. Returns its exit code.
+reap() {
+  await_end "$1"
+  wait "$1"
 }
 
 # Sets `address` to one that is free.
@@ -168,17 +177,10 @@ await_text() {
   fail "expected \"$2\" in $1: $(tail --lines=20 "$1" 2>&1)"
 }
 
-# await_exit PID: waits for a process of this shell, and sets exit_code. Kills it
-# after a minute.
+# await_exit PID: reaps the process, and sets exit_code.
 await_exit() {
-  local tries
-  for ((tries = 0; tries < 600; ++tries)); do
-    if ! kill -0 "$1" 2> /dev/null; then break; fi
-    sleep 0.1
-  done
-  kill -KILL "$1" 2> /dev/null || true
   exit_code=0
-  wait "$1" || exit_code=$?
+  reap "$1" || exit_code=$?
 }
 
 # start_drill ARGUMENT...: runs `quorate drill` in the background, sets `drill`

@@ -81,7 +81,7 @@ expect 5 "members still running: 1, 3" cluster up
 equal 1 "$(quorate cluster up 2>&1 | grep --count "trying again")" \
   "remarks on a port that cannot change"
 kill "${other}"
-wait "${other}" || true
+reap "${other}" || true
 expect 0 "serving at" cluster up
 check_all 100
 
@@ -129,8 +129,11 @@ for pid in "${first_pids[@]}" "${pids[@]}"; do
   if runs "${pid}"; then fail "process ${pid} still runs"; fi
 done
 expect 0 "no member was running" cluster down
-expect 3 "no leader was found after 1ms" cluster kill leader --timeout 1ms
-expect 3 "no endpoint answered" get /data/1 --timeout 2s
+expect 3 "quorate cluster up" cluster kill leader --timeout 1ms
+for command in "get /data/1" status "watch /data" "cluster add" "cluster grow 5"; do
+  # shellcheck disable=SC2086 # It is split into words on purpose.
+  expect 3 "is running?  hint: *quorate cluster up --dir" ${command} --timeout 1h
+done
 for id in 1 2 3; do
   expect 0 "ok" wal verify "${dir}/member-${id}/data"
 done
@@ -187,7 +190,7 @@ quorate cluster down > /dev/null
 take_port_of 1
 expect 5 "member 1 has exited" cluster up
 kill "${other}"
-wait "${other}" || true
+reap "${other}" || true
 expect 0 "serving at" cluster up
 equal v "$(quorate get /kept)" "/kept"
 quorate cluster down > /dev/null

@@ -58,7 +58,8 @@ done
 [[ "$(grep --only-matching --max-count=1 ': refused[^:]*' \
   "${SCRATCH}/report/outage.html")" == *'refused by rule'* ]] ||
   fail "the first refusal is not a rule's"
-story='*Act 1*Act 2*it skipped [1-9]*Act 3*rule 2 (*rule 14 (*'
+story='*Act 1*a partition leader, restarts*Act 2*it skipped [1-9]*'
+story+='Act 3*rule 2 (*rule 14 (*a partition leader, restarts*'
 story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
 story+='Lesson 4*to 7 voters*'
 # shellcheck disable=SC2053 # It is a pattern.
@@ -78,7 +79,7 @@ start_drill outage --input "${SCRATCH}/input" --dir "${SCRATCH}/kept" --keep \
   --verbose
 kill -TERM "${drill}"
 code=0
-wait "${drill}" || code=$?
+reap "${drill}" || code=$?
 equal 5 "${code}" "exit code of an interrupted demo"
 equal '' "$(processes_below "${SCRATCH}")" "processes after an interrupted demo"
 [[ -s "${SCRATCH}/kept/unsafe/brokers/broker-1/log" ]] || fail "--keep keeps logs"

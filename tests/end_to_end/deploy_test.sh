@@ -46,7 +46,8 @@ systemctl() { coordd_unit "$@"; }
 coordd_unit() {
   if [[ "$1" == stop || "$1" == disable ]]; then
     kill "$(< coordd.pid)"
-    tail --pid="$(< coordd.pid)" --follow /dev/null
+    timeout 30 tail --pid="$(< coordd.pid)" --follow /dev/null ||
+      { cat log && exit 1; }
     return
   fi
   eval "root$(sed -n 's/^ExecStart=//p' "$(find root -name coordd.service)")" \

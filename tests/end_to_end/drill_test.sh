@@ -84,7 +84,7 @@ echo "interrupted"
 start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/kept" --keep
 kill -TERM "${drill}"
 code=0
-wait "${drill}" || code=$?
+reap "${drill}" || code=$?
 equal 5 "${code}" "exit code of an interrupted drill"
 equal '' "$(members_below "${SCRATCH}")" "members after an interrupted drill"
 [[ -s "${SCRATCH}/kept/quick-lists/member-1/log" ]] || fail "--keep keeps logs"
@@ -92,7 +92,7 @@ equal '' "$(members_below "${SCRATCH}")" "members after an interrupted drill"
 echo "killed"
 start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/killed"
 kill -KILL "${drill}"
-wait "${drill}" || true
+reap "${drill}" || true
 for ((i = 0; i < 600; ++i)); do
   [[ -n "$(members_below "${SCRATCH}")" ]] || break
   sleep 0.1

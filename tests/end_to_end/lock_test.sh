@@ -33,6 +33,7 @@ stopped() {
 expect 7 "" lock /l -- sh -c 'exit 7'
 expect 0 '\[a-z\] --json' lock /l -- echo '[a-z]' --json
 expect 0 "$(ensemble_id):" lock /l -- printenv QUORATE_FENCING_TOKEN
+expect 0 "takes --data as its own option*put -- before" lock /l echo --data 1
 expect 5 "cannot run ./none" lock /l -- ./none
 equal "" "$(quorate ls /l)" "znodes of finished commands"
 

@@ -21,7 +21,7 @@ QUICK_LIMITS=(--limit stabilisation_ms=1000 --limit promotion_distance_ms=1000
 stop() {
   local i
   for i in "$@"; do kill "${pid[i]}"; done
-  for i in "$@"; do wait "${pid[i]}"; done
+  for i in "$@"; do reap "${pid[i]}"; done
 }
 # word MACHINE WORD: prints the answer to a four-letter word.
 word() (

@@ -32,7 +32,7 @@ expect 0 "" put /config new
 expect 0 "new" get /config
 expect 0 "2 of {1 2 3}" member history
 expect 0 "${one} *voter *unknown *unknown" member list
-expect 3 "no quorum: reached member 1 (*) at ${one}, which has no leader" \
+expect 3 "no quorum: member 1 answers, but has no leader" \
   put /refused x --endpoints "${one}" --timeout 1s
 expect 1 "NoNode" get /config --local --endpoints "${one}"
 
@@ -46,7 +46,7 @@ expect 0 "" cluster kill 3
 for command in "get /config" "put /a b" "member promote 4" "session info" \
   "lock /lock true" "cluster export"; do
   # shellcheck disable=SC2086 # It is split into words on purpose.
-  expect 3 "no quorum: reached member 1 *member 2 *no answer from 127" \
+  expect 3 "no quorum: members 1 and 2 answer, *one other does not answer" \
     ${command} --timeout 1s
 done
 

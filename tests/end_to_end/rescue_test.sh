@@ -109,7 +109,7 @@ for id in 1 2; do
   await 3 "gave way" get /after --endpoints "$(address_in "${dir}" "${id}")" --timeout 2s
 done
 kill "${old_pids[@]}"
-wait "${old_pids[@]}" || true
+for old_pid in "${old_pids[@]}"; do await_exit "${old_pid}"; done
 
 # --- Newcomers take their places -------------------------------------------------
 # Whoever is quicker with the second command than the newcomer waits for it.

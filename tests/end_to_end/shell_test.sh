@@ -106,4 +106,44 @@ typed "create /one 1" "create /two 2" > /dev/null
 quorate delete /one
 typed $'\x10\x10' > /dev/null
 equal 1 "$(quorate get /one)" "what the last line but one has created"
+
+# talk SCRIPT ARGUMENT...: runs quorate at a terminal. The lines of SCRIPT are,
+# in turn, text to wait for and keys to type.
+talk() {
+  python3 -c '
+import os, pty, signal, sys
+signal.alarm(60)
+pid, terminal = pty.fork()
+if pid == 0:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    os.execv(sys.argv[2], sys.argv[2:])
+lines = os.fsencode(sys.argv[1]).split(b"\n")
+shown = b""
+for text, keys in zip(lines[::2], lines[1::2] + [b""]):
+    while text not in shown:
+        shown += os.read(terminal, 4096)
+    shown = shown.partition(text)[2]
+    os.write(terminal, keys)' "$1" "${QUORATE}" "${@:2}" || fail "at a terminal: $*"
+}
+
+echo "one Ctrl-C is one signal for the command of a lock"
+talk $'working\n\x03\ncleaned up' lock /l -- bash -c \
+  'trap "sleep 0.5; echo cleaned up; exit" INT; echo working
+   while :; do sleep 0.1; done'
+
+echo "an interrupted watch has not seen its events"
+talk $'watching\n\x03\nInterrupted' watch /none --count 1
+
+echo "Ctrl-C ends a command that waits, and not the shell"
+quorate cluster pause 1 > /dev/null
+talk $'quorate> \nget /one\r\nconnecting\n\x03\nInterrupted\n\nquorate> ' --timeout 1h
+quorate cluster resume 1 > /dev/null
+
+echo "a closed standard input is an error"
+! timeout 30 "${QUORATE}" set /one - <&- || fail "set has read a closed input"
+
+echo "a chain that is too deep for one request is deleted"
+quorate create --parents "$(printf '/d%.0s' {1..1000})" > /dev/null
+expect 0 "" delete --recursive /d
+expect 1 "NoNode" get /d
 report

@@ -64,7 +64,7 @@ for signal in INT KILL; do
   "${QUORATE}" snapshot save "${SCRATCH}/cut.snap" > /dev/null 2>&1 &
   pid=$!
   kill -"${signal}" "${pid}" 2> /dev/null || true
-  wait "${pid}" 2> /dev/null || true
+  reap "${pid}" 2> /dev/null || true
   if [[ -e "${SCRATCH}/cut.snap" ]]; then
     expect 0 "is intact" snapshot inspect "${SCRATCH}/cut.snap"
     rm "${SCRATCH}/cut.snap"
@@ -88,7 +88,7 @@ drilling=$!
 await_text "${log}" "refused a message"
 await 0 "" put /beside drill --endpoints "$(address_in "${dir}" 1)"
 kill "${drilling}"
-wait "${drilling}" || true
+reap "${drilling}" || true
 quorate cluster restart 3 > /dev/null
 await 0 drill get /beside --endpoints "${address}"
 

@@ -30,7 +30,7 @@ start() {
   if (($# > 1)); then
     command+=(--tls-cert "ca/$1.pem" --tls-key "ca/$1.key" --tls-ca ca/ca.pem)
   fi
-  if [[ -n "${pid[$1]:-}" ]] && kill "${pid[$1]}"; then wait "${pid[$1]}"; fi
+  if [[ -n "${pid[$1]:-}" ]] && kill "${pid[$1]}"; then reap "${pid[$1]}"; fi
   "${command[@]}" --dir "$1" --listen "${at[$1]}" 2> "$1.log" &
   pid[$1]=$!
   started_pids+=($!)
@@ -66,7 +66,7 @@ expect 0 "TLS is optional" status
 secured=$!
 started_pids+=("${secured}")
 touch stop-plain
-wait "${plain}" || fail "writes in plaintext were lost: $(< plain)"
+reap "${plain}" || fail "writes in plaintext were lost: $(< plain)"
 expect 0 "" member limits --set require_tls=true --retry-for 60s "${alice[@]}"
 for id in 1 2 3; do
   await 1 "without TLS" ls / --endpoints "${at[member-${id}]}"
@@ -78,7 +78,7 @@ produce required "${alice[@]}"
 expect 0 "member 1*member 2*member 3*broker 1*broker 2*required" \
   consume orders --until-end "${alice[@]}"
 touch stop-secured
-wait "${secured}" || fail "writes with TLS were lost: $(< secured)"
+reap "${secured}" || fail "writes with TLS were lost: $(< secured)"
 cat plain secured
 
 start member-3

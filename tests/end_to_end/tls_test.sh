@@ -126,6 +126,6 @@ expect 0 "" cluster kill leader
 expect 0 created topic create again --replication-factor 2
 INPUT=<(echo pears) expect 0 "1 of 1" produce again
 touch stop
-wait "${writing}" || fail "writes were lost: $(< written)"
+reap "${writing}" || fail "writes were lost: $(< written)"
 
 report

@@ -56,7 +56,7 @@ start() {
 # restart ID LIST
 restart() {
   kill -TERM "${pid[$1]}"
-  wait "${pid[$1]}" || fail "member $1 did not end in order"
+  reap "${pid[$1]}" || fail "member $1 did not end in order"
   start "$1" "$2"
 }
 
@@ -147,7 +147,7 @@ done
 
 # Without the flag none of these directories is used.
 kill -TERM "${pid[7]}"
-wait "${pid[7]}" || fail "member 7 did not end in order"
+reap "${pid[7]}" || fail "member 7 did not end in order"
 code=0
 "${QUORATE_COORDD}" --dir "${SCRATCH}/data-7" --listen "127.0.0.1:${port[7]}" \
   2> "${SCRATCH}/refused" || code=$?

@@ -28,6 +28,7 @@
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/restore_file.h"
 #include "tools/common/atomic_file.h"
@@ -458,6 +459,11 @@ absl::Status UpNew(const ClusterContext& context, const std::string& directory,
 
 absl::Status RunUp(const ClusterContext& context, const UpOptions& options) {
   const absl::Time deadline = absl::Now() + options.wait;
+  if (!FindOrphans(context.directory).empty()) {
+    context.console.Warn(absl::StrCat(
+        "servers whose files were deleted from ", context.directory,
+        " are still running; quorate cluster down stops them too"));
+  }
   if (!options.from_snapshot.empty()) {
     RETURN_IF_ERROR(ForgetHalfRestored(context.directory));
   }

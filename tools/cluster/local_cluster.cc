@@ -654,4 +654,23 @@ std::vector<int32_t> LocalCluster::BrokerIds() const {
   return ids;
 }
 
+absl::Status CheckClusterRuns(const std::string& directory, bool or_brokers) {
+  if (directory.empty() || LockFile::IsHeld(LockPath(directory)))
+    return absl::OkStatus();
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
+  // A server that was started by hand has no process in the file.
+  const auto runs = [](const auto& server) {
+    return StateOf(server.process) != ProcessState::kGone ||
+           Listens(server.address);
+  };
+  if (!cluster.ok() || std::ranges::any_of(cluster->members, runs) ||
+      (or_brokers && std::ranges::any_of(cluster->brokers, runs))) {
+    return absl::OkStatus();
+  }
+  return WithHint(
+      absl::UnavailableError(absl::StrCat("no member of the local cluster in ",
+                                          directory, " is running")),
+      absl::StrCat("start it with quorate cluster up --dir ", directory));
+}
+
 }  // namespace quorate::tools

@@ -176,6 +176,12 @@ class LocalCluster {
   std::map<std::string, bool> speaks_zookeeper_;
 };
 
+// Returns Unreachable, with the command that starts it, if `directory` holds a
+// cluster whose members are all stopped, and no other command is changing it.
+// With `or_brokers`, a running broker is enough.
+absl::Status CheckClusterRuns(const std::string& directory,
+                              bool or_brokers = false);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_CLUSTER_LOCAL_CLUSTER_H_

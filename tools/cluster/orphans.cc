@@ -39,12 +39,12 @@ bool IsOrphanOf(const std::filesystem::path& cluster,
 
 }  // namespace
 
-absl::StatusOr<int> KillOrphans(const std::string& directory) {
+std::vector<Process> FindOrphans(const std::string& directory) {
   std::error_code error;
   const std::filesystem::path cluster = std::filesystem::weakly_canonical(
       std::filesystem::absolute(directory, error), error);
-  int killed = 0;
-  if (error) return killed;
+  std::vector<Process> orphans;
+  if (error) return orphans;
   for (std::filesystem::directory_iterator entry("/proc", error), end;
        !error && entry != end; entry.increment(error)) {
     int pid = 0;
@@ -55,10 +55,18 @@ absl::StatusOr<int> KillOrphans(const std::string& directory) {
         StateOf(process) == ProcessState::kGone) {
       continue;
     }
-    RETURN_IF_ERROR(KillProcess({"process " + std::to_string(pid), &process}));
-    ++killed;
+    orphans.push_back(process);
   }
-  return killed;
+  return orphans;
+}
+
+absl::StatusOr<int> KillOrphans(const std::string& directory) {
+  std::vector<Process> orphans = FindOrphans(directory);
+  for (Process& process : orphans) {
+    RETURN_IF_ERROR(
+        KillProcess({"process " + std::to_string(process.pid), &process}));
+  }
+  return static_cast<int>(orphans.size());
 }
 
 }  // namespace quorate::tools

@@ -5,14 +5,18 @@
 #define QUORATE_TOOLS_CLUSTER_ORPHANS_H_
 
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/cluster/process.h"
 
 namespace quorate::tools {
 
-// Kills each process that works in a deleted member's or broker's folder of
-// `directory`, and was started on the data in that folder. Returns their
-// number, or a Local error if one cannot be killed.
+// Returns each process that works in a deleted member's or broker's folder of
+// `directory`, and was started on the data in that folder.
+std::vector<Process> FindOrphans(const std::string& directory);
+
+// Kills them. Returns their number, or a Local error if one cannot be killed.
 absl::StatusOr<int> KillOrphans(const std::string& directory);
 
 }  // namespace quorate::tools

@@ -161,6 +161,12 @@ LockFile::~LockFile() {
   if (fd_ >= 0) close(fd_);
 }
 
+bool LockFile::IsHeld(const std::string& path) {
+  LockFile probe;
+  probe.fd_ = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  return probe.fd_ >= 0 && flock(probe.fd_, LOCK_SH | LOCK_NB) != 0;
+}
+
 absl::StatusOr<LockFile> LockFile::Lock(const std::string& path) {
   LockFile lock;
   lock.fd_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);

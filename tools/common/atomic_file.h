@@ -48,6 +48,7 @@ class LockFile {
   // Makes the file if need be and waits for whoever holds it. Local: it cannot
   // be made.
   static absl::StatusOr<LockFile> Lock(const std::string& path);
+  static bool IsHeld(const std::string& path);
 
  private:
   int fd_ = -1;

@@ -296,7 +296,9 @@ void PrintFailure(const Console& console, const absl::Status& status) {
     if (!info.numbers.empty()) message = message.substr(0, message.find(" ["));
     console.err << "quorate: " << kind << ": rule " << info.rule << " ("
                 << info.rule_name << "): " << message << "\n";
-  } else if (absl::StartsWith(message, kind)) {
+  } else if (absl::StartsWith(message, kind) ||
+             kind == absl::StatusCodeToString(status.code())) {
+    // The name of a status code, such as ABORTED, says nothing to a user.
     console.err << "quorate: " << message << "\n";
   } else {
     console.err << "quorate: " << kind << ": " << message << "\n";

@@ -20,8 +20,10 @@ namespace {
 // Where the handler writes to; -1: nobody waits.
 std::atomic<int> write_end = -1;
 std::atomic<bool> has_come = false;
+std::atomic<bool> came_from_keyboard = false;
 
-void HandleSignal(int) {
+void HandleSignal(int signal, siginfo_t* info, void* /*context*/) {
+  if (signal == SIGINT && info->si_code == SI_KERNEL) came_from_keyboard = true;
   has_come = true;
   const int error = errno;
   const int fd = write_end.load();
@@ -46,8 +48,10 @@ Interrupt::Interrupt() {
   read_end_ = ends[0];
   write_end = ends[1];
   has_come = false;
+  came_from_keyboard = false;
   struct sigaction action = {};
-  action.sa_handler = HandleSignal;
+  action.sa_sigaction = HandleSignal;
+  action.sa_flags = SA_SIGINFO;
   sigaction(SIGINT, &action, &before_int_);
   sigaction(SIGTERM, &action, &before_term_);
   HandleUnlessIgnored(SIGHUP, action, before_hup_);
@@ -64,6 +68,8 @@ Interrupt::~Interrupt() {
 }
 
 bool Interrupt::HasCome() const { return has_come; }
+
+bool Interrupt::CameFromKeyboard() const { return came_from_keyboard; }
 
 bool Interrupt::Wait(absl::Duration timeout) const {
   const int64_t ms = std::clamp<int64_t>(absl::ToInt64Milliseconds(timeout), 0,

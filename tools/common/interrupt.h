@@ -27,6 +27,9 @@ class Interrupt {
   int fd() const { return read_end_; }
   // On any thread, and without a call to the system.
   bool HasCome() const;
+  // Whether Ctrl-C was typed. The terminal signals the whole process group
+  // then.
+  bool CameFromKeyboard() const;
   // True as soon as a signal has come, false after `timeout`.
   bool Wait(absl::Duration timeout) const;
 

@@ -280,9 +280,7 @@ absl::Status CheckPath(absl::string_view path, bool sequential) {
     status = tree::ValidatePath(path);
   }
   if (status.ok()) return status;
-  return UsageError(absl::StrCat(
-      "bad path \"", Printable(path, 200),
-      "\": ", absl::StripPrefix(status.message(), "BadArguments: ")));
+  return UsageError(absl::StripPrefix(status.message(), "BadArguments: "));
 }
 
 }  // namespace quorate::tools

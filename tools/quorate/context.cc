@@ -1,6 +1,7 @@
 #include "tools/quorate/context.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -25,7 +26,9 @@
 #include "coord/runtime/hex.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -45,15 +48,6 @@ std::string EnsembleIn(const std::string& directory) {
   const auto ensembles = EnsemblesOf(directory, *cluster);
   if (ensembles.size() != 1) return "";
   return HexToBytes(ToString(ensembles.begin()->first));
-}
-
-bool IsStoppedCluster(const std::string& directory) {
-  if (directory.empty()) return false;
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  return cluster.ok() &&
-         std::ranges::all_of(cluster->members, [](const ClusterMember& member) {
-           return StateOf(member.process) == ProcessState::kGone;
-         });
 }
 
 // True if the request has reached no member, so that it can be sent again.
@@ -145,6 +139,28 @@ absl::StatusOr<std::vector<client::Credential>> Context::Credentials() const {
   return credentials;
 }
 
+absl::Status Context::CheckRunning() const {
+  return CheckClusterRuns(options_.ClusterOfMembers());
+}
+
+template <typename Result>
+absl::StatusOr<Result> Context::UnlessCancelled(
+    std::function<absl::StatusOr<Result>()> call) {
+  if (!CancellableCommand::IsRunning()) return call();
+  RETURN_IF_ERROR(CheckNotCancelled());
+  const auto result = std::make_shared<absl::StatusOr<Result>>();
+  std::future<void> done =
+      std::async(std::launch::async, [result, call] { *result = call(); });
+  while (done.wait_for(std::chrono::milliseconds(50)) !=
+         std::future_status::ready) {
+    if (absl::Status cancelled = CheckNotCancelled(); !cancelled.ok()) {
+      cancelled_calls_.push_back(std::move(done));
+      return cancelled;
+    }
+  }
+  return std::move(*result);
+}
+
 void Context::AwaitStart(absl::Time deadline) {
   constexpr absl::Duration kProbeTimeout = absl::Milliseconds(500);
   constexpr absl::Duration kPause = absl::Milliseconds(100);
@@ -161,13 +177,14 @@ void Context::AwaitStart(absl::Time deadline) {
                              absl::StrJoin((*probe)->endpoints(), ",")));
   while (absl::Now() + kPause < deadline &&
          std::ranges::all_of((*probe)->endpoints(), refuses) &&
-         !IsStoppedCluster(options_.ClusterOfMembers())) {
-    absl::SleepFor(kPause);
+         CheckRunning().ok()) {
+    if (!SleepUnlessCancelled(kPause).ok()) return;
   }
 }
 
 absl::Status Context::OpenAdmin() {
   if (admin_ != nullptr) return absl::OkStatus();
+  RETURN_IF_ERROR(CheckRunning());
   ASSIGN_OR_RETURN(admin_, NewAdmin(timeout()));
   return absl::OkStatus();
 }
@@ -209,6 +226,7 @@ absl::StatusOr<client::Session*> Context::Session() {
       session_->state() != client::SessionState::kExpired) {
     return session_.get();
   }
+  RETURN_IF_ERROR(CheckRunning());
   ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
   if (session_ != nullptr) {
     console_.Remark(
@@ -223,8 +241,8 @@ absl::StatusOr<client::Session*> Context::Session() {
     ASSIGN_OR_RETURN(const auto probe, NewAdmin(probe_timeout));
     options.endpoints = WithoutSilentEndpoints(*probe, probe_timeout);
   }
-  absl::StatusOr<std::unique_ptr<client::Session>> session =
-      client::Session::Open(std::move(options));
+  auto session = UnlessCancelled<std::unique_ptr<client::Session>>(
+      [options] { return client::Session::Open(options); });
   if (!session.ok()) return AddLikelyCause(session.status());
   session_ = *std::move(session);
   return session_.get();
@@ -235,7 +253,9 @@ absl::StatusOr<Result> Context::Send(const Request& request) {
   RETURN_IF_ERROR(shell_ ? Session().status() : OpenAdmin());
   const auto send = [&] {
     const Progress progress(console_, "waiting for the ensemble");
-    return shell_ ? request(*session_) : request(*admin_);
+    if (!shell_) return request(*admin_);
+    return UnlessCancelled<Result>(
+        [request, session = session_] { return request(*session); });
   };
   const absl::Time deadline = absl::Now() + timeout();
   absl::StatusOr<Result> result = send();
@@ -251,13 +271,13 @@ absl::StatusOr<Result> Context::Send(const Request& request) {
 
 absl::StatusOr<client::WriteResult> Context::Write(const client::Write& write) {
   return Send<client::WriteResult>(
-      [&](auto& sender) { return sender.Write(write); });
+      [=](auto& sender) { return sender.Write(write); });
 }
 
 absl::StatusOr<client::ReadResult> Context::Read(
     const client::Read& read, client::Consistency consistency) {
   return Send<client::ReadResult>(
-      [&](auto& sender) { return sender.Read(read, consistency); });
+      [=](auto& sender) { return sender.Read(read, consistency); });
 }
 
 absl::Status Context::AddLikelyCause(const absl::Status& status) const {
@@ -302,6 +322,7 @@ absl::Status Context::RememberPin() {
 
 absl::Status Context::Finish() {
   const absl::Status status = RememberPin();
+  cancelled_calls_.clear();
   session_.reset();
   admin_.reset();
   return status;

@@ -9,6 +9,8 @@
 #define QUORATE_TOOLS_QUORATE_CONTEXT_H_
 
 #include <cstdint>
+#include <functional>
+#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -71,6 +73,8 @@ class Context {
   // other may be changed (rule 22). Local: the pin file cannot be read.
   absl::StatusOr<std::string> PinnedEnsemble() const;
 
+  // Fails if the members are those of a stopped local cluster.
+  absl::Status CheckRunning() const;
   // Waits until `deadline` at most while every member refuses connections, as
   // they do while they start. Does not wait for a stopped local cluster.
   void AwaitStart(absl::Time deadline);
@@ -113,6 +117,11 @@ class Context {
   // Calls `request` with the shell's session, or else with the admin client.
   template <typename Result, typename Request>
   absl::StatusOr<Result> Send(const Request& request);
+  // Makes a blocking call, which must own all that it uses. If the command is
+  // cancelled, this returns at once, and the call ends in the background.
+  template <typename Result>
+  absl::StatusOr<Result> UnlessCancelled(
+      std::function<absl::StatusOr<Result>()> call);
   absl::Status OpenAdmin();
   absl::Status RememberPin();
   // Adds to a failure that the pin or the default endpoint may be its cause.
@@ -123,7 +132,8 @@ class Context {
   GlobalOptions options_;
   mutable bool has_used_members_ = false;
   std::unique_ptr<client::AdminClient> admin_;
-  std::unique_ptr<client::Session> session_;
+  std::shared_ptr<client::Session> session_;
+  std::vector<std::future<void>> cancelled_calls_;
 };
 
 }  // namespace quorate::tools

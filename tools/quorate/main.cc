@@ -1,5 +1,6 @@
 // quorate: the command line tool of an ensemble. See docs/cli.md.
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -74,6 +75,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   const absl::StatusOr<Action> action = line.Parse(arguments);
   if (!action.ok()) return WithZkCliHint(action.status());
   console.json = context.options().json;
+  for (const std::string& warning : line.warnings()) console.Warn(warning);
   if (!line.help().empty()) {
     console.out << GroupCommands(line.help());
     return absl::OkStatus();
@@ -102,7 +104,18 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   return status.ok() ? finished : status;
 }
 
+// Otherwise a socket or pipe would take the number of a closed standard stream.
+// The placeholder is opened in the wrong direction, so that using it still
+// fails.
+void ReserveStandardStreams() {
+  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    if (fcntl(fd, F_GETFD) < 0)
+      open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+  }
+}
+
 int Main(int argc, char** argv) {
+  ReserveStandardStreams();
   std::ios::sync_with_stdio(false);
   DiscardGrpcLog();
   const std::vector<std::string> arguments(argv + 1, argv + argc);

@@ -32,24 +32,27 @@ std::string DescribeNoQuorum(client::AdminClient& admin) {
   const auto answers = AskInParallel(
       endpoints, [&](const std::string& at) { return admin.Status(at); });
   std::vector<std::string> reached;
-  std::vector<std::string> silent;
+  int silent = 0;
   bool any_runs = false;
   for (size_t i = 0; i < endpoints.size(); ++i) {
     const auto& member = answers[i];
     if (!member.ok()) {
-      silent.push_back(endpoints[i]);
+      ++silent;
       continue;
     }
     if (member->serving() || !member->impairment().empty()) return "";
     any_runs = any_runs || !member->has_stopped();
-    reached.push_back(absl::StrCat("member ", member->member_id(), " (",
-                                   member->role(), ") at ", endpoints[i]));
+    reached.push_back(absl::StrCat(member->member_id()));
   }
   if (!any_runs) return "";
+  const bool is_one = reached.size() == 1;
   return absl::StrCat(
-      "no quorum: reached ", absl::StrJoin(reached, ", "),
-      reached.size() == 1 ? ", which has no leader" : ", which have no leader",
-      silent.empty() ? "" : "; no answer from ", absl::StrJoin(silent, ", "));
+      "no quorum: ", is_one ? "member " : "members ",
+      absl::StrJoin(reached, " and "),
+      is_one ? " answers, but has no leader" : " answer, but have no leader",
+      silent == 0   ? ""
+      : silent == 1 ? "; one other does not answer"
+                    : absl::StrCat("; ", silent, " others do not answer"));
 }
 
 // For a command that knows only brokers. Returns "" if none answers, or if one
@@ -94,18 +97,25 @@ absl::Status ExplainNoQuorum(Context& context, const absl::Status& status) {
       kind != "DeadLettered") {
     return status;
   }
-  std::string message = DescribeCause(context);
-  if (message.empty()) return status;
-  // NoLeader says the same, but of one member only.
-  if (kind != "NoLeader") {
+  const absl::Status stopped =
+      context.KnowsMembers() ? context.CheckRunning() : absl::OkStatus();
+  std::string message =
+      stopped.ok() ? DescribeCause(context) : std::string(stopped.message());
+  if (message.empty() || status == stopped) return status;
+  // These only list what each address has answered.
+  const bool is_redundant = kind == "NoLeader" || kind == "Unreachable" ||
+                            (kind == "Timeout" && !stopped.ok());
+  if (!is_redundant || context.console().json) {
     absl::StrAppend(&message, "; ", status.message());
   }
   absl::Status explained(status.code(), message);
   status.ForEachPayload([&](absl::string_view url, const absl::Cord& payload) {
     explained.SetPayload(url, payload);
   });
-  if (kind != "Timeout" && kind != "NotController") return explained;
-  // Their usual advice is to wait longer, which would not help.
+  if (!stopped.ok()) return WithHint(explained, HintFor(stopped));
+  if (kind != "Timeout" && kind != "NotController" && kind != "Unreachable")
+    return explained;
+  // Their usual advice would not help.
   return WithHint(explained,
                   "a majority of the voters must run and reach each other; "
                   "quorate status shows the state of each");

@@ -22,6 +22,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/text_file.h"
 #include "coord/tree/path.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -195,6 +196,7 @@ absl::Status RunInteractive(Context& context) {
     } else if (IsExit(*words)) {
       return absl::OkStatus();
     } else if (!words->empty()) {
+      const CancellableCommand command;
       // It has been printed; the next line may do better.
       RunWords(context, *words).IgnoreError();
     }

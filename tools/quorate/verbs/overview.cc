@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,19 +20,18 @@ namespace {
 
 struct CommandGroup {
   const char* title;
-  const char* names;  // each between spaces
+  const char* names;  // in the order shown, each between spaces
 };
 
 // The last group takes every command that no other one names.
 constexpr CommandGroup kCommandGroups[] = {
+    {"Ensemble", " cluster member drill status health init "},
     {"Znode",
      " create get set put delete deleteall stat sync ls du multi watch export "
      "import undo "},
-    {"Lock and access", " lock elect acl quota who session dump "},
-    {"Ensemble", " init status health member "},
-    {"Backup and migration", " snapshot zookeeper rescue retire data wal "},
-    {"Local cluster and deployment", " cluster cert container "},
     {"Broker", " topic produce consume process dlq group broker controller "},
+    {"Lock and access", " lock elect acl quota who session dump cert "},
+    {"Backup and migration", " snapshot zookeeper rescue retire data wal "},
     {"Other", ""}};
 
 size_t GroupOfCommand(absl::string_view name) {
@@ -59,7 +59,8 @@ std::string GroupCommands(const std::string& help) {
       commands == std::string::npos || options > commands) {
     return help;
   }
-  std::vector<std::string> groups(std::size(kCommandGroups));
+  std::vector<std::multimap<size_t, std::string>> groups(
+      std::size(kCommandGroups));
   const std::string list = help.substr(commands + kHeading.size());
   for (absl::string_view line : absl::StrSplit(list, '\n')) {
     // Further lines of a summary are indented more deeply.
@@ -67,15 +68,21 @@ std::string GroupCommands(const std::string& help) {
       continue;
     }
     const absl::string_view names = line.substr(0, line.find("  "));
-    absl::StrAppendFormat(
-        &groups[GroupOfCommand(names.substr(0, names.find(',')))],
-        "  %-16s %s\n", absl::StrCat(names, " "),
-        FirstClause(absl::StripAsciiWhitespace(line.substr(names.size()))));
+    const absl::string_view name = names.substr(0, names.find(','));
+    // Only the image and the chart run it.
+    if (name == "container") continue;
+    const size_t group = GroupOfCommand(name);
+    groups[group].emplace(
+        absl::string_view(kCommandGroups[group].names)
+            .find(absl::StrCat(" ", name, " ")),
+        absl::StrFormat("  %-16s %s\n", absl::StrCat(names, " "),
+                        FirstClause(absl::StripAsciiWhitespace(
+                            line.substr(names.size())))));
   }
   std::string grouped = help.substr(0, options);
   for (size_t i = 0; i < groups.size(); ++i) {
-    absl::StrAppend(&grouped, "\n", kCommandGroups[i].title, " commands:\n",
-                    groups[i]);
+    absl::StrAppend(&grouped, "\n", kCommandGroups[i].title, " commands:\n");
+    for (const auto& [place, line] : groups[i]) grouped += line;
   }
   return grouped + help.substr(options, commands - options);
 }

@@ -71,7 +71,7 @@ std::map<pid_t, std::vector<pid_t>> ReadProcessTree() {
 }
 
 // Returns whether any descendant of this process got the signal.
-bool SignalDescendants(int signal) {
+bool SignalDescendants(int signal, bool spare_our_group = false) {
   std::map<pid_t, std::vector<pid_t>> children = ReadProcessTree();
   std::vector<pid_t> pending = children[getpid()];
   bool any = false;
@@ -79,6 +79,7 @@ bool SignalDescendants(int signal) {
     const pid_t pid = pending.back();
     pending.pop_back();
     pending.insert(pending.end(), children[pid].begin(), children[pid].end());
+    if (spare_our_group && getpgid(pid) == getpgrp()) continue;
     any |= kill(pid, signal) == 0;
   }
   return any;
@@ -126,9 +127,9 @@ std::optional<int> GuardedCommand::Poll() {
   return exit_code_;
 }
 
-void GuardedCommand::Stop(absl::Duration grace) {
+void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
   const absl::Time deadline = absl::Now() + grace;
-  SignalDescendants(SIGTERM);
+  SignalDescendants(SIGTERM, after_ctrl_c);
   do {
     absl::SleepFor(absl::Milliseconds(20));
     Poll();

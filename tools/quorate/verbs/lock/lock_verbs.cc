@@ -147,7 +147,8 @@ absl::Status RunCommand(const LockOptions& options,
     const absl::Status held = claim.CheckHeld();
     if (held.ok() && exit_code) return CommandExit(*exit_code);
     if (!held.ok() || interrupt.Wait(kPollInterval)) {
-      command.Stop(options.kill_after);
+      command.Stop(options.kill_after,
+                   held.ok() && interrupt.CameFromKeyboard());
       RETURN_IF_ERROR(held);
       if (const auto code = command.Poll()) return CommandExit(*code);
       return LocalError("no permission to stop " + options.command.front());
@@ -206,8 +207,8 @@ Verb Add(CommandLine& line, Context& context, const std::string& name,
                   "the znode under which the clients queue; it is created if "
                   "it is missing, and must not be used for anything else. " +
                       path_help)
-      .OptionalPositional(
-          "COMMAND", &options->command,
+      .ForeignCommand(
+          &options->command,
           "after --, the command to run; it gets QUORATE_FENCING_TOKEN, and "
           "quorate exits with its code (default: print the token, and wait for "
           "Ctrl-C)")
@@ -221,7 +222,8 @@ Verb Add(CommandLine& line, Context& context, const std::string& name,
               "the next client takes over when the ensemble has not heard from "
               "this one for this long (default 10s)")
       .Option("--kill-after", TimeOrZero{&options->kill_after}, "TIME",
-              "time between SIGTERM and SIGKILL when the command is stopped "
+              "time between SIGTERM or Ctrl-C and SIGKILL when the command is "
+              "stopped "
               "(default 5s)")
       .Does([options, &context] { return Run(context, *options); });
 }

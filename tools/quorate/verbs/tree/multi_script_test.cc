@@ -48,7 +48,7 @@ TEST(MultiScriptTest, EveryOp) {
 TEST(MultiScriptTest, ErrorsNameTheLine) {
   EXPECT_THAT(ErrorOf("create /a\nmove /a /b"), StartsWith("line 2: "));
   EXPECT_THAT(ErrorOf("set /a"), HasSubstr("DATA is required"));
-  EXPECT_THAT(ErrorOf("create a"), HasSubstr("bad path"));
+  EXPECT_THAT(ErrorOf("create a"), HasSubstr("invalid path"));
   EXPECT_THAT(ErrorOf("create /a --ttl 1s --ephemeral"),
               HasSubstr("use only one of"));
   EXPECT_THAT(ErrorOf("set /a 'b"), HasSubstr("not closed"));

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
@@ -72,13 +73,15 @@ absl::Status NameOp(const absl::Status& status,
     // -2 stands behind the op that failed, for those that were not tried.
     if (code == 0 || code == -2) continue;
     const Described op = Describe(ops[i]);
+    // The error's kind is printed before this message.
+    const absl::string_view cause = absl::StripPrefix(
+        status.message(), absl::StrCat(info->kind, " for ", op.path));
     return client::MakeError(
         status.code(),
-        absl::StrCat(
-            "nothing was changed; op ", i + 1, " (", op.verb, " ", op.path,
-            ") failed with ",
-            std::string(tree::ErrorName(static_cast<tree::ErrorCode>(code))),
-            ": ", status.message()),
+        absl::StrCat("nothing was changed; operation ", i + 1, " (", op.verb,
+                     " ", op.path, ") failed",
+                     cause.size() == status.message().size() ? ": " : "",
+                     cause),
         *info);
   }
   return status;

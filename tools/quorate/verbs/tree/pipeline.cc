@@ -14,6 +14,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -28,6 +29,7 @@ absl::Status Run(size_t count, absl::Duration timeout, const Send& send,
   using Answer = absl::StatusOr<Result>;
   std::deque<std::future<Answer>> in_flight;
   for (size_t index = 0; index < count; ++index) {
+    RETURN_IF_ERROR(CheckNotCancelled());
     while (in_flight.size() < kMaxInFlight &&
            index + in_flight.size() < count) {
       auto promise = std::make_shared<std::promise<Answer>>();

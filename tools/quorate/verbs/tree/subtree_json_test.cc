@@ -56,7 +56,7 @@ TEST(SubtreeJsonTest, RefusesWhatItWouldHaveToGuess) {
   EXPECT_THAT(ErrorOf(R"({"path": "/a", "data_base64": "*"})"),
               HasSubstr("expected base64"));
   EXPECT_THAT(ErrorOf(R"({"path": "/a", "ttl_ms": 0})"), HasSubstr("positive"));
-  EXPECT_THAT(ErrorOf(R"({"path": "a"})"), HasSubstr("bad path"));
+  EXPECT_THAT(ErrorOf(R"({"path": "a"})"), HasSubstr("invalid path"));
   EXPECT_THAT(ErrorOf(R"({"path": "/"}, {"path": "/"})"), HasSubstr("twice"));
   EXPECT_THAT(ErrorOf(R"({"path": "/a"}, {"path": "/a/b/c"})"),
               HasSubstr("/a/b, the parent of /a/b/c, is not listed"));

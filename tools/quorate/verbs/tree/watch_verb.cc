@@ -21,6 +21,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
+#include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/common/pipe_reader.h"
 #include "tools/common/text.h"
@@ -106,7 +107,15 @@ absl::Status PrintEvents(const Console& console, const WatchOptions& options,
   while ((!options.count || printed < *options.count) &&
          IsStillRead(console.out)) {
     const absl::Duration left = deadline - absl::Now();
-    if (left <= absl::ZeroDuration() || interrupt.HasCome()) break;
+    if (left <= absl::ZeroDuration()) break;
+    if (interrupt.HasCome()) {
+      // Without an end of its own, the command was asked to run until a signal.
+      if (!options.count && !options.duration) break;
+      return KindError(
+          absl::StatusCode::kAborted, "Interrupted",
+          absl::StrCat("a signal came before ",
+                       options.count ? "--count" : "--for", " was reached"));
+    }
     const std::optional<client::Event> event =
         queue.Pop(std::min(left, absl::Milliseconds(100)));
     if (event) {

@@ -1,0 +1,47 @@
+#include "tools/common/cancellation.h"
+
+#include <algorithm>
+#include <atomic>
+
+#include "absl/time/clock.h"
+#include "tools/common/failure.h"
+
+namespace quorate::tools {
+namespace {
+
+std::atomic<bool> is_cancellable = false;
+std::atomic<bool> is_cancelled = false;
+
+}  // namespace
+
+CancellableCommand::CancellableCommand() {
+  is_cancellable = true;
+  struct sigaction action = {};
+  action.sa_handler = [](int) { is_cancelled = true; };
+  action.sa_flags = SA_RESTART;
+  sigaction(SIGINT, &action, &before_);
+}
+
+CancellableCommand::~CancellableCommand() {
+  sigaction(SIGINT, &before_, nullptr);
+  is_cancellable = false;
+  is_cancelled = false;
+}
+
+bool CancellableCommand::IsRunning() { return is_cancellable; }
+
+absl::Status CheckNotCancelled() {
+  if (!is_cancelled) return absl::OkStatus();
+  return KindError(
+      absl::StatusCode::kAborted, "Interrupted",
+      "the command did not finish; what it has sent may still take effect");
+}
+
+absl::Status SleepUnlessCancelled(absl::Duration time) {
+  constexpr absl::Duration kSlice = absl::Milliseconds(50);
+  for (; time > absl::ZeroDuration() && !is_cancelled; time -= kSlice)
+    absl::SleepFor(std::min(time, kSlice));
+  return CheckNotCancelled();
+}
+
+}  // namespace quorate::tools
