@@ -23,30 +23,27 @@ PROGRAMS = [
     "//coord/server:coordd",
     "//broker/server:brokerd",
     "//tests/faults/preload:libfaulty.so",
+    "//tools/quorate",
 ]
 
-script_test(
-    name = "short_test",
-    arguments = PROGRAMS,
-    tags = ["exclusive"],
-)
-
-script_test(
-    name = "commands_test",
-    arguments = PROGRAMS + ["//tools/quorate"],
-    tags = ["exclusive"],
-)
-
-# Two rounds run at a time, each in the network namespace of its own sandbox.
-sh_test(
-    name = "more_rounds_test",
-    size = "large",
-    srcs = ["short_test.sh"],
-    args = ["$(rootpath %s)" % label for label in PROGRAMS] + ["--more"],
-    data = PROGRAMS,
-    shard_count = 2,
-    tags = ["ci_only"],
-)
+[
+    sh_test(
+        name = rounds + "_test",
+        size = "large",
+        srcs = ["short_test.sh"],
+        args = [rounds] + ["$(rootpath %s)" % label for label in PROGRAMS],
+        data = PROGRAMS,
+        shard_count = shards,
+        tags = tags,
+    )
+    for rounds, shards, tags in [
+        ("incident", 1, ["exclusive"]),
+        ("short", 1, ["exclusive"]),
+        ("commands", 1, ["exclusive"]),
+        # Two rounds run at a time, each in the network namespace of its sandbox.
+        ("more_rounds", 2, ["ci_only"]),
+    ]
+]
 
 script_test(
     name = "planted_bug_test",

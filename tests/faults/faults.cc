@@ -80,9 +80,12 @@ void Declare(CommandLine& line, Flags& flags) {
               "how long, about [10]")
       .Option("--seed", Number{&flags.seed, 0}, "N", "decides all choices [1]")
       .Option("--workloads", &flags.workloads, "A,B,...", "only these [all]")
-      .Option("--faults", &flags.faults, "X,Y,...", "only these [all]")
+      .Option("--faults", &flags.faults, "X,Y,...",
+              "only these: first in this order, then at random; the run fails "
+              "unless each strikes [all]")
       .Option("--round", &flags.run.round, "TIME",
-              "faults between one healing and the next [60s]")
+              "faults between one healing and the next; longer if --faults "
+              "needs it [60s]")
       .Option("--rounds", Number{&flags.run.rounds, 0}, "N",
               "end after so many rounds, even if there is time [0: no end]")
       .Option("--members", Number{&flags.members, 1, 9}, "N", "voters [3]")

@@ -55,15 +55,17 @@ absl::StatusOr<std::vector<std::string>> LogsInSync(const Stage& stage) {
 }
 
 // Each takes the path of a log's directory, and says what it did.
-using Harm = std::string (*)(const std::string& log, SeededRandom& random);
+using Harm = absl::StatusOr<std::string> (*)(const std::string& log,
+                                             SeededRandom& random);
 
-std::string Damage(const std::string& log, SeededRandom& random) {
-  return (random.Below(3) == 0 ? CutShort(log, Part::kBrokerLog, random.Next())
-                               : FlipBits(log, Part::kBrokerLog, random.Next()))
-      .value_or("nothing to damage");
+absl::StatusOr<std::string> Damage(const std::string& log,
+                                   SeededRandom& random) {
+  return random.Below(3) == 0 ? CutShort(log, Part::kBrokerLog, random.Next())
+                              : FlipBits(log, Part::kBrokerLog, random.Next());
 }
 
-std::string Remove(const std::string& log, SeededRandom& random) {
+absl::StatusOr<std::string> Remove(const std::string& log,
+                                   SeededRandom& random) {
   const uint64_t which = random.Below(3);
   std::error_code ignored;
   if (which != 0) fs::remove(log + ".checkpoint", ignored);
@@ -75,20 +77,20 @@ std::string Remove(const std::string& log, SeededRandom& random) {
 }
 
 // Harms one log of the broker, and each other one in half of all cases.
-std::string HarmSome(const Stage& stage, Node node,
-                     const std::vector<std::string>& logs, Harm harm,
-                     SeededRandom& random) {
+absl::StatusOr<std::string> HarmSome(const Stage& stage, Node node,
+                                     const std::vector<std::string>& logs,
+                                     Harm harm, SeededRandom& random) {
   const std::string data = stage.site.DataDirectoryOf(node) + "/data/";
   const std::string& first = logs[random.Below(logs.size())];
-  const std::string what = harm(data + first, random);
+  const absl::StatusOr<std::string> what = harm(data + first, random);
+  if (!what.ok()) return absl::FailedPreconditionError(what.status().message());
   int others = 0;
   for (const std::string& log : logs) {
     if (log == first || random.Below(2) == 0) continue;
-    harm(data + log, random);
-    ++others;
+    if (harm(data + log, random).ok()) ++others;
   }
   return absl::StrCat(NameOf(node), ", ", first, " and ", others,
-                      " more logs: ", what);
+                      " more logs: ", *what);
 }
 
 // The broker is back before its session ends, so it still counts as in sync.
@@ -98,16 +100,19 @@ absl::StatusOr<Begun> HarmKilled(Stage& stage, Harm harm,
   const Node node = stage.MortalBroker(random);
   if (node == kClients) return absl::FailedPreconditionError("nobody runs");
   RETURN_IF_ERROR(stage.site.Kill(node));
-  Begun begun = {.what = HarmSome(stage, node, logs, harm, random)};
+  const auto what = HarmSome(stage, node, logs, harm, random);
   RETURN_IF_ERROR(stage.Start({node}));
-  return begun;
+  RETURN_IF_ERROR(what.status());
+  return Begun{.what = *what};
 }
 
 absl::StatusOr<Begun> HarmRunning(Stage& stage, SeededRandom& random) {
   ASSIGN_OR_RETURN(const auto logs, LogsInSync(stage));
   const Node node = stage.MortalBroker(random);
   if (node == kClients) return absl::FailedPreconditionError("nobody runs");
-  return Begun{.what = HarmSome(stage, node, logs, Damage, random),
+  ASSIGN_OR_RETURN(const std::string what,
+                   HarmSome(stage, node, logs, Damage, random));
+  return Begun{.what = what,
                // A start finds what no read has found, before more is damaged.
                .end = [&stage, node] {
                  RETURN_IF_ERROR(stage.site.Stop(node, kStopTimeout));
@@ -123,7 +128,12 @@ absl::StatusOr<Begun> HarmLast(Stage& stage, SeededRandom& random) {
   for (const Node node : nodes)
     RETURN_IF_ERROR(stage.site.Stop(node, kStopTimeout));
   const Harm harm = random.Below(2) == 0 ? Damage : Remove;
-  return Begun{.what = HarmSome(stage, nodes.back(), logs, harm, random),
+  const auto what = HarmSome(stage, nodes.back(), logs, harm, random);
+  if (!what.ok()) {
+    RETURN_IF_ERROR(stage.Start(nodes));
+    return what.status();
+  }
+  return Begun{.what = *what,
                .end = [&stage, nodes] { return stage.Start(nodes); }};
 }
 

@@ -64,9 +64,10 @@ absl::StatusOr<Begun> Begin(Stage& stage, Pairs pairs, const LinkState& state,
 
 // --- Cuts --------------------------------------------------------------------
 
-absl::StatusOr<Begun> LeaderAlone(Stage& stage, SeededRandom& random) {
-  const Node leader = stage.Leader();
-  const Node alone = leader == kClients ? stage.AnyMember(random) : leader;
+absl::StatusOr<Begun> LeaderAlone(Stage& stage, SeededRandom& /*random*/) {
+  const Node alone = stage.Leader();
+  if (alone == kClients)
+    return absl::FailedPreconditionError("no member leads");
   // Clients and brokers still reach it: they must not believe it.
   return Begin(stage, Between({alone}, stage.Members()), kCut,
                absl::StrCat(stage.Title(alone), " is cut from all members"));

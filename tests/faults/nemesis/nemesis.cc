@@ -30,6 +30,8 @@ constexpr int kTurnsPerStep = 10;   // of the steward
 constexpr size_t kMostWords = 200;  // letters, of a dead process
 // How long after a fault there may still be an election.
 constexpr Micros kAftermath = 5'000'000;
+// How long a required fault waits for the system to recover from earlier ones.
+constexpr Micros kLongestDelay = 60'000'000;
 // Processes that end by a signal, other than ours, have crashed.
 constexpr int kBySignal = 128;
 // The data directory cannot be used; see `coordd --help`.
@@ -51,23 +53,47 @@ const Fault& Find(const std::string& name) {
 void Nemesis::Play(const std::vector<ScheduledFault>& schedule,
                    absl::Duration length,
                    const std::function<bool()>& should_stop) {
-  const Micros began = Now();
+  Micros began = Now();
   size_t next = 0;
   int turn = 0;
-  while (Now() - began < absl::ToInt64Microseconds(length) && !should_stop()) {
+  const auto is_over = [&] {
+    return Now() - began >= absl::ToInt64Microseconds(length) &&
+           (next == schedule.size() || !schedule[next].is_required);
+  };
+  while (!is_over() && !should_stop()) {
     const int64_t at_ms = (Now() - began) / 1'000;
     if (next < schedule.size() && schedule[next].begin_ms <= at_ms) {
       // A lane's next fault begins after the one before has ended: what has
       // been late makes the others late.
       const ScheduledFault& fault = schedule[next++];
-      BeginOne(fault, Now() + (fault.end_ms - fault.begin_ms) * 1'000);
+      if (fault.is_required) {
+        if (!Insist(fault, should_stop)) return;
+        began = Now() - fault.begin_ms * 1'000;
+      } else {
+        BeginOne(fault);
+      }
     }
     Attend(++turn % kTurnsPerStep == 0);
     absl::SleepFor(kTurn);
   }
 }
 
-void Nemesis::BeginOne(const ScheduledFault& scheduled, Micros until) {
+bool Nemesis::Insist(ScheduledFault fault,
+                     const std::function<bool()>& should_stop) {
+  const Micros deadline = Now() + kLongestDelay;
+  while (!BeginOne(fault)) {
+    if (Now() > deadline || !deaths_.empty() || should_stop()) return false;
+    records_.pop_back();
+    ++fault.seed;  // Another choice of victim may work.
+    for (int turn = 0; turn < kTurnsPerStep; ++turn) {
+      Attend(turn == 0);
+      absl::SleepFor(kTurn);
+    }
+  }
+  return true;
+}
+
+bool Nemesis::BeginOne(const ScheduledFault& scheduled) {
   const Fault& fault = Find(scheduled.fault);
   for (Active& active : active_) {
     if (Find(records_[active.record].fault).kind.lane == fault.kind.lane) {
@@ -87,16 +113,18 @@ void Nemesis::BeginOne(const ScheduledFault& scheduled, Micros until) {
       begun.ok() ? begun->what : std::string(begun.status().message());
   record.end = Now();
   if (record.struck) NoteUnrest();
-  tell_(absl::StrCat(record.fault,
-                     record.struck ? ": " : " left out: ", record.what));
+  tell_(
+      absl::StrCat(record.fault,
+                   record.struck ? ": " : " cannot strike now: ", record.what));
   // Local errors; one that has nobody to strike is left out, no more.
   if (begun.status().code() == absl::StatusCode::kInternal) {
     deaths_.push_back(absl::StrCat(record.fault, ": ", record.what));
   }
   records_.push_back(std::move(record));
-  if (begun.ok()) {
-    active_.push_back({records_.size() - 1, *std::move(begun), until});
-  }
+  if (!begun.ok()) return false;
+  const Micros until = Now() + (scheduled.end_ms - scheduled.begin_ms) * 1'000;
+  active_.push_back({records_.size() - 1, *std::move(begun), until});
+  return true;
 }
 
 void Nemesis::EndOne(Active& active) {

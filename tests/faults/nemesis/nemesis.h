@@ -40,7 +40,8 @@ class Nemesis {
   // `tell` is told of everything that happens, as it happens.
   Nemesis(Stage& stage, Tell tell) : stage_(stage), tell_(std::move(tell)) {}
 
-  // Until `length`, or until `should_stop`. Faults that have begun go on.
+  // Until `length`, or until `should_stop`. Faults that have begun go on. If a
+  // required fault is late, the rest of the schedule is delayed as much.
   void Play(const std::vector<ScheduledFault>& schedule, absl::Duration length,
             const std::function<bool()>& should_stop);
 
@@ -62,7 +63,10 @@ class Nemesis {
     Micros until = 0;
   };
 
-  void BeginOne(const ScheduledFault& fault, Micros until);
+  // Returns whether the fault has struck.
+  bool BeginOne(const ScheduledFault& fault);
+  // Tries the fault until it strikes, for a limited time.
+  bool Insist(ScheduledFault fault, const std::function<bool()>& should_stop);
   void EndOne(Active& active);
   // What has to be done all the time: faults that go on, the steward, the dead.
   void Attend(bool with_steward);

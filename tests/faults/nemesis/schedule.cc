@@ -15,6 +15,7 @@ namespace {
 
 constexpr int64_t kMinPauseMs = 500;
 constexpr int64_t kMaxPauseMs = 5'000;
+constexpr int64_t kMaxNamedPauseMs = 1'500;
 // So often, of a million, a fault begins while the one before it lasts.
 constexpr uint64_t kOverlaps = 400'000;
 
@@ -46,7 +47,7 @@ class Deck {
 
 std::vector<ScheduledFault> MakeSchedule(const std::vector<FaultKind>& kinds,
                                          uint64_t seed, int64_t quiet_ms,
-                                         int64_t length_ms) {
+                                         int64_t length_ms, bool are_named) {
   std::vector<ScheduledFault> schedule;
   if (kinds.empty()) return schedule;
   SeededRandom random(seed);
@@ -57,16 +58,19 @@ std::vector<ScheduledFault> MakeSchedule(const std::vector<FaultKind>& kinds,
   Lane lane = Lane::kLinks;
   bool alone = false;
   while (true) {
-    const FaultKind& kind = deck.Deal();
+    const bool is_named = are_named && schedule.size() < kinds.size();
+    const FaultKind& kind = is_named ? kinds[schedule.size()] : deck.Deal();
     const bool overlaps =
         alone && kind.lane != lane && random.Chance(kOverlaps);
     const int64_t next_ms =
-        overlaps ? random.Between(begin_ms, end_ms)
-                 : end_ms + random.Between(kMinPauseMs, kMaxPauseMs);
-    if (next_ms >= length_ms) return schedule;
-    const int64_t until_ms =
-        std::min(length_ms, next_ms + random.Between(kind.min_ms, kind.max_ms));
-    schedule.push_back({kind.name, next_ms, until_ms, random.Next()});
+        overlaps
+            ? random.Between(begin_ms, end_ms)
+            : end_ms + random.Between(kMinPauseMs, is_named ? kMaxNamedPauseMs
+                                                            : kMaxPauseMs);
+    if (next_ms >= length_ms && !is_named) return schedule;
+    int64_t until_ms = next_ms + random.Between(kind.min_ms, kind.max_ms);
+    if (!is_named) until_ms = std::min(until_ms, length_ms);
+    schedule.push_back({kind.name, next_ms, until_ms, random.Next(), is_named});
     begin_ms = next_ms;
     end_ms = std::max(end_ms, until_ms);
     lane = kind.lane;

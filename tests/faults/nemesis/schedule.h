@@ -35,6 +35,8 @@ struct ScheduledFault {
   int64_t begin_ms = 0;  // since the round began
   int64_t end_ms = 0;
   uint64_t seed = 0;  // of all that it chooses
+  // It is delayed until it can strike, and the round fails if it cannot.
+  bool is_required = false;
 
   bool operator==(const ScheduledFault&) const = default;
 };
@@ -42,9 +44,13 @@ struct ScheduledFault {
 // Faults from `quiet_ms` to `length_ms`, by their begin: at most two at a time,
 // with pauses in between in which the system recovers. No kind comes twice
 // before each has come once. Empty if there are no kinds.
+//
+// If the kinds `are_named` by the user, they first begin in the given order,
+// are required, and last their full time, even beyond `length_ms`.
 std::vector<ScheduledFault> MakeSchedule(const std::vector<FaultKind>& kinds,
                                          uint64_t seed, int64_t quiet_ms,
-                                         int64_t length_ms);
+                                         int64_t length_ms,
+                                         bool are_named = false);
 
 // "12.3 s to 15.0 s  leader-alone", a line each.
 std::string Describe(const std::vector<ScheduledFault>& schedule);

@@ -89,5 +89,20 @@ TEST(ScheduleTest, IsPrinted) {
             "  12.0 s to  13.2 s  kill\n");
 }
 
+TEST(ScheduleTest, NamedFaultsComeFirstInOrderHoweverShortTheRoundIs) {
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    const bool is_short = seed % 2 == 0;
+    const auto schedule = MakeSchedule(
+        Kinds(), seed, 1'000, is_short ? 1 : 60'000, /*are_named=*/true);
+    ASSERT_GE(schedule.size(), Kinds().size()) << seed;
+    EXPECT_EQ(schedule.back().is_required, is_short) << seed;
+    for (size_t i = 0; i < Kinds().size(); ++i) {
+      EXPECT_EQ(schedule[i].fault, Kinds()[i].name) << seed;
+      EXPECT_TRUE(schedule[i].is_required) << seed;
+      EXPECT_GE(schedule[i].end_ms - schedule[i].begin_ms, Kinds()[i].min_ms);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate::faults

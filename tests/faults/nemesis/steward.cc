@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/lineage.h"
 #include "coord/client/admin.h"
@@ -29,6 +30,7 @@ using coord::v1::MembersResponse;
 
 constexpr int64_t kPatienceMs = 1'500;
 constexpr absl::Duration kToStop = absl::Seconds(10);
+constexpr absl::Duration kToBeAdmitted = absl::Seconds(10);
 
 // Otherwise it is the id that a node has taken after it was wiped.
 bool IsNode(uint64_t id) { return id < kLineages; }
@@ -108,11 +110,39 @@ absl::Status Steward::Readdress(Node member) {
 
 absl::Status Steward::Invite(int count) {
   whole_ = false;
+  const std::unique_ptr<client::AdminClient> admin = Connect(site_, Members());
   for (int i = 0; i < count; ++i) {
     const absl::Status joined = site_.Join().status();
     if (!joined.ok()) return joined;
   }
+  if (admin != nullptr) PromoteTooEarly(*admin);
   return absl::OkStatus();
+}
+
+void Steward::PromoteTooEarly(client::AdminClient& admin) {
+  const absl::Time deadline = absl::Now() + kToBeAdmitted;
+  while (absl::Now() < deadline) {
+    // Another fault may have taken the quorum.
+    const absl::StatusOr<MembersResponse> all = admin.Members();
+    if (!all.ok() || !all->from_leader()) return;
+    NoteVoters(*all);
+    ChangeMembershipRequest request;
+    for (const coord::v1::MemberInfo& member : all->members()) {
+      if (!member.voter()) request.add_promote(member.id());
+    }
+    if (request.promote_size() > 0) return Change(admin, std::move(request));
+    absl::SleepFor(absl::Milliseconds(20));
+  }
+}
+
+void Steward::NoteVoters(const MembersResponse& all) {
+  if (!all.from_leader() || all.joint()) return;
+  std::set<uint64_t> voters;
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    if (member.voter()) voters.insert(member.id());
+  }
+  if (!voters_.empty() && voters != voters_) ++voter_changes_.completed;
+  voters_ = std::move(voters);
 }
 
 void Steward::Step() {
@@ -120,6 +150,7 @@ void Steward::Step() {
   const std::unique_ptr<client::AdminClient> admin = Connect(site_, Members());
   if (admin == nullptr || IsChanging(*admin)) return;
   const absl::StatusOr<MembersResponse> all = admin->Members();
+  if (all.ok()) NoteVoters(*all);
   if (!all.ok()) {
     trouble_ = absl::StrCat("nobody tells who the members are: ",
                             all.status().message());
@@ -255,6 +286,8 @@ void Steward::Change(client::AdminClient& admin,
     trouble_ = "a change is under way";
     return;
   }
+  if (request.promote_size() > 0 && answer->refusal().rule() != 0)
+    ++voter_changes_.refused;
   // By a rule, as a rule: the next step asks again.
   trouble_ = answer->refusal().message();
 }

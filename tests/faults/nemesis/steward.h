@@ -29,6 +29,11 @@
 
 namespace quorate::faults {
 
+struct VoterChanges {
+  int64_t refused = 0;    // requests for a promotion that a rule refused
+  int64_t completed = 0;  // times that the leader was seen with other voters
+};
+
 class Steward {
  public:
   // `size`: how many voters there are in calm times: the founders.
@@ -55,7 +60,8 @@ class Steward {
   void Reconcile() { whole_ = false; }
   // It is never asked to go.
   void Spare(Node member) { spared_ = member; }
-  // So many newcomers at once; later as many others have to go.
+  // So many newcomers at once; later as many others have to go. It asks to
+  // promote them as soon as they are learners, as a hurried operator does.
   absl::Status Invite(int count);
 
   // Does what can be done now towards `size` voters that have their data. Takes
@@ -68,10 +74,13 @@ class Steward {
 
   // Changes of the members that were done, since the last call.
   std::vector<DoneChange> TakeChanges() { return std::move(changes_); }
+  VoterChanges TakeVoterChanges() { return std::exchange(voter_changes_, {}); }
   // What stands in the way, for people.
   const std::string& trouble() const { return trouble_; }
 
  private:
+  void PromoteTooEarly(client::AdminClient& admin);
+  void NoteVoters(const coord::v1::MembersResponse& all);
   // True: a change is still under way.
   bool IsChanging(client::AdminClient& admin);
   // Returns true while the member of AwaitHealing() does not vote yet.
@@ -98,6 +107,8 @@ class Steward {
   std::set<Node> removed_;
   std::optional<uint64_t> change_;  // under way: its id
   std::vector<DoneChange> changes_;
+  std::set<uint64_t> voters_;  // as last seen
+  VoterChanges voter_changes_;
   std::string trouble_;
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "tools/bench/histogram.h"
 
 namespace quorate::faults {
@@ -32,6 +33,29 @@ bool RunFacts::ok() const {
                      [](const RoundFacts& round) { return round.ok(); }) &&
          std::none_of(leaks.begin(), leaks.end(),
                       [](const LeakFacts& leak) { return leak.grows; });
+}
+
+std::vector<std::string> OmissionsOf(
+    const RoundFacts& round, const std::vector<std::string>& named_faults) {
+  std::vector<std::string> omissions;
+  for (size_t i = 0; i < named_faults.size(); ++i) {
+    const bool was_tried = i < round.faults.size();
+    if (was_tried && round.faults[i].struck) continue;
+    omissions.push_back(absl::StrCat(
+        "the fault ", named_faults[i], " did not strike: ",
+        was_tried ? round.faults[i].what : "the round ended before it"));
+  }
+  if (omissions.empty() &&
+      std::ranges::none_of(round.faults, &FaultFacts::struck)) {
+    omissions.emplace_back(
+        "no fault struck; pass --faults, or a longer --round");
+  }
+  for (const WorkloadFacts& workload : round.workloads) {
+    if (workload.ok == 0)
+      omissions.push_back(
+          absl::StrCat("the workload ", workload.workload, " got no answer"));
+  }
+  return omissions;
 }
 
 std::vector<Sum> SumsOf(const RunFacts& facts) {

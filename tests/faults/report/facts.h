@@ -63,6 +63,8 @@ struct RoundFacts {
   std::vector<FaultFacts> faults = {};
   std::vector<Reign> reigns = {};
   int64_t configuration_changes = 0;
+  int64_t refused_voter_changes = 0;
+  int64_t completed_voter_changes = 0;
   // From the end of the last fault until everything served and the ensemble
   // had its size.
   int64_t recovery_ms = 0;
@@ -98,6 +100,11 @@ struct RunFacts {
   void Add(RoundFacts round);
   bool ok() const;
 };
+
+// Names what a round was to test, but did not: each of the `named_faults` that
+// did not strike in its turn, and each workload that got no answer.
+std::vector<std::string> OmissionsOf(
+    const RoundFacts& round, const std::vector<std::string>& named_faults);
 
 // --- Sums over all rounds ----------------------------------------------------
 

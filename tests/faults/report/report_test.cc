@@ -162,5 +162,18 @@ TEST(HtmlTest, IsOnePageThatNeedsNothingElse) {
   EXPECT_FALSE(absl::StrContains(page, "damage: busy"));
 }
 
+TEST(OmissionsTest, NamesFaultsThatDidNotStrikeAndWorkloadsWithoutAnAnswer) {
+  using Lines = std::vector<std::string>;
+  RoundFacts round;
+  EXPECT_EQ(OmissionsOf(round, {}).size(), 1u);
+  round.faults = {{"kill", "member 1", true}, {"bridge", "too few", false}};
+  EXPECT_EQ(OmissionsOf(round, {"kill"}), Lines{});
+  round.workloads = {{.workload = "locks"}, {.workload = "multi", .ok = 1}};
+  EXPECT_EQ(OmissionsOf(round, {"kill", "bridge", "kill"}),
+            (Lines{"the fault bridge did not strike: too few",
+                   "the fault kill did not strike: the round ended before it",
+                   "the workload locks got no answer"}));
+}
+
 }  // namespace
 }  // namespace quorate::faults

@@ -87,6 +87,8 @@ Json RoundJson(const RoundFacts& round) {
                {"ok", round.ok()},          {"begin_ms", round.begin_ms},
                {"end_ms", round.end_ms},    {"recovery_ms", round.recovery_ms},
                {"troubles", round.troubles}};
+  json["refused_voter_changes"] = round.refused_voter_changes;
+  json["completed_voter_changes"] = round.completed_voter_changes;
   for (const WorkloadFacts& workload : round.workloads) {
     json["workloads"].push_back({{"workload", workload.workload},
                                  {"answered", workload.ok},

@@ -1,5 +1,6 @@
 #include "tests/faults/run/round.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -50,6 +51,14 @@ class Round {
     facts_.number = plan.number;
     facts_.seed = plan.seed;
     facts_.begin_ms = SinceBegan(Now());
+    length_ms_ = absl::ToInt64Milliseconds(plan.length);
+    schedule_ = MakeSchedule(plan.faults, plan.seed, kQuietMs, length_ms_,
+                             !plan.named_faults.empty());
+    for (ScheduledFault& fault : schedule_) {
+      length_ms_ = std::max(length_ms_, fault.end_ms);
+      // Later rounds may have used up what a fault needs, such as a founder.
+      if (!IsFirst()) fault.is_required = false;
+    }
   }
 
   RoundFacts Play() {
@@ -69,6 +78,7 @@ class Round {
     std::unique_ptr<Workload> workload;
   };
 
+  bool IsFirst() const { return plan_.number == 1; }
   int64_t SinceBegan(Micros at) const { return (at - plan_.run_began) / 1'000; }
 
   bool Prepare() {
@@ -77,15 +87,13 @@ class Round {
       const std::string directory = absl::StrCat(plan_.directory, "/", name);
       std::error_code error;
       std::filesystem::create_directory(directory, error);
-      all_.push_back(
-          {kind.name,
-           kind.make({.site = stage_.site,
-                      .name = name,
-                      .directory = directory,
-                      .seed = plan_.seed,
-                      .length_ms = absl::ToInt64Milliseconds(plan_.length),
-                      .broken = plan_.broken,
-                      .quorate = plan_.quorate})});
+      all_.push_back({kind.name, kind.make({.site = stage_.site,
+                                            .name = name,
+                                            .directory = directory,
+                                            .seed = plan_.seed,
+                                            .length_ms = length_ms_,
+                                            .broken = plan_.broken,
+                                            .quorate = plan_.quorate})});
       const absl::Status ready = all_.back().workload->Prepare();
       if (!ready.ok()) {
         facts_.troubles.push_back(
@@ -97,13 +105,10 @@ class Round {
   }
 
   void PlayFaults() {
-    const std::vector<ScheduledFault> schedule =
-        MakeSchedule(plan_.faults, plan_.seed, kQuietMs,
-                     absl::ToInt64Milliseconds(plan_.length));
     tell_(absl::StrCat("round ", plan_.number, ", seed ", plan_.seed,
-                       ", schedule:\n", Describe(schedule)));
+                       ", schedule:\n", Describe(schedule_)));
     for (const Named& one : all_) one.workload->Start();
-    nemesis_.Play(schedule, plan_.length, should_stop_);
+    nemesis_.Play(schedule_, absl::Milliseconds(length_ms_), should_stop_);
     tell_("healing");
     const Micros healing = Now();
     const absl::Status healed = nemesis_.Heal(kPatience, should_stop_);
@@ -112,6 +117,11 @@ class Round {
       facts_.troubles.push_back(absl::StrCat("not healed: ", healed.message()));
     }
     absl::SleepFor(absl::Milliseconds(kQuietMs));
+    const VoterChanges changes = stage_.steward.TakeVoterChanges();
+    facts_.refused_voter_changes = changes.refused;
+    facts_.completed_voter_changes = changes.completed;
+    tell_(absl::StrCat("changes of the voters: ", changes.refused, " refused, ",
+                       changes.completed, " completed"));
     for (const FaultRecord& record : nemesis_.records()) {
       facts_.faults.push_back({record.fault, record.what, record.struck,
                                SinceBegan(record.begin),
@@ -164,6 +174,10 @@ class Round {
     }
     const std::vector<std::string>& deaths = nemesis_.deaths();
     facts_.troubles.insert(facts_.troubles.end(), deaths.begin(), deaths.end());
+    if (IsFirst()) {
+      for (std::string& omission : OmissionsOf(facts_, plan_.named_faults))
+        facts_.troubles.push_back(std::move(omission));
+    }
     facts_.seconds = SecondsOf(samples, plan_.run_began);
     // Whatever went wrong, a crash too: what clients saw of it tells more.
     for (const Named& one : all_) {
@@ -201,6 +215,8 @@ class Round {
   const Nemesis::Tell& tell_;
   const std::function<bool()>& should_stop_;
   Nemesis nemesis_;
+  std::vector<ScheduledFault> schedule_;
+  int64_t length_ms_ = 0;
   std::vector<Named> all_;
   RoundFacts facts_;
 };

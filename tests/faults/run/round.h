@@ -24,7 +24,8 @@ struct RoundPlan {
   uint64_t seed = 0;
   absl::Duration length = absl::Minutes(1);
   std::vector<WorkloadKind> workloads = {};
-  std::vector<FaultKind> faults = {};  // may be empty
+  std::vector<FaultKind> faults = {};          // may be empty
+  std::vector<std::string> named_faults = {};  // empty: the user named none
   std::string directory = {};  // for the workloads' files; is there, and empty
   Micros run_began = 0;
   ClientBreakage broken = ClientBreakage::kNone;

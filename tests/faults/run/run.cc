@@ -91,9 +91,14 @@ absl::StatusOr<Choices> ChoicesOf(const RunOptions& options) {
       Choose(AllWorkloads(), options.workloads, "workload", brokers,
              [](const WorkloadKind& kind) { return kind.name; });
   if (!workloads.ok()) return workloads.status();
-  std::erase_if(*workloads, [&](const WorkloadKind& kind) {
-    return options.tls && absl::StartsWith(kind.name, "zookeeper-");
-  });
+  const size_t dropped =
+      std::erase_if(*workloads, [&](const WorkloadKind& kind) {
+        return options.tls && absl::StartsWith(kind.name, "zookeeper-");
+      });
+  if (dropped > 0 && !options.workloads.empty()) {
+    return tools::UsageError(
+        "the zookeeper-* workloads cannot use TLS; omit them, or omit --tls");
+  }
   auto faults = Choose(AllFaults(), options.faults, "fault", brokers,
                        [](const Fault& fault) { return fault.kind.name; });
   if (!faults.ok()) return faults.status();
@@ -150,6 +155,7 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
         .length = std::min(options.round, absl::Microseconds(end - Now())),
         .workloads = choices.workloads,
         .faults = choices.faults,
+        .named_faults = options.faults,
         .directory = absl::StrCat(options.directory, "/round-", number),
         .run_began = began,
         .broken = options.broken,
