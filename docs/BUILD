@@ -12,7 +12,7 @@ exports_files(
         "tour.md",
         "zookeeper.md",
     ],
-    visibility = ["//tests/end_to_end:__pkg__"],
+    visibility = ["//tests:__subpackages__"],
 )
 
 filegroup(

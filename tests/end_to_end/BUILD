@@ -25,7 +25,7 @@ PARTITION = ["//tools/cluster/preload:libquorate-partition.so"]
 
 TOUR = [
     "//docs:tour.md",
-    "//tests/simulation/core:mutations",
+    "//tests/scenarios:scenario_main",
 ] + PROGRAMS + BROKERD + PARTITION
 
 # Each script starts what it needs itself.
@@ -109,26 +109,26 @@ sh_test(
     ],
 )
 
-script_test(
-    name = "readme_test",
-    arguments = [
-        "//:README.md",
-        "//docs:drills.md",
-        "//docs:testing.md",
-        "//tests/simulation/core:swarm",
-        "//tests/simulation/core:mutations",
-        "//tests/simulation/member:member_swarm",
-    ] + DRILL + PROGRAMS + BROKERD,
-    data = ["//tests/scenarios:files"],
-)
-
-sh_test(
-    name = "tour_test",
-    size = "large",
-    srcs = ["readme_test.sh"],
-    args = ["$(rootpath %s)" % label for label in TOUR],
-    data = TOUR + ["//tests/scenarios:files"],
-)
+[
+    sh_test(
+        name = name + "_test",
+        size = "large",
+        srcs = ["readme_test.sh"],
+        args = ["$(rootpath %s)" % label for label in arguments],
+        data = arguments + ["//tests/scenarios:files"],
+    )
+    for name, arguments in {
+        "drills_page": ["//docs:drills.md"] + DRILL + PROGRAMS,
+        "readme": ["//:README.md"] + PROGRAMS + BROKERD,
+        "testing_page": [
+            "//docs:testing.md",
+            "//tests/simulation/core:mutations",
+            "//tests/simulation/core:swarm",
+            "//tests/simulation/member:member_swarm",
+        ],
+        "tour": TOUR,
+    }.items()
+]
 
 script_test(
     name = "grpc_example_test",

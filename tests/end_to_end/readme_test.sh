@@ -1,7 +1,8 @@
 #!/bin/bash
 # Runs the README's quick start, or the tour, and compares the output that it
-# shows with the programs' output. Then runs the sh blocks of the other pages.
-# Usage: readme_test.sh README [PAGE.md...] PROGRAM...
+# shows with the programs' output. Of a page without such a transcript, it runs
+# the sh blocks.
+# Usage: readme_test.sh PAGE PROGRAM...
 #
 # Numbers and spacing may differ, and "..." ends the comparison of a line. A
 # command must succeed, unless the README shows its error.
@@ -13,14 +14,9 @@ shift
 # Lay the programs out as tools/build does.
 scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/readme.XXXXXX")
 mkdir -p "${scratch}/out/bin"
-pages=()
-for file in "$@"; do
-  case "${file}" in
-    *.md) pages+=("$(realpath -- "${file}")") ;;
-    *) cp -- "${file}" "${scratch}/out/bin/${file##*/}" ;;
-  esac
-done
-# mutations reads tests/scenarios.
+cp -- "$@" "${scratch}/out/bin"
+# The real script would start Bazel first.
+tools/scenario() { out/bin/scenario_main --show "$@"; }
 ln -s "${PWD}/tests" "${scratch}/tests"
 cd "${scratch}"
 export QUORATE_HISTORY="${scratch}/history"
@@ -87,6 +83,12 @@ done
 if (check false) > /dev/null 2>&1; then fail "a failure was accepted"; fi
 
 mapfile -t transcript < <(blocks console "${readme}")
+if ((${#transcript[@]} == 0)); then
+  commands=$(blocks sh "${readme}")
+  [[ -n "${commands}" ]] || fail "${readme}: found no commands"
+  PATH="${PWD}/out/bin:${PATH}" bash -exc "set -o pipefail; ${commands}"
+  exit
+fi
 step=()
 steps=0
 for entry in "${transcript[@]}" '$ end'; do
@@ -101,10 +103,3 @@ for entry in "${transcript[@]}" '$ end'; do
   step=("${entry#'$ '}")
 done
 ((steps >= 10)) || fail "${readme}: found only ${steps} commands"
-
-unset QUORATE_DIR
-for page in "${pages[@]}"; do
-  commands=$(blocks sh "${page}")
-  [[ -n "${commands}" ]] || fail "${page}: found no commands"
-  bash -exc "set -o pipefail; ${commands}"
-done

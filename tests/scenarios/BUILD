@@ -22,7 +22,10 @@ program(
 )
 
 folder_tests(
-    data = ["README.md"],
+    data = [
+        "README.md",
+        "//docs:testing.md",
+    ],
     deps = [":scenarios"],
 )
 

@@ -1,24 +1,45 @@
 #include "tests/scenarios/arguments.h"
 
 #include <cstdint>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/state/message.h"
 #include "tests/simulation/common/event_queue.h"
 
 namespace quorate::scenarios {
+
+namespace {
+
+constexpr absl::string_view kMessageKinds[] = {
+    "PreVote",       "PreVoteReply",    "Vote",
+    "VoteReply",     "TransferNow",     "HistoryRequest",
+    "HistoryReply",  "Proposals",       "Ack",
+    "Heartbeat",     "HeartbeatAck",    "StaleEpoch",
+    "SnapshotChunk", "SnapshotAck",     "ReadRequest",
+    "ReadReply",     "FoundingConfirm", "Founded",
+    "FoundingVeto",  "JoinRequest",     "JoinReply",
+    "Refused"};
+static_assert(std::size(kMessageKinds) ==
+              std::variant_size_v<consensus::Message>);
+
+}  // namespace
 
 using simulation::Micros;
 
@@ -70,7 +91,7 @@ Micros Arguments::Duration() {
   } else if (absl::ConsumeSuffix(&digits, "m")) {
     unit = 60 * simulation::kSecond;
   }
-  int64_t number = 0;
+  uint32_t number = 0;
   if (status_.ok() && (unit == 0 || !absl::SimpleAtoi(digits, &number))) {
     Fail(absl::StrCat("expected a duration such as 500ms, 2s or 1m; found ",
                       word));
@@ -100,16 +121,42 @@ std::optional<MemberId> Arguments::IdOf(absl::string_view name) {
   return id;
 }
 
+std::string Arguments::MessageKind() {
+  const std::string word = Word("a kind of message");
+  const std::string letters = absl::StrReplaceAll(word, {{"-", ""}});
+  for (const absl::string_view kind : kMessageKinds) {
+    if (absl::EqualsIgnoreCase(letters, kind)) return std::string(kind);
+  }
+  if (!absl::EqualsIgnoreCase(word, "all")) {
+    Fail(absl::StrCat("there is no kind of message ", word, "; the kinds are ",
+                      absl::StrJoin(kMessageKinds, ", ")));
+  }
+  return "";
+}
+
+std::string Arguments::Name() {
+  std::string name = Word("a member's name");
+  if (!IdOf(name))
+    Fail("expected a member's name, such as 3 or 3b; found " + name);
+  return name;
+}
+
 int Arguments::Member() {
   const std::string name = Word("a member");
-  if (!status_.ok()) return -1;
+  return status_.ok() ? LookUp(name) : -1;
+}
+
+int Arguments::LookUp(absl::string_view name) {
   const int index = lookup_(name);
-  if (index < 0) Fail(absl::StrCat("there is no member ", name));
+  if (index < 0)
+    Fail(name == "leader" ? "no member leads now"
+                          : absl::StrCat("there is no member ", name));
   return index;
 }
 
 bool Arguments::IsMemberNext() const {
-  return status_.ok() && !AtEnd() && IdOf(words_[next_]).has_value();
+  return !AtEnd() &&
+         (words_[next_] == "leader" || IdOf(words_[next_]).has_value());
 }
 
 std::vector<int> Arguments::Members() {
@@ -121,20 +168,19 @@ std::vector<int> Arguments::Members() {
 
 std::vector<std::vector<int>> Arguments::Groups() {
   std::vector<std::vector<int>> groups;
+  bool is_open = false;
   while (status_.ok() && !AtEnd()) {
     absl::string_view word = words_[next_++];
-    if (absl::ConsumePrefix(&word, "{")) {
+    if (!is_open && absl::ConsumePrefix(&word, "{")) {
       groups.emplace_back();
-    } else if (groups.empty()) {
+    } else if (!is_open) {
       Fail(absl::StrCat("expected groups such as {1} {2 3}; found ", word));
       break;
     }
-    absl::ConsumeSuffix(&word, "}");
-    const int index = lookup_(word);
-    if (index < 0) Fail(absl::StrCat("there is no member ", word));
-    groups.back().push_back(index);
+    is_open = !absl::ConsumeSuffix(&word, "}");
+    groups.back().push_back(LookUp(word));
   }
-  if (groups.empty()) Fail("expected groups such as {1} {2 3}");
+  if (groups.empty() || is_open) Fail("expected groups such as {1} {2 3}");
   return groups;
 }
 

@@ -34,7 +34,8 @@ class Arguments {
   Arguments(std::vector<std::string> words, Lookup lookup)
       : words_(std::move(words)), lookup_(std::move(lookup)) {}
 
-  bool AtEnd() const { return next_ == words_.size(); }
+  // Also true after a mistake, because no more words can be taken then.
+  bool AtEnd() const { return Failed() || next_ == words_.size(); }
   bool Failed() const { return !status_.ok(); }
   // Takes the next word if it is `keyword`.
   bool Take(absl::string_view keyword);
@@ -49,7 +50,12 @@ class Arguments {
   simulation::Micros Duration();
   // "3:17".
   consensus::Zxid Zxid();
-  // The index of a member that was added before.
+  // A kind of message, in any letter case and with or without hyphens. Returns
+  // the first word of such a message's description, or "" for "all".
+  std::string MessageKind();
+  // The name of a member that may not have been added yet.
+  std::string Name();
+  // The index of a member that was added before, or of the "leader".
   int Member();
   // As many as follow.
   std::vector<int> Members();
@@ -58,6 +64,7 @@ class Arguments {
   // "name=number", as many as follow.
   std::vector<std::pair<std::string, int64_t>> Settings();
 
+  void Fail(std::string why);
   // The first mistake, or that words are left over.
   absl::Status Finish() const;
 
@@ -65,7 +72,7 @@ class Arguments {
   static std::optional<MemberId> IdOf(absl::string_view name);
 
  private:
-  void Fail(std::string why);
+  int LookUp(absl::string_view name);
   bool IsMemberNext() const;
 
   std::vector<std::string> words_;

@@ -53,7 +53,8 @@ void EventLog::Note(const simulation::TraceLine& line) {
     leading_.erase(line.member);
   } else if (line.kind == TraceKind::kDeliver && !shown_messages_.empty()) {
     const std::vector<std::string> words = absl::StrSplit(line.text, ' ');
-    if (words.size() > 1 && shown_messages_.contains(words[1])) {
+    if (words.size() > 1 &&
+        (shown_messages_.contains(words[1]) || shown_messages_.contains(""))) {
       lines_.push_back("message " + line.text);
     }
   }

@@ -35,7 +35,7 @@ class EventLog {
   // Leaves out who refuses whom: with many joiners that is all one sees.
   void HideRefusals() { show_refusals_ = false; }
   // Shows DIFF, TRUNC and SNAP from now on, or the delivery of messages whose
-  // description begins with one of these words.
+  // description begins with one of these words. "" selects all messages.
   void ShowSyncs() { show_syncs_ = true; }
   void ShowMessages(const std::vector<std::string>& kinds) {
     shown_messages_.insert(kinds.begin(), kinds.end());

@@ -84,7 +84,6 @@ absl::Status ExpectEpoch(Stage& stage, Arguments& arguments) {
 }
 
 bool HasApplied(const Cluster& cluster, int member, const std::string& text) {
-  if (!cluster.IsUp(member)) return false;
   const CoreState& core = cluster.core(member);
   const LogView& log = core.log();
   for (const Record* record = log.After(log.base()); record != nullptr;
@@ -98,10 +97,14 @@ bool HasApplied(const Cluster& cluster, int member, const std::string& text) {
 // The text must still be in the log, above its base.
 absl::Status ExpectApplied(Stage& stage, Arguments& arguments, bool wanted) {
   const std::string text = arguments.Word("a text");
+  if (!stage.proposed_texts.contains(text))
+    arguments.Fail("no command has written or proposed " + text);
   arguments.Expect("at");
   const std::vector<int> members = arguments.Members();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   for (int member : members) {
+    if (!stage.cluster().IsUp(member))
+      return Unmet(DescribeStatus(stage, member));
     if (HasApplied(stage.cluster(), member, text) == wanted) continue;
     return Unmet(absl::StrCat(stage.Name(member), " has ",
                               wanted ? "not applied " : "applied ", text));
@@ -111,6 +114,7 @@ absl::Status ExpectApplied(Stage& stage, Arguments& arguments, bool wanted) {
 
 absl::Status ExpectSameLog(Stage& stage, Arguments& arguments) {
   const std::vector<int> members = arguments.Members();
+  if (members.size() < 2) arguments.Fail("expected at least two members");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
   for (int member : members) {
@@ -148,6 +152,7 @@ absl::Status ExpectOutside(Stage& stage, Arguments& arguments) {
 
 absl::Status ExpectAgreement(Stage& stage, Arguments& arguments) {
   const std::vector<int> members = arguments.Members();
+  if (members.size() < 2) arguments.Fail("expected at least two members");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
   for (int member : members) {

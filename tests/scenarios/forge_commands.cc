@@ -23,18 +23,18 @@ using consensus::Epoch;
 using consensus::Message;
 
 std::optional<Message> Parse(Arguments& arguments) {
-  const std::string kind = arguments.Word("a kind of message");
-  if (kind == "join-request") return consensus::JoinRequest{};
+  const std::string kind = arguments.MessageKind();
+  if (kind == "JoinRequest") return consensus::JoinRequest{};
   const auto epoch = static_cast<Epoch>(arguments.Number("an epoch"));
-  if (kind == "pre-vote") return consensus::PreVote{epoch, arguments.Zxid()};
-  if (kind == "vote") return consensus::Vote{epoch, arguments.Zxid(), 0};
-  if (kind == "vote-reply") return consensus::VoteReply{epoch, true, epoch};
-  if (kind == "transfer-now") return consensus::TransferNow{epoch};
-  if (kind == "heartbeat") {
+  if (kind == "PreVote") return consensus::PreVote{epoch, arguments.Zxid()};
+  if (kind == "Vote") return consensus::Vote{epoch, arguments.Zxid(), 0};
+  if (kind == "VoteReply") return consensus::VoteReply{epoch, true, epoch};
+  if (kind == "TransferNow") return consensus::TransferNow{epoch};
+  if (kind == "Heartbeat") {
     return consensus::Heartbeat{epoch, arguments.Zxid(), 0, 0};
   }
-  if (kind == "ack") return consensus::Ack{epoch, arguments.Zxid()};
-  if (kind == "stale-epoch") {
+  if (kind == "Ack") return consensus::Ack{epoch, arguments.Zxid()};
+  if (kind == "StaleEpoch") {
     const uint64_t accepted = arguments.Number("an accepted epoch");
     return consensus::StaleEpoch{epoch, static_cast<Epoch>(accepted)};
   }
@@ -50,7 +50,9 @@ absl::Status Forge(Stage& stage, Arguments& arguments, std::string&) {
   const bool other_disk = arguments.Take("other-disk");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   if (!message.has_value()) {
-    return absl::InvalidArgumentError("there is no such kind of message");
+    return absl::InvalidArgumentError(
+        "only PreVote, Vote, VoteReply, Heartbeat, Ack, StaleEpoch, "
+        "TransferNow and JoinRequest can be forged");
   }
   simulation::Cluster& cluster = stage.cluster();
   const consensus::HardState& sender =

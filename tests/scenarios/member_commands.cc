@@ -31,7 +31,7 @@ using simulation::MemberSpec;
 std::vector<std::string> Names(Arguments& arguments) {
   std::vector<std::string> names;
   do {
-    names.push_back(arguments.Word("names of members"));
+    names.push_back(arguments.Name());
   } while (!arguments.AtEnd());
   return names;
 }
@@ -107,7 +107,7 @@ absl::Status Ensemble(Stage& stage, Arguments& arguments, std::string& out) {
 }
 
 absl::Status Address(Stage& stage, Arguments& arguments, std::string&) {
-  const std::string name = arguments.Word("a name");
+  const std::string name = arguments.Name();
   std::string address = arguments.Word("an address");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   stage.SetAddress(name, std::move(address));
@@ -122,13 +122,13 @@ absl::Status AddAndStart(Stage& stage, const std::string& name,
 }
 
 absl::Status Founder(Stage& stage, Arguments& arguments, std::string&) {
-  const std::string name = arguments.Word("a name");
+  const std::string name = arguments.Name();
   if (arguments.Take("at")) {
     stage.SetAddress(name, arguments.Word("an address"));
   }
   MemberSpec spec;
   if (arguments.Take("seed")) {
-    spec.seeds = {stage.AddressOf(arguments.Word("a name"))};
+    spec.seeds = {stage.AddressOf(arguments.Name())};
   }
   arguments.Expect("of");
   const auto founders = Names(arguments);
@@ -152,7 +152,7 @@ absl::Status Init(Stage& stage, Arguments& arguments, std::string& out) {
 }
 
 absl::Status Join(Stage& stage, Arguments& arguments, std::string&) {
-  const std::string name = arguments.Word("a name");
+  const std::string name = arguments.Name();
   if (arguments.Take("at")) {
     stage.SetAddress(name, arguments.Word("an address"));
   }
@@ -211,7 +211,13 @@ template <void (Cluster::*kDo)(int)>
 absl::Status ForEach(Stage& stage, Arguments& arguments, std::string&) {
   const std::vector<int> members = arguments.Members();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  for (int member : members) (stage.cluster().*kDo)(member);
+  for (int member : members) {
+    if (!stage.cluster().IsUp(member)) {
+      return absl::FailedPreconditionError(
+          absl::StrCat("member ", stage.Name(member), " is not running"));
+    }
+    (stage.cluster().*kDo)(member);
+  }
   return absl::OkStatus();
 }
 

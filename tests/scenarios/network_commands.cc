@@ -18,6 +18,12 @@ namespace {
 absl::Status Partition(Stage& stage, Arguments& arguments, std::string&) {
   const std::vector<std::vector<int>> groups = arguments.Groups();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  for (const std::vector<int>& group : groups) {
+    if (std::ssize(group) >= stage.cluster().size()) {
+      return absl::InvalidArgumentError(
+          "one group holds all members, so no link would be cut");
+    }
+  }
   stage.cluster().Partition(groups);
   return absl::OkStatus();
 }
@@ -32,6 +38,7 @@ absl::Status Isolate(Stage& stage, Arguments& arguments, std::string&) {
 absl::Status Cut(Stage& stage, Arguments& arguments, std::string&) {
   const int from = arguments.Member();
   const int to = arguments.Member();
+  if (from == to) arguments.Fail("expected two different members");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   stage.cluster().CutLink(from, to);
   return absl::OkStatus();
@@ -55,8 +62,7 @@ absl::Status MendAll(Stage& stage, Arguments& arguments, std::string&) {
 template <bool kHold>
 absl::Status AddRule(Stage& stage, Arguments& arguments, std::string&) {
   Stage::MessageRule rule;
-  rule.kind = arguments.Word("a kind of message, or all");
-  if (rule.kind == "all") rule.kind.clear();
+  rule.kind = arguments.MessageKind();
   if (arguments.Take("from")) rule.from = arguments.Member();
   if (arguments.Take("to")) rule.to = arguments.Member();
   rule.hold = kHold;

@@ -31,8 +31,10 @@ constexpr simulation::Micros kPatience = 2 * kSecond;
 absl::Status Propose(Stage& stage, Arguments& arguments, std::string& out) {
   const int member = arguments.Member();
   std::string text = arguments.Word("a text");
+  stage.proposed_texts.insert(text);
   const uint64_t times =
       arguments.Take("times") ? arguments.Number("times") : 1;
+  if (times == 0) arguments.Fail("expected a count of at least 1");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   for (uint64_t i = 0; i < times; ++i) {
     const absl::StatusOr<Zxid> zxid =
@@ -51,6 +53,7 @@ absl::Status Propose(Stage& stage, Arguments& arguments, std::string& out) {
 absl::Status Write(Stage& stage, Arguments& arguments, std::string& out) {
   const int member = arguments.Member();
   std::string text = arguments.Word("a text");
+  stage.proposed_texts.insert(text);
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
   const absl::StatusOr<Zxid> zxid =

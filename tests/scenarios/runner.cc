@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <ostream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,23 +31,32 @@ class Player {
   Player() : commands_(AllCommands()) {}
 
   // Appends what the command says and what happened meanwhile, as lines.
-  absl::Status Play(const std::string& line, std::vector<std::string>& output) {
+  absl::Status Play(const Step::Line& line, std::vector<std::string>& output) {
+    if (line.text.starts_with('#')) return absl::OkStatus();
+    stage_.current_line = line.number;
     std::vector<std::string> words =
-        absl::StrSplit(line, ' ', absl::SkipEmpty());
+        absl::StrSplit(line.text, absl::ByAnyChar(" \t"), absl::SkipEmpty());
     const std::string name = words.front();
     const auto command =
         std::find_if(commands_.begin(), commands_.end(),
                      [&](const Command& known) { return known.name == name; });
     if (command == commands_.end()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("there is no command ", name));
+          absl::StrCat("there is no command ", name,
+                       "; tests/scenarios/README.md lists the commands"));
     }
     words.erase(words.begin());
     Arguments arguments(std::move(words), [this](absl::string_view member) {
-      return stage_.Find(member);
+      return member == "leader" ? stage_.Leader() : stage_.Find(member);
     });
     std::string said;
     absl::Status status = command->run(stage_, arguments, said);
+    for (const std::string& event : stage_.events().Take()) {
+      output.push_back(stage_.Anonymous(event));
+    }
+    for (absl::string_view text : absl::StrSplit(said, '\n')) {
+      if (!text.empty()) output.push_back(stage_.Anonymous(std::string(text)));
+    }
     if (absl::IsInvalidArgument(status)) {
       return absl::InvalidArgumentError(absl::StrCat(
           std::string(status.message()), "; usage: ", command->name,
@@ -56,14 +66,10 @@ class Player {
       return absl::Status(status.code(),
                           stage_.Anonymous(std::string(status.message())));
     }
-    for (const std::string& event : stage_.events().Take()) {
-      output.push_back(stage_.Anonymous(event));
-    }
-    for (absl::string_view text : absl::StrSplit(said, '\n')) {
-      if (!text.empty()) output.push_back(stage_.Anonymous(std::string(text)));
-    }
     return CheckAll();
   }
+
+  const Stage& stage() const { return stage_; }
 
  private:
   absl::Status CheckAll() {
@@ -80,21 +86,31 @@ class Player {
 };
 
 // Plays `script` and puts what happened into it. Stops at the first mistake, or
-// with `compare` at the first difference to what is expected.
+// with `compare` at the first difference to what is expected. With a
+// `transcript`, a step may leave its expected output empty.
 std::optional<ScenarioFailure> PlayScript(const std::string& name, bool compare,
-                                          Script& script) {
+                                          Script& script,
+                                          std::ostream* transcript = nullptr) {
   Player player;
   for (Step& step : script.steps) {
     std::vector<std::string> output;
     for (const Step::Line& command : step.commands) {
-      const absl::Status status = player.Play(command.text, output);
+      const size_t shown = output.size();
+      const absl::Status status = player.Play(command, output);
+      if (transcript != nullptr) {
+        *transcript << command.number << ": " << command.text << "\n";
+        for (size_t i = shown; i < output.size(); ++i)
+          *transcript << "      " << output[i] << "\n";
+      }
       if (!status.ok()) {
         return ScenarioFailure{name, command.number,
                                std::string(status.message())};
       }
     }
     if (output.empty()) output.emplace_back("ok");
-    if (compare && output != step.expected) {
+    if (transcript != nullptr) *transcript << "\n";
+    const bool is_open = transcript != nullptr && step.expected.empty();
+    if (compare && !is_open && output != step.expected) {
       size_t at = 0;
       while (at < output.size() && at < step.expected.size() &&
              output[at] == step.expected[at]) {
@@ -113,22 +129,30 @@ std::optional<ScenarioFailure> PlayScript(const std::string& name, bool compare,
         name, last.number,
         absl::StrCat("the last command must be ", std::string(kLastCommand))};
   }
+  if (const auto& idle = player.stage().idle_rules(); !idle.empty()) {
+    return ScenarioFailure{name, *idle.begin(),
+                           "no message matched this line; check its kind and "
+                           "its members, and let time pass after it"};
+  }
   return std::nullopt;
 }
 
 }  // namespace
 
 std::string Describe(const ScenarioFailure& failure) {
+  // An error of ParseScript() begins with its line.
+  if (failure.line == 0) return absl::StrCat(failure.file, ":", failure.why);
   return absl::StrCat(failure.file, ":", failure.line, ": ", failure.why);
 }
 
-std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file) {
+std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
+                                            std::ostream* transcript) {
   absl::StatusOr<Script> script = ParseScript(file.text);
   if (!script.ok()) {
     return ScenarioFailure{file.name, 0,
                            std::string(script.status().message())};
   }
-  return PlayScript(file.name, true, *script);
+  return PlayScript(file.name, true, *script, transcript);
 }
 
 std::optional<ScenarioFailure> FirstFailure(

@@ -15,6 +15,7 @@
 #define QUORATE_TESTS_SCENARIOS_RUNNER_H_
 
 #include <optional>
+#include <ostream>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -35,8 +36,11 @@ struct ScenarioFailure {
 // "rule_07.txt:12: WHY".
 std::string Describe(const ScenarioFailure& failure);
 
-// Plays one file up to its first failure; nothing: it passed.
-std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file);
+// Plays one file up to its first failure; nothing: it passed. A `transcript`
+// receives each command and its events; steps without an expected output are
+// then not compared.
+std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
+                                            std::ostream* transcript = nullptr);
 
 // Plays all, and returns the first failure.
 std::optional<ScenarioFailure> FirstFailure(

@@ -1,9 +1,14 @@
 #include "tests/scenarios/runner.h"
 
+#include <fstream>
 #include <optional>
+#include <sstream>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -76,6 +81,69 @@ TEST(Runner, StopsAtTheFirstOfManyThatFails) {
   const auto failure = FirstFailure({good, bad});
   ASSERT_TRUE(failure.has_value());
   EXPECT_EQ(failure->file, "bad.txt");
+}
+
+// Returns the transcript, followed by the failure or "passed".
+std::string Shown(const std::string& text) {
+  std::ostringstream out;
+  const auto failure = PlayScenario({"x.txt", text}, &out);
+  return out.str() + (failure ? Describe(*failure) : "passed");
+}
+
+std::string ShownOnThree(const std::string& commands) {
+  return Shown("# A test.\nensemble 3\n" + commands +
+               "\nheal-and-converge\n----\n");
+}
+
+TEST(Runner, ReadsKindsOfMessagesInAnySpelling) {
+  for (const std::string kind : {"HeartbeatAck", "heartbeat-ack", "ALL"}) {
+    EXPECT_THAT(
+        ShownOnThree("drop " + kind + " to leader\nrun 5s"),
+        AllOf(HasSubstr("1 leads no more"), testing::EndsWith("passed")));
+    EXPECT_THAT(ShownOnThree("show messages " + kind + "\nrun 1s"),
+                HasSubstr("message 2->1 HeartbeatAck"));
+  }
+}
+
+TEST(Runner, RefusesWhatWouldMatchNothing) {
+  const std::pair<const char*, const char*> mistakes[] = {
+      {"drop hartbeat", "the kinds are PreVote, "},
+      {"show messages acks", "no kind of message acks"},
+      {"show mesages ack", "expected \"messages\""},
+      {"hold heartbeat from 2\nrun 1s", "no message matched"},
+      {"expect not-applied typo at 1", "has written or proposed typo"},
+      {"expect same-log 1", "at least two"},
+      {"expect agreement 1", "at least two"},
+      {"join 4 seeds one", "found one"},
+      {"join 4 seed 1", "expected \"seeds\""},
+      {"partition {1} 2 3", "expected groups"},
+      {"partition {1 2 3}", "no link would be cut"},
+      {"cut 1 1", "two different members"},
+      {"crash leader 1", "member 1 is not running"},
+      {"propose 1 x times 0", "at least 1"},
+      {"run -5s", "expected a duration"}};
+  for (const auto& [commands, error] : mistakes) {
+    EXPECT_THAT(ShownOnThree(commands),
+                AllOf(HasSubstr("x.txt:3: "), HasSubstr(error)));
+  }
+}
+
+TEST(Runner, ShowsTheEventsOfTheStepThatFails) {
+  EXPECT_THAT(
+      ShownOnThree("isolate 1\nrun 5s\nexpect leader 1"),
+      AllOf(HasSubstr("1 leads no more"), HasSubstr("x.txt:5: not so")));
+}
+
+TEST(Runner, PlaysTheExamplesOfTheManual) {
+  for (const char* page : {"tests/scenarios/README.md", "docs/testing.md"}) {
+    std::stringstream text;
+    text << std::ifstream(page).rdbuf();
+    const std::vector<std::string> parts =
+        absl::StrSplit(text.str(), "```scenario\n");
+    ASSERT_EQ(parts.size(), 2u) << page;
+    EXPECT_THAT(Shown(parts[1].substr(0, parts[1].find("```"))),
+                testing::EndsWith("\npassed"));
+  }
 }
 
 }  // namespace

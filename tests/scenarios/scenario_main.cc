@@ -1,6 +1,7 @@
 // Plays scenario files, or rewrites what they expect.
 //
 //   scenario_main FILE...            exit code 1 and FILE:LINE at a failure
+//   scenario_main --show FILE...     also prints each step; see tools/scenario
 //   scenario_main --rewrite [DIR]    rewrites every .txt of tests/scenarios
 //
 // `bazel run //tests/scenarios:rewrite` does the latter in the source tree.
@@ -10,14 +11,17 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <sstream>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "absl/flags/flag.h"
 #include "absl/flags/parse.h"
 #include "tests/scenarios/runner.h"
 
+ABSL_FLAG(bool, show, false, "print each command and its events");
 ABSL_FLAG(bool, rewrite, false,
           "write what happens into the files as what is expected; without "
           "files: into all of the source tree");
@@ -48,7 +52,11 @@ std::vector<fs::path> SourceFiles() {
 }
 
 bool Play(const fs::path& path) {
-  const auto failure = PlayScenario({path.string(), ReadFile(path)});
+  const bool show = absl::GetFlag(FLAGS_show);
+  const auto failure = PlayScenario({path.string(), ReadFile(path)},
+                                    show ? &std::cout : nullptr);
+  if (show && !failure) std::cout << path.string() << ": passed\n";
+  std::cout.flush();
   if (!failure.has_value()) return true;
   std::fprintf(stderr, "%s\n", Describe(*failure).c_str());
   return false;
@@ -62,7 +70,10 @@ bool Rewrite(const fs::path& path) {
     return false;
   }
   if (*after == before) return true;
-  std::ofstream(path) << *after;
+  if (!(std::ofstream(path) << *after << std::flush)) {
+    std::cerr << path.string() << ": cannot write the file\n";
+    return false;
+  }
   std::printf("rewritten: %s\n", path.c_str());
   return true;
 }
@@ -74,6 +85,12 @@ int Main(int argc, char** argv) {
   if (rewrite && files.empty()) files = SourceFiles();
   bool good = !files.empty();
   for (const fs::path& file : files) {
+    std::error_code error;
+    if (fs::is_directory(file, error) || !std::ifstream(file)) {
+      std::cerr << file.string() << ": "
+                << (error ? error.message() : "not a readable file") << "\n";
+      return EXIT_FAILURE;
+    }
     good = (rewrite ? Rewrite(file) : Play(file)) && good;
   }
   return good ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -11,11 +11,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 
 namespace quorate::scenarios {
 namespace {
 
 constexpr absl::string_view kDivider = "----";
+constexpr absl::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 absl::Status Wrong(size_t line, absl::string_view what) {
   return absl::InvalidArgumentError(absl::StrCat(line, ": ", what));
@@ -24,7 +26,12 @@ absl::Status Wrong(size_t line, absl::string_view what) {
 }  // namespace
 
 absl::StatusOr<Script> ParseScript(const std::string& text) {
-  const std::vector<std::string> lines = absl::StrSplit(text, '\n');
+  if (text.find('\0') != std::string::npos) {
+    return Wrong(1,
+                 "the file has zero bytes, as UTF-16 does; save it as UTF-8");
+  }
+  const std::vector<std::string> lines =
+      absl::StrSplit(absl::StripPrefix(text, kByteOrderMark), '\n');
   if (!absl::StartsWith(lines.front(), "#")) {
     return Wrong(1, "a scenario begins with a comment that says what it shows");
   }
@@ -34,6 +41,7 @@ absl::StatusOr<Script> ParseScript(const std::string& text) {
   for (size_t at = 0; at < lines.size(); ++at) {
     std::string line = lines[at];
     absl::StripTrailingAsciiWhitespace(&line);
+    if (!in_expected) absl::StripLeadingAsciiWhitespace(&line);
     const int number = static_cast<int>(at) + 1;
     if (in_expected) {
       if (!line.empty()) {

@@ -117,6 +117,12 @@ absl::StatusOr<consensus::Manifest> Stage::ManifestOf(
 
 // --- Messages ----------------------------------------------------------------
 
+void Stage::AddRule(MessageRule rule) {
+  rule.line = current_line;
+  idle_rules_.insert(rule.line);
+  rules_.push_back(std::move(rule));
+}
+
 bool Stage::Keeps(int from, int to, const Envelope& envelope) {
   if (only_candidate_ >= 0 && from != only_candidate_ &&
       IsCampaign(envelope.message)) {
@@ -129,6 +135,7 @@ bool Stage::Keeps(int from, int to, const Envelope& envelope) {
     const bool matches = rule.kind.empty() || text == rule.kind ||
                          absl::StartsWith(text, absl::StrCat(rule.kind, " "));
     if (!matches) continue;
+    idle_rules_.erase(rule.line);
     if (rule.hold) held_.emplace_back(from, envelope);
     return true;
   }

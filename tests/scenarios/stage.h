@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -68,8 +69,11 @@ class Stage {
     int from = -1;     // -1: any
     int to = -1;
     bool hold = false;  // keep it for Release(); else it is lost
+    int line = 0;
   };
-  void AddRule(MessageRule rule) { rules_.push_back(std::move(rule)); }
+  void AddRule(MessageRule rule);
+  // The lines whose rules have not matched any message yet.
+  const std::set<int>& idle_rules() const { return idle_rules_; }
   void ClearRules() { rules_.clear(); }
   // Lets nobody but `index` campaign with success; -1: all may again.
   void OnlyCandidate(int index) { only_candidate_ = index; }
@@ -93,6 +97,8 @@ class Stage {
 
   std::map<std::string, consensus::ClientPin> clients;
   std::map<int, simulation::Disk> saved_disks;
+  std::set<std::string> proposed_texts;
+  int current_line = 0;
   uint64_t last_change = 0;  // id of the newest change that was accepted
 
  private:
@@ -105,6 +111,7 @@ class Stage {
   std::vector<std::string> names_;  // by index
   std::map<std::string, std::string> addresses_;
   std::vector<MessageRule> rules_;
+  std::set<int> idle_rules_;
   int only_candidate_ = -1;
   std::vector<std::pair<int, consensus::Envelope>> held_;
   EventLog events_;

@@ -99,7 +99,7 @@ absl::Status Show(Stage& stage, Arguments& arguments, std::string&) {
   arguments.Expect("messages");
   std::vector<std::string> kinds;
   do {
-    kinds.push_back(arguments.Word("a kind of message"));
+    kinds.push_back(arguments.MessageKind());
   } while (!arguments.AtEnd());
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   stage.events().ShowMessages(kinds);
@@ -118,7 +118,7 @@ constexpr Command kCommands[] = {
     {"log", "MEMBER", Log},
     {"config", "[MEMBER]", Config},
     {"refusals", "MEMBER", Refusals},
-    {"show", "syncs | messages KIND...", Show},
+    {"show", "syncs | messages KIND...|all", Show},
     {"hide", "refusals", Hide},
 };
 

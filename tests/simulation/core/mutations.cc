@@ -193,6 +193,10 @@ absl::Status ValidateFlags() {
     return absl::InvalidArgumentError(
         absl::StrCat("--scenarios: ", folder, " is no folder"));
   }
+  if (!folder.empty() && ReadScenarios(folder).empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("--scenarios: ", folder, " has no .txt file"));
+  }
   return absl::OkStatus();
 }
 

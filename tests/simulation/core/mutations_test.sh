@@ -13,7 +13,7 @@ code=0
 "${mutations}" --guard=rule6 --seeds=0 --scenarios= > /dev/null 2>&1 || code=$?
 [[ "${code}" == 1 ]]
 
-for bad in --guard=nonsense --seeds=many --scenarios=/nowhere stray; do
+for bad in --guard=nonsense --seeds=many --scenarios=/nowhere --scenarios=tests stray; do
   code=0
   said=$("${mutations}" "${bad}" 2>&1 > /dev/null) || code=$?
   if [[ "${code}" != 2 || -z "${said}" ]]; then
