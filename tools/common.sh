@@ -140,15 +140,40 @@ bazel_workspace() {
   echo "${links}"
 }
 
+# Prints how many KiB of memory are available, also under the limit of a
+# container or of another control group.
+available_memory_kib() {
+  local group files=(/sys/fs/cgroup/{memory.max,memory/memory.limit_in_bytes})
+  group=$(sed -n 's/^0:://p' /proc/self/cgroup)
+  while [[ "${group}" == /?* ]]; do
+    files+=("/sys/fs/cgroup${group}/memory.max")
+    group=${group%/*}
+  done
+  { cat /proc/meminfo "${files[@]}" 2> /dev/null || true; } | awk '
+    $1 == "MemAvailable:" { least = $2 }
+    /^[0-9]+$/ && $1 / 1024 < least { least = $1 / 1024 }
+    END { printf "%.0f\n", least }'
+}
+
+# Prints how many compilers can run at once. One needs up to 1.2 GB, where Bazel
+# reckons with 250 MB, and Bazel itself needs about 0.8 GB.
+compile_jobs() {
+  local jobs=$((($(available_memory_kib) - 800000) / 1200000)) cores
+  cores=$(nproc)
+  echo $((jobs < 1 ? 1 : jobs < cores ? jobs : cores))
+}
+
 # bazel COMMAND ARGUMENT...: runs Debian's Bazel, whatever comes first on PATH,
 # with the user's cache. Without a terminal, it reports progress less often.
 bazel() {
   local command=$1
   shift
-  local options=()
+  local options=() jobs
   case "${command}" in
     build | test | run)
       options=("--disk_cache=${BAZEL_CACHE}")
+      jobs=$(compile_jobs)
+      ((jobs == $(nproc))) || options+=("--jobs=${jobs}")
       [[ -t 2 ]] || options+=(--curses=no --show_progress_rate_limit=20)
       ;;
   esac

@@ -82,6 +82,9 @@ export ENGINE=podman
 expect 6 test style unit
 has calls "TASKS=build test"
 has calls "tools/test style unit"
+expect 6 test
+has calls "TASKS=core"
+lacks calls unconfined
 
 echo "so does the build, and only a shell shares this machine's network"
 expect 6 build --config=quick
@@ -116,3 +119,22 @@ lacks calls dpkg-query
 QUORATE_CONTAINER=docker expect 1 demo
 has output "no working Docker or Podman"
 QUORATE_CONTAINER=yes expect 2 demo
+
+echo "the full run names the setting for namespaces before it builds"
+ln -s mock bin/unshare
+printf '#!/bin/sh\n' > "${root}/tools/setup"
+QUORATE_CONTAINER=no expect 1 test all
+has output apparmor_restrict_unprivileged_userns
+lacks output "==>"
+
+echo "the compilers fit into the memory, also into that of a container"
+# jobs_with AVAILABLE_KIB LIMIT_BYTES: prints the jobs on a machine of 16 cores.
+jobs_with() {
+  MEMORY="MemAvailable: $1 kB"$'\n'$2 bash -c 'source "$0"
+    cat() { echo "${MEMORY}"; }
+    nproc() { echo 16; }
+    compile_jobs' "${root}/tools/common.sh"
+}
+found="$(jobs_with 64000000 max) $(jobs_with 8000000 max) $(jobs_with 500000 max)"
+found+=" $(jobs_with 64000000 $((4 << 30)))"
+[[ "${found}" == "16 6 1 2" ]] || fail "jobs: ${found}"
