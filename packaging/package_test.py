@@ -81,7 +81,7 @@ class PackageTest(Scratch):
     def stop(self, server, notices):
         server.terminate()
         self.assertEqual(notices.recv(100), b"STOPPING=1")
-        self.assertEqual(server.wait(60), 0)
+        self.assertEqual(server.wait(30), 0)
 
     def test_lintian_finds_no_error(self):
         run("lintian", "--fail-on", "error", self.library, self.programs,

@@ -68,7 +68,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.6.0/headers.txt"],
+    srcs = ["released/0.7.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -145,6 +145,7 @@ PROGRAMS = [
         "0.4.0",
         "0.5.0",
         "0.6.0",
+        "0.7.0",
     ]
 ]
 
@@ -165,6 +166,7 @@ PROGRAMS = [
         "0.4.0",
         "0.5.0",
         "0.6.0",
+        "0.7.0",
     ]
     for states in ["released/%s/states.tar.xz" % release]
 ]
@@ -185,7 +187,7 @@ test(
     size = "small",
     srcs = ["protos_test.cc"],
     data = [
-        "released/0.6.0/protos.pb",
+        "released/0.7.0/protos.pb",
         ":current_protos",
     ],
     grpc = True,
