@@ -9,6 +9,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
@@ -30,8 +31,10 @@ absl::StatusOr<Script> ParseScript(const std::string& text) {
     return Wrong(1,
                  "the file has zero bytes, as UTF-16 does; save it as UTF-8");
   }
-  const std::vector<std::string> lines =
-      absl::StrSplit(absl::StripPrefix(text, kByteOrderMark), '\n');
+  const std::vector<std::string> lines = absl::StrSplit(
+      absl::StrReplaceAll(absl::StripPrefix(text, kByteOrderMark),
+                          {{"\r\n", "\n"}, {"\r", "\n"}}),
+      '\n');
   if (!absl::StartsWith(lines.front(), "#")) {
     return Wrong(1, "a scenario begins with a comment that says what it shows");
   }
