@@ -5,8 +5,12 @@ folder_library(
     alone = ["grpc_status.cc"],
     apart = [
         [
+            "leader_proxy.cc",
+            "peer/batch_buffer.cc",
             "peer/peer_link.cc",
             "peer/peer_service.cc",
+            "peer/peer_transport.cc",
+            "quorum_probe.cc",
             "snapshot_stream.cc",
         ],
     ],

@@ -41,6 +41,8 @@ namespace {
 constexpr char kUnknownWordPayload[] = "quorate.UnknownWord";
 // CLI11 shows no group for a positional argument, so this only marks it.
 constexpr char kForeignGroup[] = "Foreign";
+constexpr char kDashesAdvice[] =
+    "; to pass it to the command, put -- before the command";
 
 absl::Status UnknownWordError(const std::string& word,
                               const std::string& message) {
@@ -299,6 +301,12 @@ std::string FullName(const CLI::App& app) {
   return absl::StrCat(FullName(*app.get_parent()), " ", app.get_name());
 }
 
+const CLI::Option* ForeignCommandOf(const CLI::App& verb) {
+  const CLI::Option* option = verb.get_option_no_throw("COMMAND");
+  return option != nullptr && option->get_group() == kForeignGroup ? option
+                                                                   : nullptr;
+}
+
 // Whether `word` is an option of the verb, or of a parent, that takes a value.
 bool TakesValue(const CLI::App* verb, const std::string& word) {
   for (; verb != nullptr; verb = verb->get_parent()) {
@@ -460,8 +468,8 @@ const std::vector<std::string>& CommandLine::notes() const {
 
 std::vector<std::string> CommandLine::warnings() const {
   const CLI::App& verb = Reached(*app_);
-  const CLI::Option* command = verb.get_option_no_throw("COMMAND");
-  if (command == nullptr || command->get_group() != kForeignGroup) return {};
+  const CLI::Option* command = ForeignCommandOf(verb);
+  if (command == nullptr) return {};
   // Walks back from the end, until it has passed all words of the command.
   size_t remaining = command->count();
   const auto dashes = std::ranges::find(arguments_, "--");
@@ -482,8 +490,7 @@ std::vector<std::string> CommandLine::warnings() const {
     warnings.insert(warnings.begin(),
                     absl::StrCat(FullName(verb), " takes ",
                                  word->substr(0, word->find('=')),
-                                 " as its own option; to pass it to the "
-                                 "command, put -- before the command"));
+                                 " as its own option", kDashesAdvice));
   }
   return warnings;
 }
@@ -515,6 +522,11 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));
     const std::vector<std::string> path = absl::StrSplit(FullName(verb), ' ');
+    if (const CLI::Option* command = ForeignCommandOf(verb);
+        command != nullptr && !command->empty()) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          FullName(verb), ": unknown option ", option, kDashesAdvice));
+    }
     return UnknownWordError(
         option, absl::StrCat(FullName(verb), ": unknown option ", option,
                              Suggestion(OptionNames(path), option), help));

@@ -117,6 +117,10 @@ std::string RoleText(const SeenBroker& seen, int32_t id,
 template <typename Act>
 absl::Status WithNode(const ClusterContext& context, const std::string& word,
                       const char* done, Act act) {
+  if (word == "leader" || word == "controller") {
+    RETURN_IF_ERROR(CheckClusterRuns(context.directory,
+                                     /*or_brokers=*/word == "controller"));
+  }
   ASSIGN_OR_RETURN(LocalCluster cluster,
                    OpenCluster(context.console, context.directory));
   ASSIGN_OR_RETURN(const ClusterNode node,

@@ -34,6 +34,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
+#include "tools/quorate/no_quorum.h"
 #include "tools/quorate/pin_file.h"
 
 namespace quorate::tools {
@@ -243,7 +244,7 @@ absl::StatusOr<client::Session*> Context::Session() {
   }
   auto session = UnlessCancelled<std::unique_ptr<client::Session>>(
       [options] { return client::Session::Open(options); });
-  if (!session.ok()) return AddLikelyCause(session.status());
+  if (!session.ok()) return AddLikelyCause(AsListOfAddresses(session.status()));
   session_ = *std::move(session);
   return session_.get();
 }

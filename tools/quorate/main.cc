@@ -104,18 +104,25 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   return status.ok() ? finished : status;
 }
 
-// Otherwise a socket or pipe would take the number of a closed standard stream.
-// The placeholder is opened in the wrong direction, so that using it still
+// A socket or pipe would take the number of a closed standard stream, and some
+// libraries open one before main(). So this fills the gaps and starts over.
+// Each placeholder is opened in the wrong direction, so that using it still
 // fails.
-void ReserveStandardStreams() {
+void ReserveStandardStreams(char** argv) {
+  bool was_closed = false;
   for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    if (fcntl(fd, F_GETFD) < 0)
-      open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+    // An inherited descriptor is open, and lacks FD_CLOEXEC.
+    if (fcntl(fd, F_GETFD) == 0) continue;
+    close(fd);
+    if (open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY) != fd)
+      return;
+    was_closed = true;
   }
+  if (was_closed) execv("/proc/self/exe", argv);
 }
 
 int Main(int argc, char** argv) {
-  ReserveStandardStreams();
+  ReserveStandardStreams(argv);
   std::ios::sync_with_stdio(false);
   DiscardGrpcLog();
   const std::vector<std::string> arguments(argv + 1, argv + argc);

@@ -25,6 +25,7 @@ namespace {
 
 // Short, because the command has already used up its own timeout.
 constexpr absl::Duration kDiagnosisTimeout = absl::Seconds(1);
+constexpr char kAddressListPayload[] = "quorate.tools/list-of-addresses";
 
 // Returns "" if no member answers, or if one may have a leader.
 std::string DescribeNoQuorum(client::AdminClient& admin) {
@@ -90,6 +91,11 @@ std::string DescribeCause(Context& context) {
 
 }  // namespace
 
+absl::Status AsListOfAddresses(absl::Status status) {
+  status.SetPayload(kAddressListPayload, absl::Cord("1"));
+  return status;
+}
+
 absl::Status ExplainNoQuorum(Context& context, const absl::Status& status) {
   const std::string kind = KindOf(status);
   // A producer that runs out of time reports what became of its messages.
@@ -104,7 +110,7 @@ absl::Status ExplainNoQuorum(Context& context, const absl::Status& status) {
   if (message.empty() || status == stopped) return status;
   // These only list what each address has answered.
   const bool is_redundant = kind == "NoLeader" || kind == "Unreachable" ||
-                            (kind == "Timeout" && !stopped.ok());
+                            status.GetPayload(kAddressListPayload).has_value();
   if (!is_redundant || context.console().json) {
     absl::StrAppend(&message, "; ", status.message());
   }

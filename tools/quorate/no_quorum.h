@@ -14,6 +14,10 @@ namespace quorate::tools {
 // only brokers asks them instead. Otherwise returns `status`.
 absl::Status ExplainNoQuorum(Context& context, const absl::Status& status);
 
+// Marks an error that only lists what each address has answered. If
+// ExplainNoQuorum() finds the cause, it keeps that list for --json alone.
+absl::Status AsListOfAddresses(absl::Status status);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_NO_QUORUM_H_

@@ -232,8 +232,10 @@ absl::StatusOr<DeleteTxn> RequestChecker::operator()(const DeleteRequest& del) {
   const auto version = NextVersion(node->version, del.version, del.path);
   if (!version.ok()) return version.status();
   if (node->num_children > 0) {
-    return Error(ErrorCode::kNotEmpty, del.path,
-                 absl::StrCat("it has ", node->num_children, " children"));
+    return Error(
+        ErrorCode::kNotEmpty, del.path,
+        absl::StrCat("it has ", node->num_children,
+                     node->num_children == 1 ? " child" : " children"));
   }
   growth_bytes_ -=
       ZnodeFootprint(del.path, node->ephemeral_owner) + node->data_bytes;

@@ -89,6 +89,7 @@ int32_t TimeoutMs(const client::SessionOptions& options,
 absl::Status Run(Context& context, BenchOptions& options) {
   absl::Status status = FinishLoadFlags(options.flags);
   if (!status.ok()) return status;
+  RETURN_IF_ERROR(context.CheckRunning());
   ASSIGN_OR_RETURN(const client::SessionOptions session_options,
                    context.NewSessionOptions());
   LoadOptions load = options.flags.load;

@@ -18,6 +18,7 @@
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_logs.h"
 #include "tools/cluster/cluster_up.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/cluster/partition_commands.h"
 #include "tools/cluster/resize.h"
 #include "tools/cluster/rolling_restart.h"
@@ -167,6 +168,7 @@ void AddProvisionOptions(Verb& verb, ProvisionOptions& options) {
 
 absl::StatusOr<EnsembleContact::Options> ContactOptions(Context& context) {
   EnsembleContact::Options contact;
+  RETURN_IF_ERROR(context.CheckRunning());
   ASSIGN_OR_RETURN(contact.endpoints, context.Endpoints());
   ASSIGN_OR_RETURN(contact.ensemble_id, context.PinnedEnsemble());
   contact.timeout_ms = context.timeout_ms();
@@ -230,6 +232,7 @@ void AddResize(Verb& group, Context& context, const std::string& name,
   verb.Example(absl::StrCat("quorate cluster ", name, " 3 --dir demo"))
       .Does([arguments, run, &context]() -> absl::Status {
         ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        RETURN_IF_ERROR(CheckClusterRuns(cluster.directory));
         ASSIGN_OR_RETURN(const auto contact, ContactOptions(context));
         return run(cluster, arguments->number, {contact, arguments->provision});
       });
@@ -251,6 +254,7 @@ void AddRollingRestart(Verb& group, Context& context) {
           "quorate cluster rolling-restart --dir demo --coordd /opt/new/coordd")
       .Does([options, &context]() -> absl::Status {
         ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        RETURN_IF_ERROR(CheckClusterRuns(cluster.directory));
         ASSIGN_OR_RETURN(options->ensemble_id, context.PinnedEnsemble());
         return RunRollingRestart(cluster, *options);
       });
@@ -317,6 +321,7 @@ void AddClusterVerbs(CommandLine& line, Context& context) {
       .Example("quorate cluster add --dir demo")
       .Does([&context] {
         ASSIGN_OR_RETURN(const ClusterContext cluster, context.Cluster());
+        RETURN_IF_ERROR(CheckClusterRuns(cluster.directory));
         RETURN_IF_ERROR(CheckRoomForLearner(context, cluster.directory));
         return RunAdd(cluster);
       });

@@ -22,6 +22,7 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/no_quorum.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -212,8 +213,10 @@ absl::Status Run(Context& context) {
   }
   PrintAll(context.console(), endpoints, answers);
   if (AnyAnswers(answers)) return CheckOneEnsemble(answers);
-  return TimeoutError(
-      absl::StrCat("no member answered: ", answers.front().status().message()));
+  return WithHint(
+      AsListOfAddresses(TimeoutError(absl::StrCat(
+          "no member answered: ", answers.front().status().message()))),
+      "start the members, or pass their addresses with --endpoints");
 }
 
 }  // namespace

@@ -114,9 +114,12 @@ absl::Status RunCreate(Context& context, CreateOptions& options) {
     ASSIGN_OR_RETURN(client::Session * opened, context.Session());
     session = opened;
   }
-  ASSIGN_OR_RETURN(
-      const client::WriteResult result,
-      hold ? session->Write(std::move(create)) : context.Write(create));
+  const auto written =
+      hold ? session->Write(std::move(create)) : context.Write(create);
+  if (KindOf(written.status()) == "NoNode")
+    return WithHint(written.status(),
+                    "create the parent first, or pass --parents");
+  ASSIGN_OR_RETURN(const client::WriteResult result, written);
   const Console& console = context.console();
   if (console.json) {
     PrintWritten(context, result.path, result);
