@@ -145,11 +145,11 @@ void LogRecovered(const storage::RecoveredState& state, Logger& logger) {
 std::string ReplaceCommands(const Settings& settings) {
   const std::string id =
       settings.id.IsNone() ? "ID" : absl::StrCat(settings.id.value);
-  return absl::StrCat("; to do, only if the disk of member ", id,
-                      " is lost for good: quorate member remove ", id,
-                      " --endpoints HOST:PORT,... ; coordd --dir EMPTY_DIR "
-                      "--id NEW_ID --listen ",
-                      settings.listen_address, " --join HOST:PORT,...");
+  return absl::StrCat(
+      "; to do, only if the disk of member ", id,
+      " is lost for good: quorate member remove ", id,
+      " --endpoints HOST:PORT,... ; then start this member with an empty "
+      "directory and --rejoin --join HOST:PORT,...");
 }
 
 absl::Status TakeNewId(storage::FileSystem& files, const Settings& settings,

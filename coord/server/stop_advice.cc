@@ -19,14 +19,6 @@ namespace {
 
 using consensus::Rule;
 
-std::string JoinAnew(const AdviceFacts& facts, const std::string& peers) {
-  return absl::StrCat("coordd --dir EMPTY_DIR --id NEW_ID --listen ",
-                      facts.listen_address, " --join ", peers,
-                      " ; quorate member promote NEW_ID --retry-for 10m "
-                      "--endpoints ",
-                      peers);
-}
-
 }  // namespace
 
 AdviceFacts FactsForAdvice(const Settings& settings, MemberId member,
@@ -34,7 +26,6 @@ AdviceFacts FactsForAdvice(const Settings& settings, MemberId member,
   const consensus::Options& core = settings.replica.core;
   AdviceFacts facts{.member = member,
                     .directory = settings.directory,
-                    .listen_address = settings.listen_address,
                     .peers = members.empty() ? core.seeds : members};
   if (facts.peers.empty() && core.manifest) {
     for (const consensus::Manifest::Founder& founder :
@@ -78,13 +69,14 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
           ", choose another --id, with an empty directory; only if the disk of "
           "member ",
           ToString(facts.member), " is lost for good: quorate member remove ",
-          ToString(facts.member), " --endpoints ", peers, " ; ",
-          JoinAnew(facts, peers));
+          ToString(facts.member), " --endpoints ", peers,
+          " ; then start this member with an empty directory and --rejoin "
+          "--join ",
+          peers);
     case Rule::kOrderlyExit:
     case Rule::kNoResurrection:
-      return JoinAnew(facts, peers) +
-             " ; or start it with --rejoin, and it joins under a new id by "
-             "itself";
+      return "to use this machine again, start it with --rejoin; it then joins "
+             "as a learner under a new id";
     case Rule::kUnanimousBootstrap:
       return absl::StrCat(
           "if this list of founders is correct and all founders use it: mv ",

@@ -19,7 +19,6 @@ namespace quorate::server {
 struct AdviceFacts {
   MemberId member;
   std::string directory;
-  std::string listen_address;
   std::vector<std::string> peers;  // addresses of others; may be empty
   // Set if the member stays stopped until an operator acts.
   std::optional<consensus::StopCause> stop_cause = std::nullopt;

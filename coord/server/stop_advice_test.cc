@@ -19,7 +19,6 @@ using consensus::Rule;
 Settings SomeSettings() {
   Settings settings;
   settings.directory = "/data";
-  settings.listen_address = "0.0.0.0:7400";
   settings.replica.core.address = "b:7400";
   settings.replica.core.manifest = consensus::Manifest{
       .founders = {{{1}, "a:7400"}, {{2}, "b:7400"}, {{3}, "c:7400"}},
@@ -39,10 +38,7 @@ TEST(StopAdviceTest, NamesTheCommandThatHelps) {
   } cases[] = {
       {Rule::kIncarnation, "quorate member remove 2 --endpoints a:7400,c:7400"},
       {Rule::kIncarnation, "--join a:7400,c:7400"},
-      {Rule::kOrderlyExit,
-       "coordd --dir EMPTY_DIR --id NEW_ID --listen 0.0.0.0:7400 --join "
-       "a:7400,c:7400"},
-      {Rule::kNoResurrection, "coordd --dir EMPTY_DIR"},
+      {Rule::kOrderlyExit, "start it with --rejoin"},
       {Rule::kNoResurrection, "start it with --rejoin"},
       {Rule::kUnanimousBootstrap, "mv /data /data.old"},
   };

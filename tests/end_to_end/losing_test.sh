@@ -83,7 +83,7 @@ ends "the same disk once more" 3 "rule 4 (incarnation)" "had acknowledged" \
 rm -r "${data}"
 cp -r "${SCRATCH}/backup" "${data}"
 ends "a copy of the directory" 3 "this is a copy" \
-  "is lost for good: quorate member remove ${id}" "coordd --dir EMPTY_DIR --id NEW_ID" \
+  "is lost for good: quorate member remove ${id}" "empty directory and --rejoin" \
   -- "${FLAGS[@]}"
 
 # --- A wiped disk under the old id, at another address -----------------------------
@@ -107,9 +107,9 @@ data="${dir}/member-${id}/data"
 quorate cluster kill "${id}" > /dev/null
 quorate member remove "${id}" --retry-for 120s > /dev/null
 ends "a member that was removed" 5 "rule 18 (orderly exit)" \
-  "to do: coordd --dir EMPTY_DIR --id NEW_ID" -- "${FLAGS[@]}"
+  "to do: to use this machine again, start it with --rejoin" -- "${FLAGS[@]}"
 ends "a removed member once more" 3 "was removed from the ensemble" \
-  "to do: coordd --dir EMPTY_DIR --id NEW_ID" -- "${FLAGS[@]}"
+  "to do: to use this machine again, start it with --rejoin" -- "${FLAGS[@]}"
 rm -r "${data}"
 left=$(quorate member list --json |
   grep --only-matching '"address":"[^"]*"' | cut --delimiter='"' --fields=4 |
