@@ -78,29 +78,29 @@ std::string WhyUnfit(const MemberFacts& member, const Limits& limits,
   const std::string name = absl::StrCat("learner ", ToString(member.key.id));
   if (!member.last_heard_ms.has_value()) {
     return absl::StrCat(name,
-                        " has not been heard by this leader yet; check "
-                        "that it runs and can reach the leader");
+                        " has not answered this leader yet; check that it is "
+                        "running and reachable");
   }
   if (!IsInContact(member, limits, now_ms)) {
-    return absl::StrCat(name, " was last heard ",
-                        now_ms - *member.last_heard_ms, " ms ago, at most ",
-                        limits.contact_ms,
-                        " are allowed; check that it is running and reachable");
+    return absl::StrCat(name, " has been silent for ",
+                        now_ms - *member.last_heard_ms,
+                        " ms; check that it is running and reachable");
   }
   if (member.OverdueRecords() > limits.max_lag_records) {
-    return absl::StrCat(name, " lacks ", member.OverdueRecords(),
-                        " records, at most ", limits.max_lag_records,
-                        " are allowed; wait until it has caught up");
+    return absl::StrCat(name, " is ", member.OverdueRecords(),
+                        " records behind, and the limit is ",
+                        limits.max_lag_records,
+                        "; wait until it has caught up");
   }
   if (member.OverdueBytes() > limits.max_lag_bytes) {
-    return absl::StrCat(name, " lacks ", member.OverdueBytes(),
-                        " bytes of records, at most ", limits.max_lag_bytes,
-                        " are allowed; wait until it has caught up");
+    return absl::StrCat(name, " is ", member.OverdueBytes(),
+                        " bytes behind, and the limit is ",
+                        limits.max_lag_bytes, "; wait until it has caught up");
   }
   if (member.fsync_ms > limits.max_fsync_ms) {
     return absl::StrCat(name, " needs ", member.fsync_ms,
-                        " ms for an fsync, at most ", limits.max_fsync_ms,
-                        " are allowed; give it a faster disk");
+                        " ms for an fsync, and the limit is ",
+                        limits.max_fsync_ms, " ms; give it a faster disk");
   }
   return "";
 }
@@ -151,9 +151,9 @@ std::optional<Refusal> CheckAnswers(
   Refusal refusal;
   refusal.rule = Rule::kLiveQuorum;
   refusal.reason = absl::StrCat(
-      "the members that the change depends on must answer the leader first; "
-      "there was no answer from member ",
-      absl::StrJoin(silent, ", "), "; check that they are running");
+      "the leader got no answer from member", silent.size() == 1 ? " " : "s ",
+      absl::StrJoin(silent, ", "), " just before the change; check that ",
+      silent.size() == 1 ? "it is" : "they are", " running");
   refusal.numbers = {{"silent_members", static_cast<int64_t>(silent.size())}};
   refusal.retry_after_ms = c.limits.contact_ms;
   return refusal;

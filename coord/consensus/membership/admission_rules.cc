@@ -11,6 +11,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/guard.h"
@@ -41,14 +42,67 @@ int64_t SizeOf(const std::vector<MemberId>& ids) {
   return static_cast<int64_t>(ids.size());
 }
 
+// "0.6 s" or "10 s", rounded down.
+std::string InSeconds(int64_t ms) {
+  const int64_t tenths = ms / 100 % 10;
+  return tenths == 0 ? absl::StrCat(ms / 1000, " s")
+                     : absl::StrCat(ms / 1000, ".", tenths, " s");
+}
+
+// Sets the reason of a refusal for lack of live voters. It has the number
+// "voters_down" if their return would lift it, so that a client can wait.
+void ExplainMissingVoters(const AdmissionCase& c, Refusal& refusal) {
+  const std::string learner =
+      c.change.promote.empty() ? "" : ToString(c.change.promote.front());
+  std::vector<uint64_t> down;
+  const Member* to_replace = nullptr;
+  for (MemberId id : c.present.voters()) {
+    if (IsUp(c.Facts(id), c.limits, c.facts.now_ms)) continue;
+    down.push_back(id.value);
+    if (!c.Removes(id)) to_replace = c.present.Find(id);
+  }
+  if (down.empty() || !c.KeepsQuorum([](MemberId) { return true; })) {
+    refusal.reason = learner.empty()
+                         ? "the other voters would be too few for a quorum "
+                           "during the change; add a voter first"
+                         : absl::StrCat(
+                               "too few of the present voters would remain for "
+                               "a quorum; run `quorate member promote ",
+                               learner,
+                               " --retry-for 5m` first, and `quorate member "
+                               "remove` afterwards");
+    return;
+  }
+  refusal.numbers.emplace_back("voters_down",
+                               static_cast<int64_t>(down.size()));
+  // Without a quorum, no voter can be replaced.
+  if (2 * down.size() >= c.present.voters().size()) to_replace = nullptr;
+  const bool is_one = down.size() == 1;
+  std::string way_out = is_one ? "restart it" : "restart them";
+  if (to_replace != nullptr && to_replace->displaced) {
+    way_out = absl::StrCat("wait with `quorate member replace ",
+                           ToString(to_replace->id),
+                           "` until that machine has healed");
+  } else if (to_replace != nullptr) {
+    absl::StrAppend(&way_out, ", or run `quorate member replace ",
+                    ToString(to_replace->id), " --by ",
+                    learner.empty() ? "LEARNER" : learner, "`");
+  }
+  refusal.reason =
+      absl::StrCat(is_one ? "voter " : "voters ", absl::StrJoin(down, ", "),
+                   is_one ? " is" : " are",
+                   " down, so this change would put the quorum at risk",
+                   DescribeHungDisks(c.facts), "; ", way_out);
+}
+
 // Rule 14, on how many: one promotion a change.
 std::optional<Refusal> CheckOnePromotion(const AdmissionCase& c) {
   if (c.change.promote.size() <= 1) return std::nullopt;
   Refusal refusal;
   refusal.rule = Rule::kSeasonedMajority;
   refusal.reason =
-      absl::StrCat("a change may promote one learner, this one asks for ",
-                   c.change.promote.size(), "; promote them one after another");
+      absl::StrCat("a change may promote only one learner, not ",
+                   c.change.promote.size(), "; promote them one at a time");
   refusal.numbers = {{"promotions", SizeOf(c.change.promote)},
                      {"max_promotions", 1}};
   return refusal;
@@ -66,9 +120,10 @@ std::optional<Refusal> CheckPromotionDistance(const AdmissionCase& c) {
   Refusal refusal;
   refusal.rule = Rule::kSeasonedMajority;
   refusal.reason = absl::StrCat(
-      "the last promotion, or the start of this leader's epoch, was ",
-      passed_ms, " ms ago, at least ", c.limits.promotion_distance_ms,
-      " ms must pass; ask again later");
+      "the last ",
+      last_ms == c.facts.leader_since_ms ? "election" : "promotion", " was ",
+      InSeconds(passed_ms), " ago, and the next promotion must wait ",
+      InSeconds(c.limits.promotion_distance_ms), " after it");
   refusal.numbers = {{"since_promotion_ms", passed_ms},
                      {"promotion_distance_ms", c.limits.promotion_distance_ms}};
   refusal.retry_after_ms = c.limits.promotion_distance_ms - passed_ms;
@@ -153,15 +208,18 @@ std::optional<Refusal> CheckSeasonedQuorums(const AdmissionCase& c) {
       {"present_voters", SizeOf(present)},
       {"stabilisation_ms", c.limits.stabilisation_ms},
   };
-  refusal.reason = absl::StrCat(
-      "seasoned voters must be a majority: of the ", c.resulting_voters.size(),
-      " resulting voters, ", refusal.numbers[0].second, " are seasoned and ",
-      Needed(c.resulting_voters), " are needed; of the ", present.size(),
-      " current voters, ", refusal.numbers[3].second, " are seasoned and ",
-      Needed(present),
-      " are needed; a voter becomes seasoned by staying in contact with the "
-      "leader for stabilisation_ms");
-  if (agrees_ms.has_value()) refusal.retry_after_ms = *agrees_ms - now_ms;
+  if (!agrees_ms.has_value()) {
+    ExplainMissingVoters(c, refusal);
+    return refusal;
+  }
+  const std::vector<MemberId>& lacking =
+      HasMajority(present, seasoned) ? c.resulting_voters : present;
+  refusal.reason =
+      absl::StrCat("the change needs ", Needed(lacking), " of ", lacking.size(),
+                   " voters that have been in contact with this leader for ",
+                   InSeconds(c.limits.stabilisation_ms), ", and has ",
+                   CountIf(lacking, seasoned));
+  refusal.retry_after_ms = *agrees_ms - now_ms;
   return refusal;
 }
 
@@ -383,10 +441,10 @@ std::optional<Refusal> CheckStability(const AdmissionCase& c) {
     if (answer.has_value() && *answer->retry_after_ms >= remaining_ms) continue;
     answer.emplace();
     answer->rule = Rule::kObservedStability;
-    answer->reason = absl::StrCat(
-        "learner ", ToString(id), " has been fit for ", proven_ms,
-        " ms under this leader, at least ", c.limits.stabilisation_ms,
-        " ms without a gap are needed; ask again later");
+    answer->reason =
+        absl::StrCat("learner ", ToString(id), " has been healthy for ",
+                     InSeconds(proven_ms), ", and needs ",
+                     InSeconds(c.limits.stabilisation_ms));
     answer->numbers = {{"member", static_cast<int64_t>(id.value)},
                        {"proven_for_ms", proven_ms},
                        {"stabilisation_ms", c.limits.stabilisation_ms}};
@@ -439,14 +497,7 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
         CountIf(present, [&](MemberId id) { return id != moved && heard(id); });
     refusal.numbers = {{"voters_in_contact", others},
                        {"needed", Needed(present)}};
-    refusal.reason = absl::StrCat(
-        "voter ", ToString(moved),
-        " is unreachable until it runs at its new address, so the others must "
-        "be a quorum: ",
-        others, " are in contact and ", Needed(present), " are needed; first ",
-        present.size() == 2 ? "add a third voter"
-                            : "restart the voters that are down",
-        DescribeHungDisks(c.facts));
+    ExplainMissingVoters(c, refusal);
     return refusal;
   }
   refusal.numbers = {
@@ -458,13 +509,7 @@ std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c) {
       {"present_voters", SizeOf(present)},
       {"max_contact_age_ms", c.limits.contact_ms},
   };
-  refusal.reason = absl::StrCat(
-      "not counting newcomers, ", refusal.numbers[0].second, " of the ",
-      c.resulting_voters.size(), " resulting voters are in contact and ",
-      Needed(c.resulting_voters), " are needed; of the ", present.size(),
-      " current voters, ", refusal.numbers[3].second, " are in contact and ",
-      Needed(present), " are needed; first restart the voters that are down",
-      DescribeHungDisks(c.facts));
+  ExplainMissingVoters(c, refusal);
   return refusal;
 }
 

@@ -277,6 +277,22 @@ TEST_F(AdmissionOfThreeTest, Rule14WantsASeasonedMajorityOfTheResult) {
   ExpectRefusedFor(5'500, Replace(c, {7}, {1}), facts, Rule::kSeasonedMajority);
 }
 
+TEST_F(AdmissionOfThreeTest, Rule14NamesTheSilentVoterAndTheWayOut) {
+  Silence(facts, 3, 5'000);
+  const Refusal refusal = RefusalOf(Promote(c, {7}), facts);
+  EXPECT_EQ(refusal.reason,
+            "voter 3 is down, so this change would put the quorum at risk; "
+            "restart it, or run `quorate member replace 3 --by 7`");
+  EXPECT_EQ(NumberOf(refusal, "voters_down"), 1);
+  ExpectAccepted(Replace(c, {7}, {3}), facts);
+}
+
+TEST(AdmissionTest, Rule14SaysHowToReplaceTheOnlyVoter) {
+  const Configuration c = Ensemble({1});
+  const Refusal refusal = RefusalOf(Replace(c, {7}, {1}), Healthy(c));
+  EXPECT_NE(refusal.reason.find("member promote 7"), std::string::npos);
+}
+
 TEST(AdmissionTest, Rule14WantsASeasonedMajorityOfThePresentToo) {
   const Configuration c = Ensemble({1, 2, 3, 4});
   AdmissionFacts facts = Healthy(c);

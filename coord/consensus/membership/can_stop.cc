@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/admission.h"
@@ -76,23 +77,37 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
       {"max_lag_records", static_cast<int64_t>(limits.max_lag_records)},
       {"max_lag_bytes", static_cast<int64_t>(limits.max_lag_bytes)},
   };
-  const std::string counted = absl::StrCat(
-      "without member ", ToString(id), ", ", others.keep_up, " of the ", voters,
-      " voters are in contact and caught up, "
-      "and a quorum needs ",
-      needed);
+  const std::string effect =
+      absl::StrCat(", so writes would stop without member ", ToString(id));
   if (voters - 1 < needed) {
-    refusal.reason = absl::StrCat(
-        counted, ": an ensemble of ", voters,
-        " has no voter to spare, and writes would stop; add voters first");
-  } else if (others.in_contact >= needed) {
     refusal.reason =
-        absl::StrCat(counted, "; ask again when more have caught up");
+        absl::StrCat("an ensemble of ", voters, " has no voter to spare",
+                     effect, "; add voters first");
+    return refusal;
+  }
+  const bool only_lags = others.in_contact >= needed;
+  std::vector<uint64_t> unfit;
+  for (MemberId other : present.voters()) {
+    const MemberFacts& member = FactsOf(facts, other);
+    const bool is_up = IsUp(member, limits, facts.now_ms);
+    if (other != id &&
+        (only_lags ? is_up && !KeepsUp(member, limits) : !is_up)) {
+      unfit.push_back(other.value);
+    }
+  }
+  const bool is_one = unfit.size() == 1;
+  const std::string names =
+      absl::StrCat(is_one ? "voter " : "voters ", absl::StrJoin(unfit, ", "),
+                   is_one ? " is" : " are");
+  if (only_lags) {
+    refusal.reason =
+        absl::StrCat(names, " catching up", effect, "; retry soon");
     refusal.retry_after_ms = limits.contact_ms;
   } else {
     refusal.reason =
-        absl::StrCat(counted, "; first restart the voters that are down",
-                     DescribeHungDisks(facts));
+        absl::StrCat(names, " down", effect, DescribeHungDisks(facts),
+                     "; first restart the ",
+                     is_one ? "voter that is down" : "voters that are down");
   }
   return refusal;
 }
