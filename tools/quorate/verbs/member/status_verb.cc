@@ -152,8 +152,8 @@ bool ReportNoQuorum(const std::vector<StatusAnswer>& answers) {
 
 void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
               const std::vector<StatusAnswer>& answers) {
-  Table table({"ENDPOINT", "ID", "ROLE", "EPOCH", "LOGGED", "APPLIED",
-               "MEMBERS", "ZNODES", "SESSIONS", "NOTES"});
+  Table table({"ENDPOINT", "ID", "ROLE", "EPOCH", "LOGGED", "APPLIED", "CONFIG",
+               "ZNODES", "SESSIONS", "NOTES"});
   for (size_t i = 0; i < endpoints.size(); ++i) {
     AddRow(table, endpoints[i], answers[i]);
   }
