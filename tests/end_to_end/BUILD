@@ -60,6 +60,7 @@ TOUR = [
         "move": BROKERD,
         "names": [],
         "partition": PARTITION,
+        "playbook": [":steady_writer"],
         "produce_consume": BROKERD,
         "readiness": [],
         "reprovision": [],

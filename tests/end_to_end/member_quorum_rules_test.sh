@@ -37,7 +37,7 @@ look
 
 # --- 15: the voters heard from must be a quorum --------------------------------
 pause "${pids[0]}"
-await 4 "rule 15 (live quorum)*number:  others_fit = 1" \
+await 4 "rule 15 (live quorum): voter ${followers[0]} is down" \
   member can-stop "${followers[1]}"
 expect 0 "safe" member can-stop "${followers[0]}"
 address=$(address_of "${followers[1]}")
@@ -47,7 +47,7 @@ expect 0 "safe: member ${followers[1]} " member can-stop "${address}" \
   --retry-for 1m
 # Dead voters can be removed, but not the ones that a quorum needs.
 pause "${pids[@]}"
-await 4 "rule 15 (live quorum)*number:  present_voters_in_contact = 1" \
+await 4 "rule 15 (live quorum): voters ${followers[0]}, ${followers[1]} are down" \
   member plan --remove "${followers[0]}"
 kill -CONT "${pids[@]}"
 await 0 "ACCEPTED" member plan --remove "${followers[0]}"

@@ -30,17 +30,18 @@ expect 1 "dead_ms must be at least stabilisation_ms" member limits \
 
 # --- 13, 12: a learner has to prove itself -------------------------------------
 quorate cluster add > /dev/null # member 4
-await 4 "rule 13 (observed stability)*number:  proven_for_ms = *retry:   in" \
+await 4 "rule 13 (observed stability): learner 4 has been healthy for * s, and needs 60 s; retry in" \
   member plan --promote 4
 await 0 "4        refused by rule 13 (observed stability)  in" member list
-expect 4 '"rule":13' member promote 4 --json
+expect 4 '"rule":13*"proven_for_ms":*"retry_after_ms":*"change_id":' member promote 4 --json
+equal 1 "$(quorate member promote 4 2>&1 | sed -n '/Refused/,$p' | wc --lines)" "lines of a refusal"
 limit stabilisation_ms=1000
 await 0 "ACCEPTED: it would lead to v" member plan --promote 4
 await 0 '"promotable":true' member list --json
 await 0 "possible" member list
 
 quorate cluster pause 4 > /dev/null
-await 4 "rule 12 (learner first, proven)*number:  max_contact_age_ms = 5000" \
+await 4 "rule 12 (learner first, proven): learner 4 has been silent for" \
   member plan --promote 4
 quorate cluster resume 4 > /dev/null
 await 0 "ACCEPTED" member plan --promote 4
@@ -59,10 +60,10 @@ await_text "${joiner_log}" "admitted to the ensemble"
 await 0 "ACCEPTED" member plan --promote 105
 
 # --- 14: one by one, and not too quickly ---------------------------------------
-await 4 "rule 14 (seasoned majority)*number:  max_promotions = 1" \
+await 4 "rule 14 (seasoned majority)*only one learner, not 2" \
   member plan --promote 4 --promote 105
 limit promotion_distance_ms=3600000
-await 4 "rule 14 (seasoned majority)*number:  promotion_distance_ms = 3600000" \
+await 4 "rule 14 (seasoned majority)*must wait 3600 s*or pass --retry-for" \
   member promote 105
 limit promotion_distance_ms=1000
 expect 0 "{1 2 3 4}" member promote 4 --retry-for 120s
@@ -117,8 +118,8 @@ quorate cluster add > /dev/null # member 6, a learner
 expect 0 "safe: member 6" member can-stop 6
 await 0 "safe: member 5*Take down only one member at a time" member can-stop 5
 quorate cluster kill 4 > /dev/null
-await 4 "rule 15 (live quorum)*number:  others_fit = 2*number:  needed = 3" \
-  member can-stop 5
+await 4 "rule 15 (live quorum): voter 4 is down" member can-stop 5
+expect 4 '"others_fit":2*"needed":3' member can-stop 5 --json
 quorate cluster kill 5 > /dev/null
 # Three of five processes run, but one of them has no vote.
 expect 3 "" create /x --timeout 3s

@@ -38,6 +38,7 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/provision/contact.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools {
 namespace {

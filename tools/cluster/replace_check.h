@@ -14,7 +14,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/runtime/tls/files.h"
 #include "tools/common/console.h"
-#include "tools/provision/target.h"
+#include "tools/provision/ensemble.h"
 
 namespace quorate::tools {
 

@@ -13,7 +13,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/provision/target.h"
+#include "tools/provision/ensemble.h"
 
 namespace quorate::tools {
 namespace {

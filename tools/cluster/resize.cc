@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -25,6 +26,7 @@
 #include "tools/provision/apply.h"
 #include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/provisioner.h"
 
 namespace quorate::tools {
@@ -44,115 +46,115 @@ absl::StatusOr<MembersResponse> Look(const ClusterContext& context,
   return ensemble.AwaitLeader(apply.provision.patience);
 }
 
-// As a member of the declaration; nullptr: it is none.
-const DeclaredMember* Find(const Declaration& declaration, uint64_t id) {
-  const auto found = std::find_if(
-      declaration.members.begin(), declaration.members.end(),
-      [id](const DeclaredMember& member) { return member.id == id; });
-  return found == declaration.members.end() ? nullptr : &*found;
-}
-
-void Leave(Declaration& declaration, uint64_t id) {
-  std::erase_if(declaration.members,
-                [id](const DeclaredMember& m) { return m.id == id; });
-}
-
-// Members of the cluster that could take a place: those that were made and do
-// not vote, but `except`; learners only to become voters.
-std::vector<uint64_t> Spare(const LocalCluster& cluster,
-                            const MembersResponse& members,
-                            const Declaration& present, bool to_vote,
-                            uint64_t except) {
-  std::vector<uint64_t> spare;
-  for (const uint64_t id : cluster.Ids()) {
-    const uint64_t own = cluster.file().IdInEnsemble(id);
-    const DeclaredMember* member = Find(present, own);
-    const bool free = member == nullptr || (to_vote && !member->voter);
-    if (free && own != except && !WasRemoved(members, own)) spare.push_back(id);
-  }
-  return spare;
-}
-
-// Starts the member if it does not run, and declares it.
-absl::Status StartAndDeclare(const ClusterContext& context,
-                             LocalCluster& cluster, uint64_t id, bool voter,
-                             Declaration& declaration) {
-  ASSIGN_OR_RETURN(const ProcessState state, cluster.StateOfMember(id));
-  if (state == ProcessState::kGone) {
-    RETURN_IF_ERROR(
-        StartMember(context.console, cluster, id, WaitFor::kAnswers));
-  }
-  const uint64_t own = cluster.file().IdInEnsemble(id);
-  Leave(declaration, own);
-  for (const ClusterMember& member : cluster.file().members) {
-    if (member.id != id) continue;
-    declaration.members.push_back(
-        {.id = own, .address = member.address, .voter = voter});
-  }
-  return absl::OkStatus();
-}
-
-// Starts and declares `count` of the `spare` members, and new ones if there are
-// fewer.
-absl::Status BringIn(const ClusterContext& context, LocalCluster& cluster,
-                     std::vector<uint64_t> spare, size_t count, bool voters,
-                     Declaration& declaration) {
-  while (spare.size() < count) {
-    ASSIGN_OR_RETURN(const uint64_t id, cluster.Add());
-    spare.push_back(id);
-  }
-  spare.resize(count);
-  for (const uint64_t id : spare) {
-    RETURN_IF_ERROR(StartAndDeclare(context, cluster, id, voters, declaration));
-  }
-  return absl::OkStatus();
-}
-
-// Makes the ensemble so, and ends the processes of those that were removed.
-absl::Status Settle(const ClusterContext& context,
-                    const Declaration& declaration,
-                    const ApplyOptions& options) {
-  absl::Status status = ApplyDeclaration(context.console, declaration, options);
-  if (!status.ok()) return status;
-  ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
-  ASSIGN_OR_RETURN(const MembersResponse members,
-                   Look(context, cluster.file(), options));
-  const Progress progress(context.console, "stopping the removed members");
-  for (const uint64_t id : cluster.Ids()) {
-    if (!WasRemoved(members, cluster.file().IdInEnsemble(id))) continue;
-    status = cluster.Retire(id);
-    if (!status.ok()) return status;
-  }
-  return absl::OkStatus();
-}
-
 // What Resize() gives to a command to plan its change with.
 struct Plan {
   LocalCluster& cluster;
   const MembersResponse& members;
-  const Declaration before;
-  // Only the members that join or leave: other commands may change the
+  // Without those that a change in progress removes.
+  std::vector<Machine> machines;
+  // Members that it does not name stay: other commands may change the
   // membership while this one waits.
   Declaration change = {};
+  std::set<std::string> leaving_addresses = {};
 
-  int64_t voters() const { return static_cast<int64_t>(before.VoterCount()); }
+  int64_t voters() const {
+    return std::ranges::count_if(machines, &Machine::voter);
+  }
+  void Remove(const Machine& machine) {
+    change.leaving->push_back(machine.id);
+    leaving_addresses.insert(machine.address);
+  }
+  void DeclareStayingVoters() {
+    for (const Machine& machine : machines) {
+      if (!machine.voter || leaving_addresses.contains(machine.address))
+        continue;
+      change.members.push_back({.id = machine.id, .address = machine.address});
+    }
+  }
 };
+
+// Returns the members of the cluster that could take a place: those that have
+// not joined, and for a voter's place also the learners.
+std::vector<uint64_t> Spare(const Plan& plan, bool to_vote) {
+  std::vector<uint64_t> spare;
+  for (const ClusterMember* member : plan.cluster.file().Present()) {
+    const uint64_t own = plan.cluster.file().IdInEnsemble(member->id);
+    const Machine* machine = FindMachine(plan.machines, member->id);
+    const bool is_new = FindMember(plan.members, own) == nullptr &&
+                        !WasRemoved(plan.members, own);
+    if (machine == nullptr ? is_new : to_vote && !machine->voter) {
+      spare.push_back(member->id);
+    }
+  }
+  return spare;
+}
+
+// Starts and declares `count` spare members, and new ones if there are fewer.
+absl::Status BringIn(const ClusterContext& context, Plan& plan, size_t count,
+                     bool voters) {
+  std::vector<uint64_t> spare = Spare(plan, voters);
+  while (spare.size() < count) {
+    ASSIGN_OR_RETURN(const uint64_t id, plan.cluster.Add());
+    spare.push_back(id);
+  }
+  spare.resize(count);
+  for (const uint64_t id : spare) {
+    ASSIGN_OR_RETURN(const ProcessState state, plan.cluster.StateOfMember(id));
+    if (state == ProcessState::kGone) {
+      RETURN_IF_ERROR(
+          StartMember(context.console, plan.cluster, id, WaitFor::kAnswers));
+    }
+    const auto member =
+        std::ranges::find(plan.cluster.file().members, id, &ClusterMember::id);
+    plan.change.members.push_back(
+        {.id = id, .address = member->address, .voter = voters});
+  }
+  return absl::OkStatus();
+}
+
+// Stops the machines at `leaving_addresses`, even if they have rejoined, and
+// those that an interrupted command has removed.
+absl::Status RetireRemoved(const ClusterContext& context,
+                           const std::set<std::string>& leaving_addresses,
+                           const ApplyOptions& options) {
+  ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
+  ASSIGN_OR_RETURN(const MembersResponse members,
+                   Look(context, cluster.file(), options));
+  const std::vector<Machine> machines = MachinesOf(members);
+  const Progress progress(context.console, "stopping the removed members");
+  for (const ClusterMember* member : cluster.file().Present()) {
+    const bool is_gone =
+        FindMachine(machines, member->id) == nullptr &&
+        WasRemoved(members, cluster.file().IdInEnsemble(member->id));
+    if (is_gone || leaving_addresses.contains(member->address)) {
+      RETURN_IF_ERROR(cluster.Retire(member->id));
+    }
+  }
+  return absl::OkStatus();
+}
 
 absl::Status Resize(const ClusterContext& context, const ApplyOptions& options,
                     const std::function<absl::Status(Plan&)>& make_plan) {
   Declaration change;
+  std::set<std::string> leaving_addresses;
   {
     // Not held while the rules let time pass: others may want to kill a member.
     ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
     ASSIGN_OR_RETURN(const MembersResponse members,
                      Look(context, cluster.file(), options));
-    Plan plan{cluster, members, DeclarationOf(members)};
-    plan.change.ensemble_id = plan.before.ensemble_id;
+    Plan plan{cluster, members, MachinesOf(members)};
+    plan.change.ensemble_id = members.ensemble_id();
     plan.change.leaving.emplace();
+    for (const Machine& machine : plan.machines) {
+      if (machine.leaving) plan.Remove(machine);
+    }
+    std::erase_if(plan.machines, [](const Machine& m) { return m.leaving; });
     RETURN_IF_ERROR(make_plan(plan));
     change = std::move(plan.change);
+    leaving_addresses = std::move(plan.leaving_addresses);
   }
-  return Settle(context, change, options);
+  RETURN_IF_ERROR(ApplyDeclaration(context.console, change, options));
+  return RetireRemoved(context, leaving_addresses, options);
 }
 
 }  // namespace
@@ -166,11 +168,9 @@ absl::Status RunGrow(const ClusterContext& context, int64_t voters,
           "; to remove some: quorate cluster shrink ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
-    return BringIn(
-        context, plan.cluster,
-        Spare(plan.cluster, plan.members, plan.before, /*to_vote=*/true, 0),
-        static_cast<size_t>(voters - plan.voters()), /*voters=*/true,
-        plan.change);
+    plan.DeclareStayingVoters();
+    return BringIn(context, plan, static_cast<size_t>(voters - plan.voters()),
+                   /*voters=*/true);
   });
 }
 
@@ -183,21 +183,23 @@ absl::Status RunShrink(const ClusterContext& context, int64_t voters,
                        voters, "; to add some: quorate cluster grow ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
-    // The leader stays, whoever does not run goes first, then the newest.
-    std::vector<std::tuple<bool, bool, uint64_t>> ranks;
-    for (const DeclaredMember& member : plan.before.members) {
-      if (!member.voter) continue;
+    // The leader stays. Machines that do not run go first, then the newest.
+    std::vector<std::tuple<bool, bool, uint64_t, uint64_t>> ranks;
+    for (const Machine& machine : plan.machines) {
+      if (!machine.voter) continue;
       const absl::StatusOr<ProcessState> state =
-          plan.cluster.StateOfMember(member.id);
-      const bool gone = state.ok() && *state == ProcessState::kGone;
-      ranks.emplace_back(member.id != plan.members.leader_id(), gone,
-                         member.id);
+          plan.cluster.StateOfMember(machine.first_id);
+      const bool is_down =
+          state.ok() ? *state != ProcessState::kRunning : !machine.heard;
+      ranks.emplace_back(machine.id != plan.members.leader_id(), is_down,
+                         machine.first_id, machine.id);
     }
     std::sort(ranks.rbegin(), ranks.rend());
     ranks.resize(static_cast<size_t>(plan.voters() - voters));
-    for (const auto& [stays, gone, id] : ranks) {
-      plan.change.leaving->push_back(id);
+    for (const auto& [follows, is_down, first_id, id] : ranks) {
+      plan.Remove(*FindMachine(plan.machines, id));
     }
+    plan.DeclareStayingVoters();
     return absl::OkStatus();
   });
 }
@@ -206,21 +208,25 @@ absl::Status RunReplace(const ClusterContext& context, int64_t id,
                         const ApplyOptions& options) {
   const auto old = static_cast<uint64_t>(id);
   return Resize(context, options, [&](Plan& plan) {
-    plan.change.leaving = {old};
-    if (const DeclaredMember* member = Find(plan.before, old)) {
-      return BringIn(
-          context, plan.cluster,
-          Spare(plan.cluster, plan.members, plan.before, member->voter, old), 1,
-          member->voter, plan.change);
+    if (const Machine* machine = FindMachine(plan.machines, old)) {
+      plan.Remove(*machine);
+      // An earlier run has replaced it, and it has returned by --rejoin.
+      if (machine->rejoined && !machine->voter && machine->id != old) {
+        return absl::OkStatus();
+      }
+      return BringIn(context, plan, 1, machine->voter);
     }
     // If it is gone already, only its process may be left to be stopped.
-    if (WasRemoved(plan.members, old)) return absl::OkStatus();
-    return UsageError(absl::StrCat(
-        "the ensemble has no member ", id, "; its members are ",
-        absl::StrJoin(plan.before.members, ", ",
-                      [](std::string* out, const DeclaredMember& other) {
-                        absl::StrAppend(out, other.id);
-                      })));
+    if (WasRemoved(plan.members, old) ||
+        FindMember(plan.members, old) != nullptr) {
+      return absl::OkStatus();
+    }
+    return UsageError(
+        absl::StrCat("the ensemble has no member ", id, "; its members are ",
+                     absl::StrJoin(plan.machines, ", ",
+                                   [](std::string* out, const Machine& other) {
+                                     absl::StrAppend(out, other.id);
+                                   })));
   });
 }
 

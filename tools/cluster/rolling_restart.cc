@@ -29,6 +29,7 @@
 #include "tools/common/interrupt.h"
 #include "tools/common/text.h"
 #include "tools/provision/contact.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools {
 namespace {

@@ -11,6 +11,7 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/failure.h"
 #include "tools/kubernetes/departure.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools::kubernetes {
 namespace {

@@ -20,7 +20,7 @@
 #include "tools/cluster/replace_check.h"
 #include "tools/common/console.h"
 #include "tools/kubernetes/release.h"
-#include "tools/provision/target.h"
+#include "tools/provision/ensemble.h"
 
 namespace quorate::tools::kubernetes {
 

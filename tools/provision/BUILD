@@ -23,7 +23,10 @@ folder_library(
 
 folder_tests(
     grpc = True,
-    optimised = ["planner_property_test.cc"],
+    optimised = [
+        "planner_property_test.cc",
+        "playbook_test.cc",
+    ],
     deps = [
         ":provision",
         "//tests/support",

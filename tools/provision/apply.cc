@@ -19,6 +19,7 @@
 #include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
 #include "tools/provision/forecast.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/provisioner.h"
 #include "tools/provision/report.h"
 
@@ -63,8 +64,9 @@ absl::Status DryRun(const Console& console, const Declaration& declaration,
                    [&] { return PlanProvision(*ensemble, declaration); });
   if (!forecast.ok()) return forecast.status();
   PrintForecast(console, *forecast);
-  return forecast->blocked ? StatusOfStep(*forecast->blocked)
-                           : absl::OkStatus();
+  return forecast->blocked
+             ? PlainRefusal(console, StatusOfStep(*forecast->blocked))
+             : absl::OkStatus();
 }
 
 absl::Status ApplyDeclaration(const Console& console,
@@ -77,7 +79,7 @@ absl::Status ApplyDeclaration(const Console& console,
   const absl::StatusOr<coord::v1::MembersResponse> members =
       Provision(*ensemble, declaration, options.provision, report);
   report.Quiet();
-  if (!members.ok()) return members.status();
+  if (!members.ok()) return PlainRefusal(console, members.status());
   report.Finish(*members);
   return absl::OkStatus();
 }
@@ -92,11 +94,10 @@ void RemarkIfEven(const Console& console, size_t voters) {
 Declaration DeclarationOf(const coord::v1::MembersResponse& members) {
   Declaration declaration;
   declaration.ensemble_id = members.ensemble_id();
-  for (const coord::v1::MemberInfo& member : members.members()) {
-    if (!member.voter() && member.outgoing_voter()) continue;  // leaves
-    declaration.members.push_back({.id = member.id(),
-                                   .address = member.address(),
-                                   .voter = member.voter()});
+  for (const Machine& machine : MachinesOf(members)) {
+    if (machine.leaving) continue;
+    declaration.members.push_back(
+        {.id = machine.id, .address = machine.address, .voter = machine.voter});
   }
   return declaration;
 }

@@ -18,10 +18,10 @@
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
-#include "tools/provision/target.h"
 #include "tools/provision/view.h"
 
 namespace quorate::tools {
@@ -39,19 +39,6 @@ void AddOnce(std::vector<std::string>& list, const std::string& address) {
 }
 
 }  // namespace
-
-const v1::MemberInfo* FindMember(const v1::MembersResponse& members,
-                                 uint64_t id) {
-  for (const v1::MemberInfo& member : members.members()) {
-    if (member.id() == id) return &member;
-  }
-  return nullptr;
-}
-
-bool WasRemoved(const v1::MembersResponse& members, uint64_t id) {
-  return std::count(members.removed().begin(), members.removed().end(), id) !=
-         0;
-}
 
 EnsembleContact::EnsembleContact(Options options)
     : options_(std::move(options)), ensemble_id_(options_.ensemble_id) {}
@@ -72,29 +59,29 @@ absl::StatusOr<client::AdminClient*> EnsembleContact::ClientOf(
 
 std::vector<std::string> EnsembleContact::Candidates() const {
   std::vector<std::string> candidates;
-  AddOnce(candidates, leader_address_);
-  for (const std::string& address : members_) AddOnce(candidates, address);
-  for (const std::string& address : options_.endpoints) {
-    AddOnce(candidates, address);
+  for (const auto* list : {&options_.endpoints, &members_, &options_.others}) {
+    for (const std::string& address : *list) AddOnce(candidates, address);
   }
-  for (const std::string& address : options_.others) {
-    AddOnce(candidates, address);
-  }
+  auto first = std::ranges::find(candidates, route_);
+  if (first != candidates.end() && route_failed_) ++first;
+  std::rotate(candidates.begin(), first, candidates.end());
   return candidates;
 }
 
-void EnsembleContact::Remember(const v1::MembersResponse& members,
-                               const std::string& asked) {
-  ensemble_id_ = members.ensemble_id();
-  // One that is being removed still leads, and is no member in its own eyes.
-  leader_address_ = asked;
+void EnsembleContact::Remember(const v1::MembersResponse& members) {
+  if (ensemble_id_.empty()) ensemble_id_ = members.ensemble_id();
   members_.clear();
   for (const v1::MemberInfo& member : members.members()) {
     members_.push_back(member.address());
-    if (member.id() == members.leader_id()) {
-      leader_address_ = member.address();
-    }
   }
+}
+
+absl::Time EnsembleContact::Now() const {
+  return absl::FromUnixMicros(MonotonicUs());
+}
+
+void EnsembleContact::Sleep(absl::Duration duration) {
+  absl::SleepFor(duration);
 }
 
 absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
@@ -103,7 +90,8 @@ absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
   for (const std::string& address : Candidates()) {
     const absl::StatusOr<client::AdminClient*> client = ClientOf(address);
     if (!client.ok()) return client.status();
-    absl::StatusOr<v1::MembersResponse> members = (*client)->Members();
+    absl::StatusOr<v1::MembersResponse> members =
+        (*client)->MembersWithHistory();
     if (absl::IsUnauthenticated(members.status())) return members;
     const char* separator = tried.empty() ? "" : "; ";
     if (!members.ok()) {
@@ -119,7 +107,9 @@ absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
                        ", not to the expected ensemble ",
                        FormatId(ensemble_id_)));
     } else {
-      Remember(*members, address);
+      Remember(*members);
+      route_ = address;
+      route_failed_ = false;
       return members;
     }
   }
@@ -140,36 +130,38 @@ absl::StatusOr<v1::MembersResponse> EnsembleContact::AwaitLeader(
   }
 }
 
+template <typename Call>
+auto EnsembleContact::CallLeader(const Call& call) {
+  QUORATE_CHECK(!route_.empty());
+  auto answer = call(*clients_.at(route_));
+  route_failed_ = !answer.ok();
+  return answer;
+}
+
 absl::StatusOr<v1::ChangeMembershipResponse> EnsembleContact::Change(
     const v1::ChangeMembershipRequest& request) {
-  QUORATE_CHECK(!leader_address_.empty());
-  const absl::StatusOr<client::AdminClient*> client = ClientOf(leader_address_);
-  if (!client.ok()) return client.status();
-  return (*client)->ChangeMembership(request);
+  return CallLeader([&](client::AdminClient& admin) {
+    return admin.ChangeMembership(request);
+  });
 }
 
 absl::StatusOr<v1::ChangeStateResponse> EnsembleContact::StateOfChange(
     uint64_t change_id) {
-  QUORATE_CHECK(!leader_address_.empty());
-  const absl::StatusOr<client::AdminClient*> client = ClientOf(leader_address_);
-  if (!client.ok()) return client.status();
-  return (*client)->ChangeState(change_id);
+  return CallLeader(
+      [&](client::AdminClient& admin) { return admin.ChangeState(change_id); });
 }
 
 absl::Status EnsembleContact::TransferLeadership(uint64_t leader_id,
                                                  uint64_t target_id) {
-  QUORATE_CHECK(!leader_address_.empty());
-  const absl::StatusOr<client::AdminClient*> client = ClientOf(leader_address_);
-  if (!client.ok()) return client.status();
-  return (*client)->TransferLeadership(leader_id, target_id);
+  return CallLeader([&](client::AdminClient& admin) {
+    return admin.TransferLeadership(leader_id, target_id);
+  });
 }
 
 absl::StatusOr<v1::CanStopResponse> EnsembleContact::CanStop(
     uint64_t member_id) {
-  QUORATE_CHECK(!leader_address_.empty());
-  const absl::StatusOr<client::AdminClient*> client = ClientOf(leader_address_);
-  if (!client.ok()) return client.status();
-  return (*client)->CanStop(member_id);
+  return CallLeader(
+      [&](client::AdminClient& admin) { return admin.CanStop(member_id); });
 }
 
 absl::StatusOr<v1::StatusResponse> EnsembleContact::Ask(

@@ -18,16 +18,11 @@
 #include "absl/time/time.h"
 #include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/provision/target.h"
+#include "tools/provision/ensemble.h"
 
 namespace quorate::tools {
 
-// Returns nullptr if `id` is not a member.
-const coord::v1::MemberInfo* FindMember(
-    const coord::v1::MembersResponse& members, uint64_t id);
-bool WasRemoved(const coord::v1::MembersResponse& members, uint64_t id);
-
-class EnsembleContact {
+class EnsembleContact final : public Ensemble {
  public:
   struct Options {
     // Asked first, in this order; then the others, if none of them answers.
@@ -39,41 +34,43 @@ class EnsembleContact {
   };
   explicit EnsembleContact(Options options);
 
-  // The members, as the leader sees them. Unavailable, with what each has
-  // answered: no leader was found. An error with rule 1: whoever leads there
-  // leads another ensemble.
-  absl::StatusOr<coord::v1::MembersResponse> Look();
+  absl::StatusOr<coord::v1::MembersResponse> Look() override;
+  absl::StatusOr<coord::v1::ChangeMembershipResponse> Change(
+      const coord::v1::ChangeMembershipRequest& request) override;
+  absl::StatusOr<coord::v1::ChangeStateResponse> StateOfChange(
+      uint64_t change_id) override;
+  Answers AskAll(const std::vector<std::string>& addresses) override;
+  absl::Time Now() const override;
+  void Sleep(absl::Duration duration) override;
+
+  // Takes the ensemble's id and its members' addresses from a list that the
+  // caller has obtained elsewhere.
+  void Remember(const coord::v1::MembersResponse& members);
 
   // Looks until a leader was found, for at most so long.
   absl::StatusOr<coord::v1::MembersResponse> AwaitLeader(
       absl::Duration patience);
 
-  // To the leader that was seen last. REQUIRES: Look() has found one.
-  absl::StatusOr<coord::v1::ChangeMembershipResponse> Change(
-      const coord::v1::ChangeMembershipRequest& request);
-  absl::StatusOr<coord::v1::ChangeStateResponse> StateOfChange(
-      uint64_t change_id);
+  // These reach the leader as Change() does.
   absl::Status TransferLeadership(uint64_t leader_id, uint64_t target_id);
   absl::StatusOr<coord::v1::CanStopResponse> CanStop(uint64_t member_id);
 
-  // Of one member, whatever it belongs to; of many at the same time.
+  // Of one member, whatever it belongs to.
   absl::StatusOr<coord::v1::StatusResponse> Ask(const std::string& address);
-  Answers AskAll(const std::vector<std::string>& addresses);
-
-  // Where the leader was seen last; empty: nowhere yet.
-  const std::string& leader_address() const { return leader_address_; }
 
  private:
   absl::StatusOr<client::AdminClient*> ClientOf(const std::string& address);
   // Everybody who may know the leader, the likeliest first.
   std::vector<std::string> Candidates() const;
-  // `asked` has answered as the leader, or has led to it.
-  void Remember(const coord::v1::MembersResponse& members,
-                const std::string& asked);
+  template <typename Call>
+  auto CallLeader(const Call& call);
 
   const Options options_;
   std::string ensemble_id_;
-  std::string leader_address_;
+  // The address that last led to the leader. The leader's own address may be
+  // unreachable from here, as behind a tunnel.
+  std::string route_;
+  bool route_failed_ = false;
   std::vector<std::string> members_;  // addresses
   std::map<std::string, std::unique_ptr<client::AdminClient>> clients_;
 };

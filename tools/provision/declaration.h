@@ -37,8 +37,9 @@ struct Declaration {
   // Ids of those who are to go; everybody else who is not declared stays as it
   // is, also who comes meanwhile. Nothing: whoever is not declared goes.
   std::optional<std::vector<uint64_t>> leaving = {};
-  // Declared members that have not joined are skipped, and undeclared learners
-  // stay.
+  // Declared members that have not joined are not added, and undeclared
+  // learners stay. A declared voter that has not joined still holds back
+  // removals.
   bool voters_only = false;
 
   size_t VoterCount() const;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -115,18 +116,6 @@ MembershipChange Promotion(MemberId id) {
   return change;
 }
 
-MembershipChange Removal(MemberId id) {
-  MembershipChange change;
-  change.remove = {id};
-  return change;
-}
-
-MembershipChange Replacement(MemberId newcomer, MemberId leaving) {
-  MembershipChange change = Promotion(newcomer);
-  change.remove = {leaving};
-  return change;
-}
-
 // What has to come, to change and to go.
 class Difference {
  public:
@@ -136,6 +125,8 @@ class Difference {
     for (const TargetMember& wanted : target) {
       if (wanted.voter) ++wanted_voters_;
       const Member* member = configuration_.Find(wanted.id);
+      if (!wanted.trouble.empty()) missing_.push_back(wanted);
+      if (wanted.skipped) continue;
       if (member == nullptr) {
         newcomers_.push_back(wanted);
       } else if (wanted.voter && !member->voter) {
@@ -152,6 +143,7 @@ class Difference {
       if (wanted) continue;
       (member.voter ? leaving_ : learners_to_go_).push_back(member.id);
     }
+    PairStandIns();
     SortLeaving();
     // Who is in contact and has been fit for longest is asked first.
     std::stable_partition(
@@ -162,22 +154,57 @@ class Difference {
 
   bool IsEmpty() const {
     return newcomers_.empty() && to_promote_.empty() && leaving_.empty() &&
-           learners_to_go_.empty();
+           learners_to_go_.empty() && healing_.empty() &&
+           std::ranges::all_of(missing_, &TargetMember::skipped);
   }
 
   void OfferAll(Offers& offers) const {
-    if (OfferDeadRemovals(offers) || OfferLearnerRemovals(offers) ||
-        OfferNewcomers(offers) || OfferPromotions(offers)) {
+    if (OfferDeadRemovals(offers) || OfferHealing(offers) ||
+        OfferLearnerRemovals(offers) || OfferNewcomers(offers) ||
+        OfferPromotions(offers)) {
       return;
     }
     OfferRemovals(offers);
-    for (const TargetMember& newcomer : newcomers_) {
-      if (newcomer.trouble.empty()) continue;
-      offers.Block(Rule::kNone, newcomer.trouble, MembershipChange());
+    for (const TargetMember& member : missing_) {
+      offers.Block(Rule::kNone, member.trouble, MembershipChange());
     }
   }
 
  private:
+  // A lost voter and its stand-in are one machine, which heals or leaves in one
+  // change.
+  void PairStandIns() {
+    for (const Member& lost : configuration_.members()) {
+      const Member* stand_in = configuration_.FindAddress(lost.address);
+      if (!lost.displaced || stand_in == nullptr) continue;
+      if (std::erase(to_promote_, stand_in->id) != 0) {
+        std::erase(leaving_, lost.id);
+        healing_.push_back(Replacement(stand_in->id, lost.id));
+      } else if (std::erase(learners_to_go_, stand_in->id) != 0) {
+        leaves_with_[lost.id] = stand_in->id;
+      }
+    }
+  }
+
+  MembershipChange Removal(MemberId voter) const {
+    MembershipChange change;
+    change.remove = {voter};
+    if (leaves_with_.contains(voter))
+      change.remove.push_back(leaves_with_.at(voter));
+    return change;
+  }
+
+  MembershipChange Replacement(MemberId newcomer, MemberId voter) const {
+    MembershipChange change = Removal(voter);
+    change.promote = {newcomer};
+    return change;
+  }
+
+  bool AllAreThere() const { return missing_.empty() && healing_.empty(); }
+  bool MayRemove(MemberId voter) const {
+    return AllAreThere() || (IsDead(voter) && !leaves_with_.contains(voter));
+  }
+
   bool IsDead(MemberId id) const {
     return id != leader_ && consensus::IsDead(FactsOf(facts_, id), facts_);
   }
@@ -202,12 +229,23 @@ class Difference {
         std::max<size_t>(wanted_voters_, configuration_.limits().min_voters);
     if (voters <= floor) return false;
     return std::any_of(leaving_.begin(), leaving_.end(), [&](MemberId id) {
-      return IsDead(id) && offers.Offer(Removal(id));
+      return IsDead(id) && MayRemove(id) && offers.Offer(Removal(id));
+    });
+  }
+
+  bool OfferHealing(Offers& offers) const {
+    // A silent stand-in is reported as missing.
+    return std::ranges::any_of(healing_, [&](const MembershipChange& change) {
+      return IsInContact(change.promote.front()) && offers.Offer(change);
     });
   }
 
   bool OfferLearnerRemovals(Offers& offers) const {
-    if (learners_to_go_.empty()) return false;
+    const bool is_due =
+        newcomers_.empty() ? to_promote_.empty() && leaving_.empty()
+                           : configuration_.LearnerCount() + newcomers_.size() >
+                                 configuration_.limits().max_learners;
+    if (learners_to_go_.empty() || !is_due || !AllAreThere()) return false;
     MembershipChange change;
     change.remove = learners_to_go_;
     return offers.Offer(std::move(change));
@@ -234,14 +272,16 @@ class Difference {
       if (newcomer.voter) --voters_outside;
       change.add_learners.push_back({.id = newcomer.id,
                                      .incarnation = newcomer.incarnation,
-                                     .address = newcomer.address});
+                                     .address = newcomer.address,
+                                     .first_id = newcomer.first_id});
     }
     if (!change.add_learners.empty()) return offers.Offer(std::move(change));
-    if (full) {
+    if (full && missing_.empty()) {
       offers.Block(
           Rule::kBoundedJoining,
-          absl::StrCat("there are ", learners, " learners, the limit is ", most,
-                       ", and more members have to join"),
+          absl::StrCat(
+              "there are ", learners, " learners, the limit is ", most,
+              ", and more must join; remove a learner, or raise max_learners"),
           MembershipChange());
     }
     return false;
@@ -262,26 +302,31 @@ class Difference {
     }
     const bool grow = configuration_.voters().size() < wanted_voters_;
     if (!leaving_.empty() && IsDead(leaving_.front()) &&
+        MayRemove(leaving_.front()) &&
         offers.Offer(Replacement(id, leaving_.front()))) {
       return true;
     }
     if (grow && offers.Offer(Promotion(id))) return true;
     for (const MemberId leaving : leaving_) {
       if (leaving == leader_ && leaving_.size() > 1) continue;
-      if (offers.Offer(Replacement(id, leaving))) return true;
+      if (MayRemove(leaving) && offers.Offer(Replacement(id, leaving)))
+        return true;
     }
     // More voters for a while, if that is what the rules allow.
-    return !grow && offers.Offer(Promotion(id));
+    return !grow && AllAreThere() && offers.Offer(Promotion(id));
   }
 
   bool OfferRemovals(Offers& offers) const {
     const bool promotions_to_come =
         !to_promote_.empty() ||
         (!newcomers_.empty() && newcomers_.front().voter);
-    if (promotions_to_come) return false;
+    if (promotions_to_come ||
+        configuration_.voters().size() <= wanted_voters_) {
+      return false;
+    }
     for (const MemberId id : leaving_) {
       if (id == leader_ && leaving_.size() > 1) continue;
-      if (offers.Offer(Removal(id))) return true;
+      if (MayRemove(id) && offers.Offer(Removal(id))) return true;
     }
     return false;
   }
@@ -294,6 +339,9 @@ class Difference {
   std::vector<MemberId> to_promote_;
   std::vector<MemberId> leaving_;
   std::vector<MemberId> learners_to_go_;
+  std::vector<TargetMember> missing_;
+  std::vector<MembershipChange> healing_;
+  std::map<MemberId, MemberId> leaves_with_;  // stand-ins, by unwanted voter
 };
 
 std::string ListOf(const std::vector<MemberId>& ids) {

@@ -8,7 +8,7 @@
 //
 //  1. Voters that are dead and not wanted are removed, unless fewer voters
 //     would stay than are wanted, or than the floor.
-//  2. Learners that are not wanted are removed.
+//  2. A wanted machine that has lost its disk gets its vote back.
 //  3. Newcomers are added as learners, as many at once as may be; those that
 //     are to vote come first and are never shut out by those that are not.
 //  4. A learner that is to vote is promoted, one a change. If a voter is to go,
@@ -16,12 +16,17 @@
 //     a dead one at once.
 //  5. When nobody is left to promote, voters that are not wanted go, one a
 //     change.
+//  6. Learners that are not wanted are removed. That comes before step 3 only
+//     if newcomers need their places.
+//
+// While a declared member is missing or heals, only dead voters are removed:
+// the declaration may have a mistake, and a removal cannot be undone.
 //
 // So the ensemble never has fewer voters than before or than wanted, whichever
 // is less, and newcomers wait for their promotion at the same time. The leader
-// goes last of all: it leads until that change is committed and hands over then
-// (rule 18). To hand over before would start every clock of rules 13 and 14
-// again and so delay the change, for nothing.
+// is the last voter to go: it leads until that change is committed and hands
+// over then (rule 18). To hand over before would start every clock of rules 13
+// and 14 again and so delay the change, for nothing.
 //
 // Pure.
 

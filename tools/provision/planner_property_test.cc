@@ -360,6 +360,7 @@ std::vector<MembershipChange> UsefulChanges(const Scenario& scenario,
   std::vector<MemberId> coming;
   std::vector<MemberId> leaving;
   std::vector<MembershipChange> changes;
+  MembershipChange unwanted_learners;
   bool all_voters_inside = true;
   for (const DeclaredMember& wanted : scenario.declaration.members) {
     const Member* member = present.Find(MemberId{wanted.id});
@@ -381,13 +382,13 @@ std::vector<MembershipChange> UsefulChanges(const Scenario& scenario,
         scenario.declaration.members.end(),
         [&](const DeclaredMember& d) { return d.id == member.id.value; });
     if (wanted) continue;
-    if (member.voter) {
-      leaving.push_back(member.id);
-    } else {
-      MembershipChange remove;
-      remove.remove = {member.id};
-      changes.push_back(remove);
-    }
+    (member.voter ? leaving : unwanted_learners.remove).push_back(member.id);
+  }
+  // Learners go last, unless a newcomer needs a place.
+  if (all_voters_inside
+          ? coming.empty() && leaving.empty()
+          : present.LearnerCount() >= present.limits().max_learners) {
+    changes.push_back(unwanted_learners);
   }
   if (leaving.size() > 1) {
     std::erase(leaving, MemberId{sim.leader()});  // it goes last

@@ -3,15 +3,17 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/error_detail.h"
 #include "coord/consensus/membership/configuration.h"
@@ -21,10 +23,13 @@
 #include "proto/coord/v1/error.pb.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
-#include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
+#include "tools/provision/ensemble.h"
 #include "tools/provision/forecast.h"
+#include "tools/provision/machine.h"
+#include "tools/provision/outcome.h"
 #include "tools/provision/planner.h"
+#include "tools/provision/roll_call.h"
 #include "tools/provision/target.h"
 #include "tools/provision/view.h"
 
@@ -60,6 +65,7 @@ v1::ChangeMembershipRequest RequestOf(
     added.set_id(member.id.value);
     added.set_incarnation(member.incarnation.value);
     added.set_address(member.address);
+    added.set_first_id(member.first_id.value);
   }
   for (const MemberId id : change.promote) request.add_promote(id.value);
   for (const MemberId id : change.remove) request.add_remove(id.value);
@@ -82,22 +88,17 @@ consensus::Refusal ToRefusal(const v1::ErrorDetail& detail) {
 
 // What was planned, and on what.
 struct Plan {
-  v1::MembersResponse members;
   EnsembleView view;
   TargetMembers target;
 };
 
-absl::StatusOr<Plan> MakePlan(EnsembleContact& ensemble,
-                              const Declaration& declaration,
-                              v1::MembersResponse members) {
-  absl::StatusOr<EnsembleView> view = ViewOf(members);
-  if (!view.ok()) return view.status();
-  absl::StatusOr<TargetMembers> target = Resolve(
-      declaration, *view, ensemble.AskAll(NewcomersOf(declaration, *view)));
-  if (!target.ok()) return target.status();
-  return Plan{.members = std::move(members),
-              .view = *std::move(view),
-              .target = *std::move(target)};
+absl::StatusOr<Plan> MakePlan(Ensemble& ensemble,
+                              const Declaration& declaration, EnsembleView view,
+                              const std::set<MemberId>& removals) {
+  const Answers answers = ensemble.AskAll(NewcomersOf(declaration, view));
+  ASSIGN_OR_RETURN(TargetMembers target,
+                   Resolve(declaration, view, answers, removals));
+  return Plan{.view = std::move(view), .target = std::move(target)};
 }
 
 std::optional<int64_t> TimeLeft(const Plan& plan) {
@@ -109,54 +110,58 @@ std::optional<int64_t> TimeLeft(const Plan& plan) {
 
 class Provisioner {
  public:
-  Provisioner(EnsembleContact& ensemble, const Declaration& declaration,
+  Provisioner(Ensemble& ensemble, const Declaration& declaration,
               const ProvisionOptions& options, ProvisionListener& listener)
       : ensemble_(ensemble),
         declaration_(declaration),
         options_(options),
         listener_(listener),
-        deadline_(absl::Now() + options.wait) {}
+        roll_call_(ensemble),
+        deadline_(ensemble.Now() + options.wait) {}
 
   absl::StatusOr<v1::MembersResponse> Run() {
-    while (true) {
-      const absl::Status status = TakeTurn();
-      if (!status.ok()) return status;
-      if (arrived_) return *std::move(arrived_);
-      if (absl::Now() >= deadline_) {
-        return TimeoutError(absl::StrCat(
+    absl::Status status;
+    do {
+      status = TakeTurn();
+    } while (status.ok() && !arrived_ && ensemble_.Now() < deadline_);
+    if (plan_) Warn();
+    RETURN_IF_ERROR(status);
+    if (arrived_) return plan_->view.members;
+    return WithHint(
+        TimeoutError(absl::StrCat(
             "not as declared after ",
-            FormatAge(absl::ToInt64Milliseconds(options_.wait)), ", ", why_,
-            "; completed steps are kept: run it again to continue, or increase "
-            "--wait"));
-      }
-    }
+            FormatAge(absl::ToInt64Milliseconds(options_.wait)), ", ", why_)),
+        "completed steps are kept; run the command again to continue");
   }
 
  private:
   // One look and what follows from it. An error is the end.
   absl::Status TakeTurn() {
-    absl::StatusOr<v1::MembersResponse> members = ensemble_.Look();
-    if (!members.ok()) {
-      // Somebody else's ensemble stays that.
-      if (client::ErrorInfoOf(members.status())) return members.status();
-      return Hindered("waiting: no leader answers", members.status());
+    absl::StatusOr<EnsembleView> view = roll_call_.View();
+    if (!view.ok()) {
+      if (!absl::IsUnavailable(view.status())) return view.status();
+      return Hindered("waiting: no leader answers", view.status());
     }
-    const absl::StatusOr<Plan> plan =
-        MakePlan(ensemble_, declaration_, *std::move(members));
-    if (!plan.ok()) return plan.status();
+    ASSIGN_OR_RETURN(
+        plan_, MakePlan(ensemble_, declaration_, *std::move(view), removals_));
     const Step step =
-        NextStep(plan->target, plan->view.facts, plan->view.leader);
+        NextStep(plan_->target, plan_->view.facts, plan_->view.leader);
     switch (step.kind) {
       case Step::Kind::kDone:
-        return Confirm(*plan);
+        arrived_ = IsSettled(plan_->view.members);
+        if (arrived_) return absl::OkStatus();
+        return Hindered("waiting until the last change is done",
+                        RuleError(Rule::kOneAtATime,
+                                  "the last change is not committed; check the "
+                                  "voters with `quorate member list`"));
       case Step::Kind::kChange:
-        return Make(step.change, *plan);
+        return Make(step.change, *plan_);
       case Step::Kind::kWait:
         hindered_since_.reset();
         return Wait({.why = WhyWaiting(step),
                      .what = DescribeChange(step.change),
                      .refusal = step.refusal,
-                     .left_ms = TimeLeft(*plan)},
+                     .left_ms = TimeLeft(*plan_)},
                     absl::Milliseconds(step.wait_ms));
       case Step::Kind::kBlocked:
         return Hindered(WhyWaiting(step), StatusOfStep(step));
@@ -164,38 +169,20 @@ class Provisioner {
     return absl::OkStatus();
   }
 
-  // It looks as declared: is that committed, and by itself (rule 18)? A change
-  // that is only asked about, and that nothing but an unfinished one forbids,
-  // tells the first; what stands in the log by then and commits, the second.
-  absl::Status Confirm(const Plan& plan) {
-    v1::ChangeMembershipRequest question;
-    question.set_dry_run(true);
-    question.set_expected_version(plan.members.configuration_version());
-    *question.mutable_limits() = plan.members.limits();
-    const int64_t fsync_ms = plan.members.limits().max_fsync_ms();
-    question.mutable_limits()->set_max_fsync_ms(fsync_ms > 1 ? fsync_ms - 1
-                                                             : fsync_ms + 1);
-    const absl::StatusOr<v1::ChangeMembershipResponse> answer =
-        ensemble_.Change(question);
-    const std::string why = "waiting until the last change is done";
-    if (!answer.ok()) return Hindered(why, answer.status());
-    if (answer->outcome() != v1::ChangeMembershipResponse::OUTCOME_ACCEPTED) {
-      return Hindered(why, client::StatusOf(answer->refusal()));
+  void Warn() {
+    for (const TargetMember& member : plan_->target) {
+      if (!member.warning.empty()) listener_.OnWarning(member.warning);
     }
-    const std::string leader = ensemble_.leader_address();
-    std::optional<uint64_t> last_zxid;
-    while (true) {
-      const absl::StatusOr<v1::StatusResponse> status = ensemble_.Ask(leader);
-      if (!status.ok()) return Hindered(why, status.status());
-      if (status->role() != "leader") return absl::OkStatus();
-      if (!last_zxid) last_zxid = status->last_zxid();
-      if (status->commit_zxid() >= *last_zxid) break;
-      if (absl::Now() >= deadline_) return absl::OkStatus();
-      const absl::Status waited = Wait({.why = why}, kPause);
-      if (!waited.ok()) return waited;
+    // A command that names the leaving machines stops them itself.
+    if (declaration_.leaving) return;
+    for (const Machine& machine : plan_->view.machines) {
+      removed_addresses_.erase(machine.address);
     }
-    arrived_ = plan.members;
-    return absl::OkStatus();
+    if (removed_addresses_.empty()) return;
+    listener_.OnWarning(
+        absl::StrCat("removed machines must be stopped, because with --rejoin "
+                     "they return as learners: ",
+                     absl::StrJoin(removed_addresses_, ", ")));
   }
 
   absl::Status Make(const consensus::MembershipChange& change,
@@ -205,6 +192,13 @@ class Provisioner {
     listener_.OnChange(what, TimeLeft(plan));
     const absl::StatusOr<v1::ChangeMembershipResponse> answer =
         ensemble_.Change(request);
+    // A change whose answer was lost may have been made too.
+    if (!answer.ok() || !answer->has_refusal()) {
+      for (const MemberId id : change.remove) {
+        removals_.insert(id);
+        removed_addresses_.insert(plan.view.configuration().Find(id)->address);
+      }
+    }
     if (!answer.ok()) {
       return Hindered(absl::StrCat("waiting to ", what), answer.status());
     }
@@ -212,7 +206,7 @@ class Provisioner {
     if (answer->outcome() == Response::OUTCOME_ACCEPTED ||
         answer->outcome() == Response::OUTCOME_ALREADY_MADE) {
       hindered_since_.reset();
-      return AwaitDone(what, request.change_id());
+      return ReportOutcome(what, request.change_id());
     }
     return Refused(what, answer->refusal());
   }
@@ -226,9 +220,8 @@ class Provisioner {
             : absl::StrCat("waiting to ", what, ": rule ", refusal.rule(), " (",
                            refusal.rule_name(), ")");
     if (refusal.rule() == static_cast<uint32_t>(Rule::kExpectedVersion)) {
-      // Somebody was quicker. Not all of them again at the same moment.
-      return Wait({.why = why},
-                  absl::Milliseconds(10 + server::RandomBits() % 40));
+      // Another change came first, so the next turn has a newer configuration.
+      return Wait({.why = why}, kPause);
     }
     if (refusal.has_retry_after_ms()) {
       return Wait({.why = why, .what = what, .refusal = ToRefusal(refusal)},
@@ -237,35 +230,24 @@ class Provisioner {
     return Hindered(why, status);
   }
 
-  // Waits until the change is done, or it is no use to wait for it.
-  absl::Status AwaitDone(const std::string& what, uint64_t change_id) {
-    const absl::Time until =
-        std::min(deadline_, absl::Now() + options_.patience);
-    while (absl::Now() < until) {
-      const absl::StatusOr<v1::ChangeStateResponse> state =
-          ensemble_.StateOfChange(change_id);
-      if (state.ok() && state->state() == "DONE") {
-        const absl::StatusOr<v1::MembersResponse> members = ensemble_.Look();
-        if (members.ok()) listener_.OnDone(what, *members);
-        return absl::OkStatus();
-      }
-      // A new leader that does not have it has taken it back.
-      if (state.ok() &&
-          (state->state() == "UNKNOWN" || state->state() == "REFUSED")) {
-        return absl::OkStatus();
-      }
-      const absl::Status waited =
-          Wait({.why = absl::StrCat("waiting until done: ", what)}, kPause);
-      if (!waited.ok()) return waited;
-      if (!state.ok()) ensemble_.Look().IgnoreError();
-    }
-    return absl::OkStatus();
+  // Any other outcome than "done" is left to the next turn, which plans again.
+  absl::Status ReportOutcome(const std::string& what, uint64_t change_id) {
+    absl::Status interruption;
+    const auto members = AwaitOutcome(
+        ensemble_, change_id,
+        std::min(deadline_ - ensemble_.Now(), options_.patience),
+        [&](absl::Duration pause) {
+          interruption = Wait({.why = "waiting until done: " + what}, pause);
+          return interruption;
+        });
+    if (members.ok()) listener_.OnDone(what, *members);
+    return interruption;
   }
 
   // Nothing can be done, and time alone does not help: an error once it has
   // lasted too long.
   absl::Status Hindered(const std::string& why, const absl::Status& reason) {
-    const absl::Time now = absl::Now();
+    const absl::Time now = ensemble_.Now();
     if (!hindered_since_) hindered_since_ = now;
     if (now - *hindered_since_ >= options_.patience) return reason;
     return Wait({.why = why}, 4 * kPause);
@@ -275,41 +257,43 @@ class Provisioner {
     why_ = standstill.why;
     listener_.OnWait(standstill);
     const absl::Duration rest =
-        std::max(deadline_ - absl::Now(), absl::ZeroDuration());
+        std::max(deadline_ - ensemble_.Now(), absl::ZeroDuration());
     pause = std::min(std::clamp(pause, absl::Milliseconds(10), kLongestPause),
                      rest);
     if (options_.pause != nullptr) return options_.pause(pause);
-    absl::SleepFor(pause);
+    ensemble_.Sleep(pause);
     return absl::OkStatus();
   }
 
-  EnsembleContact& ensemble_;
+  Ensemble& ensemble_;
   const Declaration& declaration_;
   const ProvisionOptions& options_;
   ProvisionListener& listener_;
+  RollCall roll_call_;
   const absl::Time deadline_;
   std::string why_ = "the timeout was too short to start";
   std::optional<absl::Time> hindered_since_;
-  std::optional<v1::MembersResponse> arrived_;
+  std::optional<Plan> plan_;  // the newest
+  std::set<MemberId> removals_;
+  std::set<std::string> removed_addresses_;
+  bool arrived_ = false;
 };
 
 }  // namespace
 
-absl::StatusOr<v1::MembersResponse> Provision(EnsembleContact& ensemble,
+absl::StatusOr<v1::MembersResponse> Provision(Ensemble& ensemble,
                                               const Declaration& declaration,
                                               const ProvisionOptions& options,
                                               ProvisionListener& listener) {
   return Provisioner(ensemble, declaration, options, listener).Run();
 }
 
-absl::StatusOr<Forecast> PlanProvision(EnsembleContact& ensemble,
+absl::StatusOr<Forecast> PlanProvision(Ensemble& ensemble,
                                        const Declaration& declaration) {
-  absl::StatusOr<v1::MembersResponse> members = ensemble.Look();
-  if (!members.ok()) return members.status();
-  const absl::StatusOr<Plan> plan =
-      MakePlan(ensemble, declaration, *std::move(members));
-  if (!plan.ok()) return plan.status();
-  return PlayAhead(plan->target, plan->view.facts, plan->view.leader);
+  ASSIGN_OR_RETURN(EnsembleView view, RollCall(ensemble).View());
+  ASSIGN_OR_RETURN(const Plan plan,
+                   MakePlan(ensemble, declaration, std::move(view), {}));
+  return PlayAhead(plan.target, plan.view.facts, plan.view.leader);
 }
 
 absl::Status StatusOfStep(const Step& step) {
@@ -317,8 +301,8 @@ absl::Status StatusOfStep(const Step& step) {
   const std::string prefix =
       what.empty() ? "" : absl::StrCat("cannot ", what, ": ");
   if (step.refusal.rule == Rule::kNone) {
-    // Such as a newcomer that does not answer.
-    return absl::UnavailableError(absl::StrCat(prefix, step.refusal.reason));
+    // The reason names the missing member, and what to do about it.
+    return WithHint(absl::UnavailableError(prefix + step.refusal.reason), "");
   }
   client::ErrorInfo info;
   info.kind = "Refused";

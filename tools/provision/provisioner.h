@@ -18,8 +18,8 @@
 #include "absl/time/time.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
+#include "tools/provision/ensemble.h"
 #include "tools/provision/forecast.h"
 
 namespace quorate::tools {
@@ -53,18 +53,21 @@ class ProvisionListener {
                       const coord::v1::MembersResponse& members) = 0;
   // Called again and again.
   virtual void OnWait(const Standstill& standstill) = 0;
+  // Called at the end, for each thing that is left to the operator.
+  virtual void OnWarning(const std::string& /*text*/) {}
 };
 
-// Returns once the ensemble is as declared, with what the leader says of it,
-// and everything that was removed may be shut down. Else the reason: usage, if
-// the ensemble can never become that; a rule; Unreachable, for a newcomer or
-// the leader; Timeout, if `options.wait` ran out.
+// Returns the leader's list once the ensemble is as declared: every declared
+// voter votes, every declared member has been heard since the call began, and
+// removed members may be shut down. Fails with Usage or a rule if the ensemble
+// cannot become that, with Unreachable if a declared member or the leader stays
+// silent, and with Timeout once `options.wait` has passed.
 absl::StatusOr<coord::v1::MembersResponse> Provision(
-    EnsembleContact& ensemble, const Declaration& declaration,
+    Ensemble& ensemble, const Declaration& declaration,
     const ProvisionOptions& options, ProvisionListener& listener);
 
 // What Provision() would do, without doing it.
-absl::StatusOr<Forecast> PlanProvision(EnsembleContact& ensemble,
+absl::StatusOr<Forecast> PlanProvision(Ensemble& ensemble,
                                        const Declaration& declaration);
 
 // Why a step can never be made, or not in time.

@@ -10,13 +10,17 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/client/error.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
+#include "tools/common/failure.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/provision/forecast.h"
 #include "tools/provision/planner.h"
+#include "tools/provision/view.h"
 
 namespace quorate::tools {
 namespace {
@@ -72,6 +76,11 @@ void ProvisionReport::OnWait(const Standstill& standstill) {
   Show(standstill.why, standstill.left_ms);
 }
 
+void ProvisionReport::OnWarning(const std::string& text) {
+  Quiet();
+  console_.Warn(text);
+}
+
 void ProvisionReport::Finish(const coord::v1::MembersResponse& members) {
   Quiet();
   const int64_t took_ms = absl::ToInt64Milliseconds(absl::Now() - started_);
@@ -89,6 +98,24 @@ void ProvisionReport::Finish(const coord::v1::MembersResponse& members) {
                  << " in " << FormatAge(took_ms);
   }
   console_.out << std::endl;
+}
+
+absl::Status PlainRefusal(const Console& console, const absl::Status& status,
+                          absl::string_view alternative) {
+  using consensus::Rule;
+  const std::optional<client::ErrorInfo> info = client::ErrorInfoOf(status);
+  const Rule rule = info ? static_cast<Rule>(info->rule) : Rule::kNone;
+  if (console.json || rule < Rule::kProvenLearner || rule > Rule::kLiveQuorum) {
+    return status;
+  }
+  std::string message(status.message());
+  // The other refusals name their next step themselves.
+  if (info->retry_after_ms &&
+      (rule == Rule::kObservedStability || rule == Rule::kSeasonedMajority)) {
+    absl::StrAppend(&message, "; retry ", FormatRetry(*info->retry_after_ms),
+                    alternative);
+  }
+  return RuleError(rule, message);
 }
 
 void PrintForecast(const Console& console, const Forecast& forecast) {

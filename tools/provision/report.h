@@ -12,6 +12,8 @@
 #include <optional>
 #include <string>
 
+#include "absl/status/status.h"
+#include "absl/strings/string_view.h"
 #include "absl/time/time.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
@@ -30,6 +32,7 @@ class ProvisionReport : public ProvisionListener {
   void OnDone(const std::string& what,
               const coord::v1::MembersResponse& members) override;
   void OnWait(const Standstill& standstill) override;
+  void OnWarning(const std::string& text) override;
 
   // The ensemble is as declared. Prints the last line.
   void Finish(const coord::v1::MembersResponse& members);
@@ -46,6 +49,12 @@ class ProvisionReport : public ProvisionListener {
   std::optional<int64_t> left_ms_;  // as last estimated
   std::unique_ptr<Progress> progress_;
 };
+
+// Reduces a refusal under rules 12 to 15 to its sentence, which has the figures
+// that matter. `alternative` follows the time of the earliest retry. Returns
+// other errors, and all errors for --json, unchanged.
+absl::Status PlainRefusal(const Console& console, const absl::Status& status,
+                          absl::string_view alternative = "");
 
 // The steps as a table, or as one object with --json.
 void PrintForecast(const Console& console, const Forecast& forecast);

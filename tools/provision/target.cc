@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,7 +11,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
@@ -18,6 +23,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/provision/declaration.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/newcomer.h"
 #include "tools/provision/view.h"
 
@@ -28,23 +34,48 @@ using consensus::Configuration;
 using consensus::Member;
 using consensus::Rule;
 
-// Whom a declared member means; nullptr: a newcomer.
-const Member* FindDeclared(const DeclaredMember& declared,
-                           const Configuration& configuration) {
-  if (declared.id != 0) return configuration.Find(MemberId{declared.id});
-  return configuration.FindAddress(declared.address);
+// Returns the machine that a declared member means, or nullptr for a newcomer.
+const Machine* FindDeclared(const DeclaredMember& declared,
+                            const EnsembleView& view) {
+  const Machine* there = FindMachineAt(view.machines, declared.address);
+  if (declared.id == 0 || (there != nullptr && there->HasHad(declared.id))) {
+    return there;
+  }
+  // The id of a stand-in that was removed when the machine's disk reappeared.
+  if (there != nullptr && WasRemoved(view.members, declared.id) &&
+      IsSameLineage({declared.id}, {there->id})) {
+    return there;
+  }
+  return FindMachine(view.machines, declared.id);
+}
+
+// Returns "" if the machine does its job.
+std::string TroubleOf(const Machine& machine) {
+  const auto name = [&] {
+    return absl::StrCat(machine.voter ? "voter " : "learner ", machine.id,
+                        " at ", machine.address);
+  };
+  if (!machine.heard) {
+    return name() +
+           " does not answer the leader; start it, or replace it if it is gone "
+           "for good";
+  }
+  if (machine.voter && machine.lost_voters.empty() && !machine.caught_up) {
+    return name() +
+           " has not caught up with the leader; check its lag with `quorate "
+           "member list`";
+  }
+  return "";
 }
 
 absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
-                                           const Member& member) {
-  const std::string name = absl::StrCat("member ", ToString(member.id));
+                                           const Machine& member) {
+  const std::string name = absl::StrCat("member ", member.id);
   if (member.address != declared.address) {
-    return UsageError(absl::StrCat(name, " is declared at ", declared.address,
-                                   " but has the address ", member.address,
-                                   "; run `quorate member update ",
-                                   ToString(member.id), " ", declared.address,
-                                   "` first, or declare a new "
-                                   "member with an id that was never used"));
+    return UsageError(absl::StrCat(
+        name, " is declared at ", declared.address, " but has the address ",
+        member.address, "; run `quorate member update ", member.id, " ",
+        declared.address, "` if it has moved, or correct the declaration"));
   }
   if (member.voter && !declared.voter) {
     return UsageError(absl::StrCat(
@@ -52,11 +83,10 @@ absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
         " is a voter but is declared a learner; a voter cannot be demoted: "
         "remove it and declare a new member with an id that was never used"));
   }
-  return TargetMember{.id = member.id,
-                      .incarnation = {},
+  return TargetMember{.id = MemberId{member.id},
                       .address = member.address,
                       .voter = declared.voter,
-                      .trouble = ""};
+                      .trouble = TroubleOf(member)};
 }
 
 absl::Status WasRemovedError(MemberId id, const std::string& address) {
@@ -66,6 +96,12 @@ absl::Status WasRemovedError(MemberId id, const std::string& address) {
           "member ", ToString(id), ", declared at ", address,
           ", was removed permanently; start a new member with an empty data "
           "directory and an id that was never used, and declare that one"));
+}
+
+// Whether the machine with this status had the id `id` before its present one.
+bool IsSuccessorOf(uint64_t id, const coord::v1::StatusResponse& status) {
+  return status.first_id() != status.member_id() && id != status.member_id() &&
+         IsSameLineage({id}, {status.first_id()});
 }
 
 // Whether who answers at a declared address could ever be added.
@@ -78,10 +114,16 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
   const absl::Status possible =
       CheckCanEverJoin(status, declared.address, view.ensemble_id);
   if (!possible.ok()) return possible;
-  if (declared.id != 0 && !id.IsNone() && id.value != declared.id) {
+  if (declared.id != 0 && !id.IsNone() && id.value != declared.id &&
+      !IsSuccessorOf(declared.id, status)) {
     return UsageError(absl::StrCat(who, " is member ", ToString(id),
                                    ", but the declaration says ", declared.id,
                                    "; correct the id or the address"));
+  }
+  if (!status.address().empty() && status.address() != declared.address) {
+    return UsageError(absl::StrCat(who, " advertises the address ",
+                                   Printable(status.address(), 200),
+                                   "; declare it under that address"));
   }
   if (configuration.WasRemoved(id))
     return WasRemovedError(id, declared.address);
@@ -92,11 +134,6 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
                      ", which the member at ", holder->address,
                      " has; give the new member an id that was never used"));
   }
-  if (!status.address().empty() && status.address() != declared.address) {
-    return UsageError(absl::StrCat(
-        who, " advertises the address ", Printable(status.address(), 200),
-        " (--advertise); declare that address, or start it with this one"));
-  }
   return absl::OkStatus();
 }
 
@@ -105,28 +142,30 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
                                              const Answers& answers) {
   const Configuration& configuration = view.configuration();
   const MemberId id{declared.id};
-  if (configuration.WasRemoved(id))
-    return WasRemovedError(id, declared.address);
-  const Member* holder = configuration.FindAddress(declared.address);
-  if (holder != nullptr) {
-    return UsageError(absl::StrCat(
-        "member ", ToString(id), " is declared at ", declared.address,
-        ", the address of member ", ToString(holder->id),
-        "; each member needs its own address: declare another"));
-  }
-  TargetMember member{.id = id,
-                      .incarnation = {},
-                      .address = declared.address,
-                      .voter = declared.voter,
-                      .trouble = ""};
   const auto answer = answers.find(declared.address);
-  if (answer == answers.end() || !answer->second.ok()) {
+  const bool runs = answer != answers.end() && answer->second.ok();
+  if (const Member* holder = configuration.FindAddress(declared.address)) {
+    const std::string why =
+        absl::StrCat("member ", ToString(id), " is declared at ",
+                     declared.address, ", the address of member ",
+                     ToString(holder->id), "; correct the id or the address");
+    return configuration.WasRemoved(id) ? RuleError(Rule::kNoResurrection, why)
+                                        : UsageError(why);
+  }
+  if (configuration.WasRemoved(id) &&
+      !(runs && IsSuccessorOf(declared.id, *answer->second))) {
+    return WasRemovedError(id, declared.address);
+  }
+  TargetMember member{
+      .id = id, .address = declared.address, .voter = declared.voter};
+  if (!runs) {
+    absl::string_view cause = answer == answers.end()
+                                  ? "not asked"
+                                  : answer->second.status().message();
+    absl::ConsumePrefix(&cause, declared.address + ": ");
     member.trouble = absl::StrCat(
-        "the new member at ", declared.address, " does not answer",
-        answer == answers.end()
-            ? ""
-            : absl::StrCat(" (", answer->second.status().message(), ")"),
-        "; start it with an empty data directory and --join");
+        "the new member at ", declared.address, " does not answer (", cause,
+        "); start it with --join, or correct its address");
     return member;
   }
   const coord::v1::StatusResponse& status = *answer->second;
@@ -140,33 +179,82 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
   }
   if (member.trouble.empty()) {
     member.incarnation = Incarnation{status.incarnation()};
+    member.first_id = MemberId{status.first_id()};
   }
   return member;
 }
 
-void KeepOthers(const std::vector<uint64_t>& leaving,
-                const Configuration& configuration, TargetMembers& target) {
-  for (const Member& member : configuration.members()) {
-    const bool goes = std::find(leaving.begin(), leaving.end(),
-                                member.id.value) != leaving.end() ||
-                      // By a change that is under way.
-                      (member.outgoing_voter && !member.voter);
-    const bool declared = std::any_of(
-        target.begin(), target.end(),
-        [&](const TargetMember& other) { return other.id == member.id; });
-    if (goes || declared) continue;
-    target.push_back({.id = member.id,
-                      .incarnation = {},
-                      .address = member.address,
-                      .voter = member.voter,
-                      .trouble = ""});
-  }
+TargetMember SkippedVoter(const DeclaredMember& declared,
+                          const EnsembleView& view, const Answers& answers) {
+  const absl::Status mistake =
+      ResolveNewcomer(declared, view, answers).status();
+  return {
+      .id = {},
+      .address = declared.address,
+      .trouble =
+          mistake.ok()
+              ? absl::StrCat("the declared voter at ", declared.address,
+                             " has not joined, so no running voter is removed; "
+                             "start it with --join, or correct its address")
+              : std::string(mistake.message()),
+      .skipped = true,
+      .warning =
+          absl::StrCat("skipped the declared voter at ", declared.address,
+                       ", because no member has that address")};
 }
 
-std::vector<uint64_t> VoterIds(const Configuration& configuration) {
-  std::vector<uint64_t> ids;
-  for (const MemberId id : configuration.voters()) ids.push_back(id.value);
-  return ids;
+// Whether a machine that is not declared stays nevertheless.
+bool IsKept(const Machine& machine, const Declaration& declaration,
+            const EnsembleView& view) {
+  if (machine.leaving) return false;
+  if (!declaration.leaving) return declaration.voters_only && !machine.voter;
+  return std::ranges::none_of(*declaration.leaving, [&](uint64_t id) {
+    return FindMachine(view.machines, id) == &machine;
+  });
+}
+
+// The run waits for such a machine while it heals, but not while it is down.
+void KeepMachine(const Machine& machine, const EnsembleView& view,
+                 TargetMembers& target) {
+  if (machine.heard || !machine.voter) {
+    target.push_back({.id = MemberId{machine.id},
+                      .address = machine.address,
+                      .voter = machine.voter});
+    return;
+  }
+  for (const Member& member : view.configuration().members()) {
+    if (member.address != machine.address) continue;
+    target.push_back(
+        {.id = member.id, .address = member.address, .voter = member.voter});
+  }
+  target.back().warning = TroubleOf(machine);
+}
+
+// Keeps an unwanted machine that has returned by --rejoin. It would return
+// after every removal, and delete older data that it has set aside.
+absl::Status KeepIfReturned(const Machine& machine, const Answers& answers,
+                            const std::set<MemberId>& removals,
+                            TargetMembers& target) {
+  const bool removed_by_this_run = std::ranges::any_of(
+      machine.former_ids,
+      [&](uint64_t id) { return removals.contains(MemberId{id}); });
+  const auto answer = answers.find(machine.address);
+  const bool runs =
+      machine.heard || (answer != answers.end() && answer->second.ok());
+  if (machine.leaving ||
+      !(removed_by_this_run || (machine.rejoined && !machine.voter && runs))) {
+    return absl::OkStatus();
+  }
+  const std::string advice = absl::StrCat(
+      "the removed machine at ", machine.address,
+      " has joined again and must be stopped; then run `quorate member remove ",
+      machine.id, "`");
+  if (machine.voter) return RuleError(Rule::kOrderlyExit, advice);
+  target.push_back({.id = MemberId{machine.id},
+                    .address = machine.address,
+                    .voter = false,
+                    .warning = advice});
+  return absl::OkStatus();
 }
 
 absl::Status CheckAgainstLimits(const TargetMembers& target,
@@ -213,8 +301,13 @@ std::vector<std::string> NewcomersOf(const Declaration& declaration,
                                      const EnsembleView& view) {
   std::vector<std::string> addresses;
   for (const DeclaredMember& declared : declaration.members) {
-    if (FindDeclared(declared, view.configuration()) == nullptr) {
+    if (FindDeclared(declared, view) == nullptr) {
       addresses.push_back(declared.address);
+    }
+  }
+  for (const Machine& machine : view.machines) {
+    if (machine.rejoined && !machine.voter && !machine.heard) {
+      addresses.push_back(machine.address);
     }
   }
   return addresses;
@@ -222,7 +315,8 @@ std::vector<std::string> NewcomersOf(const Declaration& declaration,
 
 absl::StatusOr<TargetMembers> Resolve(const Declaration& declaration,
                                       const EnsembleView& view,
-                                      const Answers& answers) {
+                                      const Answers& answers,
+                                      const std::set<MemberId>& removals) {
   if (!declaration.ensemble_id.empty() &&
       declaration.ensemble_id != view.ensemble_id) {
     return RuleError(Rule::kEnsembleId,
@@ -233,24 +327,35 @@ absl::StatusOr<TargetMembers> Resolve(const Declaration& declaration,
   }
   TargetMembers target;
   for (const DeclaredMember& declared : declaration.members) {
-    const Member* known = FindDeclared(declared, view.configuration());
-    if (known == nullptr && declaration.voters_only) continue;
-    absl::StatusOr<TargetMember> member =
-        known != nullptr ? ResolveMember(declared, *known)
-                         : ResolveNewcomer(declared, view, answers);
-    if (!member.ok()) return member.status();
-    target.push_back(*std::move(member));
+    const Machine* known = FindDeclared(declared, view);
+    if (known == nullptr && declaration.voters_only) {
+      if (declared.voter)
+        target.push_back(SkippedVoter(declared, view, answers));
+      continue;
+    }
+    ASSIGN_OR_RETURN(TargetMember member,
+                     known != nullptr
+                         ? ResolveMember(declared, *known)
+                         : ResolveNewcomer(declared, view, answers));
+    if (declaration.voters_only && !declared.voter) member.trouble.clear();
+    target.push_back(std::move(member));
   }
-  if (declaration.leaving) {
-    KeepOthers(*declaration.leaving, view.configuration(), target);
-  } else if (declaration.voters_only) {
-    KeepOthers(VoterIds(view.configuration()), view.configuration(), target);
+  RETURN_IF_ERROR(CheckNobodyTwice(target));
+  std::vector<const Machine*> unwanted;
+  for (const Machine& machine : view.machines) {
+    if (std::ranges::count(target, MemberId{machine.id}, &TargetMember::id) !=
+        0)
+      continue;
+    if (IsKept(machine, declaration, view)) {
+      KeepMachine(machine, view, target);
+    } else {
+      unwanted.push_back(&machine);
+    }
   }
-  absl::Status status = CheckNobodyTwice(target);
-  if (status.ok()) {
-    status = CheckAgainstLimits(target, view.configuration().limits());
+  RETURN_IF_ERROR(CheckAgainstLimits(target, view.configuration().limits()));
+  for (const Machine* machine : unwanted) {
+    RETURN_IF_ERROR(KeepIfReturned(*machine, answers, removals, target));
   }
-  if (!status.ok()) return status;
   return target;
 }
 

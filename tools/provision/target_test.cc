@@ -121,9 +121,11 @@ TEST_F(TargetTest, VotersOnlyKeepsLearnersAndSkipsNewcomers) {
   ASSERT_TRUE(target.ok()) << target.status();
   std::vector<std::string> members;
   for (const TargetMember& member : *target) {
+    EXPECT_EQ(member.skipped, member.address == "h:5");
     members.push_back(member.address + (member.voter ? " votes" : " learns"));
   }
-  EXPECT_THAT(members, ElementsAre("h:1 votes", "h:2 votes", "h:4 learns"));
+  EXPECT_THAT(members,
+              ElementsAre("h:1 votes", "h:2 votes", "h:5 votes", "h:4 learns"));
 }
 
 TEST_F(TargetTest, KnowsMembersByIdOrAddress) {
@@ -229,6 +231,23 @@ TEST_F(TargetTest, RefusesAnAddressThatOthersDoNotKnow) {
   status.set_address("elsewhere:5");
   answers_.emplace("h:5", status);
   ExpectError(ExitCode::kUsage, "advertises the address elsewhere:5");
+}
+
+TEST_F(TargetTest, AMemberUnderAnotherNameNeedsNoNewId) {
+  declaration_.members.back() = {.address = "10.0.0.3:3"};
+  coord::v1::StatusResponse status = Newcomer(3);
+  status.set_address("h:3");
+  answers_.emplace("10.0.0.3:3", status);
+  ExpectError(ExitCode::kUsage, "h:3; declare it under that address");
+}
+
+TEST_F(TargetTest, AnExportAppliesAfterTheLostDiskHasReturned) {
+  coord::v1::MembersResponse members = Members();
+  members.add_removed(170'000'003);
+  declaration_.members.back().id = 170'000'003;
+  const auto target = Resolve(declaration_, *ViewOf(members), {});
+  ASSERT_TRUE(target.ok()) << target.status();
+  EXPECT_EQ(target->back().id, MemberId{3});
 }
 
 TEST_F(TargetTest, AVoterCannotBecomeALearner) {

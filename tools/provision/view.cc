@@ -17,6 +17,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/state/static_membership.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "proto/coord/v1/error.pb.h"
 
@@ -59,17 +60,21 @@ EnsembleId EnsembleOf(absl::string_view bytes) {
 }
 
 absl::StatusOr<consensus::ConfigurationPtr> ConfigurationOf(
-    const v1::MembersResponse& members, const consensus::Limits& limits) {
+    const EnsembleView& view, const consensus::Limits& limits) {
+  const v1::MembersResponse& members = view.members;
   consensus::Configuration::Parts parts;
+  parts.format = consensus::kLifeCycleFormat;
   parts.ensemble = EnsembleOf(members.ensemble_id());
   parts.version = members.configuration_version();
   parts.limits = limits;
   for (const v1::MemberInfo& info : members.members()) {
+    const Machine& machine = *FindMachine(view.machines, info.id());
     parts.members.push_back({.id = MemberId{info.id()},
                              .incarnation = Incarnation{info.incarnation()},
-                             .address = info.address(),
+                             .address = machine.address,
                              .voter = info.voter(),
-                             .outgoing_voter = info.outgoing_voter()});
+                             .outgoing_voter = info.outgoing_voter(),
+                             .displaced = info.id() != machine.id});
   }
   for (const uint64_t id : members.removed()) {
     parts.removed.push_back(MemberId{id});
@@ -131,16 +136,23 @@ void FindLastPromotion(const v1::MembersResponse& members,
 
 }  // namespace
 
-absl::StatusOr<EnsembleView> ViewOf(const v1::MembersResponse& members) {
+absl::StatusOr<EnsembleView> ViewOf(const v1::MembersResponse& members,
+                                    int64_t heard_within_ms) {
   QUORATE_CHECK(members.from_leader());
+  if (members.unsafe()) {
+    const consensus::Refusal refusal = consensus::StaticMembershipRefusal();
+    return RuleError(refusal.rule, refusal.reason);
+  }
   if (!members.has_limits()) return Senseless("it contains no limits");
   const consensus::Limits limits = LimitsOf(members.limits());
   const absl::Status valid = consensus::ValidateLimits(limits);
   if (!valid.ok()) return Senseless(valid.message());
-  absl::StatusOr<consensus::ConfigurationPtr> configuration =
-      ConfigurationOf(members, limits);
-  if (!configuration.ok()) return configuration.status();
   EnsembleView view;
+  view.members = members;
+  view.machines = MachinesOf(members, heard_within_ms);
+  absl::StatusOr<consensus::ConfigurationPtr> configuration =
+      ConfigurationOf(view, limits);
+  if (!configuration.ok()) return configuration.status();
   view.ensemble_id = members.ensemble_id();
   view.leader = MemberId{members.leader_id()};
   view.facts.configuration = *std::move(configuration);

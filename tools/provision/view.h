@@ -8,7 +8,10 @@
 #ifndef QUORATE_TOOLS_PROVISION_VIEW_H_
 #define QUORATE_TOOLS_PROVISION_VIEW_H_
 
+#include <cstdint>
+#include <limits>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -18,12 +21,15 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools {
 
 struct EnsembleView {
   std::string ensemble_id;  // 16 bytes
   MemberId leader;
+  coord::v1::MembersResponse members;
+  std::vector<Machine> machines;
   // Its clock is one of its own: what happened is as long ago as the leader
   // said. Taken as committed, which a refusal of the leader corrects.
   consensus::AdmissionFacts facts;
@@ -34,8 +40,11 @@ struct EnsembleView {
 };
 
 // REQUIRES: `members` comes from a leader (from_leader). Internal: it makes no
-// sense, or comes from another release.
-absl::StatusOr<EnsembleView> ViewOf(const coord::v1::MembersResponse& members);
+// sense, or comes from another release. Refused if the ensemble runs without
+// membership rules. See MachinesOf() for `heard_within_ms`.
+absl::StatusOr<EnsembleView> ViewOf(
+    const coord::v1::MembersResponse& members,
+    int64_t heard_within_ms = std::numeric_limits<int64_t>::max());
 
 // What is known of a member. REQUIRES: it belongs to the configuration.
 const consensus::MemberFacts& FactsOf(const consensus::AdmissionFacts& facts,

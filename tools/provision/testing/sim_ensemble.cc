@@ -13,8 +13,12 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/lineage.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/autopilot.h"
 #include "coord/consensus/membership/configuration.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -49,7 +53,8 @@ std::string EnsembleBytes() {
 Member MemberOf(uint64_t id) {
   return {.id = MemberId{id},
           .incarnation = Incarnation{100 + id},
-          .address = SimAddress(id)};
+          .address = SimAddress(id),
+          .first_id = MemberId{id < kLineages ? 0 : id % kLineages}};
 }
 
 v1::ErrorDetail DetailOf(const AdmissionDecision& decision) {
@@ -108,7 +113,9 @@ void PutFacts(const MemberFacts& member, const consensus::Limits& limits,
 
 }  // namespace
 
-std::string SimAddress(uint64_t id) { return absl::StrCat("host:", id); }
+std::string SimAddress(uint64_t id) {
+  return absl::StrCat("host:", id % kLineages);
+}
 
 SimEnsemble::SimEnsemble(const std::vector<uint64_t>& founders,
                          const consensus::Limits& limits, uint64_t seed)
@@ -143,6 +150,44 @@ void SimEnsemble::Tick() {
   }
   Hear();
   Commit();
+  const bool any_was_wiped = processes_.rbegin()->first > kLineages;
+  if (any_was_wiped && committed_ && !leader_.IsNone()) ChangeAutomatically();
+}
+
+// Admits the machines that ask to join, and heals lost disks.
+void SimEnsemble::ChangeAutomatically() {
+  for (const auto& [id, process] : processes_) {
+    if (!process.runs || process.belongs || !process.joins_at_ms ||
+        now_ms_ < *process.joins_at_ms) {
+      continue;
+    }
+    consensus::MembershipChange join;
+    join.change_id = random_.Next() | 1;
+    join.expected_version = configuration_->version();
+    join.add_learners = {MemberOf(id)};
+    consensus::DisplaceSilentMember(Facts(), join);
+    Submit(join);
+  }
+  const auto healing =
+      consensus::ChooseAutomaticChange(Facts(), random_.Next() | 1);
+  if (healing) Submit(*healing);
+}
+
+AdmissionDecision SimEnsemble::Submit(
+    const consensus::MembershipChange& change) {
+  const AdmissionFacts facts = Facts();
+  AdmissionDecision decision = consensus::DecideAdmission(change, facts);
+  if (decision.outcome != AdmissionDecision::Outcome::kAccepted)
+    return decision;
+  const auto runs = [&](MemberId id) { return Runs(id.value); };
+  if (const auto refusal = consensus::CheckAnswers(change, facts, runs)) {
+    decision.outcome = AdmissionDecision::Outcome::kRefused;
+    decision.refusal = *refusal;
+    return decision;
+  }
+  if (!change.promote.empty()) last_promotion_ms_ = now_ms_;
+  Adopt(decision.next);
+  return decision;
 }
 
 // What the leader learns of its members.
@@ -185,7 +230,8 @@ void SimEnsemble::Commit() {
     }
     process.belongs = false;
     process.removed = true;
-    process.runs = false;
+    process.ran_when_removed = std::exchange(process.runs, false);
+    if (rejoin_ && process.ran_when_removed) Wipe(id % kLineages);
   }
   if (!configuration_->IsVoter(
           {leader_, MemberOf(leader_.value).incarnation})) {
@@ -195,6 +241,7 @@ void SimEnsemble::Commit() {
 }
 
 void SimEnsemble::Adopt(Configuration next) {
+  history_.push_back(configuration_);
   configuration_ = std::make_shared<const Configuration>(std::move(next));
   committed_ = false;
   commits_at_ms_ = now_ms_ + random_.Between(1, kLongestCommitMs);
@@ -221,6 +268,7 @@ void SimEnsemble::Elect() {
   // What was not committed may be lost; what is joint is finished in any case.
   if (!committed_ && random_.Chance(500'000)) {
     configuration_ = before_;
+    std::erase(history_, before_);
     committed_ = true;
     for (auto& [id, process] : processes_) {
       if (configuration_->Find(MemberId{id}) == nullptr && process.belongs) {
@@ -275,6 +323,39 @@ bool SimEnsemble::Runs(uint64_t id) const {
   return found != processes_.end() && found->second.runs;
 }
 
+uint64_t SimEnsemble::MemberOn(uint64_t machine) const {
+  uint64_t id = machine;
+  while (processes_.contains(id + kLineages)) id += kLineages;
+  return id;
+}
+
+void SimEnsemble::Wipe(uint64_t machine) {
+  const uint64_t id = MemberOn(machine);
+  Stop(id);
+  processes_[id + kLineages].joins_at_ms = now_ms_ + random_.Between(0, 3'000);
+}
+
+int SimEnsemble::RemovalsOf(uint64_t machine) const {
+  int removals = 0;
+  for (const auto& [id, process] : processes_) {
+    if (id % kLineages == machine && process.ran_when_removed) ++removals;
+  }
+  return removals;
+}
+
+void SimEnsemble::AddHistory(v1::MembersResponse& members) const {
+  const auto add = [&](const Configuration& configuration, bool committed) {
+    v1::PastConfiguration& past = *members.add_history();
+    past.set_committed(committed);
+    for (const Member& member : configuration.members()) {
+      if (member.voter) past.add_voters(member.id.value);
+      if (member.IsLearner()) past.add_learners(member.id.value);
+    }
+  };
+  for (const auto& past : history_) add(*past, true);
+  add(*configuration_, committed_);
+}
+
 void SimEnsemble::ChangeLeader() {
   if (!leader_.IsNone()) Elect();
 }
@@ -316,6 +397,11 @@ std::optional<v1::MembersResponse> SimEnsemble::Members() const {
     info.set_id(member.id.value);
     info.set_incarnation(member.incarnation.value);
     info.set_address(member.address);
+    info.set_first_id(member.FirstId().value);
+    if (const Member* lost =
+            consensus::DisplacedVoter(*configuration_, member)) {
+      info.set_stands_in_for(lost->id.value);
+    }
     info.set_voter(member.voter);
     info.set_outgoing_voter(member.outgoing_voter);
     PutFacts(facts.members[i], limits, now_ms_, info);
@@ -345,6 +431,7 @@ Answers SimEnsemble::Ask(const std::vector<std::string>& addresses) const {
       if (SimAddress(id) != address || !process.runs) continue;
       v1::StatusResponse status;
       status.set_member_id(id);
+      status.set_first_id(id % kLineages);
       status.set_incarnation(MemberOf(id).incarnation.value);
       status.set_address(address);
       status.set_role(process.belongs ? "learner" : "joining");
@@ -371,13 +458,10 @@ std::optional<v1::ChangeMembershipResponse> SimEnsemble::Change(
   for (const uint64_t id : request.remove()) {
     change.remove.push_back(MemberId{id});
   }
-  const AdmissionDecision decision =
-      consensus::DecideAdmission(change, Facts());
+  const AdmissionDecision decision = Submit(change);
   v1::ChangeMembershipResponse response;
   switch (decision.outcome) {
     case AdmissionDecision::Outcome::kAccepted:
-      if (!change.promote.empty()) last_promotion_ms_ = now_ms_;
-      Adopt(decision.next);
       response.set_outcome(v1::ChangeMembershipResponse::OUTCOME_ACCEPTED);
       return response;
     case AdmissionDecision::Outcome::kAlreadyMade:

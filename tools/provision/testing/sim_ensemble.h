@@ -24,7 +24,8 @@
 
 namespace quorate::tools {
 
-// Member N is at "host:N" with incarnation 100 + N.
+// Member N is at "host:N" with incarnation 100 + N. That is machine N, whose
+// later members have the ids N + k * kLineages.
 std::string SimAddress(uint64_t id);
 
 class SimEnsemble {
@@ -42,6 +43,17 @@ class SimEnsemble {
   void Stop(uint64_t id);
   void Start(uint64_t id);
   bool Runs(uint64_t id) const;
+  // The member whose disk the machine has now.
+  uint64_t MemberOn(uint64_t machine) const;
+  // The machine restarts with an empty disk, and soon joins under a new id.
+  void Wipe(uint64_t machine);
+  // From now on every removed member that runs does the same, as with --rejoin.
+  void EnableRejoin() { rejoin_ = true; }
+  // How often the machine's member was removed while it ran.
+  int RemovalsOf(uint64_t machine) const;
+  // Drops the past configurations, as a snapshot does.
+  void Compact() { history_.clear(); }
+  void AddHistory(coord::v1::MembersResponse& members) const;
   // Somebody else leads, if anybody else can. A change that is not committed
   // may be taken back.
   void ChangeLeader();
@@ -67,12 +79,17 @@ class SimEnsemble {
     bool runs = true;
     bool belongs = false;
     bool removed = false;
+    bool ran_when_removed = false;
     int64_t caught_up_at_ms = 0;
+    std::optional<int64_t> joins_at_ms;  // by itself
   };
 
   void Tick();
   void Hear();
   void Commit();
+  void ChangeAutomatically();
+  consensus::AdmissionDecision Submit(
+      const consensus::MembershipChange& change);
   void Elect();
   void Adopt(consensus::Configuration next);
   bool HasQuorum() const;
@@ -83,6 +100,8 @@ class SimEnsemble {
   std::map<uint64_t, Process> processes_;
   consensus::ConfigurationPtr configuration_;
   consensus::ConfigurationPtr before_;  // what a new leader may go back to
+  std::vector<consensus::ConfigurationPtr> history_;  // before the newest
+  bool rejoin_ = false;
   bool committed_ = true;
   int64_t commits_at_ms_ = 0;
   MemberId leader_;

@@ -19,8 +19,8 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/provision/view.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -62,7 +62,7 @@ absl::StatusOr<StatusResponse> Order(client::AdminClient& admin,
   }
   ASSIGN_OR_RETURN(StatusResponse status, admin.Status(founder.endpoint));
   if (status.incarnation() == founder.status.incarnation()) return status;
-  return RefusedBy(
+  return RuleError(
       consensus::Rule::kUnanimousBootstrap,
       absl::StrCat("the member at ", founder.endpoint,
                    " has found an existing ensemble, and joins it as member ",
@@ -115,7 +115,7 @@ absl::Status Run(Context& context) {
   }
   // The operator may reach an ensemble that the founder cannot.
   if (member != nullptr && !founders.empty()) {
-    return RefusedBy(
+    return RuleError(
         consensus::Rule::kUnanimousBootstrap,
         absl::StrCat(
             "ensemble ", FormatId(member->status.ensemble_id()), " answers at ",

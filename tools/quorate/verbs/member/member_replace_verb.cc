@@ -1,25 +1,28 @@
 // member replace
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/time/clock.h"
 #include "absl/time/time.h"
-#include "coord/base/lineage.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
-#include "coord/consensus/membership/displacement.h"
 #include "coord/runtime/command_line.h"
-#include "coord/runtime/monotonic_clock.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/provision/contact.h"
+#include "tools/provision/machine.h"
+#include "tools/provision/roll_call.h"
+#include "tools/provision/view.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -29,9 +32,7 @@ namespace {
 
 using coord::v1::ChangeMembershipRequest;
 using coord::v1::ChangeMembershipResponse;
-using coord::v1::MemberInfo;
 using coord::v1::MembersResponse;
-using coord::v1::NewMember;
 
 // A newcomer has to prove itself first: minutes, with the default limits.
 constexpr absl::Duration kDefaultRetry = absl::Minutes(5);
@@ -43,235 +44,238 @@ struct ReplaceOptions {
   ChangeOptions change;
 };
 
-// Who is to come: a member, by id or address, or somebody who runs there.
-absl::StatusOr<NewMember> FindNewcomer(client::AdminClient& admin,
-                                       const MembersResponse& all,
-                                       const std::string& by) {
-  uint64_t id = 0;
-  const bool is_id = absl::SimpleAtoi(by, &id);
-  for (const MemberInfo& member : all.members()) {
-    if (is_id ? member.id() != id : member.address() != by) continue;
-    NewMember known;
-    known.set_id(member.id());
-    known.set_incarnation(member.incarnation());
-    known.set_address(member.address());
-    return known;
-  }
-  if (is_id) {
-    return UsageError(absl::StrCat(
-        "there is no member ", id, " in ", all.configuration(),
-        "; if you have just started it, retry once quorate member list shows "
-        "it as a learner, or pass its address: --by HOST:PORT"));
-  }
-  return AskNewcomer(admin, by);
+// The next step of a replacement.
+struct ReplaceStep {
+  std::optional<ChangeMembershipRequest> request = {};  // none if it is made
+  // Why the replacement cannot go on yet, or cannot be called made.
+  absl::Status pending = {};
+};
+
+absl::Status ByIsRequired(uint64_t id, absl::string_view why) {
+  return UsageError(
+      absl::StrCat("--by is required, because member ", id, " ", why,
+                   "; pass the id or HOST:PORT of its replacement"));
 }
 
-// Returns the address of the machine that is or was member `id`, or "".
-std::string AddressOfMachine(const MembersResponse& all, uint64_t id) {
-  const MemberInfo* found = FindMember(all, id);
-  if (found == nullptr && WasRemoved(all, id)) {
-    for (const MemberInfo& member : all.members()) {
-      if (member.first_id() == id ||
-          (found == nullptr && IsSameLineage({member.id()}, {id}))) {
-        found = &member;
+absl::Status NoSuchMember(const EnsembleView& view, uint64_t id,
+                          absl::string_view advice) {
+  return UsageError(absl::StrCat("there is no member ", id, " in ",
+                                 view.members.configuration(), "; ", advice));
+}
+
+absl::Status CheckHeard(const Machine& machine) {
+  if (machine.heard && machine.caught_up) return absl::OkStatus();
+  return WithHint(TimeoutError(absl::StrCat(
+                      "member ", machine.id, " at ", machine.address,
+                      machine.heard ? " has not caught up with the leader"
+                                    : " does not answer the leader")),
+                  "check its log, then run the command again");
+}
+
+// False also if the history no longer has the removed member.
+bool LeftAsLearner(const MembersResponse& members, uint64_t id) {
+  bool was_learner = false;
+  for (const coord::v1::PastConfiguration& past : members.history()) {
+    if (absl::c_linear_search(past.voters(), id) ||
+        absl::c_linear_search(past.outgoing_voters(), id))
+      return false;
+    was_learner |= absl::c_linear_search(past.learners(), id);
+  }
+  return was_learner;
+}
+
+// Plans again after every change, because the leader admits newcomers and heals
+// lost disks by itself, and may be faster than this command.
+class MemberReplacer {
+ public:
+  MemberReplacer(Context& context, EnsembleContact& ensemble, uint64_t old_id,
+                 const ReplaceOptions& options)
+      : context_(context),
+        ensemble_(ensemble),
+        roll_call_(ensemble),
+        old_id_(old_id),
+        options_(options),
+        deadline_(ensemble.Now() +
+                  options.change.retry_for.value_or(kDefaultRetry)) {}
+
+  absl::StatusOr<ChangeMembershipResponse> Run(uint64_t change_id) {
+    ASSIGN_OR_RETURN(ReplaceStep step, AwaitStep(deadline_));
+    while (step.request) {
+      const ChangeMembershipRequest request = *step.request;
+      absl::StatusOr<ChangeMembershipResponse> response =
+          Send(request, change_id);
+      const bool is_last_step = request.add_learners().empty();
+      if (response.ok() && is_last_step) return response;
+      absl::StatusOr<ReplaceStep> next =
+          AwaitStep(std::max(ensemble_.Now() + kJointTimeout,
+                             is_last_step ? absl::InfinitePast() : deadline_));
+      if (!next.ok()) return response.ok() ? next.status() : response.status();
+      step = *std::move(next);
+      if (!response.ok() && step.request &&
+          step.request->SerializeAsString() == request.SerializeAsString()) {
+        return response;
       }
     }
+    return AlreadyMade(view_.members);
   }
-  return found == nullptr ? "" : consensus::WithoutAlias(found->address());
-}
 
-// Whether no change is in progress. `all` must have the history.
-bool IsSettled(const MembersResponse& all) {
-  return !all.joint() &&
-         (all.history().empty() || all.history().rbegin()->committed());
-}
-
-// Returns the member at `address` that the leader has heard within `period`.
-const MemberInfo* HeardAt(const MembersResponse& all,
-                          const std::string& address, absl::Duration period) {
-  for (const MemberInfo& member : all.members()) {
-    if (consensus::WithoutAlias(member.address()) == address &&
-        member.has_last_heard_ms() &&
-        absl::Milliseconds(member.last_heard_ms()) < period) {
-      return &member;
+ private:
+  absl::StatusOr<ChangeMembershipResponse> Send(ChangeMembershipRequest request,
+                                                uint64_t change_id) {
+    ChangeOptions change = options_.change;
+    if (!request.add_learners().empty()) {
+      // The user's id, version and --no-wait are meant for the swap.
+      change = ChangeOptions();
+      change.wait = options_.change.wait;
+      ASSIGN_OR_RETURN(change_id, ChangeIdFor(change));
     }
+    change.retry_for = deadline_ - ensemble_.Now();
+    request.set_change_id(change_id);
+    return CarryOut(context_, std::move(request), change);
   }
-  return nullptr;
-}
 
-absl::Status ByIsRequired(uint64_t id) {
-  return UsageError(absl::StrCat(
-      "--by is required, because no empty member runs at the address of a "
-      "member ",
-      id,
-      ": give the id of a learner, or HOST:PORT of a running member that is "
-      "waiting to join"));
-}
-
-absl::Status WhyNotJoined(Context& context, uint64_t id,
-                          const std::string& address) {
-  ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(absl::Seconds(2)));
-  const auto there = probe->Status(address);
-  if (!there.ok()) return ByIsRequired(id);
-  return TimeoutError(absl::StrCat("the member at ", address,
-                                   " has not joined yet; its role is ",
-                                   there->role(), ": ", there->waits_for()));
-}
-
-// Waits until the leader hears the machine of member `id`, and returns the
-// member that runs there. Earlier contact proves nothing, because the machine
-// may have been wiped a moment before this command. Sets `all` to the members.
-absl::StatusOr<MemberInfo> AwaitMachine(Context& context, uint64_t id,
-                                        absl::Duration timeout,
-                                        MembersResponse& all) {
-  ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  const Progress progress(
-      context.console(),
-      "waiting for the machine to join; if it is gone for good, use --by");
-  const int64_t start_ms = MonotonicMs();
-  std::string address;
-  for (;; absl::SleepFor(absl::Milliseconds(200))) {
-    const absl::Duration waited = absl::Milliseconds(MonotonicMs() - start_ms);
-    const absl::StatusOr<MembersResponse> answer = admin->MembersWithHistory();
-    if (answer.ok() && answer->from_leader() && IsSettled(*answer)) {
-      all = *answer;
-      address = AddressOfMachine(all, id);
-      if (address.empty()) return ByIsRequired(id);
-      if (const MemberInfo* member = HeardAt(all, address, waited)) {
-        return *member;
+  absl::StatusOr<ReplaceStep> AwaitStep(absl::Time deadline) {
+    const Progress progress(context_.console(),
+                            options_.by.empty()
+                                ? "waiting for the machine to join; if it is "
+                                  "gone for good, use --by"
+                                : "waiting for the new member");
+    for (;; ensemble_.Sleep(absl::Milliseconds(200))) {
+      absl::StatusOr<EnsembleView> view = roll_call_.View();
+      absl::Status pending = view.status();
+      if (!view.ok() && !absl::IsUnavailable(pending)) return pending;
+      if (view.ok()) {
+        view_ = *std::move(view);
+        ASSIGN_OR_RETURN(ReplaceStep step, PlanStep());
+        if (step.pending.ok()) return step;
+        pending = step.pending;
       }
-    }
-    if (waited < timeout) continue;
-    if (!address.empty()) return WhyNotJoined(context, id, address);
-    RETURN_IF_ERROR(answer.status());
-    return TimeoutError(
-        "there is no leader, or another change is in progress; see quorate "
-        "status");
-  }
-}
-
-ChangeMembershipResponse AlreadyMade(const MembersResponse& all) {
-  ChangeMembershipResponse made;
-  made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
-  made.set_version(all.configuration_version());
-  made.set_configuration(all.configuration());
-  return made;
-}
-
-// Makes a learner of it, unless it is a member: it may have joined by itself.
-absl::Status AddNewcomer(Context& context, client::AdminClient& admin,
-                         const NewMember& newcomer,
-                         const ReplaceOptions& options) {
-  ChangeOptions add = options.change;
-  add.expected_version = 0;
-  add.no_wait = false;
-  add.change_id.clear();
-  ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(add));
-  ChangeMembershipRequest request;
-  request.set_change_id(change_id);
-  *request.add_add_learners() = newcomer;
-  const absl::Status added = CarryOut(context, request, add).status();
-  if (!added.ok()) {
-    const absl::StatusOr<MembersResponse> now = admin.Members();
-    if (!now.ok()) return added;
-    const MemberInfo* member = FindMember(*now, newcomer.id());
-    if (member == nullptr || member->incarnation() != newcomer.incarnation()) {
-      return added;
+      if (ensemble_.Now() >= deadline) return pending;
     }
   }
-  context.console().Remark(absl::StrCat("member ", newcomer.id(),
-                                        " is now a learner; it must catch up "
-                                        "and stay stable before it can vote"));
-  return absl::OkStatus();
-}
 
-// Usage: why this makes no sense; OK otherwise.
-absl::Status CheckSense(const MembersResponse& all, uint64_t old_id,
-                        const NewMember& newcomer) {
-  if (newcomer.id() == old_id) {
-    return UsageError(
-        "a member cannot be replaced by itself: the replacement needs a new id "
-        "and an empty data directory");
-  }
-  const MemberInfo* old = FindMember(all, old_id);
-  if (old == nullptr) {
-    return UsageError(absl::StrCat("there is no member ", old_id, " in ",
-                                   all.configuration()));
-  }
-  const MemberInfo* known = FindMember(all, newcomer.id());
-  if (known != nullptr && known->voter()) {
-    return UsageError(absl::StrCat("member ", known->id(),
-                                   " is already a voter; to remove the other "
-                                   "member: quorate member remove ",
-                                   old_id));
-  }
-  return absl::OkStatus();
-}
-
-absl::StatusOr<ChangeMembershipResponse> Replace(
-    Context& context, const MembersResponse& all,
-    const ChangeMembershipRequest& request, const NewMember& newcomer,
-    const ReplaceOptions& options) {
-  RETURN_IF_ERROR(CheckSense(all, request.remove(0), newcomer));
-  if (FindMember(all, newcomer.id()) == nullptr) {
-    ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-    RETURN_IF_ERROR(AddNewcomer(context, *admin, newcomer, options));
-  }
-  return CarryOut(context, request, options.change);
-}
-
-// Returns `failure`, unless this or another change has made the replacement.
-absl::StatusOr<ChangeMembershipResponse> AwaitReplaced(
-    client::AdminClient& admin, uint64_t old_id, uint64_t new_id,
-    const absl::Status& failure) {
-  const absl::Time deadline = absl::Now() + kJointTimeout;
-  while (absl::Now() < deadline) {
-    const absl::StatusOr<MembersResponse> all = admin.MembersWithHistory();
-    const MemberInfo* member = all.ok() ? FindMember(*all, new_id) : nullptr;
-    if (member == nullptr || !member->voter()) break;
-    if (IsSettled(*all)) {
-      if (WasRemoved(*all, old_id)) return AlreadyMade(*all);
-      break;
+  absl::StatusOr<ReplaceStep> PlanStep() {
+    if (!IsSettled(view_.members)) {
+      return ReplaceStep{
+          .pending = RuleError(
+              consensus::Rule::kOneAtATime,
+              "another change is in progress; retry when it is done")};
     }
-    absl::SleepFor(absl::Milliseconds(50));
+    const Machine* old = FindMachine(view_.machines, old_id_);
+    if (options_.by.empty()) {
+      // A stand-in that was given an unrelated id is known only by its address.
+      if (old == nullptr) old = FindMachineAt(view_.machines, old_address_);
+      if (old == nullptr) return NoOldMember();
+      old_address_ = old->address;
+      return PlanHealing(*old);
+    }
+    uint64_t id = 0;
+    if (absl::SimpleAtoi(options_.by, &id)) {
+      const Machine* successor = FindMachine(view_.machines, id);
+      if (successor != nullptr) return PlanSwap(old, *successor);
+      return NoSuchMember(
+          view_, id,
+          "if it has not joined yet, pass its address: --by HOST:PORT");
+    }
+    if (const Machine* successor = FindMachineAt(view_.machines, options_.by)) {
+      return PlanSwap(old, *successor);
+    }
+    ASSIGN_OR_RETURN(client::AdminClient * admin, context_.Admin());
+    ASSIGN_OR_RETURN(const auto newcomer, AskNewcomer(*admin, options_.by));
+    const auto* known = FindMember(view_.members, newcomer.id());
+    if (known != nullptr && (known->incarnation() == newcomer.incarnation() ||
+                             known->id() == old_id_)) {
+      return PlanSwap(old, *FindMachine(view_.machines, known->id()));
+    }
+    if (old == nullptr) return NoOldMember();
+    ReplaceStep step;
+    *step.request.emplace().add_add_learners() = newcomer;
+    return step;
   }
-  return failure;
-}
 
-absl::Status RunReplace(Context& context, ReplaceOptions options) {
-  ASSIGN_OR_RETURN(uint64_t old_id, ParseMemberId(options.old_member));
+  absl::StatusOr<ReplaceStep> PlanHealing(const Machine& machine) {
+    if (!machine.heard) {
+      const bool runs = ensemble_.Ask(machine.address).ok();
+      return ReplaceStep{.pending =
+                             runs ? CheckHeard(machine)
+                                  : ByIsRequired(old_id_, "does not answer")};
+    }
+    if (!machine.voter) return ByIsRequired(old_id_, "is a learner");
+    if (!machine.lost_voters.empty()) {
+      ReplaceStep step;
+      step.request.emplace().add_promote(machine.id);
+      step.request->add_remove(machine.lost_voters.front());
+      return step;
+    }
+    if (machine.id == old_id_ && machine.first_id == old_id_) {
+      return ByIsRequired(old_id_, "has not lost its disk");
+    }
+    return ReplaceStep{.pending = CheckHeard(machine)};
+  }
+
+  absl::StatusOr<ReplaceStep> PlanSwap(const Machine* old,
+                                       const Machine& successor) {
+    if (successor.id == old_id_) {
+      return UsageError(
+          "a member cannot be replaced by itself; omit --by if its machine has "
+          "lost its disk");
+    }
+    if (old == &successor) return PlanHealing(successor);
+    const bool votes = FindMember(view_.members, successor.id)->voter();
+    // With --rejoin, the replaced machine may be back as a learner.
+    const bool has_left =
+        WasRemoved(view_.members, old_id_) &&
+        (old == nullptr || (!old->voter && (votes || old->rejoined)));
+    if (has_left && (votes || LeftAsLearner(view_.members, old_id_))) {
+      return ReplaceStep{.pending = CheckHeard(successor)};
+    }
+    if (old == nullptr || has_left) return NoOldMember();
+    if (votes) {
+      return UsageError(absl::StrCat("member ", successor.id,
+                                     " is already a voter; to remove the other "
+                                     "member, run `quorate member remove ",
+                                     old->id, "`"));
+    }
+    ReplaceStep step;
+    step.request.emplace().add_remove(old->id);
+    for (const uint64_t lost : old->lost_voters) step.request->add_remove(lost);
+    if (old->voter) {
+      step.request->add_promote(successor.id);
+    } else {
+      // No rule checks the successor of a learner.
+      step.pending = CheckHeard(successor);
+    }
+    return step;
+  }
+
+  absl::Status NoOldMember() const {
+    return NoSuchMember(view_, old_id_, "see `quorate member list`");
+  }
+
+  Context& context_;
+  EnsembleContact& ensemble_;
+  RollCall roll_call_;
+  const uint64_t old_id_;
+  const ReplaceOptions& options_;
+  const absl::Time deadline_;
+  EnsembleView view_;
+  std::string old_address_;
+};
+
+absl::Status RunReplace(Context& context, const ReplaceOptions& options) {
+  ASSIGN_OR_RETURN(const uint64_t old_id, ParseMemberId(options.old_member));
   ASSIGN_OR_RETURN(const uint64_t change_id, ChangeIdFor(options.change));
-  if (!options.change.retry_for) options.change.retry_for = kDefaultRetry;
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
+  RETURN_IF_ERROR(CheckPinned(*admin));
+  ASSIGN_OR_RETURN(const MembersResponse members, admin->Members());
+  ASSIGN_OR_RETURN(EnsembleContact ensemble, ContactFor(context));
+  ensemble.Remember(members);
+  ASSIGN_OR_RETURN(
+      const ChangeMembershipResponse response,
+      MemberReplacer(context, ensemble, old_id, options).Run(change_id));
   ChangeMembershipRequest request;
   request.set_change_id(change_id);
-  ASSIGN_OR_RETURN(MembersResponse all, admin->Members());
-  if (options.by.empty()) {
-    ASSIGN_OR_RETURN(
-        const MemberInfo there,
-        AwaitMachine(context, old_id, *options.change.retry_for, all));
-    if (there.stands_in_for() == 0) {
-      if (there.id() == old_id || !there.voter()) return ByIsRequired(old_id);
-      PrintChange(context.console(), request, AlreadyMade(all),
-                  options.change.no_wait);
-      return absl::OkStatus();
-    }
-    // If the machine has healed before, it replaces a later id than its first.
-    old_id = there.stands_in_for();
-    options.by = absl::StrCat(there.id());
-  }
-  ASSIGN_OR_RETURN(const NewMember newcomer,
-                   FindNewcomer(*admin, all, options.by));
-  request.add_promote(newcomer.id());
-  request.add_remove(old_id);
-  absl::StatusOr<ChangeMembershipResponse> response =
-      Replace(context, all, request, newcomer, options);
-  // The leader replaces a lost disk by itself, and may have been faster.
-  if (!response.ok()) {
-    response = AwaitReplaced(*admin, old_id, newcomer.id(), response.status());
-  }
-  RETURN_IF_ERROR(response.status());
-  PrintChange(context.console(), request, *response, options.change.no_wait);
+  PrintChange(context.console(), request, response, options.change.no_wait);
   return absl::OkStatus();
 }
 
@@ -283,7 +287,8 @@ void AddMemberReplaceVerb(Verb& group, Context& context) {
       group.AddVerb("replace",
                     "replace a member in one joint change. The new member is "
                     "first added as a learner, and the command waits until it "
-                    "may be promoted (at most 5m, or --retry-for)");
+                    "may be promoted (at most 5m, or --retry-for). A learner "
+                    "is replaced by a learner");
   verb.Positional("ID", &options->old_member,
                   "the member to remove permanently")
       .Option("--by", &options->by, "ID|HOST:PORT",

@@ -18,8 +18,8 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/provision/view.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -75,7 +75,7 @@ absl::Status RunResume(Context& context, bool rejoin) {
                        return AwaitResumed(*admin, endpoint, ordered, deadline);
                      }));
     if (status.has_stopped()) {
-      return RefusedBy(
+      return RuleError(
           static_cast<consensus::Rule>(status.stopped().rule()),
           rejoin
               ? absl::StrCat("the member at ", endpoint,

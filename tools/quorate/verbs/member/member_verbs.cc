@@ -20,6 +20,7 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/provision/report.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
 #include "tools/quorate/verbs/member/refusal.h"
@@ -196,7 +197,9 @@ absl::Status AwaitCanStop(Context& context, uint64_t id,
     ASSIGN_OR_RETURN(const coord::v1::CanStopResponse answer,
                      admin->CanStop(id));
     if (answer.safe()) return absl::OkStatus();
-    if (absl::Now() >= deadline) return StatusOfRefusal(answer.refusal());
+    if (absl::Now() >= deadline) {
+      return PlainRefusal(context.console(), StatusOfRefusal(answer.refusal()));
+    }
     progress.Update("waiting for " + NameOfRefusal(answer.refusal()));
     absl::SleepFor(absl::Milliseconds(250));
   }

@@ -2,18 +2,24 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <ostream>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
+#include "coord/client/error.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "coord/runtime/random_bits.h"
@@ -23,7 +29,10 @@
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/provision/contact.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/newcomer.h"
+#include "tools/provision/outcome.h"
+#include "tools/provision/report.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/refusal.h"
 
@@ -33,8 +42,7 @@ namespace {
 using coord::v1::ChangeMembershipRequest;
 using coord::v1::ChangeMembershipResponse;
 using coord::v1::ChangeStateResponse;
-
-constexpr absl::Duration kPollPause = absl::Milliseconds(50);
+using coord::v1::MembersResponse;
 
 absl::StatusOr<ChangeMembershipRequest> MakeRequest(
     client::AdminClient& admin, const ChangeOptions& options) {
@@ -60,110 +68,198 @@ absl::StatusOr<ChangeMembershipRequest> MakeRequest(
   return request;
 }
 
-bool IsRefused(const ChangeMembershipResponse& response) {
-  return response.outcome() == ChangeMembershipResponse::OUTCOME_REFUSED ||
-         response.outcome() == ChangeMembershipResponse::OUTCOME_INVALID;
+absl::Status CheckPinned(const std::string& pinned,
+                         const MembersResponse& members) {
+  if (pinned.empty() || members.ensemble_id() == pinned)
+    return absl::OkStatus();
+  return PinnedError(absl::StrCat("this client belongs to ensemble ",
+                                  FormatId(pinned),
+                                  ", but the members belong to ensemble ",
+                                  FormatId(members.ensemble_id())));
 }
 
-// True if the change is to promote a member that may still join.
-bool AwaitsNewcomer(client::AdminClient& admin,
-                    const ChangeMembershipRequest& request) {
-  const absl::StatusOr<coord::v1::MembersResponse> members = admin.Members();
-  if (!members.ok()) return false;
-  return std::any_of(
-      request.promote().begin(), request.promote().end(), [&](uint64_t id) {
-        return FindMember(*members, id) == nullptr && !WasRemoved(*members, id);
-      });
-}
-
-absl::StatusOr<ChangeMembershipResponse> Send(
-    client::AdminClient& admin, const ChangeMembershipRequest& request) {
-  RETURN_IF_ERROR(CheckPinned(admin));
-  return admin.ChangeMembership(request);
-}
-
-// Asks; and if a rule says when to ask again, who is to be promoted has not
-// joined yet, or nobody leads for the moment, does so, until `deadline`. Always
-// with the same id: it is made once at most.
-absl::StatusOr<ChangeMembershipResponse> Ask(
-    const Console& console, client::AdminClient& admin,
-    const ChangeMembershipRequest& request, absl::Time deadline) {
-  Progress progress(console, "asking the leader");
-  // A newcomer may join between an answer and the look at the members, so only
-  // an answer that follows the look is final.
-  bool may_be_joining = !request.promote().empty();
-  while (true) {
-    absl::StatusOr<ChangeMembershipResponse> response = Send(admin, request);
-    absl::Duration pause = absl::Milliseconds(100);
-    if (!response.ok()) {
-      if (ExitCodeOf(response.status()) != ExitCode::kUnreachable) {
-        return response;
-      }
-      progress.Update("no member answers; retrying");
-    } else if (response->outcome() ==
-                   ChangeMembershipResponse::OUTCOME_INVALID &&
-               absl::Now() + pause <= deadline && may_be_joining) {
-      may_be_joining = AwaitsNewcomer(admin, request);
-      if (may_be_joining) progress.Update("waiting for the new member to join");
-    } else if (!IsRefused(*response) ||
-               !response->refusal().has_retry_after_ms()) {
-      return response;
-    } else {
-      // What rules look at goes on changing: not less than a little pause, and
-      // not more than one in which it may have come true earlier.
-      const int64_t retry_ms = response->refusal().retry_after_ms();
-      pause = std::clamp(absl::Milliseconds(retry_ms), pause, absl::Seconds(2));
-      progress.Update(absl::StrCat("refused by ",
-                                   NameOfRefusal(response->refusal()),
-                                   ", earliest retry ", FormatRetry(retry_ms)));
+// A promotion means the machine, and a healing one takes back its own vote. A
+// removal keeps its exact id, so that repeating it cannot remove a successor.
+ChangeMembershipRequest WithPresentIds(ChangeMembershipRequest request,
+                                       const MembersResponse& members) {
+  const std::vector<Machine> machines = MachinesOf(members);
+  for (uint64_t& id : *request.mutable_promote()) {
+    const Machine* machine = FindMachine(machines, id);
+    if (machine == nullptr) continue;
+    id = machine->id;
+    if (request.remove().empty() && !machine->lost_voters.empty()) {
+      request.add_remove(machine->lost_voters.front());
     }
-    if (absl::Now() + pause > deadline) return response;
-    absl::SleepFor(pause);
   }
+  return request;
 }
 
-absl::Status TakenBackError() {
-  return KindError(absl::StatusCode::kAborted, "TakenBack",
-                   "the change was accepted by a leader that lost leadership "
-                   "before committing it; the current leader reports it as "
-                   "UNKNOWN, so it was not made");
+// If `members` are already as the request wants them, says so; else returns "".
+std::string WhyNothingIsLeft(const ChangeMembershipRequest& request,
+                             const MembersResponse& members) {
+  std::vector<std::string> facts;
+  for (const uint64_t id : request.promote()) {
+    const coord::v1::MemberInfo* member = FindMember(members, id);
+    if (member == nullptr || !member->voter()) return "";
+    facts.push_back(absl::StrCat("member ", id, " is already a voter"));
+  }
+  for (const uint64_t id : request.remove()) {
+    if (!WasRemoved(members, id)) return "";
+    facts.push_back(absl::StrCat("member ", id, " was already removed"));
+  }
+  if (facts.empty() || !request.add_learners().empty() || !IsSettled(members))
+    return "";
+  return absl::StrJoin(facts, ", and ") + "; nothing is left to do";
 }
 
-// Sets the configuration of `response` to the one in force once it is done, or
-// its refusal if the leader dropped the change for lack of answers (rule 15).
-absl::Status AwaitDone(const Console& console, client::AdminClient& admin,
-                       uint64_t change_id, absl::Duration patience,
-                       ChangeMembershipResponse& response) {
-  Progress progress(console, "waiting until the change is done");
-  const absl::Time deadline = absl::Now() + patience;
-  while (true) {
-    const absl::StatusOr<ChangeStateResponse> answer =
-        admin.ChangeState(change_id);
-    const std::string state = answer.ok() ? answer->state() : "";
-    if (state == "DONE") {
-      const absl::StatusOr<coord::v1::MembersResponse> members =
-          admin.Members();
-      if (members.ok()) {
-        response.set_configuration(members->configuration());
-        response.set_version(members->configuration_version());
+// Sends one change, as often as --retry-for allows. Its id stays the same, so
+// it is made at most once.
+class ChangeSender {
+ public:
+  ChangeSender(const Console& console, client::AdminClient& admin,
+               EnsembleContact& ensemble, const ChangeOptions& options)
+      : admin_(admin),
+        ensemble_(ensemble),
+        options_(options),
+        progress_(console, "asking the leader") {}
+
+  absl::StatusOr<ChangeMembershipResponse> Run(
+      const ChangeMembershipRequest& request) {
+    const absl::Time deadline =
+        ensemble_.Now() + options_.retry_for.value_or(absl::ZeroDuration());
+    while (true) {
+      absl::StatusOr<ChangeMembershipResponse> response = Attempt(request);
+      if (response.ok()) return response;
+      const absl::Status& failure = response.status();
+      const std::optional<absl::Duration> pause = PauseAfter(failure);
+      if (!pause || ensemble_.Now() + *pause > deadline) {
+        const bool has_state =
+            !request.dry_run() && !is_invalid_ && KindOf(failure) != "Pinned";
+        return has_state ? WithChangeId(failure, request.change_id()) : failure;
       }
+      ensemble_.Sleep(*pause);
+    }
+  }
+
+ private:
+  absl::StatusOr<ChangeMembershipResponse> Attempt(
+      const ChangeMembershipRequest& wanted) {
+    is_invalid_ = was_accepted_ = false;
+    awaited_.clear();
+    ASSIGN_OR_RETURN(const MembersResponse before, ReadMembers());
+    const ChangeMembershipRequest request = WithPresentIds(wanted, before);
+    ASSIGN_OR_RETURN(ChangeMembershipResponse response, Send(request));
+    if (response.outcome() == ChangeMembershipResponse::OUTCOME_INVALID) {
+      return JudgeInvalid(request, before, response.refusal());
+    }
+    was_valid_ = true;
+    if (response.has_refusal()) return StatusOfRefusal(response.refusal());
+    if (request.dry_run() || options_.no_wait) return response;
+    was_accepted_ = true;
+    progress_.Update("waiting until the change is done");
+    const auto sleep = [&](absl::Duration pause) {
+      ensemble_.Sleep(pause);
       return absl::OkStatus();
-    }
-    if (state == "UNKNOWN") return TakenBackError();
-    if (state == "REFUSED") {
-      response.set_outcome(ChangeMembershipResponse::OUTCOME_REFUSED);
-      *response.mutable_refusal() = answer->refusal();
-      return StatusOfRefusal(answer->refusal());
-    }
-    if (answer.ok()) progress.Update(absl::StrCat("the change is ", state));
-    if (absl::Now() >= deadline) {
-      return TimeoutError(
-          absl::StrCat("the change was accepted and is not done yet: ",
-                       answer.ok() ? state : answer.status().message()));
-    }
-    absl::SleepFor(kPollPause);
+    };
+    ASSIGN_OR_RETURN(
+        const MembersResponse after,
+        AwaitOutcome(ensemble_, request.change_id(), options_.wait, sleep));
+    response.set_configuration(after.configuration());
+    response.set_version(after.configuration_version());
+    return response;
   }
-}
+
+  // A change that was valid at first may have been overtaken by one with the
+  // same effect, such as the leader's own promotion of a healed machine.
+  absl::StatusOr<ChangeMembershipResponse> JudgeInvalid(
+      const ChangeMembershipRequest& request, const MembersResponse& before,
+      coord::v1::ErrorDetail refusal) {
+    is_invalid_ = true;
+    const std::string why = WhyNothingIsLeft(request, before);
+    if (!why.empty()) {
+      if (was_valid_) return AlreadyMade(before);
+      refusal.set_message(why);
+    }
+    // The other change may have begun after `before` was read.
+    if (was_valid_ && (++times_overtaken_ == 1 || !IsSettled(before))) {
+      awaited_ = "another change";
+    }
+    for (const uint64_t id : request.promote()) {
+      if (FindMember(before, id) == nullptr && !WasRemoved(before, id)) {
+        awaited_ = "the new member to join";
+      }
+    }
+    return StatusOfRefusal(refusal);
+  }
+
+  // This and Send() turn to the other members if the given endpoints fail,
+  // because the change may have removed those.
+  absl::StatusOr<MembersResponse> ReadMembers() {
+    absl::StatusOr<MembersResponse> members = admin_.MembersWithHistory();
+    if (!members.ok()) return knows_members_ ? ensemble_.Look() : members;
+    RETURN_IF_ERROR(CheckPinned(admin_.pin().ensemble_id, *members));
+    ensemble_.Remember(*members);
+    knows_members_ |= members->from_leader();
+    return members;
+  }
+
+  absl::StatusOr<ChangeMembershipResponse> Send(
+      const ChangeMembershipRequest& request) {
+    absl::StatusOr<ChangeMembershipResponse> response =
+        admin_.ChangeMembership(request);
+    if (ExitCodeOf(response.status()) == ExitCode::kUnreachable &&
+        knows_members_ && ensemble_.Look().ok()) {
+      return ensemble_.Change(request);
+    }
+    return response;
+  }
+
+  // Shows what the next attempt waits for. Returns nothing if waiting is
+  // useless.
+  std::optional<absl::Duration> PauseAfter(const absl::Status& failure) {
+    constexpr absl::Duration kShortest = absl::Milliseconds(100);
+    const client::ErrorInfo info =
+        client::ErrorInfoOf(failure).value_or(client::ErrorInfo());
+    if (info.rule != 0 && info.retry_after_ms) {
+      progress_.Update(absl::StrCat("refused by rule ", info.rule, " (",
+                                    info.rule_name, "), earliest retry ",
+                                    FormatRetry(*info.retry_after_ms)));
+      // The rule may be met earlier than it has said.
+      return std::clamp(absl::Milliseconds(*info.retry_after_ms), kShortest,
+                        absl::Seconds(2));
+    }
+    // The leader cannot say when a voter returns, but it may only be
+    // restarting.
+    if (absl::c_any_of(info.numbers, [](const auto& number) {
+          return number.first == "voters_down";
+        })) {
+      progress_.Update(absl::StrCat("waiting: ", failure.message()));
+      return absl::Milliseconds(500);
+    }
+    if (!awaited_.empty()) {
+      progress_.Update("waiting for " + awaited_);
+      return kShortest;
+    }
+    if (was_accepted_ ? info.kind != "Timeout"
+                      : ExitCodeOf(failure) == ExitCode::kUnreachable) {
+      progress_.Update("waiting for the leader");
+      return kShortest;
+    }
+    return std::nullopt;
+  }
+
+  client::AdminClient& admin_;
+  EnsembleContact& ensemble_;
+  const ChangeOptions& options_;
+  Progress progress_;
+  bool knows_members_ = false;
+  bool was_valid_ = false;
+  int times_overtaken_ = 0;
+  // These describe the last attempt.
+  bool is_invalid_ = false;
+  std::string awaited_;  // what may still alter the verdict "invalid"
+  bool was_accepted_ = false;
+};
 
 // True if a change of this id was sent before and accepted.
 bool IsKnown(client::AdminClient& admin, uint64_t change_id) {
@@ -194,7 +290,8 @@ void AddChangeOptions(Verb& verb, ChangeOptions& options) {
       .Option("--change-id", &options.change_id, "HEX",
               "resend the change with this id; it is applied at most once")
       .Option("--retry-for", TimeOrZero{&options.retry_for}, "TIME",
-              "keep retrying for this long while a rule refuses temporarily or "
+              "keep retrying for this long while a rule refuses temporarily, a "
+              "voter is down, or "
               "a new member has not joined yet; 0 disables retries")
       .Option("--wait", &options.wait, "TIME",
               "how long to wait for the change to complete (default 30s)")
@@ -234,11 +331,19 @@ absl::Status CheckPinned(client::AdminClient& admin) {
   const std::string pinned = admin.pin().ensemble_id;
   if (pinned.empty()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const coord::v1::MembersResponse members, admin.Members());
-  if (members.ensemble_id() == pinned) return absl::OkStatus();
-  return PinnedError(absl::StrCat("this client belongs to ensemble ",
-                                  FormatId(pinned),
-                                  ", but the members belong to ensemble ",
-                                  FormatId(members.ensemble_id())));
+  return CheckPinned(pinned, members);
+}
+
+absl::StatusOr<EnsembleContact> ContactFor(Context& context) {
+  EnsembleContact::Options options;
+  ASSIGN_OR_RETURN(options.endpoints, context.Endpoints());
+  ASSIGN_OR_RETURN(options.ensemble_id, context.PinnedEnsemble());
+  // A frozen endpoint must leave time for the others.
+  options.timeout_ms = std::max(
+      context.timeout_ms() / static_cast<int64_t>(options.endpoints.size()),
+      std::min(context.timeout_ms(), options.timeout_ms));
+  options.tls = context.options().Tls();
+  return EnsembleContact(std::move(options));
 }
 
 absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
@@ -259,30 +364,22 @@ absl::StatusOr<ChangeMembershipResponse> CarryOut(
     Context& context, ChangeMembershipRequest request,
     const ChangeOptions& options) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
-  const uint64_t id = request.change_id();
+  ASSIGN_OR_RETURN(EnsembleContact ensemble, ContactFor(context));
   request.set_expected_version(static_cast<uint64_t>(options.expected_version));
-  const absl::Time deadline =
-      absl::Now() + options.retry_for.value_or(absl::ZeroDuration());
-  absl::StatusOr<ChangeMembershipResponse> response;
-  absl::Status failure;
-  do {
-    response = Ask(context.console(), *admin, request, deadline);
-    if (!response.ok() || IsRefused(*response)) {
-      failure = response.ok() ? StatusOfRefusal(response->refusal())
-                              : response.status();
-      break;
-    }
-    if (request.dry_run() || options.no_wait) return response;
-    failure = AwaitDone(context.console(), *admin, id, options.wait, *response);
-  } while (IsRefused(*response) && absl::Now() < deadline);
-  // Whatever becomes of the ensemble, such a change is never made: it makes no
-  // sense, or was not sent.
-  const bool never =
-      response.ok()
-          ? response->outcome() == ChangeMembershipResponse::OUTCOME_INVALID
-          : KindOf(failure) == "Pinned";
-  if (failure.ok()) return response;
-  return request.dry_run() || never ? failure : WithChangeId(failure, id);
+  absl::StatusOr<ChangeMembershipResponse> response =
+      ChangeSender(context.console(), *admin, ensemble, options).Run(request);
+  if (response.ok()) return response;
+  return PlainRefusal(
+      context.console(), response.status(),
+      request.dry_run() || options.retry_for ? "" : ", or pass --retry-for 5m");
+}
+
+ChangeMembershipResponse AlreadyMade(const MembersResponse& members) {
+  ChangeMembershipResponse made;
+  made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
+  made.set_version(members.configuration_version());
+  made.set_configuration(members.configuration());
+  return made;
 }
 
 absl::StatusOr<uint64_t> ChangeIdFor(const ChangeOptions& options) {
@@ -352,14 +449,13 @@ absl::Status WithNewId(Context& context, uint64_t id,
   }
   const absl::StatusOr<coord::v1::MembersResponse> all = (*admin)->Members();
   if (!all.ok() || FindMember(*all, id) != nullptr) return status;
-  for (const coord::v1::MemberInfo& member : all->members()) {
-    if (member.first_id() != id) continue;
-    return WithHint(
-        status,
-        absl::StrCat("the machine that began as member ", id, " is now member ",
-                     member.id(), " at ", member.address(), "; use that id"));
-  }
-  return status;
+  const std::vector<Machine> machines = MachinesOf(*all);
+  const Machine* machine = FindMachine(machines, id);
+  if (machine == nullptr) return status;
+  return WithHint(
+      status, absl::StrCat("the machine that was member ", id,
+                           " is now member ", machine->id, " at ",
+                           machine->address, "; use that id if you mean it"));
 }
 
 }  // namespace quorate::tools

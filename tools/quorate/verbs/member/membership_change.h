@@ -16,6 +16,7 @@
 #include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
+#include "tools/provision/contact.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {
@@ -45,6 +46,9 @@ std::string FormatChangeId(uint64_t change_id);
 // 22). Before what cannot be taken back: only reads and writes carry the pin.
 absl::Status CheckPinned(client::AdminClient& admin);
 
+// Returns a contact with the command's endpoints and pin.
+absl::StatusOr<EnsembleContact> ContactFor(Context& context);
+
 // Who runs at `address`: asked there, as an incarnation cannot be guessed.
 // Refused by rule 1, or Unreachable: it can never join, or not as it runs now.
 absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
@@ -54,11 +58,15 @@ absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
 // often as they say, and waits until it is done; of `options` add, promote and
 // remove are not looked at. A refusal is an error that carries the rule.
 // Timeout: it was accepted and is not done yet. TakenBack: it was accepted by a
-// leader that lost its reign with it. As CheckPinned(). What fails after the
-// request was sent carries the change id.
+// leader that lost its reign with it. As CheckPinned(). An error that leaves
+// the outcome open carries the change id.
 absl::StatusOr<coord::v1::ChangeMembershipResponse> CarryOut(
     Context& context, coord::v1::ChangeMembershipRequest request,
     const ChangeOptions& options);
+
+// The answer to a change whose result `members` have already.
+coord::v1::ChangeMembershipResponse AlreadyMade(
+    const coord::v1::MembersResponse& members);
 
 // Tells what came of it: done; accepted, with no_wait; or ACCEPTED, for a plan.
 void PrintChange(const Console& console,
@@ -73,7 +81,7 @@ absl::StatusOr<uint64_t> ChangeIdFor(const ChangeOptions& options);
 // do, or a word is no id.
 absl::Status ChangeMembership(Context& context, const ChangeOptions& options);
 
-// If `status` is a failure, and the machine whose flags name `id` has taken a
+// If `status` is a failure, and the machine that had `id` has taken a
 // new id since, returns it with a hint that names the new one.
 absl::Status WithNewId(Context& context, uint64_t id,
                        const absl::Status& status);

@@ -18,7 +18,7 @@
 #include "tools/common/console.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
-#include "tools/quorate/verbs/member/refusal.h"
+#include "tools/provision/view.h"
 #include "tools/quorate/verbs/member/statuses.h"
 
 namespace quorate::tools {
@@ -58,7 +58,7 @@ absl::Status CheckSpareVoter(const coord::v1::MembersResponse& all,
         ids, "`"));
     return absl::OkStatus();
   }
-  return RefusedBy(
+  return RuleError(
       consensus::Rule::kLiveQuorum,
       absl::StrCat("not healthy: member ", stand_in->id(),
                    " does not vote yet in place of member ",
@@ -78,7 +78,7 @@ absl::Status CheckNoRival(client::AdminClient& probe,
         answer->rival_ensemble_id().empty() || answer->has_stopped()) {
       continue;
     }
-    return RefusedBy(
+    return RuleError(
         consensus::Rule::kUnanimousBootstrap,
         absl::StrCat(
             "not healthy: this ensemble, ", FormatId(all.ensemble_id()),

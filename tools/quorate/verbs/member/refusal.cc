@@ -49,13 +49,4 @@ Json RefusalJson(const coord::v1::ErrorDetail& refusal) {
   return json;
 }
 
-absl::Status RefusedBy(consensus::Rule rule, const std::string& message) {
-  client::ErrorInfo info;
-  info.kind = "Refused";
-  info.rule = static_cast<uint32_t>(rule);
-  info.rule_name = std::string(consensus::RuleName(rule));
-  return client::MakeError(absl::StatusCode::kFailedPrecondition, message,
-                           info);
-}
-
 }  // namespace quorate::tools

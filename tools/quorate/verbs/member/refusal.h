@@ -6,7 +6,6 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/common/text.h"
 
@@ -21,9 +20,6 @@ std::string NameOfRefusal(const coord::v1::ErrorDetail& refusal);
 // Kind, message, rule, rule_name, numbers, retry_after_ms, as an error has them
 // (docs/cli.md).
 Json RefusalJson(const coord::v1::ErrorDetail& refusal);
-
-// A refusal under `rule` that this program makes itself.
-absl::Status RefusedBy(consensus::Rule rule, const std::string& message);
 
 }  // namespace quorate::tools
 

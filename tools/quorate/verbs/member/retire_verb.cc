@@ -23,8 +23,8 @@
 #include "tools/common/failure.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
+#include "tools/provision/view.h"
 #include "tools/quorate/context.h"
-#include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -54,7 +54,7 @@ absl::StatusOr<coord::v1::MembersResponse> FindEnsemble(
   }
   if (newest != nullptr) return *newest;
   if (others.empty()) return lists.front().status();
-  return RefusedBy(
+  return RuleError(
       consensus::Rule::kEnsembleId,
       absl::StrCat("expected a member of ensemble ", prefix,
                    " among the endpoints; found only ensemble ", others.front(),

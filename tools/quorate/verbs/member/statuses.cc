@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
-#include "tools/quorate/verbs/member/refusal.h"
+#include "tools/provision/view.h"
 
 namespace quorate::tools {
 
@@ -43,7 +43,7 @@ std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers) {
 absl::Status CheckOneEnsemble(const std::vector<StatusAnswer>& answers) {
   const std::vector<std::string> ids = EnsemblesOf(answers);
   if (ids.size() <= 1) return absl::OkStatus();
-  return RefusedBy(
+  return RuleError(
       consensus::Rule::kEnsembleId,
       absl::StrCat("these endpoints belong to different ensembles: ",
                    absl::StrJoin(ids, " and "),

@@ -1,0 +1,240 @@
+// Playbooks that trust the provisioner, on simulated machines that die, lose
+// their disks and rejoin. The checks read the machines' real state.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "coord/base/seeded_random.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/support/rounds.h"
+#include "tests/support/test_seed.h"
+#include "tools/provision/apply.h"
+#include "tools/provision/declaration.h"
+#include "tools/provision/provisioner.h"
+#include "tools/provision/roll_call.h"
+#include "tools/provision/testing/sim_contact.h"
+#include "tools/provision/testing/sim_ensemble.h"
+
+namespace quorate::tools {
+namespace {
+
+std::vector<uint64_t> Sequence(uint64_t first, size_t count) {
+  std::vector<uint64_t> numbers(count);
+  std::iota(numbers.begin(), numbers.end(), first);
+  return numbers;
+}
+
+consensus::Limits DrawLimits(SeededRandom& random) {
+  consensus::Limits limits;
+  limits.stabilisation_ms = random.Between(1'000, 4'000);
+  limits.promotion_distance_ms = random.Between(1'000, 4'000);
+  limits.contact_ms = random.Between(250, 3'000);
+  limits.max_learners = 10;
+  return limits;
+}
+
+// Three or five voters, and an operator who applies declarations to them.
+struct Site final : ProvisionListener {
+  explicit Site(uint64_t seed)
+      : random(seed),
+        voters(Sequence(1, 3 + 2 * random.Below(2))),
+        sim(voters, DrawLimits(random), seed) {
+    sim.Advance(5'000);
+  }
+
+  void OnChange(const std::string&, std::optional<int64_t>) override {}
+  void OnDone(const std::string&, const coord::v1::MembersResponse&) override {}
+  void OnWait(const Standstill&) override {}
+  void OnWarning(const std::string& text) override { warnings += text; }
+
+  // Names each machine by its address alone, its first id or its present id.
+  Declaration Declare(const std::vector<uint64_t>& machines) {
+    Declaration declaration;
+    for (const uint64_t machine : machines) {
+      const uint64_t ids[] = {0, machine, sim.MemberOn(machine)};
+      declaration.members.push_back(
+          {.id = ids[random.Below(3)], .address = SimAddress(machine)});
+    }
+    return declaration;
+  }
+
+  absl::Status Apply(const Declaration& declaration) {
+    const size_t least =
+        std::min(sim.configuration().voters().size(), declaration.VoterCount());
+    size_t fewest = least;
+    SimContact contact(sim, random.Next(), [&] {
+      fewest = std::min(fewest, sim.configuration().voters().size());
+      if (random.Chance(5'000)) sim.ChangeLeader();
+      if (compacts) sim.Compact();
+    });
+    absl::Status status =
+        Provision(contact, declaration,
+                  {.wait = absl::Minutes(5), .patience = absl::Seconds(15)},
+                  *this)
+            .status();
+    EXPECT_EQ(fewest, least) << "too few voters were left";
+    return status;
+  }
+
+  // Whether exactly these machines vote, each running and with its present
+  // disk.
+  bool AreTheVoters(const std::vector<uint64_t>& machines) const {
+    const std::vector<MemberId>& ids = sim.configuration().voters();
+    return sim.is_committed() && ids.size() == machines.size() &&
+           std::ranges::all_of(machines, [&](uint64_t machine) {
+             const uint64_t id = sim.MemberOn(machine);
+             return sim.Runs(id) && std::ranges::count(ids, MemberId{id}) == 1;
+           });
+  }
+
+  void ExpectApplies(const Declaration& declaration) {
+    ASSERT_EQ(Apply(declaration), absl::OkStatus());
+    EXPECT_TRUE(AreTheVoters(voters))
+        << "success was reported at " << sim.configuration().Describe();
+  }
+
+  uint64_t AnyVoter() { return voters[random.Below(voters.size())]; }
+
+  SeededRandom random;
+  std::vector<uint64_t> voters;  // the machines that are meant to vote
+  SimEnsemble sim;
+  bool compacts = false;
+  std::string warnings;
+};
+
+void OnManySites(void (*play)(Site&)) {
+  const uint64_t first = TestSeed();
+  for (int i = 0; i < Rounds(100) && !testing::Test::HasFailure(); ++i) {
+    SCOPED_TRACE(absl::StrCat("QUORATE_SEED=", first + i));
+    Site site(first + i);
+    play(site);
+  }
+}
+
+TEST(Playbook, WipesTheNextMachineWheneverARunSucceeds) {
+  OnManySites([](Site& site) {
+    for (size_t i = 0; i <= site.voters.size() && !HasFailure(); ++i) {
+      Declaration declaration = site.Declare(site.voters);
+      declaration.voters_only = site.random.Chance(300'000);
+      site.sim.Wipe(site.voters[i % site.voters.size()]);
+      site.ExpectApplies(declaration);
+    }
+  });
+}
+
+TEST(Playbook, StopsAtADeadVoterAndCanReplaceOrRemoveIt) {
+  OnManySites([](Site& site) {
+    const uint64_t dead = 1 + site.random.Below(3);
+    site.sim.Stop(dead);
+    EXPECT_THAT(site.Apply(site.Declare({1, 2, 3})).ToString(),
+                testing::HasSubstr(SimAddress(dead) + " does not answer"));
+    ASSERT_THAT(site.sim.configuration().removed(), testing::IsEmpty());
+    std::erase(site.voters, dead);
+    if (site.random.Chance(500'000)) {
+      site.sim.StartNewcomer(9);
+      site.voters.push_back(9);
+    }
+    site.ExpectApplies(site.Declare(site.voters));
+  });
+}
+
+TEST(Playbook, AnElectionMakesNoRunningMachineLookSilent) {
+  OnManySites([](Site& site) {
+    bool elect = false;
+    SimContact contact(site.sim, site.random.Next(), [&] {
+      if (std::exchange(elect, false)) site.sim.ChangeLeader();
+    });
+    RollCall roll_call(contact);
+    ASSERT_TRUE(roll_call.View().ok());
+    site.sim.Advance(5'000);
+    elect = true;
+    EXPECT_TRUE(
+        std::ranges::all_of(roll_call.View()->machines, &Machine::heard));
+  });
+}
+
+TEST(Playbook, EveryExportAppliesWhileAndAfterMachinesHeal) {
+  OnManySites([](Site& site) {
+    std::vector<Declaration> exports;
+    for (int i = 0; i < 3 && !HasFailure(); ++i) {
+      site.sim.Wipe(site.AnyVoter());
+      site.sim.Advance(site.random.Between(3'000, 8'000));
+      const auto file = ParseDeclaration(
+          FormatDeclaration(DeclarationOf(*site.sim.Members())), "export");
+      ASSERT_EQ(file.status(), absl::OkStatus());
+      exports.push_back(*file);
+      for (const Declaration& each : exports) site.ExpectApplies(each);
+    }
+  });
+}
+
+TEST(Playbook, ReplacesAMachineByItsFirstIdWhileAnyMachineHeals) {
+  OnManySites([](Site& site) {
+    site.sim.Wipe(site.AnyVoter());
+    site.sim.Advance(site.random.Between(4'000, 10'000));
+    site.sim.StartNewcomer(9);
+    Declaration declaration = site.Declare({9});
+    declaration.leaving = {2};
+    site.voters[1] = 9;
+    site.ExpectApplies(declaration);
+    EXPECT_EQ(site.sim.configuration().LearnerCount(), 0u);
+  });
+}
+
+TEST(Playbook, AMisspelledAddressRemovesNoMember) {
+  OnManySites([](Site& site) {
+    site.sim.StartNewcomer(9);
+    site.voters.push_back(9);
+    Declaration declaration = site.Declare(site.voters);
+    declaration.members.back().voter = false;
+    ASSERT_EQ(site.Apply(declaration), absl::OkStatus());
+    declaration.members.back().voter = true;
+    declaration.members.erase(declaration.members.begin());
+    declaration.members[site.random.Below(declaration.members.size())] = {
+        .address = "hots:1"};
+    declaration.voters_only = site.random.Chance(500'000);
+    EXPECT_FALSE(site.Apply(declaration).ok());
+    EXPECT_TRUE(site.sim.configuration().removed().empty())
+        << site.sim.configuration().Describe();
+  });
+}
+
+TEST(Playbook, VotersOnlyReportsTheVoterThatItSkips) {
+  Site site(TestSeed());
+  Declaration declaration = site.Declare(Sequence(1, 6));
+  declaration.voters_only = true;
+  site.ExpectApplies(declaration);
+  EXPECT_THAT(site.warnings, testing::HasSubstr("voter at host:6"));
+}
+
+TEST(Playbook, RemovesARejoiningMachineOnce) {
+  OnManySites([](Site& site) {
+    site.sim.EnableRejoin();
+    site.compacts = site.random.Chance(500'000);
+    const std::vector<uint64_t> old = site.voters;
+    site.voters = Sequence(11, 3);
+    for (const uint64_t machine : site.voters) site.sim.StartNewcomer(machine);
+    const Declaration declaration = site.Declare(site.voters);
+    site.ExpectApplies(declaration);
+    // A later run learns of the removals only from the leader's history.
+    if (!site.compacts) site.ExpectApplies(declaration);
+    for (const uint64_t machine : old) {
+      EXPECT_EQ(site.sim.RemovalsOf(machine), 1);
+      EXPECT_THAT(site.warnings, testing::HasSubstr(SimAddress(machine)));
+      site.sim.Stop(site.sim.MemberOn(machine));
+    }
+    site.ExpectApplies(declaration);
+    EXPECT_EQ(site.sim.configuration().LearnerCount(), 0u);
+  });
+}
+
+}  // namespace
+}  // namespace quorate::tools
