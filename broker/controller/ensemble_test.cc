@@ -225,7 +225,7 @@ class ReignTest : public EnsembleTest {
   void TearDown() override { reign_.reset(); }
 
   std::unique_ptr<Reign> Begin(const Leadership& leadership, Session& session) {
-    ReignOutside outside;
+    PublisherOptions outside;
     outside.open_link = links_.Opener();
     outside.timer = &timer_;
     outside.logger = &logger_;
@@ -234,8 +234,7 @@ class ReignTest : public EnsembleTest {
     outside.doubt = [] {};
     outside.unreachable_ms = unreachable_ms_;
     outside.probe_ms = probe_ms_;
-    outside.balance_ms = balance_ms_;
-    return std::make_unique<Reign>(leadership, session, std::move(outside));
+    return std::make_unique<Reign>(leadership, session, outside, balance_ms_);
   }
   // Every broker acknowledges what it is told, until all are told the newest.
   void AnswerAll() {
@@ -251,7 +250,7 @@ class ReignTest : public EnsembleTest {
   absl::StatusOr<TopicState> CreateTopic(const std::string& name,
                                          int32_t partitions) {
     absl::StatusOr<TopicState> result = absl::UnknownError("not answered");
-    reign_->CreateTopic(
+    reign_->topics().Create(
         {name, partitions, {}},
         [&](const absl::StatusOr<TopicState>& topic) { result = topic; });
     if (absl::IsUnknown(result.status())) AnswerAll();
@@ -260,14 +259,14 @@ class ReignTest : public EnsembleTest {
   // Asks for it. Unknown: not answered yet.
   std::shared_ptr<const absl::Status> AskFor(const std::string& name) {
     const auto made = std::make_shared<absl::Status>(absl::UnknownError(""));
-    reign_->CreateTopic(
+    reign_->topics().Create(
         {name, 1, {}},
         [made](const absl::StatusOr<TopicState>& t) { *made = t.status(); });
     return made;
   }
   // All but broker 2 are told; its answer is still to come.
   TestLinks::Told DeleteBehindTwo(const std::string& name) {
-    reign_->DeleteTopic(name, 0, [](const absl::StatusOr<bool>&) {});
+    reign_->topics().Delete(name, 0, [](const absl::StatusOr<bool>&) {});
     links_.Take("host:1").done(absl::OkStatus());
     links_.Take("host:3").done(absl::OkStatus());
     return links_.Take("host:2");
@@ -316,8 +315,8 @@ TEST_F(ReignTest, TellsTheBrokersAndListeners) {
 
 TEST_F(ReignTest, ATopicIsDoneOnceItsLeadersWereTold) {
   std::optional<absl::StatusOr<TopicState>> made;
-  reign_->CreateTopic({"t", 6, {}},
-                      [&](absl::StatusOr<TopicState> topic) { made = topic; });
+  reign_->topics().Create(
+      {"t", 6, {}}, [&](absl::StatusOr<TopicState> topic) { made = topic; });
   reign_->Work();
   EXPECT_FALSE(made.has_value());
   EXPECT_EQ(Get(PartitionPath("t", 5)),
@@ -338,13 +337,13 @@ TEST_F(ReignTest, ATopicIsDeletedOnceItsLeadersWereTold) {
   const Done<bool> done = [&](const absl::StatusOr<bool>& answer) {
     deleted = answer.status();
   };
-  reign_->DeleteTopic("t", 0, done);
+  reign_->topics().Delete("t", 0, done);
   reign_->Work();
   EXPECT_FALSE(IsThere("t"));
   EXPECT_TRUE(absl::IsUnknown(deleted)) << deleted;
   // Who has lost the answer asks again, and takes this one for it.
   absl::Status again = absl::UnknownError("");
-  reign_->DeleteTopic("t", 0, [&](const absl::StatusOr<bool>& answer) {
+  reign_->topics().Delete("t", 0, [&](const absl::StatusOr<bool>& answer) {
     again = answer.status();
   });
   reign_->Work();
@@ -352,7 +351,7 @@ TEST_F(ReignTest, ATopicIsDeletedOnceItsLeadersWereTold) {
   AnswerAll();
   EXPECT_TRUE(deleted.ok()) << deleted;
   EXPECT_TRUE(Is(again, ErrorKind::kNoTopic)) << again;
-  reign_->DeleteTopic("t", 0, done);
+  reign_->topics().Delete("t", 0, done);
   reign_->Work();
   EXPECT_TRUE(Is(deleted, ErrorKind::kNoTopic)) << "all know it: at once";
 }
@@ -411,7 +410,7 @@ TEST_F(ReignTest, ABrokerThatGoesMeanwhileTakesNoReplicaWithIt) {
 TEST_F(ReignTest, ALeaderThatRegistersAgainIsStillToBeTold) {
   ASSERT_TRUE(CreateTopic("t", 3).ok());
   absl::Status deleted = absl::UnknownError("");
-  reign_->DeleteTopic("t", 0, [&](const absl::StatusOr<bool>& answer) {
+  reign_->topics().Delete("t", 0, [&](const absl::StatusOr<bool>& answer) {
     deleted = answer.status();
   });
   links_.Take("host:1").done(absl::OkStatus());
@@ -430,11 +429,11 @@ TEST_F(ReignTest, RefusesTopicsThatCannotBe) {
   const Done<TopicState> done = [&](const absl::StatusOr<TopicState>& topic) {
     refusal = topic.status();
   };
-  reign_->CreateTopic({"t", 1, {.replication_factor = 4}}, done);
+  reign_->topics().Create({"t", 1, {.replication_factor = 4}}, done);
   EXPECT_TRUE(Is(refusal, ErrorKind::kNotEnoughBrokers)) << refusal;
-  reign_->CreateTopic({"t", 1, {.min_insync_replicas = 4}}, done);
+  reign_->topics().Create({"t", 1, {.min_insync_replicas = 4}}, done);
   EXPECT_TRUE(Is(refusal, ErrorKind::kBadRequest)) << refusal;
-  reign_->CreateTopic({"t", 1, {.retention_ms = -1}}, done);
+  reign_->topics().Create({"t", 1, {.retention_ms = -1}}, done);
   EXPECT_TRUE(Is(refusal, ErrorKind::kBadRequest)) << refusal;
   EXPECT_FALSE(IsThere("t"));
 }

@@ -323,7 +323,7 @@ void BrokerMembership::BeginReign(client::Session& session,
     return;
   }
   brokers_watch_ = *watch;
-  ReignOutside outside;
+  PublisherOptions outside;
   outside.open_link = outside_.open_link;
   outside.timer = outside_.timer;
   outside.logger = outside_.logger;
@@ -332,7 +332,7 @@ void BrokerMembership::BeginReign(client::Session& session,
   outside.doubt = [this] {
     mailbox_.Post([this] { is_office_in_doubt_ = true; });
   };
-  reign_ = absl::make_unique<Reign>(leadership, session, std::move(outside));
+  reign_ = absl::make_unique<Reign>(leadership, session, outside);
   elections_won_.fetch_add(1);
   is_controller_.store(true);
 }
@@ -405,14 +405,14 @@ void BrokerMembership::CreateTopic(NewTopic topic, Done<TopicState> done) {
   Ask<TopicState>(
       std::move(done),
       [topic = std::move(topic)](Reign& reign, const Done<TopicState>& answer) {
-        reign.CreateTopic(topic, answer);
+        reign.topics().Create(topic, answer);
       });
 }
 void BrokerMembership::DeleteTopic(std::string name, uint64_t topic_id,
                                    Done<bool> done) {
   Ask<bool>(std::move(done), [name = std::move(name), topic_id](
                                  Reign& reign, const Done<bool>& answer) {
-    reign.DeleteTopic(name, topic_id, answer);
+    reign.topics().Delete(name, topic_id, answer);
   });
 }
 void BrokerMembership::ElectPreferred(Done<int32_t> done) {

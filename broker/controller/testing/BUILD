@@ -7,6 +7,9 @@ folder_library(
     deps = [
         "//broker/controller",
         "//broker/image",
+        "//coord/base",
         "//coord/client",
+        "//coord/runtime",
+        "//tests/end_to_end/client",
     ],
 )
