@@ -2,7 +2,6 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "controller",
-    alone = ["membership.cc"],
     level = 1,
     deps = [
         "//broker/error",

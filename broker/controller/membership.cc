@@ -14,10 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "broker/controller/bootstrap.h"
-#include "broker/controller/cluster_reader.h"
-#include "broker/controller/election.h"
 #include "broker/controller/leadership.h"
-#include "broker/controller/planner.h"
 #include "broker/controller/registration.h"
 #include "broker/controller/reign.h"
 #include "broker/error/broker_error.h"
@@ -94,6 +91,7 @@ void BrokerMembership::Run() {
     SetSession(session.get());
     Live(*session);
     EndReign(*session);
+    candidacy_.reset();
     is_registered_.store(false);
     SetSession(nullptr);
     const std::vector<std::string> voters = session->voters();
@@ -152,8 +150,7 @@ std::unique_ptr<client::Session> BrokerMembership::OpenSession() {
 
 void BrokerMembership::Live(client::Session& session) {
   is_registration_in_doubt_ = true;
-  is_office_in_doubt_ = true;
-  stand_at_ms_ = 0;
+  candidacy_.emplace(options_.id, session, outside_.count_reachable);
   // Only to wake the thread: it looks at the state itself.
   session.AddStateHandler(
       [this](client::SessionState) { mailbox_.Post([] {}); });
@@ -191,14 +188,14 @@ absl::Status BrokerMembership::Begin(client::Session& session) {
         mailbox_.Post([this] { is_registration_in_doubt_ = true; });
       });
   if (!own.ok()) return own.status();
-  for (const char* path : {kControllerPath, kIsolatedPath}) {
-    const auto watch = session.AddWatch(
-        path, client::WatchKind::kPersistent, [this](const client::Event&) {
-          mailbox_.Post([this] { is_office_in_doubt_ = true; });
-        });
-    if (!watch.ok()) return watch.status();
-  }
-  return absl::OkStatus();
+  return candidacy_->Watch([this] { PostOfficeChanged(); });
+}
+
+void BrokerMembership::PostOfficeChanged() {
+  mailbox_.Post([this] {
+    if (candidacy_) candidacy_->OfficeChanged();
+    if (reign_ != nullptr) reign_->Doubt();
+  });
 }
 
 absl::Status BrokerMembership::RegisterNow(client::Session& session) {
@@ -216,7 +213,7 @@ absl::Status BrokerMembership::RegisterNow(client::Session& session) {
   outside_.on_registered(*broker_epoch);
   is_registered_.store(true);
   // Ahead of the first producer; if that fails, it is tried again then.
-  if (next_producer_id_ == end_of_producer_ids_) (void)TakeProducerIds();
+  producer_ids_.Refill(session).IgnoreError();
   return absl::OkStatus();
 }
 
@@ -248,25 +245,15 @@ void BrokerMembership::Step(client::Session& session) {
       return;
     }
   }
-  if (is_office_in_doubt_ && NowMs() >= stand_at_ms_) {
-    is_office_in_doubt_ = false;
-    if (reign_ != nullptr) {
-      reign_->Doubt();
-    } else {
-      StandForElection(session);
-    }
-  }
-  int64_t wait_ms = is_office_in_doubt_
-                        ? std::max<int64_t>(stand_at_ms_ - NowMs(), 0)
-                        : kIdleMs;
+  if (candidacy_->WaitMs() == 0) StandForElection(session);
+  int64_t wait_ms = std::min(kIdleMs, candidacy_->WaitMs());
   if (reign_ != nullptr) {
     reign_->Work();
     under_replicated_.store(reign_->under_replicated());
     wait_ms = std::min(wait_ms, reign_->WaitMs());
     if (reign_->is_over()) {
-      if (reign_->has_stepped_down()) stand_at_ms_ = NowMs() + kStandBackMs;
+      candidacy_->StandAfter(reign_->has_stepped_down() ? kStandBackMs : 0);
       EndReign(session);
-      is_office_in_doubt_ = true;
       return;
     }
   }
@@ -279,8 +266,7 @@ void BrokerMembership::RunTasks(int64_t wait_ms) {
 }
 
 void BrokerMembership::StandForElection(client::Session& session) {
-  const absl::StatusOr<std::optional<Leadership>> elected =
-      Elect(session, options_.id, [&] { return ReachesMajority(session); });
+  const absl::StatusOr<std::optional<Leadership>> elected = candidacy_->Stand();
   if (elected.ok()) {
     // Each session comes to this, by way of all else that can fail.
     trouble_.End();
@@ -290,20 +276,6 @@ void BrokerMembership::StandForElection(client::Session& session) {
   if (IsOver(session)) return;
   if (IsForGood(elected.status())) return Fatal(elected.status());
   Warn("cannot stand for election", elected.status());
-  is_office_in_doubt_ = true;
-  stand_at_ms_ = NowMs() + kRetryMs;
-}
-
-bool BrokerMembership::ReachesMajority(client::Session& session) {
-  const absl::StatusOr<RegisteredBrokers> found = ReadBrokers(session);
-  if (found.ok() &&
-      2 * outside_.count_reachable(found->brokers) > found->brokers.size()) {
-    return true;
-  }
-  // No watch fires when the network heals.
-  is_office_in_doubt_ = true;
-  stand_at_ms_ = NowMs() + kIdleMs;
-  return false;
 }
 
 void BrokerMembership::BeginReign(client::Session& session,
@@ -318,8 +290,7 @@ void BrokerMembership::BeginReign(client::Session& session,
                        });
   if (!watch.ok()) {
     // The office is ours all the same: Elect() finds out.
-    is_office_in_doubt_ = true;
-    stand_at_ms_ = NowMs() + kRetryMs;
+    candidacy_->StandAfter(kRetryMs);
     return;
   }
   brokers_watch_ = *watch;
@@ -329,9 +300,7 @@ void BrokerMembership::BeginReign(client::Session& session,
   outside.logger = outside_.logger;
   outside.listeners = outside_.listeners;
   outside.wake = [this] { mailbox_.Post([] {}); };
-  outside.doubt = [this] {
-    mailbox_.Post([this] { is_office_in_doubt_ = true; });
-  };
+  outside.doubt = [this] { PostOfficeChanged(); };
   reign_ = absl::make_unique<Reign>(leadership, session, outside);
   elections_won_.fetch_add(1);
   is_controller_.store(true);
@@ -379,61 +348,20 @@ absl::Status BrokerMembership::NotController() const {
       is_own ? "" : address);
 }
 
-template <typename T>
-void BrokerMembership::Ask(Done<T> done,
-                           std::function<void(Reign&, const Done<T>&)> ask) {
-  if (!is_controller_.load()) return done(NotController());
-  const bool taken = mailbox_.PostRequest([this, done, ask = std::move(ask)] {
-    if (reign_ == nullptr) return done(NotController());
-    ask(*reign_, done);
-  });
-  if (taken) return;
-  done(stopping_.load()
-           ? BrokerError(ErrorKind::kStopping, "this broker is stopping")
-           : BrokerError(ErrorKind::kOverloaded,
-                         "too many requests wait for the controller"));
-}
-
-void BrokerMembership::AlterIsr(IsrRequest request, Done<PartitionState> done) {
-  Ask<PartitionState>(std::move(done),
-                      [request = std::move(request)](
-                          Reign& reign, const Done<PartitionState>& answer) {
-                        reign.AlterIsr(request, answer);
-                      });
-}
-void BrokerMembership::CreateTopic(NewTopic topic, Done<TopicState> done) {
-  Ask<TopicState>(
-      std::move(done),
-      [topic = std::move(topic)](Reign& reign, const Done<TopicState>& answer) {
-        reign.topics().Create(topic, answer);
+void BrokerMembership::RunAsController(
+    const std::function<void(const absl::Status&)>& refuse,
+    std::function<void(Reign&)> request) {
+  if (!is_controller_.load()) return refuse(NotController());
+  const bool taken =
+      mailbox_.PostRequest([this, refuse, request = std::move(request)] {
+        if (reign_ == nullptr) return refuse(NotController());
+        request(*reign_);
       });
-}
-void BrokerMembership::DeleteTopic(std::string name, uint64_t topic_id,
-                                   Done<bool> done) {
-  Ask<bool>(std::move(done), [name = std::move(name), topic_id](
-                                 Reign& reign, const Done<bool>& answer) {
-    reign.topics().Delete(name, topic_id, answer);
-  });
-}
-void BrokerMembership::ElectPreferred(Done<int32_t> done) {
-  Ask<int32_t>(std::move(done), [](Reign& reign, const Done<int32_t>& answer) {
-    reign.ElectPreferred(answer);
-  });
-}
-void BrokerMembership::Reassign(std::string name, uint64_t topic_id,
-                                Reassignment wanted, Done<bool> done) {
-  Ask<bool>(std::move(done),
-            [name = std::move(name), topic_id, wanted = std::move(wanted)](
-                Reign& reign, const Done<bool>& answer) {
-              reign.Reassign(name, topic_id, wanted, answer);
-            });
-}
-void BrokerMembership::Resign(BrokerId broker, uint64_t broker_epoch,
-                              Done<int32_t> done) {
-  Ask<int32_t>(std::move(done), [broker, broker_epoch](
-                                    Reign& reign, const Done<int32_t>& answer) {
-    reign.Resign(broker, broker_epoch, answer);
-  });
+  if (taken) return;
+  refuse(stopping_.load()
+             ? BrokerError(ErrorKind::kStopping, "this broker is stopping")
+             : BrokerError(ErrorKind::kOverloaded,
+                           "too many requests wait for the controller"));
 }
 
 void BrokerMembership::NextProducerId(Done<uint64_t> done) {
@@ -447,37 +375,16 @@ void BrokerMembership::NextProducerId(Done<uint64_t> done) {
 }
 
 absl::StatusOr<uint64_t> BrokerMembership::TakeProducerId() {
-  if (next_producer_id_ == end_of_producer_ids_) {
-    if (absl::Status taken = TakeProducerIds(); !taken.ok()) {
-      return BrokerError(ErrorKind::kNotReady,
-                         absl::StrCat("no producer id: ", taken.message()));
-    }
-  }
-  return next_producer_id_++;
-}
-
-absl::Status BrokerMembership::TakeProducerIds() {
-  if (session_ == nullptr) {
-    return absl::UnavailableError("no session with the ensemble");
-  }
-  // Others take blocks, too.
   for (;;) {
-    const absl::StatusOr<client::Data> data =
-        session_->GetData(kProducerIdsPath);
-    if (!data.ok()) return data.status();
-    const absl::StatusOr<int64_t> block =
-        ParseCounter(kProducerIdsPath, data->data);
-    if (!block.ok()) return block.status();
-    const absl::Status taken =
-        session_
-            ->Write(client::SetData{kProducerIdsPath, absl::StrCat(*block + 1),
-                                    data->stat.version})
-            .status();
-    if (client::IsError(taken, "BadVersion")) continue;
-    if (!taken.ok()) return taken;
-    next_producer_id_ = static_cast<uint64_t>(*block) * kProducerIdBlock + 1;
-    end_of_producer_ids_ = next_producer_id_ + kProducerIdBlock;
-    return absl::OkStatus();
+    if (const std::optional<uint64_t> id = producer_ids_.Take()) return *id;
+    const absl::Status refilled =
+        session_ == nullptr
+            ? absl::UnavailableError("no session with the ensemble")
+            : producer_ids_.Refill(*session_);
+    if (!refilled.ok()) {
+      return BrokerError(ErrorKind::kNotReady,
+                         absl::StrCat("no producer id: ", refilled.message()));
+    }
   }
 }
 

@@ -11,10 +11,8 @@
 #define QUORATE_BROKER_CONTROLLER_MEMBERSHIP_H_
 
 #include <atomic>
-#include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -25,11 +23,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/controller/broker_link.h"
+#include "broker/controller/candidacy.h"
 #include "broker/controller/former_session.h"
 #include "broker/controller/lasting_trouble.h"
 #include "broker/controller/leadership.h"
 #include "broker/controller/mailbox.h"
-#include "broker/controller/planner.h"
+#include "broker/controller/producer_id_block.h"
 #include "broker/controller/reign.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
@@ -56,8 +55,7 @@ struct MembershipOptions {
 // thread, and must not block for long.
 struct MembershipOutside {
   OpenBrokerLink open_link;
-  // Returns how many of these brokers answer. May block for a second.
-  std::function<size_t(const std::map<BrokerId, BrokerInfo>&)> count_reachable;
+  Candidacy::ReachableCounter count_reachable;
   Executor* timer = nullptr;
   server::Logger* logger = nullptr;
   std::vector<LeadershipListener*> listeners = {};
@@ -99,25 +97,17 @@ class BrokerMembership {
   uint64_t under_replicated() const { return under_replicated_.load(); }
   uint64_t elections_won() const { return elections_won_.load(); }
 
-  // Requests to the controller. NotController, with its address if that is
-  // known, unless this broker is; Overloaded; Stopping; and as Reign says.
-  // Answered on the thread, or before the call returns.
-  void AlterIsr(IsrRequest request, Done<PartitionState> done);
-  void CreateTopic(NewTopic topic, Done<TopicState> done);
-  void DeleteTopic(std::string name, uint64_t topic_id, Done<bool> done);
-  void ElectPreferred(Done<int32_t> done);
-  void Reassign(std::string name, uint64_t topic_id, Reassignment wanted,
-                Done<bool> done);
-  void Resign(BrokerId broker, uint64_t broker_epoch, Done<int32_t> done);
+  // Runs `request` on the thread if this broker is the controller. Otherwise it
+  // calls `refuse`, possibly before it returns, with NotController (and the
+  // controller's address, if known), Overloaded or Stopping.
+  void RunAsController(const std::function<void(const absl::Status&)>& refuse,
+                       std::function<void(Reign&)> request);
 
   // A producer id above 0 that nobody was given. Any broker gives them.
   // NotReady: not connected.
   void NextProducerId(Done<uint64_t> done);
 
  private:
-  template <typename T>
-  void Ask(Done<T> done, std::function<void(Reign&, const Done<T>&)> ask);
-
   void Run();
   void SetSession(client::Session* session);
   // nullptr: it is stopping, or fatal.
@@ -130,12 +120,11 @@ class BrokerMembership {
   // What has come since, and what is due.
   void Step(client::Session& session);
   void StandForElection(client::Session& session);
-  bool ReachesMajority(client::Session& session);
+  // May be called on any thread.
+  void PostOfficeChanged();
   void BeginReign(client::Session& session, const Leadership& leadership);
   void EndReign(client::Session& session);
   absl::StatusOr<uint64_t> TakeProducerId();
-  // The next block.
-  absl::Status TakeProducerIds();
   void SavePin(const client::Session& session);
   void Warn(const char* what, const absl::Status& why);
   void Fatal(const absl::Status& why);
@@ -145,6 +134,7 @@ class BrokerMembership {
   const MembershipOptions options_;
   const MembershipOutside outside_;
   Mailbox mailbox_;
+  ProducerIdBlock producer_ids_;
   std::atomic<bool> stopping_ = false;
   std::atomic<bool> is_registered_ = false;
   std::atomic<bool> is_id_taken_ = false;
@@ -164,13 +154,10 @@ class BrokerMembership {
   FormerSession former_session_;
   LastingTrouble trouble_;
   bool is_registration_in_doubt_ = false;
-  bool is_office_in_doubt_ = false;
-  int64_t stand_at_ms_ = 0;
   int64_t save_pin_at_ms_ = 0;
   uint64_t brokers_watch_ = 0;
-  std::unique_ptr<Reign> reign_;
-  uint64_t next_producer_id_ = 0;
-  uint64_t end_of_producer_ids_ = 0;  // of the block that was taken
+  std::optional<Candidacy> candidacy_;  // during a session
+  std::unique_ptr<Reign> reign_;        // while the candidacy is in office
   bool is_fatal_ = false;
 
   std::thread thread_;

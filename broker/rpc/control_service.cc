@@ -14,6 +14,7 @@
 #include "broker/controller/image_receiver.h"
 #include "broker/controller/membership.h"
 #include "broker/controller/planner.h"
+#include "broker/controller/reign.h"
 #include "broker/data/data_plane.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
@@ -83,25 +84,28 @@ class ControlService final : public CheckedService<v1::Control> {
       return call;
     }
     const int32_t partition = request->partition();
-    membership_.AlterIsr(
-        {.broker = request->broker_id(),
-         .broker_epoch = request->broker_epoch(),
-         .topic = request->topic(),
-         .topic_id = request->topic_id(),
-         .partition = partition,
-         .leader_epoch = request->leader_epoch(),
-         .version = request->version(),
-         .isr = {request->isr().begin(), request->isr().end()},
-         .isr_broker_epochs = {request->isr_broker_epochs().begin(),
-                               request->isr_broker_epochs().end()},
-         .eligible_may_lag = request->eligible_may_lag()},
-        [call, response,
-         partition](const absl::StatusOr<PartitionState>& state) {
-          if (state.ok()) {
-            *response->mutable_partition() = ToProto(partition, *state);
-          }
-          call->Finish(ToGrpc(state.status()));
-        });
+    const auto reply = [call, response, partition](
+                           const absl::StatusOr<PartitionState>& state) {
+      if (state.ok()) {
+        *response->mutable_partition() = ToProto(partition, *state);
+      }
+      call->Finish(ToGrpc(state.status()));
+    };
+    membership_.RunAsController(reply, [=](Reign& reign) {
+      reign.AlterIsr(
+          {.broker = request->broker_id(),
+           .broker_epoch = request->broker_epoch(),
+           .topic = request->topic(),
+           .topic_id = request->topic_id(),
+           .partition = partition,
+           .leader_epoch = request->leader_epoch(),
+           .version = request->version(),
+           .isr = {request->isr().begin(), request->isr().end()},
+           .isr_broker_epochs = {request->isr_broker_epochs().begin(),
+                                 request->isr_broker_epochs().end()},
+           .eligible_may_lag = request->eligible_may_lag()},
+          reply);
+    });
     return call;
   }
 
@@ -113,11 +117,13 @@ class ControlService final : public CheckedService<v1::Control> {
       call->Finish(ToGrpc(s));
       return call;
     }
-    membership_.Resign(request->broker_id(), request->broker_epoch(),
-                       [call, response](const absl::StatusOr<int32_t>& left) {
-                         if (left.ok()) response->set_remaining(*left);
-                         call->Finish(ToGrpc(left.status()));
-                       });
+    const auto reply = [call, response](const absl::StatusOr<int32_t>& left) {
+      if (left.ok()) response->set_remaining(*left);
+      call->Finish(ToGrpc(left.status()));
+    };
+    membership_.RunAsController(reply, [=](Reign& reign) {
+      reign.Resign(request->broker_id(), request->broker_epoch(), reply);
+    });
     return call;
   }
 

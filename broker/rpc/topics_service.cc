@@ -61,13 +61,16 @@ class TopicsService final : public CheckedService<v1::Topics> {
       call->Finish(ToGrpc(status));
       return call;
     }
-    membership_.CreateTopic(
-        {request->name(), request->partitions(), FromProto(request->config())},
-        [call, response,
-         name = request->name()](const absl::StatusOr<TopicState>& topic) {
-          if (topic.ok()) *response->mutable_topic() = ToProto(name, *topic);
-          call->Finish(ToGrpc(topic.status()));
-        });
+    const auto reply = [call, response, name = request->name()](
+                           const absl::StatusOr<TopicState>& topic) {
+      if (topic.ok()) *response->mutable_topic() = ToProto(name, *topic);
+      call->Finish(ToGrpc(topic.status()));
+    };
+    membership_.RunAsController(reply, [=](Reign& reign) {
+      reign.topics().Create({request->name(), request->partitions(),
+                             FromProto(request->config())},
+                            reply);
+    });
     return call;
   }
 
@@ -81,10 +84,12 @@ class TopicsService final : public CheckedService<v1::Topics> {
       call->Finish(ToGrpc(status));
       return call;
     }
-    membership_.DeleteTopic(request->name(), request->topic_id(),
-                            [call](const absl::StatusOr<bool>& done) {
-                              call->Finish(ToGrpc(done.status()));
-                            });
+    const auto reply = [call](const absl::StatusOr<bool>& done) {
+      call->Finish(ToGrpc(done.status()));
+    };
+    membership_.RunAsController(reply, [=](Reign& reign) {
+      reign.topics().Delete(request->name(), request->topic_id(), reply);
+    });
     return call;
   }
 
@@ -97,11 +102,12 @@ class TopicsService final : public CheckedService<v1::Topics> {
       call->Finish(ToGrpc(s));
       return call;
     }
-    membership_.ElectPreferred(
-        [call, response](const absl::StatusOr<int32_t>& moved) {
-          if (moved.ok()) response->set_moved(*moved);
-          call->Finish(ToGrpc(moved.status()));
-        });
+    const auto reply = [call, response](const absl::StatusOr<int32_t>& moved) {
+      if (moved.ok()) response->set_moved(*moved);
+      call->Finish(ToGrpc(moved.status()));
+    };
+    membership_.RunAsController(
+        reply, [=](Reign& reign) { reign.ElectPreferred(reply); });
     return call;
   }
 
@@ -119,11 +125,12 @@ class TopicsService final : public CheckedService<v1::Topics> {
     for (const v1::PartitionReplicas& one : request->partitions()) {
       wanted[one.partition()] = {one.replicas().begin(), one.replicas().end()};
     }
-    membership_.Reassign(request->name(), request->topic_id(),
-                         std::move(wanted),
-                         [call](const absl::StatusOr<bool>& done) {
-                           call->Finish(ToGrpc(done.status()));
-                         });
+    const auto reply = [call](const absl::StatusOr<bool>& done) {
+      call->Finish(ToGrpc(done.status()));
+    };
+    membership_.RunAsController(reply, [=](Reign& reign) {
+      reign.Reassign(request->name(), request->topic_id(), wanted, reply);
+    });
     return call;
   }
 

@@ -1,0 +1,48 @@
+#include "broker/controller/candidacy.h"
+
+#include "absl/synchronization/notification.h"
+#include "broker/controller/testing/test_office.h"
+#include "gtest/gtest.h"
+
+namespace quorate::broker {
+namespace {
+
+TEST(CandidacyTest, WatchesUntilTheOfficeIsFree) {
+  TestOffice office;
+  absl::Notification changed;
+  const auto session = office.ensemble.Open();
+  Candidacy candidacy(2, *session, nullptr);
+  ASSERT_TRUE(candidacy
+                  .Watch([&] {
+                    if (!changed.HasBeenNotified()) changed.Notify();
+                  })
+                  .ok());
+  EXPECT_FALSE(candidacy.Stand().value().has_value());
+  EXPECT_EQ(candidacy.state(), Candidacy::State::kWatching);
+
+  ASSERT_TRUE(office.writer.StepDown("test").ok());
+  changed.WaitForNotification();
+  candidacy.OfficeChanged();
+  EXPECT_EQ(candidacy.WaitMs(), 0);
+  EXPECT_TRUE(candidacy.Stand().value().has_value());
+  EXPECT_EQ(candidacy.state(), Candidacy::State::kInOffice);
+
+  candidacy.StandAfter(600'000);
+  candidacy.OfficeChanged();
+  EXPECT_GT(candidacy.WaitMs(), 0) << "an event must not shorten the pause";
+}
+
+TEST(CandidacyTest, KeepsStandingAgainstAnIsolatedController) {
+  TestOffice office;
+  ASSERT_TRUE(office.store.SetIsolated(true).ok());
+  const auto session = office.ensemble.Open();
+  size_t reachable = 0;
+  Candidacy candidacy(2, *session, [&](const auto&) { return reachable; });
+  EXPECT_FALSE(candidacy.Stand().value().has_value());
+  EXPECT_EQ(candidacy.state(), Candidacy::State::kStanding);
+  reachable = 1;
+  EXPECT_TRUE(candidacy.Stand().value().has_value());
+}
+
+}  // namespace
+}  // namespace quorate::broker
