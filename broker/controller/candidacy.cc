@@ -31,14 +31,15 @@ void Candidacy::OfficeChanged() {
   if (state_ == State::kWatching) StandAfter(0);
 }
 
-absl::StatusOr<std::optional<Leadership>> Candidacy::Stand() {
+absl::StatusOr<std::optional<Leadership>> Candidacy::Stand(
+    int64_t obeyed_epoch) {
   bool is_cut_off = false;
   const auto reaches_majority = [&] {
     is_cut_off = !ReachesMajority();
     return !is_cut_off;
   };
   absl::StatusOr<std::optional<Leadership>> won =
-      Elect(session_, id_, reaches_majority);
+      Elect(session_, id_, reaches_majority, obeyed_epoch);
   if (!won.ok()) {
     StandAfter(kStandAfterErrorMs);
   } else if (won->has_value()) {

@@ -53,8 +53,8 @@ class Candidacy {
   // Returns the time until Stand() is due: 0 if it is, INT64_MAX if it is not
   // planned.
   int64_t WaitMs() const;
-  // Tries to win; see Elect() for the result. The broker must be registered.
-  absl::StatusOr<std::optional<Leadership>> Stand();
+  // Tries to win, as Elect() describes. The broker must be registered.
+  absl::StatusOr<std::optional<Leadership>> Stand(int64_t obeyed_epoch);
   // Leaves the present state, and stands again after a pause.
   void StandAfter(int64_t pause_ms);
 

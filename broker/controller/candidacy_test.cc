@@ -17,14 +17,14 @@ TEST(CandidacyTest, WatchesUntilTheOfficeIsFree) {
                     if (!changed.HasBeenNotified()) changed.Notify();
                   })
                   .ok());
-  EXPECT_FALSE(candidacy.Stand().value().has_value());
+  EXPECT_FALSE(candidacy.Stand(0).value().has_value());
   EXPECT_EQ(candidacy.state(), Candidacy::State::kWatching);
 
   ASSERT_TRUE(office.writer.StepDown("test").ok());
   changed.WaitForNotification();
   candidacy.OfficeChanged();
   EXPECT_EQ(candidacy.WaitMs(), 0);
-  EXPECT_TRUE(candidacy.Stand().value().has_value());
+  EXPECT_TRUE(candidacy.Stand(0).value().has_value());
   EXPECT_EQ(candidacy.state(), Candidacy::State::kInOffice);
 
   candidacy.StandAfter(600'000);
@@ -38,10 +38,10 @@ TEST(CandidacyTest, KeepsStandingAgainstAnIsolatedController) {
   const auto session = office.ensemble.Open();
   size_t reachable = 0;
   Candidacy candidacy(2, *session, [&](const auto&) { return reachable; });
-  EXPECT_FALSE(candidacy.Stand().value().has_value());
+  EXPECT_FALSE(candidacy.Stand(0).value().has_value());
   EXPECT_EQ(candidacy.state(), Candidacy::State::kStanding);
   reachable = 1;
-  EXPECT_TRUE(candidacy.Stand().value().has_value());
+  EXPECT_TRUE(candidacy.Stand(0).value().has_value());
 }
 
 }  // namespace

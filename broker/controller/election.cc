@@ -1,5 +1,6 @@
 #include "broker/controller/election.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -70,13 +71,16 @@ absl::StatusOr<bool> IsIsolated(client::Session& session,
 
 absl::StatusOr<std::optional<Leadership>> Elect(
     client::Session& session, BrokerId id,
-    const std::function<bool()>& reaches_majority) {
+    const std::function<bool()>& reaches_majority, int64_t obeyed_epoch) {
   const absl::StatusOr<Found> found = Look(session);
   if (!found.ok()) return found.status();
   client::Multi multi;
   if (found->office) {
     const client::Stat& stat = found->office->stat;
+    // An election whose reply was lost counts only if it was the last write of
+    // the epoch. Brokers would ignore a second reign under the same token.
     if (stat.ephemeral_owner == session.id() &&
+        found->epoch.stat.mzxid == stat.czxid &&
         found->holder.epoch == found->number) {
       return Leadership{TokenOf(session, found->holder, stat.czxid),
                         found->epoch.stat.version};
@@ -92,7 +96,8 @@ absl::StatusOr<std::optional<Leadership>> Elect(
     }
     multi.ops.push_back(client::Delete{kControllerPath, stat.version});
   }
-  const Office office = {id, found->number + 1};
+  const Office office = {
+      id, std::max({found->number, found->holder.epoch, obeyed_epoch}) + 1};
   multi.ops.push_back(client::Create{.path = kControllerPath,
                                      .data = FormatOffice(office),
                                      .mode = client::CreateMode::kEphemeral});
@@ -101,9 +106,12 @@ absl::StatusOr<std::optional<Leadership>> Elect(
                                       found->epoch.stat.version});
   const absl::StatusOr<client::WriteResult> won =
       session.Write(std::move(multi));
-  // Somebody else was faster.
+  // Another write came first. If it was no election, no watch will fire, so
+  // look again.
   for (const char* kind : {"NodeExists", "BadVersion", "NoNode"}) {
-    if (client::IsError(won.status(), kind)) return std::nullopt;
+    if (client::IsError(won.status(), kind)) {
+      return Elect(session, id, reaches_majority, obeyed_epoch);
+    }
   }
   if (!won.ok()) return won.status();
   const size_t last = won->ops.size() - 1;

@@ -181,6 +181,28 @@ TEST_F(EnsembleTest, OneIsElectedAndTheEpochGrows) {
   EXPECT_GT(second.fence_version, first.fence_version);
 }
 
+TEST_F(EnsembleTest, TheEpochGrowsWhateverAUserWritesToIt) {
+  int64_t epoch = Win(*session_, 1).token.controller_epoch;
+  for (const char* written : {"1", "0", "7"}) {
+    ASSERT_TRUE(
+        session_->Write(client::SetData{kControllerEpochPath, written}).ok());
+    const int64_t next = Win(*session_, 1).token.controller_epoch;
+    EXPECT_GT(next, std::exchange(epoch, next)) << written;
+  }
+  ASSERT_TRUE(session_->Write(client::Delete{kControllerPath}).ok());
+  int writes = 0;
+  OvertakenSession overtaken(*session_, [&] {
+    if (++writes > 1) return;
+    EXPECT_TRUE(
+        session_->Write(client::SetData{kControllerEpochPath, "0"}).ok());
+  });
+  EXPECT_EQ(Elect(overtaken, 1, nullptr, epoch)
+                .value()
+                .value()
+                .token.controller_epoch,
+            epoch + 1);
+}
+
 TEST_F(EnsembleTest, NoControllerEpochIsNotZero) {
   ASSERT_TRUE(session_->Write(client::Delete{kControllerEpochPath}).ok());
   ASSERT_TRUE(Register(*session_, 1, Where(1)).ok());
@@ -198,7 +220,7 @@ TEST_F(EnsembleTest, NoControllerEpochIsNotZero) {
 class ReignTest : public EnsembleTest {
  protected:
   struct Counts : LeadershipListener {
-    void Began(const Leadership&, Session&,
+    void Began(FencedWriter&,
                std::shared_ptr<const ClusterImage> image) override {
       ++begun;
       newest = std::move(image);
@@ -734,6 +756,22 @@ TEST_F(ReignTest, TellsNothingWhileAZnodeIsDamaged) {
   EXPECT_EQ(counts_.begun, 0);
   EXPECT_FALSE(reign_->is_over());
   EXPECT_TRUE(Is(CreateTopic("u", 1).status(), ErrorKind::kNotReady));
+}
+
+TEST_F(ReignTest, AControllerThatMayNotWriteStepsDown) {
+  // In the second round it may not even delete its own znode.
+  for (const char* path : {kTopicsPath, kRootPath}) {
+    Reelect();
+    AnswerAll();
+    ASSERT_TRUE(
+        session_
+            ->Write(client::SetAcl{path, {{client::kRead, "world", "anyone"}}})
+            .ok());
+    EXPECT_FALSE(CreateTopic("t", 1).ok());
+    while (!reign_->is_over()) reign_->Work();
+    EXPECT_TRUE(client::IsError(others_[2]->Exists(kControllerPath).status(),
+                                "NoNode"));
+  }
 }
 
 }  // namespace

@@ -19,8 +19,11 @@ bool IsFencedOff(const absl::Status& status) {
 
 }  // namespace
 
-FencedWriter::FencedWriter(Leadership leadership, client::Session& session)
-    : leadership_(std::move(leadership)), session_(session) {}
+FencedWriter::FencedWriter(Leadership leadership, client::Session& session,
+                           std::function<void()> wake)
+    : leadership_(std::move(leadership)),
+      session_(session),
+      wake_(std::move(wake)) {}
 
 client::Multi FencedWriter::WithFence(std::vector<client::MultiOp> ops) const {
   ops.insert(ops.begin(),
@@ -32,8 +35,25 @@ absl::StatusOr<client::WriteResult> FencedWriter::Write(
     std::vector<client::MultiOp> ops) {
   absl::StatusOr<client::WriteResult> written =
       session_.Write(WithFence(std::move(ops)));
-  if (IsFencedOff(written.status())) Depose("another controller was elected");
+  verdict_->Record(written.status());
   return written;
+}
+
+void FencedWriter::AsyncWrite(std::vector<client::MultiOp> ops,
+                              client::Callback<client::WriteResult> done) {
+  session_.AsyncWrite(
+      WithFence(std::move(ops)),
+      [verdict = verdict_, wake = wake_,
+       done = std::move(done)](absl::StatusOr<client::WriteResult> written) {
+        verdict->Record(written.status());
+        if (!written.ok()) wake();
+        done(std::move(written));
+      });
+}
+
+void FencedWriter::Verdict::Record(const absl::Status& written) {
+  if (IsFencedOff(written)) deposed_reason = "the controller epoch has changed";
+  if (client::IsError(written, "NoAuth")) was_denied = true;
 }
 
 absl::Status FencedWriter::CheckOffice() {
@@ -49,18 +69,21 @@ absl::Status FencedWriter::CheckOffice() {
 }
 
 absl::Status FencedWriter::StepDown(const char* reason) {
-  RETURN_IF_ERROR(Write({client::Delete{kControllerPath}}).status());
+  const absl::Status deleted =
+      Write({client::Delete{kControllerPath}}).status();
+  RETURN_IF_ERROR(client::IsError(deleted, "NoAuth") ? session_.Close()
+                                                     : deleted);
   has_stepped_down_ = true;
   Depose(reason);
   return absl::OkStatus();
 }
 
 void FencedWriter::Depose(const char* reason) {
-  if (deposed_reason_ == nullptr) deposed_reason_ = reason;
+  verdict_->deposed_reason = reason;
 }
 
 const char* FencedWriter::deposed_reason() const {
-  if (deposed_reason_ != nullptr) return deposed_reason_;
+  if (const char* reason = verdict_->deposed_reason) return reason;
   const client::SessionState state = session_.state();
   const bool has_ended = state == client::SessionState::kExpired ||
                          state == client::SessionState::kClosed;

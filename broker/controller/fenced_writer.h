@@ -5,11 +5,14 @@
 // Each election changes that version, so the ensemble refuses the writes of a
 // former controller even if that broker has not noticed the election.
 //
-// Not thread-safe.
+// Thread-safe: the group coordinator writes from its own threads.
 
 #ifndef QUORATE_BROKER_CONTROLLER_FENCED_WRITER_H_
 #define QUORATE_BROKER_CONTROLLER_FENCED_WRITER_H_
 
+#include <atomic>
+#include <functional>
+#include <memory>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -23,39 +26,55 @@ namespace quorate::broker {
 
 class FencedWriter {
  public:
-  // `session` has won `leadership`, and must outlive the writer.
-  FencedWriter(Leadership leadership, client::Session& session);
+  // `session` has won `leadership`, and must outlive the writer. `wake` is
+  // called on the session's thread after an AsyncWrite() has failed.
+  FencedWriter(Leadership leadership, client::Session& session,
+               std::function<void()> wake);
   FencedWriter(const FencedWriter&) = delete;
   FencedWriter& operator=(const FencedWriter&) = delete;
 
   const ControllerToken& token() const { return leadership_.token; }
-  const Leadership& leadership() const { return leadership_; }
   // Use the session only for reading.
   client::Session& session() const { return session_; }
 
   // Writes `ops` in one multi. The first op of the result is the epoch's check.
   absl::StatusOr<client::WriteResult> Write(std::vector<client::MultiOp> ops);
+  void AsyncWrite(std::vector<client::MultiOp> ops,
+                  client::Callback<client::WriteResult> done);
 
   // Reads /broker/controller, and deposes this controller unless it owns that
   // znode. Returns an error if the read fails.
   absl::Status CheckOffice();
-  // Deletes /broker/controller, so that another broker can be elected.
+  // Deletes /broker/controller, so that another broker can be elected. If an
+  // ACL forbids that, it closes the session instead.
   absl::Status StepDown(const char* reason);
-  // `reason` must be a literal. The first reason is kept.
+  // `reason` must be a literal.
   void Depose(const char* reason);
 
   // Returns null while this broker is still the controller.
   const char* deposed_reason() const;
   bool is_deposed() const { return deposed_reason() != nullptr; }
   bool has_stepped_down() const { return has_stepped_down_; }
+  // Whether an ACL has refused a write.
+  bool was_denied() const { return verdict_->was_denied; }
 
  private:
+  // The callbacks of AsyncWrite() share it, because they may outlive the
+  // writer.
+  struct Verdict {
+    void Record(const absl::Status& written);
+
+    std::atomic<const char*> deposed_reason = nullptr;
+    std::atomic<bool> was_denied = false;
+  };
+
   client::Multi WithFence(std::vector<client::MultiOp> ops) const;
 
   const Leadership leadership_;
   client::Session& session_;
-  const char* deposed_reason_ = nullptr;
-  bool has_stepped_down_ = false;
+  const std::function<void()> wake_;
+  const std::shared_ptr<Verdict> verdict_ = std::make_shared<Verdict>();
+  std::atomic<bool> has_stepped_down_ = false;
 };
 
 }  // namespace quorate::broker

@@ -42,7 +42,7 @@ void ImagePublisher::Publish() {
     if (has_published_) {
       listener->ImageChanged(image);
     } else {
-      listener->Began(writer_.leadership(), writer_.session(), image);
+      listener->Began(writer_, image);
     }
   }
   has_published_ = true;

@@ -9,16 +9,15 @@
 
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
-#include "coord/client/session.h"
 
 namespace quorate::broker {
 
+class FencedWriter;
+
 struct Leadership {
   ControllerToken token = {};
-  // The version of /broker/controller_epoch that is this controller's. Every
-  // multi that is written in its name begins with
-  // client::Check{kControllerEpochPath, fence_version}: once that fails with
-  // BadVersion or NoNode, somebody else is controller.
+  // The version of /broker/controller_epoch that is this controller's. See
+  // FencedWriter.
   int32_t fence_version = 0;
 };
 
@@ -29,9 +28,9 @@ class LeadershipListener {
  public:
   virtual ~LeadershipListener() = default;
 
-  // This broker is controller now, until Ended(). `session` lives until Ended()
-  // has returned; it may be over earlier. `image` is what it has read.
-  virtual void Began(const Leadership& leadership, client::Session& session,
+  // This broker is controller now, until Ended(). `writer` lives until Ended()
+  // has returned; it may be deposed earlier. `image` is what it has read.
+  virtual void Began(FencedWriter& writer,
                      std::shared_ptr<const ClusterImage> image) = 0;
   virtual void ImageChanged(std::shared_ptr<const ClusterImage> image) = 0;
   // It is controller no more. Writes that are under way may have been applied

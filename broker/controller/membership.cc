@@ -266,7 +266,8 @@ void BrokerMembership::RunTasks(int64_t wait_ms) {
 }
 
 void BrokerMembership::StandForElection(client::Session& session) {
-  const absl::StatusOr<std::optional<Leadership>> elected = candidacy_->Stand();
+  const absl::StatusOr<std::optional<Leadership>> elected =
+      candidacy_->Stand(outside_.obeyed_epoch());
   if (elected.ok()) {
     // Each session comes to this, by way of all else that can fail.
     trouble_.End();

@@ -56,6 +56,7 @@ struct MembershipOptions {
 struct MembershipOutside {
   OpenBrokerLink open_link;
   Candidacy::ReachableCounter count_reachable;
+  std::function<int64_t()> obeyed_epoch;  // see Elect()
   Executor* timer = nullptr;
   server::Logger* logger = nullptr;
   std::vector<LeadershipListener*> listeners = {};

@@ -24,7 +24,7 @@ constexpr int64_t kTellOfResignationMs = 2'000;
 Reign::Reign(const Leadership& leadership, client::Session& session,
              const PublisherOptions& options, int64_t balance_ms)
     : logger_(*options.logger),
-      writer_(leadership, session),
+      writer_(leadership, session, options.wake),
       store_(writer_, logger_),
       publisher_(store_, writer_, options),
       topics_(store_, publisher_, logger_),
@@ -56,6 +56,10 @@ void Reign::Work() {
 }
 
 void Reign::Decide() {
+  if (writer_.was_denied()) {
+    return StepDown(
+        "an ACL forbids this broker to write; check its --auth-file");
+  }
   if (!Load()) return;
   store_.SetResigning(
       resignations_.Valid(store_.image().brokers, MonotonicMs()));
@@ -105,10 +109,11 @@ void Reign::StepDownIfUnreachable() {
       })) {
     return;
   }
-  store_.InvalidateOnError(
-      writer_.StepDown(
-          "this broker cannot be reached at its advertised address"),
-      "cannot write");
+  StepDown("this broker cannot be reached at its advertised address");
+}
+
+void Reign::StepDown(const char* reason) {
+  store_.InvalidateOnError(writer_.StepDown(reason), "cannot write");
 }
 
 // The controller stays in office until a broker that reaches more of the others

@@ -20,6 +20,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "broker/controller/fenced_writer.h"
 #include "broker/controller/leadership.h"
 #include "broker/error/broker_error.h"
 #include "broker/group/group_record.h"
@@ -62,28 +63,20 @@ std::shared_ptr<const TopicTable> TopicsOf(const ClusterImage& image) {
   return table;
 }
 
-struct Verdict {
-  GroupWriteOutcome outcome = GroupWriteOutcome::kDone;
-  bool fenced = false;  // somebody else is controller
-};
-
-Verdict Judge(const absl::Status& status) {
-  if (status.ok()) return {};
+GroupWriteOutcome OutcomeOf(const absl::Status& status) {
+  if (status.ok()) return GroupWriteOutcome::kDone;
   const std::optional<client::ErrorInfo> info = client::ErrorInfoOf(status);
-  if (!info) return {.outcome = GroupWriteOutcome::kUnknown};
-  for (size_t i = 0; i < info->op_codes.size(); ++i) {
-    const int32_t code = info->op_codes[i];
+  if (!info) return GroupWriteOutcome::kUnknown;
+  for (const int32_t code : info->op_codes) {
     if (code == 0 || code == kNotTried) continue;
     const bool differs = code == kBadVersion || code == kNoNode ||
                          code == kNodeExists || code == kNotEmpty;
-    return {.outcome = differs ? GroupWriteOutcome::kConflict
-                               : GroupWriteOutcome::kRefused,
-            .fenced = i == 0 && differs};
+    return differs ? GroupWriteOutcome::kConflict : GroupWriteOutcome::kRefused;
   }
   if (info->kind == "SessionExpired" || info->kind == "UnknownOutcome") {
-    return {.outcome = GroupWriteOutcome::kUnknown};
+    return GroupWriteOutcome::kUnknown;
   }
-  return {.outcome = GroupWriteOutcome::kRefused};
+  return GroupWriteOutcome::kRefused;
 }
 
 absl::Status NotController() {
@@ -135,18 +128,16 @@ struct Reading {
 
 // One reign of this broker.
 struct Reign {
-  Reign(uint64_t number_in, client::Session& session_in,
-        const Leadership& leadership, std::shared_ptr<const TopicTable> topics)
+  Reign(uint64_t number_in, FencedWriter& writer_in,
+        std::shared_ptr<const TopicTable> topics)
       : number(number_in),
-        session(session_in),
-        fence{kControllerEpochPath, leadership.fence_version},
-        table(absl::StrCat("member-", leadership.token.controller_epoch, "-",
-                           leadership.token.broker_id),
+        writer(writer_in),
+        table(absl::StrCat("member-", writer.token().controller_epoch, "-",
+                           writer.token().broker_id),
               std::move(topics)) {}
 
   const uint64_t number;
-  client::Session& session;
-  const client::Check fence;
+  FencedWriter& writer;
   GroupTable table;
   bool fenced = false;
   std::optional<int64_t> list_at_ms = 0;  // nothing: it is under way, or done
@@ -166,12 +157,10 @@ class GroupCoordinator::Impl {
     End();
   }
 
-  void Begin(const Leadership& leadership, client::Session& session,
-             const ClusterImage& image) {
+  void Begin(FencedWriter& writer, const ClusterImage& image) {
     End();
     Do([&] {
-      reign_ = std::make_unique<Reign>(++reigns_, session, leadership,
-                                       TopicsOf(image));
+      reign_ = std::make_unique<Reign>(++reigns_, writer, TopicsOf(image));
     });
   }
 
@@ -303,11 +292,8 @@ class GroupCoordinator::Impl {
       reign_->to_read.pop_front();
     }
     for (GroupWrite& write : reign_->table.TakeWrites()) {
-      client::Multi multi;
-      multi.ops.push_back(reign_->fence);
-      for (client::MultiOp& op : write.ops) multi.ops.push_back(std::move(op));
-      reign_->session.AsyncWrite(
-          std::move(multi),
+      reign_->writer.AsyncWrite(
+          std::move(write.ops),
           Later<client::WriteResult>([this, id = write.id](const auto& result) {
             Written(id, result.status());
           }));
@@ -315,21 +301,18 @@ class GroupCoordinator::Impl {
   }
 
   void Written(uint64_t write_id, const absl::Status& status) {
-    const Verdict verdict = Judge(status);
-    // Whoever is controller now is not known here; that this broker is not, its
-    // controller will find out, too.
-    if (verdict.fenced) {
+    if (reign_->fenced) return;
+    if (!status.ok() && reign_->writer.is_deposed()) {
       reign_->fenced = true;
       reign_->table.End();
       return;
     }
-    if (reign_->fenced) return;
-    reign_->table.Written(Now(), write_id, verdict.outcome, status);
+    reign_->table.Written(Now(), write_id, OutcomeOf(status), status);
   }
 
   void List() {
     reign_->list_at_ms.reset();
-    reign_->session.AsyncRead(
+    reign_->writer.session().AsyncRead(
         client::GetChildren{kGroupsPath}, client::Consistency::kLinearizable,
         Later<client::ReadResult>([this](const auto& answer) {
           const auto* children =
@@ -346,7 +329,7 @@ class GroupCoordinator::Impl {
     ++reign_->reads;
     const std::string path = GroupPath(reading.group);
     client::MultiRead read{{client::GetData{path}, client::GetChildren{path}}};
-    reign_->session.AsyncRead(
+    reign_->writer.session().AsyncRead(
         std::move(read), client::Consistency::kLinearizable,
         Later<client::ReadResult>([this, reading](const auto& answer) {
           GroupRead(reading, answer);
@@ -389,7 +372,7 @@ class GroupCoordinator::Impl {
       read.ops.push_back(
           client::GetData{GroupTopicPath(reading.group, reading.topics[i])});
     }
-    reign_->session.AsyncRead(
+    reign_->writer.session().AsyncRead(
         std::move(read), client::Consistency::kLinearizable,
         Later<client::ReadResult>([this, reading](const auto& answer) {
           TopicsRead(reading, answer);
@@ -446,10 +429,9 @@ class GroupCoordinator::Impl {
 GroupCoordinator::GroupCoordinator() : impl_(std::make_unique<Impl>()) {}
 GroupCoordinator::~GroupCoordinator() = default;
 
-void GroupCoordinator::Began(const Leadership& leadership,
-                             client::Session& session,
+void GroupCoordinator::Began(FencedWriter& writer,
                              std::shared_ptr<const ClusterImage> image) {
-  impl_->Begin(leadership, session, *image);
+  impl_->Begin(writer, *image);
 }
 
 void GroupCoordinator::ImageChanged(std::shared_ptr<const ClusterImage> image) {

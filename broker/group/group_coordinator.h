@@ -38,7 +38,7 @@ class GroupCoordinator final : public LeadershipListener {
   GroupCoordinator(const GroupCoordinator&) = delete;
   GroupCoordinator& operator=(const GroupCoordinator&) = delete;
 
-  void Began(const Leadership& leadership, client::Session& session,
+  void Began(FencedWriter& writer,
              std::shared_ptr<const ClusterImage> image) override;
   void ImageChanged(std::shared_ptr<const ClusterImage> image) override;
   void Ended() override;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <future>
+#include <list>
 #include <map>
 #include <memory>
 #include <string>
@@ -15,6 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
+#include "broker/controller/fenced_writer.h"
 #include "broker/controller/leadership.h"
 #include "broker/error/broker_error.h"
 #include "broker/group/group_state.h"
@@ -64,7 +66,8 @@ class GroupCoordinatorTest : public ::testing::Test {
     leadership.token.controller_epoch = epoch;
     leadership.token.broker_id = 1;
     leadership.fence_version = written->stat->version;
-    coordinator.Began(leadership, *session, ImageWith(partitions));
+    coordinator.Began(writers.emplace_back(leadership, *session, [] {}),
+                      ImageWith(partitions));
   }
 
   // Asks until it is not answered with NotReady, since groups are read first.
@@ -109,6 +112,7 @@ class GroupCoordinatorTest : public ::testing::Test {
 
   Ensemble ensemble{1};
   std::unique_ptr<client::Session> session;
+  std::list<FencedWriter> writers;
   int64_t epoch = 0;
 };
 
@@ -144,6 +148,7 @@ TEST_F(GroupCoordinatorTest, ANewOneGoesOnWhereTheOldOneWas) {
   EXPECT_TRUE(old.Heartbeat("g", joined.join.member_id, 1).ok());
   const absl::Status late = Commit(old, joined.join, 7);
   EXPECT_TRUE(IsWorthRetry(late)) << late;
+  EXPECT_TRUE(writers.front().is_deposed()) << "the whole controller must stop";
   EXPECT_TRUE(Is(Commit(old, joined.join, 8), ErrorKind::kNotController));
   const GroupReply again = Join(next);
   EXPECT_EQ(again.join.generation, 2);

@@ -18,6 +18,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "broker/controller/fenced_writer.h"
 #include "broker/controller/leadership.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
@@ -115,8 +116,9 @@ TEST_F(GroupServiceTest, ServesAMember) {
   auto image = std::make_shared<ClusterImage>();
   image->topics["t"] = {.topic_id = 7,
                         .partitions = std::vector<PartitionState>(2)};
-  coordinator.Began({.token = {.controller_epoch = 1, .broker_id = 1}},
-                    *session, image);
+  FencedWriter writer({.token = {.controller_epoch = 1, .broker_id = 1}},
+                      *session, [] {});
+  coordinator.Began(writer, image);
 
   v1::JoinResponse joined;
   ASSERT_TRUE(Call(&v1::Group::Stub::Join, JoinOf(""), &joined).ok());

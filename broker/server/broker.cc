@@ -354,6 +354,13 @@ MembershipOutside BrokerImpl::Outside(
   MembershipOutside outside;
   outside.open_link =
       std::bind_front(OpenGrpcBrokerLink, std::cref(gatekeeper_));
+  outside.obeyed_epoch = [this] {
+    const ControllerToken newest = fence_->newest();
+    const bool is_binding =
+        !settings_.is_unsafe &&
+        newest.token.ensemble_id == directory_->owner().ensemble_id;
+    return is_binding ? newest.controller_epoch : 0;
+  };
   outside.count_reachable =
       std::bind_front(CountReachable, std::cref(gatekeeper_));
   outside.timer = &timer_;

@@ -39,7 +39,7 @@ struct TestOffice {
   server::Logger logger{server::LogLevel::kError, server::LogFormat::kText};
   TestLinks links;
   Executor timer{1};
-  FencedWriter writer{Win(), *session};
+  FencedWriter writer{Win(), *session, [] {}};
   ClusterStore store{writer, logger};
   ImagePublisher publisher{store,
                            writer,
