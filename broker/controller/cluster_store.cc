@@ -95,6 +95,7 @@ void ClusterStore::TakeBrokers(RegisteredBrokers found) {
                 "ignored an invalid broker registration", {{"why", why}});
   }
   cluster_.image.brokers = std::move(found.brokers);
+  brokers_version_ = cluster_.image.version + 1;
 }
 
 absl::StatusOr<client::WriteResult> ClusterStore::Write(
@@ -242,6 +243,7 @@ void ClusterStore::InvalidateOnError(const absl::Status& status,
 void ClusterStore::SetContacts(BrokerContacts contacts) {
   cluster_.unheard = std::move(contacts.unheard);
   cluster_.unreachable = std::move(contacts.unreachable);
+  cluster_.unconfirmed = std::move(contacts.unconfirmed);
   cluster_.reports = std::move(contacts.reports);
 }
 

@@ -31,6 +31,7 @@ namespace quorate::broker {
 struct BrokerContacts {
   std::set<BrokerId> unheard;
   std::set<BrokerId> unreachable;
+  std::set<BrokerId> unconfirmed;
   std::map<BrokerId, BrokerReport> reports;
 };
 
@@ -42,6 +43,8 @@ class ClusterStore {
 
   const ClusterState& state() const { return cluster_; }
   const ClusterImage& image() const { return cluster_.image; }
+  // The version of the first image with the present registrations.
+  uint64_t brokers_version() const { return brokers_version_; }
   bool is_loaded() const { return is_loaded_; }
   // When to call Load() again after a failure, by MonotonicMs(); otherwise 0.
   int64_t retry_at_ms() const { return retry_at_ms_; }
@@ -85,6 +88,7 @@ class ClusterStore {
   FencedWriter& writer_;
   server::Logger& logger_;
   ClusterState cluster_;
+  uint64_t brokers_version_ = 0;
   bool is_loaded_ = false;
   bool is_isolated_ = false;
   bool changed_ = false;  // since TakeChangedImage()

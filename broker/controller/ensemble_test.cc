@@ -774,5 +774,28 @@ TEST_F(ReignTest, AControllerThatMayNotWriteStepsDown) {
   }
 }
 
+TEST_F(ReignTest, ARestartedReplicaYieldsOnlyToOneThatAnswersAfterwards) {
+  ASSERT_TRUE(CreateTopic("t", 3).ok());
+  others_[2] = ensemble_.Open();
+  ASSERT_TRUE(Register(*others_[2], 2, Where(2)).ok());
+  reign_->BrokersChanged();
+  reign_->Work();
+  links_.Take("host:2").done(absl::OkStatus());
+  reign_->Work();
+  for (const PartitionState& state :
+       counts_.newest->topics.at("t").partitions) {
+    EXPECT_TRUE(state.IsInSync(2)) << "the others may be dead";
+    EXPECT_NE(state.leader, 2) << "its disk may have been reverted";
+  }
+  links_.Take("host:1").done(absl::OkStatus());
+  links_.Take("host:3").done(absl::OkStatus());
+  reign_->Work();
+  for (const PartitionState& state :
+       counts_.newest->topics.at("t").partitions) {
+    EXPECT_FALSE(state.IsInSync(2));
+    EXPECT_NE(state.leader, kNoBroker);
+  }
+}
+
 }  // namespace
 }  // namespace quorate::broker

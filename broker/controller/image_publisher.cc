@@ -70,6 +70,7 @@ void ImagePublisher::Answered(BrokerId broker, const absl::Status& status) {
 
 void ImagePublisher::RefreshContacts() {
   BrokerContacts contacts;
+  contacts.unconfirmed = Behind(store_.brokers_version());
   for (const auto& [id, broker] : store_.image().brokers) {
     ImagePushers::Contact contact = pushers_->ContactWith(broker);
     if (contact.report) {

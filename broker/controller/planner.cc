@@ -75,9 +75,15 @@ class Partition {
       return cluster_.image.brokers.contains(id) && !IsLost(id);
     });
   }
+  // Whether the broker may have crashed together with a member of the ISR that
+  // has registered again since.
+  bool MayHaveCrashed(BrokerId id) const {
+    return cluster_.unconfirmed.contains(id) && Trusted() != Live(state_.isr);
+  }
   Ids Serving(const Ids& ids) const {
-    return Filter(Live(ids),
-                  [this](BrokerId id) { return cluster_.CanServe(id); });
+    return Filter(Live(ids), [this](BrokerId id) {
+      return cluster_.CanServe(id) && !MayHaveCrashed(id);
+    });
   }
 
   // The live members of the ISR. Those that have registered again are left out
@@ -173,7 +179,8 @@ class Partition {
     if (Has(live, state_.leader) && !Has(able, state_.leader) &&
         !RegisteredAgain(state_.leader) &&
         !(cluster_.unreachable.contains(state_.leader) && CanTakeOver(able))) {
-      if (std::ranges::none_of(state_.isr,
+      if ((able.empty() && MayHaveCrashed(state_.leader)) ||
+          std::ranges::none_of(state_.isr,
                                [this](BrokerId id) { return IsLost(id); })) {
         return std::nullopt;
       }
@@ -203,8 +210,9 @@ class Partition {
     // Otherwise it is enough to wait for members that are just starting.
     const bool waits = std::ranges::any_of(state_.isr, [this](BrokerId id) {
       return !IsLost(id) &&
-             (state_.eligible_may_lag || (cluster_.unheard.contains(id) &&
-                                          !cluster_.unreachable.contains(id)));
+             (state_.eligible_may_lag ||
+              ((cluster_.unheard.contains(id) || MayHaveCrashed(id)) &&
+               !cluster_.unreachable.contains(id)));
     });
     const Ids able = Serving(state_.eligible);
     if (!waits && !able.empty()) {

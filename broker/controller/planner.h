@@ -8,7 +8,8 @@
 // - A broker that is gone leaves the ISR, unless no member of it can serve:
 //   then the ISR stays as it is, as each has everything that was acknowledged.
 // - So does one that has registered again, because its disk may have been
-//   reverted, unless no other member is left that can be reached.
+//   reverted, unless no other member is left that can be reached. That
+//   member must answer first, because both may have crashed together.
 // - Replicas that leave an ISR below its minimum size stay eligible to lead,
 //   because nothing more is acknowledged until the ISR has that size again.
 // - A leader stays while it is in sync, can serve and does not resign; else the
@@ -49,6 +50,8 @@ struct ClusterState {
   std::set<BrokerId> unreachable = {};
   // The latest answer of each broker; a missing one counts as the default.
   std::map<BrokerId, BrokerReport> reports = {};
+  // Brokers that have not answered since the registrations last changed.
+  std::set<BrokerId> unconfirmed = {};
 
   bool CanServe(BrokerId id) const {
     return image.brokers.contains(id) && !unheard.contains(id) &&

@@ -282,6 +282,13 @@ TEST_F(PartitionPlanTest, ALeaderThatRestartsLeadsIfTheOthersAreDead) {
   EXPECT_EQ(state().leader, 1);
 }
 
+TEST_F(PartitionPlanTest, TheSurvivorOfACommonCrashLeads) {
+  cluster_.unconfirmed = {1, 3};
+  Start(2);
+  Stop({1, 3});
+  EXPECT_EQ(state().leader, 2);
+}
+
 TEST_F(PartitionPlanTest, ASilentLeaderThatDroppedItsFollowersIsReplaced) {
   ASSERT_TRUE(AlterIsr({1, 3}).ok());
   ASSERT_TRUE(AlterIsr({1}).ok());
