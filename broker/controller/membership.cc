@@ -366,6 +366,9 @@ void BrokerMembership::RunAsController(
 }
 
 void BrokerMembership::NextProducerId(Done<uint64_t> done) {
+  // The thread may be waiting for the ensemble, which a reserved id does not
+  // need.
+  if (const std::optional<uint64_t> id = producer_ids_.Take()) return done(*id);
   const bool taken =
       is_registered_.load() &&
       mailbox_.PostRequest([this, done] { done(TakeProducerId()); });

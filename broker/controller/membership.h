@@ -105,7 +105,7 @@ class BrokerMembership {
                        std::function<void(Reign&)> request);
 
   // A producer id above 0 that nobody was given. Any broker gives them.
-  // NotReady: not connected.
+  // NotReady: the reserved ids are used up, and it is not connected.
   void NextProducerId(Done<uint64_t> done);
 
  private:

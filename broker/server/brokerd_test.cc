@@ -461,5 +461,18 @@ TEST_F(BrokerdTest, StopsInOrder) {
   Controller(1);
 }
 
+TEST(BrokerdProducerIdTest, ReservedIdsNeedNoEnsemble) {
+  Ensemble ensemble(1);
+  TestBroker broker(1, ensemble.endpoints());
+  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  broker.SetSessionTimeoutMs(2'000);
+  broker.Start();
+  ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
+  ensemble.Kill(0);
+  ASSERT_TRUE(Eventually(
+      [&] { return broker.Metric("quorate_broker_registered") == 0; }));
+  EXPECT_TRUE(broker.InitProducer().ok());
+}
+
 }  // namespace
 }  // namespace quorate::broker
