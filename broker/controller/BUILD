@@ -8,6 +8,7 @@ folder_library(
         "//broker/image",
         "//coord/base",
         "//coord/client",
+        "//coord/credential",
         "//coord/runtime",
         "//coord/runtime:file_system",
     ],

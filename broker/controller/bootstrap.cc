@@ -16,6 +16,7 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
+#include "coord/credential/digest.h"
 
 namespace quorate::broker {
 namespace {
@@ -53,8 +54,14 @@ void ActAsBroker(const std::vector<client::Credential>& credentials,
                  client::SessionOptions& options) {
   if (credentials.empty()) return;
   options.credentials = credentials;
-  options.default_acl = {{client::kAllPermissions, "auth", ""},
-                         {client::kRead, "world", "anyone"}};
+  // The scheme `auth` would also admit this broker's certificate.
+  options.default_acl.clear();
+  for (const client::Credential& credential : credentials) {
+    // No session opens with a credential that has no digest.
+    options.default_acl.push_back({client::kAllPermissions, "digest",
+                                   DigestId(credential.secret).value_or("")});
+  }
+  options.default_acl.push_back({client::kRead, "world", "anyone"});
 }
 
 absl::Status CheckOwned(client::Session& session) {
@@ -73,8 +80,8 @@ absl::Status CheckOwned(client::Session& session) {
         "--auth-file, or first restrict the znode to the brokers: quorate "
         "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
-        " auth::cdrwa,world:anyone:r; see docs/broker.md for the next "
-        "steps"));
+        " digest:USER:HASH:cdrwa,world:anyone:r; see docs/broker.md for the "
+        "hash and the next steps"));
   }
   return absl::OkStatus();
 }

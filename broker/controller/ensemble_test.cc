@@ -68,6 +68,20 @@ class EnsembleTest : public testing::Test {
   std::unique_ptr<Session> session_;
 };
 
+TEST_F(EnsembleTest, ABrokersOtherIdentitiesGainNoRights) {
+  client::SessionOptions options = ensemble_.Options();
+  ActAsBroker({{"digest", "brokers:secret"}}, options);
+  // This identity stands in for the broker's certificate.
+  const client::Credential other = {"digest", "other:identity"};
+  options.credentials.push_back(other);
+  const std::unique_ptr<Session> broker = ensemble_.Open(options);
+  ASSERT_TRUE(broker->Write(client::Create{.path = "/a"}).ok());
+  EXPECT_TRUE(broker->Write(client::SetData{"/a", ""}).ok());
+  ASSERT_TRUE(session_->AddCredential(other).ok());
+  EXPECT_TRUE(client::IsError(
+      session_->Write(client::SetData{"/a", ""}).status(), "NoAuth"));
+}
+
 TEST_F(EnsembleTest, BootstrapTwiceIsOnce) {
   EXPECT_EQ(Get(kControllerEpochPath), "0");
   ASSERT_TRUE(session_->Write(client::SetData{kControllerEpochPath, "7"}).ok());
