@@ -36,6 +36,7 @@ constexpr int64_t kIdleMs = 1'000;
 constexpr int64_t kRetryMs = 200;
 constexpr int64_t kReopenMs = 1'000;
 constexpr int64_t kSavePinMs = 5'000;
+constexpr int64_t kWarnAgainUs = 60'000'000;
 // After stepping down as controller, so that another broker wins.
 constexpr int64_t kStandBackMs = 5'000;
 
@@ -270,7 +271,7 @@ void BrokerMembership::StandForElection(client::Session& session) {
       candidacy_->Stand(outside_.obeyed_epoch());
   if (elected.ok()) {
     // Each session comes to this, by way of all else that can fail.
-    trouble_.End();
+    warnings_.reset();
     if (*elected) BeginReign(session, **elected);
     return;
   }
@@ -326,7 +327,8 @@ void BrokerMembership::SavePin(const client::Session& session) {
 void BrokerMembership::Warn(const char* what, const absl::Status& why) {
   // Not by the message: it may tell other numbers each time.
   const std::string kind = absl::StrCat(what, ": ", why.code());
-  if (!trouble_.IsToBeTold(kind, NowMs())) return;
+  if (!warnings_) warnings_.emplace(kWarnAgainUs);
+  if (!warnings_->Admit(std::hash<std::string>()(kind), MonotonicUs())) return;
   outside_.logger->Log(LogLevel::kWarn, what,
                        {{"why", std::string(why.message())}});
 }

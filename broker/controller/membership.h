@@ -25,7 +25,6 @@
 #include "broker/controller/broker_link.h"
 #include "broker/controller/candidacy.h"
 #include "broker/controller/former_session.h"
-#include "broker/controller/lasting_trouble.h"
 #include "broker/controller/leadership.h"
 #include "broker/controller/mailbox.h"
 #include "broker/controller/producer_id_block.h"
@@ -35,6 +34,7 @@
 #include "coord/client/session.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/rate_limiter.h"
 
 namespace quorate::broker {
 
@@ -153,7 +153,7 @@ class BrokerMembership {
   uint64_t broker_epoch_ = 0;  // of the last registration; 0: none yet
   uint64_t spent_epoch_ = 0;   // see RegisterAgain()
   FormerSession former_session_;
-  LastingTrouble trouble_;
+  std::optional<server::RateLimiter> warnings_;  // while failures last
   bool is_registration_in_doubt_ = false;
   int64_t save_pin_at_ms_ = 0;
   uint64_t brokers_watch_ = 0;
