@@ -321,4 +321,9 @@ absl::StatusOr<int64_t> Admin::ListOffset(const TopicPartition& partition,
                              timestamp_ms, Deadline());
 }
 
+std::map<TopicPartition, absl::StatusOr<int64_t>> Admin::ListEnds(
+    const std::vector<TopicPartition>& partitions) {
+  return broker::ListEnds(*cluster_, partitions, /*topic_id=*/0, timeout_ms_);
+}
+
 }  // namespace quorate::broker

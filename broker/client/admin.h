@@ -102,6 +102,10 @@ class Admin {
   // controller nor enough replicas confirm that, it fails with NotReady.
   absl::StatusOr<int64_t> ListOffset(const TopicPartition& partition,
                                      OffsetAt at, int64_t timestamp_ms = 0);
+  // The same as kLatest for each partition, but it confirms all leaders at
+  // once.
+  std::map<TopicPartition, absl::StatusOr<int64_t>> ListEnds(
+      const std::vector<TopicPartition>& partitions);
 
  private:
   Admin(std::shared_ptr<Cluster> cluster, int64_t timeout_ms);

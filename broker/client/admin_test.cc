@@ -270,6 +270,9 @@ TEST(AdminTest, TheEndOfALogNeedsAConfirmedLeader) {
   const absl::Status end =
       admin->ListOffset({"t", 1}, OffsetAt::kLatest).status();
   EXPECT_TRUE(Is(end, ErrorKind::kNotReady)) << end;
+  const auto ends = admin->ListEnds({{"t", 0}, {"t", 1}});
+  EXPECT_TRUE(ends.at({"t", 0}).ok());
+  EXPECT_FALSE(ends.at({"t", 1}).ok());
 }
 
 TEST(AdminTest, SearchesForBrokersUntilThereAreSome) {
@@ -281,6 +284,27 @@ TEST(AdminTest, SearchesForBrokersUntilThereAreSome) {
   ASSERT_TRUE(admin.ok()) << admin.status();
   EXPECT_TRUE((*admin)->ListGroups().ok());
   EXPECT_EQ(searches, 3);
+}
+
+TEST(AdminTest, SearchesAgainWhenNoBrokerAnswers) {
+  FakeCluster before(1);
+  FakeCluster after(1);
+  const auto admin =
+      Admin::Create({.bootstrap = before.Addresses(),
+                     .find_brokers = [&] { return after.Addresses(); }})
+          .value();
+  ASSERT_TRUE(admin->Metadata().ok());
+  before.Kill(1);
+  EXPECT_TRUE(admin->Metadata().ok());
+}
+
+TEST(AdminTest, OneRoundConfirmsAllLeaders) {
+  FakeCluster cluster(1);
+  cluster.AddTopic("t", 3);
+  const auto ends =
+      NewAdmin(cluster.Addresses())->ListEnds({{"t", 0}, {"t", 1}, {"t", 2}});
+  for (int32_t p = 0; p < 3; ++p) EXPECT_TRUE(ends.at({"t", p}).ok());
+  EXPECT_EQ(cluster.Calls(Method::kMetadata), 1);
 }
 
 }  // namespace

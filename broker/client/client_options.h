@@ -32,8 +32,8 @@ struct ClientOptions {
   // its view is. Exists to show the outage.
   bool unsafe_no_ensemble_pin = false;
   TlsFiles tls = {};
-  // If it is set, `bootstrap` may be empty. It is then called before each
-  // attempt, on any thread, until it returns some addresses.
+  // If it is set, `bootstrap` may be empty. It is called, on any thread,
+  // whenever no known broker answers. New addresses replace `bootstrap`.
   std::function<std::vector<std::string>()> find_brokers = {};
 };
 

@@ -207,14 +207,8 @@ absl::Status Cluster::Learn(const std::string& address,
 }
 
 absl::StatusOr<std::vector<std::string>> Cluster::Addresses() {
-  std::unique_lock<std::mutex> lock(mutex_);
+  const std::lock_guard<std::mutex> lock(mutex_);
   if (cancelled_) return Cancelled();
-  if (view_.addresses() == 0 && options_.find_brokers) {
-    lock.unlock();
-    std::vector<std::string> found = options_.find_brokers();
-    lock.lock();
-    if (!found.empty()) view_.SetBootstrap(std::move(found));
-  }
   if (view_.addresses() == 0) {
     return absl::UnavailableError("no broker was found");
   }
@@ -222,10 +216,38 @@ absl::StatusOr<std::vector<std::string>> Cluster::Addresses() {
 }
 
 absl::StatusOr<MetadataAnswer> Cluster::Survey(
-    int64_t deadline_ms, std::optional<TopicPartition> partition) {
+    int64_t deadline_ms, const std::vector<TopicPartition>& partitions) {
+  absl::StatusOr<MetadataAnswer> answer = SurveyKnown(deadline_ms, partitions);
+  if (answer.ok() || absl::IsCancelled(answer.status()) || !FindNewBrokers() ||
+      MonotonicMs() >= deadline_ms) {
+    return answer;
+  }
+  return SurveyKnown(deadline_ms, partitions);
+}
+
+bool Cluster::FindNewBrokers() {
+  if (!options_.find_brokers) return false;
+  std::vector<std::string> found = options_.find_brokers();
+  const std::lock_guard<std::mutex> lock(mutex_);
+  const std::vector<std::string> known = view_.NextAddresses();
+  const bool has_new = std::ranges::any_of(found, [&](const std::string& one) {
+    return std::ranges::find(known, one) == known.end();
+  });
+  if (has_new) view_.SetBootstrap(std::move(found));
+  return has_new;
+}
+
+bool Cluster::ConfirmLeaders(const std::vector<TopicPartition>& partitions,
+                             int64_t deadline_ms) {
+  const absl::StatusOr<MetadataAnswer> answer = Survey(deadline_ms, partitions);
+  return answer.ok() && answer->is_confirmed;
+}
+
+absl::StatusOr<MetadataAnswer> Cluster::SurveyKnown(
+    int64_t deadline_ms, const std::vector<TopicPartition>& partitions) {
   // Without its pin, a client asks one broker at a time and believes it.
   const bool believes_all = options_.unsafe_no_ensemble_pin;
-  MetadataRound round(std::move(partition));
+  MetadataRound round(partitions);
   MetadataCalls calls(*this, deadline_ms);
   std::optional<int64_t> until_ms;
   for (;;) {
@@ -346,7 +368,7 @@ absl::Status Cluster::CallConfirmedLeader(const TopicPartition& partition,
                                           const BrokerCall& call) {
   const Targets leader = [&]() -> absl::StatusOr<std::vector<std::string>> {
     ASSIGN_OR_RETURN(const MetadataAnswer answer,
-                     Survey(deadline_ms, partition));
+                     Survey(deadline_ms, {partition}));
     ASSIGN_OR_RETURN(
         std::string address,
         LeaderAddress(answer.image, partition.topic, partition.partition));

@@ -112,6 +112,11 @@ class Cluster {
   absl::Status CallConfirmedLeader(const TopicPartition& partition,
                                    int64_t deadline_ms, const BrokerCall& call);
 
+  // Returns true if one round of requests confirms the leaders of all these
+  // partitions. CallLeader() then reaches only those leaders or later ones.
+  bool ConfirmLeaders(const std::vector<TopicPartition>& partitions,
+                      int64_t deadline_ms);
+
   // Waits before attempt `failures` + 1. Cancelled, or DeadlineExceeded if the
   // deadline comes first; then it does not wait.
   absl::Status Pause(int failures, int64_t deadline_ms);
@@ -126,10 +131,15 @@ class Cluster {
   // another ensemble.
   using Targets = std::function<absl::StatusOr<std::vector<std::string>>()>;
 
-  // Asks the brokers for metadata, once. With `partition`, its replicas can
+  // Asks the brokers for metadata, once. With `partitions`, their replicas can
   // also confirm the result.
+  absl::StatusOr<MetadataAnswer> SurveyKnown(
+      int64_t deadline_ms, const std::vector<TopicPartition>& partitions);
+  // The same, but it searches for other brokers if none answers.
   absl::StatusOr<MetadataAnswer> Survey(
-      int64_t deadline_ms, std::optional<TopicPartition> partition = {});
+      int64_t deadline_ms, const std::vector<TopicPartition>& partitions = {});
+  // Returns true if ClientOptions::find_brokers names a new address.
+  bool FindNewBrokers();
   // The known brokers; each call begins with another. Unavailable: none is
   // known.
   absl::StatusOr<std::vector<std::string>> Addresses();

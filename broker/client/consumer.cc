@@ -144,6 +144,14 @@ absl::StatusOr<int64_t> Consumer::Offset(const TopicPartition& partition,
                              MonotonicMs() + kAskMs);
 }
 
+std::map<TopicPartition, absl::StatusOr<int64_t>> Consumer::Ends(
+    const std::string& topic, int32_t count) {
+  std::vector<TopicPartition> partitions;
+  for (int32_t p = 0; p < count; ++p) partitions.push_back({topic, p});
+  return ListEnds(driver_->cluster(), partitions, driver_->TopicId(topic),
+                  kAskMs);
+}
+
 absl::StatusOr<int32_t> Consumer::PartitionCount(const std::string& topic) {
   const absl::StatusOr<TopicState> state = FindTopic(driver_->cluster(), topic);
   if (!state.ok()) return state.status();

@@ -122,6 +122,9 @@ class Consumer {
   // Where a partition begins or ends: of the topic that is read, if it is. The
   // end is confirmed as in Admin::ListOffset().
   absl::StatusOr<int64_t> Offset(const TopicPartition& partition, OffsetAt at);
+  // The ends of a topic's first `count` partitions, as in Admin::ListEnds().
+  std::map<TopicPartition, absl::StatusOr<int64_t>> Ends(
+      const std::string& topic, int32_t count);
   // Partitions of a topic. NoTopic.
   absl::StatusOr<int32_t> PartitionCount(const std::string& topic);
   // Its id: a topic that is made again under the same name has another. Of an

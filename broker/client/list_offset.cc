@@ -5,6 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/client/clock.h"
 #include "broker/client/cluster.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
@@ -88,6 +89,23 @@ absl::StatusOr<int64_t> ListConfirmedOffset(Cluster& cluster,
       OffsetCall(cluster, partition, topic_id, at, timestamp_ms, offset));
   if (!status.ok()) return status;
   return offset;
+}
+
+std::map<TopicPartition, absl::StatusOr<int64_t>> ListEnds(
+    Cluster& cluster, const std::vector<TopicPartition>& partitions,
+    uint64_t topic_id, int64_t timeout_ms) {
+  const auto list =
+      cluster.ConfirmLeaders(partitions, MonotonicMs() + timeout_ms)
+          ? ListOffset
+          : ListConfirmedOffset;
+  int64_t deadline_ms = MonotonicMs() + timeout_ms;
+  std::map<TopicPartition, absl::StatusOr<int64_t>> ends;
+  for (const TopicPartition& partition : partitions) {
+    ends[partition] =
+        list(cluster, partition, topic_id, OffsetAt::kLatest, 0, deadline_ms);
+    if (ends[partition].ok()) deadline_ms = MonotonicMs() + timeout_ms;
+  }
+  return ends;
 }
 
 }  // namespace quorate::broker

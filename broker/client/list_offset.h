@@ -4,6 +4,8 @@
 #define QUORATE_BROKER_CLIENT_LIST_OFFSET_H_
 
 #include <cstdint>
+#include <map>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "broker/client/offset_at.h"
@@ -28,6 +30,12 @@ absl::StatusOr<int64_t> ListConfirmedOffset(Cluster& cluster,
                                             uint64_t topic_id, OffsetAt at,
                                             int64_t timestamp_ms,
                                             int64_t deadline_ms);
+
+// Returns the confirmed end of each partition, usually after one round of
+// confirmation for all. It gives up `timeout_ms` after its last success.
+std::map<TopicPartition, absl::StatusOr<int64_t>> ListEnds(
+    Cluster& cluster, const std::vector<TopicPartition>& partitions,
+    uint64_t topic_id, int64_t timeout_ms);
 
 }  // namespace quorate::broker
 

@@ -48,21 +48,24 @@ bool MetadataRound::ControllerConfirms(const ClusterImage& newest) const {
 // answered, and `newest` names that leader. This needs no ensemble and no
 // clock.
 bool MetadataRound::ReplicasConfirm(const ClusterImage& newest) const {
-  if (!partition_) return false;
-  const PartitionState* state =
-      newest.Find(partition_->topic, partition_->partition);
-  if (state == nullptr) return false;
-  const auto silent = std::ranges::count_if(
-      state->replicas, [this](BrokerId id) { return !answers_.contains(id); });
-  return silent <
-         newest.topics.at(partition_->topic).config.min_insync_replicas;
+  const auto is_confirmed = [&](const TopicPartition& partition) {
+    const PartitionState* state =
+        newest.Find(partition.topic, partition.partition);
+    if (state == nullptr) return false;
+    const auto silent = std::ranges::count_if(
+        state->replicas,
+        [this](BrokerId id) { return !answers_.contains(id); });
+    return silent <
+           newest.topics.at(partition.topic).config.min_insync_replicas;
+  };
+  return !partitions_.empty() && std::ranges::all_of(partitions_, is_confirmed);
 }
 
 // The replicas are heard as well, because the controller's answer can lag
 // behind the image that it has sent to them.
 bool MetadataRound::IsComplete(const ClusterImage& newest) const {
   return ControllerConfirms(newest) &&
-         (!partition_ || ReplicasConfirm(newest) ||
+         (partitions_.empty() || ReplicasConfirm(newest) ||
           std::ranges::all_of(newest.brokers, [this](const auto& broker) {
             return answers_.contains(broker.first);
           }));

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -24,8 +25,11 @@ namespace quorate::broker {
 class MetadataRound {
  public:
   // With `partition`, the question is whether its leader has been replaced.
-  explicit MetadataRound(std::optional<TopicPartition> partition)
-      : partition_(std::move(partition)) {}
+  explicit MetadataRound(std::optional<TopicPartition> partition) {
+    if (partition) partitions_.push_back(*std::move(partition));
+  }
+  explicit MetadataRound(std::vector<TopicPartition> partitions)
+      : partitions_(std::move(partitions)) {}
 
   void Add(MetadataAnswer answer);
   void AddFailure(const absl::Status& status);
@@ -44,7 +48,7 @@ class MetadataRound {
   bool ReplicasConfirm(const ClusterImage& newest) const;
   absl::Status Failure() const;
 
-  const std::optional<TopicPartition> partition_;
+  std::vector<TopicPartition> partitions_;
   std::map<BrokerId, MetadataAnswer> answers_;
   absl::Status refusal_;  // of a broker that answered with an error
   std::string silences_;  // the messages of the other failures

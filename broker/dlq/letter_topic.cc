@@ -194,14 +194,12 @@ absl::StatusOr<LetterTopic::Extent> LetterTopic::FindExtent(
   const auto committed = consumer.Committed();
   if (!committed.ok()) return committed.status();
   Spans spans;
-  for (int32_t p = 0; p < *count; ++p) {
-    const TopicPartition partition = {topic_, p};
-    const absl::StatusOr<int64_t> start =
+  for (const auto& [partition, end] : consumer.Ends(topic_, *count)) {
+    if (!end.ok()) return end.status();
+    absl::StatusOr<int64_t> start =
         consumer.Offset(partition, OffsetAt::kEarliest);
     if (!start.ok()) return start.status();
-    const absl::StatusOr<int64_t> end =
-        consumer.Offset(partition, OffsetAt::kLatest);
-    if (!end.ok()) return end.status();
+    start = std::min(*start, *end);  // Retention may have passed that end.
     const auto first = committed->find(partition);
     spans[partition] = {.start = *start,
                         .first = first == committed->end()
