@@ -33,7 +33,9 @@ constexpr int kToldFailures = 8;
 // A leader that was cut off from all but its consumers takes itself for one for
 // as long as that lasts, and has nothing new: so others are asked who leads,
 // even if all goes well.
-constexpr int64_t kMetadataMaxAgeMs = 30'000;
+constexpr int64_t kMetadataMaxAgeMs = 2'000;
+// No partition has this turn, so the answer for it is ignored.
+constexpr uint64_t kAbandonedTurn = 0;
 // Of a leader that could soon be asked for more: how long it waits at least.
 constexpr int64_t kMinWaitMs = 10;
 
@@ -152,6 +154,14 @@ void FetchCore::OnImage(std::shared_ptr<const ClusterImage> image,
       now_ms + BackoffMs(metadata_failures_ + 1, limits_.min_backoff_ms,
                          limits_.max_backoff_ms, random_);
   image_ = std::move(image);
+  // A former leader may never answer, and the new one need not wait for that.
+  for (auto& [id, call] : calls_) {
+    for (size_t i = 0; i < call.partitions.size(); ++i) {
+      const absl::StatusOr<std::string> leader = LeaderOf(call.partitions[i]);
+      if (leader.ok() && *leader != call.address)
+        call.turns[i] = kAbandonedTurn;
+    }
+  }
   Wake(now_ms);
 }
 
@@ -198,7 +208,10 @@ FetchOutput FetchCore::TakeOutput(int64_t now_ms) {
     }
   }
   const int64_t old_ms = metadata_taken_ms_ + kMetadataMaxAgeMs;
-  if (now_ms >= old_ms) metadata_wanted_ = true;
+  if (now_ms >= old_ms && !metadata_wanted_) {
+    metadata_wanted_ = true;
+    metadata_failures_ = 0;  // A routine request must not add to the backoff.
+  }
   if (!metadata_wanted_) Wake(old_ms);
   if (metadata_wanted_ && !metadata_asked_) {
     if (now_ms >= metadata_at_ms_) {
@@ -253,7 +266,9 @@ void FetchCore::FindDue(int64_t now_ms, FetchOutput& output) {
   std::set<TopicPartition> under_way;
   for (const auto& [id, call] : calls_) {
     busy.insert(call.address);
-    under_way.insert(call.partitions.begin(), call.partitions.end());
+    for (size_t i = 0; i < call.partitions.size(); ++i) {
+      if (call.turns[i] != kAbandonedTurn) under_way.insert(call.partitions[i]);
+    }
   }
   std::map<std::string, FetchCall> calls;
   for (auto& [where, partition] : partitions_) {

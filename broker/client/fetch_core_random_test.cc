@@ -353,6 +353,17 @@ TEST_F(FormerLeaderTest, IsLeftThoughAllGoesWell) {
   EXPECT_EQ(output.calls[0].address, "b2:1");
 }
 
+TEST_F(FormerLeaderTest, IsLeftWithinSecondsEvenIfItIsSilent) {
+  core_.Assign({{{"t", 0}, 5}});
+  core_.OnImage(Image(1), 0);
+  ASSERT_EQ(core_.TakeOutput(0).calls.size(), 1u);
+  ASSERT_TRUE(core_.TakeOutput(3'000).refresh_metadata);
+  core_.OnImage(Image(2), 3'000);
+  const FetchOutput output = core_.TakeOutput(3'000);
+  ASSERT_EQ(output.calls.size(), 1u);
+  EXPECT_EQ(output.calls[0].address, "b2:1");
+}
+
 TEST_F(FormerLeaderTest, IsNotBelievedThatRecordsWereLost) {
   const std::map<std::string, uint64_t> topic_ids = {{"t", 0}};
   core_.Assign({{{"t", 0}, 9}}, &topic_ids);
