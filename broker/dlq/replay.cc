@@ -1,8 +1,14 @@
 #include "broker/dlq/replay.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <tuple>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -37,6 +43,20 @@ absl::Status NotLocked(const SpoolDlq& spool, const absl::Status& why) {
                            info);
 }
 
+// The lock file stays, so it gets the spool's owner and mode. Otherwise a
+// replay by root would lock the owner out. If this fails, locking reports why.
+void CreateLockFile(const std::string& path, const SpoolDlq& spool) {
+  struct stat like = {};
+  if (stat(spool.path().c_str(), &like) != 0) return;
+  const int fd =
+      open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (fd < 0) return;
+  std::ignore =
+      fchown(fd, geteuid() == 0 ? like.st_uid : geteuid(), like.st_gid);
+  fchmod(fd, like.st_mode & 0666);
+  close(fd);
+}
+
 // Whether no broker has answered, so that further pages would fail too.
 bool IsUnanswered(const Delivery& delivery) {
   return Is(delivery.cause, ErrorKind::kNotReady) ||
@@ -47,9 +67,11 @@ bool IsUnanswered(const Delivery& delivery) {
 
 absl::StatusOr<ReplayResult> Replay(SpoolDlq& spool, Producer& producer,
                                     const ReplayOptions& options) {
+  const std::string lock_path = absl::StrCat(spool.path(), "-replay");
+  CreateLockFile(lock_path, spool);
   // The system takes it from a process that dies.
   const auto files = storage::MakePosixFileSystem();
-  const auto lock = files->Lock(absl::StrCat(spool.path(), "-replay"));
+  const auto lock = files->Lock(lock_path);
   if (!lock.ok()) return NotLocked(spool, lock.status());
   ReplayResult result;
   SpoolFilter filter = options.filter;

@@ -117,7 +117,7 @@ absl::StatusOr<SpooledLetter> LetterOf(const Sqlite::Statement& row) {
                     .sequence = static_cast<int32_t>(row.Int(15)),
                     .group = row.Text(16),
                     .offset = row.Int(17)};
-  // The column is a key; see PutOne().
+  // The column is a key; see kPutLetter.
   std::string id = MessageIdOf(spooled.letter.record);
   if (!id.empty()) spooled.letter.message_id = std::move(id);
   spooled.puts = row.Int(18);
@@ -126,6 +126,53 @@ absl::StatusOr<SpooledLetter> LetterOf(const Sqlite::Statement& row) {
   spooled.done_partition = static_cast<int32_t>(row.Int(21));
   spooled.done_offset = row.Int(22);
   return spooled;
+}
+
+// A letter's key is its message id, unless a letter to another topic has that:
+// then the topic is part of it, for as long as this letter is there.
+constexpr char kPutLetter[] =
+    "INSERT INTO letters (message_id, topic, partition, timestamp_ms, key,"
+    " value, headers, cause, message, attempts, first_ms, last_ms,"
+    " producer_id, producer_epoch, sequence, consumer_group, log_offset,"
+    " bytes) VALUES (CASE WHEN EXISTS (SELECT 1 FROM letters"
+    " WHERE message_id IN (?1, ?19) AND consumer_group = ?16"
+    " AND (message_id = ?19 OR topic <> ?2)) THEN ?19 ELSE ?1 END,"
+    " ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17,"
+    " ?18)"
+    " ON CONFLICT (message_id, consumer_group) DO UPDATE SET"
+    " cause = ?8, message = ?9, attempts = attempts + ?10, last_ms = ?12,"
+    " producer_id = ?13, producer_epoch = ?14, sequence = ?15,"
+    " puts = puts + 1, done_ms = 0, done_partition = -1, done_offset = -1";
+
+absl::Status PutOne(Sqlite::Statement& statement, const DeadLetter& letter) {
+  const Record& record = letter.record;
+  const auto bytes = static_cast<int64_t>(
+      EncodedSize(record) + letter.message.size() + letter.topic.size() + 300);
+  statement.Reset();
+  statement.Bind(1, letter.message_id)
+      .Bind(2, letter.topic)
+      .Bind(3, int64_t{letter.partition})
+      .Bind(4, record.timestamp_ms)
+      .BindBlob(6, record.value)
+      .BindBlob(7, EncodeHeaders(record.headers))
+      .Bind(8, letter.cause)
+      .Bind(9, letter.message)
+      .Bind(10, int64_t{letter.attempts})
+      .Bind(11, letter.first_ms)
+      .Bind(12, letter.last_ms)
+      .Bind(13, static_cast<int64_t>(letter.producer_id))
+      .Bind(14, int64_t{letter.producer_epoch})
+      .Bind(15, int64_t{letter.sequence})
+      .Bind(16, letter.group)
+      .Bind(17, letter.offset)
+      .Bind(18, bytes)
+      .Bind(19, absl::StrCat(letter.message_id, " to ", letter.topic));
+  if (record.key.has_value()) {
+    statement.BindBlob(5, *record.key);
+  } else {
+    statement.BindNull(5);
+  }
+  return statement.Run();
 }
 
 // Parameters 1 to 6 of a condition on a filter.
@@ -158,52 +205,6 @@ SpoolDlq::SpoolDlq(std::string path, const SpoolOptions& options,
     : path_(std::move(path)), options_(options), db_(std::move(db)) {}
 
 SpoolDlq::~SpoolDlq() = default;
-
-// A letter's key is its message id, unless a letter to another topic has that:
-// then the topic is part of it, for as long as this letter is there.
-absl::Status SpoolDlq::PutOne(const DeadLetter& letter) {
-  const Record& record = letter.record;
-  const auto bytes = static_cast<int64_t>(
-      EncodedSize(record) + letter.message.size() + letter.topic.size() + 300);
-  auto statement = db_->Prepare(
-      "INSERT INTO letters (message_id, topic, partition, timestamp_ms, key,"
-      " value, headers, cause, message, attempts, first_ms, last_ms,"
-      " producer_id, producer_epoch, sequence, consumer_group, log_offset,"
-      " bytes) VALUES (CASE WHEN EXISTS (SELECT 1 FROM letters"
-      " WHERE message_id IN (?1, ?19) AND consumer_group = ?16"
-      " AND (message_id = ?19 OR topic <> ?2)) THEN ?19 ELSE ?1 END,"
-      " ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17,"
-      " ?18)"
-      " ON CONFLICT (message_id, consumer_group) DO UPDATE SET"
-      " cause = ?8, message = ?9, attempts = attempts + ?10, last_ms = ?12,"
-      " producer_id = ?13, producer_epoch = ?14, sequence = ?15,"
-      " puts = puts + 1, done_ms = 0, done_partition = -1, done_offset = -1");
-  if (!statement.ok()) return statement.status();
-  statement->Bind(1, letter.message_id)
-      .Bind(2, letter.topic)
-      .Bind(3, int64_t{letter.partition})
-      .Bind(4, record.timestamp_ms)
-      .BindBlob(6, record.value)
-      .BindBlob(7, EncodeHeaders(record.headers))
-      .Bind(8, letter.cause)
-      .Bind(9, letter.message)
-      .Bind(10, int64_t{letter.attempts})
-      .Bind(11, letter.first_ms)
-      .Bind(12, letter.last_ms)
-      .Bind(13, static_cast<int64_t>(letter.producer_id))
-      .Bind(14, int64_t{letter.producer_epoch})
-      .Bind(15, int64_t{letter.sequence})
-      .Bind(16, letter.group)
-      .Bind(17, letter.offset)
-      .Bind(18, bytes)
-      .Bind(19, absl::StrCat(letter.message_id, " to ", letter.topic));
-  if (record.key.has_value()) {
-    statement->BindBlob(5, *record.key);
-  } else {
-    statement->BindNull(5);
-  }
-  return statement->Run();
-}
 
 absl::StatusOr<int64_t> SpoolDlq::Bytes() {
   auto statement = db_->Prepare("SELECT bytes FROM totals");
@@ -246,15 +247,15 @@ absl::Status SpoolDlq::Put(const std::vector<DeadLetter>& letters) {
   }
   const std::lock_guard<std::mutex> lock(mutex_);
   const absl::Status put = db_->Transaction([&]() -> absl::Status {
+    auto statement = db_->Prepare(kPutLetter);
+    if (!statement.ok()) return statement.status();
     for (const DeadLetter& letter : letters) {
-      const absl::Status status = PutOne(letter);
+      const absl::Status status = PutOne(*statement, letter);
       if (!status.ok()) return status;
     }
     return MakeRoom();
   });
-  // A spool that is moved or copied leaves its write-ahead log behind.
-  if (put.ok()) db_->Execute("PRAGMA wal_checkpoint(PASSIVE)").IgnoreError();
-  return put;
+  return put.ok() ? db_->Checkpoint() : put;
 }
 
 absl::StatusOr<std::vector<SpooledLetter>> SpoolDlq::List(

@@ -99,7 +99,6 @@ class SpoolDlq final : public DeadLetterQueue {
   SpoolDlq(std::string path, const SpoolOptions& options,
            std::unique_ptr<Sqlite> db);
 
-  absl::Status PutOne(const DeadLetter& letter);
   absl::Status MakeRoom();
   absl::StatusOr<int64_t> Bytes();
   // The highest id that List() would tell; 0: it would tell none.

@@ -1,5 +1,9 @@
 #include "broker/dlq/spool.h"
 
+#include <linux/capability.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
@@ -343,6 +347,19 @@ TEST_F(SpoolTest, AMovedSpoolHasItsLetters) {
   const auto found = SpoolDlq::Open(moved, {.create = false});
   ASSERT_TRUE(found.ok()) << found.status();
   EXPECT_EQ((*found)->Stats()->waiting, 1);
+}
+
+TEST_F(SpoolTest, AReadOnlySpoolIsRefusedAndGetsNoSideFiles) {
+  Open();
+  std::filesystem::permissions(path_, std::filesystem::perms::owner_read);
+  std::thread([this] {
+    // Root may write any file, so this thread gives up its capabilities.
+    __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+    __user_cap_data_struct none[2] = {};
+    ASSERT_EQ(syscall(SYS_capset, &header, none), 0);
+    EXPECT_TRUE(client::IsError(SpoolDlq::Open(path_).status(), "LocalFile"));
+  }).join();
+  EXPECT_FALSE(std::filesystem::exists(path_ + "-shm"));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -10,6 +11,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -47,6 +49,25 @@ void CreateFile(const std::string& path) {
   const int fd =
       open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
   if (fd >= 0) close(fd);
+}
+
+// SQLite would silently open the database read-only. Its first read would then
+// leave side files of this user behind, which the owner cannot write.
+absl::Status CheckWritable(absl::string_view path) {
+  for (const char* suffix : {"", "-wal", "-shm"}) {
+    const std::string file = absl::StrCat(path, suffix);
+    if (faccessat(AT_FDCWD, file.c_str(), W_OK, AT_EACCESS) == 0 ||
+        errno == ENOENT) {
+      continue;
+    }
+    const std::string why = std::generic_category().message(errno);
+    return Error(
+        absl::StatusCode::kInternal, "LocalFile",
+        absl::StrCat(
+            "cannot write ", file, ": ", why,
+            "; get write access to it, or read a copy of the database"));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -98,6 +119,8 @@ absl::Status Sqlite::Statement::Run() {
     if (!*row) return absl::OkStatus();
   }
 }
+
+void Sqlite::Statement::Reset() { sqlite3_reset(statement_); }
 
 int64_t Sqlite::Statement::Int(int column) const {
   return sqlite3_column_int64(statement_, column);
@@ -169,6 +192,7 @@ absl::StatusOr<std::unique_ptr<Sqlite>> Sqlite::Open(const std::string& path,
         absl::StatusCode::kInternal, "LocalFile",
         absl::StrCat("cannot open ", path, ": ", sqlite3_errmsg(handle)));
   }
+  RETURN_IF_ERROR(CheckWritable(sqlite3_db_filename(handle, "main")));
   sqlite3_busy_timeout(handle, kBusyMs);
   const absl::Status status = db->SetUp(schema, create);
   if (!status.ok()) return status;
@@ -266,6 +290,20 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
     return status;
   }
   return CheckNotMoved();
+}
+
+absl::Status Sqlite::Checkpoint() {
+  const auto copy = [this](int mode) {
+    return sqlite3_wal_checkpoint_v2(handle_, "main", mode, nullptr, nullptr);
+  };
+  copy(SQLITE_CHECKPOINT_PASSIVE);
+  if (CheckNotMoved().ok() || copy(SQLITE_CHECKPOINT_FULL) == SQLITE_OK) {
+    return absl::OkStatus();
+  }
+  return Error(
+      absl::StatusCode::kInternal, "LocalFile",
+      absl::StrCat(path_, " was moved, and its last changes are only in ",
+                   path_, "-wal; put it back"));
 }
 
 bool Sqlite::IsInTransaction() const {

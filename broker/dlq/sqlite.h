@@ -47,6 +47,8 @@ class Sqlite {
     absl::StatusOr<bool> Step();
     // To the end, without rows.
     absl::Status Run();
+    // Lets it be bound and run again.
+    void Reset();
     // Columns are counted from 0.
     int64_t Int(int column) const;
     std::string Text(int column) const;
@@ -63,8 +65,9 @@ class Sqlite {
 
   // Opens or makes it (mode 0640), in WAL mode and synced at every commit.
   // `create` false: one that is not there is an error. LocalFile: SQLite would
-  // not take `path` for a plain file. FailedPrecondition, kind "WrongSchema":
-  // another kind of file, or one of a later version; it is left as it was.
+  // not take `path` for a plain file, or it cannot be written.
+  // FailedPrecondition, kind "WrongSchema": another kind of file, or one of a
+  // later version; it is left as it was.
   static absl::StatusOr<std::unique_ptr<Sqlite>> Open(const std::string& path,
                                                       const Schema& schema,
                                                       bool create);
@@ -80,6 +83,10 @@ class Sqlite {
   // It also fails if the file has been removed or moved.
   absl::Status Transaction(const std::function<absl::Status()>& body);
   bool IsInTransaction() const;
+  // Copies the write-ahead log into the file, because a file that is moved
+  // leaves its log behind. A reader can prevent that, which is an error only if
+  // the file has been moved.
+  absl::Status Checkpoint();
   // Rows that the last statement has changed.
   int64_t Changes() const;
   sqlite3* handle() const { return handle_; }

@@ -47,6 +47,7 @@ class Runner {
     absl::Status status;
     while (status.ok() && !ShouldStop()) status = Step();
     static_cast<void>(consumer_->Close());
+    RETURN_IF_ERROR(processor_.db().Checkpoint());
     return status;
   }
 
@@ -99,7 +100,7 @@ class Runner {
       const absl::Status status = ProcessAll(topic_ids_[topic], some);
       if (!status.ok() || ShouldStop()) return status;
     }
-    return absl::OkStatus();
+    return processor_.db().Checkpoint();
   }
 
   absl::Status ProcessAll(uint64_t topic_id,

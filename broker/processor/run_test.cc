@@ -328,5 +328,22 @@ TEST_F(RunTest, PoisonGoesToTheSpoolAndComesBack) {
   EXPECT_EQ(Effects(), (std::multiset<std::string>{"a", "b", "c"}));
 }
 
+TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
+  cluster_.AddTopic("t", 1);
+  ASSERT_TRUE(NewProducer(false)
+                  ->SendAndWait({.topic = "t", .record = {.value = "a"}})
+                  .ok());
+  const std::string moved = Path(".moved");
+  ASSERT_TRUE(RunUntil([&] {
+                return processor_->stats().processed == 1 &&
+                       std::rename(processor_->db().path().c_str(),
+                                   moved.c_str()) == 0;
+              }).ok());
+  processor_.reset();
+  processor_ =
+      IdempotentProcessor::Open({.path = moved, .group = "g"}, nullptr).value();
+  EXPECT_EQ(EffectList(), std::vector<std::string>{"a"});
+}
+
 }  // namespace
 }  // namespace quorate::broker

@@ -43,8 +43,10 @@ stop_soon() {
 }
 stop_soon "${SCRATCH}/stop.spool" produce t --file "${SCRATCH}/three" \
   --dlq "${SCRATCH}/stop.spool"
+chmod 660 "${SCRATCH}/lost.spool"
 stop_soon "${SCRATCH}/lost.spool-replay" dlq replay --spool "${SCRATCH}/lost.spool"
 await_text "${SCRATCH}/stopped" "Interrupted: 3 dead letters are still waiting"
+equal 660 "$(stat --format=%a "${SCRATCH}/lost.spool-replay")" "mode of the lock"
 
 cluster_up "${SCRATCH}/cluster" --members 1 --brokers 3 > /dev/null
 export QUORATE_DIR="${SCRATCH}/cluster"
