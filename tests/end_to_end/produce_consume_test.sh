@@ -30,6 +30,8 @@ expect 2 "--from" consume t --from middle --brokers localhost:1
 seq 3 > "${SCRATCH}/three"
 expect 1 "3 messages are dead letters" produce t --file "${SCRATCH}/three" \
   --dlq "${SCRATCH}/lost.spool" --endpoints localhost:1 --delivery-timeout 1s
+expect 1 "3 messages are dead letters" produce t --file "${SCRATCH}/three" \
+  --dlq "${SCRATCH}/any.spool" --dir "${SCRATCH}/none" --delivery-timeout 1s
 # stop_soon READY ARGUMENT...: signals the command once the file READY exists.
 stop_soon() {
   "${QUORATE}" "${@:2}" --brokers localhost:1 --delivery-timeout 10m \
@@ -227,7 +229,15 @@ expect 0 "dropped 0" dlq drop --all --queue dead
 expect 0 "" topic create alone --replication-factor 1
 leader=$(quorate topic describe alone --json |
   sed 's/.*"leader":\([0-9]*\).*/\1/')
+expect 0 "" topic create spread --partitions 3 --replication-factor 1
+expect 0 "" produce spread --file "${SCRATCH}/input" --key-separator :
 expect 0 "" cluster kill "broker-${leader}"
+# A processor reads the partitions that still have a leader.
+"${QUORATE}" process spread --group rest --db "${SCRATCH}/rest.db" > /dev/null &
+started_pids+=($!)
+await 0 '"committed":[1-9]' group describe rest --json --timeout 2s
+kill -TERM "${started_pids[-1]}"
+await_exit "${started_pids[-1]}"
 expect 3 "leader must be running" consume alone --until-end --timeout 1s
 expect 3 "leader must be running" consume alone --timeout 1s
 expect 0 "brokers at" cluster up

@@ -64,19 +64,13 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   return addresses;
 }
 
-absl::StatusOr<broker::ClientOptions> ClientOptionsFor(
-    const Context& context, std::vector<std::string> endpoints) {
-  broker::ClientOptions options;
-  options.bootstrap = std::move(endpoints);
-  options.client_id = "quorate";
-  options.tls = context.options().Tls();
-  options.call_timeout_ms =
-      std::min(options.call_timeout_ms, context.timeout_ms());
-  if (!context.options().pin_file.empty()) {
-    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
-    options.ensemble_id = std::move(pin.ensemble_id);
+// Repeats the lookup for a running client, on any thread.
+std::vector<std::string> SearchBrokers(const Context& context) {
+  auto brokers = context.options().Brokers({});
+  if (brokers.ok() && brokers->empty()) {
+    brokers = RegisteredBrokers(context, kSearchTimeout);
   }
-  return options;
+  return brokers.value_or(std::vector<std::string>());
 }
 
 }  // namespace
@@ -102,19 +96,28 @@ void AddNamedBrokerCommand(Verb& group, Context& context,
 }
 
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
-    const Context& context, const std::vector<std::string>& lists) {
+    const Context& context, const std::vector<std::string>& lists,
+    IfNoBroker if_none) {
+  const bool keeps_searching = if_none == IfNoBroker::kKeepSearching;
   auto brokers = context.options().Brokers(lists);
   if (!brokers.ok() || !brokers->empty()) return brokers;
   // This also records that the command depends on these members.
   brokers = context.Endpoints();
   if (brokers.ok()) {
-    brokers = WithProgress(
-        context.console(), "asking the ensemble for brokers",
-        [&] { return RegisteredBrokers(context, context.timeout()); });
+    brokers =
+        WithProgress(context.console(), "asking the ensemble for brokers", [&] {
+          return RegisteredBrokers(
+              context, keeps_searching ? kSearchTimeout : context.timeout());
+        });
   }
   if (brokers.ok() && !brokers->empty()) return brokers;
   const bool has_none = brokers.ok() || KindOf(brokers.status()) == "NoNode";
-  if (!has_none && !context.options().UsesDefault()) return brokers;
+  if (has_none && keeps_searching) {
+    return absl::UnavailableError("none is registered with the ensemble");
+  }
+  if (!has_none && (keeps_searching || !context.options().UsesDefault())) {
+    return brokers;
+  }
   return UsageError(
       absl::StrCat("no brokers given, and ",
                    has_none ? "none is registered with the ensemble"
@@ -125,35 +128,32 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
 }
 
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
-    const Context& context, const std::vector<std::string>& lists) {
-  ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
-                   BrokerEndpoints(context, lists));
-  return ClientOptionsFor(context, std::move(endpoints));
-}
-
-absl::StatusOr<broker::ClientOptions> SearchingClientOptions(
-    const Context& context) {
-  ASSIGN_OR_RETURN(std::vector<std::string> given,
-                   context.options().Brokers(context.options().brokers));
-  if (!given.empty()) return ClientOptionsFor(context, std::move(given));
-  RETURN_IF_ERROR(context.Endpoints().status());
-  const auto found = RegisteredBrokers(context, kSearchTimeout);
-  if (found.ok() && !found->empty()) return ClientOptionsFor(context, *found);
-  const bool has_none = found.ok() || KindOf(found.status()) == "NoNode";
-  if (!has_none && ExitCodeOf(found.status()) != ExitCode::kUnreachable) {
-    return found.status();
+    const Context& context, const std::vector<std::string>& lists,
+    IfNoBroker if_none) {
+  broker::ClientOptions options;
+  options.client_id = "quorate";
+  options.tls = context.options().Tls();
+  options.call_timeout_ms =
+      std::min(options.call_timeout_ms, context.timeout_ms());
+  if (!context.options().pin_file.empty()) {
+    ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
+    options.ensemble_id = std::move(pin.ensemble_id);
   }
-  context.console().Warn(absl::StrCat(
-      has_none ? "no broker is registered with the ensemble"
-               : absl::StrCat("the ensemble named no broker (",
-                              found.status().message(), ")"),
-      "; the search goes on, and messages that time out become dead letters"));
-  ASSIGN_OR_RETURN(broker::ClientOptions options,
-                   ClientOptionsFor(context, {}));
-  options.find_brokers = [&context] {
-    return RegisteredBrokers(context, kSearchTimeout)
-        .value_or(std::vector<std::string>());
-  };
+  if (lists.empty()) {
+    options.find_brokers = [&context] { return SearchBrokers(context); };
+  }
+  auto found = BrokerEndpoints(context, lists, if_none);
+  if (found.ok()) {
+    options.bootstrap = *std::move(found);
+  } else if (if_none == IfNoBroker::kFail ||
+             ExitCodeOf(found.status()) == ExitCode::kUsage) {
+    return found.status();
+  } else {
+    context.console().Warn(absl::StrCat("no broker was found (",
+                                        found.status().message(),
+                                        "); the search goes on, and messages "
+                                        "that time out become dead letters"));
+  }
   return options;
 }
 

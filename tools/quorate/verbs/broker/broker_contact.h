@@ -30,20 +30,22 @@ void AddNamedBrokerCommand(Verb& group, Context& context,
                            const std::string& help,
                            absl::Status (*run)(Context&, const std::string&));
 
+enum class IfNoBroker {
+  kFail,
+  kKeepSearching,  // Only a usage error ends the command; others are warnings.
+};
+
 // Those of Destination::Brokers(), or else those that the ensemble knows.
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
-    const Context& context, const std::vector<std::string>& lists);
+    const Context& context, const std::vector<std::string>& lists,
+    IfNoBroker if_none = IfNoBroker::kFail);
 
 // With these endpoints, the ensemble of --pin-file if there is one, and
-// --timeout for each call. Errors as above, and Local.
+// --timeout for each call. Errors as above, and Local. The client repeats the
+// lookup whenever no broker answers, so `context` must outlive it.
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
-    const Context& context, const std::vector<std::string>& lists);
-
-// The same for --brokers. But if the ensemble is unreachable or names no
-// broker, it only warns, and the client keeps asking. `context` must outlive
-// the client.
-absl::StatusOr<broker::ClientOptions> SearchingClientOptions(
-    const Context& context);
+    const Context& context, const std::vector<std::string>& lists,
+    IfNoBroker if_none = IfNoBroker::kFail);
 
 // A queue of dead letters that is a topic: "TOPIC@HOST:PORT,...", or "TOPIC" of
 // the cluster that the other verbs ask.

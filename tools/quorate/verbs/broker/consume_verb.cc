@@ -94,17 +94,12 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
   ASSIGN_OR_RETURN(const auto partitions,
                    SelectPartitions(options.topic, topic, options.partition));
   std::map<TopicPartition, int64_t> ends;
-  for (const TopicPartition& partition : partitions) {
-    int64_t end = 0;
-    if (options.until_end) {
-      progress.Update(
-          absl::StrCat("waiting for the leader of ", ToString(partition)));
-      const absl::StatusOr<int64_t> found =
-          admin->ListOffset(partition, broker::OffsetAt::kLatest);
-      if (!found.ok()) return PartitionError(found.status(), options.topic);
-      end = *found;
-    }
-    ends[partition] = end;
+  for (const TopicPartition& partition : partitions) ends[partition] = 0;
+  if (!options.until_end) return ends;
+  progress.Update(absl::StrCat("waiting for the leaders of ", options.topic));
+  for (const auto& [partition, end] : admin->ListEnds(partitions)) {
+    if (!end.ok()) return PartitionError(end.status(), options.topic);
+    ends[partition] = *end;
   }
   return ends;
 }

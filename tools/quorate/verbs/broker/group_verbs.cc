@@ -29,6 +29,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/log_bounds.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -77,28 +78,6 @@ absl::Status RunList(Context& context) {
   return absl::OkStatus();
 }
 
-// Asks the leaders. Of those that do not answer it is not known; each is waited
-// for once.
-void FindBounds(broker::Admin& admin, const broker::ClusterImage& image,
-                std::map<TopicPartition, Progressed>& progress) {
-  std::set<broker::BrokerId> silent = {broker::kNoBroker};
-  for (auto& [where, entry] : progress) {
-    const broker::PartitionState* state =
-        image.Find(where.topic, where.partition);
-    if (state == nullptr || silent.count(state->leader) != 0) continue;
-    const absl::StatusOr<int64_t> start =
-        admin.ListOffset(where, broker::OffsetAt::kEarliest);
-    const absl::StatusOr<int64_t> end =
-        start.ok() ? admin.ListOffset(where, broker::OffsetAt::kLatest) : start;
-    if (!end.ok()) {
-      silent.insert(state->leader);
-      continue;
-    }
-    entry.start = *start;
-    entry.end = *end;
-  }
-}
-
 absl::StatusOr<std::map<TopicPartition, Progressed>> ProgressOf(
     const Console& console, broker::Admin& admin,
     const broker::GroupView& group) {
@@ -121,7 +100,13 @@ absl::StatusOr<std::map<TopicPartition, Progressed>> ProgressOf(
     const auto count = static_cast<int32_t>(found->second.partitions.size());
     for (int32_t p = 0; p < count; ++p) progress[{topic, p}];
   }
-  FindBounds(admin, view.image, progress);
+  std::vector<TopicPartition> partitions;
+  for (const auto& [where, entry] : progress) partitions.push_back(where);
+  for (const auto& [where, log] :
+       AvailableLogBounds(admin, view.image, partitions)) {
+    progress[where].start = log.start;
+    progress[where].end = log.end;
+  }
   return progress;
 }
 
@@ -208,19 +193,14 @@ struct ResetOptions {
 };
 
 // Where it is in a partition.
-absl::StatusOr<int64_t> OffsetFor(broker::Admin& admin,
-                                  const TopicPartition& where,
+absl::StatusOr<int64_t> OffsetFor(const TopicPartition& where,
+                                  const LogBounds& log,
                                   const ResetOptions& options) {
-  const absl::StatusOr<int64_t> start =
-      admin.ListOffset(where, broker::OffsetAt::kEarliest);
-  if (!start.ok() || options.to == "earliest") return start;
-  const absl::StatusOr<int64_t> end =
-      admin.ListOffset(where, broker::OffsetAt::kLatest);
-  if (!end.ok() || !options.offset) return end;
-  if (*options.offset < *start || *options.offset > *end) {
-    return UsageError(absl::StrCat(ToString(where), " begins at ", *start,
-                                   " and ends at ", *end, "; ", *options.offset,
-                                   " is not between them"));
+  if (!options.offset) return options.to == "earliest" ? log.start : log.end;
+  if (*options.offset < log.start || *options.offset > log.end) {
+    return UsageError(absl::StrCat(ToString(where), " begins at ", log.start,
+                                   " and ends at ", log.end, "; ",
+                                   *options.offset, " is not between them"));
   }
   return *options.offset;
 }
@@ -231,10 +211,9 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> OffsetsFor(
   ASSIGN_OR_RETURN(const auto partitions,
                    SelectPartitions(options.topic, topic, options.partition));
   std::map<TopicPartition, int64_t> offsets;
-  for (const TopicPartition& where : partitions) {
-    const absl::StatusOr<int64_t> offset = OffsetFor(admin, where, options);
-    if (!offset.ok()) return PartitionError(offset.status(), options.topic);
-    offsets[where] = *offset;
+  ASSIGN_OR_RETURN(const auto bounds, AllLogBounds(admin, partitions));
+  for (const auto& [where, log] : bounds) {
+    ASSIGN_OR_RETURN(offsets[where], OffsetFor(where, log, options));
   }
   return offsets;
 }

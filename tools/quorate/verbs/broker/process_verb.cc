@@ -32,6 +32,7 @@
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/log_bounds.h"
 #include "tools/quorate/verbs/broker/reading.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -41,6 +42,9 @@ namespace {
 // The table has no unique key, so only the processor keeps duplicates out.
 constexpr char kMessagesTable[] =
     "CREATE TABLE IF NOT EXISTS messages (topic TEXT, key BLOB, value BLOB)";
+
+// How long a leader that does not answer may delay the start.
+constexpr int64_t kSilentLeaderMs = 3'000;
 
 struct ProcessArguments {
   std::string topic;
@@ -67,34 +71,46 @@ struct Backlog {
   std::vector<broker::PositionReset> expired;
 };
 
-absl::StatusOr<Backlog> FindBacklog(broker::Admin& admin,
+// Only --until-end needs every partition. Otherwise the consumer waits for the
+// missing leaders while it reads from the others.
+absl::StatusOr<Backlog> FindBacklog(const broker::ClientOptions& client,
+                                    broker::Admin& admin,
                                     broker::IdempotentProcessor& processor,
-                                    const std::string& name,
-                                    const broker::TopicState& topic) {
+                                    const ProcessArguments& arguments,
+                                    const broker::ClusterImage& image) {
+  const broker::TopicState& topic = image.topics.at(arguments.topic);
   ASSIGN_OR_RETURN(const auto partitions,
-                   SelectPartitions(name, topic, std::nullopt));
-  Backlog backlog{.topic_id = topic.topic_id, .ends = {}, .expired = {}};
+                   SelectPartitions(arguments.topic, topic, std::nullopt));
+  // The positions come first, because other members may advance them.
+  std::map<broker::TopicPartition, std::optional<int64_t>> positions;
   for (const broker::TopicPartition& partition : partitions) {
-    // The position comes first, because other members may advance it.
-    ASSIGN_OR_RETURN(const std::optional<int64_t> position,
+    ASSIGN_OR_RETURN(positions[partition],
                      processor.Position(topic.topic_id, partition));
-    const auto last = admin.ListOffset(partition, broker::OffsetAt::kLatest);
-    if (!last.ok()) return PartitionError(last.status(), name);
-    ASSIGN_OR_RETURN(const int64_t first,
-                     admin.ListOffset(partition, broker::OffsetAt::kEarliest));
-    if (position.value_or(0) > *last) {
+  }
+  std::map<broker::TopicPartition, LogBounds> bounds;
+  if (arguments.until_end) {
+    ASSIGN_OR_RETURN(bounds, AllLogBounds(admin, partitions));
+  } else {
+    ASSIGN_OR_RETURN(const auto quick,
+                     broker::Admin::Create(client, kSilentLeaderMs));
+    bounds = AvailableLogBounds(*quick, image, partitions);
+  }
+  Backlog backlog{.topic_id = topic.topic_id, .ends = {}, .expired = {}};
+  for (const auto& [partition, log] : bounds) {
+    const std::optional<int64_t> position = positions.at(partition);
+    if (position.value_or(0) > log.end) {
       return broker::BrokerError(
           broker::ErrorKind::kOffsetOutOfRange,
           absl::StrCat("the database has processed ", ToString(partition),
                        " up to offset ", *position, ", but its log ends at ",
-                       *last,
+                       log.end,
                        ". The log has lost records, and new ones would "
                        "be skipped; use a new group"));
     }
-    if (first < *last) {
-      backlog.ends[partition] = *last;
-    } else if (position && *position < first) {
-      backlog.expired.push_back({partition, *position, first});
+    if (log.start < log.end) {
+      backlog.ends[partition] = log.end;
+    } else if (position && *position < log.start) {
+      backlog.expired.push_back({partition, *position, log.start});
     }
   }
   return backlog;
@@ -109,12 +125,13 @@ bool HasReached(broker::IdempotentProcessor& processor,
   return true;
 }
 
-absl::Status ProcessBacklog(Context& context, const ProcessArguments& arguments,
+absl::Status ProcessBacklog(Context& context,
+                            const broker::ClientOptions& client,
+                            const ProcessArguments& arguments,
                             broker::IdempotentProcessor& processor,
                             const Backlog& backlog) {
   broker::RunOptions run;
-  ASSIGN_OR_RETURN(run.consumer.client,
-                   BrokerClientOptions(context, context.options().brokers));
+  run.consumer.client = client;
   run.consumer.topics = {arguments.topic};
   std::set<std::pair<int32_t, int64_t>> named_gaps;
   run.consumer.on_reset = [&](const broker::PositionReset& reset) {
@@ -159,16 +176,20 @@ absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
                                    "waiting for the brokers");
   ASSIGN_OR_RETURN(const broker::MetadataView view,
                    NewestView(context.console(), *admin));
-  ASSIGN_OR_RETURN(const auto topic, FindTopic(view, arguments.topic));
+  RETURN_IF_ERROR(FindTopic(view, arguments.topic).status());
+  ASSIGN_OR_RETURN(const broker::ClientOptions client,
+                   BrokerClientOptions(context, context.options().brokers));
   ASSIGN_OR_RETURN(const auto processor, broker::IdempotentProcessor::Open(
                                              {.path = arguments.database,
                                               .create = kMessagesTable,
                                               .group = arguments.group},
                                              StoreMessage));
-  ASSIGN_OR_RETURN(const Backlog backlog,
-                   FindBacklog(*admin, *processor, arguments.topic, topic));
+  ASSIGN_OR_RETURN(
+      const Backlog backlog,
+      FindBacklog(client, *admin, *processor, arguments, view.image));
   progress.reset();
-  absl::Status status = ProcessBacklog(context, arguments, *processor, backlog);
+  absl::Status status =
+      ProcessBacklog(context, client, arguments, *processor, backlog);
   const broker::ProcessorStats& stats = processor->stats();
   context.console().Print(
       {{"processed", stats.processed}, {"duplicates", stats.duplicates}},

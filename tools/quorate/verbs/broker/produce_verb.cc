@@ -250,10 +250,10 @@ absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
     const Context& context, const ProduceOptions& options,
     std::shared_ptr<broker::DeadLetterQueue> queue) {
   const bool has_queue = queue != nullptr || !options.dlq.empty();
-  ASSIGN_OR_RETURN(
-      broker::ClientOptions client,
-      has_queue ? SearchingClientOptions(context)
-                : BrokerClientOptions(context, context.options().brokers));
+  ASSIGN_OR_RETURN(broker::ClientOptions client,
+                   BrokerClientOptions(context, context.options().brokers,
+                                       has_queue ? IfNoBroker::kKeepSearching
+                                                 : IfNoBroker::kFail));
   broker::ProducerOptions producer =
       NewProducerOptions(std::move(client), options.delivery_timeout);
   producer.client.unsafe_no_ensemble_pin = options.unsafe_no_pin;
