@@ -43,8 +43,11 @@ stop_soon() {
   await_exit "${started_pids[-1]}"
   equal 1 "${exit_code}" "exit code of $2 after a signal"
 }
-stop_soon "${SCRATCH}/stop.spool" produce t --file "${SCRATCH}/three" \
+stop_soon "${SCRATCH}/stop.spool" produce t --file <(seq 400000) --json \
   --dlq "${SCRATCH}/stop.spool"
+lines=$(sed -n 's/.*"lines":\([0-9]*\).*/\1/p' "${SCRATCH}/stopped")
+((lines < 30000)) || fail "produce held ${lines} lines in an outage"
+expect 0 "${lines} waiting" dlq list --spool "${SCRATCH}/stop.spool" --limit 1
 chmod 660 "${SCRATCH}/lost.spool"
 stop_soon "${SCRATCH}/lost.spool-replay" dlq replay --spool "${SCRATCH}/lost.spool"
 await_text "${SCRATCH}/stopped" "Interrupted: 3 dead letters are still waiting"

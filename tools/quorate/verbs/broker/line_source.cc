@@ -21,7 +21,9 @@
 namespace quorate::tools {
 namespace {
 
-constexpr size_t kReadBytes = 256 << 10;
+// A pipe cannot take lines back, so all lines of one read must be stored after
+// a signal.
+constexpr size_t kReadBytes = 16 << 10;
 // Whoever has pressed Ctrl-C does not wait for the end of a larger file.
 constexpr int64_t kMaxCountedBytes = int64_t{1} << 30;
 

@@ -30,6 +30,10 @@ class LineSource {
   // The next line, without its end; nothing: there are no more, or Ctrl-C has
   // come. Local: it cannot be read. Usage: a line of more than kMaxLineBytes.
   absl::StatusOr<std::optional<std::string>> Next();
+  // Whether Next() can return a line without reading more input.
+  bool has_line() const {
+    return buffer_.find('\n', begin_) != std::string::npos;
+  }
   bool interrupted() const { return interrupted_; }
   // How many lines Ctrl-C has cut off; nothing: only a file that is not too
   // large tells. Reads what is left: no Next() after it.

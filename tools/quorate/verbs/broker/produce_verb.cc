@@ -49,6 +49,12 @@ constexpr absl::Duration kStoreAfterSignal = absl::Seconds(5);
 constexpr int64_t kQueueCheckMs = 1'000;
 // How long failed lines are collected before they are named.
 constexpr int64_t kNameFailuresMs = 2'000;
+// A dead letter queue can store so many lines soon after a signal.
+constexpr size_t kMaxUnsettledLines = 20'000;
+// The producer's buffer has space for this and the longest line, so Send()
+// never blocks.
+constexpr size_t kMaxUnsettledBytes = 32 << 20;
+constexpr int64_t kCapacityPollMs = 5;
 
 struct ProduceOptions {
   std::string topic;
@@ -259,7 +265,6 @@ absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
   producer.client.unsafe_no_ensemble_pin = options.unsafe_no_pin;
   producer.limits.linger_ms = options.linger_ms;
   producer.limits.batch_bytes = static_cast<size_t>(options.batch_bytes);
-  producer.max_block_ms = producer.limits.delivery_timeout_ms + kCloseSlackMs;
   // All of the input is to get there, however long nothing can be delivered:
   // a queue that is full says so itself.
   if (has_queue) producer.limits.breaker.max_letters = 0;
@@ -268,6 +273,21 @@ absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
   }
   producer.dead_letters = std::move(queue);
   return broker::Producer::Create(std::move(producer));
+}
+
+// Waits until more input may be read, or until a signal comes.
+void AwaitCapacity(broker::Producer& producer, const ProduceOptions& options,
+                   const Interrupt& interrupt) {
+  const bool has_queue = !options.dlq.empty() || !options.dlq_topic.empty();
+  while (!interrupt.HasCome()) {
+    const broker::ProducerStats stats = producer.stats();
+    if (stats.buffered_bytes < kMaxUnsettledBytes &&
+        (!has_queue || stats.unsettled < kMaxUnsettledLines)) {
+      return;
+    }
+    // Unlike a sleep, this also sends the batches that linger.
+    producer.Flush(kCapacityPollMs).IgnoreError();
+  }
 }
 
 absl::Status Run(Context& context, const ProduceOptions& options) {
@@ -280,8 +300,6 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   ASSIGN_OR_RETURN(const auto topic_dlq, OpenQueueTopic(context, options));
   ASSIGN_OR_RETURN(const auto producer,
                    NewProducer(context, options, topic_dlq));
-  const SignalTimer stop_sending(interrupt, kSendAfterSignal,
-                                 [&] { producer->Close(0).IgnoreError(); });
   const SignalTimer stop_storing(interrupt, kStoreAfterSignal, [&] {
     if (topic_dlq != nullptr) topic_dlq->Close();
   });
@@ -291,6 +309,7 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   {
     Progress progress(context.console(), "sending");
     for (;;) {
+      if (!lines->has_line()) AwaitCapacity(*producer, options, interrupt);
       absl::StatusOr<std::optional<std::string>> line = lines->Next();
       input = line.status();
       if (!line.ok() || !line->has_value()) break;
@@ -309,6 +328,9 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
       }
     }
     tally.EndOfInput();
+    // It starts only now, so that no line meets a closed producer.
+    const SignalTimer stop_sending(interrupt, kSendAfterSignal,
+                                   [&] { producer->Close(0).IgnoreError(); });
     progress.Update("waiting for the last acknowledgements");
     // Whatever has no end in time becomes a dead letter, and is counted.
     static_cast<void>(producer->Close(
