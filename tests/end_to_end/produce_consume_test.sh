@@ -30,7 +30,8 @@ expect 2 "--from" consume t --from middle --brokers localhost:1
 seq 3 > "${SCRATCH}/three"
 expect 1 "3 messages are dead letters" produce t --file "${SCRATCH}/three" \
   --dlq "${SCRATCH}/lost.spool" --endpoints localhost:1 --delivery-timeout 1s
-expect 1 "3 messages are dead letters" produce t --file "${SCRATCH}/three" \
+expect 1 "dead letters*NotReady*failed*1 message is a dead letter" \
+  produce t --file <(echo one) \
   --dlq "${SCRATCH}/any.spool" --dir "${SCRATCH}/none" --delivery-timeout 1s
 # stop_soon READY ARGUMENT...: signals the command once the file READY exists.
 stop_soon() {
@@ -86,7 +87,13 @@ await_exit "${producing}"
 exec 9>&-
 equal 1 "${exit_code}" "exit code of a produce that was interrupted"
 await_text "${SCRATCH}/interrupted" '"interrupted":true'
-await_text "${SCRATCH}/interrupted" "the input after the first 1 lines"
+await_text "${SCRATCH}/interrupted" "the input after line 1 "
+"${QUORATE}" consume cut --max 2 > "${SCRATCH}/one_of_two" 2>&1 &
+started_pids+=($!)
+await_text "${SCRATCH}/one_of_two" "before it"
+kill -TERM "${started_pids[-1]}"
+await_exit "${started_pids[-1]}"
+equal 1 "${exit_code}" "exit code of a consume --max that was interrupted"
 
 # What could not be written is read again.
 if quorate consume t --group full --until-end > /dev/full 2>&1; then

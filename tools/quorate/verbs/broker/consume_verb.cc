@@ -173,9 +173,13 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
     return absl::OkStatus();
   }
   // A reader that has closed the pipe wants no more.
-  const bool is_cut_short =
-      options.until_end && count < options.max && IsStillRead(console.out);
-  return is_cut_short ? InterruptedBeforeEnd(options.topic) : absl::OkStatus();
+  if (count == options.max || !IsStillRead(console.out))
+    return absl::OkStatus();
+  if (options.until_end) return InterruptedBeforeEnd(options.topic);
+  if (options.max == kEndless) return absl::OkStatus();
+  return KindError(absl::StatusCode::kAborted, "Interrupted",
+                   absl::StrCat("a signal came before record ", count + 1,
+                                " of ", options.max));
 }
 
 absl::Status Run(Context& context, const ConsumeOptions& options) {

@@ -188,26 +188,29 @@ absl::Status RunShow(Context& context, const DlqOptions& options) {
 absl::Status ReplayVerdict(const broker::ReplayResult& result,
                            const LetterFilter& filter, int64_t waiting) {
   const std::string left = absl::StrCat(
-      waiting, " dead letters are still waiting; run the command again");
+      waiting, waiting == 1 ? " dead letter is" : " dead letters are",
+      " still waiting; run the command again");
   if (result.stopped && waiting > 0) {
     return KindError(absl::StatusCode::kAborted, "Interrupted", left);
   }
   if (result.failed > 0) {
     return KindError(
         absl::StatusCode::kAborted, "NotDelivered",
-        absl::StrCat(result.failed,
-                     " dead letters could not be delivered and are "
-                     "still waiting; the first error: ",
-                     KindOf(result.first_failure), ": ",
-                     result.first_failure.message()));
+        absl::StrCat(
+            result.failed,
+            result.failed == 1 ? " dead letter" : " dead letters",
+            " could not be delivered and will keep waiting; the first error: ",
+            KindOf(result.first_failure), ": ",
+            result.first_failure.message()));
   }
   const bool wants_all = filter.topic.empty() && filter.group.empty() &&
                          result.done < filter.limit;
   if (waiting == 0 || !wants_all) return absl::OkStatus();
-  return KindError(absl::StatusCode::kAborted, "NotDelivered",
-                   absl::StrCat(left,
-                                ". They arrived during this replay, or "
-                                "another replay is sending them"));
+  return KindError(
+      absl::StatusCode::kAborted, "NotDelivered",
+      absl::StrCat(
+          left,
+          ". More arrived during this replay, or another replay is running"));
 }
 
 absl::Status RunReplay(Context& context, const DlqOptions& options) {

@@ -89,7 +89,7 @@ class Tally {
     if (delivery.outcome == broker::DeliveryOutcome::kFailed) {
       Fail(line, delivery.cause);
     } else if (delivery.outcome == broker::DeliveryOutcome::kDeadLettered) {
-      ++causes_[KindOf(delivery.cause)];
+      ++dead_causes_[KindOf(delivery.cause)];
     }
   }
   void OnRefused(int64_t line, const absl::Status& why) {
@@ -102,9 +102,13 @@ class Tally {
     const std::lock_guard<std::mutex> lock(mutex_);
     return refused_;
   }
-  std::map<std::string, int64_t> causes() const {
+  std::map<std::string, int64_t> dead_causes() const {
     const std::lock_guard<std::mutex> lock(mutex_);
-    return causes_;
+    return dead_causes_;
+  }
+  std::map<std::string, int64_t> failed_causes() const {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return failed_causes_;
   }
   FailedLines failed_lines() const {
     const std::lock_guard<std::mutex> lock(mutex_);
@@ -125,14 +129,15 @@ class Tally {
   void Fail(int64_t line, const absl::Status& why) {
     if (!console_.json) unnamed_lines_.Add(line, why);
     failed_lines_.Add(line, why);
-    ++causes_[KindOf(why)];
+    ++failed_causes_[KindOf(why)];
     if (first_failure_.ok()) first_failure_ = why;
   }
 
   const Console& console_;
   mutable std::mutex mutex_;
   int64_t refused_ = 0;
-  std::map<std::string, int64_t> causes_;
+  std::map<std::string, int64_t> dead_causes_;
+  std::map<std::string, int64_t> failed_causes_;
   absl::Status first_failure_;
   FailedLines failed_lines_;
   FailedLines unnamed_lines_;
@@ -164,16 +169,18 @@ absl::Status Verdict(const ProduceOptions& options, int64_t dead,
   std::string text;
   if (failed > 0) {
     absl::StrAppend(&text, failed,
-                    " messages were neither acknowledged nor kept as dead "
-                    "letters; the first error: ",
+                    failed == 1 ? " message was" : " messages were",
+                    " neither acknowledged nor kept in a dead letter queue; "
+                    "the first error: ",
                     KindOf(first_failure), ": ", first_failure.message());
   }
   if (dead > 0) {
-    absl::StrAppend(
-        &text, text.empty() ? "" : "; ", dead,
-        " messages are dead letters; to send them again: quorate dlq replay ",
-        options.dlq.empty() ? "--queue " : "--spool ", options.dlq,
-        options.dlq_topic);
+    absl::StrAppend(&text, text.empty() ? "" : "; ", dead,
+                    dead == 1 ? " message is a dead letter; to send it"
+                              : " messages are dead letters; to send them",
+                    " again: quorate dlq replay ",
+                    options.dlq.empty() ? "--queue " : "--spool ", options.dlq,
+                    options.dlq_topic);
   }
   return KindError(absl::StatusCode::kAborted,
                    failed > 0 ? "NotDelivered" : "DeadLettered", text);
@@ -185,10 +192,9 @@ absl::Status Verdict(const ProduceOptions& options, int64_t dead,
 absl::Status Interrupted(int64_t read, std::optional<int64_t> unsent,
                          const absl::Status& verdict) {
   std::string text =
-      unsent
-          ? absl::StrCat(*unsent, " lines were not sent, only the first ", read)
-          : absl::StrCat("the input after the first ", read,
-                         " lines was not sent");
+      unsent ? absl::StrCat(*unsent, *unsent == 1 ? " line was" : " lines were",
+                            " not sent, only the first ", read)
+             : absl::StrCat("the input after line ", read, " was not sent");
   if (!verdict.ok()) {
     absl::StrAppend(&text, "; of these, ", verdict.message());
   }
@@ -206,7 +212,11 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
                  {"failed", failed},
                  {"interrupted", interrupted},
                  {"causes", Json::object()}};
-    for (const auto& [kind, count] : tally.causes()) {
+    std::map<std::string, int64_t> causes = tally.dead_causes();
+    for (const auto& [kind, count] : tally.failed_causes()) {
+      causes[kind] += count;
+    }
+    for (const auto& [kind, count] : causes) {
       json["causes"][kind] = count;
     }
     if (failed > 0) json["failed_lines"] = tally.failed_lines().ToJson();
@@ -217,12 +227,16 @@ void PrintSummary(const Console& console, const broker::ProducerStats& stats,
   std::vector<std::pair<std::string, std::string>> pairs = {
       {"acknowledged",
        absl::StrCat(stats.acknowledged, " of ", read, ", ",
-                    stats.saved_by_retry, " of them saved by a retry")},
-      {"dead letters", absl::StrCat(stats.dead_lettered)},
-      {"failed", absl::StrCat(failed)}};
-  for (const auto& [kind, count] : tally.causes()) {
-    pairs.push_back({absl::StrCat("  ", kind), absl::StrCat(count)});
-  }
+                    stats.saved_by_retry, " of them saved by a retry")}};
+  const auto add = [&](const char* outcome, int64_t total,
+                       const std::map<std::string, int64_t>& causes) {
+    pairs.push_back({outcome, absl::StrCat(total)});
+    for (const auto& [kind, count] : causes) {
+      pairs.push_back({absl::StrCat("  ", kind), absl::StrCat(count)});
+    }
+  };
+  add("dead letters", stats.dead_lettered, tally.dead_causes());
+  add("failed", failed, tally.failed_causes());
   PrintPairs(console, pairs);
 }
 

@@ -94,7 +94,9 @@ absl::Status AwaitMoves(Context& context, broker::Admin& admin,
         absl::StrCat("waiting for the new replicas of ", left, " partitions"));
   } while (absl::Now() < deadline && !interrupt.Wait(kPollInterval));
   return WithHint(
-      TimeoutError(absl::StrCat(left, " partitions have not been moved yet")),
+      TimeoutError(
+          absl::StrCat(left, left == 1 ? " partition has" : " partitions have",
+                       " not been moved yet")),
       absl::StrCat("the controller continues; watch quorate topic describe ",
                    name));
 }
