@@ -252,7 +252,9 @@ expect 3 "leader must be running" consume alone --until-end --timeout 1s
 expect 3 "leader must be running" consume alone --timeout 1s
 expect 0 "brokers at" cluster up
 equal 1000 "$(quorate consume t --until-end | wc -l)" "after a restart"
+broker=$(quorate get /broker/ids/1 | json_field address)
 expect 0 "" cluster kill 1
-expect 3 "a group needs the controller" consume t --group new --until-end \
-  --timeout 3s
+expect 3 "cluster up" consume t --group new --until-end --timeout 1s
+expect 3 "have lost the ensemble" consume t --group new --until-end \
+  --timeout 3s --brokers "${broker}"
 report
