@@ -94,14 +94,13 @@ absl::Status ProducerDriver::Send(Message message, Producer::Callback done) {
     if (closed_) {
       return absl::FailedPreconditionError("the producer is closed");
     }
+    const int64_t planned_ms = core_.NextTick();
     const absl::StatusOr<uint64_t> ticket =
         core_.Send(std::move(message), MonotonicMs(), WallMs());
     if (ticket.ok()) {
       last_ticket_ = *ticket;
       callbacks_.emplace(*ticket, std::move(done));
-      if (core_.NextTick() <= MonotonicMs() + options_.limits.linger_ms) {
-        work_.notify_one();
-      }
+      if (core_.NextTick() < planned_ms) work_.notify_one();
       return absl::OkStatus();
     }
     if (!Is(ticket.status(), ErrorKind::kOverloaded) || own_driver == this ||
