@@ -4,7 +4,9 @@ A library or program lists every library that it includes. A test lists only
 those that it does not get through another one.
 
 The C++ rules take these arguments, and those of the native rule:
-  level: the optimisation level, 0, 1 or 2. Lower levels compile faster.
+  level: the optimisation level, 0, 1 or 2. Lower levels compile faster. The
+    linker may pick any library's copy of a template, so one library at level 0
+    slows down the whole program.
   grpc: whether to precompile the headers of gRPC and Protobuf too. This pays
     when many of the files include them.
   alone: files that are compiled by themselves, usually because a private name

@@ -22,7 +22,7 @@ folder_library(
         "process.*",
     ],
     grpc = True,
-    level = 0,
+    level = 1,
     deps = [
         ":process",
         "//broker/client",
@@ -56,7 +56,7 @@ library(
         "port.h",
         "process.h",
     ],
-    level = 0,
+    level = 1,
     deps = [
         "//coord/base",
         "//coord/runtime",

@@ -3,7 +3,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 folder_library(
     name = "kubernetes",
     grpc = True,
-    level = 0,
+    level = 1,
     deps = [
         "//coord/base",
         "//coord/client",

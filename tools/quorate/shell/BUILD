@@ -3,7 +3,7 @@ load("//tools/build_rules:defs.bzl", "folder_library")
 folder_library(
     name = "shell",
     grpc = True,
-    level = 0,
+    level = 1,
     deps = [
         "//coord/client",
         "//coord/runtime",
