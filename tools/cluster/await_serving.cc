@@ -21,6 +21,7 @@
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -194,7 +195,7 @@ absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
                                        "; see the logs in ",
                                        cluster.directory()));
     }
-    absl::SleepFor(processes.poll_interval);
+    RETURN_IF_ERROR(SleepUnlessCancelled(processes.poll_interval));
   }
 }
 

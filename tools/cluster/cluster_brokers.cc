@@ -27,6 +27,7 @@
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -277,7 +278,7 @@ absl::StatusOr<int32_t> FindController(const ClusterFile& cluster,
       return TimeoutError(absl::StrCat("no controller was found after ",
                                        absl::FormatDuration(patience)));
     }
-    absl::SleepFor(kPause);
+    RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
   }
 }
 

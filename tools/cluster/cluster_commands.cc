@@ -31,6 +31,7 @@
 #include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -158,7 +159,7 @@ absl::StatusOr<ClusterNode> FindLeader(const ClusterFile& cluster,
           "no leader was found after ", absl::FormatDuration(patience),
           "; a majority must be running, see quorate cluster status"));
     }
-    absl::SleepFor(absl::Milliseconds(50));
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(50)));
   }
 }
 

@@ -24,6 +24,7 @@
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -158,9 +159,9 @@ class RollingRestart {
         if (members.ok() && members->leader_id() != leader) {
           return absl::OkStatus();
         }
-        absl::SleepFor(kPause);
+        RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
       }
-      absl::SleepFor(kPause);
+      RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
       ensemble_->Look().IgnoreError();
     }
     if (!last.ok()) return last;
@@ -215,7 +216,7 @@ class RollingRestart {
     while (true) {
       const absl::Status safe = AskCanStop(id);
       if (safe.ok() || absl::Now() >= deadline) return safe;
-      absl::SleepFor(kPause);
+      RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
       ensemble_->Look().IgnoreError();
     }
   }
@@ -243,7 +244,7 @@ class RollingRestart {
             "member ", id, " was started but did not catch up in time; see ",
             MemberLogPath(context_.directory, first_id)));
       }
-      absl::SleepFor(kPause);
+      RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
     }
   }
 

@@ -27,6 +27,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -177,7 +178,7 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
     last = admin.TakeSnapshot(endpoint).status();
     // One may be under way, or the member may be behind: both pass.
     if (!last.ok() && !absl::IsFailedPrecondition(last)) return last;
-    if (!last.ok()) absl::SleepFor(kPause);
+    if (!last.ok()) RETURN_IF_ERROR(SleepUnlessCancelled(kPause));
   }
 }
 

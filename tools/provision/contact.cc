@@ -20,6 +20,7 @@
 #include "coord/consensus/membership/rule.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/provision/view.h"
@@ -81,10 +82,11 @@ absl::Time EnsembleContact::Now() const {
 }
 
 void EnsembleContact::Sleep(absl::Duration duration) {
-  absl::SleepFor(duration);
+  SleepUnlessCancelled(duration).IgnoreError();  // The next Look() fails then.
 }
 
 absl::StatusOr<v1::MembersResponse> EnsembleContact::Look() {
+  RETURN_IF_ERROR(CheckNotCancelled());
   std::string tried;
   absl::Status foreign;
   for (const std::string& address : Candidates()) {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error_detail.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -14,6 +15,7 @@ absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
     absl::FunctionRef<absl::Status(absl::Duration)> pause) {
   const absl::Time deadline = ensemble.Now() + timeout;
   while (true) {
+    RETURN_IF_ERROR(CheckNotCancelled());
     // The member that answered last may be the one that the change removes.
     absl::StatusOr<coord::v1::MembersResponse> members = ensemble.Look();
     const absl::StatusOr<coord::v1::ChangeStateResponse> answer =

@@ -16,6 +16,7 @@
 #include "coord/consensus/membership/rule.h"
 #include "coord/runtime/command_line.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -57,7 +58,7 @@ absl::StatusOr<StatusResponse> Order(client::AdminClient& admin,
   const coord::v1::InitRequest order;
   if (!admin.Init(founder.endpoint, order).ok()) {
     // It may have heard of the new ensemble before it learned that it belongs.
-    absl::SleepFor(kRefusalGrace);
+    RETURN_IF_ERROR(SleepUnlessCancelled(kRefusalGrace));
     RETURN_IF_ERROR(admin.Init(founder.endpoint, order));
   }
   ASSIGN_OR_RETURN(StatusResponse status, admin.Status(founder.endpoint));
@@ -90,7 +91,7 @@ absl::Status Found(const Console& console, client::AdminClient& admin,
           "; check that all founders run, and repeat this command"));
     }
     progress.Update(missing);
-    absl::SleepFor(kPollInterval);
+    RETURN_IF_ERROR(SleepUnlessCancelled(kPollInterval));
   }
 }
 

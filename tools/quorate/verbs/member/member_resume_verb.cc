@@ -16,6 +16,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/provision/view.h"
@@ -42,7 +43,7 @@ absl::StatusOr<coord::v1::StatusResponse> AwaitResumed(
         status->uptime_ms() >= kSettleMs) {
       return status;
     }
-    absl::SleepFor(absl::Milliseconds(200));
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(200)));
   }
   return TimeoutError(absl::StrCat("the member at ", endpoint,
                                    " has not come back in time; see its log"));

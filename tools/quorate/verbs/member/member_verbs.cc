@@ -17,6 +17,7 @@
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -156,7 +157,7 @@ absl::Status AwaitLeader(Context& context, client::AdminClient& admin,
           "the leadership transfer did not complete in time; see quorate "
           "status");
     }
-    absl::SleepFor(absl::Milliseconds(50));
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(50)));
   }
 }
 
@@ -201,7 +202,7 @@ absl::Status AwaitCanStop(Context& context, uint64_t id,
       return PlainRefusal(context.console(), StatusOfRefusal(answer.refusal()));
     }
     progress.Update("waiting for " + NameOfRefusal(answer.refusal()));
-    absl::SleepFor(absl::Milliseconds(250));
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(250)));
   }
 }
 

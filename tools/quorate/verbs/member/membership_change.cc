@@ -24,6 +24,7 @@
 #include "coord/runtime/json.h"
 #include "coord/runtime/random_bits.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -137,7 +138,7 @@ class ChangeSender {
             !request.dry_run() && !is_invalid_ && KindOf(failure) != "Pinned";
         return has_state ? WithChangeId(failure, request.change_id()) : failure;
       }
-      ensemble_.Sleep(*pause);
+      RETURN_IF_ERROR(SleepUnlessCancelled(*pause));
     }
   }
 
@@ -157,13 +158,9 @@ class ChangeSender {
     if (request.dry_run() || options_.no_wait) return response;
     was_accepted_ = true;
     progress_.Update("waiting until the change is done");
-    const auto sleep = [&](absl::Duration pause) {
-      ensemble_.Sleep(pause);
-      return absl::OkStatus();
-    };
-    ASSIGN_OR_RETURN(
-        const MembersResponse after,
-        AwaitOutcome(ensemble_, request.change_id(), options_.wait, sleep));
+    ASSIGN_OR_RETURN(const MembersResponse after,
+                     AwaitOutcome(ensemble_, request.change_id(), options_.wait,
+                                  SleepUnlessCancelled));
     response.set_configuration(after.configuration());
     response.set_version(after.configuration_version());
     return response;

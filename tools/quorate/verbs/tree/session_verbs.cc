@@ -21,6 +21,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
@@ -232,7 +233,7 @@ absl::Status RunEnd(Context& context, const std::string& text) {
     if (absl::Now() >= deadline) {
       return TimeoutError("the session is still open; run the command again");
     }
-    absl::SleepFor(absl::Milliseconds(500));
+    RETURN_IF_ERROR(SleepUnlessCancelled(absl::Milliseconds(500)));
   }
   context.console().Print({{"session", FormatSession(id)}, {"ended", true}},
                           "ended session " + FormatSession(id));
