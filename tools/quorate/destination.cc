@@ -12,7 +12,6 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 #include "tools/cluster/cluster_file.h"
-#include "tools/cluster/local_cluster.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -57,7 +56,6 @@ absl::StatusOr<Addresses> BrokersOf(const std::string& directory) {
         directory, " has no brokers; to start some: quorate cluster up --dir ",
         directory, " --brokers 3"));
   }
-  RETURN_IF_ERROR(CheckClusterRuns(directory, /*or_brokers=*/true));
   return endpoints;
 }
 

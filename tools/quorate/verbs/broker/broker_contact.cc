@@ -24,6 +24,8 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -64,6 +66,16 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   return addresses;
 }
 
+// Fails if these are the brokers of a stopped local cluster.
+absl::Status CheckLocalBrokers(const Context& context,
+                               const std::vector<std::string>& brokers) {
+  const absl::StatusOr<std::string> local = context.Directory();
+  if (!local.ok() ||
+      LoadCluster(*local).value_or(ClusterFile()).BrokerAddresses() != brokers)
+    return absl::OkStatus();
+  return CheckClusterRuns(*local, /*or_brokers=*/true);
+}
+
 // Repeats the lookup for a running client, on any thread.
 std::vector<std::string> SearchBrokers(const Context& context) {
   auto brokers = context.options().Brokers({});
@@ -100,6 +112,8 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     IfNoBroker if_none) {
   const bool keeps_searching = if_none == IfNoBroker::kKeepSearching;
   auto brokers = context.options().Brokers(lists);
+  if (brokers.ok() && lists.empty())
+    RETURN_IF_ERROR(CheckLocalBrokers(context, *brokers));
   if (!brokers.ok() || !brokers->empty()) return brokers;
   // This also records that the command depends on these members.
   brokers = context.Endpoints();

@@ -52,7 +52,8 @@ struct PiecewiseDelete {
       return client::IsError(done.status(), "NoNode") ? absl::OkStatus()
                                                       : done.status();
     };
-    // An only child is hardly smaller, and each refusal is dear to the leader.
+    // An only child is hardly smaller, and each refusal is costly for the
+    // leader.
     if (names.size() == 1) return take(0, Subtree(child(0)));
     return Pipeline(session, request_timeout)
         .Write(
