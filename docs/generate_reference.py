@@ -106,7 +106,8 @@ def describe_command(quorate: Path, words: list[str],
         f"- {', '.join(flags)}: see [{other}](#{other.replace(' ', '-')})"
         for other, flags in shared.items()]
     blocks.append("\n".join(lines))
-    for command in parsed.entries("Subcommands", "Commands"):
+    hidden = [] if words else [Entry("container", "")]
+    for command in parsed.entries("Subcommands", "Commands") + hidden:
         child, *aliases = command.name.split(", ")
         described = describe_command(quorate, words + [child], first_use)
         if aliases:
