@@ -64,12 +64,15 @@ sh_test(
 sh_binary(
     name = "make_archive",
     srcs = ["make_archive.sh"],
-    data = [":lay_out"],
+    data = [
+        "packages_of",
+        ":lay_out",
+    ],
 )
 
 sh_test(
     name = "portable_test",
-    size = "medium",
+    size = "large",
     srcs = ["//tests/style:python_test.sh"],
     args = ["$(rootpath portable_test.py)"],
     data = [

@@ -30,9 +30,7 @@ mapfile -t libraries < <(ldd "${to}"/bin/* "${plugins[@]}" |
 install --mode=644 -- "${plugins[@]}" "${to}/lib/quorate/sasl2"
 install --mode=644 -- "${libraries[@]}" "${to}/lib/quorate"
 
-# Debian 12 lists some files of /usr/lib under /lib, hence the wildcard.
-mapfile -t files < <(realpath -- "${plugins[@]}" "${libraries[@]}")
-packages=$(dpkg-query --search "${files[@]/#\/usr/*}" | cut -d: -f1 | sort --unique)
+packages=$(packaging/packages_of "${plugins[@]}" "${libraries[@]}")
 for package in ${packages}; do
   cp -- "/usr/share/doc/${package}/copyright" "${licences}/${package}"
 done

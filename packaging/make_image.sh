@@ -32,10 +32,7 @@ cp --dereference --parents --target-directory="${root}" -- \
   "${extras[@]}" "${libraries[@]}"
 ln --symbolic ../usr/bin/curl "${root}/bin"
 ln --symbolic ../../bin/{bash,env} "${root}/usr/bin"
-# Debian 12 lists some files of /usr/lib under /lib, hence the wildcard.
-mapfile -t copied < <(realpath -- "${extras[@]}" "${libraries[@]}")
-packages=$(dpkg-query --search "${copied[@]/#\/usr/*}" |
-  grep --invert-match ^diversion | cut -d: -f1 | sort --unique)
+packages=$("$(dirname -- "$0")/packages_of" "${extras[@]}" "${libraries[@]}")
 licences="${root}/opt/quorate/share/doc/quorate/libraries"
 for package in busybox ${packages}; do
   cp -- "/usr/share/doc/${package}/copyright" "${licences}/${package}"
