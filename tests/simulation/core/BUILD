@@ -75,7 +75,6 @@ script_test(
 
 script_test(
     name = "mutations_test",
-    size = "medium",
     arguments = [":mutations"],
     data = ["//tests/scenarios:files"],
 )
