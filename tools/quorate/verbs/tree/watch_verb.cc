@@ -101,6 +101,7 @@ void Print(const Console& console, const client::Event& event) {
 absl::Status PrintEvents(const Console& console, const WatchOptions& options,
                          const client::Session& session, EventQueue& queue) {
   const Interrupt interrupt;
+  console.Remark(absl::StrCat("watching ", Printable(options.path)));
   const absl::Time deadline = options.duration ? absl::Now() + *options.duration
                                                : absl::InfiniteFuture();
   int64_t printed = 0;
@@ -138,7 +139,6 @@ absl::Status Run(Context& context, const WatchOptions& options) {
                         : client::WatchKind::kPersistent,
       [queue](const client::Event& event) { queue->Push(event); });
   if (!watch.ok()) return watch.status();
-  context.console().Remark(absl::StrCat("watching ", Printable(options.path)));
   const absl::Status status =
       PrintEvents(context.console(), options, *session, *queue);
   // In a shell the session lives on. If it is over, so is the watch.
