@@ -318,6 +318,7 @@ bool TakesValue(const CLI::App* verb, const std::string& word) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): a released signature
 Verb& Verb::Positional(const std::string& name, Target target,
                        const std::string& help) {
   AddOption(app_, name, Unit::kNone, target, help, &parsed_->notes)->required();
@@ -345,6 +346,7 @@ Verb& Verb::ForeignCommand(std::vector<std::string>* words,
   return *this;
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): a released signature
 Verb& Verb::Option(const std::string& names, Target target,
                    const std::string& value_name, const std::string& help) {
   const Unit unit = value_name == "BYTES" ? Unit::kBytes : UnitOfName(names);
