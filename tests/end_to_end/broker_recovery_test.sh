@@ -23,9 +23,7 @@ stop_broker() {
   pid=$(quorate cluster status --json |
     sed -n "s/.*\"broker\":$1,.*\"pid\":\([0-9]*\),.*/\1/p")
   kill "${pid}"
-  while grep --quiet --no-messages '^State:.[^Z]' "/proc/${pid}/status"; do
-    sleep 0.05
-  done
+  await_end "${pid}"
 }
 
 cluster_up "${QUORATE_DIR}" --members 1 --brokers 3 \

@@ -76,4 +76,7 @@ class Browser:
         file.write_bytes(base64.b64decode(image["data"]))
 
     def close(self) -> None:
-        self.process.communicate()
+        try:
+            self.process.communicate(timeout=30)
+        finally:
+            self.process.kill()

@@ -54,6 +54,10 @@ def held_by_quorate(verb, path):
             yield
         finally:
             holder.terminate()
+            try:
+                holder.wait(30)
+            finally:
+                holder.kill()
 
 
 class KazooTest(unittest.TestCase):
