@@ -34,7 +34,7 @@ th, td { text-align: left; padding: 4px 14px 4px 0;
   border-bottom: 1px solid #e5e5e5; vertical-align: top; }
 th { font-weight: 600; }
 td.count, th.count { text-align: right; font-variant-numeric: tabular-nums; }
-code { font: 12.5px ui-monospace, monospace; word-break: break-all; }
+code { font: 12.5px ui-monospace, monospace; overflow-wrap: anywhere; }
 .columns { display: grid; grid-template-columns: 5fr 6fr; gap: 0 40px; }
 ol, ul { margin: 4px 0; padding-left: 24px; }
 details { margin: 8px 0; }
