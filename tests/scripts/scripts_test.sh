@@ -138,3 +138,16 @@ jobs_with() {
 found="$(jobs_with 64000000 max) $(jobs_with 8000000 max) $(jobs_with 500000 max)"
 found+=" $(jobs_with 64000000 $((4 << 30)))"
 [[ "${found}" == "16 6 1 2" ]] || fail "jobs: ${found}"
+
+echo "the sanitizers' compilers and the lint fit into the memory too"
+cat >> "${root}/tools/common.sh" << 'END'
+available_memory_kib() { echo 8000000; }
+nproc() { echo 16; }
+bazel() { echo "bazel $*" >> "${CALLS}"; }
+END
+QUORATE_CONTAINER=no expect 0 test asan
+has calls " --jobs=3 "
+mkdir -p "${root}/tools/build_rules"
+echo 'import sys; print("tidy", *sys.argv[1:])' > "${root}/tools/build_rules/tidy.py"
+expect 0 lint --no-bazel new.cc
+has output "tidy 6 new.cc"

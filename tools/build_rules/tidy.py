@@ -1,14 +1,14 @@
 """Runs clang-tidy on C++ files, many of them in one translation unit.
 
-Usage: tidy.py FILE...     from the root, after tools/compile_commands
+Usage: tidy.py JOBS FILE...     from the root, after tools/compile_commands
 
 clang-tidy spends ten seconds on the libraries' headers, however short a file
-is. The exit code is 1 if it finds something.
+is. At most JOBS units are checked at once. The exit code is 1 if it finds
+something.
 """
 
 import concurrent.futures
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -66,15 +66,16 @@ def tidy(files: list[str], headers: list[str]) -> str:
 
 
 def main() -> int:
-    headers = [file for file in sys.argv[1:] if file.endswith(".h")]
+    jobs, *given = sys.argv[1:]
+    headers = [file for file in given if file.endswith(".h")]
     # A header is checked with its source file, or else by itself.
-    files = sorted(file for file in sys.argv[1:] if file not in headers
-                   or file[:-1] + "cc" not in sys.argv)
+    files = sorted(file for file in given if file not in headers
+                   or file[:-1] + "cc" not in given)
     count = -(-len(files) // FILES_PER_UNIT)
     units = [files[i * len(files) // count:(i + 1) * len(files) // count]
              for i in range(count)]
     status = 0
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+    with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
         results = pool.map(lambda unit: tidy(unit, headers), units)
         for number, findings in enumerate(results, 1):
             status |= bool(findings)
