@@ -7,7 +7,9 @@ is. At most JOBS units are checked at once. The exit code is 1 if it finds
 something.
 """
 
+import bisect
 import concurrent.futures
+import itertools
 import json
 import pathlib
 import re
@@ -18,6 +20,32 @@ import tempfile
 import combine
 
 FILES_PER_UNIT = 40
+# A new unit starts at each of these paths, because a name or a header there
+# clashes with one in the files that are sorted before it.
+BOUNDARIES = sorted([
+    "coord/consensus/membership/",
+    "coord/rpc/uploads_test.cc",
+    "tests/",
+    "tests/compatibility/",
+    "tests/compatibility/tls_program.cc",
+    "tests/compatibility/user_program.cc",
+    "tests/simulation/member/",
+    "tools/drill/",
+    "tools/kubernetes/",
+    "tools/quorate/verbs/help_verbs.cc",
+])
+
+
+def split_into_units(files: list[str]) -> list[list[str]]:
+    """Returns groups of neighbouring files that do not cross a boundary."""
+    units: list[list[str]] = []
+    for _, between in itertools.groupby(
+            sorted(files), key=lambda file: bisect.bisect(BOUNDARIES, file)):
+        group = list(between)
+        count = -(-len(group) // FILES_PER_UNIT)
+        units += [group[i * len(group) // count:(i + 1) * len(group) // count]
+                  for i in range(count)]
+    return units
 
 
 def compiler_options(files: list[str]) -> list[str]:
@@ -55,8 +83,10 @@ def tidy(files: list[str], headers: list[str]) -> str:
             check=False)
     if done.returncode == 0:
         return ""
-    # Some files do not compile together.
     if "[clang-diagnostic-error]" in done.stdout and len(files) > 1:
+        print(f"clang-tidy: {files[0]} to {files[-1]} do not compile together,"
+              " so each half is checked again. If their names clash, add to"
+              " BOUNDARIES in tools/build_rules/tidy.py.", file=sys.stderr)
         half = len(files) // 2
         return tidy(files[:half], headers) + tidy(files[half:], headers)
     return f"clang-tidy exited with {done.returncode}:\n" + re.sub(
@@ -69,11 +99,8 @@ def main() -> int:
     jobs, *given = sys.argv[1:]
     headers = [file for file in given if file.endswith(".h")]
     # A header is checked with its source file, or else by itself.
-    files = sorted(file for file in given if file not in headers
-                   or file[:-1] + "cc" not in given)
-    count = -(-len(files) // FILES_PER_UNIT)
-    units = [files[i * len(files) // count:(i + 1) * len(files) // count]
-             for i in range(count)]
+    units = split_into_units([file for file in given if file not in headers
+                              or file[:-1] + "cc" not in given])
     status = 0
     with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
         results = pool.map(lambda unit: tidy(unit, headers), units)
