@@ -155,11 +155,12 @@ available_memory_kib() {
     END { printf "%.0f\n", least }'
 }
 
-# compile_jobs [KIB_EACH]: prints how many compilers can run at once. In a plain
-# build one needs up to 1.2 GB, where Bazel reckons with 250 MB. Bazel itself
-# needs about 0.8 GB.
+# The memory of one compiler in a plain build. Bazel reckons with 250 MB.
+COMPILER_KIB=1200000
+
+# Prints how many compilers can run at once. Bazel itself needs about 0.8 GB.
 compile_jobs() {
-  local jobs=$((($(available_memory_kib) - 800000) / ${1:-1200000})) cores
+  local jobs=$((($(available_memory_kib) - 800000) / COMPILER_KIB)) cores
   cores=$(nproc)
   echo $((jobs < 1 ? 1 : jobs < cores ? jobs : cores))
 }
