@@ -262,7 +262,7 @@ void Link::Flush() {
   Stream* stream = nullptr;
   {
     absl::MutexLock lock(&mutex_);
-    if (stream_ != nullptr && channel_.IsForbidden()) ended_ = true;
+    if (stream_ != nullptr && channel_.MustLeavePlaintext()) ended_ = true;
     if (closed_ || ended_) DropAll();
     if (kept_.empty()) return LetGo();
     stream = OpenStream();
@@ -363,7 +363,7 @@ void Link::Gone(const grpc::Status& why, Clock::duration age) {
                                  {"address", channel_.address()},
                                  {"why", why.error_message()}});
   }
-  // The stream is cancelled when either side begins to require TLS.
+  // The stream is cancelled when either side leaves plaintext.
   if (why.error_code() != grpc::StatusCode::CANCELLED &&
       !std::exchange(is_lost_, true)) {
     context_->logger.Log(server::LogLevel::kWarn, "cannot reach a peer",

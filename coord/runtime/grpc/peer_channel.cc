@@ -13,17 +13,25 @@ namespace {
 // In between, both channels try the addresses that they know every 100 ms.
 constexpr int64_t kResolveAgainMs = 1'000;
 
+bool IsReady(grpc::Channel& channel) {
+  return channel.GetState(/*try_to_connect=*/true) == GRPC_CHANNEL_READY;
+}
+
 }  // namespace
 
 std::shared_ptr<grpc::Channel> PeerChannel::Get() {
   const std::scoped_lock lock(mutex_);
+  Refresh();
+  has_failed_ = false;
+  gave_plaintext_ = falls_back_ || credentials_ == nullptr;
+  may_fall_back_ = !gave_plaintext_ && !gatekeeper_.requires_tls();
+  return falls_back_ ? plaintext_ : channel_;
+}
+
+void PeerChannel::Refresh() {
   const bool is_due =
       has_failed_ && MonotonicMs() - made_ms_ >= kResolveAgainMs;
-  if (is_due && credentials_ == nullptr) prefers_plaintext_ = false;
-  const auto wanted = prefers_plaintext_ && !gatekeeper_.requires_tls()
-                          ? nullptr
-                          : gatekeeper_.credentials();
-  may_fall_back_ = wanted != nullptr && !gatekeeper_.requires_tls();
+  const auto wanted = gatekeeper_.credentials();
   const grpc_connectivity_state successor =
       successor_ ? successor_->GetState(/*try_to_connect=*/true)
                  : GRPC_CHANNEL_SHUTDOWN;
@@ -37,8 +45,13 @@ std::shared_ptr<grpc::Channel> PeerChannel::Get() {
     successor_ = Make();
     successor_->GetState(/*try_to_connect=*/true);
   }
-  has_failed_ = false;
-  return channel_;
+
+  // A fallback that fails also ends, as its address may be outdated.
+  if (falls_back_ &&
+      (is_due || gatekeeper_.requires_tls() || IsReady(*channel_))) {
+    falls_back_ = false;
+    plaintext_ = nullptr;
+  }
 }
 
 std::shared_ptr<grpc::Channel> PeerChannel::Make() {
@@ -49,34 +62,37 @@ std::shared_ptr<grpc::Channel> PeerChannel::Make() {
 bool PeerChannel::Ended(const grpc::Status& status) {
   const std::scoped_lock lock(mutex_);
   if (status.ok()) {
-    successor_ = plaintext_probe_ = nullptr;
+    successor_ = nullptr;
+    if (!falls_back_) plaintext_ = nullptr;
     return false;
   }
   has_failed_ = true;
   if (!may_fall_back_ ||
       channel_->GetState(false) != GRPC_CHANNEL_TRANSIENT_FAILURE)
     return false;
-  if (plaintext_probe_ == nullptr) {
-    plaintext_probe_ = MakeGrpcChannel(address_, kind_, nullptr);
+  if (plaintext_ == nullptr) {
+    plaintext_ = MakeGrpcChannel(address_, kind_, nullptr);
     is_reachable_ = false;
   }
-  const bool was_reachable = std::exchange(
-      is_reachable_, plaintext_probe_->GetState(/*try_to_connect=*/true) ==
-                         GRPC_CHANNEL_READY);
-  prefers_plaintext_ = was_reachable && is_reachable_;
-  if (prefers_plaintext_) {
-    plaintext_probe_ = nullptr;
+  const bool was_reachable = std::exchange(is_reachable_, IsReady(*plaintext_));
+  falls_back_ = was_reachable && is_reachable_;
+  if (falls_back_) {
+    // The failures of TLS calls, also of those in flight, must not end it.
+    has_failed_ = false;
+    made_ms_ = MonotonicMs();
   } else if (is_reachable_) {
     channel_ =
         Make();  // The last attempt may have come before the server's start.
   }
-  return prefers_plaintext_;
+  return falls_back_;
 }
 
-bool PeerChannel::IsForbidden() {
-  if (!gatekeeper_.requires_tls()) return false;
+bool PeerChannel::MustLeavePlaintext() {
+  if (!gatekeeper_.has_tls()) return gatekeeper_.requires_tls();
   const std::scoped_lock lock(mutex_);
-  return channel_ != nullptr && credentials_ == nullptr;
+  if (!gave_plaintext_) return false;
+  Refresh();
+  return !falls_back_;
 }
 
 }  // namespace quorate

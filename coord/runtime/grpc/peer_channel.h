@@ -8,7 +8,9 @@
 //
 // A server with a certificate uses TLS. Until TLS is required, it falls back to
 // plaintext if TLS fails while plaintext connects, as the other may have no
-// certificate yet. Thread-safe.
+// certificate yet. TLS is still tried meanwhile, and takes over once it
+// connects: a server with TLS also serves plaintext, so no call would fail to
+// show that it was restarted or that a certificate was corrected. Thread-safe.
 
 #ifndef QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
 #define QUORATE_COORD_RUNTIME_GRPC_PEER_CHANNEL_H_
@@ -38,12 +40,15 @@ class PeerChannel {
   // Report every call. Returns whether the next one falls back to plaintext.
   bool Ended(const grpc::Status& status);
 
-  // Whether calls that are still open must end, because TLS is now required.
-  bool IsForbidden();
+  // Whether calls that are still open must end, because they are in plaintext
+  // and TLS now works or is required.
+  bool MustLeavePlaintext();
 
   const std::string& address() const { return address_; }
 
  private:
+  // Replaces outdated channels, and ends a fallback that is not needed.
+  void Refresh();
   std::shared_ptr<grpc::Channel> Make();
 
   const std::string address_;
@@ -54,12 +59,13 @@ class PeerChannel {
   std::shared_ptr<grpc::Channel> channel_;
   std::shared_ptr<grpc::Channel> successor_;
   std::shared_ptr<const TlsCredentials> credentials_;  // of both
-  std::shared_ptr<grpc::Channel> plaintext_probe_;
-  bool is_reachable_ = false;  // by that probe
+  std::shared_ptr<grpc::Channel> plaintext_;  // a probe, then the fallback
+  bool is_reachable_ = false;                 // by that probe
   int64_t made_ms_ = 0;
   bool has_failed_ = false;
   bool may_fall_back_ = false;
-  bool prefers_plaintext_ = false;
+  bool falls_back_ = false;
+  bool gave_plaintext_ = false;  // in the last Get()
 };
 
 }  // namespace quorate
