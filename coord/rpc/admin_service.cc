@@ -44,15 +44,22 @@ constexpr size_t kMaxAuditedBytes = 1'000;
 // Requiring TLS must not lock a member out.
 absl::Status CheckAllUseTls(const consensus::CoreState& core,
                             const CallGate& gate) {
+  constexpr char kNeed[] =
+      "require_tls needs every member to use TLS, but member ";
+  constexpr char kFlags[] = "--tls-cert, --tls-key and --tls-ca";
+  // Without a certificate, the leader cannot see which other members have one.
+  if (!gate.gatekeeper().has_tls()) {
+    return UnconfirmedMemberError(absl::StrCat(
+        kNeed, core.key().id.value, " does not; restart it with ", kFlags));
+  }
   for (const consensus::Member& member : core.configuration().members()) {
     const MemberId id = member.id;
-    if (id == core.key().id ? gate.gatekeeper().has_tls()
-                            : gate.HasTlsCallFromMember(id.value))
-      continue;
-    return absl::FailedPreconditionError(absl::StrCat(
-        "require_tls needs every member to use TLS, but member ", id.value,
-        " does not; restart it with --tls-cert, --tls-key and --tls-ca, or see "
-        "in its log why TLS failed"));
+    if (id == core.key().id || gate.HasTlsCallFromMember(id.value)) continue;
+    return UnconfirmedMemberError(
+        absl::StrCat(kNeed, id.value,
+                     " does not have a TLS connection to the leader; check "
+                     "that it runs with ",
+                     kFlags, ", and see in its log whether TLS failed"));
   }
   return absl::OkStatus();
 }
@@ -74,7 +81,7 @@ absl::StatusOr<v1::ChangeMembershipResponse> ChangeMembership(
       limits->max_znode_bytes = present.max_znode_bytes;
     if (limits->max_znode_bytes > present.max_znode_bytes &&
         !replica.AllReadLargeZnodes()) {
-      return absl::FailedPreconditionError(
+      return UnconfirmedMemberError(
           "raising max_znode_bytes needs every member to run release 0.3.0 or "
           "later and to be in contact; see `quorate status`");
     }

@@ -68,6 +68,7 @@ started_pids+=("${secured}")
 touch stop-plain
 reap "${plain}" || fail "writes in plaintext were lost: $(< plain)"
 expect 0 "" member limits --set require_tls=true --retry-for 60s "${alice[@]}"
+report # After a refusal, each wait below would last until its timeout.
 for id in 1 2 3; do
   await 1 "without TLS" ls / --endpoints "${at[member-${id}]}"
 done
@@ -90,5 +91,14 @@ quorate cert init other
 quorate cert issue operator:bob --ca other
 expect 4 "cannot tell whether*TLS failed" rescue member-3 --tls-ca other/ca.pem \
   --tls-cert other/operator-bob.pem --tls-key other/operator-bob.key
+
+# --retry-for waits for a member that is not connected.
+expect 0 "" member limits --set require_tls=false --retry-for 60s "${alice[@]}"
+"${QUORATE}" member limits --set require_tls=true --retry-for 60s "${alice[@]}" &> waiting &
+waiting=$!
+started_pids+=("${waiting}")
+await_text waiting "member 3 does not have a TLS connection"
+start member-3 tls
+reap "${waiting}" || fail "--retry-for gave up: $(< waiting)"
 
 report

@@ -1,6 +1,7 @@
 #include "coord/rpc/codec/error.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -16,6 +17,9 @@ namespace {
 
 constexpr char kKindType[] = "quorate.rpc.Kind";
 constexpr char kLeaderType[] = "quorate.rpc.LeaderAddress";
+constexpr char kUnconfirmedType[] = "quorate.rpc.UnconfirmedMember";
+// Members try to reconnect this often.
+constexpr int64_t kUnconfirmedRetryMs = 100;
 
 absl::Status WithKind(absl::Status status, absl::string_view kind) {
   status.SetPayload(kKindType, absl::Cord(kind));
@@ -64,9 +68,18 @@ absl::Status IncompatibleError(absl::string_view what, uint32_t expected,
                   "Incompatible");
 }
 
+absl::Status UnconfirmedMemberError(absl::string_view message) {
+  absl::Status status = absl::FailedPreconditionError(message);
+  status.SetPayload(kUnconfirmedType, absl::Cord());
+  return status;
+}
+
 TransportError TransportErrorOf(const absl::Status& status) {
   return {.kind = Payload(status, kKindType),
-          .leader_address = Payload(status, kLeaderType)};
+          .leader_address = Payload(status, kLeaderType),
+          .retry_after_ms = status.GetPayload(kUnconfirmedType)
+                                ? std::optional(kUnconfirmedRetryMs)
+                                : std::nullopt};
 }
 
 }  // namespace quorate::rpc

@@ -4,6 +4,7 @@
 #define QUORATE_COORD_RPC_CODEC_ERROR_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -26,10 +27,15 @@ absl::Status NotLeaderError(absl::string_view leader_address);
 absl::Status IncompatibleError(absl::string_view what, uint32_t expected,
                                uint32_t found);
 
-// The word and the address that the errors above carry; both empty for others.
+// kFailedPrecondition, with a retry time: the request needs something of every
+// member, and one has not shown it. That member may only be reconnecting.
+absl::Status UnconfirmedMemberError(absl::string_view message);
+
+// What the errors above carry; all empty for others.
 struct TransportError {
   std::string kind;
   std::string leader_address;
+  std::optional<int64_t> retry_after_ms;
 };
 TransportError TransportErrorOf(const absl::Status& status);
 

@@ -149,6 +149,8 @@ v1::ErrorDetail ToErrorDetail(const absl::Status& status) {
     detail.set_kind(std::string(PlainKind(status.code())));
   }
   detail.set_message(CleanUtf8(status.message(), kMaxErrorMessageBytes));
+  if (transport.retry_after_ms)
+    detail.set_retry_after_ms(*transport.retry_after_ms);
   const std::optional<consensus::Refusal> refusal = replica::RefusalOf(status);
   if (refusal) {
     FillRefusal(*refusal, detail);

@@ -1,7 +1,10 @@
 // Members with certificates, and what a follower passes on to its leader.
 
+#include <filesystem>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +14,7 @@
 #include "coord/rpc/testing/test_client.h"
 #include "coord/rpc/testing/test_member.h"
 #include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/grpc/peer_channel.h"
 #include "coord/runtime/tls/access.h"
 #include "coord/runtime/tls/testing/test_authority.h"
 #include "gmock/gmock.h"
@@ -104,6 +108,26 @@ std::vector<TestMember*> Found(std::vector<TestMember*> members) {
   return members;
 }
 
+bool HoldsSoon(const std::function<bool()>& condition) {
+  const absl::Time deadline = absl::Now() + absl::Seconds(30);
+  while (!condition()) {
+    if (absl::Now() > deadline) return false;
+    absl::SleepFor(absl::Milliseconds(10));
+  }
+  return true;
+}
+
+// Makes one call, and returns whether it used TLS, or nothing if it failed.
+std::optional<bool> CallUsesTls(PeerChannel& channel) {
+  grpc::ClientContext context;
+  v1::StatusResponse response;
+  const grpc::Status status =
+      v1::Admin::NewStub(channel.Get())->Status(&context, {}, &response);
+  channel.Ended(status);
+  if (!status.ok()) return std::nullopt;
+  return !context.auth_context()->FindPropertyValues("x509_pem_cert").empty();
+}
+
 class TlsTest : public testing::Test {
  protected:
   const TestAuthority ca;
@@ -181,6 +205,47 @@ TEST_F(TlsTest, AMemberWithoutTlsTakesPartButKeepsItFromBeingRequired) {
   TestMember& leader = *Found({&member, &plain})[0];
   EXPECT_THAT(RequireTls(Connect(leader)).error_message(),
               HasSubstr("but member 2 does not"));
+}
+
+TEST_F(TlsTest, ALeaderWithoutTlsBlamesNoOtherMember) {
+  TestMember plain(2);
+  Found({&plain});
+  member.Join(plain.address());
+  member.AwaitServing();
+  EXPECT_THAT(RequireTls(Connect(plain)).error_message(),
+              HasSubstr("but member 2 does not"));
+}
+
+TEST_F(TlsTest, AChannelLeavesPlaintextWhenItsPeerRestartsWithTls) {
+  const TlsFiles files = ca.Issue("member:2");
+  std::optional<TestMember> peer(2);
+  Found({&*peer});
+  ServerOptions options;
+  options.listen_address = peer->address();
+  PeerChannel channel(peer->address(), ChannelKind::kBetweenMembers,
+                      member.gatekeeper());
+  ASSERT_TRUE(HoldsSoon([&] { return CallUsesTls(channel) == false; }));
+  peer.emplace(2, options, files);
+  Found({&*peer});
+  EXPECT_TRUE(HoldsSoon([&] { return CallUsesTls(channel) == true; }));
+}
+
+TEST_F(TlsTest, OpenStreamsLeavePlaintextWhenACertificateIsCorrected) {
+  const TestAuthority other;
+  const TlsFiles wrong = other.Issue("member:2");
+  TestMember second(2, {}, wrong);
+  ASSERT_THAT(
+      RequireTls(Connect(*Found({&member, &second})[0])).error_message(),
+      HasSubstr("does not have a TLS connection"));
+  const TlsFiles right = ca.Issue("member:2");
+  for (const auto file : {&TlsFiles::cert, &TlsFiles::key, &TlsFiles::ca}) {
+    std::filesystem::copy_file(
+        right.*file, wrong.*file,
+        std::filesystem::copy_options::overwrite_existing);
+  }
+  EXPECT_TRUE(HoldsSoon([&] {
+    return RequireTls(Connect(member)).ok() || RequireTls(Connect(second)).ok();
+  }));
 }
 
 TEST(ForwardingTest, AFollowerAsksItsLeader) {

@@ -225,9 +225,10 @@ class ChangeSender {
       return std::clamp(absl::Milliseconds(*info.retry_after_ms), kShortest,
                         absl::Seconds(2));
     }
-    // The leader cannot say when a voter returns, but it may only be
+    // The leader cannot say when a member returns, but it may only be
     // restarting.
-    if (absl::c_any_of(info.numbers, [](const auto& number) {
+    if (info.retry_after_ms ||
+        absl::c_any_of(info.numbers, [](const auto& number) {
           return number.first == "voters_down";
         })) {
       progress_.Update(absl::StrCat("waiting: ", failure.message()));
@@ -288,7 +289,7 @@ void AddChangeOptions(Verb& verb, ChangeOptions& options) {
               "resend the change with this id; it is applied at most once")
       .Option("--retry-for", TimeOrZero{&options.retry_for}, "TIME",
               "keep retrying for this long while a rule refuses temporarily, a "
-              "voter is down, or "
+              "needed member is not connected, or "
               "a new member has not joined yet; 0 disables retries")
       .Option("--wait", &options.wait, "TIME",
               "how long to wait for the change to complete (default 30s)")
