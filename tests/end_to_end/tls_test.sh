@@ -10,6 +10,11 @@ writer="${PWD}/$4"
 ca="${QUORATE_DIR}/tls"
 cd "${SCRATCH}"
 
+# The tool must not finalise OpenSSL, which gRPC's threads may still be using.
+loader=$(LD_DEBUG=files "${QUORATE}" --version 2>&1)
+equal init "$(sed -n 's/.*calling \(init\|fini\):.*libcrypto.*/\1/p' <<< "${loader}")" \
+  "the loader's calls to OpenSSL"
+
 cluster_up "${QUORATE_DIR}" --tls --brokers 2 \
   --coordd-flag --limit=stabilisation_ms=1000 \
   --coordd-flag --limit=promotion_distance_ms=1000 > /dev/null

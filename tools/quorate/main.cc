@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -150,5 +151,10 @@ int Main(int argc, char** argv) {
 int main(int argc, char** argv) {
   // As in coordd: a load generator must not measure itself.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-  return quorate::tools::Main(argc, argv);
+  const int code = quorate::tools::Main(argc, argv);
+  std::cout.flush();
+  std::fflush(nullptr);
+  // OpenSSL's exit handler would crash a gRPC thread that is in a handshake.
+  // cpp-httplib registers it at load time, before we can switch it off.
+  std::_Exit(code);
 }

@@ -1,5 +1,8 @@
 #include "coord/runtime/tls/credentials.h"
 
+#include <openssl/crypto.h>
+
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -84,6 +87,19 @@ TEST(TlsSourceTest, ReadsFilesAsWindowsSavesThem) {
   std::ofstream(files.cert)
       << "\xef\xbb\xbf" << absl::StrReplaceAll(pem.cert, {{"\n", "\r\n"}});
   EXPECT_EQ(PemOf(files), pem);
+}
+
+[[noreturn]] void UseOpenSslAndExit() {
+  // Exit handlers run in reverse order, so this one would follow OpenSSL's.
+  std::atexit([] { std::_Exit(OPENSSL_init_crypto(0, nullptr) == 1 ? 0 : 1); });
+  PemOf(TestAuthority().Issue("member:1"));
+  std::exit(2);
+}
+
+TEST(TlsCredentialsDeathTest, OpenSslStaysUsableDuringExit) {
+  // This style starts a new process, which has not used OpenSSL yet.
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(UseOpenSslAndExit(), testing::ExitedWithCode(0), "");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "coord/runtime/tls/openssl.h"
 
+#include <openssl/crypto.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
@@ -13,6 +14,12 @@
 
 namespace quorate::openssl {
 namespace {
+
+// gRPC's threads outlive main() and may be in a handshake, so OpenSSL must not
+// free its state at exit. The option counts only before OpenSSL's first use.
+[[gnu::constructor]] void KeepOpenSslAtExit() {
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+}
 
 using Bio = Owned<BIO, BIO_free>;
 
