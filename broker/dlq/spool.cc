@@ -255,7 +255,14 @@ absl::Status SpoolDlq::Put(const std::vector<DeadLetter>& letters) {
     }
     return MakeRoom();
   });
-  return put.ok() ? db_->Checkpoint() : put;
+  // The letters are durable even if this fails.
+  if (put.ok()) db_->Checkpoint().IgnoreError();
+  return put;
+}
+
+absl::Status SpoolDlq::Checkpoint() {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return db_->Checkpoint();
 }
 
 absl::StatusOr<std::vector<SpooledLetter>> SpoolDlq::List(

@@ -76,6 +76,9 @@ class SpoolDlq final : public DeadLetterQueue {
   // All or none. ResourceExhausted, kind "SpoolFull": letters that wait fill
   // it. DiskFull and other kinds: see Sqlite.
   absl::Status Put(const std::vector<DeadLetter>& letters) override;
+  // Call this after the last Put(), to learn whether an error has left letters
+  // in the -wal file. See Sqlite::Checkpoint().
+  absl::Status Checkpoint();
 
   // By id.
   absl::StatusOr<std::vector<SpooledLetter>> List(const SpoolFilter& filter);

@@ -1,9 +1,11 @@
 #include "broker/dlq/spool.h"
 
 #include <linux/capability.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
@@ -19,8 +21,10 @@
 #include "absl/status/statusor.h"
 #include "broker/client/dead_letter_queue.h"
 #include "broker/dlq/headers_codec.h"
+#include "broker/dlq/sqlite.h"
 #include "broker/record/record_batch.h"
 #include "coord/client/error.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "sqlite3.h"
 
@@ -360,6 +364,44 @@ TEST_F(SpoolTest, AReadOnlySpoolIsRefusedAndGetsNoSideFiles) {
     EXPECT_TRUE(client::IsError(SpoolDlq::Open(path_).status(), "LocalFile"));
   }).join();
   EXPECT_FALSE(std::filesystem::exists(path_ + "-shm"));
+}
+
+TEST_F(SpoolTest, NothingWritesToAMovedDatabase) {
+  // Without a checkpoint, the table is only in the log.
+  auto db = Sqlite::Open(path_, {1, 1, "CREATE TABLE t (x)"}, true).value();
+  const std::string moved = path_ + ".moved";
+  const uintmax_t size = std::filesystem::file_size(path_);
+  EXPECT_FALSE(db->Transaction([&] {
+                   std::filesystem::rename(path_, moved);
+                   return db->Execute("INSERT INTO t VALUES (1)");
+                 }).ok());
+  EXPECT_THAT(db->Checkpoint().ToString(), testing::HasSubstr(".spool-wal"));
+  db.reset();
+  EXPECT_EQ(std::filesystem::file_size(moved), size);
+
+  std::filesystem::rename(moved, path_);
+  db = Sqlite::Open(path_, {1, 1}, false).value();
+  EXPECT_FALSE(db->Prepare("SELECT x FROM t").value().Step().value());
+}
+
+TEST_F(SpoolTest, ASpoolThatCannotGrowNamesItsLog) {
+  const auto spool = Open();
+  for (const char* id : {"a", "b", "c"}) {
+    ASSERT_TRUE(spool->Put({Letter(id, 500'000)}).ok());
+  }
+  rlimit before = {};
+  getrlimit(RLIMIT_FSIZE, &before);
+  const rlimit limit = {std::filesystem::file_size(path_), before.rlim_max};
+  std::signal(SIGXFSZ, SIG_IGN);
+  setrlimit(RLIMIT_FSIZE, &limit);
+  const absl::Status logged = spool->Put({Letter("d", 800'000)});
+  const absl::Status copied = spool->Checkpoint();
+  const absl::Status refused = spool->Put({Letter("e", 800'000)});
+  setrlimit(RLIMIT_FSIZE, &before);
+  EXPECT_TRUE(logged.ok()) << logged;
+  EXPECT_THAT(copied.ToString(), testing::HasSubstr(".spool-wal"));
+  EXPECT_THAT(refused.ToString(), testing::HasSubstr(".spool-wal"));
+  EXPECT_EQ(spool->Stats()->waiting, 4);
 }
 
 }  // namespace

@@ -148,12 +148,25 @@ Sqlite::Sqlite(std::string path, sqlite3* handle)
 
 Sqlite::~Sqlite() { sqlite3_close(handle_); }
 
+std::string Sqlite::WalPath() const {
+  return sqlite3_filename_wal(sqlite3_db_filename(handle_, "main"));
+}
+
+std::string Sqlite::WalAdvice() const {
+  return absl::StrCat("; part of its data may be only in ", WalPath(),
+                      ", so move or copy the two files together");
+}
+
 absl::Status Sqlite::ErrorOf(int code) const {
   const std::string message =
       absl::StrCat(path_, ": ", sqlite3_errmsg(handle_));
   switch (code & 0xff) {
     case SQLITE_FULL:
-      return Error(absl::StatusCode::kResourceExhausted, "DiskFull", message);
+      return Error(absl::StatusCode::kResourceExhausted, "DiskFull",
+                   message + WalAdvice());
+    case SQLITE_IOERR:
+      return Error(absl::StatusCode::kInternal, "LocalFile",
+                   message + WalAdvice());
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
       return Error(
@@ -162,6 +175,11 @@ absl::Status Sqlite::ErrorOf(int code) const {
                        "; another process has locked it for more than ",
                        kBusyMs, " ms"));
     case SQLITE_CORRUPT:
+      return Error(absl::StatusCode::kDataLoss, "Damaged",
+                   absl::StrCat(message,
+                                "; if it was moved or copied without its -wal "
+                                "file, put that file at ",
+                                WalPath()));
     case SQLITE_NOTADB:
       return Error(absl::StatusCode::kDataLoss, "Damaged", message);
     default:
@@ -268,10 +286,13 @@ absl::Status Sqlite::CheckNotMoved() const {
   int has_moved = 0;
   sqlite3_file_control(handle_, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
   if (has_moved == 0) return absl::OkStatus();
-  return Error(absl::StatusCode::kInternal, "LocalFile",
-               absl::StrCat(path_,
-                            " was removed or moved while it was in use; put it "
-                            "back, or restart this program"));
+  return Error(
+      absl::StatusCode::kInternal, "LocalFile",
+      absl::StrCat(path_,
+                   " was removed or moved while it was in use, and its last "
+                   "changes may be only in ",
+                   WalPath(),
+                   "; put it back, unless a new database has taken its place"));
 }
 
 absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
@@ -282,6 +303,7 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
   sqlite3_commit_hook(handle_, [](void*) { return 1; }, nullptr);
   status = body();
   sqlite3_commit_hook(handle_, nullptr, nullptr);
+  if (status.ok()) status = CheckNotMoved();
   if (status.ok()) status = Execute("COMMIT");
   if (!status.ok()) {
     // Some errors have ended it already; then there is nothing to take back.
@@ -293,17 +315,11 @@ absl::Status Sqlite::Transaction(const std::function<absl::Status()>& body) {
 }
 
 absl::Status Sqlite::Checkpoint() {
-  const auto copy = [this](int mode) {
-    return sqlite3_wal_checkpoint_v2(handle_, "main", mode, nullptr, nullptr);
-  };
-  copy(SQLITE_CHECKPOINT_PASSIVE);
-  if (CheckNotMoved().ok() || copy(SQLITE_CHECKPOINT_FULL) == SQLITE_OK) {
-    return absl::OkStatus();
-  }
-  return Error(
-      absl::StatusCode::kInternal, "LocalFile",
-      absl::StrCat(path_, " was moved, and its last changes are only in ",
-                   path_, "-wal; put it back"));
+  // After a move, the index of the log may belong to another database.
+  RETURN_IF_ERROR(CheckNotMoved());
+  const int code = sqlite3_wal_checkpoint(handle_, "main") & 0xff;
+  const bool is_in_use = code == SQLITE_BUSY || code == SQLITE_LOCKED;
+  return code == SQLITE_OK || is_in_use ? absl::OkStatus() : ErrorOf(code);
 }
 
 bool Sqlite::IsInTransaction() const {

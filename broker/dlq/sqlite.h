@@ -84,8 +84,8 @@ class Sqlite {
   absl::Status Transaction(const std::function<absl::Status()>& body);
   bool IsInTransaction() const;
   // Copies the write-ahead log into the file, because a file that is moved
-  // leaves its log behind. A reader can prevent that, which is an error only if
-  // the file has been moved.
+  // leaves its log behind. A reader can prevent that, which is no error. If the
+  // file has been moved, this fails and writes nothing.
   absl::Status Checkpoint();
   // Rows that the last statement has changed.
   int64_t Changes() const;
@@ -100,6 +100,8 @@ class Sqlite {
   absl::StatusOr<bool> CheckSchema(const Schema& schema, bool create);
   absl::Status UseWal();
   absl::Status CheckNotMoved() const;
+  std::string WalPath() const;
+  std::string WalAdvice() const;
   absl::Status ErrorOf(int code) const;
 
   const std::string path_;

@@ -334,11 +334,13 @@ TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
                   ->SendAndWait({.topic = "t", .record = {.value = "a"}})
                   .ok());
   const std::string moved = Path(".moved");
-  ASSERT_TRUE(RunUntil([&] {
-                return processor_->stats().processed == 1 &&
-                       std::rename(processor_->db().path().c_str(),
-                                   moved.c_str()) == 0;
-              }).ok());
+  // The first calls after the message come before its checkpoint.
+  int calls = 0;
+  const absl::Status stopped = RunUntil([&] {
+    return processor_->stats().processed == 1 && ++calls > 2 &&
+           std::rename(processor_->db().path().c_str(), moved.c_str()) == 0;
+  });
+  EXPECT_TRUE(client::IsError(stopped, "LocalFile")) << stopped;
   processor_.reset();
   processor_ =
       IdempotentProcessor::Open({.path = moved, .group = "g"}, nullptr).value();

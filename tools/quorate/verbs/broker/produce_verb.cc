@@ -266,9 +266,11 @@ absl::StatusOr<std::shared_ptr<broker::TopicDlq>> OpenQueueTopic(
                                   std::move(queue.topic));
 }
 
+// With --dlq, this also opens `spool`.
 absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
     const Context& context, const ProduceOptions& options,
-    std::shared_ptr<broker::DeadLetterQueue> queue) {
+    std::shared_ptr<broker::DeadLetterQueue> queue,
+    std::shared_ptr<broker::SpoolDlq>& spool) {
   const bool has_queue = queue != nullptr || !options.dlq.empty();
   ASSIGN_OR_RETURN(broker::ClientOptions client,
                    BrokerClientOptions(context, context.options().brokers,
@@ -283,7 +285,8 @@ absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
   // a queue that is full says so itself.
   if (has_queue) producer.limits.breaker.max_letters = 0;
   if (!options.dlq.empty()) {
-    ASSIGN_OR_RETURN(queue, broker::SpoolDlq::Open(options.dlq));
+    ASSIGN_OR_RETURN(spool, broker::SpoolDlq::Open(options.dlq));
+    queue = spool;
   }
   producer.dead_letters = std::move(queue);
   return broker::Producer::Create(std::move(producer));
@@ -312,8 +315,9 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
   Tally tally(context.console());  // outlives the producer
   ASSIGN_OR_RETURN(const auto topic_dlq, OpenQueueTopic(context, options));
+  std::shared_ptr<broker::SpoolDlq> spool;
   ASSIGN_OR_RETURN(const auto producer,
-                   NewProducer(context, options, topic_dlq));
+                   NewProducer(context, options, topic_dlq, spool));
   const SignalTimer stop_storing(interrupt, kStoreAfterSignal, [&] {
     if (topic_dlq != nullptr) topic_dlq->Close();
   });
@@ -357,6 +361,10 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   const bool interrupted = unsent != 0;
   for (const std::string& text : format.Warnings())
     context.console().Warn(text);
+  if (spool != nullptr && stats.dead_lettered > 0) {
+    const absl::Status copied = spool->Checkpoint();
+    if (!copied.ok()) context.console().Warn(std::string(copied.message()));
+  }
   PrintSummary(context.console(), stats, tally, read, interrupted);
   if (!input.ok()) return input;
   const absl::Status verdict =
