@@ -167,6 +167,14 @@ absl::Status ClusterStore::ReplyFor(const absl::Status& status) const {
             status.message()));
   }
   if (writer_.is_deposed()) return NotControllerError();
+  // Clients must not retry, because each attempt makes the controller reload.
+  if (info->kind == "NoAuth") {
+    return BrokerError(
+        ErrorKind::kBadRequest,
+        absl::StrCat("an ACL forbids the controller to make this change; check "
+                     "that ACL and the brokers' --auth-file: ",
+                     status.message()));
+  }
   return BrokerError(ErrorKind::kNotReady,
                      absl::StrCat("the ensemble refused the change; the "
                                   "controller is rereading the cluster: ",

@@ -772,20 +772,22 @@ TEST_F(ReignTest, TellsNothingWhileAZnodeIsDamaged) {
   EXPECT_TRUE(Is(CreateTopic("u", 1).status(), ErrorKind::kNotReady));
 }
 
-TEST_F(ReignTest, AControllerThatMayNotWriteStepsDown) {
-  // In the second round it may not even delete its own znode.
-  for (const char* path : {kTopicsPath, kRootPath}) {
-    Reelect();
-    AnswerAll();
-    ASSERT_TRUE(
-        session_
-            ->Write(client::SetAcl{path, {{client::kRead, "world", "anyone"}}})
-            .ok());
-    EXPECT_FALSE(CreateTopic("t", 1).ok());
-    while (!reign_->is_over()) reign_->Work();
-    EXPECT_TRUE(client::IsError(others_[2]->Exists(kControllerPath).status(),
-                                "NoNode"));
-  }
+TEST_F(ReignTest, AForbiddenWriteFailsOnlyItsRequest) {
+  const auto permit = [&](uint32_t permissions) {
+    return session_
+        ->Write(client::SetAcl{kTopicsPath, {{permissions, "world", "anyone"}}})
+        .ok();
+  };
+  ASSERT_TRUE(permit(client::kRead | client::kAdmin));
+  const absl::Status refused = CreateTopic("t", 1).status();
+  EXPECT_TRUE(Is(refused, ErrorKind::kBadRequest)) << refused;
+  ASSERT_TRUE(permit(client::kAllPermissions));
+  absl::Status created;
+  do {
+    reign_->Work();
+    created = CreateTopic("t", 1).status();
+  } while (Is(created, ErrorKind::kNotReady));
+  EXPECT_TRUE(created.ok()) << created;
 }
 
 TEST_F(ReignTest, ARestartedReplicaYieldsOnlyToOneThatAnswersAfterwards) {

@@ -53,7 +53,6 @@ void FencedWriter::AsyncWrite(std::vector<client::MultiOp> ops,
 
 void FencedWriter::Verdict::Record(const absl::Status& written) {
   if (IsFencedOff(written)) deposed_reason = "the controller epoch has changed";
-  if (client::IsError(written, "NoAuth")) was_denied = true;
 }
 
 absl::Status FencedWriter::CheckOffice() {
@@ -69,10 +68,7 @@ absl::Status FencedWriter::CheckOffice() {
 }
 
 absl::Status FencedWriter::StepDown(const char* reason) {
-  const absl::Status deleted =
-      Write({client::Delete{kControllerPath}}).status();
-  RETURN_IF_ERROR(client::IsError(deleted, "NoAuth") ? session_.Close()
-                                                     : deleted);
+  RETURN_IF_ERROR(Write({client::Delete{kControllerPath}}).status());
   has_stepped_down_ = true;
   Depose(reason);
   return absl::OkStatus();

@@ -45,8 +45,7 @@ class FencedWriter {
   // Reads /broker/controller, and deposes this controller unless it owns that
   // znode. Returns an error if the read fails.
   absl::Status CheckOffice();
-  // Deletes /broker/controller, so that another broker can be elected. If an
-  // ACL forbids that, it closes the session instead.
+  // Deletes /broker/controller, so that another broker can be elected.
   absl::Status StepDown(const char* reason);
   // `reason` must be a literal.
   void Depose(const char* reason);
@@ -55,8 +54,6 @@ class FencedWriter {
   const char* deposed_reason() const;
   bool is_deposed() const { return deposed_reason() != nullptr; }
   bool has_stepped_down() const { return has_stepped_down_; }
-  // Whether an ACL has refused a write.
-  bool was_denied() const { return verdict_->was_denied; }
 
  private:
   // The callbacks of AsyncWrite() share it, because they may outlive the
@@ -65,7 +62,6 @@ class FencedWriter {
     void Record(const absl::Status& written);
 
     std::atomic<const char*> deposed_reason = nullptr;
-    std::atomic<bool> was_denied = false;
   };
 
   client::Multi WithFence(std::vector<client::MultiOp> ops) const;

@@ -48,9 +48,10 @@ bool IsOver(const client::Session& session) {
          state == client::SessionState::kClosed;
 }
 
-// It will not go away by waiting.
+// It will not go away by waiting. A damaged znode (DataLoss) does, once an
+// operator corrects it.
 bool IsForGood(const absl::Status& status) {
-  return absl::IsFailedPrecondition(status) || absl::IsDataLoss(status) ||
+  return absl::IsFailedPrecondition(status) ||
          absl::IsInvalidArgument(status) || absl::IsAlreadyExists(status);
 }
 
@@ -388,6 +389,7 @@ absl::StatusOr<uint64_t> BrokerMembership::TakeProducerId() {
             ? absl::UnavailableError("no session with the ensemble")
             : producer_ids_.Refill(*session_);
     if (!refilled.ok()) {
+      Warn("cannot reserve producer ids", refilled);
       return BrokerError(ErrorKind::kNotReady,
                          absl::StrCat("no producer id: ", refilled.message()));
     }

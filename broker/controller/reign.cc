@@ -56,10 +56,6 @@ void Reign::Work() {
 }
 
 void Reign::Decide() {
-  if (writer_.was_denied()) {
-    return StepDown(
-        "an ACL forbids this broker to write; check its --auth-file");
-  }
   if (!Load()) return;
   store_.SetResigning(
       resignations_.Valid(store_.image().brokers, MonotonicMs()));
@@ -109,11 +105,10 @@ void Reign::StepDownIfUnreachable() {
       })) {
     return;
   }
-  StepDown("this broker cannot be reached at its advertised address");
-}
-
-void Reign::StepDown(const char* reason) {
-  store_.InvalidateOnError(writer_.StepDown(reason), "cannot write");
+  store_.InvalidateOnError(
+      writer_.StepDown(
+          "this broker cannot be reached at its advertised address"),
+      "cannot write");
 }
 
 // The controller stays in office until a broker that reaches more of the others

@@ -49,7 +49,7 @@ class Reign {
   int64_t WaitMs() const;
   // Somebody else is, or may be, controller: it does nothing any more.
   bool is_over() const { return writer_.is_deposed(); }
-  // It gave up the office because it is unreachable or may not write.
+  // It gave up the office because its own address is unreachable.
   bool has_stepped_down() const { return writer_.has_stepped_down(); }
 
   // Requests. NotReady: it has not read everything yet. NotController: it was
@@ -78,7 +78,6 @@ class Reign {
   // Reads what the store lacks. Returns false on failure.
   bool Load();
   void StepDownIfUnreachable();
-  void StepDown(const char* reason);
   // Keeps kIsolatedPath in existence while it reaches no majority.
   void ReportIsolation();
   void DecideIsrs();

@@ -404,7 +404,8 @@ class GroupCoordinator::Impl {
   static absl::Status Damaged(const std::string& path,
                               const absl::Status& why) {
     return absl::Status(why.code(),
-                        absl::StrCat("znode ", path, ": ", why.message()));
+                        absl::StrCat("znode ", path, ": ", why.message(),
+                                     "; correct it with quorate set"));
   }
 
   void ReadDone(const std::string& group,

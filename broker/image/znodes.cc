@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
@@ -19,11 +20,22 @@
 namespace quorate::broker {
 namespace {
 
+const char* RemedyFor(absl::string_view path) {
+  if (path == kControllerPath || absl::StartsWith(path, kBrokersPath)) {
+    return "remove this znode with quorate delete, and a broker creates it "
+           "again";
+  }
+  if (path == kControllerEpochPath || path == kProducerIdsPath) {
+    return "use quorate set to give it a number above any that it has had";
+  }
+  return "if it was edited, put its former data back with quorate set";
+}
+
 absl::Status Damaged(absl::string_view path, absl::string_view expected,
                      absl::string_view found) {
-  return absl::DataLossError(
-      absl::StrCat(path, ": expected ", expected, "; found '",
-                   absl::CHexEscape(found.substr(0, 200)), "'"));
+  return absl::DataLossError(absl::StrCat(
+      path, ": expected ", expected, "; found '",
+      absl::CHexEscape(found.substr(0, 200)), "'; ", RemedyFor(path)));
 }
 
 // Reads the keys of one object; the first error stays.

@@ -44,6 +44,23 @@ equal 1 "$(quorate controller show --json | json_field controller |
 expect 0 "broker-1" cluster status
 expect 0 "controller" cluster status
 
+# The brokers warn of znodes that they cannot parse, and wait for the remedy.
+await_warning() { await 0 "$1: expected*quorate $2" cluster logs "$3"; }
+first=$(controller)
+other=$((first % 3 + 1))
+quorate set /broker/controller 2 > /dev/null
+await_warning /broker/controller delete "broker-${other}"
+quorate set "/broker/ids/${other}" text > /dev/null
+await_warning "/broker/ids/${other}" delete "broker-${other}"
+quorate set /broker/controller_epoch text > /dev/null
+quorate delete /broker/controller
+await_warning /broker/controller_epoch set "broker-${first}"
+quorate delete "/broker/ids/${other}"
+await 0 address get "/broker/ids/${other}"
+quorate set /broker/controller_epoch 100 > /dev/null
+await 0 '"epoch":101' get /broker/controller
+equal "${first_pids[*]}" "$(broker_pids | xargs)" "the brokers' processes"
+
 # Topics.
 expect 0 "created orders: 6 partitions, 3 replicas each, of which 2" \
   topic create orders --partitions 6
