@@ -123,7 +123,11 @@ absl::StatusOr<std::unique_ptr<Admin>> Admin::Create(ClientOptions options,
 }
 
 Admin::Admin(std::shared_ptr<Cluster> cluster, int64_t timeout_ms)
-    : cluster_(std::move(cluster)), timeout_ms_(timeout_ms) {}
+    : cluster_(std::move(cluster)),
+      timeout_ms_(timeout_ms),
+      on_stop_(std::make_shared<std::stop_callback<std::function<void()>>>(
+          cluster_->options().stop,
+          [shared = cluster_] { shared->Cancel(); })) {}
 
 Admin::~Admin() = default;
 

@@ -9,8 +9,10 @@
 #define QUORATE_BROKER_CLIENT_ADMIN_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -114,6 +116,8 @@ class Admin {
 
   const std::shared_ptr<Cluster> cluster_;
   const int64_t timeout_ms_;
+  // Shared, so that an Admin can be copied.
+  const std::shared_ptr<std::stop_callback<std::function<void()>>> on_stop_;
 };
 
 }  // namespace quorate::broker

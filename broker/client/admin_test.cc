@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
@@ -305,6 +306,18 @@ TEST(AdminTest, OneRoundConfirmsAllLeaders) {
       NewAdmin(cluster.Addresses())->ListEnds({{"t", 0}, {"t", 1}, {"t", 2}});
   for (int32_t p = 0; p < 3; ++p) EXPECT_TRUE(ends.at({"t", p}).ok());
   EXPECT_EQ(cluster.Calls(Method::kMetadata), 1);
+}
+
+TEST(AdminTest, SendsNothingAfterAStopRequest) {
+  FakeCluster cluster(1);
+  std::stop_source source;
+  const auto admin = Admin::Create({.bootstrap = {cluster.AddressOf(1)},
+                                    .stop = source.get_token()})
+                         .value();
+  ASSERT_TRUE(admin->CreateTopic("t", 1, {}).ok());
+  source.request_stop();
+  EXPECT_TRUE(absl::IsCancelled(admin->DeleteTopic("t")));
+  EXPECT_TRUE(NewAdmin({cluster.AddressOf(1)})->DeleteTopic("t").ok());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,9 @@ struct ClientOptions {
   // If it is set, `bootstrap` may be empty. It is called, on any thread,
   // whenever no known broker answers. New addresses replace `bootstrap`.
   std::function<std::vector<std::string>()> find_brokers = {};
+  // For Admin. A stop request ends the calls in flight, which may still take
+  // effect. All later calls fail with Cancelled, and are not sent.
+  std::stop_token stop = {};
 };
 
 }  // namespace quorate::broker

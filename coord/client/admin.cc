@@ -46,7 +46,8 @@ class GrpcAdminClient final : public AdminClient {
  public:
   GrpcAdminClient(AdminOptions options, std::shared_ptr<TlsSource> tls)
       : options_(std::move(options)),
-        caller_(WithEachAddress(options_.endpoints), std::move(tls)),
+        caller_(WithEachAddress(options_.endpoints), std::move(tls),
+                options_.stop),
         pin_(options_.pin) {}
 
   absl::StatusOr<WriteResult> Write(quorate::client::Write write) override {
@@ -323,7 +324,8 @@ absl::Status GrpcAdminClient::SaveSnapshot(
   const absl::Status valid = CheckEndpoint(endpoint);
   if (!valid.ok()) return valid;
   ChannelPtr channel;
-  const absl::Status connected = caller_.Connect(endpoint, Deadline(), channel);
+  const absl::Status connected =
+      caller_.ConnectForStream(endpoint, Deadline(), channel);
   if (!connected.ok()) return connected;
 
   const std::unique_ptr<v1::Admin::Stub> stub = v1::Admin::NewStub(channel);

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ struct AdminOptions {
   Pin pin = {};                        // of Call()s
   std::vector<Credential> credentials = {};
   TlsFiles tls = {};
+  // A stop request ends the calls in flight, which may still take effect. All
+  // later calls fail with Cancelled, and are not sent.
+  std::stop_token stop = {};
 };
 
 class AdminClient {

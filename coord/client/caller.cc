@@ -78,15 +78,23 @@ bool HasFailed(grpc_connectivity_state state) {
 }
 
 // Connects, and waits until the channel is ready or has failed.
-grpc_connectivity_state AwaitState(grpc::Channel& channel, absl::Time until) {
+grpc_connectivity_state AwaitState(grpc::Channel& channel, absl::Time until,
+                                   const std::stop_token& stop) {
   while (true) {
     const grpc_connectivity_state state =
         channel.GetState(/*try_to_connect=*/true);
     if (state == GRPC_CHANNEL_READY || HasFailed(state) ||
-        !channel.WaitForStateChange(state, absl::ToChronoTime(until))) {
+        stop.stop_requested() || absl::Now() >= until) {
       return state;
     }
+    // gRPC cannot cancel this wait.
+    channel.WaitForStateChange(
+        state, absl::ToChronoTime(std::min(until, absl::Now() + kPause)));
   }
+}
+
+absl::Status CallCancelled() {
+  return absl::CancelledError("the call was cancelled");
 }
 
 absl::Status AtEndpoint(absl::string_view endpoint, const absl::Status& why) {
@@ -128,7 +136,10 @@ Caller::Connection Caller::ConnectionTo(const std::string& endpoint,
   if (std::exchange(credentials_, newest) != newest) connections_.clear();
   Connection& kept = connections_[endpoint];
   if (kept.channel == nullptr) {
-    kept = {.channel = NewChannel(endpoint, {}, newest.get(), kind),
+    kept = {.channel = NewChannel(
+                endpoint,
+                carries_streams_ ? WithoutRetries() : grpc::ChannelArguments(),
+                newest.get(), kind),
             .opened = absl::Now(),
             .waits_for_slow_server = kind == ChannelKind::kSlowClient};
   }
@@ -147,7 +158,7 @@ void Caller::Forget(const std::string& endpoint,
 std::shared_ptr<grpc::Channel> Caller::AwaitChannel(const std::string& endpoint,
                                                     absl::Time until) {
   const Connection first = ConnectionTo(endpoint, ChannelKind::kClient);
-  if (!HasFailed(AwaitState(*first.channel, until)) ||
+  if (!HasFailed(AwaitState(*first.channel, until, stop_)) ||
       first.waits_for_slow_server ||
       absl::Now() < first.opened + absl::Milliseconds(kAddressAttemptMs / 2)) {
     return first.channel;
@@ -155,13 +166,14 @@ std::shared_ptr<grpc::Channel> Caller::AwaitChannel(const std::string& endpoint,
   // The server may only have needed more time than kClient allows.
   Forget(endpoint, first.channel);
   const Connection second = ConnectionTo(endpoint, ChannelKind::kSlowClient);
-  AwaitState(*second.channel, until);
+  AwaitState(*second.channel, until, stop_);
   return second.channel;
 }
 
 absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
                              std::shared_ptr<grpc::Channel>& channel) {
   channel = AwaitChannel(endpoint, deadline);
+  if (stop_.stop_requested()) return CallCancelled();
   const grpc_connectivity_state state =
       channel->GetState(/*try_to_connect=*/false);
   if (state == GRPC_CHANNEL_READY) return absl::OkStatus();
@@ -172,6 +184,14 @@ absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
   return AtEndpoint(endpoint, why);
 }
 
+absl::Status Caller::ConnectForStream(
+    const std::string& endpoint, absl::Time deadline,
+    std::shared_ptr<grpc::Channel>& channel) const {
+  Caller caller({endpoint}, tls_, stop_);
+  caller.carries_streams_ = true;
+  return caller.Connect(endpoint, deadline, channel);
+}
+
 absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
                              CallKind kind, const OneCall& call) {
   std::shared_ptr<grpc::Channel> channel;
@@ -179,6 +199,7 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
   if (!connected.ok()) return connected;
   grpc::ClientContext context;
   context.set_deadline(absl::ToChronoTime(deadline));
+  const std::stop_callback cancel(stop_, [&] { context.TryCancel(); });
   absl::Status status = FromGrpc(call(channel, context));
   if (status.ok() || ErrorInfoOf(status)) return status;
   if (absl::IsDeadlineExceeded(status)) {
@@ -267,6 +288,7 @@ std::optional<absl::Status> Caller::CallEach(Round& round, CallKind kind,
       }
     }
     if (status.ok() || !MayHelpElsewhere(status)) return status;
+    if (stop_.stop_requested()) return CallCancelled();
     if (ErrorInfoOf(status)) {
       round.answered = status;
     } else {

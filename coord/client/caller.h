@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,10 +47,13 @@ enum class CallKind {
 
 class Caller {
  public:
-  // REQUIRES: at least one endpoint.
+  // REQUIRES: at least one endpoint. See AdminOptions for `stop`.
   explicit Caller(std::vector<std::string> endpoints,
-                  std::shared_ptr<TlsSource> tls = nullptr)
-      : endpoints_(std::move(endpoints)), tls_(std::move(tls)) {}
+                  std::shared_ptr<TlsSource> tls = nullptr,
+                  std::stop_token stop = {})
+      : endpoints_(std::move(endpoints)),
+        tls_(std::move(tls)),
+        stop_(std::move(stop)) {}
 
   // Calls the endpoint. Unavailable if it cannot be reached.
   absl::Status CallOne(const std::string& endpoint, absl::Time deadline,
@@ -67,6 +71,10 @@ class Caller {
   // A channel that is connected. Unavailable if it cannot be.
   absl::Status Connect(const std::string& endpoint, absl::Time deadline,
                        std::shared_ptr<grpc::Channel>& channel);
+  // The same, but the channel is new and has no retry layer.
+  absl::Status ConnectForStream(const std::string& endpoint,
+                                absl::Time deadline,
+                                std::shared_ptr<grpc::Channel>& channel) const;
 
   const std::vector<std::string>& endpoints() const { return endpoints_; }
 
@@ -99,6 +107,8 @@ class Caller {
 
   const std::vector<std::string> endpoints_;
   const std::shared_ptr<TlsSource> tls_;
+  const std::stop_token stop_;
+  bool carries_streams_ = false;
   absl::Mutex mutex_;
   // With which the channels were made.
   std::shared_ptr<const TlsCredentials> credentials_ ABSL_GUARDED_BY(mutex_);

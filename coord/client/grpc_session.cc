@@ -147,6 +147,7 @@ class GrpcSession final : public Session {
   }
 
   void BreakConnection() override { driver_->Break(); }
+  void Abandon() override { driver_->Abandon(); }
 
  protected:
   bool OnOwnThread() const override { return driver_->OnOwnThread(); }

@@ -185,6 +185,10 @@ class Session {
   // Drops the connection as a network failure would; the session reconnects.
   // For tests.
   virtual void BreakConnection() = 0;
+  // Ends the session here at once, and leaves it to expire in the ensemble.
+  // Unanswered requests fail with Cancelled, and are not sent again. It is not
+  // pure, so that earlier implementations of this class compile.
+  virtual void Abandon() { Close().IgnoreError(); }
 
  protected:
   explicit Session(int64_t call_timeout_ms)

@@ -62,8 +62,9 @@ class GrpcStream final
              const TlsCredentials* tls)
       : endpoint_(endpoint),
         listener_(std::move(listener)),
-        stub_(v1::Coord::NewStub(NewChannel(
-            endpoint, {}, tls, SlowEndpoints::Get().KindFor(endpoint)))) {}
+        stub_(v1::Coord::NewStub(
+            NewChannel(endpoint, WithoutRetries(), tls,
+                       SlowEndpoints::Get().KindFor(endpoint)))) {}
 
   void Start(std::shared_ptr<GrpcStream> self) {
     self_ = std::move(self);

@@ -52,6 +52,11 @@ bool IsName(const std::string& address) {
 
 }  // namespace
 
+grpc::ChannelArguments WithoutRetries(grpc::ChannelArguments arguments) {
+  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+  return arguments;
+}
+
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     const std::string& address, ChannelKind kind, const TlsCredentials* tls,
     grpc::ChannelArguments arguments) {
@@ -59,9 +64,9 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_COMPRESSION, 0);
-  // gRPC 1.51's retry layer never ends a call that is cancelled while its
-  // connection fails. Every caller decides about retries itself.
-  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+  if (kind != ChannelKind::kClient && kind != ChannelKind::kSlowClient) {
+    arguments = WithoutRetries(arguments);
+  }
   // Long enough to fall back to a second name server. gRPC's default is 120 s.
   arguments.SetInt(GRPC_ARG_DNS_ARES_QUERY_TIMEOUT_MS, 10'000);
   const bool is_client = kind != ChannelKind::kBetweenMembers &&
