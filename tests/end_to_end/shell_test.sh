@@ -107,8 +107,8 @@ quorate delete /one
 typed $'\x10\x10' > /dev/null
 equal 1 "$(quorate get /one)" "what the last line but one has created"
 
-# talk SCRIPT ARGUMENT...: runs quorate at a terminal. The lines of SCRIPT are,
-# in turn, text to wait for and keys to type.
+# talk SCRIPT ARGUMENT...: runs quorate, or PROGRAM, at a terminal. The lines of
+# SCRIPT are, in turn, text to wait for and keys to type.
 talk() {
   python3 -c '
 import os, pty, signal, sys
@@ -123,13 +123,29 @@ for text, keys in zip(lines[::2], lines[1::2] + [b""]):
     while text not in shown:
         shown += os.read(terminal, 4096)
     shown = shown.partition(text)[2]
-    os.write(terminal, keys)' "$1" "${QUORATE}" "${@:2}" || fail "at a terminal: $*"
+    os.write(terminal, keys)' "$1" "${PROGRAM:-${QUORATE}}" "${@:2}" ||
+    fail "at a terminal: $*"
 }
 
 echo "one Ctrl-C is one signal for the command of a lock"
-talk $'working\n\x03\ncleaned up' lock /l -- bash -c \
-  'trap "sleep 0.5; echo cleaned up; exit" INT; echo working
+talk $'working\n\x03\ncleaned up' lock /l --kill-after 1m -- bash -c \
+  'trap "trap \"\" INT; sleep 0.5; echo cleaned up; exit" INT; echo working
    while :; do sleep 0.1; done'
+
+echo "a background worker, which ignores Ctrl-C, gets SIGTERM"
+talk $'working\n\x03\ncleaned up' lock /worker -- sh -c \
+  '(trap "echo cleaned up; exit" TERM; echo working
+    while :; do sleep 0.1; done) & wait'
+
+echo "Ctrl-C ends a script, whether it holds its lock or waits for it"
+# shellcheck disable=SC2016 # The inner shell expands these.
+script='trap "echo \${went_on:-stopped}" EXIT; "$0" "$@"; went_on=continued'
+PROGRAM=/bin/bash talk $'working\n\x03\nstopped' -c "${script}" "${QUORATE}" \
+  lock /script -- sh -c 'echo working; exec sleep 600'
+expect 0 "" lock /script --wait 0 -- true
+quorate create /script/lock- --sequential > /dev/null
+PROGRAM=/bin/bash talk $'waiting for /script\n\x03\nstopped' -c "${script}" \
+  "${QUORATE}" lock /script -- true
 
 echo "an interrupted watch has not seen its events"
 talk $'watching\n\x03\nInterrupted' watch /none --count 1
@@ -138,6 +154,19 @@ echo "Ctrl-C ends a command that waits, and not the shell"
 quorate cluster pause 1 > /dev/null
 talk $'quorate> \nget /one\r\nconnecting\n\x03\nInterrupted\n\nquorate> ' --timeout 1h
 quorate cluster resume 1 > /dev/null
+
+echo "Ctrl-C ends a call that is in flight, and the next command works"
+talk $'quorate> \ndu /\r\nZNODES\n\nquorate> \ncluster pause 1\r\npaused\n
+quorate> \nmember list\r\nwaiting\n\x03\nInterrupted\n
+quorate> \ncluster resume 1\r\nresumed\n\nquorate> \ndu /\r\nZNODES' --timeout 1h
+
+echo "a write is not sent after its Ctrl-C"
+talk $'quorate> \nstat /one\r\npersistent\n\nquorate> \ncluster kill 1\r\nkilled\n
+quorate> \ndelete /one\r\nwaiting\n\x03\nInterrupted\n
+quorate> \ncluster restart 1\r\nmember 1\n\nquorate> \nstat /one\r\npersistent' --timeout 1h
+
+echo "a call without a session succeeds after a clean restart of its member"
+INPUT=<(printf 'du /\ncluster restart 1\n%.0s' 1 2 3) expect 0 ZNODES
 
 echo "a closed standard input is an error"
 ! timeout 30 "${QUORATE}" set /one - <&- || fail "set has read a closed input"

@@ -151,6 +151,7 @@ client::Zxid AcknowledgedZxid(client::AdminClient& admin,
   const absl::Status read =
       admin.Read(client::Sync{}, client::Consistency::kLinearizable).status();
   if (read.ok()) return admin.pin().highest_zxid;
+  if (!CheckNotCancelled().ok()) return 0;  // The next call reports it.
   console.Remark(absl::StrCat(
       "no quorum answers (", Printable(read.message(), 120),
       "): the snapshot may lack writes that other members have acknowledged"));

@@ -12,6 +12,11 @@ namespace {
 std::atomic<bool> is_cancellable = false;
 std::atomic<bool> is_cancelled = false;
 
+std::stop_source& StopSource() {
+  static std::stop_source source;
+  return source;
+}
+
 }  // namespace
 
 CancellableCommand::CancellableCommand() {
@@ -20,15 +25,24 @@ CancellableCommand::CancellableCommand() {
   action.sa_handler = [](int) { is_cancelled = true; };
   action.sa_flags = SA_RESTART;
   sigaction(SIGINT, &action, &before_);
+  stopper_ = std::thread([] {
+    while (is_cancellable && !is_cancelled)
+      absl::SleepFor(absl::Milliseconds(5));
+    if (is_cancelled) StopSource().request_stop();
+  });
 }
 
 CancellableCommand::~CancellableCommand() {
   sigaction(SIGINT, &before_, nullptr);
   is_cancellable = false;
+  stopper_.join();
+  if (StopSource().stop_requested()) StopSource() = std::stop_source();
   is_cancelled = false;
 }
 
 bool CancellableCommand::IsRunning() { return is_cancellable; }
+
+std::stop_token CancellationToken() { return StopSource().get_token(); }
 
 absl::Status CheckNotCancelled() {
   if (!is_cancelled) return absl::OkStatus();

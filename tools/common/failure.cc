@@ -30,6 +30,7 @@ constexpr char kNotObservedKind[] = "NotObserved";
 constexpr char kToldPayload[] = "quorate.tools/already-told";
 constexpr char kChangePayload[] = "quorate.tools/change-id";
 constexpr char kExitPayload[] = "quorate.tools/exit-code";
+constexpr char kSigintPayload[] = "quorate.tools/ends-by-sigint";
 constexpr char kHintPayload[] = "quorate.tools/hint";
 
 struct KindFacts {
@@ -235,6 +236,15 @@ absl::Status CommandExit(int exit_code) {
   absl::Status status = AlreadyTold(absl::UnknownError("the command failed"));
   status.SetPayload(kExitPayload, absl::Cord(absl::StrCat(exit_code)));
   return status;
+}
+
+absl::Status EndingBySigint(absl::Status status) {
+  status.SetPayload(kSigintPayload, absl::Cord("1"));
+  return status;
+}
+
+bool EndsBySigint(const absl::Status& status) {
+  return status.GetPayload(kSigintPayload).has_value();
 }
 
 absl::Status WithChangeId(const absl::Status& status, uint64_t change_id) {

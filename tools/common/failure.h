@@ -44,6 +44,11 @@ absl::Status AlreadyTold(const absl::Status& status);
 // `exit_code`. OK if that is 0.
 absl::Status CommandExit(int exit_code);
 
+// The same error, after which the program must end by SIGINT. Bash takes any
+// exit code to mean that Ctrl-C was handled, and goes on with its script.
+absl::Status EndingBySigint(absl::Status status);
+bool EndsBySigint(const absl::Status& status);
+
 // The same error, of a change of membership that was sent under this id: where
 // it stands can be asked, and it can be sent again without harm.
 absl::Status WithChangeId(const absl::Status& status, uint64_t change_id);

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "absl/synchronization/notification.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
@@ -79,6 +80,19 @@ std::vector<std::string> WithoutSilentEndpoints(client::AdminClient& probe,
     if (!found[i].is_silent) kept.push_back(all[i]);
   }
   return kept;
+}
+
+// Replies come in order, so one more reply proves that no write is pending.
+void AbandonUnlessAnswering(client::Session& session) {
+  const auto answered = std::make_shared<absl::Notification>();
+  session.AsyncRead(client::Exists{"/"}, client::Consistency::kLocal,
+                    [answered](const auto&) { answered->Notify(); });
+  const absl::Time deadline = absl::Now() + absl::Seconds(1);
+  while (session.state() == client::SessionState::kConnected &&
+         absl::Now() < deadline) {
+    if (answered->WaitForNotificationWithTimeout(absl::Milliseconds(5))) return;
+  }
+  session.Abandon();
 }
 
 // The same error, which says `more` behind its message.
@@ -204,7 +218,8 @@ absl::StatusOr<std::unique_ptr<client::AdminClient>> Context::NewAdmin(
        .timeout_ms = absl::ToInt64Milliseconds(std::min(patience, timeout())),
        .pin = std::move(options.pin),
        .credentials = std::move(options.credentials),
-       .tls = std::move(options.tls)});
+       .tls = std::move(options.tls),
+       .stop = CancellationToken()});
 }
 
 absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
@@ -223,13 +238,36 @@ absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
 }
 
 absl::StatusOr<client::Session*> Context::Session() {
-  if (session_ != nullptr &&
-      session_->state() != client::SessionState::kExpired) {
-    return session_.get();
+  RETURN_IF_ERROR(OpenSession());
+  if (CancellableCommand::IsRunning()) {
+    on_cancel_.emplace(CancellationToken(), [session = session_] {
+      AbandonUnlessAnswering(*session);
+    });
   }
+  return session_.get();
+}
+
+void Context::EndCommand(bool was_cancelled) {
+  if (on_cancel_ && session_->state() == client::SessionState::kClosed) {
+    console_.Remark(
+        "the session did not answer and was given up, so that nothing is sent "
+        "again; its ephemeral znodes will expire");
+  }
+  on_cancel_.reset();
+  if (!was_cancelled || admin_ == nullptr) return;
+  // The client has been stopped for good. Its successor takes over the pin.
+  admin_ = NewAdmin(timeout()).value_or(nullptr);
+}
+
+absl::Status Context::OpenSession() {
+  RETURN_IF_ERROR(CheckNotCancelled());
+  using State = client::SessionState;
+  const State state = session_ == nullptr ? State::kClosed : session_->state();
+  if (state != State::kClosed && state != State::kExpired)
+    return absl::OkStatus();
   RETURN_IF_ERROR(CheckRunning());
   ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
-  if (session_ != nullptr) {
+  if (state == State::kExpired) {
     console_.Remark(
         "the session has expired and its ephemeral znodes were deleted; "
         "opening a new session");
@@ -246,12 +284,11 @@ absl::StatusOr<client::Session*> Context::Session() {
       [options] { return client::Session::Open(options); });
   if (!session.ok()) return AddLikelyCause(AsListOfAddresses(session.status()));
   session_ = *std::move(session);
-  return session_.get();
+  return absl::OkStatus();
 }
 
 template <typename Result, typename Request>
 absl::StatusOr<Result> Context::Send(const Request& request) {
-  RETURN_IF_ERROR(shell_ ? Session().status() : OpenAdmin());
   const auto send = [&] {
     const Progress progress(console_, "waiting for the ensemble");
     if (!shell_) return request(*admin_);
@@ -271,12 +308,15 @@ absl::StatusOr<Result> Context::Send(const Request& request) {
 }
 
 absl::StatusOr<client::WriteResult> Context::Write(const client::Write& write) {
+  RETURN_IF_ERROR(shell_ ? Session().status() : OpenAdmin());
   return Send<client::WriteResult>(
       [=](auto& sender) { return sender.Write(write); });
 }
 
 absl::StatusOr<client::ReadResult> Context::Read(
     const client::Read& read, client::Consistency consistency) {
+  // A cancelled read does no harm, so it does not cost the session.
+  RETURN_IF_ERROR(shell_ ? OpenSession() : OpenAdmin());
   return Send<client::ReadResult>(
       [=](auto& sender) { return sender.Read(read, consistency); });
 }

@@ -13,6 +13,7 @@
 #include <future>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <variant>
@@ -85,7 +86,8 @@ class Context {
   absl::StatusOr<std::unique_ptr<client::AdminClient>> NewAdmin(
       absl::Duration patience);
   // The session; opened on the first call, and anew if it has expired. Lives as
-  // long as the context.
+  // long as the context. If the command is cancelled while the session does not
+  // answer, the session is abandoned, because it would resend its writes.
   absl::StatusOr<client::Session*> Session();
 
   // What a further session would be opened with.
@@ -108,6 +110,8 @@ class Context {
     return std::move(*answer);
   }
 
+  // The shell calls this after each command.
+  void EndCommand(bool was_cancelled);
   // Writes down what has been seen (--pin-file) and closes the session.
   absl::Status Finish();
 
@@ -123,6 +127,7 @@ class Context {
   absl::StatusOr<Result> UnlessCancelled(
       std::function<absl::StatusOr<Result>()> call);
   absl::Status OpenAdmin();
+  absl::Status OpenSession();
   absl::Status RememberPin();
   // Adds to a failure that the pin or the default endpoint may be its cause.
   absl::Status AddLikelyCause(const absl::Status& status) const;
@@ -134,6 +139,7 @@ class Context {
   std::unique_ptr<client::AdminClient> admin_;
   std::shared_ptr<client::Session> session_;
   std::vector<std::future<void>> cancelled_calls_;
+  std::optional<std::stop_callback<std::function<void()>>> on_cancel_;
 };
 
 }  // namespace quorate::tools

@@ -142,6 +142,7 @@ int Main(int argc, char** argv) {
     status = LocalError("cannot write to standard output; is its disk full?");
   }
   PrintFailure(console, status);
+  if (EndsBySigint(status)) raise(SIGINT);
   return static_cast<int>(ExitCodeOf(status));
 }
 

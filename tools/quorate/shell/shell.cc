@@ -6,6 +6,7 @@
 #include <istream>
 #include <optional>
 #include <ostream>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +25,7 @@
 #include "coord/tree/path.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
+#include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/common/words.h"
@@ -59,7 +61,12 @@ absl::Status RunWords(Context& context, const std::vector<std::string>& words) {
     console.json = context.options().json;
     for (const std::string& note : line.notes()) console.Remark(note);
     console.out << GroupCommands(line.help());
-    if (*action) status = ExplainNoQuorum(context, (*action)());
+    if (*action) status = (*action)();
+    // To a command, a cancelled call looks like a server that does not answer.
+    const absl::Status cancelled = CheckNotCancelled();
+    status = !cancelled.ok() && ExitCodeOf(status) == ExitCode::kUnreachable
+                 ? cancelled
+                 : ExplainNoQuorum(context, status);
     console.out << std::flush;
   }
   PrintFailure(console, status);
@@ -196,9 +203,13 @@ absl::Status RunInteractive(Context& context) {
     } else if (IsExit(*words)) {
       return absl::OkStatus();
     } else if (!words->empty()) {
-      const CancellableCommand command;
-      // It has been printed; the next line may do better.
-      RunWords(context, *words).IgnoreError();
+      const std::stop_token token = CancellationToken();
+      {
+        const CancellableCommand command;
+        // It has been printed; the next line may do better.
+        RunWords(context, *words).IgnoreError();
+      }
+      context.EndCommand(token.stop_requested());
     }
   }
   context.console().out << std::endl;

@@ -26,6 +26,7 @@
 #include "coord/runtime/command_line.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
@@ -147,6 +148,7 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
   broker::ClientOptions options;
   options.client_id = "quorate";
   options.tls = context.options().Tls();
+  options.stop = CancellationToken();
   options.call_timeout_ms =
       std::min(options.call_timeout_ms, context.timeout_ms());
   if (!context.options().pin_file.empty()) {

@@ -8,17 +8,19 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <system_error>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "tools/common/atomic_file.h"
@@ -50,37 +52,51 @@ std::vector<std::string> EnvironmentWith(
   return environment;
 }
 
-// Maps the pid of each process to those of its children.
-std::map<pid_t, std::vector<pid_t>> ReadProcessTree() {
+struct Descendant {
+  pid_t pid = 0;
+  bool is_in_our_group = false;
+  bool ignores_sigint = false;
+};
+
+// Maps the pid of each process to its children.
+std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
   constexpr size_t kMaxStatBytes = 4096;
-  std::map<pid_t, std::vector<pid_t>> children;
+  // Positions after the name in /proc/PID/stat; see proc(5).
+  constexpr size_t kParent = 1;
+  constexpr size_t kGroup = 2;
+  constexpr size_t kIgnoredSignals = 30;
+  std::map<pid_t, std::vector<Descendant>> children;
   std::error_code error;
   for (std::filesystem::directory_iterator entry("/proc", error), end;
        entry != end; entry.increment(error)) {
     pid_t pid = 0;
     if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
-    // "PID (NAME) STATE PARENT ..."
     const std::string stat =
         ReadFile(entry->path() / "stat", kMaxStatBytes).value_or("");
-    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-    char state = 0;
-    pid_t parent = 0;
-    if (fields >> state >> parent) children[parent].push_back(pid);
+    const std::vector<std::string> fields = absl::StrSplit(
+        stat.substr(stat.rfind(')') + 1), ' ', absl::SkipEmpty());
+    if (fields.size() <= kIgnoredSignals) continue;
+    const uint64_t ignored = std::stoull(fields[kIgnoredSignals]);
+    children[std::stoi(fields[kParent])].push_back(
+        {.pid = pid,
+         .is_in_our_group = std::stoi(fields[kGroup]) == getpgrp(),
+         .ignores_sigint = (ignored & (1U << (SIGINT - 1))) != 0});
   }
   return children;
 }
 
 // Returns whether any descendant of this process got the signal.
-bool SignalDescendants(int signal, bool spare_our_group = false) {
-  std::map<pid_t, std::vector<pid_t>> children = ReadProcessTree();
-  std::vector<pid_t> pending = children[getpid()];
+bool SignalDescendants(int signal,
+                       absl::FunctionRef<bool(const Descendant&)> is_meant) {
+  std::map<pid_t, std::vector<Descendant>> children = ReadProcessTree();
+  std::vector<Descendant> pending = children[getpid()];
   bool any = false;
   while (!pending.empty()) {
-    const pid_t pid = pending.back();
+    const Descendant process = pending.back();
     pending.pop_back();
-    pending.insert(pending.end(), children[pid].begin(), children[pid].end());
-    if (spare_our_group && getpgid(pid) == getpgrp()) continue;
-    any |= kill(pid, signal) == 0;
+    pending.insert(pending.end(), children[process.pid].begin(),
+                   children[process.pid].end());
+    if (is_meant(process)) any |= kill(process.pid, signal) == 0;
   }
   return any;
 }
@@ -129,11 +145,24 @@ std::optional<int> GuardedCommand::Poll() {
 
 void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
   const absl::Time deadline = absl::Now() + grace;
-  SignalDescendants(SIGTERM, after_ctrl_c);
+  constexpr absl::Duration kStopPoll = absl::Milliseconds(20);
+  SignalDescendants(SIGTERM, [&](const Descendant& process) {
+    return !after_ctrl_c || !process.is_in_our_group;
+  });
+  if (after_ctrl_c) {
+    // The command goes first: it may stop its workers itself, or ignore SIGINT
+    // only because it is already cleaning up.
+    while (!Poll() && absl::Now() < deadline - grace / 2)
+      absl::SleepFor(kStopPoll);
+    SignalDescendants(SIGTERM, [](const Descendant& process) {
+      return process.is_in_our_group && process.ignores_sigint;
+    });
+  }
   do {
-    absl::SleepFor(absl::Milliseconds(20));
+    absl::SleepFor(kStopPoll);
     Poll();
-  } while (SignalDescendants(absl::Now() < deadline ? 0 : SIGKILL));
+  } while (SignalDescendants(absl::Now() < deadline ? 0 : SIGKILL,
+                             [](const Descendant&) { return true; }));
 }
 
 }  // namespace quorate::tools

@@ -32,7 +32,8 @@ class GuardedCommand {
 
   // Sends SIGTERM to the command and to all that it has started, and SIGKILL
   // after `grace`. Returns when they have ended, or may not be signalled.
-  // `after_ctrl_c`: our process group has had its signal, and gets no SIGTERM.
+  // `after_ctrl_c`: our process group has had its signal, so in that group only
+  // the processes that ignore SIGINT get SIGTERM.
   void Stop(absl::Duration grace, bool after_ctrl_c);
 
  private:

@@ -83,8 +83,10 @@ class Claim {
     const int64_t start_ms = MonotonicMs();
     while (!IsReady(granted_)) {
       if (interrupt.Wait(absl::Milliseconds(5))) {
-        return KindError(absl::StatusCode::kAborted, "Interrupted",
-                         "stopped waiting for " + options_.path);
+        const absl::Status stopped =
+            KindError(absl::StatusCode::kAborted, "Interrupted",
+                      "stopped waiting for " + options_.path);
+        return interrupt.CameFromKeyboard() ? EndingBySigint(stopped) : stopped;
       }
       if (options_.wait != absl::ZeroDuration() &&
           absl::Milliseconds(MonotonicMs() - start_ms) >= options_.wait) {
@@ -145,13 +147,19 @@ absl::Status RunCommand(const LockOptions& options,
     // A command that has ended counts only if the lock was held until then.
     const std::optional<int> exit_code = command.Poll();
     const absl::Status held = claim.CheckHeld();
-    if (held.ok() && exit_code) return CommandExit(*exit_code);
+    if (held.ok() && exit_code && !interrupt.HasCome())
+      return CommandExit(*exit_code);
     if (!held.ok() || interrupt.Wait(kPollInterval)) {
       command.Stop(options.kill_after,
                    held.ok() && interrupt.CameFromKeyboard());
       RETURN_IF_ERROR(held);
-      if (const auto code = command.Poll()) return CommandExit(*code);
-      return LocalError("no permission to stop " + options.command.front());
+      const std::optional<int> code = command.Poll();
+      if (!code)
+        return LocalError("no permission to stop " + options.command.front());
+      // A command that has handled Ctrl-C keeps its own exit code.
+      const bool died_of_ctrl_c = interrupt.CameFromKeyboard() && *code > 128;
+      return died_of_ctrl_c ? EndingBySigint(CommandExit(*code))
+                            : CommandExit(*code);
     }
   }
 }

@@ -17,6 +17,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
@@ -205,6 +206,7 @@ absl::Status Run(Context& context) {
       ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(patience));
       endpoints = admin->endpoints();
       answers = AskEveryEndpoint(*admin);
+      RETURN_IF_ERROR(CheckNotCancelled());
       if (AnyAnswers(answers)) break;
       for (const StatusAnswer& answer : answers) {
         if (absl::IsUnauthenticated(answer.status())) return answer.status();
