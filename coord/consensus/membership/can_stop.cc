@@ -114,6 +114,13 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
 
 }  // namespace
 
+Fitness FitnessOf(const MemberFacts& member, const AdmissionFacts& facts) {
+  const Limits& limits = facts.configuration->limits();
+  if (!IsInContact(member, limits, facts.now_ms)) return Fitness::kSilent;
+  if (member.disk_hung) return Fitness::kDiskHung;
+  return KeepsUp(member, limits) ? Fitness::kFit : Fitness::kLagging;
+}
+
 std::optional<Refusal> CheckCanStop(MemberId id, const AdmissionFacts& facts) {
   const Configuration& present = *facts.configuration;
   const Member* member = present.Find(id);
@@ -128,7 +135,8 @@ std::optional<Refusal> CheckCanStop(MemberId id, const AdmissionFacts& facts) {
     return other != id && IsUp(FactsOf(facts, other), limits, facts.now_ms);
   };
   const auto fit = [&](MemberId other) {
-    return in_contact(other) && KeepsUp(FactsOf(facts, other), limits);
+    return other != id &&
+           FitnessOf(FactsOf(facts, other), facts) == Fitness::kFit;
   };
   if (present.HasQuorum(fit)) return std::nullopt;
   const std::vector<MemberId>& voters = present.voters();

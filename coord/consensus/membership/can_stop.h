@@ -27,6 +27,10 @@
 
 namespace quorate::consensus {
 
+// Whether a member does its job. CheckCanStop() counts only on fit voters.
+enum class Fitness { kFit, kSilent, kDiskHung, kLagging };
+Fitness FitnessOf(const MemberFacts& member, const AdmissionFacts& facts);
+
 // Nothing: it is safe now. Else the rule in the way: 8 (the leader is not
 // settled), 7 (a change is under way) or 15 (the others are no quorum), with
 // the numbers; retry_after_ms is there if time alone may help.

@@ -72,30 +72,18 @@ consensus::Zxid AckedBy(const CoreState& core, const MemberKey& key) {
   return it == leader->peers.end() ? consensus::Zxid() : it->second.match;
 }
 
-void PutFacts(const consensus::MemberFacts& member,
-              const consensus::AdmissionFacts& facts, v1::MemberInfo& info) {
-  info.set_known(true);
-  if (member.last_heard_ms) {
-    info.set_last_heard_ms(facts.now_ms - *member.last_heard_ms);
+v1::MemberInfo::Fitness EncodeFitness(consensus::Fitness fitness) {
+  switch (fitness) {
+    case consensus::Fitness::kFit:
+      return v1::MemberInfo::FITNESS_FIT;
+    case consensus::Fitness::kSilent:
+      return v1::MemberInfo::FITNESS_SILENT;
+    case consensus::Fitness::kDiskHung:
+      return v1::MemberInfo::FITNESS_DISK_HUNG;
+    case consensus::Fitness::kLagging:
+      break;
   }
-  info.set_lag_records(member.lag_records);
-  info.set_lag_bytes(member.lag_bytes);
-  info.set_inflight_records(member.inflight_records);
-  info.set_inflight_bytes(member.inflight_bytes);
-  info.set_fsync_ms(member.fsync_ms);
-  const consensus::Limits& limits = facts.configuration->limits();
-  info.set_seasoned(consensus::IsSeasoned(member, limits, facts.now_ms));
-  const std::optional<int64_t> seasoned_at_ms =
-      consensus::SeasonedAtMs(member, limits, facts.now_ms);
-  if (seasoned_at_ms && !info.seasoned()) {
-    info.set_seasoned_in_ms(*seasoned_at_ms - facts.now_ms);
-  }
-  if (member.voter_since_ms) {
-    info.set_voter_for_ms(facts.now_ms - *member.voter_since_ms);
-  }
-  if (member.proven_since_ms) {
-    info.set_proven_for_ms(facts.now_ms - *member.proven_since_ms);
-  }
+  return v1::MemberInfo::FITNESS_LAGGING;
 }
 
 consensus::Limits ReadLimits(const v1::MembershipLimits& proto) {
@@ -257,6 +245,33 @@ v1::StatusResponse DescribeStatus(const replica::Replica& replica) {
   status.set_znodes(counters.znodes);
   status.set_waiting_requests(counters.waiting_requests);
   return status;
+}
+
+void PutFacts(const consensus::MemberFacts& member,
+              const consensus::AdmissionFacts& facts, v1::MemberInfo& info) {
+  info.set_known(true);
+  info.set_fitness(EncodeFitness(consensus::FitnessOf(member, facts)));
+  if (member.last_heard_ms) {
+    info.set_last_heard_ms(facts.now_ms - *member.last_heard_ms);
+  }
+  info.set_lag_records(member.lag_records);
+  info.set_lag_bytes(member.lag_bytes);
+  info.set_inflight_records(member.inflight_records);
+  info.set_inflight_bytes(member.inflight_bytes);
+  info.set_fsync_ms(member.fsync_ms);
+  const consensus::Limits& limits = facts.configuration->limits();
+  info.set_seasoned(consensus::IsSeasoned(member, limits, facts.now_ms));
+  const std::optional<int64_t> seasoned_at_ms =
+      consensus::SeasonedAtMs(member, limits, facts.now_ms);
+  if (seasoned_at_ms && !info.seasoned()) {
+    info.set_seasoned_in_ms(*seasoned_at_ms - facts.now_ms);
+  }
+  if (member.voter_since_ms) {
+    info.set_voter_for_ms(facts.now_ms - *member.voter_since_ms);
+  }
+  if (member.proven_since_ms) {
+    info.set_proven_for_ms(facts.now_ms - *member.proven_since_ms);
+  }
 }
 
 v1::MembersResponse DescribeMembers(const replica::Replica& replica) {

@@ -51,6 +51,11 @@ coord::v1::ChangeStateResponse DescribeChange(const replica::Replica& replica,
 absl::StatusOr<coord::v1::CanStopResponse> DescribeCanStop(
     const replica::Replica& replica, MemberId member);
 
+// Fills in what only the leader knows of a member.
+void PutFacts(const consensus::MemberFacts& member,
+              const consensus::AdmissionFacts& facts,
+              coord::v1::MemberInfo& info);
+
 }  // namespace quorate::rpc
 
 #endif  // QUORATE_COORD_RPC_CODEC_ADMIN_CODEC_H_
