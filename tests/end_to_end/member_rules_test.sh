@@ -53,7 +53,7 @@ joiner="${address}"
 start_coordd joiner --id 105 --listen "${joiner}" --join "$(address_of 1)"
 joiner_log="${log}"
 joiner_pid="${started_pids[-1]}"
-await 4 "rule 16 (bounded joining)*number:  max_learners = 1" \
+await 4 "rule 16 (bounded joining)*at most 1 are allowed" \
   member plan --add "${joiner}"
 limit max_learners=4
 await_text "${joiner_log}" "admitted to the ensemble"

@@ -28,22 +28,25 @@
 #include "tools/provision/declaration.h"
 #include "tools/provision/machine.h"
 #include "tools/provision/provisioner.h"
+#include "tools/provision/roll_call.h"
 
 namespace quorate::tools {
 namespace {
 
 using coord::v1::MembersResponse;
 
+EnsembleContact ContactWith(const ClusterFile& file,
+                            const ApplyOptions& apply) {
+  return EnsembleContact({.endpoints = file.MemberAddresses(),
+                          .ensemble_id = apply.contact.ensemble_id,
+                          .tls = apply.contact.tls});
+}
+
 absl::StatusOr<MembersResponse> Look(const ClusterContext& context,
                                      const ClusterFile& file,
                                      const ApplyOptions& apply) {
-  EnsembleContact::Options options;
-  options.ensemble_id = apply.contact.ensemble_id;
-  options.endpoints = file.MemberAddresses();
-  options.tls = apply.contact.tls;
-  EnsembleContact ensemble(std::move(options));
   const Progress progress(context.console, "waiting for the leader");
-  return ensemble.AwaitLeader(apply.provision.patience);
+  return ContactWith(file, apply).AwaitLeader(apply.provision.patience);
 }
 
 // What Resize() gives to a command to plan its change with.
@@ -63,13 +66,6 @@ struct Plan {
   void Remove(const Machine& machine) {
     change.leaving->push_back(machine.id);
     leaving_addresses.insert(machine.address);
-  }
-  void DeclareStayingVoters() {
-    for (const Machine& machine : machines) {
-      if (!machine.voter || leaving_addresses.contains(machine.address))
-        continue;
-      change.members.push_back({.id = machine.id, .address = machine.address});
-    }
   }
 };
 
@@ -168,7 +164,11 @@ absl::Status RunGrow(const ClusterContext& context, int64_t voters,
           "; to remove some: quorate cluster shrink ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
-    plan.DeclareStayingVoters();
+    for (const Machine& machine : plan.machines) {
+      if (!machine.voter) continue;
+      plan.change.members.push_back(
+          {.id = machine.id, .address = machine.address});
+    }
     return BringIn(context, plan, static_cast<size_t>(voters - plan.voters()),
                    /*voters=*/true);
   });
@@ -183,14 +183,22 @@ absl::Status RunShrink(const ClusterContext& context, int64_t voters,
                        voters, "; to add some: quorate cluster grow ", voters));
     }
     RemarkIfEven(context.console, static_cast<size_t>(voters));
-    // The leader stays. Machines that do not run go first, then the newest.
+    // The leader's list alone would miss a machine that has just been cut off.
+    EnsembleContact ensemble = ContactWith(plan.cluster.file(), options);
+    const absl::StatusOr<EnsembleView> view = RollCall(ensemble).View();
+    // The leader stays. Machines that are down or unfit go first, then the
+    // newest.
     std::vector<std::tuple<bool, bool, uint64_t, uint64_t>> ranks;
     for (const Machine& machine : plan.machines) {
       if (!machine.voter) continue;
       const absl::StatusOr<ProcessState> state =
           plan.cluster.StateOfMember(machine.first_id);
+      const Machine* seen =
+          view.ok() ? FindMachine(view->machines, machine.id) : nullptr;
       const bool is_down =
-          state.ok() ? *state != ProcessState::kRunning : !machine.heard;
+          (state.ok() && *state != ProcessState::kRunning) ||
+          (seen != nullptr &&
+           seen->fitness != coord::v1::MemberInfo::FITNESS_FIT);
       ranks.emplace_back(machine.id != plan.members.leader_id(), is_down,
                          machine.first_id, machine.id);
     }
@@ -199,7 +207,6 @@ absl::Status RunShrink(const ClusterContext& context, int64_t voters,
     for (const auto& [follows, is_down, first_id, id] : ranks) {
       plan.Remove(*FindMachine(plan.machines, id));
     }
-    plan.DeclareStayingVoters();
     return absl::OkStatus();
   });
 }

@@ -13,6 +13,7 @@
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -27,8 +28,6 @@ namespace quorate::tools {
 namespace {
 
 constexpr size_t kMaxFileBytes = 1 << 20;
-// Of one call to one member: there are others to ask.
-constexpr int64_t kCallTimeoutMs = 2'000;
 
 absl::StatusOr<EnsembleContact> ContactOf(EnsembleContact::Options options,
                                           const Declaration& declaration) {
@@ -43,7 +42,9 @@ absl::StatusOr<EnsembleContact> ContactOf(EnsembleContact::Options options,
     options.others.push_back(member.address);
   }
   if (pinned.empty()) options.ensemble_id = declaration.ensemble_id;
-  options.timeout_ms = std::min(options.timeout_ms, kCallTimeoutMs);
+  options.timeout_ms =
+      std::min(options.timeout_ms, EnsembleContact::kCallTimeoutMs);
+  options.stop = CancellationToken();
   return EnsembleContact(std::move(options));
 }
 

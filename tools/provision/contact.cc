@@ -44,14 +44,24 @@ void AddOnce(std::vector<std::string>& list, const std::string& address) {
 EnsembleContact::EnsembleContact(Options options)
     : options_(std::move(options)), ensemble_id_(options_.ensemble_id) {}
 
+int64_t EnsembleContact::TimeoutMs(const std::string& address) const {
+  if (std::ranges::count(options_.endpoints, address) != 0 ||
+      std::ranges::count(members_, address) == 0) {
+    return options_.timeout_ms;
+  }
+  return std::max<int64_t>(options_.timeout_ms / std::ssize(members_),
+                           std::min(options_.timeout_ms, kCallTimeoutMs));
+}
+
 absl::StatusOr<client::AdminClient*> EnsembleContact::ClientOf(
     const std::string& address) {
   std::unique_ptr<client::AdminClient>& client = clients_[address];
   if (client == nullptr) {
     absl::StatusOr<std::unique_ptr<client::AdminClient>> made =
         client::AdminClient::Create({.endpoints = {address},
-                                     .timeout_ms = options_.timeout_ms,
-                                     .tls = options_.tls});
+                                     .timeout_ms = TimeoutMs(address),
+                                     .tls = options_.tls,
+                                     .stop = options_.stop});
     if (!made.ok()) return made.status();
     client = *std::move(made);
   }

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -24,13 +25,20 @@ namespace quorate::tools {
 
 class EnsembleContact final : public Ensemble {
  public:
+  static constexpr int64_t kCallTimeoutMs = 2'000;
+
   struct Options {
     // Asked first, in this order; then the others, if none of them answers.
     std::vector<std::string> endpoints;
     std::vector<std::string> others = {};
     std::string ensemble_id = {};  // the only one to speak to; empty: any
-    int64_t timeout_ms = 2'000;    // of one call to one member
+    // Of one call to an endpoint. The other members share this time, because a
+    // firewall may drop the packets to all of them.
+    int64_t timeout_ms = kCallTimeoutMs;
     TlsFiles tls = {};
+    // A cancelled call looks like a silent member, so leave this unset where
+    // silence permits something.
+    std::stop_token stop = {};
   };
   explicit EnsembleContact(Options options);
 
@@ -59,6 +67,7 @@ class EnsembleContact final : public Ensemble {
   absl::StatusOr<coord::v1::StatusResponse> Ask(const std::string& address);
 
  private:
+  int64_t TimeoutMs(const std::string& address) const;
   absl::StatusOr<client::AdminClient*> ClientOf(const std::string& address);
   // Everybody who may know the leader, the likeliest first.
   std::vector<std::string> Candidates() const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/algorithm/container.h"
+#include "absl/strings/str_cat.h"
 #include "coord/base/lineage.h"
 #include "coord/consensus/membership/displacement.h"
 
@@ -13,10 +14,20 @@ namespace {
 using coord::v1::MemberInfo;
 using coord::v1::MembersResponse;
 
+// Whether it has the newest configuration, and the next record if there is one.
 bool HasCaughtUp(const MembersResponse& members, const MemberInfo& member) {
   return member.lag_records() == 0 ||
          (!members.history().empty() &&
           member.last_zxid() > members.history().rbegin()->zxid());
+}
+
+MemberInfo::Fitness VerdictOn(const MembersResponse& members,
+                              const MemberInfo& member) {
+  if (member.fitness() != MemberInfo::FITNESS_UNSPECIFIED)
+    return member.fitness();
+  // A leader before release 0.9.0 sends no verdict.
+  return HasCaughtUp(members, member) ? MemberInfo::FITNESS_FIT
+                                      : MemberInfo::FITNESS_LAGGING;
 }
 
 const MemberInfo* NewestMemberAt(const MembersResponse& members,
@@ -82,11 +93,31 @@ std::vector<Machine> MachinesOf(const MembersResponse& members,
     machine.heard = member.has_last_heard_ms() &&
                     member.last_heard_ms() < heard_within_ms &&
                     member.last_heard_ms() <= members.limits().contact_ms();
-    machine.caught_up = HasCaughtUp(members, member);
+    if (machine.heard) machine.fitness = VerdictOn(members, member);
     machine.rejoined = HasRejoined(members, machine);
     machines.push_back(std::move(machine));
   }
   return machines;
+}
+
+std::string DescribeTrouble(const Machine& machine) {
+  if (machine.fitness == MemberInfo::FITNESS_FIT) return "";
+  const std::string name = absl::StrCat(machine.voter ? "voter " : "learner ",
+                                        machine.id, " at ", machine.address);
+  switch (machine.fitness) {
+    case MemberInfo::FITNESS_SILENT:
+      return name +
+             " does not answer the leader; start it, or replace it if it is "
+             "gone for good";
+    case MemberInfo::FITNESS_DISK_HUNG:
+      return name +
+             " stores no writes, because its disk is hung or full; free some "
+             "space, or replace it";
+    default:
+      return name +
+             " has not caught up with the leader; check its lag with `quorate "
+             "member list`";
+  }
 }
 
 const Machine* FindMachine(const std::vector<Machine>& machines, uint64_t id) {

@@ -23,8 +23,9 @@ struct Machine {
   bool voter = false;    // it votes, or will once it has healed
   bool leaving = false;  // the change in progress removes it
   bool heard = false;    // the leader is in contact with its newest member
-  // It has acknowledged the newest configuration, and the next record if any.
-  bool caught_up = false;
+  // The leader's verdict on its newest member. It is SILENT unless `heard`.
+  coord::v1::MemberInfo::Fitness fitness =
+      coord::v1::MemberInfo::FITNESS_SILENT;
   // The leader's history shows that it was removed, and has joined again.
   bool rejoined = false;
   // The removed ids that it has had.
@@ -38,6 +39,9 @@ struct Machine {
 std::vector<Machine> MachinesOf(
     const coord::v1::MembersResponse& members,
     int64_t heard_within_ms = std::numeric_limits<int64_t>::max());
+
+// Names the machine, its trouble and the remedy. Returns "" if it is fit.
+std::string DescribeTrouble(const Machine& machine);
 
 // Returns the machine that has or has had `id`, or nullptr if there is not
 // exactly one.

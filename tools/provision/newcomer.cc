@@ -5,6 +5,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/text.h"
@@ -52,6 +53,23 @@ std::string WhyNotJoining(const coord::v1::StatusResponse& status,
                         "data directory and --join");
   }
   return "";
+}
+
+absl::StatusOr<coord::v1::NewMember> NewMemberOf(
+    const coord::v1::StatusResponse& status, const std::string& address,
+    absl::string_view ensemble_id) {
+  RETURN_IF_ERROR(CheckCanEverJoin(status, address, ensemble_id));
+  // A member of this ensemble passes, because its change may be sent again.
+  if (status.ensemble_id().empty()) {
+    const std::string why_not = WhyNotJoining(status, address);
+    if (!why_not.empty()) return absl::UnavailableError(why_not);
+  }
+  coord::v1::NewMember member;
+  member.set_id(status.member_id());
+  member.set_incarnation(status.incarnation());
+  member.set_first_id(status.first_id());
+  member.set_address(status.address().empty() ? address : status.address());
+  return member;
 }
 
 }  // namespace quorate::tools

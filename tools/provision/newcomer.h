@@ -8,6 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "proto/coord/v1/admin.pb.h"
 
@@ -23,6 +24,12 @@ absl::Status CheckCanEverJoin(const coord::v1::StatusResponse& status,
 // can.
 std::string WhyNotJoining(const coord::v1::StatusResponse& status,
                           absl::string_view address);
+
+// Returns the member as a change must name it. Fails like CheckCanEverJoin(),
+// or with Unavailable if it cannot join as it runs now.
+absl::StatusOr<coord::v1::NewMember> NewMemberOf(
+    const coord::v1::StatusResponse& status, const std::string& address,
+    absl::string_view ensemble_id);
 
 }  // namespace quorate::tools
 

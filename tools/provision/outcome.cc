@@ -1,9 +1,11 @@
 #include "tools/provision/outcome.h"
 
+#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/error.h"
 #include "coord/client/error_detail.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/failure.h"
@@ -16,6 +18,8 @@ absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
   const absl::Time deadline = ensemble.Now() + timeout;
   while (true) {
     RETURN_IF_ERROR(CheckNotCancelled());
+    // One poll can use up the time on members that are unreachable from here.
+    const bool is_last_poll = ensemble.Now() >= deadline;
     // The member that answered last may be the one that the change removes.
     absl::StatusOr<coord::v1::MembersResponse> members = ensemble.Look();
     const absl::StatusOr<coord::v1::ChangeStateResponse> answer =
@@ -31,7 +35,7 @@ absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
                        "the change was not made, because the leader changed "
                        "before it was committed; run the command again");
     }
-    if (ensemble.Now() >= deadline) {
+    if (is_last_poll) {
       return WithHint(TimeoutError(absl::StrCat(
                           "the change was accepted, but ",
                           answer.ok() ? "it is still " + state
@@ -40,6 +44,37 @@ absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
     }
     RETURN_IF_ERROR(pause(absl::Milliseconds(50)));
   }
+}
+
+std::optional<Retry> RetryAfterRefusal(const absl::Status& failure) {
+  const client::ErrorInfo info =
+      client::ErrorInfoOf(failure).value_or(client::ErrorInfo());
+  if (info.rule != 0 && info.retry_after_ms) {
+    // The rule may be met earlier than it has said.
+    return Retry{
+        std::clamp(absl::Milliseconds(*info.retry_after_ms),
+                   absl::Milliseconds(100), absl::Seconds(2)),
+        absl::StrCat("refused by rule ", info.rule, " (", info.rule_name,
+                     "), earliest retry ", FormatRetry(*info.retry_after_ms))};
+  }
+  // The leader cannot say when a member returns, but it may only be restarting.
+  if (info.retry_after_ms ||
+      std::ranges::any_of(info.numbers, [](const auto& number) {
+        return number.first == "voters_down";
+      })) {
+    return Retry{absl::Milliseconds(500),
+                 absl::StrCat("waiting: ", failure.message())};
+  }
+  return std::nullopt;
+}
+
+coord::v1::ChangeMembershipResponse AlreadyMade(
+    const coord::v1::MembersResponse& members) {
+  coord::v1::ChangeMembershipResponse made;
+  made.set_outcome(coord::v1::ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
+  made.set_version(members.configuration_version());
+  made.set_configuration(members.configuration());
+  return made;
 }
 
 }  // namespace quorate::tools

@@ -1,9 +1,11 @@
-// The wait for the outcome of a membership change that a leader has accepted.
+// The outcomes of a membership change: accepted, refused, or already made.
 
 #ifndef QUORATE_TOOLS_PROVISION_OUTCOME_H_
 #define QUORATE_TOOLS_PROVISION_OUTCOME_H_
 
 #include <cstdint>
+#include <optional>
+#include <string>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -22,6 +24,17 @@ namespace quorate::tools {
 absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
     Ensemble& ensemble, uint64_t change_id, absl::Duration timeout,
     absl::FunctionRef<absl::Status(absl::Duration)> pause);
+
+struct Retry {
+  absl::Duration pause;
+  std::string why;  // for the line of progress
+};
+// Returns nothing unless `failure` is a refusal that time may end.
+std::optional<Retry> RetryAfterRefusal(const absl::Status& failure);
+
+// The answer to a change whose result `members` have already.
+coord::v1::ChangeMembershipResponse AlreadyMade(
+    const coord::v1::MembersResponse& members);
 
 }  // namespace quorate::tools
 

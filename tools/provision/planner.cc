@@ -200,7 +200,14 @@ class Difference {
     return change;
   }
 
-  bool AllAreThere() const { return missing_.empty() && healing_.empty(); }
+  // A silent learner that is to stay a learner does not count: no quorum needs
+  // it, and it is a member, so its address is not misspelled.
+  bool AllAreThere() const {
+    return healing_.empty() &&
+           std::ranges::all_of(missing_, [&](const TargetMember& member) {
+             return !member.voter && configuration_.Find(member.id) != nullptr;
+           });
+  }
   bool MayRemove(MemberId voter) const {
     return AllAreThere() || (IsDead(voter) && !leaves_with_.contains(voter));
   }
@@ -241,10 +248,12 @@ class Difference {
   }
 
   bool OfferLearnerRemovals(Offers& offers) const {
+    // A silent learner may be the successor of one that goes.
     const bool is_due =
-        newcomers_.empty() ? to_promote_.empty() && leaving_.empty()
-                           : configuration_.LearnerCount() + newcomers_.size() >
-                                 configuration_.limits().max_learners;
+        newcomers_.empty()
+            ? to_promote_.empty() && leaving_.empty() && missing_.empty()
+            : configuration_.LearnerCount() + newcomers_.size() >
+                  configuration_.limits().max_learners;
     if (learners_to_go_.empty() || !is_due || !AllAreThere()) return false;
     MembershipChange change;
     change.remove = learners_to_go_;

@@ -20,7 +20,8 @@
 //     if newcomers need their places.
 //
 // While a declared member is missing or heals, only dead voters are removed:
-// the declaration may have a mistake, and a removal cannot be undone.
+// the declaration may have a mistake, and a removal cannot be undone. A silent
+// member that is to stay a learner holds up only step 6.
 //
 // So the ensemble never has fewer voters than before or than wanted, whichever
 // is less, and newcomers wait for their promotion at the same time. The leader

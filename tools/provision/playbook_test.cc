@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <numeric>
 #include <optional>
 #include <string>
@@ -18,7 +19,9 @@
 #include "tests/support/test_seed.h"
 #include "tools/provision/apply.h"
 #include "tools/provision/declaration.h"
+#include "tools/provision/outcome.h"
 #include "tools/provision/provisioner.h"
+#include "tools/provision/replacer.h"
 #include "tools/provision/roll_call.h"
 #include "tools/provision/testing/sim_contact.h"
 #include "tools/provision/testing/sim_ensemble.h"
@@ -32,21 +35,22 @@ std::vector<uint64_t> Sequence(uint64_t first, size_t count) {
   return numbers;
 }
 
-consensus::Limits DrawLimits(SeededRandom& random) {
+consensus::Limits DrawLimits(SeededRandom& random, bool auto_promote) {
   consensus::Limits limits;
   limits.stabilisation_ms = random.Between(1'000, 4'000);
   limits.promotion_distance_ms = random.Between(1'000, 4'000);
   limits.contact_ms = random.Between(250, 3'000);
   limits.max_learners = 10;
+  limits.auto_promote = auto_promote;
   return limits;
 }
 
 // Three or five voters, and an operator who applies declarations to them.
 struct Site final : ProvisionListener {
-  explicit Site(uint64_t seed)
+  explicit Site(uint64_t seed, bool auto_promote = false)
       : random(seed),
         voters(Sequence(1, 3 + 2 * random.Below(2))),
-        sim(voters, DrawLimits(random), seed) {
+        sim(voters, DrawLimits(random, auto_promote), seed) {
     sim.Advance(5'000);
   }
 
@@ -84,14 +88,33 @@ struct Site final : ProvisionListener {
     return status;
   }
 
-  // Whether exactly these machines vote, each running and with its present
-  // disk.
+  // Runs `member replace`, and calls `meanwhile` whenever time has passed.
+  absl::Status Replace(
+      uint64_t old_id, const std::string& by,
+      const std::function<void()>& meanwhile = [] {}) {
+    SimContact contact(sim, random.Next(), [&] {
+      if (random.Chance(5'000)) sim.ChangeLeader();
+      meanwhile();
+    });
+    return ReplaceMember(contact,
+                         {.old_id = old_id,
+                          .by = by,
+                          .change_id = random.Next() | 1,
+                          .wait = absl::Seconds(30),
+                          .retry_for = absl::Minutes(1)},
+                         [](const std::string&) {})
+        .status();
+  }
+
+  // Whether exactly these machines vote, and store writes on their present
+  // disks.
   bool AreTheVoters(const std::vector<uint64_t>& machines) const {
     const std::vector<MemberId>& ids = sim.configuration().voters();
     return sim.is_committed() && ids.size() == machines.size() &&
            std::ranges::all_of(machines, [&](uint64_t machine) {
              const uint64_t id = sim.MemberOn(machine);
-             return sim.Runs(id) && std::ranges::count(ids, MemberId{id}) == 1;
+             return sim.Stores(id) &&
+                    std::ranges::count(ids, MemberId{id}) == 1;
            });
   }
 
@@ -110,11 +133,11 @@ struct Site final : ProvisionListener {
   std::string warnings;
 };
 
-void OnManySites(void (*play)(Site&)) {
+void OnManySites(void (*play)(Site&), bool auto_promote = false) {
   const uint64_t first = TestSeed();
   for (int i = 0; i < Rounds(100) && !testing::Test::HasFailure(); ++i) {
     SCOPED_TRACE(absl::StrCat("QUORATE_SEED=", first + i));
-    Site site(first + i);
+    Site site(first + i, auto_promote);
     play(site);
   }
 }
@@ -234,6 +257,105 @@ TEST(Playbook, RemovesARejoiningMachineOnce) {
     site.ExpectApplies(declaration);
     EXPECT_EQ(site.sim.configuration().LearnerCount(), 0u);
   });
+}
+
+TEST(Playbook, StopsAtAFullDiskUntilItHasRoomOrIsReplaced) {
+  OnManySites([](Site& site) {
+    const uint64_t full = site.AnyVoter();
+    site.sim.SetDiskFull(full, true);
+    EXPECT_THAT(site.Apply(site.Declare(site.voters)).ToString(),
+                testing::HasSubstr(SimAddress(full) + " stores no writes"));
+    if (site.random.Chance(500'000)) {
+      site.sim.SetDiskFull(full, false);
+    } else {
+      site.sim.StartNewcomer(9);
+      site.voters[full - 1] = 9;
+    }
+    site.ExpectApplies(site.Declare(site.voters));
+  });
+}
+
+TEST(Playbook, ReplacesAVoterBeforeItReportsADeadObserver) {
+  OnManySites([](Site& site) {
+    const auto apply = [&] {
+      Declaration declaration = site.Declare(site.voters);
+      declaration.members.push_back({.address = SimAddress(8), .voter = false});
+      return site.Apply(declaration);
+    };
+    site.sim.StartNewcomer(8);
+    ASSERT_EQ(apply(), absl::OkStatus());
+    site.sim.Stop(8);
+    site.sim.StartNewcomer(9);
+    site.voters[site.AnyVoter() - 1] = 9;
+    EXPECT_THAT(apply().ToString(), testing::HasSubstr("learner 8 at host:8"));
+    EXPECT_TRUE(site.AreTheVoters(site.voters));
+  });
+}
+
+TEST(Playbook, MemberReplaceLeavesAsManyVotersAsItFound) {
+  const auto play = [](Site& site) {
+    const uint64_t old = site.AnyVoter();
+    if (site.random.Chance(300'000)) site.sim.Stop(old);
+    if (site.random.Chance(300'000)) site.sim.SetDiskFull(old, true);
+    site.sim.StartNewcomer(9);
+    site.voters[old - 1] = 9;
+    // The second run finds nothing to do.
+    for (const std::string& by : {SimAddress(9), std::string("9")}) {
+      ASSERT_EQ(site.Replace(old, by), absl::OkStatus());
+      EXPECT_TRUE(site.AreTheVoters(site.voters))
+          << site.sim.configuration().Describe();
+    }
+  };
+  for (const bool auto_promote : {false, true}) OnManySites(play, auto_promote);
+}
+
+TEST(Playbook, MemberReplaceKeepsTheOldVoterIfItsSuccessorsDiskFills) {
+  const auto play = [](Site& site) {
+    site.sim.StartNewcomer(9);
+    const bool auto_promote = site.sim.configuration().limits().auto_promote;
+    const absl::Status status = site.Replace(1, SimAddress(9), [&] {
+      // It fills at the start, or just after the leader's own promotion.
+      if (!auto_promote ||
+          site.sim.configuration().voters().size() > site.voters.size()) {
+        site.sim.SetDiskFull(9, true);
+      }
+    });
+    EXPECT_EQ(status.ok(), site.sim.Stores(9)) << status;
+    EXPECT_EQ(site.sim.configuration().WasRemoved({1}), site.sim.Stores(9));
+  };
+  for (const bool auto_promote : {false, true}) OnManySites(play, auto_promote);
+}
+
+TEST(Playbook, MemberReplaceWaitsForAWipedMachineButTakesNoOldVoter) {
+  OnManySites([](Site& site) {
+    const uint64_t wiped = site.AnyVoter();
+    site.sim.Wipe(wiped);
+    ASSERT_EQ(site.Replace(wiped, ""), absl::OkStatus());
+    EXPECT_TRUE(site.AreTheVoters(site.voters));
+    EXPECT_THAT(site.Replace(1, "2").ToString(),
+                testing::HasSubstr("already a voter"));
+    EXPECT_TRUE(site.AreTheVoters(site.voters));
+  });
+}
+
+TEST(Playbook, OneSlowPollDoesNotHideAFinishedChange) {
+  Site site(TestSeed());
+  coord::v1::ChangeMembershipRequest removal;
+  removal.set_change_id(7);
+  removal.add_remove(site.sim.leader());
+  ASSERT_FALSE(site.sim.Change(removal).value().has_refusal());
+  // The first poll takes a minute, and ends between two leaders.
+  int calls = 0;
+  SimContact contact(site.sim, 1, [&] {
+    if (++calls > 2) return;
+    site.sim.Advance(60'000);
+    for (const uint64_t id : site.voters) site.sim.SetDiskFull(id, calls == 1);
+    site.sim.Advance(1'000);
+  });
+  EXPECT_EQ(AwaitOutcome(contact, 7, absl::Seconds(30),
+                         [](absl::Duration) { return absl::OkStatus(); })
+                .status(),
+            absl::OkStatus());
 }
 
 }  // namespace

@@ -58,10 +58,10 @@ class ProvisionListener {
 };
 
 // Returns the leader's list once the ensemble is as declared: every declared
-// voter votes, every declared member has been heard since the call began, and
-// removed members may be shut down. Fails with Usage or a rule if the ensemble
-// cannot become that, with Unreachable if a declared member or the leader stays
-// silent, and with Timeout once `options.wait` has passed.
+// voter votes and is fit, every declared member has been heard since the call
+// began, and removed members may be shut down. Fails with Usage or a rule if
+// the ensemble cannot become that, with Unreachable if a declared member or the
+// leader stays silent, and with Timeout once `options.wait` has passed.
 absl::StatusOr<coord::v1::MembersResponse> Provision(
     Ensemble& ensemble, const Declaration& declaration,
     const ProvisionOptions& options, ProvisionListener& listener);

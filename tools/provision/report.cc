@@ -105,7 +105,8 @@ absl::Status PlainRefusal(const Console& console, const absl::Status& status,
   using consensus::Rule;
   const std::optional<client::ErrorInfo> info = client::ErrorInfoOf(status);
   const Rule rule = info ? static_cast<Rule>(info->rule) : Rule::kNone;
-  if (console.json || rule < Rule::kProvenLearner || rule > Rule::kLiveQuorum) {
+  if (console.json || rule < Rule::kProvenLearner ||
+      rule > Rule::kBoundedJoining) {
     return status;
   }
   std::string message(status.message());

@@ -50,7 +50,7 @@ class ProvisionReport : public ProvisionListener {
   std::unique_ptr<Progress> progress_;
 };
 
-// Reduces a refusal under rules 12 to 15 to its sentence, which has the figures
+// Reduces a refusal under rules 12 to 16 to its sentence, which has the figures
 // that matter. `alternative` follows the time of the earliest retry. Returns
 // other errors, and all errors for --json, unchanged.
 absl::Status PlainRefusal(const Console& console, const absl::Status& status,

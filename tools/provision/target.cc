@@ -41,31 +41,17 @@ const Machine* FindDeclared(const DeclaredMember& declared,
   if (declared.id == 0 || (there != nullptr && there->HasHad(declared.id))) {
     return there;
   }
-  // The id of a stand-in that was removed when the machine's disk reappeared.
-  if (there != nullptr && WasRemoved(view.members, declared.id) &&
-      IsSameLineage({declared.id}, {there->id})) {
-    return there;
-  }
-  return FindMachine(view.machines, declared.id);
+  if (const Machine* named = FindMachine(view.machines, declared.id))
+    return named;
+  // The leader does not know every id that a machine has had.
+  return WasRemoved(view.members, declared.id) ? there : nullptr;
 }
 
-// Returns "" if the machine does its job.
+// A member without a vote only has to answer, because rule 12 judges it before
+// its promotion.
 std::string TroubleOf(const Machine& machine) {
-  const auto name = [&] {
-    return absl::StrCat(machine.voter ? "voter " : "learner ", machine.id,
-                        " at ", machine.address);
-  };
-  if (!machine.heard) {
-    return name() +
-           " does not answer the leader; start it, or replace it if it is gone "
-           "for good";
-  }
-  if (machine.voter && machine.lost_voters.empty() && !machine.caught_up) {
-    return name() +
-           " has not caught up with the leader; check its lag with `quorate "
-           "member list`";
-  }
-  return "";
+  const bool votes = machine.voter && machine.lost_voters.empty();
+  return votes || !machine.heard ? DescribeTrouble(machine) : "";
 }
 
 absl::StatusOr<TargetMember> ResolveMember(const DeclaredMember& declared,
@@ -145,12 +131,10 @@ absl::StatusOr<TargetMember> ResolveNewcomer(const DeclaredMember& declared,
   const auto answer = answers.find(declared.address);
   const bool runs = answer != answers.end() && answer->second.ok();
   if (const Member* holder = configuration.FindAddress(declared.address)) {
-    const std::string why =
-        absl::StrCat("member ", ToString(id), " is declared at ",
-                     declared.address, ", the address of member ",
-                     ToString(holder->id), "; correct the id or the address");
-    return configuration.WasRemoved(id) ? RuleError(Rule::kNoResurrection, why)
-                                        : UsageError(why);
+    return UsageError(absl::StrCat("member ", ToString(id), " is declared at ",
+                                   declared.address, ", the address of member ",
+                                   ToString(holder->id),
+                                   "; correct the id or the address"));
   }
   if (configuration.WasRemoved(id) &&
       !(runs && IsSuccessorOf(declared.id, *answer->second))) {
@@ -219,7 +203,8 @@ void KeepMachine(const Machine& machine, const EnsembleView& view,
   if (machine.heard || !machine.voter) {
     target.push_back({.id = MemberId{machine.id},
                       .address = machine.address,
-                      .voter = machine.voter});
+                      .voter = machine.voter,
+                      .warning = machine.voter ? TroubleOf(machine) : ""});
     return;
   }
   for (const Member& member : view.configuration().members()) {

@@ -24,8 +24,8 @@ struct TargetMember {
   MemberId first_id = {};        // likewise
   std::string address;
   bool voter = true;
-  // Why this declared member counts as missing: it is silent, or it cannot be
-  // added at present. Empty if it is not missing.
+  // Why this declared member counts as missing: it is silent or unfit, or it
+  // cannot be added at present. Empty if it is not missing.
   std::string trouble = {};
   // It has not joined, and the run may succeed without it (--voters-only).
   bool skipped = false;

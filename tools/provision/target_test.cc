@@ -268,5 +268,25 @@ TEST_F(TargetTest, KeepsToTheLimits) {
   ExpectError(ExitCode::kRefused, "at most 2 (max_learners)");
 }
 
+TEST_F(TargetTest, ARemovedIdMeansTheMachineAtItsAddress) {
+  declaration_.members.back().id = 9;
+  EXPECT_EQ(Resolved().value().back().id, MemberId{3});
+}
+
+TEST_F(TargetTest, FollowsTheLeadersVerdictIfThereIsOne) {
+  using coord::v1::MemberInfo;
+  const auto trouble = [&](uint64_t lag, MemberInfo::Fitness fitness) {
+    coord::v1::MembersResponse members = Members();
+    members.mutable_members(2)->set_lag_records(lag);
+    members.mutable_members(2)->set_fitness(fitness);
+    return Resolve(declaration_, *ViewOf(members), {}).value().back().trouble;
+  };
+  EXPECT_EQ(trouble(5'000, MemberInfo::FITNESS_FIT), "");
+  EXPECT_THAT(trouble(0, MemberInfo::FITNESS_DISK_HUNG), HasSubstr("disk"));
+  EXPECT_THAT(trouble(0, MemberInfo::FITNESS_LAGGING), HasSubstr("lag"));
+  EXPECT_EQ(trouble(0, MemberInfo::FITNESS_UNSPECIFIED), "");
+  EXPECT_THAT(trouble(1, MemberInfo::FITNESS_UNSPECIFIED), HasSubstr("lag"));
+}
+
 }  // namespace
 }  // namespace quorate::tools

@@ -100,6 +100,7 @@ consensus::MemberFacts MemberFactsOf(const v1::MemberInfo& info,
   facts.inflight_records = info.inflight_records();
   facts.inflight_bytes = info.inflight_bytes();
   facts.fsync_ms = info.fsync_ms();
+  facts.disk_hung = info.fitness() == v1::MemberInfo::FITNESS_DISK_HUNG;
   if (info.has_voter_for_ms()) facts.voter_since_ms = Ago(info.voter_for_ms());
   if (info.has_proven_for_ms()) {
     facts.proven_since_ms = Ago(info.proven_for_ms());

@@ -8,6 +8,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus",
+        "//coord/rpc/codec",
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/provision",

@@ -21,6 +21,7 @@
 #include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/rpc/codec/admin_codec.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/provision/target.h"
@@ -91,26 +92,6 @@ void PutLimits(const consensus::Limits& limits, v1::MembershipLimits& out) {
   out.set_min_voters(limits.min_voters);
 }
 
-void PutFacts(const MemberFacts& member, const consensus::Limits& limits,
-              int64_t now_ms, v1::MemberInfo& info) {
-  info.set_known(true);
-  if (member.last_heard_ms)
-    info.set_last_heard_ms(now_ms - *member.last_heard_ms);
-  info.set_lag_records(member.lag_records);
-  info.set_seasoned(consensus::IsSeasoned(member, limits, now_ms));
-  if (member.voter_since_ms) {
-    info.set_voter_for_ms(now_ms - *member.voter_since_ms);
-    if (!info.seasoned() && consensus::IsInContact(member, limits, now_ms)) {
-      info.set_seasoned_in_ms(
-          std::max(*member.voter_since_ms, member.heard_since_ms) +
-          limits.stabilisation_ms - now_ms);
-    }
-  }
-  if (member.proven_since_ms) {
-    info.set_proven_for_ms(now_ms - *member.proven_since_ms);
-  }
-}
-
 }  // namespace
 
 std::string SimAddress(uint64_t id) {
@@ -140,7 +121,7 @@ void SimEnsemble::Advance(int64_t ms) {
 }
 
 void SimEnsemble::Tick() {
-  if (!leader_.IsNone() && (!Runs(leader_.value) || !HasQuorum())) {
+  if (!leader_.IsNone() && (!Stores(leader_.value) || !HasQuorum())) {
     leader_ = MemberId();
     elects_at_ms_ = now_ms_ + kElectionMs;
   }
@@ -151,10 +132,13 @@ void SimEnsemble::Tick() {
   Hear();
   Commit();
   const bool any_was_wiped = processes_.rbegin()->first > kLineages;
-  if (any_was_wiped && committed_ && !leader_.IsNone()) ChangeAutomatically();
+  if ((any_was_wiped || configuration_->limits().auto_promote) && committed_ &&
+      !leader_.IsNone())
+    ChangeAutomatically();
 }
 
-// Admits the machines that ask to join, and heals lost disks.
+// Admits the machines that ask to join, heals lost disks, and follows
+// auto_promote.
 void SimEnsemble::ChangeAutomatically() {
   for (const auto& [id, process] : processes_) {
     if (!process.runs || process.belongs || !process.joins_at_ms ||
@@ -209,6 +193,8 @@ void SimEnsemble::Hear() {
       facts.last_heard_ms = now_ms_;
     }
     facts.lag_records = now_ms_ < process.caught_up_at_ms ? 100'000 : 0;
+    facts.disk_hung = process.disk_full;
+    facts.fsync_ms = process.disk_full ? limits.max_fsync_ms + 1 : 0;
     if (consensus::CheckProven(facts, limits, now_ms_).has_value()) {
       facts.proven_since_ms.reset();
     } else if (!facts.proven_since_ms) {
@@ -258,7 +244,8 @@ void SimEnsemble::Adopt(Configuration next) {
 }
 
 bool SimEnsemble::HasQuorum() const {
-  return configuration_->HasQuorum([&](MemberId id) { return Runs(id.value); });
+  return configuration_->HasQuorum(
+      [&](MemberId id) { return Stores(id.value); });
 }
 
 // Somebody who runs and votes leads, and knows nothing of what was before.
@@ -279,7 +266,7 @@ void SimEnsemble::Elect() {
   if (!HasQuorum()) return;
   std::vector<MemberId> able;
   for (const MemberId id : configuration_->voters()) {
-    if (Runs(id.value)) able.push_back(id);
+    if (Stores(id.value)) able.push_back(id);
   }
   QUORATE_CHECK(!able.empty());
   leader_ = able[random_.Below(able.size())];
@@ -321,6 +308,10 @@ void SimEnsemble::Start(uint64_t id) {
 bool SimEnsemble::Runs(uint64_t id) const {
   const auto found = processes_.find(id);
   return found != processes_.end() && found->second.runs;
+}
+
+bool SimEnsemble::Stores(uint64_t id) const {
+  return Runs(id) && !processes_.at(id).disk_full;
 }
 
 uint64_t SimEnsemble::MemberOn(uint64_t machine) const {
@@ -404,7 +395,7 @@ std::optional<v1::MembersResponse> SimEnsemble::Members() const {
     }
     info.set_voter(member.voter);
     info.set_outgoing_voter(member.outgoing_voter);
-    PutFacts(facts.members[i], limits, now_ms_, info);
+    rpc::PutFacts(facts.members[i], facts, info);
     if (!member.IsLearner()) continue;
     consensus::MembershipChange change;
     change.change_id = 1;
@@ -448,7 +439,9 @@ std::optional<v1::ChangeMembershipResponse> SimEnsemble::Change(
   if (leader_.IsNone()) return std::nullopt;
   consensus::MembershipChange change;
   change.change_id = request.change_id();
-  change.expected_version = request.expected_version();
+  change.expected_version = request.expected_version() != 0
+                                ? request.expected_version()
+                                : configuration_->version();
   for (const v1::NewMember& member : request.add_learners()) {
     change.add_learners.push_back(MemberOf(member.id()));
   }

@@ -43,6 +43,11 @@ class SimEnsemble {
   void Stop(uint64_t id);
   void Start(uint64_t id);
   bool Runs(uint64_t id) const;
+  // A member with a full disk answers the leader, but stores nothing.
+  void SetDiskFull(uint64_t id, bool is_full) {
+    processes_.at(id).disk_full = is_full;
+  }
+  bool Stores(uint64_t id) const;
   // The member whose disk the machine has now.
   uint64_t MemberOn(uint64_t machine) const;
   // The machine restarts with an empty disk, and soon joins under a new id.
@@ -77,6 +82,7 @@ class SimEnsemble {
  private:
   struct Process {
     bool runs = true;
+    bool disk_full = false;
     bool belongs = false;
     bool removed = false;
     bool ran_when_removed = false;

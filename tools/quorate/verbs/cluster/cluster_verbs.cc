@@ -22,8 +22,10 @@
 #include "tools/cluster/partition_commands.h"
 #include "tools/cluster/resize.h"
 #include "tools/cluster/rolling_restart.h"
+#include "tools/common/cancellation.h"
 #include "tools/provision/apply.h"
 #include "tools/provision/provisioner.h"
+#include "tools/provision/report.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -90,7 +92,7 @@ absl::Status CheckRoomForLearner(const Context& context,
   const auto admin = local.NewAdmin(absl::Seconds(1));
   if (!admin.ok()) return absl::OkStatus();
   const auto members = (*admin)->Members();
-  if (!members.ok()) return absl::OkStatus();
+  if (!members.ok()) return CheckNotCancelled();
   // The only voter does not promote a learner automatically.
   const auto voters = std::count_if(
       members->members().begin(), members->members().end(),
@@ -106,9 +108,9 @@ absl::Status CheckRoomForLearner(const Context& context,
   constexpr auto kRule =
       static_cast<uint32_t>(consensus::Rule::kBoundedJoining);
   if (!answer.ok() || answer->refusal().rule() != kRule) {
-    return absl::OkStatus();
+    return CheckNotCancelled();
   }
-  return StatusOfRefusal(answer->refusal());
+  return PlainRefusal(context.console(), StatusOfRefusal(answer->refusal()));
 }
 
 constexpr char kWhich[] =

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
@@ -44,6 +43,19 @@ using coord::v1::ChangeMembershipRequest;
 using coord::v1::ChangeMembershipResponse;
 using coord::v1::ChangeStateResponse;
 using coord::v1::MembersResponse;
+
+// The newcomer is asked, because its incarnation cannot be guessed.
+absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
+                                                 const std::string& address) {
+  RETURN_IF_ERROR(CheckEndpoint(address));
+  ASSIGN_OR_RETURN(const coord::v1::StatusResponse status,
+                   admin.Status(address));
+  MembersResponse members;
+  if (!status.ensemble_id().empty()) {
+    ASSIGN_OR_RETURN(members, admin.Members());
+  }
+  return NewMemberOf(status, address, members.ensemble_id());
+}
 
 absl::StatusOr<ChangeMembershipRequest> MakeRequest(
     client::AdminClient& admin, const ChangeOptions& options) {
@@ -215,30 +227,15 @@ class ChangeSender {
   // useless.
   std::optional<absl::Duration> PauseAfter(const absl::Status& failure) {
     constexpr absl::Duration kShortest = absl::Milliseconds(100);
-    const client::ErrorInfo info =
-        client::ErrorInfoOf(failure).value_or(client::ErrorInfo());
-    if (info.rule != 0 && info.retry_after_ms) {
-      progress_.Update(absl::StrCat("refused by rule ", info.rule, " (",
-                                    info.rule_name, "), earliest retry ",
-                                    FormatRetry(*info.retry_after_ms)));
-      // The rule may be met earlier than it has said.
-      return std::clamp(absl::Milliseconds(*info.retry_after_ms), kShortest,
-                        absl::Seconds(2));
-    }
-    // The leader cannot say when a member returns, but it may only be
-    // restarting.
-    if (info.retry_after_ms ||
-        absl::c_any_of(info.numbers, [](const auto& number) {
-          return number.first == "voters_down";
-        })) {
-      progress_.Update(absl::StrCat("waiting: ", failure.message()));
-      return absl::Milliseconds(500);
+    if (const std::optional<Retry> retry = RetryAfterRefusal(failure)) {
+      progress_.Update(retry->why);
+      return retry->pause;
     }
     if (!awaited_.empty()) {
       progress_.Update("waiting for " + awaited_);
       return kShortest;
     }
-    if (was_accepted_ ? info.kind != "Timeout"
+    if (was_accepted_ ? !client::IsError(failure, "Timeout")
                       : ExitCodeOf(failure) == ExitCode::kUnreachable) {
       progress_.Update("waiting for the leader");
       return kShortest;
@@ -264,19 +261,6 @@ bool IsKnown(client::AdminClient& admin, uint64_t change_id) {
   const absl::StatusOr<ChangeStateResponse> state =
       admin.ChangeState(change_id);
   return state.ok() && state->version() != 0;
-}
-
-// Whether who answers so at `address` could join.
-absl::Status CheckNewcomer(client::AdminClient& admin,
-                           const std::string& address,
-                           const coord::v1::StatusResponse& status) {
-  if (status.ensemble_id().empty() && !status.unsafe()) {
-    const std::string why_not = WhyNotJoining(status, address);
-    return why_not.empty() ? absl::OkStatus() : absl::UnavailableError(why_not);
-  }
-  // One of this ensemble was added before: the same change may come again.
-  ASSIGN_OR_RETURN(const coord::v1::MembersResponse members, admin.Members());
-  return CheckCanEverJoin(status, address, members.ensemble_id());
 }
 
 }  // namespace
@@ -341,21 +325,8 @@ absl::StatusOr<EnsembleContact> ContactFor(Context& context) {
       context.timeout_ms() / static_cast<int64_t>(options.endpoints.size()),
       std::min(context.timeout_ms(), options.timeout_ms));
   options.tls = context.options().Tls();
+  options.stop = CancellationToken();
   return EnsembleContact(std::move(options));
-}
-
-absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
-                                                 const std::string& address) {
-  RETURN_IF_ERROR(CheckEndpoint(address));
-  ASSIGN_OR_RETURN(const coord::v1::StatusResponse status,
-                   admin.Status(address));
-  RETURN_IF_ERROR(CheckNewcomer(admin, address, status));
-  coord::v1::NewMember member;
-  member.set_id(status.member_id());
-  member.set_incarnation(status.incarnation());
-  member.set_first_id(status.first_id());
-  member.set_address(status.address().empty() ? address : status.address());
-  return member;
 }
 
 absl::StatusOr<ChangeMembershipResponse> CarryOut(
@@ -370,14 +341,6 @@ absl::StatusOr<ChangeMembershipResponse> CarryOut(
   return PlainRefusal(
       context.console(), response.status(),
       request.dry_run() || options.retry_for ? "" : ", or pass --retry-for 5m");
-}
-
-ChangeMembershipResponse AlreadyMade(const MembersResponse& members) {
-  ChangeMembershipResponse made;
-  made.set_outcome(ChangeMembershipResponse::OUTCOME_ALREADY_MADE);
-  made.set_version(members.configuration_version());
-  made.set_configuration(members.configuration());
-  return made;
 }
 
 absl::StatusOr<uint64_t> ChangeIdFor(const ChangeOptions& options) {

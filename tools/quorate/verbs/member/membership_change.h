@@ -49,11 +49,6 @@ absl::Status CheckPinned(client::AdminClient& admin);
 // Returns a contact with the command's endpoints and pin.
 absl::StatusOr<EnsembleContact> ContactFor(Context& context);
 
-// Who runs at `address`: asked there, as an incarnation cannot be guessed.
-// Refused by rule 1, or Unreachable: it can never join, or not as it runs now.
-absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
-                                                 const std::string& address);
-
 // Sends the request, under the id and for the version that `options` give, as
 // often as they say, and waits until it is done; of `options` add, promote and
 // remove are not looked at. A refusal is an error that carries the rule.
@@ -63,10 +58,6 @@ absl::StatusOr<coord::v1::NewMember> AskNewcomer(client::AdminClient& admin,
 absl::StatusOr<coord::v1::ChangeMembershipResponse> CarryOut(
     Context& context, coord::v1::ChangeMembershipRequest request,
     const ChangeOptions& options);
-
-// The answer to a change whose result `members` have already.
-coord::v1::ChangeMembershipResponse AlreadyMade(
-    const coord::v1::MembersResponse& members);
 
 // Tells what came of it: done; accepted, with no_wait; or ACCEPTED, for a plan.
 void PrintChange(const Console& console,
