@@ -90,8 +90,8 @@ expect 2 "expected a time" create /a --ttl none
 expect 2 "SCHEME:ID:PERMISSIONS" create /a --acl world:anyone
 expect 2 "SCHEME:ID:PERMISSIONS" acl set /a world:anyone:xyz
 expect 2 "SCHEME:ID:PERMISSIONS" acl set /a world:anyone:rr
-expect 2 "auth::PERMISSIONS" acl set /a digest:ann:secret:cdrwa
-expect 2 "auth::PERMISSIONS" create /a --acl digest:ann:secret:cdrwa
+expect 2 "openssl sha1" acl set /a digest:ann:secret:cdrwa
+expect 2 "openssl sha1" create /a --acl digest:ann:secret:cdrwa
 expect 2 "ACL is required" acl set /a
 expect 2 "at least 1" watch /a --count 0
 expect 2 "no limit given" quota set /a

@@ -20,7 +20,7 @@ expect 0 "" cluster rolling-restart
 
 echo "bad sides"
 expect 2 "at least two sides" cluster partition 1,2,3
-expect 2 "member 2 is named twice" cluster partition 1,2 2,3
+expect 2 "member 2 is named twice" cluster partition 1,2 "{2" "3}"
 expect 2 "no member or broker \"9\"" cluster partition 9
 
 echo "the first endpoint is a leader that is cut off"
@@ -41,7 +41,7 @@ expect 0 "" cluster restart 1
 expect 1 "NoNode" get /config --local --endpoints "${one}"
 
 echo "no side has a quorum"
-expect 0 "{1}: no quorum?{2}: no quorum?{3}: no quorum" cluster partition 1 2
+expect 0 "{1}: no quorum?{2}: no quorum?{3}: no quorum" cluster partition "{1}" and "{2}"
 expect 0 "" cluster kill 3
 for command in "get /config" "put /a b" "member promote 4" "session info" \
   "lock /lock true" "cluster export"; do
@@ -98,5 +98,12 @@ for pid in "${pids[@]}"; do
 done
 kill -0 "${bystander}" || fail "a process that is no server was killed"
 expect 5 "holds no cluster" cluster down
+
+echo "shrink removes the member that is cut off"
+export QUORATE_DIR="${SCRATCH}/shrinking"
+cluster_up "${QUORATE_DIR}" --members 3 \
+  --coordd-flag --limit=stabilisation_ms=1000 > /dev/null
+expect 0 "" cluster partition 1
+expect 0 "{2 3}" cluster shrink 2
 
 report

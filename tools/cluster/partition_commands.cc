@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/clock.h"
@@ -38,12 +39,28 @@ constexpr absl::Duration kNoticeTimeout = absl::Seconds(20);
 constexpr absl::Duration kBrokerNoticeTimeout = absl::Seconds(40);
 constexpr int64_t kSidePollTimeoutMs = 1'000;
 
+// Turns "{1 2} and {3}", as DescribeSides() prints it, into "1,2" and "3".
+std::vector<std::string> WithoutBraces(const std::vector<std::string>& words) {
+  std::string text = absl::StrJoin(words, " ");
+  if (text.find('{') == std::string::npos) return words;
+  bool is_inside = false;
+  for (char& c : text) {
+    if (c == '{' || c == '}') is_inside = c == '{';
+    if (c == ' ' && is_inside) c = ',';
+  }
+  if (is_inside) return words;
+  std::vector<std::string> sides =
+      absl::StrSplit(text, absl::ByAnyChar("{} "), absl::SkipEmpty());
+  std::erase(sides, "and");
+  return sides;
+}
+
 absl::StatusOr<Sides> ParseSides(const ClusterContext& context,
                                  const LocalCluster& cluster,
                                  const std::vector<std::string>& words) {
   Side rest = {.members = cluster.Ids(), .brokers = cluster.BrokerIds()};
   Sides sides;
-  for (const std::string& word : words) {
+  for (const std::string& word : WithoutBraces(words)) {
     Side& side = sides.emplace_back();
     for (const absl::string_view name : absl::StrSplit(word, ',')) {
       ASSIGN_OR_RETURN(const ClusterNode node,

@@ -226,9 +226,8 @@ absl::StatusOr<client::Acl> ParseAcl(absl::string_view text) {
       // The entry is not repeated: it may hold a password.
       return UsageError(
           "an ACL entry digest:USER:HASH:PERMISSIONS needs a hash, the 28 "
-          "characters of BASE64(SHA1(USER:PASSWORD)). To use a password, pass "
-          "--auth digest:USER:PASSWORD and write the entry as "
-          "auth::PERMISSIONS");
+          "characters of BASE64(SHA1(USER:PASSWORD)). This command prints it: "
+          "printf %s USER:PASSWORD | openssl sha1 -binary | base64");
     }
     acl.push_back({.permissions = *permissions,
                    .scheme = std::string(scheme),
