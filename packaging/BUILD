@@ -19,33 +19,57 @@ client_library(
     ],
 )
 
+INSTALLED = glob([
+    "etc/*",
+    "library/*",
+    "systemd/*",
+]) + [
+    "stamp",
+    ":client",
+    "//:CHANGELOG.md",
+    "//:LICENSE",
+    "//:README.md",
+    "//broker/server:brokerd",
+    "//coord/server:coordd",
+    "//docs:manual",
+    "//packaging/monitoring:files",
+    "//tools/cluster/preload:libquorate-partition.so",
+    "//tools/drill:quorate-drill",
+    "//tools/quorate",
+]
+
 sh_binary(
     name = "lay_out",
     srcs = ["lay_out.sh"],
-    data = glob([
-        "etc/*",
-        "library/*",
-        "systemd/*",
-    ]) + [
-        "stamp",
-        ":client",
-        "//:CHANGELOG.md",
-        "//:LICENSE",
-        "//:README.md",
-        "//broker/server:brokerd",
-        "//coord/server:coordd",
-        "//docs:manual",
-        "//packaging/monitoring:files",
-        "//tools/cluster/preload:libquorate-partition.so",
-        "//tools/drill:quorate-drill",
-        "//tools/quorate",
-    ],
+    data = INSTALLED,
 )
 
 sh_binary(
     name = "make_debs",
     srcs = ["make_debs.sh"],
     data = glob(["debian/*"]) + [":lay_out"],
+)
+
+# The packages that the tests share. As a tool of this rule, make_debs would have
+# every program compiled again, so its runfiles are laid out here.
+genrule(
+    name = "test_debs",
+    testonly = True,
+    srcs = INSTALLED + glob(["debian/*"]) + [
+        "lay_out.sh",
+        "make_debs.sh",
+    ],
+    outs = ["test_debs.tar"],
+    cmd = """root=$$(mktemp --directory)
+trap 'rm -rf "$$root"' EXIT
+for file in $(SRCS); do
+  link=$$root/$${file#$(BINDIR)/}
+  mkdir --parents "$${link%/*}"
+  ln --symbolic --force "$$PWD/$$file" "$$link"
+done
+env --chdir="$$root" DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 \
+  packaging/make_debs.sh "$$root/debs" 0123456789ab > /dev/null
+tar --create --file=$@ --directory="$$root" --owner=0 --group=0 debs""",
     visibility = ["//tests/end_to_end:__pkg__"],
 )
 
@@ -56,7 +80,8 @@ sh_test(
     args = ["$(rootpath package_test.py)"],
     data = [
         "package_test.py",
-        ":make_debs",
+        ":lay_out",
+        ":test_debs",
         "//packaging/example:files",
     ],
 )

@@ -1,4 +1,4 @@
-"""Builds the Debian packages, unpacks them, and uses what they hold."""
+"""Unpacks the Debian packages, and uses what they hold."""
 
 import json
 import os
@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-COMMIT = "0123456789ab"
+COMMIT = "0123456789ab"  # as in the rule test_debs
 EXAMPLE = Path("packaging/example").absolute()
 
 
@@ -42,8 +42,7 @@ class PackageTest(Scratch):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        run("packaging/make_debs", cls.root / "debs", COMMIT,
-            DPKG_DEB_COMPRESSOR_TYPE="gzip", DPKG_DEB_COMPRESSOR_LEVEL="1")
+        run("tar", "-xf", "packaging/test_debs.tar", "-C", cls.root)
         cls.library, cls.programs = sorted(cls.root.glob("debs/*.deb"))
         for package in cls.library, cls.programs:
             run("dpkg-deb", "--extract", package, cls.root)

@@ -53,10 +53,8 @@ folder_tests(
         "fetch_core_random_test.cc",
         "producer_core_random_test.cc",
     ],
-    separate = [
-        "consumer_test.cc",
-        "producer_test.cc",
-    ],
+    # Its fixture OnePartitionTest has a namesake in consumer_test.cc.
+    separate = ["producer_test.cc"],
     deps = [
         ":client",
         "//broker/client/testing",

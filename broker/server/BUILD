@@ -66,12 +66,7 @@ program(
 
 folder_tests(
     grpc = True,
-    separate = [
-        "bad_requests_test.cc",
-        "brokerd_start_test.cc",
-        "brokerd_test.cc",
-        "every_rpc_test.cc",
-    ],
+    shard_count = 4,
     deps = [
         ":server",
         "//broker/server/testing",

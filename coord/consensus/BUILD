@@ -60,7 +60,7 @@ test(
 
 folder_tests(
     # The message Founded clashes with the function in test_members.h.
-    alone = [
+    apart = [[
         "catching_up_test.cc",
         "life_cycle/conflict_test.cc",
         "core_regression_test.cc",
@@ -77,7 +77,7 @@ folder_tests(
         "life_cycle/lost_disk_test.cc",
         "state/static_membership_test.cc",
         "state/leader/progress_test.cc",
-    ],
+    ]],
     exclude = [
         "guards_test.cc",
         "membership/admission_stream_test.cc",

@@ -92,7 +92,7 @@ sh_test(
 script_test(
     name = "deploy_test",
     arguments = ["//docs:deploy.md"],
-    data = ["//packaging:make_debs"],
+    data = ["//packaging:test_debs"],
 )
 
 sh_test(
@@ -106,7 +106,7 @@ sh_test(
     data = [
         "zookeeper_machines.sh",
         "//docs:zookeeper.md",
-        "//packaging:make_debs",
+        "//packaging:test_debs",
     ],
 )
 

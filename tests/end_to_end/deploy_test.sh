@@ -10,7 +10,7 @@ if [[ -z "${SCRATCH:-}" ]]; then
   SCRATCH=$(mktemp -d "${TEST_TMPDIR:-/tmp}/deploy.XXXXXX")
   export SCRATCH
   trap 'rm -rf -- "${SCRATCH}"' EXIT
-  DPKG_DEB_COMPRESSOR_TYPE=none packaging/make_debs "${SCRATCH}" "" > /dev/null
+  tar -xf packaging/test_debs.tar -C "${SCRATCH}" --strip-components=1
   # With its own process namespace, no server outlives the test.
   unshare --map-root-user --net --mount --pid --fork --mount-proc bash "$0" "$@"
   exit

@@ -136,8 +136,8 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
       optimised: CPU-bound tests. Each is a target of its own, at level 1, with
         the tag cpu_bound. Under a sanitizer they may run only some of their
         rounds (tests/support/rounds.h).
-      separate: tests that start processes, change the whole process or take
-        long. Each is a target of its own.
+      separate: tests that cannot share a process with the others. Each is a
+        target of its own. For tests that only take long, set shard_count.
       exclude: tests that the BUILD file declares itself.
       **kwargs: as for test(); they apply to all of these targets.
     """

@@ -65,9 +65,5 @@ library(
 )
 
 folder_tests(
-    separate = [
-        "local_cluster_test.cc",
-        "process_test.cc",
-    ],
     deps = [":cluster"],
 )

@@ -16,13 +16,7 @@ folder_library(
 
 folder_tests(
     size = "large",
-    separate = [
-        "admin_test.cc",
-        "failover_test.cc",
-        "recipes_test.cc",
-        "reconnect_test.cc",
-        "session_test.cc",
-    ],
+    shard_count = 4,
     deps = [
         ":client",
         "//broker/processor",
