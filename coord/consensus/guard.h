@@ -96,10 +96,17 @@ enum class Guard {
 };
 
 #ifdef QUORATE_MUTATIONS
-inline Guard guard_switched_off = Guard::kNone;
-inline bool On(Guard guard) { return guard != guard_switched_off; }
-// Call before threads start; Guard::kNone switches every guard on again.
-inline void SwitchOff(Guard guard) { guard_switched_off = guard; }
+inline bool is_guard_off[static_cast<int>(Guard::kCount)] = {};
+inline bool On(Guard guard) { return !is_guard_off[static_cast<int>(guard)]; }
+// Call these two before threads start. This one leaves the other guards alone.
+inline void AlsoSwitchOff(Guard guard) {
+  is_guard_off[static_cast<int>(guard)] = true;
+}
+// Switches every other guard on, so Guard::kNone restores them all.
+inline void SwitchOff(Guard guard) {
+  for (bool& is_off : is_guard_off) is_off = false;
+  AlsoSwitchOff(guard);
+}
 #else
 constexpr bool On(Guard) { return true; }
 #endif
