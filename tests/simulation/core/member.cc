@@ -13,6 +13,7 @@
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
+#include "coord/base/unsafe_ensemble.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/core.h"
 #include "coord/consensus/log/durable_state.h"
@@ -71,6 +72,9 @@ absl::Status SimMember::Start() {
     return absl::FailedPreconditionError(absl::StrCat(
         "member ", other, " listens at ", spec_.address, " already"));
   }
+  if (disk_.IsEmpty() && !spec_.static_members.empty()) {
+    disk_.Format(spec_.id, kUnsafeIncarnation);
+  }
   if (disk_.IsEmpty()) {
     disk_.Format(spec_.id, Incarnation{world_.random.Next() | 1});
   }
@@ -84,6 +88,7 @@ absl::Status SimMember::Start() {
   options_.address = spec_.address;
   options_.manifest = spec_.manifest;
   options_.seeds = spec_.seeds;
+  options_.static_members = spec_.static_members;
   options_.ensemble_to_join = std::exchange(spec_.ensemble_to_join, {});
   options_.fresh_ensemble_id = {world_.random.Next(), world_.random.Next() | 1};
 

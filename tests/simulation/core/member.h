@@ -64,6 +64,7 @@ struct MemberSpec {
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
   EnsembleId ensemble_to_join = {};  // for the next start only
+  std::vector<consensus::Manifest::Founder> static_members = {};  // unsafe
 };
 
 struct ReadAnswer {

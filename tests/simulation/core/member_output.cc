@@ -88,6 +88,13 @@ void SimMember::WorkThrough(Output output) {
     StartSync();
   }
   SendAll(output.messages);
+  if (output.roll_back) {
+    const Bytes content = disk_.NewestSnapshot();
+    applied_ = content == nullptr
+                   ? AppliedState()
+                   : DecodeSnapshot(*content).value_or(AppliedState());
+    to_apply_.clear();
+  }
   for (Record& record : output.committed) {
     to_apply_.push_back(std::move(record));
   }
