@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library")
 
 folder_library(
     name = "common",
@@ -17,6 +17,24 @@ folder_library(
         "//coord/runtime/tls",
         "//coord/tree",
     ],
+)
+
+PAGES = [
+    "markup",
+    "page",
+    "printable",
+    "time_chart",
+]
+
+# The part of :common that draws pages, for the scenario player, which must build
+# without gRPC. A program depends on only one of the two.
+library(
+    name = "pages",
+    testonly = True,
+    srcs = [name + ".cc" for name in PAGES],
+    hdrs = [name + ".h" for name in PAGES] + ["majority.h"],
+    level = 0,
+    deps = ["//coord/runtime"],
 )
 
 folder_tests(

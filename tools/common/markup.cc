@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
-#include "tools/common/text.h"
+#include "tools/common/printable.h"
 
 namespace quorate::tools {
 

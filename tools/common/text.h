@@ -14,6 +14,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/client/types.h"
 #include "coord/runtime/json.h"
+#include "tools/common/printable.h"
 
 namespace quorate::tools {
 
@@ -30,10 +31,6 @@ std::string FormatId(absl::string_view bytes);  // hexadecimal; empty: "-"
 // What a znode is, by its owner: "persistent", "container", "ttl 30s",
 // "ephemeral of 0x100000005".
 std::string FormatOwner(int64_t ephemeral_owner);
-
-// On one line: control characters and bytes that are no UTF-8 as \n, \t, \\ or
-// \x0f; cut behind `max_bytes`, with "...".
-std::string Printable(absl::string_view bytes, size_t max_bytes = 1 << 20);
 
 bool IsUtf8(absl::string_view bytes);
 
