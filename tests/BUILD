@@ -12,6 +12,7 @@ test_suite(
         "//tests/end_to_end:readme_test",
         "//tests/end_to_end:tour_test",
         "//tests/faults:incident_test",
+        "//tests/scenarios:lessons_test",
         "//tests/scenarios:scenarios_test",
         "//tests/simulation/core:swarm_test",
     ],

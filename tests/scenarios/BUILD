@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program", "script_test")
 
 folder_library(
     name = "scenarios",
@@ -8,8 +8,10 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus:consensus_mutable",
+        "//coord/consensus:guard_mutable",
         "//tests/simulation/common",
         "//tests/simulation/core",
+        "//tools/common:pages",
     ],
 )
 
@@ -18,7 +20,10 @@ program(
     testonly = True,
     srcs = ["scenario_main.cc"],
     level = 0,
-    deps = [":scenarios"],
+    deps = [
+        ":scenarios",
+        "//tools/common:pages",
+    ],
 )
 
 folder_tests(
@@ -33,7 +38,7 @@ SCENARIOS = glob(["*.txt"])
 
 filegroup(
     name = "files",
-    srcs = SCENARIOS,
+    srcs = SCENARIOS + glob(["lessons/*.txt"]),
     visibility = ["//tests:__subpackages__"],
 )
 
@@ -53,12 +58,31 @@ sh_test(
     name = "scenarios_test",
     size = "medium",
     srcs = ["play.sh"],
+    args = ["$(rootpath %s)" % file for file in [":scenario_main"] + SCENARIOS],
+    data = [":scenario_main"] + SCENARIOS,
+)
+
+script_test(
+    name = "lessons_test",
+    size = "medium",
+    arguments = [":scenario_main"],
+    data = [":files"],
+)
+
+# It needs Chromium, so it is not among the core tests.
+sh_test(
+    name = "page_test",
+    size = "medium",
+    srcs = ["//tests/style:python_test.sh"],
     args = [
+        "-m",
+        "tests.scenarios.page.page_test",
         "$(rootpath :scenario_main)",
-        "$(rootpaths :files)",
     ],
     data = [
+        "page/page_test.py",
         ":files",
         ":scenario_main",
+        "//tests/status_page:browser.py",
     ],
 )

@@ -1,5 +1,6 @@
 #include "tests/scenarios/arguments.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <iterator>
 #include <optional>
@@ -38,6 +39,10 @@ constexpr absl::string_view kMessageKinds[] = {
     "Refused"};
 static_assert(std::size(kMessageKinds) ==
               std::variant_size_v<consensus::Message>);
+
+constexpr absl::string_view kRoles[] = {"leader",  "follower", "candidate",
+                                        "learner", "joining",  "founding",
+                                        "stopped", "down"};
 
 }  // namespace
 
@@ -132,6 +137,15 @@ std::string Arguments::MessageKind() {
                       absl::StrJoin(kMessageKinds, ", ")));
   }
   return "";
+}
+
+std::string Arguments::Role() {
+  std::string word = Word("a role");
+  if (std::count(std::begin(kRoles), std::end(kRoles), word) == 0) {
+    Fail(absl::StrCat("there is no role ", word, "; the roles are ",
+                      absl::StrJoin(kRoles, ", ")));
+  }
+  return word;
 }
 
 std::string Arguments::Name() {

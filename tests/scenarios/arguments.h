@@ -53,6 +53,8 @@ class Arguments {
   // A kind of message, in any letter case and with or without hyphens. Returns
   // the first word of such a message's description, or "" for "all".
   std::string MessageKind();
+  // One of the results of RoleOf() in describe.h.
+  std::string Role();
   // The name of a member that may not have been added yet.
   std::string Name();
   // The index of a member that was added before, or of the "leader".

@@ -1,6 +1,7 @@
 // Changes of membership, as an operator asks for them.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -103,7 +104,8 @@ absl::Status ParseRest(Stage& stage, Arguments& arguments, Request& request) {
   return arguments.Finish();
 }
 
-void Answer(const AdmissionDecision& decision, bool plan, std::string& out) {
+void Answer(Stage& stage, const AdmissionDecision& decision, bool plan,
+            std::string& out) {
   switch (decision.outcome) {
     case AdmissionDecision::Outcome::kAccepted:
       absl::StrAppend(&out, plan ? "would be accepted: " : "accepted: ",
@@ -116,6 +118,7 @@ void Answer(const AdmissionDecision& decision, bool plan, std::string& out) {
       absl::StrAppend(&out, "made before, by v", decision.version);
       break;
     case AdmissionDecision::Outcome::kRefused:
+      stage.NoteAnswer(decision.refusal);
       absl::StrAppend(&out, "refused by ", Describe(decision.refusal));
       break;
     case AdmissionDecision::Outcome::kInvalid:
@@ -126,8 +129,8 @@ void Answer(const AdmissionDecision& decision, bool plan, std::string& out) {
 }
 
 // Runs until the leader has appended or dropped an accepted change (rule 15).
-void AwaitRound(Cluster& cluster, int at, uint64_t change_id,
-                std::string& out) {
+void AwaitRound(Stage& stage, int at, uint64_t change_id, std::string& out) {
+  Cluster& cluster = stage.cluster();
   const auto decision = [&] {
     return cluster.IsUp(at)
                ? consensus::UnconfirmedDecision(cluster.core(at), change_id)
@@ -139,11 +142,12 @@ void AwaitRound(Cluster& cluster, int at, uint64_t change_id,
                decision()->outcome != AdmissionDecision::Outcome::kAccepted;
       },
       120 * simulation::kSecond);
-  if (decision() != nullptr) Answer(*decision(), false, out);
+  if (decision() != nullptr) Answer(stage, *decision(), false, out);
 }
 
 absl::Status Ask(Stage& stage, Arguments& arguments, Request request, bool plan,
                  std::string& out) {
+  stage.NoteAnswer(std::nullopt);
   absl::Status parsed = ParseRest(stage, arguments, request);
   if (!parsed.ok()) return parsed;
   const int at = request.at >= 0 ? request.at : stage.Leader();
@@ -166,8 +170,8 @@ absl::Status Ask(Stage& stage, Arguments& arguments, Request request, bool plan,
       decision->outcome == AdmissionDecision::Outcome::kAccepted ||
       decision->outcome == AdmissionDecision::Outcome::kAlreadyMade;
   if (made && !plan) stage.last_change = request.change.change_id;
-  Answer(*decision, plan, out);
-  if (made && !plan) AwaitRound(cluster, at, request.change.change_id, out);
+  Answer(stage, *decision, plan, out);
+  if (made && !plan) AwaitRound(stage, at, request.change.change_id, out);
   return absl::OkStatus();
 }
 
@@ -219,6 +223,10 @@ absl::Status State(Stage& stage, Arguments& arguments, std::string& out) {
   const int at = arguments.Take("at") ? arguments.Member() : stage.Leader();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   if (at < 0) return absl::FailedPreconditionError("nobody leads; say at whom");
+  if (!stage.cluster().IsUp(at)) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("member ", stage.Name(at), " is not running"));
+  }
   absl::StrAppend(&out, "the change is ",
                   std::string(ChangeStateName(consensus::StateOfChange(
                       stage.cluster().core(at), stage.last_change))),

@@ -37,12 +37,14 @@ bool Connects(Stage& stage, const std::string& client, int member,
               std::string& out) {
   Cluster& cluster = stage.cluster();
   if (!cluster.IsUp(member)) {
+    stage.NoteAnswer(std::nullopt);
     absl::StrAppend(&out, stage.Name(member), " is down\n");
     return false;
   }
   const std::optional<consensus::Refusal> refusal = consensus::CheckPin(
       stage.clients[client], cluster.member(member).ensemble(),
       cluster.member(member).applied().zxid);
+  stage.NoteAnswer(refusal);
   if (!refusal.has_value()) return true;
   absl::StrAppend(&out, client, " and ", stage.Name(member),
                   " part: ", Describe(*refusal), "\n");
@@ -75,6 +77,7 @@ absl::Status Client(Stage& stage, Arguments& arguments, std::string& out) {
   const int member = arguments.Member();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   if (Connects(stage, client, member, out)) {
+    if (HarmJudge* judge = stage.judge()) judge->OnLocalRead(client, member);
     Notes(stage, client, member, stage.cluster().member(member).applied().zxid,
           out);
   }

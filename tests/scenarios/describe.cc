@@ -28,6 +28,11 @@ std::string OfRefusal(const std::string& what,
 
 }  // namespace
 
+std::string RoleOf(Stage& stage, int member) {
+  if (!stage.cluster().IsUp(member)) return "down";
+  return std::string(stage.cluster().core(member).RoleName());
+}
+
 std::string DescribeStatus(Stage& stage, int member) {
   const std::string& name = stage.Name(member);
   if (!stage.cluster().IsUp(member)) return absl::StrCat(name, " is down");

@@ -10,6 +10,9 @@
 
 namespace quorate::scenarios {
 
+// The core's name for the member's role, or "down".
+std::string RoleOf(Stage& stage, int member);
+
 // "1 leader epoch=2 log=2:5 commit=2:5 v1 {1 2 3}"
 std::string DescribeStatus(Stage& stage, int member);
 

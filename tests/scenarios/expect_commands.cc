@@ -2,6 +2,7 @@
 // shows what happened; these say what matters.
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -62,14 +63,10 @@ absl::Status ExpectNoLeader(Stage& stage, Arguments& arguments) {
 
 absl::Status ExpectRole(Stage& stage, Arguments& arguments) {
   const int member = arguments.Member();
-  const std::string role = arguments.Word("a role");
+  const std::string role = arguments.Role();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  Cluster& cluster = stage.cluster();
-  const std::string found = cluster.IsUp(member)
-                                ? std::string(cluster.core(member).RoleName())
-                                : "down";
-  return found == role ? absl::OkStatus()
-                       : Unmet(DescribeStatus(stage, member));
+  return RoleOf(stage, member) == role ? absl::OkStatus()
+                                       : Unmet(DescribeStatus(stage, member));
 }
 
 absl::Status ExpectEpoch(Stage& stage, Arguments& arguments) {
@@ -165,6 +162,25 @@ absl::Status ExpectAgreement(Stage& stage, Arguments& arguments) {
   return absl::OkStatus();
 }
 
+absl::Status ExpectRefused(Stage& stage, Arguments& arguments) {
+  std::optional<uint64_t> rule;
+  if (!arguments.AtEnd()) {
+    arguments.Take("by");
+    arguments.Take("rule");
+    rule = arguments.Number("a rule");
+  }
+  if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  const std::optional<consensus::Refusal>& refusal = stage.last_refusal();
+  if (!refusal) return Unmet("the last request was not refused");
+  if (!rule) return absl::OkStatus();
+  if (refusal->rule == consensus::Rule::kNone) {
+    return Unmet("the refusal names no rule: " + refusal->reason);
+  }
+  return *rule == static_cast<uint64_t>(refusal->rule)
+             ? absl::OkStatus()
+             : Unmet("it was refused by " + Describe(*refusal));
+}
+
 absl::Status Expect(Stage& stage, Arguments& arguments, std::string&) {
   if (arguments.Take("leader")) return ExpectLeader(stage, arguments);
   if (arguments.Take("no-leader")) return ExpectNoLeader(stage, arguments);
@@ -179,6 +195,7 @@ absl::Status Expect(Stage& stage, Arguments& arguments, std::string&) {
   if (arguments.Take("one-ensemble")) {
     return ExpectOneEnsemble(stage, arguments);
   }
+  if (arguments.Take("refused")) return ExpectRefused(stage, arguments);
   if (arguments.Take("outside")) return ExpectOutside(stage, arguments);
   return absl::InvalidArgumentError("there is no such expectation");
 }
@@ -188,7 +205,8 @@ constexpr Command kCommands[] = {
      "leader MEMBER | no-leader [among MEMBER...] | role MEMBER ROLE | "
      "epoch MEMBER EPOCH | applied TEXT at MEMBER... | "
      "not-applied TEXT at MEMBER... | same-log MEMBER... | "
-     "agreement MEMBER... | one-ensemble | outside MEMBER...",
+     "agreement MEMBER... | one-ensemble | outside MEMBER... | "
+     "refused [by rule N]",
      Expect},
 };
 

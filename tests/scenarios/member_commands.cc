@@ -145,7 +145,8 @@ absl::Status Init(Stage& stage, Arguments& arguments, std::string& out) {
   if (!stage.cluster().IsUp(member)) {
     return absl::FailedPreconditionError("it is down");
   }
-  if (const auto refusal = stage.cluster().member(member).OrderFounding()) {
+  stage.NoteAnswer(stage.cluster().member(member).OrderFounding());
+  if (const auto& refusal = stage.last_refusal()) {
     absl::StrAppend(&out, "refused: ", consensus::Describe(*refusal), "\n");
   }
   return absl::OkStatus();
@@ -158,9 +159,7 @@ absl::Status Join(Stage& stage, Arguments& arguments, std::string&) {
   }
   arguments.Expect("seeds");
   MemberSpec spec;
-  for (const std::string& seed : Names(arguments)) {
-    spec.seeds.push_back(stage.AddressOf(seed));
-  }
+  stage.SetSeeds(Names(arguments), spec);
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   return AddAndStart(stage, name, std::move(spec));
 }
@@ -186,10 +185,7 @@ absl::Status Restart(Stage& stage, Arguments& arguments, std::string& out) {
   if (arguments.Take("at")) spec.address = arguments.Word("an address");
   if (arguments.Take("seeds")) {
     spec.manifest.reset();
-    spec.seeds.clear();
-    for (const std::string& seed : Names(arguments)) {
-      spec.seeds.push_back(stage.AddressOf(seed));
-    }
+    stage.SetSeeds(Names(arguments), spec);
   } else if (arguments.Take("founders")) {
     const auto manifest = stage.ManifestOf(Names(arguments));
     if (!manifest.ok()) return manifest.status();
@@ -197,6 +193,7 @@ absl::Status Restart(Stage& stage, Arguments& arguments, std::string& out) {
     spec.seeds.clear();
   }
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  stage.ApplyStaticList(spec);
   const absl::Status started =
       stage.cluster().RestartWith(member, std::move(spec));
   if (!started.ok()) {
@@ -211,14 +208,17 @@ template <void (Cluster::*kDo)(int)>
 absl::Status ForEach(Stage& stage, Arguments& arguments, std::string&) {
   const std::vector<int> members = arguments.Members();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  // A run without a rule goes on after an error, and must get the other faults.
+  absl::Status status;
   for (int member : members) {
-    if (!stage.cluster().IsUp(member)) {
-      return absl::FailedPreconditionError(
-          absl::StrCat("member ", stage.Name(member), " is not running"));
+    if (stage.cluster().IsUp(member)) {
+      (stage.cluster().*kDo)(member);
+    } else {
+      status.Update(absl::FailedPreconditionError(
+          absl::StrCat("member ", stage.Name(member), " is not running")));
     }
-    (stage.cluster().*kDo)(member);
   }
-  return absl::OkStatus();
+  return status;
 }
 
 constexpr Command kCommands[] = {

@@ -73,13 +73,19 @@ absl::Status AddRule(Stage& stage, Arguments& arguments, std::string&) {
 
 absl::Status StopDropping(Stage& stage, Arguments& arguments, std::string&) {
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  stage.ClearRules();
+  stage.StopDropping();
+  return absl::OkStatus();
+}
+
+absl::Status StopHolding(Stage& stage, Arguments& arguments, std::string&) {
+  if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  stage.StopHolding();
   return absl::OkStatus();
 }
 
 absl::Status Release(Stage& stage, Arguments& arguments, std::string& out) {
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  stage.ClearRules();
+  stage.StopHolding();
   absl::StrAppend(&out,
                   stage.Release() > 0 ? "late messages are on their way"
                                       : "nothing was held",
@@ -96,6 +102,7 @@ constexpr Command kCommands[] = {
     {"drop", "KIND|all [from MEMBER] [to MEMBER]", AddRule<false>},
     {"hold", "KIND|all [from MEMBER] [to MEMBER]", AddRule<true>},
     {"stop-dropping", "", StopDropping},
+    {"stop-holding", "", StopHolding},
     {"release", "", Release},
 };
 

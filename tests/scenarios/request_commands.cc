@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -28,6 +27,15 @@ using simulation::kSecond;
 
 constexpr simulation::Micros kPatience = 2 * kSecond;
 
+absl::StatusOr<Zxid> SubmitWrite(Stage& stage, int member,
+                                 const std::string& text) {
+  absl::StatusOr<Zxid> zxid = stage.cluster().Propose(member, MakeBytes(text));
+  stage.NoteStatus(zxid.status());
+  if (HarmJudge* judge = stage.judge())
+    judge->OnWrite(member, text, zxid.value_or(Zxid()));
+  return zxid;
+}
+
 absl::Status Propose(Stage& stage, Arguments& arguments, std::string& out) {
   const int member = arguments.Member();
   std::string text = arguments.Word("a text");
@@ -37,8 +45,7 @@ absl::Status Propose(Stage& stage, Arguments& arguments, std::string& out) {
   if (times == 0) arguments.Fail("expected a count of at least 1");
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   for (uint64_t i = 0; i < times; ++i) {
-    const absl::StatusOr<Zxid> zxid =
-        stage.cluster().Propose(member, MakeBytes(text));
+    const absl::StatusOr<Zxid> zxid = SubmitWrite(stage, member, text);
     if (zxid.ok() && i + 1 < times) continue;
     absl::StrAppend(
         &out, stage.Name(member),
@@ -56,8 +63,7 @@ absl::Status Write(Stage& stage, Arguments& arguments, std::string& out) {
   stage.proposed_texts.insert(text);
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
-  const absl::StatusOr<Zxid> zxid =
-      cluster.Propose(member, MakeBytes(std::move(text)));
+  const absl::StatusOr<Zxid> zxid = SubmitWrite(stage, member, text);
   if (!zxid.ok()) {
     absl::StrAppend(&out, stage.Name(member), " refuses the write: ",
                     std::string(zxid.status().message()), "\n");
@@ -80,6 +86,8 @@ absl::Status Read(Stage& stage, Arguments& arguments, std::string& out) {
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
   const absl::StatusOr<uint64_t> token = cluster.Read(member);
+  const simulation::Micros began = cluster.now();
+  stage.NoteStatus(token.status());
   if (!token.ok()) {
     absl::StrAppend(&out, stage.Name(member), " refuses the read: ",
                     std::string(token.status().message()), "\n");
@@ -93,6 +101,7 @@ absl::Status Read(Stage& stage, Arguments& arguments, std::string& out) {
   } else if (!answer->ok) {
     absl::StrAppend(&out, "the read is not confirmed\n");
   } else {
+    if (HarmJudge* judge = stage.judge()) judge->OnRead(member, began);
     absl::StrAppend(&out, stage.Name(member), " reads at ",
                     ToString(answer->zxid), "\n");
   }
@@ -108,6 +117,7 @@ absl::Status Transfer(Stage& stage, Arguments& arguments, std::string& out) {
   }
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   const absl::Status status = stage.cluster().Transfer(from, target);
+  stage.NoteStatus(status);
   if (!status.ok()) {
     absl::StrAppend(&out, stage.Name(from),
                     " does not hand over: ", std::string(status.message()),

@@ -8,8 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -28,11 +31,21 @@ constexpr absl::string_view kLastCommand = "heal-and-converge";
 
 class Player {
  public:
-  Player() : commands_(AllCommands()) {}
+  explicit Player(Recording* recording = nullptr)
+      : commands_(AllCommands()), stage_(recording) {}
+
+  // Whether a line of stored output looks like a part of the script.
+  bool IsScriptLine(const std::string& line) const {
+    const absl::string_view text = absl::StripLeadingAsciiWhitespace(line);
+    const absl::string_view word = text.substr(0, text.find_first_of(" \t"));
+    return text == kDivider || absl::StartsWith(text, "#") ||
+           std::ranges::any_of(commands_, [&](const Command& known) {
+             return known.name == word;
+           });
+  }
 
   // Appends what the command says and what happened meanwhile, as lines.
   absl::Status Play(const Step::Line& line, std::vector<std::string>& output) {
-    if (line.text.starts_with('#')) return absl::OkStatus();
     stage_.current_line = line.number;
     std::vector<std::string> words =
         absl::StrSplit(line.text, absl::ByAnyChar(" \t"), absl::SkipEmpty());
@@ -51,6 +64,7 @@ class Player {
     });
     std::string said;
     absl::Status status = command->run(stage_, arguments, said);
+    stage_.Sample();
     for (const std::string& event : stage_.events().Take()) {
       output.push_back(stage_.Anonymous(event));
     }
@@ -66,12 +80,14 @@ class Player {
       return absl::Status(status.code(),
                           stage_.Anonymous(std::string(status.message())));
     }
-    return CheckAll();
+    return absl::OkStatus();
   }
 
-  const Stage& stage() const { return stage_; }
+  Stage& stage() { return stage_; }
+  simulation::Micros now() {
+    return stage_.IsSet() ? stage_.cluster().now() : 0;
+  }
 
- private:
   absl::Status CheckAll() {
     if (!stage_.IsSet()) return absl::OkStatus();
     const auto& violations = stage_.cluster().violations();
@@ -81,49 +97,66 @@ class Player {
                      "\": ", stage_.Anonymous(violations.front().text)));
   }
 
+ private:
   std::vector<Command> commands_;
   Stage stage_;
 };
 
-// Plays `script` and puts what happened into it. Stops at the first mistake, or
-// with `compare` at the first difference to what is expected. With a
-// `transcript`, a step may leave its expected output empty.
-std::optional<ScenarioFailure> PlayScript(const std::string& name, bool compare,
-                                          Script& script,
-                                          std::ostream* transcript = nullptr) {
-  Player player;
+// Which steps must produce their stored output.
+enum class Compared { kAll, kThoseWithOutput, kNone };
+
+std::optional<ScenarioFailure> CheckOutput(
+    const std::string& name, const Player& player, const Step& step,
+    const std::vector<std::string>& output, Compared compared) {
+  if (output == step.expected) return std::nullopt;
+  int number = step.expected_line;
+  for (const std::string& line : step.expected) {
+    if (player.IsScriptLine(line) && std::ranges::count(output, line) == 0) {
+      return ScenarioFailure{name, number,
+                             absl::StrCat("found \"", line,
+                                          "\" in the expected output; put a "
+                                          "blank line before the next step")};
+    }
+    ++number;
+  }
+  if (compared == Compared::kNone ||
+      (compared == Compared::kThoseWithOutput && step.expected.empty())) {
+    return std::nullopt;
+  }
+  const auto same =
+      std::ranges::mismatch(output, step.expected).in1 - output.begin();
+  return ScenarioFailure{
+      name, step.expected_line + static_cast<int>(same),
+      absl::StrCat("expected\n  ", absl::StrJoin(step.expected, "\n  "),
+                   "\nbut found\n  ", absl::StrJoin(output, "\n  "))};
+}
+
+// Plays `script` and puts what happened into it. Stops at the first failure.
+std::optional<ScenarioFailure> PlayScript(
+    const std::string& name, Compared compared, Script& script, Player& player,
+    absl::FunctionRef<void(const PlayedLine&)> on_command) {
+  Step::Line last;
   for (Step& step : script.steps) {
+    player.stage().stored_output = {step.expected.begin(), step.expected.end()};
     std::vector<std::string> output;
     for (const Step::Line& command : step.commands) {
-      const size_t shown = output.size();
-      const absl::Status status = player.Play(command, output);
-      if (transcript != nullptr) {
-        *transcript << command.number << ": " << command.text << "\n";
-        for (size_t i = shown; i < output.size(); ++i)
-          *transcript << "      " << output[i] << "\n";
-      }
+      if (!command.IsCommand()) continue;
+      last = command;
+      PlayedLine played{command.number, command.text, player.now()};
+      absl::Status status = player.Play(command, played.output);
+      status.Update(player.CheckAll());
+      on_command(played);
       if (!status.ok()) {
         return ScenarioFailure{name, command.number,
                                std::string(status.message())};
       }
+      output.insert(output.end(), played.output.begin(), played.output.end());
     }
     if (output.empty()) output.emplace_back("ok");
-    if (transcript != nullptr) *transcript << "\n";
-    const bool is_open = transcript != nullptr && step.expected.empty();
-    if (compare && !is_open && output != step.expected) {
-      size_t at = 0;
-      while (at < output.size() && at < step.expected.size() &&
-             output[at] == step.expected[at]) {
-        ++at;
-      }
-      return ScenarioFailure{
-          name, step.expected_line + static_cast<int>(at),
-          absl::StrCat("expected\n  ", absl::StrJoin(step.expected, "\n  "),
-                       "\nbut found\n  ", absl::StrJoin(output, "\n  "))};
-    }
+    if (auto failure = CheckOutput(name, player, step, output, compared))
+      return failure;
     step.expected = output;
   }
-  const Step::Line& last = script.steps.back().commands.back();
   if (last.text != kLastCommand) {
     return ScenarioFailure{
         name, last.number,
@@ -135,6 +168,47 @@ std::optional<ScenarioFailure> PlayScript(const std::string& name, bool compare,
                            "its members, and let time pass after it"};
   }
   return std::nullopt;
+}
+
+void FinishRecording(Player& player, Recording& run) {
+  player.stage().Sample();
+  if (HarmJudge* judge = player.stage().judge()) {
+    run.clients = judge->Finish(/*is_healed=*/run.interruption.empty());
+  }
+}
+
+// Plays the commands of `original` again, whatever becomes of each.
+Recording ReplayWithout(const RuleSet& rules, const Recording& original) {
+  const RulesOff rules_off(rules);
+  Recording run;
+  run.without = rules;
+  Player player(&run);
+  for (const PlayedLine& command : original.commands) {
+    run.commands.push_back({command.number, command.text, player.now()});
+    std::vector<std::string>& output = run.commands.back().output;
+    player.stage().stored_output = {command.output.begin(),
+                                    command.output.end()};
+    if (player.stage().IsSet() &&
+        player.stage().cluster().ledger().TotalLength() > 0) {
+      rules_off.OnFounded();
+    }
+    try {
+      const absl::Status status =
+          player.Play({command.number, command.text}, output);
+      if (status.ok()) continue;
+      // What follows the first clause is advice for the script's author.
+      const absl::string_view why = command.text == kLastCommand
+                                        ? "the members do not converge"
+                                        : status.message();
+      output.push_back(absl::StrCat("failed: ", why.substr(0, why.find(';'))));
+    } catch (const RunAborted& aborted) {
+      output = {"the run ends here: " + aborted.why};
+      run.interruption = aborted.why;
+      break;
+    }
+  }
+  FinishRecording(player, run);
+  return run;
 }
 
 }  // namespace
@@ -152,7 +226,39 @@ std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
     return ScenarioFailure{file.name, 0,
                            std::string(script.status().message())};
   }
-  return PlayScript(file.name, true, *script, transcript);
+  Player player;
+  return PlayScript(
+      file.name,
+      transcript == nullptr ? Compared::kAll : Compared::kThoseWithOutput,
+      *script, player, [&](const PlayedLine& command) {
+        if (transcript != nullptr) *transcript << FormatCommand(command);
+      });
+}
+
+Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without) {
+  Comparison result;
+  result.file = file.name;
+  absl::StatusOr<Script> script = ParseScript(file.text);
+  if (!script.ok()) {
+    result.failure = {file.name, 0, std::string(script.status().message())};
+    return result;
+  }
+  result.narration = NarrationOf(*script);
+  Recording run;
+  Player player(&run);
+  result.failure = PlayScript(
+      file.name, Compared::kThoseWithOutput, *script, player,
+      [&](const PlayedLine& command) { run.commands.push_back(command); });
+  if (result.failure) {
+    run.interruption =
+        absl::StrCat("the scenario failed at line ", result.failure->line);
+  }
+  FinishRecording(player, run);
+  result.runs.push_back(std::move(run));
+  if (!result.failure && !without.empty()) {
+    result.runs.push_back(ReplayWithout(without, result.runs.front()));
+  }
+  return result;
 }
 
 std::optional<ScenarioFailure> FirstFailure(
@@ -170,8 +276,9 @@ absl::StatusOr<std::string> RewriteScenario(const ScenarioFile& file) {
     return absl::InvalidArgumentError(
         absl::StrCat(file.name, ":", std::string(script.status().message())));
   }
-  const std::optional<ScenarioFailure> failure =
-      PlayScript(file.name, false, *script);
+  Player player;
+  const std::optional<ScenarioFailure> failure = PlayScript(
+      file.name, Compared::kNone, *script, player, [](const PlayedLine&) {});
   if (failure.has_value()) return absl::AbortedError(Describe(*failure));
   return FormatScript(*script);
 }

@@ -17,9 +17,13 @@
 #include <optional>
 #include <ostream>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "tests/scenarios/narration.h"
+#include "tests/scenarios/recording.h"
+#include "tests/scenarios/rule_switch.h"
 
 namespace quorate::scenarios {
 
@@ -41,6 +45,19 @@ std::string Describe(const ScenarioFailure& failure);
 // then not compared.
 std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
                                             std::ostream* transcript = nullptr);
+
+struct Comparison {
+  std::string file;
+  Narration narration;
+  // The run with all rules, then the one without some. There is none if the
+  // file cannot be parsed, and no second one if the first has failed.
+  std::vector<Recording> runs;
+  std::optional<ScenarioFailure> failure;  // of the first run
+};
+
+// Records the file with all rules, and again `without` some, if any are named.
+// The second run goes on past every failure. No other thread may run meanwhile.
+Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without);
 
 // Plays all, and returns the first failure.
 std::optional<ScenarioFailure> FirstFailure(

@@ -121,6 +121,11 @@ TEST(Runner, RefusesWhatWouldMatchNothing) {
       {"cut 1 1", "two different members"},
       {"crash leader 1", "member 1 is not running"},
       {"propose 1 x times 0", "at least 1"},
+      {"await role 1 lerner", "the roles are leader, "},
+      {"expect role 1 lerner", "there is no role lerner"},
+      {"await role 2 leader within 1s", "did not happen"},
+      {"await done within 1s", "did not happen"},
+      {"expect refused", "was not refused"},
       {"run -5s", "expected a duration"}};
   for (const auto& [commands, error] : mistakes) {
     EXPECT_THAT(ShownOnThree(commands),
@@ -132,6 +137,53 @@ TEST(Runner, ShowsTheEventsOfTheStepThatFails) {
   EXPECT_THAT(
       ShownOnThree("isolate 1\nrun 5s\nexpect leader 1"),
       AllOf(HasSubstr("1 leads no more"), HasSubstr("x.txt:5: not so")));
+}
+
+TEST(Runner, LetsAnAwaitTimeOutOnlyIfTheStoredOutputSaysSo) {
+  const std::string await = "await role 1 down within 1s\n";
+  const std::string timeout = absl::StrCat(kFounded, "not within 1000 ms\n");
+  EXPECT_EQ(Failure(File("ensemble 1\n" + await, timeout)), "");
+  EXPECT_TRUE(RewriteScenario(File("ensemble 1\n" + await, timeout)).ok());
+  EXPECT_FALSE(RewriteScenario(File("ensemble 1\n" + await, "")).ok());
+  EXPECT_FALSE(
+      RewriteScenario(File("ensemble 1\n" + await + await, timeout)).ok());
+}
+
+TEST(Runner, EndsDropsAndHoldsSeparately) {
+  for (const std::string commands :
+       {"drop all\nrelease\nstop-holding\nrun 2s\nexpect no-leader",
+        "hold all\nstop-dropping\nrun 2s\nexpect no-leader",
+        "hold all\nrun 200ms\nstop-holding\nrun 2s\nexpect leader 1"}) {
+    EXPECT_THAT(ShownOnThree(commands), testing::EndsWith("passed"));
+  }
+}
+
+TEST(Runner, DoesNotRewriteAStepThatLacksItsBlankLine) {
+  for (const char* swallowed :
+       {"write 1 x\n----\n", "ok\n  run 1s\n", "wirte 1 x\n----\n", "# x\n"}) {
+    EXPECT_THAT(
+        RewriteScenario(File("ensemble 1\n", swallowed)).status().ToString(),
+        HasSubstr("put a blank line"));
+  }
+}
+
+TEST(Runner, ExpectsTheRefusalOfTheLastRequest) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"\n# Too early.\nexpect refused", "\npassed"},
+      {"expect refused by rule 13", "\npassed"},
+      {"expect refused by rule 9", "not so: it was refused by rule 13"},
+      {"write 1 x\nexpect refused", "was not refused"},
+      {"run 10s\npromote 4\nexpect refused", "was not refused"},
+      {"write 2 x\nexpect refused by rule 13", "names no rule"}};
+  for (const auto& [commands, result] : cases) {
+    EXPECT_THAT(ShownOnThree(absl::StrCat("join 4 seeds 1\nrun 2s\npromote 4\n",
+                                          commands)),
+                HasSubstr(result));
+  }
+}
+
+TEST(Runner, ShowsNoControlCharacters) {
+  EXPECT_THAT(ShownOnThree("write 1 \033[2J"), HasSubstr("write 1 \\x1b[2J"));
 }
 
 TEST(Runner, PlaysTheExamplesOfTheManual) {

@@ -17,7 +17,6 @@
 namespace quorate::scenarios {
 namespace {
 
-constexpr absl::string_view kDivider = "----";
 constexpr absl::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
 absl::Status Wrong(size_t line, absl::string_view what) {
@@ -59,9 +58,7 @@ absl::StatusOr<Script> ParseScript(const std::string& text) {
       in_expected = true;
     } else if (absl::StartsWith(line, "#") && step.commands.empty()) {
       step.comments.push_back(std::move(line));
-    } else if (line.empty()) {
-      if (!step.commands.empty())
-        return Wrong(at + 1, "a command without ----");
+    } else if (line.empty() && step.commands.empty()) {
       if (!step.comments.empty()) step.comments.emplace_back();
     } else {
       step.commands.push_back({number, std::move(line)});
@@ -69,9 +66,13 @@ absl::StatusOr<Script> ParseScript(const std::string& text) {
   }
   if (in_expected) script.steps.push_back(std::exchange(step, Step()));
   if (!step.commands.empty()) {
-    return Wrong(lines.size(), "a command without ----");
+    return Wrong(lines.size(),
+                 "a command without ----; end the file with that line");
   }
   if (script.steps.empty()) return Wrong(lines.size(), "there is no command");
+  while (!step.comments.empty() && step.comments.back().empty())
+    step.comments.pop_back();
+  script.closing_comments = std::move(step.comments);
   return script;
 }
 
@@ -89,6 +90,10 @@ std::string FormatScript(const Script& script) {
     for (const std::string& line : step.expected) {
       absl::StrAppend(&text, line, "\n");
     }
+  }
+  if (!script.closing_comments.empty()) text += "\n";
+  for (const std::string& comment : script.closing_comments) {
+    absl::StrAppend(&text, comment, "\n");
   }
   return text;
 }

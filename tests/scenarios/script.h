@@ -8,7 +8,8 @@
 //   expected output
 //
 // A step is one or more command lines, "----", and the expected output up to a
-// blank line. Lines that begin with '#' before a command are comments.
+// blank line. Comments, which begin with '#', and blank lines may stand before
+// and between the commands.
 
 #ifndef QUORATE_TESTS_SCENARIOS_SCRIPT_H_
 #define QUORATE_TESTS_SCENARIOS_SCRIPT_H_
@@ -20,19 +21,24 @@
 
 namespace quorate::scenarios {
 
+inline constexpr char kDivider[] = "----";
+
 struct Step {
   std::vector<std::string> comments;  // with '#', and blank lines between them
   struct Line {
     int number = 0;  // in the file, from 1
     std::string text;
+
+    bool IsCommand() const { return !text.empty() && !text.starts_with('#'); }
   };
-  std::vector<Line> commands;
+  std::vector<Line> commands;  // and the comments and blank lines among them
   std::vector<std::string> expected;
   int expected_line = 0;  // of the first expected line
 };
 
 struct Script {
   std::vector<Step> steps;
+  std::vector<std::string> closing_comments;
 };
 
 // InvalidArgument, beginning with the line number, if the file has no opening

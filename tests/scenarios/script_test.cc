@@ -44,6 +44,13 @@ TEST(Script, FormatsAsItWas) {
   EXPECT_EQ(FormatScript(*script), kGood);
 }
 
+TEST(Script, KeepsBlankLinesAndCommentsAnywhere) {
+  const std::string text = "# x\none\n\n# Why.\ntwo\n\n----\nsaid\n\n# End.\n";
+  const auto script = ParseScript(text);
+  ASSERT_TRUE(script.ok()) << script.status();
+  EXPECT_EQ(FormatScript(*script), text);
+}
+
 std::string Mistake(const std::string& text) {
   return std::string(ParseScript(text).status().message());
 }

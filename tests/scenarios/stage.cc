@@ -34,6 +34,9 @@ using consensus::Envelope;
 using simulation::Cluster;
 using simulation::MemberSpec;
 
+// Between events, a recorded run is sampled this often.
+constexpr simulation::Micros kSampleInterval = 50 * simulation::kMillisecond;
+
 bool IsCampaign(const consensus::Message& message) {
   return std::holds_alternative<consensus::PreVote>(message) ||
          std::holds_alternative<consensus::Vote>(message);
@@ -41,8 +44,9 @@ bool IsCampaign(const consensus::Message& message) {
 
 }  // namespace
 
-Stage::Stage()
-    : events_([this](int index) { return Name(index); },
+Stage::Stage(Recording* recording)
+    : recording_(recording),
+      events_([this](int index) { return Name(index); },
               [](uint64_t id) { return ToString(MemberId{id}); },
               [this](int index, uint64_t version) -> std::string {
                 const consensus::CoreState& core = cluster().core(index);
@@ -56,8 +60,13 @@ Cluster& Stage::cluster() {
   if (cluster_ == nullptr) {
     cluster_ = std::make_unique<Cluster>(options_);
     cluster_->SetTrace(
-        [this](const simulation::TraceLine& line) { events_.Note(line); });
+        [this](const simulation::TraceLine& line) { OnTrace(line); });
     FilterMessages();
+    if (recording_ != nullptr) {
+      judge_ = std::make_unique<HarmJudge>(*cluster_, options_);
+      // The checks assume the rules, and some only restate them.
+      if (!recording_->without.empty()) cluster_->DropChecks();
+    }
   }
   return *cluster_;
 }
@@ -95,7 +104,49 @@ absl::StatusOr<int> Stage::Add(const std::string& name, MemberSpec spec) {
   spec.id = *id;
   spec.address = AddressOf(name);
   names_.push_back(name);
-  return cluster().Add(std::move(spec));
+  ApplyStaticList(spec);
+  const int index = cluster().Add(std::move(spec));
+  if (recording_ == nullptr) return index;
+  recording_->timeline.names.push_back(name);
+  cluster().member(index).ObserveApplying(
+      [this, index](const simulation::AppliedState& before,
+                    const consensus::Record& record) {
+        judge_->OnApply(index, before, record);
+        next_sample_ = 0;
+      });
+  return index;
+}
+
+void Stage::SetSeeds(const std::vector<std::string>& names,
+                     MemberSpec& spec) const {
+  spec.seeds.clear();
+  spec.static_members.clear();
+  for (const std::string& name : names) {
+    spec.seeds.push_back(AddressOf(name));
+    const std::optional<MemberId> id = Arguments::IdOf(name);
+    if (HasStaticLists() && id)
+      spec.static_members.push_back({*id, AddressOf(name)});
+  }
+}
+
+// A founder lists the founders. A joiner lists its seeds and all members so
+// far.
+void Stage::ApplyStaticList(MemberSpec& spec) {
+  if (!HasStaticLists()) return;
+  std::map<MemberId, std::string> listed;
+  if (spec.manifest) {
+    spec.static_members = spec.manifest->founders;
+  } else if (!spec.seeds.empty()) {
+    for (int i = 0; i < cluster().size(); ++i) {
+      const MemberSpec& other = cluster().member(i).spec();
+      listed[other.id] = other.address;
+    }
+  }
+  for (const auto& [id, address] : spec.static_members) listed[id] = address;
+  listed[spec.id] = spec.address;
+  spec = {.id = spec.id, .address = spec.address};
+  for (const auto& [id, address] : listed)
+    spec.static_members.push_back({id, address});
 }
 
 absl::StatusOr<consensus::Manifest> Stage::ManifestOf(
@@ -124,7 +175,11 @@ void Stage::AddRule(MessageRule rule) {
 }
 
 bool Stage::Keeps(int from, int to, const Envelope& envelope) {
-  if (only_candidate_ >= 0 && from != only_candidate_ &&
+  // With static lists, a PreVote also asks whether the others follow a leader.
+  const bool may_ask =
+      HasStaticLists() && Leader() == only_candidate_ &&
+      std::holds_alternative<consensus::PreVote>(envelope.message);
+  if (only_candidate_ >= 0 && from != only_candidate_ && !may_ask &&
       IsCampaign(envelope.message)) {
     return true;
   }
@@ -146,6 +201,56 @@ size_t Stage::Release() {
   const auto held = std::exchange(held_, {});
   for (const auto& [from, envelope] : held) cluster().Inject(from, envelope);
   return held.size();
+}
+
+// --- Requests and their recording --------------------------------------------
+
+void Stage::NoteAnswer(std::optional<consensus::Refusal> refusal) {
+  if (recording_ != nullptr && refusal &&
+      refusal->rule != consensus::Rule::kNone) {
+    recording_->timeline.refusals.push_back({cluster().now(), *refusal});
+  }
+  last_refusal_ = std::move(refusal);
+}
+
+void Stage::NoteStatus(const absl::Status& status) {
+  last_refusal_.reset();
+  if (!status.ok())
+    last_refusal_.emplace().reason = std::string(status.message());
+}
+
+void Stage::OnTrace(const simulation::TraceLine& line) {
+  events_.Note(line);
+  if (recording_ != nullptr && !recording_->without.empty())
+    AbortEndlessElections();
+  if (line.at >= next_sample_ || line.kind == simulation::TraceKind::kEvent ||
+      line.kind == simulation::TraceKind::kDisk) {
+    Sample();
+  }
+}
+
+// Without rule 19, members can depose each other every few milliseconds, and a
+// simulated minute would take many real ones.
+void Stage::AbortEndlessElections() {
+  constexpr uint64_t kMostCampaignsPerTimeout = 100;
+  const uint64_t campaigns = cluster_->statistics().campaigns;
+  if (cluster_->now() - campaigns_counted_at_ >
+      options_.core.election_ms * simulation::kMillisecond) {
+    campaigns_counted_at_ = cluster_->now();
+    campaigns_before_ = campaigns;
+  }
+  if (campaigns - campaigns_before_ > kMostCampaignsPerTimeout) {
+    throw RunAborted{absl::StrCat("members began over ",
+                                  kMostCampaignsPerTimeout,
+                                  " elections within one election timeout")};
+  }
+}
+
+void Stage::Sample() {
+  if (judge_ == nullptr) return;
+  judge_->Sample();
+  recording_->timeline.Sample(*cluster_);
+  next_sample_ = cluster_->now() + kSampleInterval;
 }
 
 // --- Words -------------------------------------------------------------------

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,8 +22,11 @@
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/client_pin.h"
 #include "coord/consensus/membership/limits.h"
+#include "coord/consensus/membership/rule.h"
 #include "coord/consensus/state/message.h"
 #include "tests/scenarios/event_log.h"
+#include "tests/scenarios/harm_judge.h"
+#include "tests/scenarios/recording.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/cluster.h"
 #include "tests/simulation/core/disk.h"
@@ -32,7 +36,8 @@ namespace quorate::scenarios {
 
 class Stage {
  public:
-  Stage();
+  // With a `recording`, the stage fills its timeline and has a judge.
+  explicit Stage(Recording* recording = nullptr);
   Stage(const Stage&) = delete;
   Stage& operator=(const Stage&) = delete;
 
@@ -59,6 +64,11 @@ class Stage {
   // The manifest of founders with these names, who may not be there yet.
   absl::StatusOr<consensus::Manifest> ManifestOf(
       const std::vector<std::string>& names) const;
+  // Replaces the member's seeds.
+  void SetSeeds(const std::vector<std::string>& names,
+                simulation::MemberSpec& spec) const;
+  // In a run without rule 2, turns the founders or seeds into a static list.
+  void ApplyStaticList(simulation::MemberSpec& spec);
   // Who leads for the operator: the leader of the highest epoch; -1: nobody.
   int Leader() { return cluster().Leader(); }
 
@@ -75,6 +85,12 @@ class Stage {
   // The lines whose rules have not matched any message yet.
   const std::set<int>& idle_rules() const { return idle_rules_; }
   void ClearRules() { rules_.clear(); }
+  void StopHolding() {
+    std::erase_if(rules_, [](const MessageRule& rule) { return rule.hold; });
+  }
+  void StopDropping() {
+    std::erase_if(rules_, [](const MessageRule& rule) { return !rule.hold; });
+  }
   // Lets nobody but `index` campaign with success; -1: all may again.
   void OnlyCandidate(int index) { only_candidate_ = index; }
   // Puts the rules in force again after the cluster was healed.
@@ -88,6 +104,18 @@ class Stage {
     return cluster().RunUntil(done, limit);
   }
 
+  // --- Requests and their recording ------------------------------------------
+  // Notes the answer to the latest request; no refusal means that it was taken.
+  void NoteAnswer(std::optional<consensus::Refusal> refusal);
+  void NoteStatus(const absl::Status& status);
+  const std::optional<consensus::Refusal>& last_refusal() const {
+    return last_refusal_;
+  }
+  // Returns nullptr unless the run is recorded.
+  HarmJudge* judge() { return judge_.get(); }
+  // Shows the present state to the judge and the timeline.
+  void Sample();
+
   // --- Words
   // --------------------------------------------------------------------
   EventLog& events() { return events_; }
@@ -100,14 +128,27 @@ class Stage {
   std::set<std::string> proposed_texts;
   int current_line = 0;
   uint64_t last_change = 0;  // id of the newest change that was accepted
+  // The lines of this step's stored output that no `await` has used yet.
+  std::multiset<std::string> stored_output;
 
  private:
   bool Keeps(int from, int to, const consensus::Envelope& envelope);
   void LearnIncarnations();
+  void OnTrace(const simulation::TraceLine& line);
+  void AbortEndlessElections();
+  bool HasStaticLists() const {
+    return recording_ != nullptr && NeedsStaticLists(recording_->without);
+  }
 
+  Recording* const recording_;
   simulation::ClusterOptions options_;
   consensus::Limits limits_;
   std::unique_ptr<simulation::Cluster> cluster_;
+  std::unique_ptr<HarmJudge> judge_;
+  simulation::Micros next_sample_ = 0;
+  simulation::Micros campaigns_counted_at_ = 0;
+  uint64_t campaigns_before_ = 0;
+  std::optional<consensus::Refusal> last_refusal_;
   std::vector<std::string> names_;  // by index
   std::map<std::string, std::string> addresses_;
   std::vector<MessageRule> rules_;

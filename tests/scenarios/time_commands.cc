@@ -17,6 +17,7 @@
 #include "coord/consensus/state/requests.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
+#include "tests/scenarios/describe.h"
 #include "tests/scenarios/stage.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/cluster.h"
@@ -99,11 +100,14 @@ absl::Status Wait(Stage& stage, Arguments& arguments,
   const Micros limit =
       arguments.Take("within") ? arguments.Duration() : kPatience;
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  if (!stage.RunUntil(done, limit)) {
-    absl::StrAppend(&out, "not within ", limit / simulation::kMillisecond,
-                    " ms\n");
-  }
-  return absl::OkStatus();
+  if (stage.RunUntil(done, limit)) return absl::OkStatus();
+  const std::string timeout =
+      absl::StrCat("not within ", limit / simulation::kMillisecond, " ms");
+  absl::StrAppend(&out, timeout, "\n");
+  if (stage.stored_output.extract(timeout)) return absl::OkStatus();
+  return absl::DeadlineExceededError(absl::StrCat(
+      "the awaited event did not happen; if that is intended, put the line \"",
+      timeout, "\" below ---- and run --rewrite"));
 }
 
 absl::Status AwaitDone(Stage& stage, Arguments& arguments, std::string& out) {
@@ -134,14 +138,9 @@ absl::Status Await(Stage& stage, Arguments& arguments, std::string& out) {
   }
   if (arguments.Take("role")) {
     const int member = arguments.Member();
-    const std::string role = arguments.Word("a role");
+    const std::string role = arguments.Role();
     return Wait(
-        stage, arguments,
-        [&] {
-          return stage.cluster().IsUp(member) &&
-                 stage.cluster().core(member).RoleName() == role;
-        },
-        out);
+        stage, arguments, [&] { return RoleOf(stage, member) == role; }, out);
   }
   if (arguments.Take("version")) {
     const uint64_t version = arguments.Number("a version");

@@ -1,3 +1,5 @@
+exports_files(["browser.py"])
+
 PROGRAMS = [
     "//tools/quorate",
     "//coord/server:coordd",

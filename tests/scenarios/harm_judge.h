@@ -1,0 +1,81 @@
+// HarmJudge: watches a run, and notes what its clients suffer.
+//
+// It judges by what members apply and whom they reach, never by a refusal or by
+// the simulator's checks. It sends nothing, so it does not change the run.
+
+#ifndef QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
+#define QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "coord/base/zxid.h"
+#include "coord/consensus/log/record.h"
+#include "coord/consensus/membership/configuration.h"
+#include "tests/scenarios/harm.h"
+#include "tests/scenarios/history_tree.h"
+#include "tests/simulation/common/event_queue.h"
+#include "tests/simulation/core/applied_state.h"
+#include "tests/simulation/core/cluster.h"
+
+namespace quorate::scenarios {
+
+class HarmJudge {
+ public:
+  using AppliedState = simulation::AppliedState;
+
+  // `cluster` must outlive the judge.
+  HarmJudge(const simulation::Cluster& cluster,
+            const simulation::ClusterOptions& options);
+
+  // `zxid` is none if the member did not take the write.
+  void OnWrite(int member, const std::string& text, consensus::Zxid zxid);
+  void OnApply(int member, const AppliedState& before,
+               const consensus::Record& record);
+  // The member has just answered a linearizable read.
+  void OnRead(int member, simulation::Micros began);
+  // A local read may lag, but not behind what its client has seen.
+  void OnLocalRead(const std::string& client, int member);
+  // Call this whenever the cluster may have changed.
+  void Sample();
+
+  // `is_healed`: every fault was ended, and the members had time to recover.
+  ClientExperience Finish(bool is_healed);
+
+ private:
+  struct Acknowledgement {
+    size_t write;  // index in clients_.writes
+    simulation::Micros at;
+    AppliedState state;
+    consensus::ConfigurationPtr configuration;
+  };
+
+  const AppliedState& AppliedBy(int member) const {
+    return cluster_.member(member).applied();
+  }
+  bool ReachesQuorum(int leader) const;
+  void JudgeAvailability(const std::vector<int>& leaders);
+  void JudgeSplit(const std::vector<int>& leaders);
+  void JudgeLosses(const std::vector<int>& leaders);
+  void EndOutage(bool is_permanent);
+
+  const simulation::Cluster& cluster_;
+  const simulation::Micros shortest_outage_;
+  ClientExperience clients_;
+  HistoryTree histories_;
+  std::map<int, std::map<consensus::Zxid, size_t>> pending_;  // by member
+  std::vector<Acknowledgement> acknowledgements_;
+  std::map<std::string, AppliedState> seen_by_client_;
+  // Of the service that had the first leader; only its outages count.
+  consensus::ConfigurationPtr served_;
+  std::map<int, consensus::Zxid> last_commit_;  // by leader
+  std::optional<simulation::Micros> unavailable_since_;
+  bool is_split_ = false;
+};
+
+}  // namespace quorate::scenarios
+
+#endif  // QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_

@@ -1,0 +1,98 @@
+#include "tests/scenarios/harm_judge.h"
+
+#include <string>
+
+#include "coord/base/check.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/scenarios/runner.h"
+
+namespace quorate::scenarios {
+namespace {
+
+using consensus::Rule;
+
+// The verdict of the last run.
+std::string Judged(const std::string& commands, const RuleSet& without = {}) {
+  const Comparison result = CompareRuns(
+      {"x.txt", "# A test.\n" + commands + "\nheal-and-converge\n----\n"},
+      without);
+  return result.failure ? Describe(*result.failure)
+                        : Verdict(result.runs.back());
+}
+
+TEST(HarmJudge, AcceptsElectionsRefusalsAndUnacknowledgedLosses) {
+  for (const std::string faults :
+       {"crash 1", "isolate 1\npropose 1 x", "pause 1", "fill-disk 1",
+        "write 2 x", "remove 2 3", "founder 4 of 4"}) {
+    EXPECT_EQ(Judged("ensemble 3\nwrite 1 a\n" + faults + "\nrun 5s\nread 2"),
+              "no harm")
+        << faults;
+  }
+}
+
+TEST(HarmJudge, AcceptsAQuietEnsembleWithoutAnyOneRule) {
+  for (int rule = 1; rule < consensus::kRuleCount; ++rule) {
+    EXPECT_EQ(
+        Judged("ensemble 5\nwrite 1 x\nread 2", {static_cast<Rule>(rule)}),
+        "no harm")
+        << rule;
+  }
+}
+
+TEST(HarmJudge, FindsAnOutageWhateverCausesIt) {
+  for (const std::string faults :
+       {"crash 2 3", "pause 1 2 3", "isolate 1 2", "drop all",
+        "fill-disk 2\nfill-disk 3", "drop proposals\npropose 1 x",
+        "founder 4 of 4\ncrash 1 2 3"}) {
+    EXPECT_THAT(Judged("ensemble 3\n" + faults + "\nrun 6s"),
+                testing::MatchesRegex("no write was possible for [567] s"))
+        << faults;
+  }
+}
+
+TEST(HarmJudge, FindsAPermanentOutage) {
+  const std::string script =
+      "settings min_voters=3\nensemble 3\nrun 12s\nremove 3\nrun 1s\nwipe 2";
+  EXPECT_EQ(Judged(script, {Rule::kCarefulRemoval}),
+            "no write was possible even after all faults had ended");
+  EXPECT_EQ(Judged(script), "no harm");
+}
+
+TEST(HarmJudge, FindsAnEnsembleThatNeverServes) {
+  // Static lists allow no id above 999.
+  EXPECT_THAT(Judged("founder 1000 of 1000\nrun 2s", {Rule::kNoSelfStart}),
+              testing::HasSubstr("no write was possible"));
+}
+
+TEST(HarmJudge, FindsALostWriteWithoutASecondLeader) {
+  EXPECT_EQ(Judged("ensemble 3\nwrite 1 old\nisolate 3\nwrite 1 new\ncrash "
+                   "1\nwipe 2\nstart 2\nmend-network\nrun 5s",
+                   {Rule::kNoSelfStart}),
+            "the acknowledged write \"new\" was lost");
+}
+
+TEST(HarmJudge, FindsALocalReadThatGoesBackInTime) {
+  const std::string script =
+      "ensemble 3\nisolate 3\nwrite 1 x\nclient a reads 1\n";
+  EXPECT_EQ(Judged(script + "client a reads 3"), "no harm");
+  EXPECT_EQ(Judged(script + "client a reads 3", {Rule::kClientsRemember}),
+            "a read returned stale data");
+  EXPECT_EQ(Judged(script + "client b reads 3", {Rule::kClientsRemember}),
+            "no harm");
+}
+
+TEST(RulesOff, TurnsAFailedCheckIntoTheEndOfTheRun) {
+  const RulesOff rules_off({Rule::kOneAtATime});
+  EXPECT_THROW(QUORATE_CHECK(false), RunAborted);
+}
+
+TEST(HarmJudge, DoesNotCountABrokenRuleAsHarm) {
+  EXPECT_EQ(Judged("ensemble 3\nrun 12s\njoin 4 seeds 1\nrun 2s\npromote "
+                   "4\nexpect refused",
+                   {Rule::kObservedStability}),
+            "no harm");
+}
+
+}  // namespace
+}  // namespace quorate::scenarios

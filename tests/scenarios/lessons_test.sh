@@ -1,0 +1,72 @@
+#!/bin/bash
+# Checks both verdicts of each lesson, and the player's options.
+# Usage: lessons_test.sh PLAYER
+
+set -euo pipefail
+player=$1
+lessons=tests/scenarios/lessons
+output="${TEST_TMPDIR}/output"
+
+fail() {
+  cat -- "${output}"
+  echo "$*" >&2
+  exit 1
+}
+
+# plays STATUS TEXT ARGUMENT...: the player exits with STATUS and prints TEXT.
+plays() {
+  local status=0
+  "${player}" "${@:3}" &> "${output}" || status=$?
+  ((status == $1)) || fail "${*:3}: exit code ${status}, expected $1"
+  grep --quiet --fixed-strings -- "$2" "${output}" || fail "${*:3}: no \"$2\""
+}
+
+plays 0 "page: " --why "${TEST_TMPDIR}/why.html"
+diff - <(grep '^with' "${output}") << 'END'
+with all rules: no harm
+without rule 2: two leaders both committed; a read returned stale data
+with all rules: no harm
+without rule 7: two leaders both committed; the acknowledged write "right" was lost
+with all rules: no harm
+without rule 9: two leaders both committed; the acknowledged write "left" was lost
+with all rules:          no harm
+without rules 12 and 13: no write was possible for 10 s
+with all rules:  no harm
+without rule 13: no write was possible for 10 s
+with all rules:  no harm
+without rule 14: no write was possible for 10 s
+with all rules:  no harm
+without rule 15: no write was possible for 10 s
+with all rules:  no harm
+without rule 17: no write was possible for 10 s
+END
+
+echo "a lesson does no harm without a different rule"
+plays 0 "without rule 13: no harm" --without 13 "${lessons}/rule_14.txt"
+
+echo "a lesson that shows no harm fails"
+mkdir -p "${TEST_TMPDIR}/${lessons}"
+cp "${lessons}/rule_17.txt" "${TEST_TMPDIR}/${lessons}/rule_13.txt"
+BUILD_WORKSPACE_DIRECTORY=${TEST_TMPDIR} plays 1 "must show harm" --why
+
+echo "the runs part at the refused command"
+line=$(grep --line-number '^remove' "${lessons}/rule_15.txt" | cut -d: -f1)
+plays 0 "The runs part at line ${line}." --without=14,15 "${lessons}/rule_15.txt"
+
+echo "each rule's own scenario can be played without it"
+for file in tests/scenarios/rule_*.txt; do
+  rule=$((10#${file//[^0-9]/}))
+  plays 0 "without rule ${rule}: " --without "${rule}" "${file}"
+done
+
+echo "endless elections end the run"
+plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt
+
+echo "wrong options are refused"
+for rules in 0 24 fourteen "14," ""; do
+  plays 2 "14  seasoned majority" --without "${rules}" "${lessons}/rule_14.txt"
+done
+plays 2 "takes no other option" --rewrite --without 14 mine.txt
+plays 2 "a file of your own" --why mine.txt
+plays 2 "expected a scenario file" --html page.html
+plays 1 "cannot write" --html /dev/null/page.html "${lessons}/rule_17.txt"

@@ -1,0 +1,51 @@
+// Recording: all that happened in one run of a scenario.
+
+#ifndef QUORATE_TESTS_SCENARIOS_RECORDING_H_
+#define QUORATE_TESTS_SCENARIOS_RECORDING_H_
+
+#include <string>
+#include <vector>
+
+#include "tests/scenarios/harm.h"
+#include "tests/scenarios/rule_switch.h"
+#include "tests/scenarios/timeline.h"
+#include "tests/simulation/common/event_queue.h"
+
+namespace quorate::scenarios {
+
+// A command with its output.
+struct PlayedLine {
+  int number = 0;
+  std::string text;
+  simulation::Micros at = 0;
+  std::vector<std::string> output = {};
+};
+
+struct Recording {
+  RuleSet without;
+  std::vector<PlayedLine> commands;
+  Timeline timeline;
+  ClientExperience clients;
+  // Why the run failed or ended early; empty if it did neither.
+  std::string interruption;
+};
+
+inline bool IsHarmless(const Recording& run) {
+  return run.interruption.empty() && !FirstHarm(run.clients);
+}
+
+// "no harm", or the harm. It says so if the run was interrupted.
+std::string Verdict(const Recording& run);
+
+// One aligned line for each run: "without rule 14: VERDICT".
+std::string FormatVerdicts(const std::vector<Recording>& runs);
+
+// "7: remove 4 5", and the output below it, safe for a terminal.
+std::string FormatCommand(const PlayedLine& command);
+
+// The commands of one or two runs, with the output of both where it differs.
+std::string FormatTranscript(const std::vector<Recording>& runs);
+
+}  // namespace quorate::scenarios
+
+#endif  // QUORATE_TESTS_SCENARIOS_RECORDING_H_
