@@ -73,7 +73,10 @@ absl::Status WriteReport(const Console& console, const std::string& out,
   status.Update(
       WriteWorldReadable(json, absl::StrCat(Dump(FactsJson(facts)), "\n")));
   if (status.ok() && !console.json) {
-    console.out << "\nreport: " << html << "\ndata:   " << json << std::endl;
+    console.out
+        << "\nreport: " << html << "\ndata:   " << json
+        << "\nnext:   `tools/scenario --why` shows what each rule prevents"
+        << std::endl;
   }
   return status;
 }
