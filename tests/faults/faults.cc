@@ -16,14 +16,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/tls/flags.h"
-#include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/report/facts.h"
 #include "tests/faults/report/html.h"
@@ -55,7 +53,10 @@ constexpr char kDescription[] =
     "the\n"
     "machine's own timing is not repeated.\n"
     "\n"
-    "Exit codes: 0 nothing was violated; 6 something was; others as quorate's.";
+    "Exit codes: 0 nothing was violated; 6 something was; 130 the run was\n"
+    "interrupted; others as quorate's.";
+
+constexpr int kInterruptedExitCode = 130;
 
 struct Flags {
   RunOptions run = {};
@@ -69,7 +70,6 @@ struct Flags {
   std::string programs = {};
   std::string html = {};
   std::string broken = {};
-  bool keep = false;
   bool json = false;
   bool list = false;
 };
@@ -106,11 +106,12 @@ void Declare(CommandLine& line, Flags& flags) {
           "test the coordd, brokerd and quorate in DIR [beside this program]")
       .Option("--dir", &flags.directory, "DIR",
               "for data, logs and histories; empty or new [a temporary one]")
-      .Flag("--keep", &flags.keep, "keep it even if nothing was violated")
+      .Flag("--keep", &flags.run.keep, "keep it even if nothing was violated")
       .Option("--html", &flags.html, "FILE", "write a report with charts")
       .Flag("--json", &flags.json, "print the summary as JSON")
       .Flag("--list", &flags.list, "print all workloads and faults, and end")
       .Example("faults --minutes 30 --seed 7 --html report.html")
+      .Example("faults --round 30s --broken stale-reads")
       .Example(
           "faults --rounds 1 --seed 12 --workloads registers --faults kill");
 }
@@ -232,15 +233,6 @@ absl::Status FindPrograms(const std::string& directory, RunOptions& run) {
   return absl::OkStatus();
 }
 
-bool HasViolation(const RunFacts& facts) {
-  for (const RoundFacts& round : facts.rounds) {
-    for (const WorkloadFacts& workload : round.workloads) {
-      if (workload.verdict.answer == Answer::kIllegal) return true;
-    }
-  }
-  return false;
-}
-
 absl::Status Report(const Flags& flags, const RunFacts& facts,
                     const Console& console) {
   if (flags.json) {
@@ -253,15 +245,15 @@ absl::Status Report(const Flags& flags, const RunFacts& facts,
         tools::WriteFileAtomically(flags.html, HtmlReport(facts));
     if (!written.ok()) return written;
   }
-  if (flags.broken.empty()) {
-    return facts.ok() ? absl::OkStatus()
-                      : tools::AlreadyTold(tools::NotObservedError("violated"));
+  if (flags.broken.empty() && facts.IsViolated()) {
+    return tools::AlreadyTold(tools::NotObservedError("violated"));
   }
-  // A system that does not serve is broken as well, but nothing was judged.
-  return HasViolation(facts)
-             ? absl::OkStatus()
-             : tools::NotObservedError(absl::StrCat(
-                   "nobody has found out what is wrong: ", flags.broken));
+  if (facts.was_interrupted) return tools::CommandExit(kInterruptedExitCode);
+  if (flags.broken.empty() || !RejectingWorkloads(facts).empty()) {
+    return absl::OkStatus();
+  }
+  const absl::Status missed = tools::NotObservedError(SearchResultOf(facts));
+  return flags.json ? missed : tools::AlreadyTold(missed);
 }
 
 absl::Status Run(Flags& flags, const Console& console) {
@@ -276,7 +268,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   if (status.ok()) status = FindPrograms(flags.programs, flags.run);
   if (!status.ok()) return status;
   tools::Workplace place;
-  status = place.Make(flags.directory, flags.keep);
+  status = place.Make(flags.directory, flags.run.keep);
   if (!status.ok()) return status;
   const absl::StatusOr<std::string> room = place.Room("site");
   if (!room.ok()) return room.status();
@@ -285,9 +277,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   const tools::Interrupt interrupt;
   const absl::Time began = absl::Now();
   const auto tell = [&](const std::string& text) {
-    console.err << absl::StrFormat("%7.1f s  ",
-                                   absl::ToDoubleSeconds(absl::Now() - began))
-                << text << std::endl;
+    console.err << text << std::endl;
   };
   tell(absl::StrCat("seed ", flags.seed, ", in ", place.path()));
   absl::StatusOr<RunFacts> facts =
@@ -298,7 +288,8 @@ absl::Status Run(Flags& flags, const Console& console) {
   }
   facts->when = tools::FormatTime(absl::ToUnixMillis(began));
   facts->command = CommandOf(flags, *facts);
-  if (!facts->ok() || flags.keep) {
+  facts->planted_bug = flags.broken;
+  if (facts->IsViolated() || flags.run.keep) {
     place.Keep();
     facts->kept = place.path();
   }

@@ -11,6 +11,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -38,6 +39,34 @@ Place PlaceOf(const ReadMessage& read) {
   return {read.topic, read.partition, read.offset};
 }
 
+DescribedCall DescribeSend(const SentMessage& sent) {
+  return {sent.call, absl::StrCat("send \"", sent.message, "\""),
+          sent.end == MessageEnd::kAcknowledged
+              ? ToText(Place{sent.topic, sent.partition, sent.offset})
+              : "given up"};
+}
+
+Verdict CheckEnds(const BrokerHistory& history) {
+  for (const PartitionEnd& end : history.ends) {
+    for (int i = 0; i < std::ssize(history.sent); ++i) {
+      const SentMessage& sent = history.sent[i];
+      if (sent.end != MessageEnd::kAcknowledged || sent.offset < end.offset ||
+          !sent.call.Before(end.call) || sent.partition != end.partition ||
+          sent.topic != end.topic) {
+        continue;
+      }
+      return Illegal(
+          absl::StrCat(
+              "\"", sent.message,
+              "\" was acknowledged, and its partition later ended before it"),
+          {i},
+          {{end.call, "ask for the end",
+            absl::StrCat("the next offset is ", end.offset)}});
+    }
+  }
+  return {};
+}
+
 class BrokerLogChecker {
  public:
   explicit BrokerLogChecker(const BrokerHistory& history) : history_(history) {
@@ -54,12 +83,30 @@ class BrokerLogChecker {
          {&BrokerLogChecker::CheckLog, &BrokerLogChecker::CheckSeen,
           &BrokerLogChecker::CheckSent, &BrokerLogChecker::CheckOrder}) {
       Verdict verdict = (this->*check)();
-      if (!verdict.ok()) return verdict;
+      if (verdict.ok()) continue;
+      verdict.calls.push_back(DescribeLastRead(verdict.operations));
+      return verdict;
     }
-    return {};
+    return CheckEnds(history_);
   }
 
  private:
+  // Says where the log holds these messages in the end.
+  DescribedCall DescribeLastRead(const std::vector<int>& indices) const {
+    std::string answer = absl::StrCat(history_.log.size(), " messages");
+    for (const int index : indices) {
+      const std::string& message = history_.sent[index].message;
+      std::vector<int64_t> offsets;
+      for (const ReadMessage& read : history_.log) {
+        if (read.message == message) offsets.push_back(read.offset);
+      }
+      absl::StrAppend(&answer, "; \"", message,
+                      offsets.empty() ? "\" is missing" : "\" is at ",
+                      absl::StrJoin(offsets, " and "));
+    }
+    return {history_.last_read, "read the topic", answer};
+  }
+
   std::vector<int> IndexOf(const std::string& message) const {
     const auto found = sent_.find(message);
     if (found == sent_.end()) return {};
@@ -207,7 +254,8 @@ class BrokerLogChecker {
 }  // namespace
 
 Verdict CheckBrokerLog(const BrokerHistory& history) {
-  return BrokerLogChecker(history).Check();
+  return WithCalls(BrokerLogChecker(history).Check(), history.sent,
+                   DescribeSend);
 }
 
 }  // namespace quorate::faults

@@ -11,7 +11,8 @@
 //   - messages of one producer in one partition in another order than sent;
 //   - a message that is accounted for by nobody: its producer has given it up
 //     as a dead letter, and the queue has none; or it has ended as neither;
-//   - a dead letter that was sent again with success and is not in the log.
+//   - a dead letter that was sent again with success and is not in the log;
+//   - an end of a partition that omits a message acknowledged before.
 // NOT SEEN: whether offsets have holes; what happened to messages whose
 // producer never told how they ended.
 
@@ -22,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -37,6 +39,7 @@ struct SentMessage {
   int32_t partition = -1;  // of the Delivery
   MessageEnd end = MessageEnd::kOpen;
   int64_t offset = -1;  // of kAcknowledged
+  Call call = {};       // from Send() to the callback
 };
 
 struct ReadMessage {
@@ -55,6 +58,14 @@ struct DeadMessage {
   bool replayed = false;
 };
 
+// The confirmed end of a partition, as a client was told it.
+struct PartitionEnd {
+  Call call = {};
+  std::string topic = {};
+  int32_t partition = 0;
+  int64_t offset = 0;
+};
+
 struct BrokerHistory {
   // Those of one producer in the order in which they were given to it.
   std::vector<SentMessage> sent = {};
@@ -64,6 +75,8 @@ struct BrokerHistory {
   // producers and replays had ended.
   std::vector<ReadMessage> log = {};
   std::vector<DeadMessage> letters = {};  // all that ever were in the queue
+  std::vector<PartitionEnd> ends = {};
+  Call last_read = {};  // of `log`
 };
 
 Verdict CheckBrokerLog(const BrokerHistory& history);

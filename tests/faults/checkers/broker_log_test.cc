@@ -131,5 +131,16 @@ TEST_F(BrokerLogTest, RejectsADeadLetterLostInReplay) {
   EXPECT_THAT(Check().why, HasSubstr("in the log 2 times"));
 }
 
+TEST_F(BrokerLogTest, RejectsAnEndBeforeAnAcknowledgedMessage) {
+  Acknowledge("a");
+  history_.sent[0].call = {0, 1, 4, Outcome::kOk};
+  history_.ends = {{Call::At(9, 3), "t", 0, 0},
+                   {Call::At(9, 5), "t", 1, 0},
+                   {Call::At(9, 5), "t", 0, 1}};
+  EXPECT_TRUE(Check().ok()) << Check().why;
+  history_.ends.back().offset = 0;
+  EXPECT_THAT(Check().why, HasSubstr("ended before it"));
+}
+
 }  // namespace
 }  // namespace quorate::faults

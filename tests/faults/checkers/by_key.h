@@ -7,8 +7,11 @@
 //   Model(const std::vector<KeyPart<Operation>>& parts, Start start);
 //   int EffectOf(int part) const;                  // SearchOperation::effect
 //   static const std::string& KeyOf(const Operation&);
+//   static std::string SubjectOf(const Operation&);  // the key, for people
 //   static bool Writes(const Operation&);
-//   static std::string Describe(const Operation&);  // "reads "a""
+//   static bool HasChanged(const Operation&);  // an acknowledged change
+//   static bool Shows(const Operation& read, const Operation& write);
+//   static DescribedCall Describe(const Operation&);
 
 #ifndef QUORATE_TESTS_FAULTS_CHECKERS_BY_KEY_H_
 #define QUORATE_TESTS_FAULTS_CHECKERS_BY_KEY_H_
@@ -16,13 +19,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
-#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/linearizable.h"
 #include "tests/faults/checkers/search_bound.h"
 #include "tests/faults/checkers/shorten.h"
@@ -59,10 +62,14 @@ class KeyChecker {
       keys[Model::KeyOf(operation)].push_back(static_cast<int>(i));
     }
     Verdict verdict;
+    int first = -1;  // the earliest answer that has no explanation
     for (const auto& [key, all] : keys) {
       const SearchResult result = Search({.all = all, .known = all}, bound_);
       if (result.answer == Answer::kIllegal) {
-        return Explain(key, all, all[static_cast<size_t>(result.blocked)]);
+        const int blocked = all[static_cast<size_t>(result.blocked)];
+        if (first < 0 || Of(blocked).call.returned < Of(first).call.returned) {
+          first = blocked;
+        }
       }
       if (result.answer == Answer::kUnknown && verdict.ok()) {
         verdict = {Answer::kUnknown,
@@ -72,7 +79,8 @@ class KeyChecker {
                    {}};
       }
     }
-    return verdict;
+    if (first < 0) return verdict;
+    return Explain(keys.at(Model::KeyOf(Of(first))), first);
   }
 
  private:
@@ -81,6 +89,8 @@ class KeyChecker {
   static constexpr size_t kTries = 2'000;
   static constexpr size_t kShort = 1'000;
   static constexpr SearchBound kTryBound = {.situations = 20'000};
+  // Of more answers than this, the last ones are tried first.
+  static constexpr size_t kFew = 16;
 
   // Operations of a key, ascending: only the answers to those in `known` count;
   // the others' writes may have taken effect or not.
@@ -161,11 +171,36 @@ class KeyChecker {
     return last;
   }
 
-  Verdict Explain(const std::string& key, const std::vector<int>& all,
-                  int blocked) const {
+  // The writes that a person needs to understand `shortest`: those whose values
+  // it reads, and the last one before each of its calls.
+  std::vector<DescribedCall> WritesBehind(
+      const std::vector<int>& all, const std::vector<int>& shortest) const {
+    std::set<int> writes;
+    for (const int index : shortest) {
+      const Operation& shown = Of(index);
+      int last = -1;
+      for (const int i : all) {
+        if (!Model::Writes(shown) && Model::Writes(Of(i)) &&
+            Model::Shows(shown, Of(i))) {
+          writes.insert(i);
+        }
+        if (Model::HasChanged(Of(i)) && Of(i).call.Before(shown.call) &&
+            (last < 0 || Of(last).call.called < Of(i).call.called)) {
+          last = i;
+        }
+      }
+      if (last >= 0) writes.insert(last);
+    }
+    for (const int i : shortest) writes.erase(i);
+    std::vector<DescribedCall> calls;
+    for (const int i : writes) calls.push_back(Model::Describe(Of(i)));
+    return calls;
+  }
+
+  Verdict Explain(const std::vector<int>& all, int blocked) const {
     Scope scope = Narrow(all, blocked);
     const size_t size = scope.known.size();
-    for (size_t count = 8; size > kShort && count < size; count *= 4) {
+    for (size_t count = 2; size > kFew && count < size; count *= 2) {
       Scope last = LastOf(scope, count);
       if (Search(last, kTryBound).answer != Answer::kIllegal) continue;
       scope = std::move(last);
@@ -179,18 +214,11 @@ class KeyChecker {
                  Answer::kIllegal;
         },
         static_cast<int>(tries));
-    std::vector<std::string> lines;
-    std::vector<int> by_time = shortest;
-    std::stable_sort(by_time.begin(), by_time.end(), [&](int a, int b) {
-      return Of(a).call.called < Of(b).call.called;
-    });
-    for (const int i : by_time) {
-      lines.push_back(
-          absl::StrCat(Model::Describe(Of(i)), " (", ToText(Of(i).call), ")"));
-    }
-    return Illegal(
-        absl::StrCat(key, ": no order explains: ", JoinSome(lines, "; ")),
-        std::move(shortest));
+    return WithCalls(Illegal(absl::StrCat(Model::SubjectOf(Of(blocked)),
+                                          " is not linearizable: no order of "
+                                          "its calls explains their answers"),
+                             shortest, WritesBehind(all, shortest)),
+                     operations_, Model::Describe);
   }
 
   const std::vector<Operation>& operations_;

@@ -38,9 +38,14 @@ struct Call {
   Micros called = 0;
   Micros returned = kNever;  // counts only if the outcome is known
   Outcome outcome = Outcome::kUnknown;
+  int member = 0;  // the only one that this client asks; 0 if it asks any
 
   static Call By(int client, Micros now) {
     return {.client = client, .called = now};
+  }
+  // An event, which takes no time.
+  static Call At(int client, Micros now) {
+    return {client, now, now, Outcome::kOk};
   }
   void End(Outcome how, Micros now) {
     outcome = how;

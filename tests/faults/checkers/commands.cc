@@ -170,6 +170,17 @@ std::string EndlessElections(const CommandHistory& history,
   return "";
 }
 
+// Omits the options, which hold long paths and addresses.
+DescribedCall DescribeCommand(const CommandRun& run) {
+  std::string answer = absl::StrCat("exit code ", run.exit_code);
+  if (run.kind == CommandKind::kRead) {
+    absl::StrAppend(&answer, ", ", run.output.size(), " lines");
+  }
+  return {{run.number, run.started, run.ended, Outcome::kOk},
+          "quorate " + run.arguments.substr(0, run.arguments.find(" --")),
+          answer};
+}
+
 struct CommandRule {
   const char* name;
   std::string (*check)(const CommandHistory&, const CommandRun&);
@@ -196,7 +207,9 @@ Verdict CheckCommands(const CommandHistory& history) {
       const std::string wrong = rule.check(history, run);
       if (wrong.empty()) continue;
       operations.insert(static_cast<int>(i));
-      if (++count == 1) first = absl::StrCat(run.number, " ", wrong);
+      if (++count > 1) continue;
+      first = absl::StrCat(run.number, " ", wrong);
+      verdict.calls.push_back(DescribeCommand(run));
     }
     if (count == 0) continue;
     verdict.answer = Answer::kIllegal;

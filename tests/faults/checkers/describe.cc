@@ -19,8 +19,6 @@ std::string Seconds(Micros time) {
   return absl::StrFormat("%d.%06d", time / 1'000'000, time % 1'000'000);
 }
 
-}  // namespace
-
 std::string ToText(const Call& call) {
   if (call.outcome == Outcome::kUnknown) {
     return absl::StrCat("client ", call.client, ", from ", Seconds(call.called),
@@ -28,10 +26,6 @@ std::string ToText(const Call& call) {
   }
   return absl::StrCat("client ", call.client, ", ", Seconds(call.called),
                       " to ", Seconds(call.returned), " s");
-}
-
-std::string ZxidText(uint64_t zxid) {
-  return absl::StrCat(zxid >> 32, ":", zxid & UINT32_MAX);
 }
 
 std::string JoinSome(const std::vector<std::string>& items,
@@ -45,6 +39,41 @@ std::string JoinSome(const std::vector<std::string>& items,
     absl::StrAppend(&text, separator, "and ", items.size() - shown, " more");
   }
   return text;
+}
+
+}  // namespace
+
+std::string ClientText(const Call& call) {
+  std::string text = absl::StrCat("client ", call.client);
+  if (call.member != 0) absl::StrAppend(&text, " at member ", call.member);
+  return text;
+}
+
+std::string AnswerText(const DescribedCall& described) {
+  if (described.call.ok()) return described.answer;
+  return described.call.outcome == Outcome::kFailed ? "must have no effect"
+                                                    : "no answer";
+}
+
+std::vector<DescribedCall> CallsInOrder(const Verdict& verdict) {
+  std::vector<DescribedCall> calls = verdict.calls;
+  std::ranges::stable_sort(
+      calls, {}, [](const DescribedCall& each) { return each.call.called; });
+  return calls;
+}
+
+std::string OneLine(const Verdict& verdict) {
+  std::vector<std::string> calls;
+  for (const DescribedCall& each : CallsInOrder(verdict)) {
+    calls.push_back(absl::StrCat(each.request, " -> ", AnswerText(each), " (",
+                                 ToText(each.call), ")"));
+  }
+  return absl::StrCat(verdict.why, calls.empty() ? "" : ": ",
+                      JoinSome(calls, "; "));
+}
+
+std::string ZxidText(uint64_t zxid) {
+  return absl::StrCat(zxid >> 32, ":", zxid & UINT32_MAX);
 }
 
 }  // namespace quorate::faults

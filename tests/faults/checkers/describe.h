@@ -8,18 +8,24 @@
 #include <vector>
 
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
 
-// "client 3, 12.004100 to 12.010000 s".
-std::string ToText(const Call& call);
+// "client 3", or "client 3 at member 1".
+std::string ClientText(const Call& call);
+
+// The answer, or what became of a call that has none.
+std::string AnswerText(const DescribedCall& described);
+
+// The verdict's calls, in the order in which they began.
+std::vector<DescribedCall> CallsInOrder(const Verdict& verdict);
+
+// The sentence and the first few calls, with the times of the histories.
+std::string OneLine(const Verdict& verdict);
 
 // "1:17": epoch and counter, as everywhere in Quorate.
 std::string ZxidText(uint64_t zxid);
-
-// The first few of them, and how many more there are.
-std::string JoinSome(const std::vector<std::string>& items,
-                     const std::string& separator);
 
 }  // namespace quorate::faults
 

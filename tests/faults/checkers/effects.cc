@@ -10,6 +10,13 @@
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
+namespace {
+
+DescribedCall DescribeEffect(const Effect& effect) {
+  return {effect.call, "process message " + effect.message, "effect stored"};
+}
+
+}  // namespace
 
 Verdict CheckEffects(const EffectHistory& history) {
   std::set<std::string> logged;
@@ -21,13 +28,14 @@ Verdict CheckEffects(const EffectHistory& history) {
     if (logged.count(message) == 0) {
       return Illegal(absl::StrCat("message ", message,
                                   " has had an effect, and is not in the log"),
-                     {index});
+                     {index}, {DescribeEffect(history.effects[i])});
     }
     const auto [first, is_new] = seen.emplace(message, index);
     if (!is_new) {
-      return Illegal(
-          absl::StrCat("message ", message, " has had its effect twice"),
-          {first->second, index});
+      return WithCalls(Illegal(absl::StrCat("message ", message,
+                                            " has had its effect twice"),
+                               {first->second, index}),
+                       history.effects, DescribeEffect);
     }
   }
   for (const ReadMessage& message : history.log) {

@@ -18,12 +18,14 @@
 #include <vector>
 
 #include "tests/faults/checkers/broker_log.h"
+#include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
 
 struct Effect {
   std::string message = {};  // what is in it, unique in the history
+  Call call = {};            // of the handler
 };
 
 struct EffectHistory {

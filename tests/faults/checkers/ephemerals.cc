@@ -10,12 +10,23 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
-#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
 
 namespace {
+
+DescribedCall DescribeEphemeral(const EphemeralOperation& operation) {
+  if (operation.action == EphemeralAction::kLook) {
+    return {operation.call, "read " + operation.path,
+            operation.session == 0
+                ? "NoNode"
+                : absl::StrCat("owned by session ", operation.session)};
+  }
+  const bool creates = operation.action == EphemeralAction::kCreate;
+  return {operation.call, (creates ? "create " : "delete ") + operation.path,
+          "OK"};
+}
 
 class EphemeralChecker {
  public:
@@ -81,22 +92,24 @@ class EphemeralChecker {
   Verdict CheckThere(const Path& path, int index) const {
     const EphemeralOperation& look = Of(index);
     if (look.session == 0) return {};
-    const std::string text =
-        absl::StrCat(look.path, " of session ", look.session, " is there (",
-                     ToText(look.call), "), ");
-    const bool created =
-        std::any_of(path.creates.begin(), path.creates.end(), [&](int i) {
+    const std::string text = absl::StrCat(
+        look.path, " exists and belongs to session ", look.session, ", ");
+    const auto create =
+        std::find_if(path.creates.begin(), path.creates.end(), [&](int i) {
           return Of(i).session == look.session &&
                  Of(i).call.called <= look.call.returned;
         });
-    if (!created) {
+    if (create == path.creates.end()) {
       return Illegal(absl::StrCat(text, "which has not created it"), {index});
     }
     const auto found = sessions_.find(look.session);
     if (found == sessions_.end()) return {};
     const EphemeralSession& session = *found->second;
+    const int owner = Of(*create).call.client;
     if (look.call.called > session.closed) {
-      return Illegal(absl::StrCat(text, "which was closed before"), {index});
+      return Illegal(
+          absl::StrCat(text, "which was closed before"), {index},
+          {{Call::At(owner, session.closed), "close the session", "OK"}});
     }
     if (session.silent == kNever) return {};
     const Micros since = CalmSince(session.silent, look.call.called);
@@ -109,7 +122,8 @@ class EphemeralChecker {
                      (look.call.called - session.silent) / 1000,
                      " ms, in calm for ", (look.call.called - since) / 1000,
                      " ms; its timeout is ", session.timeout / 1000, " ms"),
-        {index});
+        {index},
+        {{Call::At(owner, session.silent), "exit", "the client is gone"}});
   }
 
   // From when on nothing has kept the ensemble from ending a session that was
@@ -143,9 +157,8 @@ class EphemeralChecker {
       std::vector<int> both = {i, index};
       std::sort(both.begin(), both.end());
       return Illegal(
-          absl::StrCat(look.path, " was created (", ToText(create.call),
-                       ") and is gone (", ToText(look.call),
-                       "), though session ", create.session, " was open later"),
+          absl::StrCat(look.path, " was created and is gone, though session ",
+                       create.session, " was open later"),
           std::move(both));
     }
     return {};
@@ -181,10 +194,9 @@ class EphemeralChecker {
         std::vector<int> all = {life.shown, life.gone, look};
         std::sort(all.begin(), all.end());
         return Illegal(
-            absl::StrCat(Of(look).path, " of session ", session, " was gone (",
-                         ToText(Of(life.gone).call), ") and is there again (",
-                         ToText(Of(look).call),
-                         "), though it was created once"),
+            absl::StrCat(
+                Of(look).path, " of session ", session,
+                " was gone and is there again, though it was created once"),
             std::move(all));
       }
     }
@@ -202,7 +214,8 @@ class EphemeralChecker {
 }  // namespace
 
 Verdict CheckEphemerals(const EphemeralHistory& history, Micros bound) {
-  return EphemeralChecker(history, bound).Check();
+  return WithCalls(EphemeralChecker(history, bound).Check(), history.operations,
+                   DescribeEphemeral);
 }
 
 }  // namespace quorate::faults

@@ -23,6 +23,15 @@ std::vector<int> Sorted(int a, int b) {
   return {std::min(a, b), std::max(a, b)};
 }
 
+DescribedCall DescribeHold(const LockHold& hold) {
+  return {hold.call, "acquire", "token " + ZxidText(hold.token)};
+}
+
+DescribedCall DescribeUse(const LockUse& use) {
+  return {use.call, "command with token " + ZxidText(use.token),
+          use.accepted ? "carried out" : "refused"};
+}
+
 Verdict CheckTokens(const std::string& lock, const std::vector<LockHold>& holds,
                     const std::vector<int>& indices) {
   std::vector<NumberedCall> calls;
@@ -37,12 +46,10 @@ Verdict CheckTokens(const std::string& lock, const std::vector<LockHold>& holds,
   const std::string token = ZxidText(static_cast<uint64_t>(lower.number));
   return Illegal(
       lower.number == higher.number
-          ? absl::StrCat(lock, ": token ", token, " was granted twice (",
-                         ToText(lower.call), "; ", ToText(higher.call), ")")
-          : absl::StrCat(lock, ": token ", token, " was granted (",
-                         ToText(lower.call), ") after the newer ",
-                         ZxidText(static_cast<uint64_t>(higher.number)), " (",
-                         ToText(higher.call), ")"),
+          ? absl::StrCat(lock, ": token ", token, " was granted twice")
+          : absl::StrCat(lock, ": token ", token,
+                         " was granted after the newer ",
+                         ZxidText(static_cast<uint64_t>(higher.number))),
       Sorted(higher.index, lower.index));
 }
 
@@ -56,9 +63,7 @@ Verdict CheckAlone(const std::string& lock, const std::vector<LockHold>& holds,
        PairWithHighestBefore(holds, std::move(indices), &LockHold::held)) {
     const Call& call = of(i).call;
     if (of(longest).held <= call.returned) continue;
-    return Illegal(absl::StrCat(lock, " was granted (", ToText(call),
-                                ") while it was held (",
-                                ToText(of(longest).call), ", and later)"),
+    return Illegal(absl::StrCat(lock, " was granted while it was held"),
                    Sorted(i, longest));
   }
   return {};
@@ -68,22 +73,45 @@ Verdict CheckUses(std::vector<LockUse> uses) {
   std::sort(uses.begin(), uses.end(), [](const LockUse& a, const LockUse& b) {
     return a.number < b.number;
   });
-  std::map<std::string, uint64_t> newest;
+  std::map<std::string, LockUse> newest;
   for (const LockUse& use : uses) {
-    uint64_t& token = newest[use.lock];
+    LockUse& before = newest[use.lock];
+    const uint64_t token = before.token;
     const std::string text = absl::StrCat(use.lock, ": command ", use.number,
                                           " with token ", ZxidText(use.token));
     if (use.accepted && use.token < token) {
       return Illegal(absl::StrCat(text, " was carried out after one with ",
                                   ZxidText(token)),
-                     {});
+                     {}, {DescribeUse(before), DescribeUse(use)});
     }
     if (!use.accepted && use.token >= token) {
       return Illegal(absl::StrCat(text, " was refused, and the newest was ",
                                   ZxidText(token)),
-                     {});
+                     {}, {DescribeUse(use)});
     }
-    token = std::max(token, use.token);
+    if (use.token >= token) before = use;
+  }
+  return {};
+}
+
+// A token is the zxid at which its holder joined the queue.
+Verdict CheckListings(const LockHistory& history) {
+  for (const LockListing& listing : history.listings) {
+    for (int i = 0; i < std::ssize(history.holds); ++i) {
+      const LockHold& hold = history.holds[i];
+      if (hold.token <= listing.zxid || !hold.call.Before(listing.call) ||
+          hold.lock != listing.lock) {
+        continue;
+      }
+      return Illegal(
+          absl::StrCat(
+              hold.lock,
+              ": a listing of the queue is older than a grant before it"),
+          {i},
+          {DescribeHold(hold),
+           {listing.call, "list the queue",
+            "as of zxid " + ZxidText(listing.zxid)}});
+    }
   }
   return {};
 }
@@ -99,10 +127,11 @@ Verdict CheckFencedLocks(const LockHistory& history) {
   for (const auto& [lock, indices] : locks) {
     for (Verdict verdict : {CheckTokens(lock, history.holds, indices),
                             CheckAlone(lock, history.holds, indices)}) {
-      if (!verdict.ok()) return verdict;
+      if (!verdict.ok()) return WithCalls(verdict, history.holds, DescribeHold);
     }
   }
-  return CheckUses(history.uses);
+  Verdict verdict = CheckUses(history.uses);
+  return verdict.ok() ? CheckListings(history) : verdict;
 }
 
 }  // namespace quorate::faults

@@ -10,7 +10,8 @@
 //   - a command that was carried out after one with a newer token: two holders'
 //     work is interleaved;
 //   - a command refused although no newer token had been shown;
-//   - a lock granted while another holder certainly had it still.
+//   - a lock granted while another holder certainly had it still;
+//   - a listing of the queue that is older than an earlier grant.
 // NOT SEEN: an overlap of holders of which the older one has lost its session,
 // for that is what tokens are for.
 
@@ -43,11 +44,20 @@ struct LockUse {
   uint64_t number = 0;
   uint64_t token = 0;
   bool accepted = false;
+  Call call = {};
+};
+
+// A linearizable listing of a lock's queue that was answered.
+struct LockListing {
+  Call call = {};
+  std::string lock = {};
+  uint64_t zxid = 0;  // of the queue's last change
 };
 
 struct LockHistory {
-  std::vector<LockHold> holds = {};  // in any order
-  std::vector<LockUse> uses = {};    // in any order
+  std::vector<LockHold> holds = {};        // in any order
+  std::vector<LockUse> uses = {};          // in any order
+  std::vector<LockListing> listings = {};  // in any order
 };
 
 Verdict CheckFencedLocks(const LockHistory& history);

@@ -84,5 +84,14 @@ TEST_F(FencedLockTest, RejectsARefusalOfTheNewestToken) {
   EXPECT_EQ(Check().answer, Answer::kIllegal);
 }
 
+TEST_F(FencedLockTest, RejectsAListingThatIsOlderThanAGrant) {
+  Hold(1, 4, 5);
+  history_.listings = {{Call::At(9, 3), "/lock", 4},
+                       {Call::At(9, 6), "/lock", 5}};
+  EXPECT_TRUE(Check().ok()) << Check().why;
+  history_.listings.back().zxid = 4;
+  EXPECT_THAT(Check().why, HasSubstr("older than a grant"));
+}
+
 }  // namespace
 }  // namespace quorate::faults

@@ -10,13 +10,24 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
-#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/real_time.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
 
 namespace {
+
+DescribedCall DescribeGroupCall(const GroupOperation& operation) {
+  const std::string offset = absl::StrCat("offset ", operation.offset);
+  if (operation.action == GroupAction::kPoll) {
+    return {operation.call, "poll",
+            absl::StrCat(offset, " to ", operation.next - 1)};
+  }
+  if (operation.action == GroupAction::kCommit) {
+    return {operation.call, "commit " + offset, "OK"};
+  }
+  return {operation.call, "read the committed offset", offset};
+}
 
 // How far a partition was processed without a hole.
 class Progress {
@@ -82,8 +93,8 @@ class PartitionChecker {
                          operation.action == GroupAction::kPoll
                              ? "a member read on from "
                              : "the committed offset was ",
-                         operation.offset, " (", ToText(operation.call),
-                         "), and nobody had processed offset ", progress.end()),
+                         operation.offset, ", and nobody had processed offset ",
+                         progress.end()),
             {i});
       }
     }
@@ -103,9 +114,8 @@ class PartitionChecker {
       if (Of(i).action != GroupAction::kLook) continue;
       if (Of(i).offset >= Of(highest).offset) continue;
       return Illegal(
-          absl::StrCat(name_, ": the committed offset was ", Of(i).offset, " (",
-                       ToText(Of(i).call), ") after it had been ",
-                       Of(highest).offset, " (", ToText(Of(highest).call), ")"),
+          absl::StrCat(name_, ": the committed offset was ", Of(i).offset,
+                       " after it had been ", Of(highest).offset),
           {std::min(i, highest), std::max(i, highest)});
     }
     return {};
@@ -128,7 +138,8 @@ Verdict CheckGroupOffsets(const GroupHistory& history) {
   for (const auto& [name, indices] : partitions) {
     Verdict verdict =
         PartitionChecker(name, history.operations, indices).Check();
-    if (!verdict.ok()) return verdict;
+    if (verdict.ok()) continue;
+    return WithCalls(verdict, history.operations, DescribeGroupCall);
   }
   return {};
 }

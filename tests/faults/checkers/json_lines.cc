@@ -43,7 +43,7 @@ namespace quorate::faults {
 WORDS(Outcome, {{Outcome::kUnknown, "unknown"},
                 {Outcome::kOk, "ok"},
                 {Outcome::kFailed, "failed"}})
-FIELDS(Call, client, called, returned, outcome)
+FIELDS(Call, client, called, returned, outcome, member)
 
 WORDS(RegisterAction, {{RegisterAction::kRead, "read"},
                        {RegisterAction::kCreate, "create"},
@@ -66,11 +66,12 @@ FIELDS(EphemeralOperation, call, action, path, session)
 FIELDS(EphemeralSession, id, timeout, alive, silent, closed)
 FIELDS(Unrest, from, to)
 FIELDS(LockHold, call, lock, token, held)
-FIELDS(LockUse, lock, number, token, accepted)
+FIELDS(LockUse, lock, number, token, accepted, call)
+FIELDS(LockListing, call, lock, zxid)
 FIELDS(WatchedChange, call, path, type, zxid)
 FIELDS(WatchedRead, call, session, version, events)
 FIELDS(WatchSet, call, watch, path, kind)
-FIELDS(WatchNews, watch, is_answer, type, path, zxid)
+FIELDS(WatchNews, watch, is_answer, type, path, zxid, received)
 
 WORDS(SeenAction, {{SeenAction::kRead, "read"},
                    {SeenAction::kWrite, "write"},
@@ -81,9 +82,10 @@ WORDS(MessageEnd, {{MessageEnd::kOpen, "open"},
                    {MessageEnd::kAcknowledged, "acknowledged"},
                    {MessageEnd::kDeadLettered, "dead_lettered"},
                    {MessageEnd::kNeither, "neither"}})
-FIELDS(SentMessage, producer, message, topic, partition, end, offset)
+FIELDS(SentMessage, producer, message, topic, partition, end, offset, call)
+FIELDS(PartitionEnd, call, topic, partition, offset)
 FIELDS(ReadMessage, topic, partition, offset, message)
-FIELDS(Effect, message)
+FIELDS(Effect, message, call)
 FIELDS(DeadMessage, message, attempts, replays, replayed)
 
 WORDS(GroupAction, {{GroupAction::kPoll, "poll"},
@@ -118,6 +120,7 @@ void ForEachList(History& history, Take take) {
   if constexpr (requires { history.holds; }) {
     take("hold", history.holds);
     take("use", history.uses);
+    take("listing", history.listings);
   }
   if constexpr (requires { history.news; }) {
     take("change", history.changes);
@@ -129,6 +132,7 @@ void ForEachList(History& history, Take take) {
     take("seen", history.seen);
     take("log", history.log);
     take("letter", history.letters);
+    take("end", history.ends);
   }
   if constexpr (requires { history.effects; }) {
     take("effect", history.effects);

@@ -17,7 +17,7 @@ namespace quorate::faults {
 namespace {
 
 TEST(JsonLinesTest, KeepsEveryField) {
-  EXPECT_EQ(ToJson(RegisterHistory{{{.call = {3, 17, 19, Outcome::kFailed},
+  EXPECT_EQ(ToJson(RegisterHistory{{{.call = {3, 17, 19, Outcome::kFailed, 2},
                                      .path = "/k",
                                      .action = RegisterAction::kSet,
                                      .expected_version = 4,
@@ -25,7 +25,8 @@ TEST(JsonLinesTest, KeepsEveryField) {
                                      .answer = RegisterAnswer::kBadVersion,
                                      .version = 5}}}),
             R"({"operation":{"action":"set","answer":"BadVersion","call":)"
-            R"({"called":17,"client":3,"outcome":"failed","returned":19},)"
+            R"({"called":17,"client":3,"member":2,)"
+            R"("outcome":"failed","returned":19},)"
             R"("expected_version":4,"path":"/k","value":"a\n","version":5}})"
             "\n");
 }

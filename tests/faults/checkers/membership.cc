@@ -26,7 +26,7 @@ bool Has(const Ids& ids, uint64_t id) {
   return std::find(ids.begin(), ids.end(), id) != ids.end();
 }
 
-std::string ToText(const LeaderSighting& leader) {
+DescribedCall DescribeSighting(const LeaderSighting& leader) {
   std::string text = absl::StrCat("leader ", leader.member, " of epoch ",
                                   leader.epoch, " had version ", leader.version,
                                   " {", absl::StrJoin(leader.voters, " "), "}");
@@ -34,7 +34,11 @@ std::string ToText(const LeaderSighting& leader) {
     absl::StrAppend(&text, " coming from {",
                     absl::StrJoin(leader.outgoing, " "), "}");
   }
-  return absl::StrCat(text, " (", ToText(leader.call), ")");
+  return {leader.call, "list the members", text};
+}
+
+DescribedCall DescribeWrite(const AcknowledgedWrite& write) {
+  return {write.call, "write", "zxid " + ZxidText(write.zxid)};
 }
 
 // Two leaders that committed side by side give out zxids that are not in order.
@@ -48,29 +52,24 @@ Verdict CheckWrites(const std::vector<AcknowledgedWrite>& writes) {
     const AcknowledgedWrite& first =
         writes[static_cast<size_t>(calls.front().index)];
     if (write.ensemble == first.ensemble) continue;
-    return Illegal(
-        absl::StrCat("two ensembles acknowledged writes: ", first.ensemble,
-                     " (", ToText(first.call), ") and ", write.ensemble, " (",
-                     ToText(write.call), ")"),
-        {});
+    return Illegal(absl::StrCat("two ensembles acknowledged writes: ",
+                                first.ensemble, " and ", write.ensemble),
+                   {}, {DescribeWrite(first), DescribeWrite(write)});
   }
   const std::optional<Inversion> found =
       FindInversion(std::move(calls), /*unique=*/true);
   if (!found) return {};
   const auto& [higher, lower] = *found;
   const std::string zxid = ZxidText(static_cast<uint64_t>(lower.number));
+  const std::vector<DescribedCall> both = {DescribeWrite(writes[higher.index]),
+                                           DescribeWrite(writes[lower.index])};
   if (lower.number == higher.number) {
-    return Illegal(
-        absl::StrCat("two writes have zxid ", zxid, " (", ToText(lower.call),
-                     "; ", ToText(higher.call), ")"),
-        {});
+    return Illegal(absl::StrCat("two writes have zxid ", zxid), {}, both);
   }
-  return Illegal(
-      absl::StrCat("a write got zxid ", zxid, " (", ToText(lower.call),
-                   ") after one with ",
-                   ZxidText(static_cast<uint64_t>(higher.number)),
-                   " had been acknowledged (", ToText(higher.call), ")"),
-      {});
+  return Illegal(absl::StrCat("a write got zxid ", zxid, " after one with ",
+                              ZxidText(static_cast<uint64_t>(higher.number)),
+                              " had been acknowledged"),
+                 {}, both);
 }
 
 class LeaderChecker {
@@ -98,7 +97,10 @@ class LeaderChecker {
     for (size_t i = 0; i < history_.leaders.size(); ++i) {
       for (const DoneChange& change : history_.changes) {
         const std::string why = WhyNotAfter(change, history_.leaders[i]);
-        if (!why.empty()) return Illegal(why, {static_cast<int>(i)});
+        if (why.empty()) continue;
+        return Illegal(why, {static_cast<int>(i)},
+                       {{change.call, "change the members",
+                         absl::StrCat("done in version ", change.version)}});
       }
     }
     return {};
@@ -109,8 +111,7 @@ class LeaderChecker {
     return history_.leaders[static_cast<size_t>(index)];
   }
   Verdict Two(const std::string& what, int a, int b) const {
-    return Illegal(absl::StrCat(what, ": ", ToText(Of(a)), "; ", ToText(Of(b))),
-                   {std::min(a, b), std::max(a, b)});
+    return Illegal(what, {std::min(a, b), std::max(a, b)});
   }
 
   // One leader, whose configurations follow each other.
@@ -168,24 +169,21 @@ class LeaderChecker {
         (leader.epoch == change.epoch && !change.call.Before(leader.call))) {
       return "";
     }
-    const std::string text =
-        absl::StrCat("version ", change.version, " was reached (",
-                     ToText(change.call), "); ", ToText(leader));
     if (leader.version < change.version) {
-      return absl::StrCat("a change is lost: ", text);
+      return "a change is lost";
     }
     for (const uint64_t id : change.removed) {
       if (leader.epoch > change.epoch && leader.member == id) {
-        return absl::StrCat("a removed member leads: ", text);
+        return "a removed member leads";
       }
       if (Has(leader.voters, id) || Has(leader.outgoing, id) ||
           Has(leader.learners, id)) {
         return absl::StrCat("member ", id,
-                            " was removed and is a member again: ", text);
+                            " was removed and is a member again");
       }
       if (!Has(leader.removed, id)) {
         return absl::StrCat("nobody remembers that member ", id,
-                            " was removed: ", text);
+                            " was removed");
       }
     }
     return "";
@@ -197,7 +195,8 @@ class LeaderChecker {
 }  // namespace
 
 Verdict CheckMembership(const MembershipHistory& history) {
-  Verdict verdict = LeaderChecker(history).Check();
+  Verdict verdict = WithCalls(LeaderChecker(history).Check(), history.leaders,
+                              DescribeSighting);
   return verdict.ok() ? CheckWrites(history.writes) : verdict;
 }
 

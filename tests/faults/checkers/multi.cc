@@ -1,5 +1,6 @@
 #include "tests/faults/checkers/multi.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -56,13 +57,25 @@ class GroupModel final : public SearchModel {
     return operation.group;
   }
   static bool Writes(const Operation& operation) { return operation.writes; }
-  static std::string Describe(const Operation& operation) {
-    return absl::StrCat(operation.writes ? "write " : "read ",
-                        absl::StrJoin(operation.values, " ",
-                                      [](std::string* out, const auto& each) {
-                                        absl::StrAppend(out, each.first, "=\"",
-                                                        each.second, "\"");
-                                      }));
+  static bool HasChanged(const Operation& operation) {
+    return operation.writes && operation.call.ok();
+  }
+  static bool Shows(const Operation& read, const Operation& write) {
+    return std::ranges::find_first_of(read.values, write.values) !=
+           read.values.end();
+  }
+  static std::string SubjectOf(const Operation& operation) {
+    return absl::StrCat("group ", operation.group, " of the znodes");
+  }
+  static DescribedCall Describe(const Operation& operation) {
+    const std::string values = absl::StrJoin(
+        operation.values, " ", [](std::string* out, const auto& each) {
+          const auto& [path, value] = each;
+          absl::StrAppend(out, path.substr(path.rfind('/') + 1), "=\"", value,
+                          "\"");
+        });
+    if (operation.writes) return {operation.call, "write " + values, "OK"};
+    return {operation.call, "read", values};
   }
   int EffectOf(int part) const { return effects_[static_cast<size_t>(part)]; }
 
@@ -103,7 +116,14 @@ Verdict CheckMultis(const MultiHistory& history, SearchBound bound) {
     if (each.writes || !each.call.ok()) continue;
     for (const auto& [path, value] : each.values) {
       std::string why = written.WhyNot(path, value);
-      if (!why.empty()) return Illegal(std::move(why), {static_cast<int>(i)});
+      if (why.empty()) continue;
+      std::vector<DescribedCall> calls = {GroupModel::Describe(each)};
+      for (const MultiOperation& write : history.operations) {
+        if (write.writes && GroupModel::Shows(each, write)) {
+          calls.push_back(GroupModel::Describe(write));
+        }
+      }
+      return Illegal(std::move(why), {static_cast<int>(i)}, std::move(calls));
     }
   }
   return KeyChecker<GroupModel>(history.operations, bound).Check();

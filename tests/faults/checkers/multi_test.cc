@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -64,7 +65,7 @@ TEST_F(MultiTest, RejectsHalfAMulti) {
   const Verdict verdict = Check();
   EXPECT_EQ(verdict.answer, Answer::kIllegal);
   EXPECT_THAT(verdict.operations, ElementsAre(torn));
-  EXPECT_THAT(verdict.why, HasSubstr("read /a=\"2\" /b=\"1\""));
+  EXPECT_THAT(OneLine(verdict), HasSubstr("read -> a=\"2\" b=\"1\""));
 }
 
 TEST_F(MultiTest, RejectsHalfAMultiSeenByTwoReads) {

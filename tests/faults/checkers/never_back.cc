@@ -18,6 +18,14 @@ namespace quorate::faults {
 
 namespace {
 
+DescribedCall DescribeSeen(const SeenOperation& operation) {
+  const char* verb = operation.action == SeenAction::kRead    ? "read "
+                     : operation.action == SeenAction::kWrite ? "write "
+                                                              : "delete ";
+  return {operation.call, verb + operation.path,
+          operation.zxid == 0 ? "NoNode" : "zxid " + ZxidText(operation.zxid)};
+}
+
 class SeenChecker {
  public:
   explicit SeenChecker(const std::vector<SeenOperation>& operations)
@@ -89,10 +97,9 @@ class SeenChecker {
         absl::StrCat(
             read.path, " was read ",
             read.zxid == 0 ? "as not there" : "as of " + ZxidText(read.zxid),
-            " (", ToText(read.call),
-            ") by a client that had seen the state at ",
-            ZxidText(Of(newest).zxid), " (", ToText(Of(newest).call),
-            "); it had changed at ", ZxidText(change->first)),
+            " by a client that had seen the state at ",
+            ZxidText(Of(newest).zxid), "; it had changed at ",
+            ZxidText(change->first)),
         std::move(all));
   }
 
@@ -104,7 +111,8 @@ class SeenChecker {
 }  // namespace
 
 Verdict CheckNeverBack(const SeenHistory& history) {
-  return SeenChecker(history.operations).Check();
+  return WithCalls(SeenChecker(history.operations).Check(), history.operations,
+                   DescribeSeen);
 }
 
 }  // namespace quorate::faults

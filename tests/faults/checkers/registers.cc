@@ -69,7 +69,17 @@ class RegisterModel final : public SearchModel {
   static bool Writes(const Operation& operation) {
     return operation.action != RegisterAction::kRead;
   }
-  static std::string Describe(const Operation& operation);
+  static bool HasChanged(const Operation& operation) {
+    return Writes(operation) && operation.call.ok() &&
+           operation.answer == RegisterAnswer::kDone;
+  }
+  static bool Shows(const Operation& read, const Operation& write) {
+    return !read.value.empty() && read.value == write.value;
+  }
+  static std::string SubjectOf(const Operation& operation) {
+    return absl::StrCat("the znode ", operation.path);
+  }
+  static DescribedCall Describe(const Operation& operation);
   int EffectOf(int part) const { return effects_[static_cast<size_t>(part)]; }
 
   int Step(int part, int state) override {
@@ -161,7 +171,7 @@ class RegisterModel final : public SearchModel {
   Numbering<Znode> states_;
 };
 
-std::string RegisterModel::Describe(const Operation& operation) {
+DescribedCall RegisterModel::Describe(const Operation& operation) {
   std::string text;
   switch (operation.action) {
     case RegisterAction::kRead:
@@ -180,29 +190,26 @@ std::string RegisterModel::Describe(const Operation& operation) {
   if (operation.expected_version != -1) {
     absl::StrAppend(&text, " at version ", operation.expected_version);
   }
+  std::string answer;
   switch (operation.answer) {
     case RegisterAnswer::kDone:
-      absl::StrAppend(&text, " -> ");
-      if (operation.action == RegisterAction::kRead) {
-        absl::StrAppend(&text, "\"", operation.value, "\"");
-      } else {
-        absl::StrAppend(&text, "OK");
-      }
+      answer =
+          Writes(operation) ? "OK" : absl::StrCat("\"", operation.value, "\"");
       if (operation.version != -1) {
-        absl::StrAppend(&text, ", version ", operation.version);
+        absl::StrAppend(&answer, ", version ", operation.version);
       }
       break;
     case RegisterAnswer::kNoNode:
-      absl::StrAppend(&text, " -> NoNode");
+      answer = "NoNode";
       break;
     case RegisterAnswer::kNodeExists:
-      absl::StrAppend(&text, " -> NodeExists");
+      answer = "NodeExists";
       break;
     case RegisterAnswer::kBadVersion:
-      absl::StrAppend(&text, " -> BadVersion");
+      answer = "BadVersion";
       break;
   }
-  return text;
+  return {operation.call, text, answer};
 }
 
 }  // namespace
@@ -219,7 +226,9 @@ Verdict CheckRegisters(const RegisterHistory& history, SearchBound bound) {
     if (RegisterModel::Writes(each) || !each.call.ok()) continue;
     if (each.answer != RegisterAnswer::kDone) continue;
     std::string why = written.WhyNot(each.path, each.value);
-    if (!why.empty()) return Illegal(std::move(why), {static_cast<int>(i)});
+    if (why.empty()) continue;
+    return Illegal(std::move(why), {static_cast<int>(i)},
+                   {RegisterModel::Describe(each)});
   }
   return KeyChecker<RegisterModel>(history.operations, bound).Check();
 }

@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -96,7 +97,28 @@ TEST_F(RegistersTest, RejectsAStaleRead) {
   const Verdict verdict = Check();
   EXPECT_EQ(verdict.answer, Answer::kIllegal);
   EXPECT_THAT(verdict.operations, ElementsAre(set, stale));
-  EXPECT_THAT(verdict.why, HasSubstr("/k: no order explains: set \"b\" -> OK"));
+  EXPECT_THAT(verdict.why, HasSubstr("/k is not linearizable"));
+  EXPECT_THAT(OneLine(verdict), HasSubstr("set \"b\" -> OK, version 1"));
+  EXPECT_THAT(OneLine(verdict), HasSubstr("create \"a\" -> OK"));
+}
+
+TEST_F(RegistersTest, ShowsOnlyTheLastCallsOfALongHistory) {
+  for (Micros at = 0; at < 200; at += 10) {
+    Create(at + 1, at + 2, "a");
+    Answered(at + 3, at + 4, RegisterAction::kDelete, RegisterAnswer::kDone);
+  }
+  const int create = Create(201, 202, "b");
+  const int stale =
+      Answered(203, 204, RegisterAction::kRead, RegisterAnswer::kNoNode);
+  EXPECT_THAT(Check().operations, ElementsAre(create, stale));
+}
+
+TEST_F(RegistersTest, ReportsTheEarliestViolationOfAllZnodes) {
+  Answered(3, 4, RegisterAction::kDelete, RegisterAnswer::kDone);
+  history_.operations.back().path = "/a";
+  const int earliest =
+      Answered(1, 2, RegisterAction::kDelete, RegisterAnswer::kDone);
+  EXPECT_THAT(Check().operations, ElementsAre(earliest));
 }
 
 TEST_F(RegistersTest, RejectsALostWrite) {

@@ -16,7 +16,6 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "tests/faults/checkers/call.h"
-#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/real_time.h"
 #include "tests/faults/checkers/verdict.h"
 
@@ -40,6 +39,13 @@ std::optional<int64_t> NumberOf(const SequentialCreate& create) {
   return number;
 }
 
+DescribedCall DescribeCreate(const SequentialCreate& create) {
+  return {create.call, "create " + create.asked,
+          create.given.empty()
+              ? "an error"
+              : create.given.substr(create.given.rfind('/') + 1)};
+}
+
 // What was given to those who were answered.
 Verdict CheckGiven(const std::vector<SequentialCreate>& creates) {
   // A parent numbers all its sequential children together.
@@ -52,7 +58,7 @@ Verdict CheckGiven(const std::vector<SequentialCreate>& creates) {
     if (!number) {
       return Illegal(
           absl::StrCat(create.asked, " was asked for, with ten digits; given: ",
-                       create.given),
+                       create.given.empty() ? "no name" : create.given),
           {index});
     }
     parents[ParentOf(create.given)].push_back({*number, create.call, index});
@@ -67,14 +73,12 @@ Verdict CheckGiven(const std::vector<SequentialCreate>& creates) {
     std::vector<int> both = {higher.index, lower.index};
     std::sort(both.begin(), both.end());
     if (lower.number == higher.number) {
-      return Illegal(absl::StrCat("one number was given twice: ", name, " (",
-                                  ToText(lower.call), ") and ", other, " (",
-                                  ToText(higher.call), ")"),
-                     std::move(both));
+      return Illegal(
+          absl::StrCat("one number was given twice: ", name, " and ", other),
+          std::move(both));
     }
     return Illegal(
-        absl::StrCat(name, " was asked for (", ToText(lower.call), ") after ",
-                     other, " had been given (", ToText(higher.call), ")"),
+        absl::StrCat(name, " was asked for after ", other, " had been given"),
         std::move(both));
   }
   return {};
@@ -116,10 +120,10 @@ class ListingChecker {
         continue;
       }
       return Illegal(
-          absl::StrCat(create.given, " was created (", ToText(create.call),
-                       "), and is missing in a listing (", ToText(listing.call),
-                       ")"),
-          {static_cast<int>(i)});
+          absl::StrCat(create.given,
+                       " was created, and is missing in a listing"),
+          {static_cast<int>(i)},
+          {{listing.call, "list " + listing.parent, "lacks that name"}});
     }
     return {};
   }
@@ -136,11 +140,11 @@ class ListingChecker {
       const std::vector<int>& open = open_[asked];
       if (unclaimed.size() <= open.size()) continue;
       return Illegal(
-          absl::StrCat(path, " is in a listing (", ToText(listing.call),
-                       ") and was given to nobody; ", open.size(),
-                       " creates of ", asked, " were never answered, and ",
-                       unclaimed.size(), " such znodes were seen"),
-          open);
+          absl::StrCat(path, " is in a listing and was given to nobody; ",
+                       open.size(), " creates of ", asked,
+                       " were never answered, and ", unclaimed.size(),
+                       " such znodes were seen"),
+          open, {{listing.call, "list " + listing.parent, "includes " + name}});
     }
     return {};
   }
@@ -157,7 +161,8 @@ class ListingChecker {
 
 Verdict CheckSequentialNames(const SequentialHistory& history) {
   Verdict verdict = CheckGiven(history.creates);
-  return verdict.ok() ? ListingChecker(history).Check() : verdict;
+  if (verdict.ok()) verdict = ListingChecker(history).Check();
+  return WithCalls(verdict, history.creates, DescribeCreate);
 }
 
 }  // namespace quorate::faults

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "tests/faults/checkers/call.h"
+
 namespace quorate::faults {
 
 enum class Answer {
@@ -16,19 +18,40 @@ enum class Answer {
   kUnknown,
 };
 
+// A call as the reports show it.
+struct DescribedCall {
+  Call call = {};
+  std::string request = {};  // such as: set "b"
+  std::string answer = {};   // counts only if the outcome is kOk
+};
+
 struct Verdict {
   Answer answer = Answer::kOk;
-  // One line that a person understands. Empty if it is kOk.
+  // One sentence, without clients and times. Empty if it is kOk.
   std::string why = {};
   // The shortest failing part that was found: indices, ascending, in the first
   // list of the history. May be empty: `why` then names what it is about.
   std::vector<int> operations = {};
+  // The calls that show the violation, from any list and in any order.
+  std::vector<DescribedCall> calls = {};
 
   bool ok() const { return answer == Answer::kOk; }
 };
 
-inline Verdict Illegal(std::string why, std::vector<int> operations) {
-  return {Answer::kIllegal, std::move(why), std::move(operations)};
+inline Verdict Illegal(std::string why, std::vector<int> operations,
+                       std::vector<DescribedCall> calls = {}) {
+  return {Answer::kIllegal, std::move(why), std::move(operations),
+          std::move(calls)};
+}
+
+// Adds the verdict's operations, which are in `list`, to its calls.
+template <typename Operation, typename Describer>
+Verdict WithCalls(Verdict verdict, const std::vector<Operation>& list,
+                  Describer describe) {
+  for (const int index : verdict.operations) {
+    verdict.calls.push_back(describe(list[index]));
+  }
+  return verdict;
 }
 
 }  // namespace quorate::faults

@@ -6,6 +6,15 @@
 #include "absl/strings/str_cat.h"
 
 namespace quorate::faults {
+namespace {
+
+DescribedCall DescribeWatchedRead(const WatchedRead& read) {
+  return {
+      read.call, "read and watch",
+      absl::StrCat("version ", read.version, "; events so far: ", read.events)};
+}
+
+}  // namespace
 
 Verdict CheckWatchedReads(const WatchedReadHistory& history) {
   std::map<int64_t, int> last_reads;  // by session
@@ -21,7 +30,7 @@ Verdict CheckWatchedReads(const WatchedReadHistory& history) {
           absl::StrCat("session ", read.session, " read version ",
                        before.version, ", received ", events,
                        " events, and then read version ", read.version),
-          {last, i});
+          {last, i}, {DescribeWatchedRead(before), DescribeWatchedRead(read)});
     }
   }
   return {};

@@ -151,8 +151,16 @@ class WatchChecker {
 
  private:
   std::string Name() const {
-    return absl::StrCat("watch ", watch_.watch, " on ", watch_.path, " (",
-                        faults::ToText(watch_.call), ") ");
+    return absl::StrCat("watch ", watch_.watch, " on ", watch_.path, " ");
+  }
+  DescribedCall Received(const WatchNews& news) const {
+    Call call = Call::At(watch_.call.client, news.received);
+    call.member = watch_.call.member;
+    if (news.is_answer) {
+      return {call, "receive a reply", "zxid " + ZxidText(news.zxid)};
+    }
+    return {call, "receive an event",
+            Describe(news.path, news.type, news.zxid)};
   }
   static std::string Describe(const std::string& path, EventType type,
                               uint64_t zxid) {
@@ -176,15 +184,17 @@ class WatchChecker {
       }
       const std::string event = Describe(each.path, each.type, each.zxid);
       if (!Concerns(watch_, each.path, each.type)) {
-        return Illegal(absl::StrCat(Name(), "is not for ", event), {});
+        return Illegal(absl::StrCat(Name(), "is not for ", event), {},
+                       {Received(each)});
       }
       if (!meanings_.Explains(each.path, each.type, each.zxid)) {
         return Illegal(
             absl::StrCat(Name(), "tells ", event, ", which nobody has caused"),
-            {});
+            {}, {Received(each)});
       }
       if (spent_ != kNowhere) {
-        return Illegal(absl::StrCat(Name(), "is spent, and tells ", event), {});
+        return Illegal(absl::StrCat(Name(), "is spent, and tells ", event), {},
+                       {Received(each)});
       }
       if (IsOneShot(watch_.kind)) spent_ = i;
       auto& told = told_[each.path];
@@ -194,7 +204,8 @@ class WatchChecker {
           return Illegal(absl::StrCat(Name(), "tells ", event,
                                       twice ? " twice" : " after ",
                                       twice ? "" : ZxidText(told.back().zxid)),
-                         {});
+                         {},
+                         {Received(*news_[told.back().place]), Received(each)});
         }
       }
       told.push_back({each.zxid, each.type, i});
@@ -236,7 +247,10 @@ class WatchChecker {
                        sign.is_answer
                            ? absl::StrCat("an answer at ", ZxidText(sign.zxid))
                            : Describe(sign.path, sign.type, sign.zxid)),
-          {meaning.change});
+          {meaning.change},
+          {{change.call, "write " + change.path,
+            absl::StrCat(ToText(change.type), " at ", ZxidText(change.zxid))},
+           Received(sign)});
     }
     return {};
   }

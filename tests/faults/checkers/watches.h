@@ -56,6 +56,7 @@ struct WatchNews {
   client::EventType type = client::EventType::kDataChanged;
   std::string path = {};
   uint64_t zxid = 0;
+  Micros received = 0;
 };
 
 struct WatchHistory {

@@ -4,12 +4,14 @@
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/string_view.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/report/facts.h"
 #include "tools/common/markup.h"
 #include "tools/common/time_chart.h"
@@ -26,15 +28,23 @@ constexpr double kTimesHeight = 130;
 constexpr double kLeastUs = 100;
 constexpr double kMostUs = 10'000'000;
 
+// Draws a row with one span, and its label inside it or beside it.
+void DrawLabelled(int64_t begin_ms, int64_t end_ms, absl::string_view style,
+                  const std::string& label, TimeChart& chart) {
+  const bool fits =
+      chart.X(end_ms) - chart.X(begin_ms) - 1 > TimeChart::TextWidth(label);
+  chart.Span(begin_ms, end_ms, style, label, label);
+  if (!fits) chart.Caption(begin_ms, end_ms, label);
+  chart.Advance();
+}
+
 // Each fault has its words behind it, so each has a line of its own.
-void DrawFaults(const RoundFacts& round, TimeChart& chart) {
-  chart.Heading("Faults");
-  for (const FaultFacts& fault : round.faults) {
+void DrawFaults(const std::vector<FaultFacts>& faults, TimeChart& chart) {
+  if (!faults.empty()) chart.Heading("Faults");
+  for (const FaultFacts& fault : faults) {
     if (!fault.struck) continue;
-    const std::string words = absl::StrCat(fault.fault, ": ", fault.what);
-    chart.Span(fault.begin_ms, fault.end_ms, "fault", "", words);
-    chart.Caption(fault.begin_ms, fault.end_ms, words);
-    chart.Advance();
+    DrawLabelled(fault.begin_ms, fault.end_ms, "fault",
+                 absl::StrCat(fault.fault, ": ", fault.what), chart);
   }
 }
 
@@ -51,12 +61,9 @@ void DrawBands(const RoundFacts& round, double top, TimeChart& chart) {
 
 void DrawReigns(const RoundFacts& round, TimeChart& chart) {
   chart.Heading("Leader (epoch)");
-  for (size_t i = 0; i < round.reigns.size(); ++i) {
-    const Reign& reign = round.reigns[i];
-    const int64_t to_ms = i + 1 < round.reigns.size()
-                              ? round.reigns[i + 1].from_ms
-                              : round.end_ms;
-    chart.Span(reign.from_ms, to_ms, "reign",
+  for (const Reign& reign : round.reigns) {
+    if (reign.to_ms < round.begin_ms) continue;
+    chart.Span(reign.from_ms, reign.to_ms, "reign",
                absl::StrCat(reign.leader, " (", reign.epoch, ")"),
                absl::StrCat("member ", reign.leader, ", epoch ", reign.epoch));
   }
@@ -104,16 +111,89 @@ void DrawTimes(const RoundFacts& round, TimeChart& chart) {
   chart.Advance(kTimesHeight);
 }
 
+// A lane has a row for each call, so that their labels cannot overlap.
+void DrawLane(const std::vector<DescribedCall>& calls, TimeChart& chart) {
+  // Many calls take less than the chart's unit, a millisecond.
+  const auto x_of = [&](Micros at) {
+    return std::lerp(chart.X(at / 1'000), chart.X(at / 1'000 + 1),
+                     static_cast<double>(at % 1'000) / 1'000);
+  };
+  const double top = chart.y();
+  chart.Heading(ClientText(calls.front().call));
+  for (const DescribedCall& each : calls) {
+    const Call& call = each.call;
+    const std::string label =
+        absl::StrCat(each.request, ": ", AnswerText(each));
+    const double x = x_of(call.called);
+    chart.Add(tools::Rect(
+        x, chart.y() + 1, std::max(2.0, x_of(call.returned) - x),
+        TimeChart::kLaneHeight - 2, call.ok() ? "call" : "refused", label));
+    chart.Caption(call.called / 1'000, call.returned / 1'000 + 1, label);
+    chart.Advance();
+  }
+  chart.Advance(4);
+  chart.AddBehind(tools::Rect(0, top + 3, kWidth, chart.y() - top - 3, "lane",
+                              ClientText(calls.front().call)));
+}
+
+// The chart itself labels only whole seconds.
+void DrawFineTicks(int64_t begin_ms, int64_t end_ms, TimeChart& chart) {
+  const int64_t step = tools::AxisStep(end_ms - begin_ms, 10, 1);
+  for (int64_t at = (begin_ms / step + 1) * step; at < end_ms - step / 4;
+       at += step) {
+    if (at % 1'000 == 0) continue;
+    const double x = chart.X(at);
+    chart.Add(tools::Line(x, chart.y(), x, chart.y() + 4, "axis"));
+    chart.Add(tools::Text(
+        x, chart.y() + 17, "name", "middle",
+        absl::StrFormat("%.10g s", static_cast<double>(at) / 1'000)));
+  }
+}
+
 }  // namespace
 
-std::string RoundChart(const RoundFacts& round) {
+std::string ViolationChart(const Violation& violation) {
+  // The margin on the right holds the labels.
+  const int64_t length_ms =
+      std::max<int64_t>(20, violation.end_ms - violation.begin_ms);
+  const int64_t begin_ms =
+      std::max<int64_t>(0, violation.begin_ms - length_ms / 10);
+  const int64_t end_ms = violation.end_ms + length_ms * 2 / 3;
+  TimeChart chart(begin_ms, end_ms, kWidth);
+  std::vector<FaultFacts> faults = violation.faults;
+  std::erase_if(
+      faults, [&](const FaultFacts& fault) { return fault.end_ms < begin_ms; });
+  DrawFaults(faults, chart);
+  std::map<int, std::vector<DescribedCall>> lanes;
+  for (const DescribedCall& each : violation.calls) {
+    lanes[each.call.client].push_back(each);
+  }
+  for (const auto& [client, calls] : lanes) DrawLane(calls, chart);
+  DrawFineTicks(begin_ms, end_ms, chart);
+  return chart.Finish("the calls that violate " + violation.workload);
+}
+
+std::string RoundChart(const RoundFacts& round,
+                       const std::vector<Violation>& violations) {
   TimeChart chart(round.begin_ms, round.end_ms, kWidth);
-  DrawFaults(round, chart);
+  std::vector<Violation> marks = violations;
+  std::erase_if(marks,
+                [](const Violation& each) { return each.calls.empty(); });
+  if (!marks.empty()) chart.Heading("Violations");
+  const double marks_top = chart.y();
+  for (const Violation& mark : marks) {
+    DrawLabelled(mark.begin_ms, mark.end_ms, "violation", mark.workload, chart);
+  }
+  DrawFaults(round.faults, chart);
   const double bands_top = chart.y();
   DrawReigns(round, chart);
   DrawOperations(round, chart);
   DrawTimes(round, chart);
   DrawBands(round, bands_top, chart);
+  for (const Violation& mark : marks) {
+    const double x = chart.X(mark.end_ms);
+    chart.AddBehind(tools::Line(x, marks_top, x, chart.y(), "mark"));
+  }
   return chart.Finish(absl::StrCat("round ", round.number));
 }
 
@@ -121,7 +201,10 @@ std::string ChartStyle() {
   return R"(
 svg .fault { fill: #d9641c; }
 svg .band { fill: #d9641c; opacity: 0.1; }
-svg .reign { fill: #1f6fb4; }
+svg .reign, svg .call { fill: #1f6fb4; }
+svg .lane { fill: #f5f6f8; }
+svg .violation { fill: #c81e1e; stroke: #c81e1e; stroke-width: 3px; }
+svg .mark { stroke: #c81e1e; stroke-dasharray: 4 3; }
 svg .answered { fill: #7fb58f; }
 svg .refused { fill: #e6b422; }
 svg .unknown { fill: #c81e1e; }

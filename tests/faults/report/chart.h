@@ -5,12 +5,18 @@
 #define QUORATE_TESTS_FAULTS_REPORT_CHART_H_
 
 #include <string>
+#include <vector>
 
 #include "tests/faults/report/facts.h"
+#include "tests/faults/report/violation.h"
 
 namespace quorate::faults {
 
-std::string RoundChart(const RoundFacts& round);
+std::string RoundChart(const RoundFacts& round,
+                       const std::vector<Violation>& violations);
+
+// Draws its calls as bars, with a lane for each client, below its faults.
+std::string ViolationChart(const Violation& violation);
 
 // The style sheet's part for charts.
 std::string ChartStyle();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "tools/bench/histogram.h"
 
 namespace quorate::faults {
@@ -27,12 +28,33 @@ void RunFacts::Add(RoundFacts round) {
   rounds.push_back(std::move(round));
 }
 
+bool RunFacts::IsViolated() const {
+  return !std::ranges::all_of(rounds, &RoundFacts::ok) ||
+         std::ranges::any_of(leaks, &LeakFacts::grows);
+}
+
 bool RunFacts::ok() const {
-  return !rounds.empty() &&
-         std::all_of(rounds.begin(), rounds.end(),
-                     [](const RoundFacts& round) { return round.ok(); }) &&
-         std::none_of(leaks.begin(), leaks.end(),
-                      [](const LeakFacts& leak) { return leak.grows; });
+  return !rounds.empty() && !was_interrupted && !IsViolated();
+}
+
+std::vector<std::string> RejectingWorkloads(const RunFacts& facts) {
+  std::vector<std::string> names;
+  for (const RoundFacts& round : facts.rounds) {
+    for (const WorkloadFacts& workload : round.workloads) {
+      if (workload.verdict.answer == Answer::kIllegal) {
+        names.push_back(workload.workload);
+      }
+    }
+  }
+  return names;
+}
+
+std::string SearchResultOf(const RunFacts& facts) {
+  const std::vector<std::string> finders = RejectingWorkloads(facts);
+  const std::string bug = "The planted bug " + facts.planted_bug;
+  if (finders.empty()) return bug + " was NOT FOUND.";
+  return absl::StrCat(bug, " was FOUND in round ", facts.rounds.back().number,
+                      ", by: ", absl::StrJoin(finders, ", "), ".");
 }
 
 std::vector<std::string> OmissionsOf(

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tools/bench/histogram.h"
 
@@ -51,6 +52,7 @@ struct Reign {
   int64_t from_ms = 0;  // first seen
   uint32_t epoch = 0;
   uint64_t leader = 0;
+  int64_t to_ms = 0;  // last seen
 };
 
 struct RoundFacts {
@@ -68,6 +70,8 @@ struct RoundFacts {
   // From the end of the last fault until everything served and the ensemble
   // had its size.
   int64_t recovery_ms = 0;
+  // If false, recovery_ms is only the time that the round waited.
+  bool has_recovered = false;
   // What went wrong that no history tells: a process that has crashed, a system
   // that did not serve again. Any of it fails the run.
   std::vector<std::string> troubles = {};
@@ -95,11 +99,23 @@ struct RunFacts {
   std::map<std::string, tools::Histogram> latencies = {};
   std::vector<LeakFacts> leaks = {};  // of a soak
   std::string kept = {};  // where histories and logs are; empty: nowhere
+  Micros began = 0;       // on the clock of the calls
+  bool was_interrupted = false;
+  std::string planted_bug = {};  // empty if there is none
 
   // One more round, whose latencies are added to those of the run.
   void Add(RoundFacts round);
+  bool IsViolated() const;
+  // Whether the run was completed, and nothing was violated.
   bool ok() const;
 };
+
+// The workloads whose checkers have rejected a history. Only this finds a
+// planted bug: a crash or an undecided history does not.
+std::vector<std::string> RejectingWorkloads(const RunFacts& facts);
+
+// A sentence that says whether the planted bug was found.
+std::string SearchResultOf(const RunFacts& facts);
 
 // Names what a round was to test, but did not: each of the `named_faults` that
 // did not strike in its turn, and each workload that got no answer.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -12,6 +13,7 @@
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/chart.h"
 #include "tests/faults/report/facts.h"
+#include "tests/faults/report/violation.h"
 #include "tools/common/markup.h"
 #include "tools/common/page.h"
 
@@ -47,37 +49,76 @@ std::string Header(const RunFacts& facts) {
       ". To run it again: <code>", Escape(facts.command), "</code></p>\n");
 }
 
-std::string TroublesOf(const RoundFacts& round) {
+std::string TroublesOf(const RoundFacts& round, Micros run_began) {
   std::string html;
   for (const std::string& trouble : round.troubles) {
     html += Element(
         "li", absl::StrCat("round ", round.number, ": ", Escape(trouble)));
   }
-  for (const WorkloadFacts& workload : round.workloads) {
-    if (workload.verdict.ok()) continue;
-    html += Element(
-        "li",
-        absl::StrCat(
-            "round ", round.number, ", <b>", Escape(workload.workload), "</b>",
-            workload.verdict.answer == Answer::kUnknown ? " (not decided)" : "",
-            ": ", Escape(workload.verdict.why), "<br><code>",
-            absl::StrJoin(workload.excerpt, "<br>",
-                          [](std::string* out, const std::string& line) {
-                            out->append(Escape(line));
-                          }),
-            "</code>"));
+  for (const Violation& violation : ViolationsOf(round, run_began)) {
+    html += Element("li", absl::StrCat("round ", round.number, ", <b>",
+                                       Escape(violation.workload),
+                                       "</b>: ", Escape(violation.sentence)));
+  }
+  return html;
+}
+
+std::string CallsTable(const Violation& violation) {
+  const auto row = [](const char* tag, const std::vector<std::string>& cells) {
+    std::string html;
+    for (const std::string& cell : cells) html += Element(tag, Escape(cell));
+    return Element("tr", html);
+  };
+  std::string rows = row("th", CallColumns());
+  for (const DescribedCall& call : violation.calls) {
+    rows += row("td", CallCells(call));
+  }
+  return Element("table", rows);
+}
+
+std::string ViolationSections(const RunFacts& facts) {
+  std::string html;
+  for (const RoundFacts& round : facts.rounds) {
+    for (const Violation& violation : ViolationsOf(round, facts.began)) {
+      if (violation.calls.empty()) continue;
+      absl::StrAppend(
+          &html, Element("h2", "Violation in " + Escape(violation.workload)),
+          Element("p", Escape(violation.sentence)), CallsTable(violation));
+      for (const std::string& note : violation.notes) {
+        html += Element("p", Escape(note));
+      }
+      html += ViolationChart(violation);
+    }
+  }
+  return html;
+}
+
+// Says so if the run was interrupted, or searched for a planted bug.
+std::string Notices(const RunFacts& facts) {
+  std::string html;
+  if (facts.was_interrupted) {
+    html +=
+        "<div class=\"verdict\"><b>Interrupted:</b> only what had happened "
+        "until then was checked.</div>\n";
+  }
+  if (!facts.planted_bug.empty()) {
+    absl::StrAppend(&html, "<div class=\"verdict\"><b>",
+                    Escape(SearchResultOf(facts)), "</b></div>\n");
   }
   return html;
 }
 
 std::string VerdictOf(const RunFacts& facts) {
-  if (facts.ok()) {
+  if (facts.ok() && facts.planted_bug.empty()) {
     return "<div class=\"verdict good\"><b>Nothing was violated:</b> every "
            "history is as it must be, and the system served again after every "
            "round.</div>\n";
   }
+  if (!facts.IsViolated()) return "";
   std::string list;
-  for (const RoundFacts& round : facts.rounds) list += TroublesOf(round);
+  for (const RoundFacts& round : facts.rounds) {
+    list += TroublesOf(round, facts.began);
+  }
   for (const LeakFacts& leak : facts.leaks) {
     if (leak.grows) {
       list += Element("li", absl::StrCat(Escape(leak.process), ": ",
@@ -97,15 +138,14 @@ std::string Tiles(const RunFacts& facts) {
   }
   int64_t faults = 0;
   for (const FaultSum& sum : FaultSumsOf(facts)) faults += sum.struck;
-  return absl::StrCat("<div class=\"tiles\">\n",
-                      Tile(Grouped(operations), "operations"),
-                      Tile(Grouped(faults), "faults"),
-                      Tile(Grouped(static_cast<int64_t>(facts.rounds.size())),
-                           "rounds, each healed and judged"),
-                      Tile(Grouped(ElectionsOf(facts)), "elections seen"),
-                      Tile(Grouped(ConfigurationChangesOf(facts)),
-                           "changes of the configuration"),
-                      "</div>\n");
+  return absl::StrCat(
+      "<div class=\"tiles\">\n", Tile(Grouped(operations), "operations"),
+      Tile(Grouped(faults), "faults"),
+      Tile(Grouped(static_cast<int64_t>(facts.rounds.size())), "rounds"),
+      Tile(Grouped(ElectionsOf(facts)), "elections seen"),
+      Tile(Grouped(ConfigurationChangesOf(facts)),
+           "changes of the configuration"),
+      "</div>\n");
 }
 
 std::string Tables(const RunFacts& facts) {
@@ -146,11 +186,13 @@ std::string Rounds(const RunFacts& facts) {
   std::string html = "<h2>Rounds</h2>\n";
   for (const RoundFacts& round : facts.rounds) {
     const bool open = !round.ok() || facts.rounds.size() <= kFewRounds;
-    absl::StrAppend(&html, "<details", open ? " open" : "", "><summary>Round ",
-                    round.number, ", seed ", round.seed,
-                    round.ok() ? "" : ": violated", "; served again after ",
-                    AsSeconds(round.recovery_ms), "</summary>\n",
-                    RoundChart(round), "</details>\n");
+    absl::StrAppend(
+        &html, "<details", open ? " open" : "", "><summary>Round ",
+        round.number, ", seed ", round.seed, round.ok() ? "" : ": violated",
+        round.has_recovered ? "; served again after "
+                            : "; not recovered after ",
+        AsSeconds(round.recovery_ms), "</summary>\n",
+        RoundChart(round, ViolationsOf(round, facts.began)), "</details>\n");
   }
   return html;
 }
@@ -160,8 +202,9 @@ std::string Rounds(const RunFacts& facts) {
 std::string HtmlReport(const RunFacts& facts) {
   return tools::Page(
       "Quorate: faults on real processes", ChartStyle(),
-      absl::StrCat(Header(facts), VerdictOf(facts), Tiles(facts), Tables(facts),
-                   LeaksTable(facts), Rounds(facts)));
+      absl::StrCat(Header(facts), Notices(facts), VerdictOf(facts),
+                   Tiles(facts), Tables(facts), LeaksTable(facts),
+                   ViolationSections(facts), Rounds(facts)));
 }
 
 }  // namespace quorate::faults

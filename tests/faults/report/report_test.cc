@@ -9,6 +9,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/verdict.h"
@@ -16,10 +17,16 @@
 #include "tests/faults/report/html.h"
 #include "tests/faults/report/seconds.h"
 #include "tests/faults/report/summary.h"
+#include "tests/faults/report/violation.h"
 #include "tools/common/console.h"
 
 namespace quorate::faults {
 namespace {
+
+using ::testing::ElementsAre;
+using ::testing::EndsWith;
+using ::testing::HasSubstr;
+using ::testing::Not;
 
 RunFacts Sample() {
   WorkloadFacts registers = {
@@ -52,7 +59,11 @@ RunFacts Sample() {
 RunFacts Broken() {
   RunFacts facts = Sample();
   WorkloadFacts& workload = facts.rounds[1].workloads[0];
-  workload.verdict = Illegal("a stale <read>", {4, 9});
+  facts.began = 900'000'000;
+  workload.verdict = Illegal(
+      "a stale <read>", {4, 9},
+      {{{5, 907'000'000, 907'001'000, Outcome::kOk, 3}, "read", "<old>"},
+       {{1, 906'000'000, 906'500'000, Outcome::kOk}, "set", "OK"}});
   workload.excerpt = {"{\"a\": 1}"};
   facts.kept = "out/faults";
   return facts;
@@ -132,10 +143,13 @@ TEST(SummaryTest, SaysWhetherAllIsWell) {
   EXPECT_TRUE(absl::StrContains(good, "3 elections")) << good;
   EXPECT_TRUE(absl::EndsWith(good, "OK\n")) << good;
   const std::string bad = Printed(Broken());
-  EXPECT_TRUE(absl::StrContains(
-      bad,
-      "round 2 (seed 8), registers, illegal: a stale <read>\n  {\"a\": 1}"))
-      << bad;
+  EXPECT_THAT(bad, HasSubstr(R"(
+round 2 (seed 8), registers: a stale <read>.
+client                call  answer  from      to
+client 1              set   OK      6.0000 s  6.5000 s
+client 5 at member 3  read  <old>   7.0000 s  7.0010 s
+Fault in force: kill, 5.0 s to 8.0 s (leader 2 is killed)
+)"));
   EXPECT_TRUE(absl::StrContains(bad, "VIOLATED\n")) << bad;
   EXPECT_TRUE(absl::StrContains(bad, "tools/faults --seed 7")) << bad;
 }
@@ -157,7 +171,7 @@ TEST(HtmlTest, IsOnePageThatNeedsNothingElse) {
   EXPECT_FALSE(absl::StrContains(page, "http"));
   EXPECT_FALSE(absl::StrContains(page, "<script"));
   EXPECT_TRUE(absl::StrContains(page, "a stale &lt;read&gt;"));
-  EXPECT_EQ(CountOf(page, "<svg"), 2u);
+  EXPECT_EQ(CountOf(page, "<svg"), 3u);
   // One that struck is in the chart of each round, one that did not is not.
   EXPECT_TRUE(absl::StrContains(page, "kill: leader 2 is killed"));
   EXPECT_FALSE(absl::StrContains(page, "damage: busy"));
@@ -174,6 +188,63 @@ TEST(OmissionsTest, NamesFaultsThatDidNotStrikeAndWorkloadsWithoutAnAnswer) {
             (Lines{"the fault bridge did not strike: too few",
                    "the fault kill did not strike: the round ended before it",
                    "the workload locks got no answer"}));
+}
+
+TEST(SummaryTest, AnInterruptedRunNeitherPassesNorHidesAViolation) {
+  for (const bool is_broken : {false, true}) {
+    RunFacts facts = is_broken ? Broken() : Sample();
+    facts.was_interrupted = true;
+    EXPECT_FALSE(SummaryJson(facts)["ok"].get<bool>());
+    EXPECT_THAT(Printed(facts), HasSubstr("\nINTERRUPTED"));
+    EXPECT_THAT(Printed(facts), Not(HasSubstr("\nOK")));
+    EXPECT_EQ(absl::StrContains(Printed(facts), "VIOLATED"), is_broken);
+    EXPECT_THAT(HtmlReport(facts), HasSubstr("Interrupted:"));
+    EXPECT_EQ(absl::StrContains(HtmlReport(facts), "Violated:"), is_broken);
+  }
+}
+
+TEST(SummaryTest, OnlyARejectedHistoryFindsAPlantedBug) {
+  RunFacts facts = Broken();
+  facts.planted_bug = "stale-reads";
+  EXPECT_THAT(Printed(facts),
+              EndsWith("was FOUND in round 2, by: registers.\n"));
+  for (const Answer answer : {Answer::kUnknown, Answer::kOk}) {
+    facts.rounds[1].workloads[0].verdict = {.answer = answer};
+    EXPECT_THAT(Printed(facts), EndsWith("stale-reads was NOT FOUND.\n"));
+  }
+}
+
+TEST(ViolationTest, ShowsTheLastCallsAndTheFaultsNearThem) {
+  RoundFacts round = {.workloads = {{.verdict = Illegal("why", {})}},
+                      .faults = {{"early", "a", true, 1'000, 2'000},
+                                 {"recent", "b", true, 16'000, 17'000},
+                                 {"left-out", "c", false, 20'000, 20'000},
+                                 {"late", "d", true, 21'000, 22'000}}};
+  round.workloads[0].verdict.calls.assign(12, {Call::By(1, 20'000'000)});
+  const Violation violation = ViolationsOf(round, 0).at(0);
+  EXPECT_THAT(violation.notes,
+              ElementsAre("Earlier calls that are not shown: 2",
+                          "Fault just ended: recent, 16.0 s to 17.0 s (b)"));
+  EXPECT_THAT(CallCells(violation.calls.at(9)),
+              ElementsAre("client 1", "", "no answer", "20.0000 s", "-"));
+}
+
+TEST(HtmlTest, MarksAViolationAndDrawsALaneForEachClient) {
+  const std::string page = HtmlReport(Broken());
+  EXPECT_EQ(CountOf(page, "class=\"violation\""), 1u);
+  EXPECT_EQ(CountOf(page, "class=\"lane\""), 2u);
+  EXPECT_THAT(page, HasSubstr("read: &lt;old&gt;"));
+  EXPECT_THAT(page, Not(HasSubstr("<old>")));
+}
+
+TEST(HtmlTest, ShowsNoServiceOfMembersThatStayDead) {
+  RunFacts facts = Sample();
+  facts.rounds[0].has_recovered = true;
+  facts.rounds[1].reigns = {{.epoch = 9, .leader = 2, .to_ms = 5'000}};
+  const std::string page = HtmlReport(facts);
+  EXPECT_THAT(page, HasSubstr("member 2, epoch 9, from 0.0 s to 5.0 s"));
+  EXPECT_THAT(page, HasSubstr("seed 7; served again"));
+  EXPECT_THAT(page, HasSubstr("seed 8; not recovered"));
 }
 
 }  // namespace

@@ -2,10 +2,13 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/facts.h"
+#include "tests/faults/report/violation.h"
 #include "tools/common/console.h"
 #include "tools/common/markup.h"
 #include "tools/common/table.h"
@@ -66,19 +69,45 @@ void PrintTables(const RunFacts& facts, const Console& console) {
   leaks.Print(console);
 }
 
-void PrintViolations(const RoundFacts& round, const Console& console) {
+void PrintViolations(const RoundFacts& round, Micros run_began,
+                     const Console& console) {
   for (const std::string& trouble : round.troubles) {
     console.out << "round " << round.number << " (seed " << round.seed
                 << "): " << trouble << "\n";
   }
-  for (const WorkloadFacts& workload : round.workloads) {
-    if (workload.verdict.ok()) continue;
-    console.out << "round " << round.number << " (seed " << round.seed << "), "
-                << workload.workload << ", " << NameOf(workload.verdict.answer)
-                << ": " << workload.verdict.why << "\n";
-    for (const std::string& line : workload.excerpt) {
-      console.out << "  " << line << "\n";
+  for (const Violation& violation : ViolationsOf(round, run_began)) {
+    console.out << "\nround " << round.number << " (seed " << round.seed
+                << "), " << violation.workload << ": "
+                << tools::Printable(violation.sentence) << "\n";
+    if (violation.calls.empty()) continue;
+    tools::Table table(CallColumns());
+    for (const DescribedCall& call : violation.calls) {
+      std::vector<std::string> cells = CallCells(call);
+      for (std::string& cell : cells) cell = tools::Printable(cell);
+      table.Add(cells);
     }
+    table.Print(console);
+    for (const std::string& note : violation.notes) console.out << note << "\n";
+  }
+}
+
+void PrintVerdict(const RunFacts& facts, const Console& console) {
+  if (facts.IsViolated()) {
+    console.out << "\n"
+                << console.Paint(tools::Colour::kRed, "VIOLATED") << "\n";
+  }
+  if (!facts.kept.empty()) {
+    console.out << "histories and logs: " << facts.kept << "\n";
+  }
+  if (!facts.ok()) console.out << "to run it again: " << facts.command << "\n";
+  if (facts.was_interrupted) {
+    console.out << console.Paint(tools::Colour::kYellow, "INTERRUPTED")
+                << ": only what had happened until then was checked\n";
+  }
+  if (!facts.planted_bug.empty()) {
+    console.out << SearchResultOf(facts) << "\n";
+  } else if (facts.ok()) {
+    console.out << console.Paint(tools::Colour::kGreen, "OK") << "\n";
   }
 }
 
@@ -87,6 +116,7 @@ Json RoundJson(const RoundFacts& round) {
                {"ok", round.ok()},          {"begin_ms", round.begin_ms},
                {"end_ms", round.end_ms},    {"recovery_ms", round.recovery_ms},
                {"troubles", round.troubles}};
+  json["recovered"] = round.has_recovered;
   json["refused_voter_changes"] = round.refused_voter_changes;
   json["completed_voter_changes"] = round.completed_voter_changes;
   for (const WorkloadFacts& workload : round.workloads) {
@@ -95,7 +125,7 @@ Json RoundJson(const RoundFacts& round) {
                                  {"refused", workload.refused},
                                  {"not_known", workload.unknown},
                                  {"verdict", NameOf(workload.verdict.answer)},
-                                 {"why", workload.verdict.why},
+                                 {"why", OneLine(workload.verdict)},
                                  {"excerpt", workload.excerpt}});
   }
   for (const FaultFacts& fault : round.faults) {
@@ -108,7 +138,8 @@ Json RoundJson(const RoundFacts& round) {
   for (const Reign& reign : round.reigns) {
     json["reigns"].push_back({{"from_ms", reign.from_ms},
                               {"epoch", reign.epoch},
-                              {"leader", reign.leader}});
+                              {"leader", reign.leader},
+                              {"to_ms", reign.to_ms}});
   }
   return json;
 }
@@ -122,16 +153,10 @@ void PrintSummary(const RunFacts& facts, const Console& console) {
               << AsSeconds(facts.duration_ms) << ", " << ElectionsOf(facts)
               << " elections, " << ConfigurationChangesOf(facts)
               << " changes of the configuration\n";
-  for (const RoundFacts& round : facts.rounds) PrintViolations(round, console);
-  if (facts.ok()) {
-    console.out << console.Paint(tools::Colour::kGreen, "OK") << "\n";
-    return;
+  for (const RoundFacts& round : facts.rounds) {
+    PrintViolations(round, facts.began, console);
   }
-  console.out << console.Paint(tools::Colour::kRed, "VIOLATED") << "\n";
-  if (!facts.kept.empty()) {
-    console.out << "histories and logs: " << facts.kept << "\n";
-  }
-  console.out << "to run it again: " << facts.command << "\n";
+  PrintVerdict(facts, console);
 }
 
 Json SummaryJson(const RunFacts& facts) {
@@ -144,7 +169,11 @@ Json SummaryJson(const RunFacts& facts) {
                {"duration_ms", facts.duration_ms},
                {"elections", ElectionsOf(facts)},
                {"configuration_changes", ConfigurationChangesOf(facts)},
-               {"kept", facts.kept}};
+               {"kept", facts.kept},
+               {"interrupted", facts.was_interrupted}};
+  if (!facts.planted_bug.empty()) {
+    json["planted_bug_found"] = !RejectingWorkloads(facts).empty();
+  }
   for (const Sum& sum : SumsOf(facts)) {
     json["workloads"][sum.name] = {
         {"answered", sum.ok},         {"refused", sum.refused},

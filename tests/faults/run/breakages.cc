@@ -10,7 +10,7 @@ const std::vector<Breakage>& AllBreakages() {
   static const auto* const all = new std::vector<Breakage>{
       {.name = "stale-reads",
        .variable = "stale-reads",
-       .workloads = {"registers"},
+       .workloads = {"registers", "zookeeper-registers"},
        .faults = {"leader-alone", "one-way", "pause", "cut-off"}},
       {.name = "early-acks",
        .variable = "early-acks",

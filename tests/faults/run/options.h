@@ -25,6 +25,7 @@ struct RunOptions {
   bool namespaces = false;
   bool tls = false;
   bool soak = false;  // also look for leaks; one member and broker live on
+  bool keep = false;  // also the histories of rounds that pass
   ClientBreakage broken = ClientBreakage::kNone;
 
   std::string directory = {};  // for everything; is there, and empty

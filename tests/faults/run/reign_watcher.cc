@@ -31,12 +31,14 @@ void ReignWatcher::Look() {
     if (!status.ok() || status->role() != "leader") continue;
     const std::lock_guard<std::mutex> lock(mutex_);
     version_ = std::max(version_, status->configuration_version());
+    const int64_t now_ms = (Now() - began_) / 1'000;
     // Whoever was deposed and does not know yet has an older epoch.
     if (reigns_.empty() || reigns_.back().epoch < status->epoch()) {
-      reigns_.push_back({.from_ms = (Now() - began_) / 1'000,
+      reigns_.push_back({.from_ms = now_ms,
                          .epoch = status->epoch(),
                          .leader = status->member_id()});
     }
+    if (reigns_.back().epoch == status->epoch()) reigns_.back().to_ms = now_ms;
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 #include <system_error>
@@ -64,7 +65,6 @@ class Round {
   RoundFacts Play() {
     if (Prepare()) {
       PlayFaults();
-      for (const Named& one : all_) one.workload->Stop();
       Finish();
       Judge();
     }
@@ -113,7 +113,9 @@ class Round {
     const Micros healing = Now();
     const absl::Status healed = nemesis_.Heal(kPatience, should_stop_);
     facts_.recovery_ms = (Now() - healing) / 1'000;
-    if (!healed.ok() && !should_stop_()) {
+    facts_.has_recovered = healed.ok();
+    was_healing_interrupted_ = absl::IsCancelled(healed);
+    if (!healed.ok() && !was_healing_interrupted_) {
       facts_.troubles.push_back(absl::StrCat("not healed: ", healed.message()));
     }
     absl::SleepFor(absl::Milliseconds(kQuietMs));
@@ -131,9 +133,21 @@ class Round {
 
   void Finish() {
     tell_("last reads");
+    // Side by side, because each waits for its timeouts if the members are
+    // dead.
+    std::vector<std::future<absl::Status>> results;
     for (const Named& one : all_) {
-      const absl::Status finished = one.workload->Finish();
+      results.push_back(std::async(std::launch::async, [&one] {
+        one.workload->Stop();
+        return one.workload->Finish();
+      }));
+    }
+    auto result = results.begin();
+    for (const Named& one : all_) {
+      const absl::Status finished = (result++)->get();
       if (finished.ok()) continue;
+      facts_.has_recovered = false;
+      if (was_healing_interrupted_) continue;  // Service was not due yet.
       facts_.troubles.push_back(absl::StrCat(
           one.name, " was not served in the end: ", finished.ToString()));
     }
@@ -169,23 +183,25 @@ class Round {
       }
       tell_(absl::StrCat("judging ", one.name));
       facts.verdict = one.workload->Check(circumstances);
+      if (was_healing_interrupted_ &&
+          facts.verdict.answer == Answer::kUnknown) {
+        tell_(absl::StrCat(one.name, " is left out: ", facts.verdict.why));
+        continue;
+      }
       if (!facts.verdict.ok()) Quote(one, facts);
       facts_.workloads.push_back(std::move(facts));
     }
     const std::vector<std::string>& deaths = nemesis_.deaths();
     facts_.troubles.insert(facts_.troubles.end(), deaths.begin(), deaths.end());
-    if (IsFirst()) {
+    if (IsFirst() && !should_stop_()) {
       for (std::string& omission : OmissionsOf(facts_, plan_.named_faults))
         facts_.troubles.push_back(std::move(omission));
     }
     facts_.seconds = SecondsOf(samples, plan_.run_began);
     // Whatever went wrong, a crash too: what clients saw of it tells more.
     for (const Named& one : all_) {
-      if (facts_.ok()) {
-        one.workload->Clear();
-      } else {
-        Keep(one);
-      }
+      if (plan_.keep || !facts_.ok()) Keep(one);
+      if (facts_.ok() && !should_stop_()) one.workload->Clear();
     }
   }
 
@@ -217,6 +233,7 @@ class Round {
   Nemesis nemesis_;
   std::vector<ScheduledFault> schedule_;
   int64_t length_ms_ = 0;
+  bool was_healing_interrupted_ = false;
   std::vector<Named> all_;
   RoundFacts facts_;
 };

@@ -30,6 +30,7 @@ struct RoundPlan {
   Micros run_began = 0;
   ClientBreakage broken = ClientBreakage::kNone;
   std::string quorate = {};  // the path of the program
+  bool keep = false;         // the histories, even if the round passes
 };
 
 // Errors end up in the facts. `tell` is told what happens; `should_stop`: it is

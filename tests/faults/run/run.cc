@@ -17,6 +17,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "tests/faults/checkers/call.h"
@@ -140,9 +141,14 @@ absl::StatusOr<std::unique_ptr<Site>> OpenSite(const RunOptions& options) {
 
 // Rounds on a site, until the time is up or one has failed.
 void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
-                const Nemesis::Tell& tell,
+                const Nemesis::Tell& print,
                 const std::function<bool()>& should_stop, RunFacts& facts) {
   const Micros began = Now();
+  facts.began = began;
+  const Nemesis::Tell tell = [&](const std::string& line) {
+    print(absl::StrFormat("%7.1f s  %s",
+                          static_cast<double>(Now() - began) / 1e6, line));
+  };
   const Micros end = began + absl::ToInt64Microseconds(options.length);
   ReignWatcher reigns(stage.site, began);
   Leaks leaks;
@@ -159,7 +165,8 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
         .directory = absl::StrCat(options.directory, "/round-", number),
         .run_began = began,
         .broken = options.broken,
-        .quorate = options.quorate};
+        .quorate = options.quorate,
+        .keep = options.keep};
     std::error_code error;
     std::filesystem::create_directory(plan.directory, error);
     RoundFacts round = PlayRound(plan, stage, tell, should_stop);
@@ -173,7 +180,7 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
     if (!ok) return;
     if (options.soak) LookForLeaks(stage.site, leaks);
     facts.leaks = leaks.Facts();
-    std::filesystem::remove_all(plan.directory, error);
+    if (!options.keep) std::filesystem::remove_all(plan.directory, error);
     const absl::Status forgotten = stage.steward.Forget();
     if (!forgotten.ok()) tell(std::string(forgotten.message()));
   } while (Now() < end && !should_stop() &&
@@ -202,6 +209,7 @@ absl::StatusOr<RunFacts> PlayRun(const RunOptions& options,
                     .members = options.members,
                     .brokers = options.brokers};
   PlayRounds(options, *choices, stage, tell, should_stop, facts);
+  facts.was_interrupted = should_stop();
   return facts;
 }
 

@@ -14,8 +14,8 @@
 namespace quorate::faults {
 
 // Usage: a name that is none. Other errors: the site could not be opened. What
-// goes wrong later is in the facts; `when`, `command` and `kept` are left to
-// the caller. On the main thread, with which all processes end.
+// goes wrong later is in the facts; `when`, `command`, `kept` and `planted_bug`
+// are left to the caller. On the main thread, with which all processes end.
 absl::StatusOr<RunFacts> PlayRun(const RunOptions& options,
                                  const Nemesis::Tell& tell,
                                  const std::function<bool()>& should_stop);

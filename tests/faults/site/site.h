@@ -126,6 +126,7 @@ class Site {
 
   // "HOST:PORT" over the links, for clients and for each other.
   std::string AddressOf(Node node) const;
+  std::string ZooKeeperAddressOf(Node member) const;
   // Without members that have ended, which may have been removed.
   std::vector<std::string> MemberEndpoints() const;
   std::vector<std::string> ZooKeeperEndpoints() const;

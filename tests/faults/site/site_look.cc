@@ -70,6 +70,10 @@ Links::Place Site::PlaceOf(Node node) const {
 
 std::string Site::AddressOf(Node node) const { return PlaceOf(node).advertise; }
 
+std::string Site::ZooKeeperAddressOf(Node member) const {
+  return PlaceOf(member).zookeeper_advertise;
+}
+
 std::string Site::DirectAddressOf(Node node) const {
   return PlaceOf(node).direct;
 }

@@ -16,6 +16,8 @@
 #include "absl/memory/memory.h"
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "broker/client/admin.h"
+#include "broker/client/client_options.h"
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
 #include "broker/client/delivery.h"
@@ -26,6 +28,7 @@
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/json_lines.h"
 #include "tests/faults/checkers/verdict.h"
+#include "tests/faults/links/node.h"
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/broker_clients.h"
 #include "tests/faults/workloads/clients.h"
@@ -86,6 +89,11 @@ class BrokerLog final : public Workload {
       clients_.Add(kMessagesPerSecond, [this, i, random] { Send(i, *random); });
     }
     clients_.Add(10, [this] { ReadSome(); });
+    for (const Node broker : setting().site.Brokers()) {
+      clients_.Add(2, [this, broker, client = NewReader()] {
+        AskForEnds(broker, client);
+      });
+    }
   }
 
   void Stop() override { clients_.Stop(); }
@@ -99,10 +107,12 @@ class BrokerLog final : public Workload {
     DropRefused();
     const absl::Status replayed = ReplayAll();
     if (!replayed.ok()) return replayed;
+    history_.last_read = Call::By(NewReader(), Now());
     const absl::Status read = ReadTopic(
         setting().site, topic(), [this](const broker::ConsumedRecord& record) {
           history_.log.push_back(MessageOf(record));
         });
+    history_.last_read.End(Outcome::kOk, Now());
     is_whole_ = read.ok();
     return read;
   }
@@ -118,34 +128,38 @@ class BrokerLog final : public Workload {
 
  private:
   std::string topic() const { return setting().name; }
+  // The producers have the numbers below kProducers.
+  int NewReader() { return kProducers + NewClient(); }
 
   void Send(int producer, SeededRandom& random) {
     std::unique_lock<std::mutex> lock(mutex_);
     const size_t index = history_.sent.size();
     const std::string message = absl::StrCat(producer, ".", index);
-    history_.sent.push_back(
-        {.producer = producer, .message = message, .topic = topic()});
+    history_.sent.push_back({.producer = producer,
+                             .message = message,
+                             .topic = topic(),
+                             .call = Call::By(producer, Now())});
     lock.unlock();
-    const Micros called = Now();
     const absl::Status taken = producers_[static_cast<size_t>(producer)]->Send(
         {.topic = topic(),
          .record = {.key = absl::StrCat("k", random.Below(kKeys)),
                     .value = message}},
-        [this, index, called](const broker::Delivery& delivery) {
-          Told(index, called, delivery);
+        [this, index](const broker::Delivery& delivery) {
+          Told(index, delivery);
         });
     if (taken.ok()) return;
     lock.lock();
     refused_.insert(index);
   }
 
-  void Told(size_t index, Micros called, const broker::Delivery& delivery) {
+  void Told(size_t index, const broker::Delivery& delivery) {
     const std::lock_guard<std::mutex> lock(mutex_);
     SentMessage& message = history_.sent[index];
     message.partition = delivery.partition;
     message.offset = delivery.offset;
     message.end = EndOf(delivery.outcome);
-    tally_.Add(called, Now(),
+    message.call.End(Outcome::kOk, Now());
+    tally_.Add(message.call.called, message.call.returned,
                message.end == MessageEnd::kAcknowledged ? Outcome::kOk
                                                         : Outcome::kFailed);
   }
@@ -180,6 +194,27 @@ class BrokerLog final : public Workload {
     }
   }
 
+  // The other clients soon leave a deposed leader. This one is new each time,
+  // so it starts from what `node` believes.
+  void AskForEnds(Node node, int client) {
+    broker::ClientOptions options = BrokerOptions(setting().site);
+    options.bootstrap = {setting().site.AddressOf(node)};
+    const auto admin = broker::Admin::Create(options, options.call_timeout_ms);
+    if (!admin.ok()) return;
+    std::vector<broker::TopicPartition> partitions;
+    for (int32_t i = 0; i < kPartitions; ++i) {
+      partitions.push_back({topic(), i});
+    }
+    Call call = Call::By(client, Now());
+    const auto ends = (*admin)->ListEnds(partitions);
+    call.End(Outcome::kOk, Now());
+    const std::lock_guard<std::mutex> lock(mutex_);
+    for (const auto& [partition, end] : ends) {
+      if (!end.ok()) continue;
+      history_.ends.push_back({call, topic(), partition.partition, *end});
+    }
+  }
+
   absl::Status ReplayAll() {
     const absl::Status replayed = ReplayLetters(setting().site, *letters_);
     if (!replayed.ok()) return replayed;
@@ -202,7 +237,7 @@ class BrokerLog final : public Workload {
   Clients clients_;
   std::mutex mutex_;
   bool is_whole_ = false;     // Finish() has read everything
-  BrokerHistory history_;     // `sent` is guarded by mutex_
+  BrokerHistory history_;     // mutex_ guards `sent` and `ends`
   std::set<size_t> refused_;  // indices in `sent`; likewise
 };
 

@@ -11,7 +11,7 @@ enum class ClientBreakage {
   kNone,
   kOldTokens,     // what a lock guards takes every fencing token
   kHastyCommits,  // members of a group commit more than they have read
-  kLoneEffects,   // an effect is durable before it is noted that it was made
+  kLoneEffects,   // an effect is stored outside the transaction
   kShortReads,    // `quorate consume` stops after ten records
 };
 

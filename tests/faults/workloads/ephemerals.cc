@@ -74,6 +74,8 @@ class Ephemerals : public SessionWorkload<EphemeralHistory> {
   void Stop() override {
     holders_.Stop();
     SessionWorkload::Stop();
+    Append(std::exchange(told_.operations, {}), records_.operations);
+    Append(std::exchange(told_.sessions, {}), records_.sessions);
   }
 
   Verdict Check(const Circumstances& circumstances) override {
@@ -177,8 +179,6 @@ class Ephemerals : public SessionWorkload<EphemeralHistory> {
   }
 
   absl::Status ReadAll(client::Session& session) override {
-    Append(std::exchange(told_.operations, {}), records_.operations);
-    Append(std::exchange(told_.sessions, {}), records_.sessions);
     const int number = NewClient();
     for (int64_t i = 1; i <= last_; ++i) {
       EphemeralOperation look = {.call = Call::By(number, Now()),

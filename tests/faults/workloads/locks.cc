@@ -38,11 +38,12 @@ class Resource {
   // `takes_all`: it is broken, and refuses no token.
   explicit Resource(bool takes_all) : takes_all_(takes_all) {}
 
-  void Command(const std::string& lock, uint64_t token) {
+  void Command(int client, const std::string& lock, uint64_t token) {
     const std::lock_guard<std::mutex> guard(mutex_);
     const bool accepted = takes_all_ || token >= newest_;
     newest_ = std::max(newest_, token);
-    uses_.push_back({lock, uses_.size() + 1, token, accepted});
+    uses_.push_back(
+        {lock, uses_.size() + 1, token, accepted, Call::At(client, Now())});
   }
   std::vector<LockUse> uses() const {
     const std::lock_guard<std::mutex> guard(mutex_);
@@ -60,7 +61,7 @@ class Resource {
 class Locks final : public SessionWorkload<LockHistory, uint64_t> {
  public:
   explicit Locks(Setting given)
-      : SessionWorkload(std::move(given), 3, 5),
+      : SessionWorkload(std::move(given), 3, 5, Readers::kAtEachMember),
         resource_(setting().broken == ClientBreakage::kOldTokens) {}
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
@@ -78,11 +79,16 @@ class Locks final : public SessionWorkload<LockHistory, uint64_t> {
   // What holders write to while they work.
   std::string HeldPath() const { return absl::StrCat(root(), "/held"); }
 
+  void ListQueue(client::Session& session, Client& client) {
+    Call call = Call::By(client.number, Now());
+    const auto queue = session.GetChildren(directory());
+    End(client, call, queue.status());
+    if (!queue.ok()) return;
+    client.records.listings.push_back({call, directory(), queue->stat.pzxid});
+  }
+
   void Turn(client::Session& session, Client& client) override {
-    // As one that has slept, and does not know that its time is over.
-    if (client.memory != 0 && client.random.Below(10) == 0) {
-      resource_.Command(directory(), client.memory);
-    }
+    if (client.is_reader()) return ListQueue(session, client);
     LockHold hold = {.call = Call::By(client.number, Now()),
                      .lock = directory()};
     absl::StatusOr<std::unique_ptr<client::Lock>> lock = client::Lock::Acquire(
@@ -94,7 +100,6 @@ class Locks final : public SessionWorkload<LockHistory, uint64_t> {
       return;
     }
     hold.token = (*lock)->token().czxid;
-    client.memory = hold.token;
     for (int i = 0; i < kCommands; ++i) {
       const Micros called = Now();
       if (session.Write(client::SetData{.path = HeldPath(), .data = "x"})
@@ -102,7 +107,12 @@ class Locks final : public SessionWorkload<LockHistory, uint64_t> {
         hold.held = called;
       }
       // Whether it holds the lock still or not: that is what tokens are for.
-      resource_.Command(directory(), hold.token);
+      resource_.Command(hold.call.client, directory(), hold.token);
+    }
+    // A command from its previous hold arrives late.
+    const uint64_t old_token = std::exchange(client.memory, hold.token);
+    if (old_token != 0 && client.random.Below(10) == 0) {
+      resource_.Command(hold.call.client, directory(), old_token);
     }
     client.records.holds.push_back(std::move(hold));
     // If that fails it goes with the session, or when the ensemble hears of it.
@@ -111,6 +121,7 @@ class Locks final : public SessionWorkload<LockHistory, uint64_t> {
 
   void Collect(Client& client) override {
     Append(std::move(client.records.holds), records_.holds);
+    Append(std::move(client.records.listings), records_.listings);
   }
 
   absl::Status ReadAll(client::Session& session) override {
@@ -123,7 +134,7 @@ class Locks final : public SessionWorkload<LockHistory, uint64_t> {
                      .lock = directory(),
                      .token = (*lock)->token().czxid};
     hold.call.End(Outcome::kOk, Now());
-    resource_.Command(directory(), hold.token);
+    resource_.Command(hold.call.client, directory(), hold.token);
     records_.holds.push_back(std::move(hold));
     return (*lock)->Release();
   }

@@ -72,7 +72,7 @@ class Multis final : public SessionWorkload<MultiHistory, ZooKeeperSession> {
  public:
   // With `uses_zookeeper`, the writes come from ZooKeeper's C client.
   Multis(Setting given, bool uses_zookeeper)
-      : SessionWorkload(std::move(given), 3, 8),
+      : SessionWorkload(std::move(given), 3, 8, Readers::kAtEachMember),
         uses_zookeeper_(uses_zookeeper) {}
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
@@ -101,7 +101,7 @@ class Multis final : public SessionWorkload<MultiHistory, ZooKeeperSession> {
     const int64_t group =
         std::min(Groups() - 1, (Now() - began()) / 1'000 / kGroupLastsMs);
     MultiOperation operation = {.group = absl::StrCat(group)};
-    operation.writes = client.random.Below(2) == 0;
+    operation.writes = !client.is_reader() && client.random.Below(2) == 0;
     const bool spoiled = operation.writes && client.random.Below(5) == 0;
     // All but one of them, or all.
     const uint64_t without = client.random.Below(kZnodes * 2);

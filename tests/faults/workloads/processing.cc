@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -42,19 +43,13 @@ constexpr int64_t kDeliveryMs = 3'000;
 constexpr uint64_t kCrashes = 3'000;  // of a million steps
 constexpr Micros kPatience = 90'000'000;
 
-// Its effect: a row.
-absl::Status Insert(const broker::ConsumedRecord& record, broker::Sqlite& db) {
-  auto statement = db.Prepare("INSERT INTO effects VALUES (?1)");
+absl::Status Insert(const Effect& effect, broker::Sqlite& db) {
+  auto statement = db.Prepare("INSERT INTO effects VALUES (?1, ?2, ?3)");
   if (!statement.ok()) return statement.status();
-  statement->Bind(1, record.record.value);
+  statement->Bind(1, effect.message);
+  statement->Bind(2, int64_t{effect.call.client});
+  statement->Bind(3, effect.call.called);
   return statement->Run();
-}
-
-// The same, durable at once: after a crash nobody knows that it was made.
-absl::Status InsertAlone(const broker::ConsumedRecord& record,
-                         broker::Sqlite& db) {
-  const absl::Status inserted = Insert(record, db);
-  return inserted.ok() ? db.Execute("COMMIT; BEGIN IMMEDIATE") : inserted;
 }
 
 class Processing final : public Workload {
@@ -147,21 +142,39 @@ class Processing final : public Workload {
   using ShouldStop = std::function<bool(broker::IdempotentProcessor&)>;
 
   absl::StatusOr<std::unique_ptr<broker::IdempotentProcessor>> Open(
-      SeededRandom* crashes) const {
+      SeededRandom* crashes) {
     broker::ProcessorOptions options = {
         .path = absl::StrCat(setting().directory, "/effects"),
-        .create = "CREATE TABLE IF NOT EXISTS effects (message TEXT)",
+        .create =
+            "CREATE TABLE IF NOT EXISTS effects (message TEXT, client INTEGER, "
+            "time INTEGER)",
         .group = setting().name};
     if (crashes != nullptr) {
-      options.fault_hook = [crashes](broker::ProcessorStep) {
-        return crashes->Chance(kCrashes) ? absl::AbortedError("crashed")
-                                         : absl::OkStatus();
+      // Chance alone would leave many short rounds without a crash.
+      options.fault_hook = [crashes,
+                            steps = std::make_shared<int64_t>(crashes->Between(
+                                20, 200))](broker::ProcessorStep) {
+        return --*steps == 0 || crashes->Chance(kCrashes)
+                   ? absl::AbortedError("crashed")
+                   : absl::OkStatus();
       };
     }
     return broker::IdempotentProcessor::Open(
-        std::move(options), setting().broken == ClientBreakage::kLoneEffects
-                                ? InsertAlone
-                                : Insert);
+        std::move(options),
+        [this, client = NewClient()](const broker::ConsumedRecord& record,
+                                     broker::Sqlite& db) {
+          return Store({record.record.value, Call::At(client, Now())}, db);
+        });
+  }
+
+  absl::Status Store(const Effect& effect, broker::Sqlite& db) {
+    if (setting().broken != ClientBreakage::kLoneEffects) {
+      return Insert(effect, db);
+    }
+    // Like a sent email, this outlives a transaction that is rolled back.
+    const std::lock_guard<std::mutex> lock(mutex_);
+    history_.effects.push_back(effect);
+    return absl::OkStatus();
   }
 
   // One life of a processor. `crashes` decides where it crashes; nullptr: it
@@ -195,13 +208,16 @@ class Processing final : public Workload {
   absl::Status ReadEffects() {
     const auto processor = Open(nullptr);
     if (!processor.ok()) return processor.status();
-    auto rows = (*processor)->db().Prepare("SELECT message FROM effects");
+    auto rows =
+        (*processor)->db().Prepare("SELECT message, client, time FROM effects");
     if (!rows.ok()) return rows.status();
     while (true) {
       const absl::StatusOr<bool> row = rows->Step();
       if (!row.ok()) return row.status();
       if (!*row) return absl::OkStatus();
-      history_.effects.push_back({rows->Text(0)});
+      history_.effects.push_back(
+          {rows->Text(0),
+           Call::At(static_cast<int>(rows->Int(1)), rows->Int(2))});
     }
   }
 
@@ -210,6 +226,7 @@ class Processing final : public Workload {
   int64_t last_message_ = 0;  // of one thread
   uint64_t topic_id_ = 0;
   bool is_whole_ = false;
+  std::mutex mutex_;  // guards history_ while the processors run
   EffectHistory history_;
   Clients clients_;
 };

@@ -73,7 +73,7 @@ absl::Status Do(client::Session& session, RegisterOperation& operation) {
 class Registers : public SessionWorkload<RegisterHistory, ZooKeeperSession> {
  public:
   explicit Registers(Setting given)
-      : SessionWorkload(std::move(given), 4, 12) {}
+      : SessionWorkload(std::move(given), 4, 12, Readers::kAtEachMember) {}
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
     return CheckRegisters(records_);
@@ -85,7 +85,7 @@ class Registers : public SessionWorkload<RegisterHistory, ZooKeeperSession> {
   }
 
   RegisterOperation Choose(Client& client) {
-    const uint64_t dice = client.random.Below(100);
+    const uint64_t dice = client.is_reader() ? 0 : client.random.Below(100);
     RegisterOperation operation = {
         .path = absl::StrCat(root(), "/", (Now() - began()) / kPathsLast, "-",
                              client.random.Below(kPaths)),
@@ -157,7 +157,7 @@ class ZooKeeperRegisters final : public Registers {
  private:
   void TakeTurn(Client& client) override {
     ZooKeeperSession& session = client.memory;
-    if (!session.Connect(setting().site, tally_)) return;
+    if (!session.Connect(setting().site, tally_, client.member)) return;
     RegisterOperation operation = Choose(client);
     operation.call = Call::By(client.number, Now());
     const ZooKeeperReply reply = session.Do(operation);

@@ -28,10 +28,13 @@ Verdict CheckSessionOrder(const SequentialListing& listing) {
     int64_t last = -1;
     for (const auto& [number, position] : by_number) {
       if (position <= last) {
-        return Illegal(absl::StrCat("in ", listing.parent, ", create ",
-                                    position, " of session ", session,
-                                    " took effect after its create ", last),
-                       {});
+        return Illegal(
+            absl::StrCat("in ", listing.parent, ", create ", position,
+                         " of session ", session,
+                         " took effect after its create ", last),
+            {},
+            {{listing.call, "list " + listing.parent,
+              absl::StrCat("create ", position, " has number ", number)}});
       }
       last = position;
     }

@@ -1,11 +1,16 @@
 // SessionWorkload: a workload whose clients all do alike, each with a session,
 // a number and a history of its own.
+//
+// A client that writes is soon stuck at a member that is cut off, or leaves it.
+// A workload can therefore give each member a reader: a client that stays with
+// that member and never writes.
 
 #ifndef QUORATE_TESTS_FAULTS_WORKLOADS_SESSION_WORKLOAD_H_
 #define QUORATE_TESTS_FAULTS_WORKLOADS_SESSION_WORKLOAD_H_
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,6 +21,8 @@
 #include "coord/client/session.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/json_lines.h"
+#include "tests/faults/links/node.h"
+#include "tests/faults/site/site.h"
 #include "tests/faults/workloads/clients.h"
 #include "tests/faults/workloads/clock.h"
 #include "tests/faults/workloads/outcome.h"
@@ -26,15 +33,19 @@ namespace quorate::faults {
 
 struct Nothing {};
 
+enum class Readers { kNone, kAtEachMember };
+
 // `Records` is one of the checkers' histories; `Memory` is what else a client
 // remembers from turn to turn.
 template <typename Records, typename Memory = Nothing>
 class SessionWorkload : public Workload {
  public:
-  SessionWorkload(Setting given, int clients, double turns_per_second)
+  SessionWorkload(Setting given, int clients, double turns_per_second,
+                  Readers readers = Readers::kNone)
       : Workload(std::move(given)),
         count_(clients),
-        turns_per_second_(turns_per_second) {}
+        turns_per_second_(turns_per_second),
+        readers_(readers) {}
 
   absl::Status Prepare() final {
     const absl::Status made = MakeRoot();
@@ -45,17 +56,18 @@ class SessionWorkload : public Workload {
 
   void Start() override {
     began_ = Now();
-    for (int i = 0; i < count_; ++i) {
-      all_.push_back(absl::WrapUnique(new Client{
-          .session = SteadySession([this] { return Options(); }),
-          .random = SeededRandom(setting().seed + static_cast<uint64_t>(i)),
-          .number = NewClient()}));
-      clients_.Add(turns_per_second_,
-                   [this, client = all_.back().get()] { TakeTurn(*client); });
-    }
+    for (int i = 0; i < count_; ++i) AddClient(kClients);
+    if (readers_ == Readers::kNone) return;
+    // Members may join at any time.
+    reader_starter_.Add(2, [this, known = std::set<Node>()]() mutable {
+      for (const Node member : setting().site.Members()) {
+        if (known.insert(member).second) AddClient(member);
+      }
+    });
   }
 
   void Stop() override {
+    reader_starter_.Stop();
     clients_.Stop();
     for (const std::unique_ptr<Client>& client : all_) {
       Collect(*client);
@@ -77,8 +89,11 @@ class SessionWorkload : public Workload {
     // Changes when it cannot know what became of a call: that may still take
     // effect, and nobody has two calls under way.
     int number = 0;
+    Node member = kClients;  // of a reader
     Records records = {};
     Memory memory = {};
+
+    bool is_reader() const { return member != kClients; }
   };
 
   // Makes what must be there before the clients begin.
@@ -102,8 +117,11 @@ class SessionWorkload : public Workload {
   }
   Outcome End(Client& client, Call& call, Outcome outcome) {
     call.End(outcome, Now());
+    call.member = client.member;
     tally_.Add(call.called, call.returned, call.outcome);
-    if (call.outcome == Outcome::kUnknown) client.number = NewClient();
+    if (call.outcome == Outcome::kUnknown && !client.is_reader()) {
+      client.number = NewClient();
+    }
     return call.outcome;
   }
   Micros began() const { return began_; }  // Start()
@@ -111,11 +129,32 @@ class SessionWorkload : public Workload {
   Records records_;
 
  private:
+  // Adds a reader at `member`, or an ordinary client for kClients.
+  void AddClient(Node member) {
+    const auto options = [this, member] {
+      return member == kClients ? Options() : OptionsAt(member);
+    };
+    all_.push_back(absl::WrapUnique(
+        new Client{.session = SteadySession(options),
+                   .random = SeededRandom(setting().seed + all_.size()),
+                   .number = NewClient(),
+                   .member = member}));
+    clients_.Add(turns_per_second_, [this, client = all_.back().get()] {
+      if (client->is_reader() && setting().site.PidOf(client->member) == 0) {
+        client->session.End();
+      } else {
+        TakeTurn(*client);
+      }
+    });
+  }
+
   const int count_;
   const double turns_per_second_;
+  const Readers readers_;
   Micros began_ = 0;
   std::vector<std::unique_ptr<Client>> all_;
   Clients clients_;
+  Clients reader_starter_;  // last: its thread adds to the two above
 };
 
 }  // namespace quorate::faults

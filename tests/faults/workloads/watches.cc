@@ -48,12 +48,14 @@ class Diary {
     news_.push_back({.watch = watch,
                      .type = event.type,
                      .path = event.path,
-                     .zxid = event.zxid});
+                     .zxid = event.zxid,
+                     .received = Now()});
   }
   void OnAnswer(uint64_t zxid) {
     const std::lock_guard<std::mutex> lock(mutex_);
     for (const int watch : watches_) {
-      news_.push_back({.watch = watch, .is_answer = true, .zxid = zxid});
+      news_.push_back(
+          {.watch = watch, .is_answer = true, .zxid = zxid, .received = Now()});
     }
   }
   // It is set: answers count for it, too.
@@ -75,6 +77,7 @@ class Diary {
 struct Memory {
   int64_t session = 0;
   std::shared_ptr<Diary> diary = {};  // callbacks may come late
+  bool is_watching = false;
 };
 
 // The answer to an asynchronous call, after its callback has noted it.
@@ -103,7 +106,8 @@ class Reply {
 
 class Watches final : public SessionWorkload<WatchHistory, Memory> {
  public:
-  explicit Watches(Setting given) : SessionWorkload(std::move(given), 3, 10) {}
+  explicit Watches(Setting given)
+      : SessionWorkload(std::move(given), 3, 10, Readers::kAtEachMember) {}
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
     return CheckWatches(records_);
@@ -118,6 +122,7 @@ class Watches final : public SessionWorkload<WatchHistory, Memory> {
 
   void Turn(client::Session& session, Client& client) override {
     if (client.memory.session != session.id()) BeginDiary(session, client);
+    if (client.is_reader()) return WatchAndRead(session, client);
     const uint64_t dice = client.random.Below(100);
     if (dice < 2) {
       EndDiary(session, client);
@@ -125,10 +130,29 @@ class Watches final : public SessionWorkload<WatchHistory, Memory> {
     } else if (dice < 6) {
       session.BreakConnection();
     } else if (dice < 16) {
-      Watch(session, client);
+      const auto kind = kKinds[client.random.Below(std::size(kKinds))];
+      const uint64_t which = client.random.Below(kPaths + 1);
+      Watch(session, client, kind, which == kPaths ? parent() : PathOf(which));
     } else {
       Change(session, client);
     }
+  }
+
+  // A reader watches everything. Its reads are local, so that a member answers
+  // them for as long as it can.
+  void WatchAndRead(client::Session& session, Client& client) {
+    if (!client.memory.is_watching) {
+      return Watch(session, client, client::WatchKind::kRecursive, parent());
+    }
+    const std::shared_ptr<Diary> diary = client.memory.diary;
+    Call call = Call::By(client.number, Now());
+    Reply<client::ReadResult> answer;
+    session.AsyncRead(client::Exists{PathOf(client.random.Below(kPaths))},
+                      client::Consistency::kLocal,
+                      answer.Callback([diary](const client::ReadResult& read) {
+                        diary->OnAnswer(std::get<client::Stat>(read).mzxid);
+                      }));
+    End(client, call, answer.Await().status());
   }
 
   void BeginDiary(client::Session& session, Client& client) {
@@ -155,13 +179,13 @@ class Watches final : public SessionWorkload<WatchHistory, Memory> {
     Append(client.memory.diary->TakeNews(), client.records.news);
   }
 
-  void Watch(client::Session& session, Client& client) {
+  void Watch(client::Session& session, Client& client, client::WatchKind kind,
+             const std::string& path) {
     const std::shared_ptr<Diary> diary = client.memory.diary;
     WatchSet set = {.call = Call::By(client.number, Now()),
                     .watch = ++watches_,
-                    .kind = kKinds[client.random.Below(std::size(kKinds))]};
-    const uint64_t which = client.random.Below(kPaths + 1);
-    set.path = which == kPaths ? parent() : PathOf(which);
+                    .path = path,
+                    .kind = kind};
     const int watch = set.watch;
     const absl::StatusOr<uint64_t> id = session.AddWatch(
         set.path, set.kind, [diary, watch](const client::Event& event) {
@@ -169,6 +193,7 @@ class Watches final : public SessionWorkload<WatchHistory, Memory> {
         });
     End(client, set.call, id.status());
     if (id.ok()) diary->Begin(watch);
+    client.memory.is_watching |= id.ok();
     client.records.watches.push_back(std::move(set));
   }
 
@@ -208,7 +233,9 @@ class Watches final : public SessionWorkload<WatchHistory, Memory> {
 
   void Collect(Client& client) override {
     if (client.memory.diary != nullptr) {
-      client::Session* session = client.session.Get();
+      // A reader's member may be gone for good.
+      client::Session* session =
+          client.is_reader() ? nullptr : client.session.Get();
       if (session != nullptr && session->id() == client.memory.session) {
         EndDiary(*session, client);
       } else {

@@ -29,6 +29,16 @@ client::SessionOptions Workload::LastOptions() const {
   return options;
 }
 
+client::SessionOptions Workload::OptionsAt(Node member) const {
+  client::SessionOptions options = Options();
+  options.endpoints = {setting_.site.AddressOf(member)};
+  options.only_endpoints = true;
+  // The connection outlasts a pause, and the member wakes up to recent reads.
+  options.timeout_ms = 30'000;
+  options.call_timeout_ms = 2'000;
+  return options;
+}
+
 absl::Status Workload::MakeRoot() {
   const absl::StatusOr<std::unique_ptr<client::Session>> session =
       client::Session::Open(LastOptions());

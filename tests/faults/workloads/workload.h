@@ -3,7 +3,7 @@
 //
 // In this order, and once each: Prepare(), Start(), Stop(), Finish(), Check(),
 // Clear().
-// All of it from one thread; the clients have threads of their own.
+// One call at a time; the clients have threads of their own.
 
 #ifndef QUORATE_TESTS_FAULTS_WORKLOADS_WORKLOAD_H_
 #define QUORATE_TESTS_FAULTS_WORKLOADS_WORKLOAD_H_
@@ -78,6 +78,8 @@ class Workload {
   client::SessionOptions Options() const;
   // Likewise for Finish(), which has more patience.
   client::SessionOptions LastOptions() const;
+  // Options for a session that stays with one member.
+  client::SessionOptions OptionsAt(Node member) const;
   // A number for a client that was never used.
   int NewClient() { return ++clients_; }
 

@@ -81,8 +81,9 @@ ZooKeeperSession::Pending Send(Function function, Arguments... arguments) {
 }
 
 // `resumed` is nullptr for a new session.
-zhandle_t* OpenHandle(const Site& site, const clientid_t* resumed) {
-  return zookeeper_init2(absl::StrJoin(site.ZooKeeperEndpoints(), ",").c_str(),
+zhandle_t* OpenHandle(const std::vector<std::string>& endpoints,
+                      const clientid_t* resumed) {
+  return zookeeper_init2(absl::StrJoin(endpoints, ",").c_str(),
                          /*fn=*/nullptr, ZooKeeperSession::kTimeoutMs, resumed,
                          /*context=*/nullptr, /*flags=*/0,
                          [](const char* /*log_line*/) {});
@@ -94,11 +95,14 @@ void ZooKeeperSession::Closer::operator()(zhandle_t* handle) const {
   zookeeper_close(handle);
 }
 
-bool ZooKeeperSession::Connect(const Site& site, Tally& tally) {
+bool ZooKeeperSession::Connect(const Site& site, Tally& tally, Node only) {
   // A new session also learns of the members that have joined meanwhile.
   if (handle_ == nullptr || is_unrecoverable(handle_.get()) != ZOK ||
       Now() > give_up_at_) {
-    handle_.reset(OpenHandle(site, /*resumed=*/nullptr));
+    handle_.reset(OpenHandle(only == kClients
+                                 ? site.ZooKeeperEndpoints()
+                                 : std::vector{site.ZooKeeperAddressOf(only)},
+                             /*resumed=*/nullptr));
     member_.reset();
     give_up_at_ = Now() + kCallTimeoutUs;
     return false;
@@ -131,7 +135,8 @@ bool ZooKeeperSession::HasEnded(const Site& site, int64_t id,
   constexpr Micros kWaitUs = 2'000'000;
   clientid_t session = {.client_id = id, .passwd = {}};
   password.copy(session.passwd, sizeof(session.passwd));
-  const std::unique_ptr<_zhandle, Closer> handle(OpenHandle(site, &session));
+  const std::unique_ptr<_zhandle, Closer> handle(
+      OpenHandle(site.ZooKeeperEndpoints(), &session));
   for (const Micros end = Now() + kWaitUs; handle != nullptr && Now() < end;) {
     const int state = zoo_state(handle.get());
     if (state == ZOO_EXPIRED_SESSION_STATE) return true;

@@ -41,7 +41,8 @@ class ZooKeeperSession {
 
   // Returns whether there is a connection, without waiting for one. Counts in
   // `tally` if the session has moved to another member since the last call.
-  bool Connect(const Site& site, Tally& tally);
+  // If `only` is a member, a new session connects to no other.
+  bool Connect(const Site& site, Tally& tally, Node only = kClients);
 
   // All of these require that Connect() has just returned true.
   int64_t id() const;

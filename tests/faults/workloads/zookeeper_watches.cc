@@ -28,13 +28,15 @@ struct Crowd {
   // In so many turns, on average, one of the clients changes the znode, and
   // each of them reads it without having been notified.
   uint64_t period_turns = 0;
+  Readers readers = Readers::kNone;
 };
 
 class ZooKeeperWatches final
     : public SessionWorkload<WatchedReadHistory, ZooKeeperSession> {
  public:
   ZooKeeperWatches(Setting given, const Crowd& crowd)
-      : SessionWorkload(std::move(given), crowd.clients, kTurnsPerSecond),
+      : SessionWorkload(std::move(given), crowd.clients, kTurnsPerSecond,
+                        crowd.readers),
         crowd_(crowd),
         data_(crowd.data_bytes, 'x') {}
 
@@ -50,11 +52,12 @@ class ZooKeeperWatches final
 
   void TakeTurn(Client& client) override {
     ZooKeeperSession& session = client.memory;
-    if (!session.Connect(setting().site, tally_)) return;
+    if (!session.Connect(setting().site, tally_, client.member)) return;
     auto& reads = client.records.operations;
     WatchedRead read = {.call = Call::By(client.number, Now()),
                         .session = session.id()};
-    if (client.random.Below(crowd_.period_turns * crowd_.clients) == 0) {
+    if (!client.is_reader() &&
+        client.random.Below(crowd_.period_turns * crowd_.clients) == 0) {
       End(client, read.call,
           session
               .Do({.path = root(),
@@ -91,7 +94,9 @@ class ZooKeeperWatches final
 
 std::unique_ptr<Workload> MakeZooKeeperWatches(Setting setting) {
   return std::make_unique<ZooKeeperWatches>(
-      std::move(setting), Crowd{.clients = 4, .period_turns = 3});
+      std::move(setting),
+      Crowd{
+          .clients = 4, .period_turns = 3, .readers = Readers::kAtEachMember});
 }
 
 std::unique_ptr<Workload> MakeZooKeeperHerd(Setting setting) {
