@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "program", "script_test")
+load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
 
 program(
     name = "faults",
@@ -8,7 +8,6 @@ program(
     level = 0,
     deps = [
         "//coord/runtime",
-        "//tests/faults/checkers",
         "//tests/faults/nemesis",
         "//tests/faults/report",
         "//tests/faults/run",
@@ -16,6 +15,21 @@ program(
         "//tools/common",
         "//tools/drill",
     ],
+)
+
+# These folders have too few tests to link a program each.
+test(
+    name = "test",
+    size = "medium",
+    srcs = [
+        "//tests/faults/nemesis:schedule_test.cc",
+        "//tests/faults/report:report_test.cc",
+        "//tests/faults/run:breakages_test.cc",
+        "//tests/faults/run:leaks_test.cc",
+        "//tests/faults/workloads:session_order_test.cc",
+    ],
+    grpc = True,
+    deps = ["//tests/faults/run"],
 )
 
 PROGRAMS = [
@@ -32,7 +46,7 @@ PROGRAMS = [
         size = "large",
         srcs = ["short_test.sh"],
         args = [rounds] + ["$(rootpath %s)" % label for label in PROGRAMS],
-        data = PROGRAMS,
+        data = PROGRAMS + ["test_setup.sh"],
         shard_count = shards,
         tags = tags,
     )
@@ -47,12 +61,11 @@ PROGRAMS = [
 
 script_test(
     name = "planted_bug_test",
-    size = "medium",
-    arguments = [
-        ":faults",
+    arguments = PROGRAMS + [
+        "//tests/faults/broken:brokerd_broken",
         "//tests/faults/broken:coordd_broken",
-        "//coord/server:coordd",
-        "//broker/server:brokerd",
-        "//tests/faults/preload:libfaulty.so",
     ],
+    data = ["test_setup.sh"],
+    shard_count = 9,
+    tags = ["ci_only"],
 )

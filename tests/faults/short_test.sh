@@ -9,23 +9,8 @@
 
 set -euo pipefail
 
-# The program looks for the others beside itself.
-bin="${TEST_TMPDIR}/bin"
-mkdir -p -- "${bin}"
-cp -- "$2" "${bin}/faults"
-for file in "${@:3}"; do
-  ln -sf -- "$(realpath -- "${file}")" "${bin}/$(basename -- "${file}")"
-done
-
-[[ -z "${TEST_SHARD_STATUS_FILE:-}" ]] || touch -- "${TEST_SHARD_STATUS_FILE}"
-summary="${TEST_TMPDIR}/summary.json"
-number=0
-
-fail() {
-  cat -- "${summary}" >&2
-  echo "FAILED: $1" >&2
-  exit 1
-}
+# shellcheck source=tests/faults/test_setup.sh
+source tests/faults/test_setup.sh "${@:2}"
 
 # count PREFIX: prints the summary's number after PREFIX, which must not be 0.
 count() {
@@ -35,7 +20,7 @@ count() {
 
 # run SEED WORKLOADS FAULTS [OPTION...]
 run() {
-  ((number++ % ${TEST_TOTAL_SHARDS:-1} == ${TEST_SHARD_INDEX:-0})) || return 0
+  is_my_turn || return 0
   local name struck=""
   "${bin}/faults" --seed "$1" --rounds 1 --round "${ROUND:-15s}" --workloads "$2" \
     --faults "$3" "${@:4}" --json > "${summary}" || fail "seed $1"

@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "nemesis",
@@ -21,6 +21,5 @@ folder_library(
     ],
 )
 
-folder_tests(
-    deps = [":nemesis"],
-)
+# Part of //tests/faults:test.
+exports_files(["schedule_test.cc"])

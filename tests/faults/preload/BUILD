@@ -71,11 +71,7 @@ folder_tests(
         ":libfaulty.so",
         ":test_program",
     ],
-    separate = [
-        "brokerd_test.cc",
-        "coordd_test.cc",
-        "library_test.cc",
-    ],
+    grpc = True,
     deps = [
         ":formats",
         ":preload",

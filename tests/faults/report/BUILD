@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "report",
@@ -12,6 +12,5 @@ folder_library(
     ],
 )
 
-folder_tests(
-    deps = [":report"],
-)
+# Part of //tests/faults:test.
+exports_files(["report_test.cc"])

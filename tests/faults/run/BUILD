@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "run",
@@ -18,7 +18,8 @@ folder_library(
     ],
 )
 
-folder_tests(
-    grpc = True,
-    deps = [":run"],
-)
+# Part of //tests/faults:test.
+exports_files([
+    "breakages_test.cc",
+    "leaks_test.cc",
+])

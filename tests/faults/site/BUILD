@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "test")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "site",
@@ -31,16 +31,11 @@ folder_tests(
     deps = [":site"],
 )
 
-test(
+# The same program again, because a process cannot leave its namespace.
+sh_test(
     name = "site_in_namespaces_test",
     size = "medium",
-    srcs = ["site_test.cc"],
+    srcs = [":test"],
     args = ["--gtest_filter=SiteTest.ALeader*"],
-    data = [
-        "//broker/server:brokerd",
-        "//coord/server:coordd",
-        "//tests/faults/preload:libfaulty.so",
-    ],
     env = {"QUORATE_NAMESPACES": "1"},
-    deps = [":site"],
 )

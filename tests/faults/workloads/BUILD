@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "workloads",
@@ -25,6 +25,5 @@ folder_library(
     ],
 )
 
-folder_tests(
-    deps = [":workloads"],
-)
+# Part of //tests/faults:test.
+exports_files(["session_order_test.cc"])
