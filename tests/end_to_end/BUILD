@@ -136,7 +136,9 @@ script_test(
     arguments = PROGRAMS + ["//docs:api.md"],
     data = [
         "cluster.sh",
+        "grpc_example_test.py",
         "//proto/broker/v1:files",
         "//proto/coord/v1:files",
+        "//proto/example:session_client.py",
     ],
 )

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Generates the stubs and runs the Python program as docs/api.md shows them.
+# Generates the stubs as docs/api.md shows, and tests the Python example.
 #
 # The test is called with QUORATE COORDD API.md.
 
@@ -7,6 +7,7 @@
 source "$(dirname "$0")/cluster.sh"
 
 page="${PWD}/$3"
+tests="$(realpath "$(dirname "$0")/grpc_example_test.py")"
 cp --recursive --dereference proto "${SCRATCH}"
 cd "${SCRATCH}"
 
@@ -17,12 +18,14 @@ blocks() {
 bash -ec "$(blocks sh)"
 [[ -s out/go/quorate/proto/coord/v1/coord.pb.go ]] || fail "no code for Go"
 
-export QUORATE_DIR="${SCRATCH}/cluster"
-cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
-blocks python > hello.py
-hello() { PYTHONPATH=out/python /usr/bin/python3 hello.py "$(address_of 1)"; }
-equal hello "$(hello)" "the first run"
-expect 0 hello get /greeting
-equal $'NodeExists\nhello' "$(hello)" "the second run"
+export QUORATE PYTHONPATH=out/python
+
+# The idle session mostly waits, so it runs meanwhile in a cluster of its own.
+cluster_up idle --members 1 > /dev/null
+cluster_up faults --members 3 > /dev/null
+QUORATE_DIR=idle /usr/bin/python3 "${tests}" IdleTest &
+idle=$!
+QUORATE_DIR=faults /usr/bin/python3 "${tests}" FaultTest || fail "the faults"
+wait "${idle}" || fail "the idle session"
 
 report

@@ -1,0 +1,3 @@
+# An example client of the gRPC API.
+
+exports_files(["session_client.py"])
