@@ -31,6 +31,8 @@ folder_library(
         "//coord/runtime/http",
         "//coord/runtime/tls",
         "//coord/server/status",
+        "//coord/start",
+        "//coord/start:plan",
         "//coord/storage",
         "//coord/version",
         "//coord/zookeeper",

@@ -9,8 +9,10 @@
 #include "absl/status/status.h"
 #include "coord/consensus/state/options.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/random_bits.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"
+#include "coord/start/data_directory.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/history.h"
 #include "coord/storage/testing/fault_file_system.h"
@@ -33,7 +35,13 @@ TEST(DirectoryTest, WhoCannotStartForWantOfRoomIsStartedAgain) {
       consensus::Manifest{.founders = {{{1}, "a:7400"}}, .limits = {}};
   std::ostringstream out;
   Logger logger(LogLevel::kInfo, LogFormat::kText, out);
-  const absl::Status status = OpenDirectory(files, settings, logger).status();
+  start::DataDirectory directory(files,
+                                 {.path = settings.directory,
+                                  .id = settings.id,
+                                  .random_bits = RandomBits},
+                                 logger);
+  const absl::Status status =
+      directory.Load({.flags = settings.replica.core}).status();
   ASSERT_TRUE(storage::IsDiskFull(status)) << status;
   EXPECT_THAT(Explain(status, settings),
               EndsWith("; free disk space, then start the member again"));

@@ -10,6 +10,7 @@
 #include "coord/runtime/logger.h"
 #include "coord/server/founders.h"
 #include "coord/server/settings.h"
+#include "coord/start/plan/start_plan.h"
 #include "coord/version/version.h"
 #include "gtest/gtest.h"
 
@@ -131,7 +132,7 @@ TEST(FlagsTest, TheSameFlagsFoundOrJoinDependingOnTheAddress) {
     ASSERT_TRUE(read.settings.has_value()) << read.text;
     consensus::Options core = read.settings->replica.core;
     const bool founds = core.address == "b:1";
-    const MemberId id = ChooseMemberId(core, 5);
+    const MemberId id = start::ChooseMemberId(core, 5);
     EXPECT_EQ(id.value, founds ? 2u : 1'000'005u);
     consensus::HardState state;
     state.member = id;

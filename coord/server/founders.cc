@@ -96,18 +96,6 @@ absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text) {
   return seeds;
 }
 
-MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits) {
-  if (core.manifest) {
-    for (const Founder& founder : core.manifest->founders) {
-      if (founder.address == core.address) return founder.id;
-    }
-  }
-  if (core.seeds.empty()) return MemberId();
-  // Seven digits: easy to type, and admission refuses the rare collision.
-  constexpr uint64_t kLowest = 1'000'000;
-  return MemberId{kLowest + random_bits % (9 * kLowest)};
-}
-
 // Members without a leader call their voters within two election timeouts.
 // Between machines, a failed connection and a name each take up to a second to
 // be tried again.
@@ -115,16 +103,6 @@ int64_t ListenMs(const consensus::Options& core) {
   const absl::StatusOr<HostPort> own = ParseHostPort(core.address);
   const int64_t redial_ms = own.ok() && own->IsLoopback() ? 200 : 2'000;
   return 2 * core.election_ms + redial_ms;
-}
-
-void AddSeeds(const std::vector<std::string>& addresses,
-              consensus::Options& core) {
-  for (const std::string& address : addresses) {
-    if (!address.empty() && address != core.address &&
-        std::ranges::count(core.seeds, address) == 0) {
-      core.seeds.push_back(address);
-    }
-  }
 }
 
 void PrepareFounding(MemberId id, consensus::Options& core) {

@@ -22,11 +22,6 @@ absl::StatusOr<std::vector<consensus::Manifest::Founder>> ParseFounders(
 // "host:port,host:port": at least one, none twice. InvalidArgument.
 absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text);
 
-// The id for an unused directory when --id is not given: that of the founder at
-// this member's address, or else a random one with which to join. None if the
-// member neither founds nor joins.
-MemberId ChooseMemberId(const consensus::Options& core, uint64_t random_bits);
-
 // Adds every address of the names in an empty founder's flags to those that it
 // asks. Blocks while the names are resolved. Does nothing unless the manifest
 // lists member `id`.
@@ -41,10 +36,6 @@ std::string DescribeLimits();
 
 // Returns the value for Options::listen_ms.
 int64_t ListenMs(const consensus::Options& core);
-
-// Adds those of `addresses` to the seeds that are new and not the member's own.
-void AddSeeds(const std::vector<std::string>& addresses,
-              consensus::Options& core);
 
 }  // namespace quorate::server
 

@@ -8,8 +8,8 @@ namespace {
 
 constexpr char kPackage[] = "/quorate.coord.v1.";
 
-bool IsAlone(const Settings& settings, const consensus::CoreState& core) {
-  const consensus::Options& flags = settings.replica.core;
+bool IsAlone(const consensus::Options& flags,
+             const consensus::CoreState& core) {
   return core.configuration().members().size() <= 1 && flags.seeds.empty() &&
          (!flags.manifest || flags.manifest->founders.size() == 1);
 }
@@ -24,8 +24,8 @@ void GuardStatusPage(const Settings& settings, Gatekeeper& gatekeeper) {
   }
 }
 
-void GuardMemberPort(const Settings& settings, const consensus::CoreState& core,
-                     Gatekeeper& gatekeeper) {
+void GuardMemberPort(const Settings& settings, const consensus::Options& flags,
+                     const consensus::CoreState& core, Gatekeeper& gatekeeper) {
   if (!settings.zookeeper_clients_only) return;
   for (const char* method :
        {"Coord/Session", "Coord/Call", "Admin/SaveSnapshot", "Admin/Dump",
@@ -35,7 +35,7 @@ void GuardMemberPort(const Settings& settings, const consensus::CoreState& core,
   // A member that joins gets all data. Without certificates, an ensemble cannot
   // tell its members from strangers, just as ZooKeeper cannot. A single member
   // needs no others.
-  if (gatekeeper.has_tls() || !IsAlone(settings, core)) return;
+  if (gatekeeper.has_tls() || !IsAlone(flags, core)) return;
   for (const char* method :
        {"Peer/Messages", "Peer/Snapshots", "Admin/ChangeMembership"}) {
     gatekeeper.Reserve(absl::StrCat(kPackage, method));

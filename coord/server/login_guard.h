@@ -13,8 +13,9 @@ namespace quorate::server {
 void GuardStatusPage(const Settings& settings, Gatekeeper& gatekeeper);
 
 // Call it before the member's own port is opened.
-void GuardMemberPort(const Settings& settings, const consensus::CoreState& core,
-                     Gatekeeper& gatekeeper);
+// `flags` also has the seeds that the member has learnt of.
+void GuardMemberPort(const Settings& settings, const consensus::Options& flags,
+                     const consensus::CoreState& core, Gatekeeper& gatekeeper);
 
 }  // namespace quorate::server
 

@@ -18,10 +18,8 @@
 #include "absl/time/time.h"
 #include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
-#include "coord/consensus/life_cycle/ensemble_choice.h"
 #include "coord/consensus/life_cycle/founder.h"
 #include "coord/consensus/life_cycle/readiness.h"
-#include "coord/consensus/life_cycle/rescue.h"
 #include "coord/consensus/life_cycle/standing.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/state/core_state.h"
@@ -31,8 +29,8 @@
 #include "coord/replica/error.h"
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"
-#include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
+#include "coord/rpc/quorum_probe.h"
 #include "coord/rpc/server.h"
 #include "coord/rpc/server_options.h"
 #include "coord/runtime/exit_code.h"
@@ -45,7 +43,6 @@
 #include "coord/runtime/tls/flags.h"
 #include "coord/server/directory.h"
 #include "coord/server/founders.h"
-#include "coord/server/healing.h"
 #include "coord/server/list_warning.h"
 #include "coord/server/login_guard.h"
 #include "coord/server/memory_budget.h"
@@ -89,13 +86,6 @@ std::vector<std::string> MemberHosts(const consensus::CoreState& core,
   return hosts;
 }
 
-std::vector<std::string> MemberAddresses(const consensus::CoreState& core) {
-  std::vector<std::string> addresses;
-  for (const consensus::Member& member : core.configuration().members())
-    addresses.push_back(member.address);
-  return addresses;
-}
-
 void WarnIfTreeTooLarge(const replica::Replica& replica, uint64_t limit,
                         Logger& logger) {
   const uint64_t bytes = replica.state().tree().FootprintBytes();
@@ -117,9 +107,8 @@ std::optional<consensus::StopCause> StopCauseOf(
 
 }  // namespace
 
-Member::Member(const Settings& settings, Restart restart, Logger& logger)
+Member::Member(const Settings& settings, Logger& logger)
     : settings_(settings),
-      restart_(std::move(restart)),
       logger_(logger),
       files_(storage::MakePosixFileSystem()),
       grpc_log_(logger),
@@ -134,12 +123,14 @@ Member::Member(const Settings& settings, Restart restart, Logger& logger)
 Member::~Member() { Stop(); }
 
 Member::Failure Member::Start(
+    const start::Restart& restart,
     std::function<void(const absl::Status&)> on_stop) {
   on_stop_ = std::move(on_stop);
   if (absl::Status s = StartHttp(); !s.ok()) {
     return {ExitCode::kCannotListen, absl::StrCat("--metrics: ", s.message())};
   }
-  absl::StatusOr<std::unique_ptr<replica::Replica>> replica = LoadReplica();
+  absl::StatusOr<std::unique_ptr<replica::Replica>> replica =
+      LoadReplica(restart);
   if (!replica.ok()) {
     return {ExitCode::kDirectory, Explain(replica.status(), settings_)};
   }
@@ -169,7 +160,7 @@ Member::Failure Member::Start(
                                          *replica_, logger_);
   StartThreads();
   quorum_watch_ = std::make_unique<QuorumWatch>(*replica_, gatekeeper_, logger_,
-                                                restart_.has_seen_quorum);
+                                                plan_.has_seen_quorum);
   monitor_.Attach(*replica_, *server_, zookeeper_.get());
   return {};
 }
@@ -212,67 +203,59 @@ absl::Status Member::StartZooKeeperHttp() {
   return absl::OkStatus();
 }
 
-absl::StatusOr<replica::Recovered> Member::LoadState() {
-  absl::StatusOr<storage::OpenedStorage> opened =
-      OpenDirectory(*files_, settings_, logger_, restart_);
-  if (!opened.ok()) return opened.status();
-  storage_ = std::move(opened->storage);
-
-  const int64_t begin_us = MonotonicUs();
-  absl::StatusOr<replica::Recovered> recovered = replica::Recover(
-      *storage_, std::move(opened->state), [this](uint64_t done, uint64_t all) {
-        monitor_.SetPhase(
-            absl::StrCat("loading: ", done, " of ", all, " bytes"));
-      });
-  if (!recovered.ok()) return recovered.status();
-  const consensus::Zxid last = consensus::LastZxid(recovered->durable);
-  if (const consensus::Zxid committed = recovered->durable.hard_state.committed;
-      committed > last) {
-    return absl::DataLossError(absl::StrCat(
-        settings_.directory, ": the log ends at ", ToString(last),
-        ", but this member had committed ", ToString(committed),
-        ", so the disk has lost synced writes; replace the member"));
-  }
-  logger_.Log(LogLevel::kInfo, "state loaded",
-              {{"ms", (MonotonicUs() - begin_us) / 1000}});
-  return recovered;
+start::DataDirectory::Options Member::DirectoryOptions() {
+  start::DataDirectory::Options options = {
+      .path = settings_.directory,
+      .log = settings_.log,
+      .id = settings_.id,
+      .founds_from_zookeeper = !settings_.from_zookeeper.data.empty(),
+      .random_bits = RandomBits,
+      .on_phase = std::bind_front(&Monitor::SetPhase, &monitor_)};
+  if (settings_.tls && !settings_.tls->current()->principal().has_any_id)
+    options.certificate_id = MemberId{settings_.tls->current()->principal().id};
+  options.ask_peers = [this](const auto& peers, const start::Question& asked) {
+    return rpc::QuorumProbe(gatekeeper_)
+        .Await(peers, asked.timeout_ms, [&](const rpc::ServingEnsemble& other) {
+          return asked.Accepts(other.id, other.replaced);
+        });
+  };
+  options.on_removed = [this](const std::string& path) {
+    PruneRemovedData(path, logger_);
+  };
+  return options;
 }
 
-absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica() {
+absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica(
+    const start::Restart& restart) {
   RETURN_IF_ERROR(CheckNotRetired(*files_, settings_.directory));
-  CheckRejoin(*files_, settings_, restart_, gatekeeper_, logger_);
-  absl::StatusOr<replica::Recovered> recovered = LoadState();
-  // Without these flags, an empty member could not start either.
-  const consensus::Options& flags = settings_.replica.core;
-  if (absl::IsDataLoss(recovered.status()) &&
-      (flags.manifest || !flags.seeds.empty())) {
-    storage_.reset();
-    monitor_.SetPhase("damaged: waiting for the others' quorum");
-    RETURN_IF_ERROR(HealDamagedDirectory(recovered.status(), *files_, settings_,
-                                         gatekeeper_, logger_));
-    restart_.has_seen_quorum = true;
-    recovered = LoadState();
-  }
-  if (!recovered.ok()) return recovered.status();
+  start::DataDirectory directory(*files_, DirectoryOptions(), logger_);
+  ASSIGN_OR_RETURN(start::LoadedData data,
+                   directory.Load({.flags = settings_.replica.core,
+                                   .rejoin = settings_.rejoin,
+                                   .restart = restart}));
+  plan_ = std::move(data.plan);
+  storage_ = std::move(data.storage);
 
   replica::Options options = settings_.replica;
+  options.core = plan_.options;
   options.core.driver_reads_log = true;
   options.core.fresh_ensemble_id = {RandomBits(), RandomBits()};
-  consensus::HardState& founded = recovered->durable.hard_state;
-  founded.first_id = ChooseFirstId(settings_, founded);
+  const consensus::HardState& founded = data.recovered.durable.hard_state;
   options.core.listen_ms = ListenMs(options.core);
   is_newcomer_ = founded.ensemble.IsNone();
   if (!settings_.from_zookeeper.data.empty()) {
     RETURN_IF_ERROR(PrepareFoundingFromZooKeeper(
         *files_, settings_, !founded.ensemble.IsNone(), options.core, logger_));
-  } else if (options.core.manifest && !recovered->durable.snapshot &&
-             recovered->durable.log.empty()) {
+  } else if (options.core.manifest && !data.recovered.durable.snapshot &&
+             data.recovered.durable.log.empty()) {
     PrepareFounding(founded.member, options.core);
   }
   auto replica = absl::make_unique<replica::Replica>(
-      options, *std::move(recovered), RandomBits());
-  advice_facts_ = FactsForAdvice(settings_, replica->core().key().id,
-                                 MemberAddresses(replica->core()));
+      options, std::move(data.recovered), RandomBits());
+  const auto members = start::AddressesOf(replica->core().configuration());
+  advice_facts_ =
+      FactsForAdvice(settings_, replica->core().key().id,
+                     members.empty() ? plan_.options.seeds : members);
   advice_facts_.stop_cause = StopCauseOf(replica->core());
   // What it finds here contradicts what it is told, or it was removed.
   if (absl::Status why = replica->stop_reason();
@@ -363,12 +346,12 @@ absl::Status Member::CheckTls(const consensus::CoreState& core) {
     RETURN_IF_ERROR(CheckOwnCertificate(tls, core.key().id.value));
   }
   gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()));
-  gatekeeper_.SetMemberHosts(MemberHosts(core, settings_.replica.core));
+  gatekeeper_.SetMemberHosts(MemberHosts(core, plan_.options));
   if (gatekeeper_.requires_tls() && !gatekeeper_.has_tls()) {
     return absl::InvalidArgumentError(
         "the ensemble requires TLS; give --tls-cert, --tls-key and --tls-ca");
   }
-  GuardMemberPort(settings_, core, gatekeeper_);
+  GuardMemberPort(settings_, plan_.options, core, gatekeeper_);
   gatekeeper_.WarnIfExposed(Ports());
   return absl::OkStatus();
 }
@@ -407,7 +390,10 @@ absl::Status Member::StartServer(MemberId first_id) {
   options.first_id = first_id.value;
   options.resume = [this](bool rejoin) {
     replica_->Post([this, rejoin](replica::Replica& replica) {
-      Resume(replica.core(), rejoin);
+      End(absl::AbortedError("an operator has lifted the stop"),
+          start::FactsOfStop(replica.core(),
+                             rejoin ? start::OperatorOrder::kRejoin
+                                    : start::OperatorOrder::kResume));
     });
   };
   absl::StatusOr<std::unique_ptr<rpc::Server>> server = rpc::Server::Start(
@@ -468,14 +454,12 @@ void Member::StartThreads() {
   outlets.events = [this](const std::vector<consensus::Event>& events) {
     events_.Write(events);
     replica_->Post([this, events](replica::Replica& replica) {
-      if (auto agreed = AgreedFoundingOf(replica.core());
-          agreed && !has_ended_) {
+      if (auto agreed = AgreedFoundingOf(replica.core()); agreed && !ended_) {
         founding_ = std::move(agreed);
-        End(ReadyToImport());
+        End(ReadyToImport(), {.is_ready_to_import = true});
       }
       page_.history().Add(events, replica.core());
-      gatekeeper_.SetMemberHosts(
-          MemberHosts(replica.core(), settings_.replica.core));
+      gatekeeper_.SetMemberHosts(MemberHosts(replica.core(), plan_.options));
       FollowLimits(replica.core());
       BlockZooKeeperOnce(replica.core());
       AdviseNewcomer(replica.core());
@@ -486,7 +470,7 @@ void Member::StartThreads() {
           !event.is_final) {
         continue;
       }
-      End(replica::RefusalError({event.rule, event.reason, {}, {}}));
+      End(replica::RefusalError({event.rule, event.reason, {}, {}}), {});
     }
   };
   outlets.serving = [this](bool serving) {
@@ -507,9 +491,7 @@ void Member::StartThreads() {
                 "the process was paused, or the machine is overloaded",
                 {{"ms", ms}});
   };
-  outlets.joining = [this] {
-    events_.WriteJoining(settings_.replica.core.seeds);
-  };
+  outlets.joining = [this] { events_.WriteJoining(plan_.options.seeds); };
   outlets.stopped = [this](const absl::Status& why) {
     replica_->Post([this, why](replica::Replica& replica) {
       OnStopped(replica.core(), why);
@@ -518,21 +500,19 @@ void Member::StartThreads() {
   replica_->Start(std::move(outlets));
 }
 
-void Member::End(const absl::Status& why) {
-  if (!std::exchange(has_ended_, true)) on_stop_(why);
+void Member::End(const absl::Status& why, start::StopFacts facts) {
+  if (ended_) return;
+  // The core may still run, or may have stopped for a later reason.
+  facts.refusal = replica::RefusalOf(why);
+  ended_ = std::move(facts);
+  on_stop_(why);
 }
 
 void Member::OnStopped(const consensus::CoreState& core,
                        const absl::Status& why) {
-  if (has_ended_) return;
+  if (ended_) return;
   advice_facts_.stop_cause = StopCauseOf(core);
-  last_members_ = MemberAddresses(core);
-  ensemble_to_join_ = consensus::EnsembleToJoin(core);
-  was_admitted_ = !core.hard_state().ensemble.IsNone();
-  if (!core.IsStoppedInConflict()) {
-    End(why);
-    return;
-  }
+  if (!core.IsStoppedInConflict()) return End(why, start::FactsOfStop(core));
   // The process stays, so that it raises the alert and can be resumed.
   const bool gave_way =
       advice_facts_.stop_cause == consensus::StopCause::kGaveWay;
@@ -542,32 +522,10 @@ void Member::OnStopped(const consensus::CoreState& core,
               {{"why", std::string(WithAdvice(why).message())}});
 }
 
-void Member::Resume(const consensus::CoreState& core, bool rejoin) {
-  if (has_ended_) return;
-  consensus::Options next = settings_.replica.core;
-  const auto& rival = core.life_cycle().conflicts.rival();
-  // The flags may name no member of the ensemble that it is to join.
-  if (rejoin && rival) AddSeeds({rival->address}, next);
-  resumed_ = Restart{
-      .step = rejoin ? Restart::Step::kJoinUnderNewId : Restart::Step::kResume,
-      .seeds = next.seeds,
-      .ensemble = rival ? rival->ensemble : EnsembleId()};
-  End(absl::AbortedError("an operator has lifted the stop"));
-}
-
-std::optional<Restart> Member::NextStart(const absl::Status& why) const {
-  if (why.ok()) return std::nullopt;  // a signal
-  if (resumed_) return resumed_;
-  const bool needs_new_id = ContinuesUnderNewId(why, advice_facts_, settings_);
-  if (!needs_new_id && !founding_) return std::nullopt;
-  consensus::Options next = settings_.replica.core;
-  AddSeeds(last_members_, next);
-  return Restart{.step = founding_ ? Restart::Step::kImport
-                                   : Restart::Step::kJoinUnderNewId,
-                 .new_ids = was_admitted_ ? 1 : restart_.new_ids + 1,
-                 .seeds = next.seeds,
-                 .ensemble = ensemble_to_join_,
-                 .has_seen_quorum = quorum_watch_->has_seen_quorum()};
+start::StopFacts Member::FactsOfStop() const {
+  start::StopFacts facts = ended_.value();
+  facts.has_seen_quorum = quorum_watch_->has_seen_quorum();
+  return facts;
 }
 
 void Member::Shutdown() {

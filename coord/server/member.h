@@ -20,7 +20,6 @@
 #include "coord/host/replica_thread.h"
 #include "coord/host/timings.h"
 #include "coord/host/watchdog.h"
-#include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
 #include "coord/rpc/server.h"
 #include "coord/runtime/exit_code.h"
@@ -32,11 +31,13 @@
 #include "coord/server/event_log.h"
 #include "coord/server/monitor.h"
 #include "coord/server/quorum_watch.h"
-#include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/server/status/page.h"
 #include "coord/server/stop_advice.h"
 #include "coord/server/zookeeper_founding.h"
+#include "coord/start/data_directory.h"
+#include "coord/start/plan/restart_plan.h"
+#include "coord/start/plan/start_plan.h"
 #include "coord/storage/member_storage.h"
 #include "coord/zookeeper/port.h"
 
@@ -45,7 +46,7 @@ namespace quorate::server {
 class Member : private rpc::DeliverySink {
  public:
   // `logger` must outlive this.
-  Member(const Settings& settings, Restart restart, Logger& logger);
+  Member(const Settings& settings, Logger& logger);
   // Stops what runs, without handing over.
   ~Member() override;
   Member(const Member&) = delete;
@@ -59,16 +60,17 @@ class Member : private rpc::DeliverySink {
   // Opens the directory, loads the state, listens and runs. `on_stop` is
   // called on a thread of the member's when it has stopped for good, or can
   // never be taken by the ensemble that it asks; perhaps again. Call once.
-  Failure Start(std::function<void(const absl::Status&)> on_stop);
+  Failure Start(const start::Restart& restart,
+                std::function<void(const absl::Status&)> on_stop);
 
   // Orderly: hands leadership over, answers the calls that wait, ends the
   // streams, makes durable what was accepted, settles the log. Takes about
   // three seconds at most, unless the disk stands still. After Start(), once.
   void Shutdown();
 
-  // Returns the orders for a new Member if this one, which has stopped for
-  // `why`, is to be started again. Call it after `on_stop`.
-  std::optional<Restart> NextStart(const absl::Status& why) const;
+  // The arguments of start::PlanRestart(). Call them after `on_stop`.
+  const start::StartPlan& plan() const { return plan_; }
+  start::StopFacts FactsOfStop() const;
 
   // Call it after Shutdown(). If the member has stopped with ReadyToImport(),
   // founds the ensemble from its ZooKeeper files. Start a new Member then.
@@ -80,8 +82,9 @@ class Member : private rpc::DeliverySink {
  private:
   absl::Status StartHttp();
   absl::Status StartZooKeeperHttp();
-  absl::StatusOr<replica::Recovered> LoadState();
-  absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica();
+  start::DataDirectory::Options DirectoryOptions();
+  absl::StatusOr<std::unique_ptr<replica::Replica>> LoadReplica(
+      const start::Restart& restart);
   void WarnOfStaticMembership(const consensus::CoreState& core);
   void WarnOfAddress(const consensus::CoreState& core);
   void WarnOfEditedList(const consensus::CoreState& core);
@@ -98,14 +101,13 @@ class Member : private rpc::DeliverySink {
   void StartThreads();
   // These two run on the replica's thread.
   void OnStopped(const consensus::CoreState& core, const absl::Status& why);
-  void Resume(const consensus::CoreState& core, bool rejoin);
   // Ends this member, unless that was done before.
-  void End(const absl::Status& why);
+  void End(const absl::Status& why, start::StopFacts facts);
   void HandOver();
   void Stop();
 
-  Settings settings_;  // changes only before the threads start
-  Restart restart_;    // the same
+  const Settings settings_;
+  start::StartPlan plan_;  // set before the threads start
   Logger& logger_;
   const std::unique_ptr<storage::FileSystem> files_;
   const GrpcLog grpc_log_;
@@ -119,14 +121,10 @@ class Member : private rpc::DeliverySink {
                    gatekeeper_};
   std::function<void(const absl::Status&)> on_stop_;
   // The replica's thread sets these only until it has called End().
-  bool has_ended_ = false;
-  bool was_admitted_ = false;
+  std::optional<start::StopFacts> ended_;
   bool has_blocked_zookeeper_ = false;
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
-  std::optional<Restart> resumed_;
-  std::vector<std::string> last_members_;  // their addresses when it stopped
-  EnsembleId ensemble_to_join_;
   bool is_newcomer_ =
       false;  // it began without an ensemble, and is not advised yet
 

@@ -20,14 +20,16 @@
 #include "coord/runtime/stop_latch.h"
 #include "coord/server/member.h"
 #include "coord/server/memory_budget.h"
-#include "coord/server/restart.h"
 #include "coord/server/settings.h"
 #include "coord/server/stop_advice.h"
+#include "coord/start/plan/restart_plan.h"
 #include "coord/version/version.h"
 #include "coord/zookeeper/sasl.h"
 
 namespace quorate::server {
 namespace {
+
+using start::Restart;
 
 // So long a member that has stopped can still be asked why.
 constexpr absl::Duration kAfterStop = absl::Seconds(1);
@@ -39,9 +41,9 @@ constexpr int64_t kInsistenceUs = 1'000'000;
 std::optional<Ended> RunMember(const Settings& settings, Restart& restart,
                                Logger& logger, StopLatch& latch,
                                std::atomic<bool>& is_running) {
-  Member member(settings, restart, logger);
-  const Member::Failure failure =
-      member.Start([&](const absl::Status& why) { latch.Stopped(why); });
+  Member member(settings, logger);
+  const Member::Failure failure = member.Start(
+      restart, [&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return Ended{failure.code, failure.why};
   is_running.store(true);
   // Ready means loaded and listening. Serving needs other members, which the
@@ -49,7 +51,10 @@ std::optional<Ended> RunMember(const Settings& settings, Restart& restart,
   sd_notify(/*unset_environment=*/0, "READY=1");
 
   const absl::Status stop = latch.Wait();
-  if (std::optional<Restart> next = member.NextStart(stop)) {
+  std::optional<Restart> next;
+  if (!stop.ok())
+    next = start::PlanRestart(member.plan(), member.FactsOfStop());
+  if (next) {
     restart = *std::move(next);
     member.Shutdown();
     if (restart.step != Restart::Step::kImport) return std::nullopt;
@@ -112,11 +117,10 @@ Ended Run(const Settings& settings) {
               {"max_tree_bytes", settings.replica.max_tree_bytes}});
 
   Restart restart;
-  for (Settings current = settings;;) {
-    if (auto ended = RunMember(current, restart, logger, latch, is_running)) {
+  while (true) {
+    if (auto ended = RunMember(settings, restart, logger, latch, is_running)) {
       return *ended;
     }
-    current.replica.core.seeds = restart.seeds;
     latch.ForgetStop();
   }
 }

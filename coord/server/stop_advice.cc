@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/ids.h"
-#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/state/options.h"
 #include "coord/replica/error.h"
@@ -84,18 +83,6 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
     default:
       return "";
   }
-}
-
-bool ContinuesUnderNewId(const absl::Status& why, const AdviceFacts& facts,
-                         const Settings& settings) {
-  const std::optional<consensus::Refusal> refusal = replica::RefusalOf(why);
-  if (!refusal) return false;
-  const bool was_removed = refusal->rule == Rule::kOrderlyExit ||
-                           refusal->rule == Rule::kNoResurrection;
-  const bool has_lost_writes =
-      facts.stop_cause == consensus::StopCause::kLostWrites;
-  return consensus::NeedsNewId(*refusal) ||
-         (settings.rejoin && (was_removed || has_lost_writes));
 }
 
 }  // namespace quorate::server

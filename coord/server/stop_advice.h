@@ -32,10 +32,6 @@ AdviceFacts FactsForAdvice(const Settings& settings, MemberId member,
 // "" if `why` is no refusal by a rule for which a command helps.
 std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts);
 
-// Whether a member that has stopped for `why` joins again under a new id.
-bool ContinuesUnderNewId(const absl::Status& why, const AdviceFacts& facts,
-                         const Settings& settings);
-
 }  // namespace quorate::server
 
 #endif  // QUORATE_COORD_SERVER_STOP_ADVICE_H_

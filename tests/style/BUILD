@@ -15,7 +15,10 @@ exports_files(
 
 # The libraries that must be pure, with all that they depend on: every other
 # library of a pure layer is below one of these.
-PURE_LIBRARIES = ["//coord/zookeeper/protocol"]
+PURE_LIBRARIES = [
+    "//coord/start:plan",
+    "//coord/zookeeper/protocol",
+]
 
 linked_objects(
     name = "pure_objects",

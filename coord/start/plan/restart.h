@@ -1,7 +1,8 @@
-// Restart: why a member is started again within one process.
+// Restart: what a member that has stopped passes on to the next one in the same
+// process. PlanRestart() returns it, and PlanStart() reads it.
 
-#ifndef QUORATE_COORD_SERVER_RESTART_H_
-#define QUORATE_COORD_SERVER_RESTART_H_
+#ifndef QUORATE_COORD_START_PLAN_RESTART_H_
+#define QUORATE_COORD_START_PLAN_RESTART_H_
 
 #include <cstdint>
 #include <string>
@@ -9,7 +10,7 @@
 
 #include "coord/base/ids.h"
 
-namespace quorate::server {
+namespace quorate::start {
 
 struct Restart {
   enum class Step : uint8_t {
@@ -26,10 +27,12 @@ struct Restart {
   std::vector<std::string> seeds = {};
   // The ensemble that a new id is for, if it knows one.
   EnsembleId ensemble = {};
-  // See ordered_start.h.
+  // See coord/server/ordered_start.h.
   bool has_seen_quorum = false;
+
+  bool operator==(const Restart&) const = default;
 };
 
-}  // namespace quorate::server
+}  // namespace quorate::start
 
-#endif  // QUORATE_COORD_SERVER_RESTART_H_
+#endif  // QUORATE_COORD_START_PLAN_RESTART_H_
