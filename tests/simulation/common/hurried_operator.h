@@ -100,6 +100,7 @@ class HurriedOperator {
   }
 
   void Reimage(int index) {
+    judge_.history().machine(index).was_given_data = false;
     machines_.Wipe(index, site_.flags(index));
     machines_.Start(index);
   }
@@ -206,17 +207,15 @@ class HurriedOperator {
     Reimage(index);
   }
 
-  // coordd sets damaged files aside only if the others have a quorum.
+  // If the member refuses to start, the operator repairs its disk.
   void Damage() {
     const int index = Pick(Used());
     if (!site_.Serves(index)) return;
-    const EnsembleId ensemble = EnsembleAt(index);
     machines_.Crash(index);
     const Image intact = machines_.Save(index);
-    if (machines_.Damage(index)) return;
+    machines_.Damage(index);
     site_.Run(3 * kSecond);
-    if (site_.LeaderOf(MembersOf(ensemble)) >= 0) return Reimage(index);
-    machines_.Restore(index, intact);
+    if (!machines_.TryStart(index)) machines_.Restore(index, intact);
   }
 
   void BackUp() {
@@ -237,6 +236,7 @@ class HurriedOperator {
     const Backup& backup = backups_.at(index);
     const EnsembleId id =
         machines_.RestoreBackup(index, backup.content, is_drill);
+    judge_.history().machine(index).was_given_data = !id.IsNone();
     if (!id.IsNone()) judge_.history().NoteCopy(id, backup.ensemble, is_drill);
   }
 
@@ -303,13 +303,14 @@ class HurriedOperator {
   }
 
   void Resume() {
-    const bool rejoins = Sometimes() && site_.LeaderOf(Used()) >= 0;
+    const bool rejoins = Sometimes();
     if (rejoins) absl::StrAppend(&diary_, " to rejoin");
     for (const int index : Used()) {
       if (CoreOf(index) == nullptr || !CoreOf(index)->IsStoppedInConflict())
         continue;
-      judge_.history().of(EnsembleAt(index)).is_retired = false;
-      rejoins ? machines_.TakeNewId(index) : machines_.Resume(index);
+      if (!rejoins) judge_.history().of(EnsembleAt(index)).is_retired = false;
+      machines_.Restart(index, rejoins ? start::OperatorOrder::kRejoin
+                                       : start::OperatorOrder::kResume);
     }
   }
 
@@ -362,6 +363,7 @@ class HurriedOperator {
       absl::StrAppend(&diary_, " returns");
       const auto [image, flags] = unmounted_.extract(index).mapped();
       machines_.Restore(index, image);
+      judge_.history().machine(index).was_given_data = true;
       site_.SetFlags(index, flags);
       machines_.Start(index);
     } else {

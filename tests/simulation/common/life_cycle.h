@@ -7,6 +7,7 @@
 // history.
 //    Both sides raise an alert.
 // 3. Removed members and clones change nothing.
+// 4. A member keeps its data while the others have no quorum without it.
 
 #ifndef QUORATE_TESTS_SIMULATION_COMMON_LIFE_CYCLE_H_
 #define QUORATE_TESTS_SIMULATION_COMMON_LIFE_CYCLE_H_
@@ -22,6 +23,7 @@
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/life_cycle/conflict_handler.h"
 #include "coord/consensus/state/core_state.h"
+#include "tests/simulation/common/client_writes.h"
 #include "tests/simulation/common/site.h"
 
 namespace quorate::simulation {
@@ -281,6 +283,46 @@ class LifeCycle {
     });
   }
 
+  // One voter is lost, and a loose cable garbles what a second one reads. If
+  // that member leaves its files alone, a new cable restores the quorum.
+  void DamageWithoutQuorum() {
+    site_.Write(site_.Found(3));
+    site_.Crash({1, 2});
+    const auto intact = machines_.Save(1);
+    machines_.Damage(1);
+    site_.Run(Sometimes() ? kSettle : 0);
+    if (!machines_.TryStart(1)) {
+      machines_.Restore(1, intact);
+      site_.Start({1});
+    }
+    site_.Write({0, 1});
+  }
+
+  // An operator retires the only ensemble, orders its members to rejoin, and
+  // then notices the mistake.
+  void RejoinWithoutEnsemble() {
+    const Indices all = site_.Found(Sometimes() ? 1 : 3);
+    site_.Write(all);
+    const EnsembleId ensemble = machines_.CoreOf(0)->hard_state().ensemble;
+    ClientWrites clients(machines_, site_);
+    site_.Await("a write is acknowledged", [&] {
+      clients.Step();
+      return clients.CountOf(ensemble) > 0;
+    });
+    site_.MayStop(all);
+    for (const int index : all) machines_.Retire(index);
+    for (const auto order :
+         {start::OperatorOrder::kRejoin, start::OperatorOrder::kResume}) {
+      site_.Run(kSettle);
+      for (const int index : all) {
+        if (site_.IsStopped(index)) machines_.Restart(index, order);
+      }
+    }
+    site_.Await("the acknowledged write is served again", [&] {
+      return site_.Serves(0) && !clients.FindLost(ensemble, 0);
+    });
+  }
+
   static constexpr std::pair<const char*, void (LifeCycle::*)()> kStories[] = {
       {"second founding", &LifeCycle::SecondFounding},
       {"leftover voter", &LifeCycle::Leftover},
@@ -291,6 +333,8 @@ class LifeCycle {
       {"removed members return", &LifeCycle::RemovedMembersReturn},
       {"cloned leader", &LifeCycle::ClonedLeader},
       {"dead learners", &LifeCycle::DeadLearners},
+      {"damage without a quorum", &LifeCycle::DamageWithoutQuorum},
+      {"rejoin without an ensemble", &LifeCycle::RejoinWithoutEnsemble},
   };
 
   Machines& machines_;

@@ -197,7 +197,9 @@ class OperatorJudge {
   void JudgeJoin(int index) {
     const auto& list = site_.flags(index).manifest;
     if (!list.has_value()) return;
-    if (ListNames(*list, kStagingAddress)) {
+    // A machine with production's data rejoins production, whatever its list.
+    if (ListNames(*list, kStagingAddress) &&
+        !history_.machine(index).was_given_data) {
       site_.Fail(absl::StrCat("the staging founder m", index + 1,
                               " has joined production"));
     }

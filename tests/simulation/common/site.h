@@ -21,9 +21,9 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/ids.h"
 #include "coord/base/seeded_random.h"
-#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/state/core_state.h"
 #include "coord/consensus/state/requests.h"
+#include "coord/start/plan/restart_plan.h"
 #include "tests/simulation/common/event_queue.h"
 
 namespace quorate::simulation {
@@ -44,14 +44,15 @@ struct Acknowledgement {
 
 // Machines has these functions, which name a machine by its index:
 //   int Add(Flags)      a machine with an empty disk, which is down
-//   Start, Crash, Wipe(i, Flags), SetFlags(i, Flags), TakeNewId, SkewClock
-//   bool Damage(i)                        true if it starts all the same
+//   Start, Crash, Wipe(i, Flags), SetFlags(i, Flags), Damage, SkewClock
+//   bool TryStart(i)                      false if the member refuses
+//   bool Restart(i, OperatorOrder)        false if the plan leaves it stopped
 //   Image Save(i), Restore(i, Image)      its disk, block by block
 //   Backup BackUp(i)
 //   EnsembleId Rescue(i, is_drill), RestoreBackup(i, Backup, is_drill)
 //                                         none if it is refused
 //   const CoreState* CoreOf(i)                 null while it is down
-//   Write(i), Change(i, MembershipChange), OrderFounding(i), Retire, Resume
+//   Write(i), Change(i, MembershipChange), OrderFounding(i), Retire
 //   ReportOthersLackQuorum(i, bool)
 //   WriteAsClient(i, number), TakeAcknowledgements(), WritesAt(i)
 //   Separate(indices), HealNetwork(), RunFor(time)
@@ -267,10 +268,9 @@ class Site {
     if (core == nullptr) return;
     if (core->RoleName() == "founding") {
       if (orders_foundings_) machines_.OrderFounding(index);
-    } else if (!core->IsStopped()) {
+    } else if (!core->IsStopped() ||
+               machines_.Restart(index, start::OperatorOrder::kNone)) {
       return;
-    } else if (consensus::NeedsNewId(*core->stop_reason())) {
-      machines_.TakeNewId(index);
     } else if (!core->hard_state().removed && !may_stop_.contains(index)) {
       wrong_ = absl::StrCat("the sound member at ", AddressOf(index),
                             " has stopped: ", core->stop_reason()->reason);

@@ -48,6 +48,8 @@ class SiteHistory {
 
   struct Machine {
     bool was_removed = false;  // by the operator, at any time
+    // The operator has put data on it since it was last reimaged.
+    bool was_given_data = false;
     // The rest is about the process that runs there.
     std::optional<int64_t> uptime_ms = {};  // nothing while it is down
     MemberKey key = {};
@@ -160,6 +162,7 @@ class SiteHistory {
         core->now_ms() < *process.uptime_ms || core->key() != process.key) {
       const bool is_still_empty = core != nullptr && process.ensemble.IsNone();
       process = {.was_removed = process.was_removed,
+                 .was_given_data = process.was_given_data,
                  .empty_since_ms =
                      is_still_empty ? process.empty_since_ms : std::nullopt};
       if (core == nullptr) return;

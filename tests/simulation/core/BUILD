@@ -13,6 +13,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus:consensus_mutable",
+        "//coord/start:plan_mutable",
         "//tests/simulation/common",
     ],
 )

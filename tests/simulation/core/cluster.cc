@@ -108,8 +108,8 @@ void Cluster::Fault(FaultKind kind, int member, uint64_t number) {
       });
 }
 
-absl::Status Cluster::Start(int index) {
-  const absl::Status status = member(index).Start();
+absl::Status Cluster::Start(int index, const start::StartPlan* plan) {
+  const absl::Status status = member(index).Start(plan);
   world_.trace.Line(
       TraceKind::kDisk, index, {static_cast<uint64_t>(status.code())}, [&] {
         return status.ok() ? "started: " + Describe(index) : status.ToString();

@@ -94,7 +94,7 @@ class Cluster {
   // --- Processes
   // ----------------------------------------------------------------- As
   // SimMember's; each is traced, and counted as a fault where it is one.
-  absl::Status Start(int index);
+  absl::Status Start(int index, const start::StartPlan* plan = nullptr);
   void Stop(int index);  // no-op if down, as is Crash
   void Crash(int index);
   // Crashes it if it is up, and starts it again.

@@ -7,9 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/bytes.h"
 #include "coord/base/check.h"
-#include "coord/base/lineage.h"
-#include "coord/consensus/life_cycle/ensemble_choice.h"
 #include "coord/consensus/life_cycle/rescue.h"
+#include "tests/simulation/core/planned_start.h"
 
 namespace quorate::simulation {
 
@@ -28,9 +27,16 @@ int CoreMachines::Add(const Flags& flags) {
   return index;
 }
 
-void CoreMachines::Start(int index) {
+void CoreMachines::Start(int index) { QUORATE_CHECK(TryStart(index)); }
+
+bool CoreMachines::TryStart(int index) {
   unanswered_.erase(index);
-  QUORATE_CHECK(cluster_.Start(index).ok());
+  return StartByPlan(cluster_, index);
+}
+
+bool CoreMachines::Restart(int index, start::OperatorOrder order) {
+  unanswered_.erase(index);
+  return RestartByPlan(cluster_, index, order);
 }
 
 void CoreMachines::Wipe(int index, const Flags& flags) {
@@ -43,19 +49,8 @@ void CoreMachines::SetFlags(int index, const Flags& flags) {
                                    flags.seeds};
 }
 
-void CoreMachines::TakeNewId(int index) {
-  MemberSpec& spec = cluster_.member(index).spec();
-  if (!CoreOf(index)->IsStoppedInConflict())
-    spec.ensemble_to_join = consensus::EnsembleToJoin(*CoreOf(index));
-  spec.id = SuccessorId(spec.id, cluster_.random().Next());
-  cluster_.Wipe(index);
-  Start(index);
-}
-
-bool CoreMachines::Damage(int index) {
+void CoreMachines::Damage(int index) {
   cluster_.member(index).disk().Rot(cluster_.random());
-  unanswered_.erase(index);
-  return cluster_.Start(index).ok();
 }
 
 // A core has no wall clock, so only its pace can differ.
@@ -80,16 +75,6 @@ EnsembleId CoreMachines::Rescue(int index, bool is_drill) {
   if (!rescued.ok()) return {};
   disk.Rewrite(*std::move(rescued));
   return id;
-}
-
-void CoreMachines::Resume(int index) {
-  Crash(index);
-  Disk& disk = cluster_.member(index).disk();
-  consensus::DurableState state = disk.Recover().value();
-  state.hard_state.refusal.clear();
-  state.hard_state.stop_cause = {};
-  disk.Rewrite(std::move(state));
-  Start(index);
 }
 
 void CoreMachines::WriteAsClient(int index, uint64_t write) {

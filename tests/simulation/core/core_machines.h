@@ -23,11 +23,12 @@ class CoreMachines {
 
   int Add(const Flags& flags);
   void Start(int index);
+  bool TryStart(int index);
+  bool Restart(int index, start::OperatorOrder order);
   void Crash(int index) { cluster_.Crash(index); }
   void Wipe(int index, const Flags& flags);
   void SetFlags(int index, const Flags& flags);
-  void TakeNewId(int index);
-  bool Damage(int index);
+  void Damage(int index);
   void SkewClock(int index);
 
   Disk Save(int index) const { return cluster_.SaveDisk(index); }
@@ -48,7 +49,6 @@ class CoreMachines {
   }
   void OrderFounding(int index) { cluster_.member(index).OrderFounding(); }
   void Retire(int index) { cluster_.member(index).Retire(); }
-  void Resume(int index);
   void ReportOthersLackQuorum(int index, bool lack) {
     cluster_.member(index).ReportOthersLackQuorum(lack);
   }

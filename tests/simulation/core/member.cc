@@ -52,6 +52,15 @@ MemberView SimMember::View() const {
   return {index_, world_.queue.now(), running() ? &core() : nullptr};
 }
 
+consensus::Options SimMember::OptionsOfFlags() const {
+  consensus::Options options = options_;
+  options.address = spec_.address;
+  options.manifest = spec_.manifest;
+  options.seeds = spec_.seeds;
+  options.static_members = spec_.static_members;
+  return options;
+}
+
 EnsembleId SimMember::ensemble() const {
   return running() ? core().hard_state().ensemble
                    : disk_.durable().hard_state.ensemble;
@@ -65,7 +74,7 @@ std::optional<ReadAnswer> SimMember::answer(uint64_t token) const {
 
 // --- The process -------------------------------------------------------------
 
-absl::Status SimMember::Start() {
+absl::Status SimMember::Start(const start::StartPlan* plan) {
   QUORATE_CHECK(!running());
   const int other = world_.network.Listener(spec_.address);
   if (other >= 0) {
@@ -85,12 +94,10 @@ absl::Status SimMember::Start() {
         "damage in what was acknowledged (rule 21): repair or replace");
   }
   world_.network.Listen(spec_.address, index_);
-  options_.address = spec_.address;
-  options_.manifest = spec_.manifest;
-  options_.seeds = spec_.seeds;
-  options_.static_members = spec_.static_members;
-  options_.ensemble_to_join = std::exchange(spec_.ensemble_to_join, {});
-  options_.fresh_ensemble_id = {world_.random.Next(), world_.random.Next() | 1};
+  plan_ =
+      plan != nullptr ? *plan : start::StartPlan{.options = OptionsOfFlags()};
+  consensus::Options options = plan_.options;
+  options.fresh_ensemble_id = {world_.random.Next(), world_.random.Next() | 1};
 
   ++life_;
   ticked_at_ = period_began_ = world_.queue.now();
@@ -99,7 +106,7 @@ absl::Status SimMember::Start() {
     applied_ = DecodeSnapshot(*content).value_or(AppliedState());
   }
   snapshot_count_ = applied_.count;
-  core_ = std::make_unique<Core>(options_, *recovered, world_.random.Next());
+  core_ = std::make_unique<Core>(options, *recovered, world_.random.Next());
   world_.AskChecks(index_,
                    [&](Check& check) { check.OnStart(View(), *recovered); });
   Drain();

@@ -31,6 +31,7 @@
 #include "coord/consensus/state/message.h"
 #include "coord/consensus/state/options.h"
 #include "coord/consensus/state/output.h"
+#include "coord/start/plan/start_plan.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/applied_state.h"
 #include "tests/simulation/core/disk.h"
@@ -63,7 +64,6 @@ struct MemberSpec {
   // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
-  EnsembleId ensemble_to_join = {};  // for the next start only
   std::vector<consensus::Manifest::Founder> static_members = {};  // unsafe
 };
 
@@ -81,7 +81,8 @@ class SimMember {
   // --- The process -----------------------------------------------------------
   // Starts on what the disk holds. FailedPrecondition: another member listens
   // at the address. DataLoss: the disk is damaged (rule 21).
-  absl::Status Start();
+  // Without a plan, only its flags count.
+  absl::Status Start(const start::StartPlan* plan = nullptr);
   // Orderly: waits for nothing, but loses nothing that was written.
   void Stop();
   // Loses what is not durable.
@@ -127,6 +128,8 @@ class SimMember {
   int index() const { return index_; }
   MemberSpec& spec() { return spec_; }
   const MemberSpec& spec() const { return spec_; }
+  consensus::Options OptionsOfFlags() const;
+  const start::StartPlan& plan() const { return plan_; }  // of the last start
   bool running() const { return core_ != nullptr; }
   bool paused() const { return paused_; }
   // REQUIRES: running().
@@ -209,6 +212,7 @@ class SimMember {
 
   // The process; all of this is lost when it ends.
   uint32_t life_ = 0;
+  start::StartPlan plan_;
   std::unique_ptr<consensus::Core> core_;
   bool paused_ = false;
   std::vector<QueuedEvent> backlog_;  // while paused

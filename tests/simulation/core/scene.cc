@@ -7,8 +7,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "coord/base/ids.h"
-#include "coord/base/lineage.h"
-#include "coord/consensus/life_cycle/lost_disk.h"
+#include "tests/simulation/core/planned_start.h"
 
 namespace quorate::simulation {
 
@@ -109,14 +108,11 @@ void Scene::Wipe(int index) {
 }
 
 bool Scene::RenewIfLost(int index) {
-  const consensus::Refusal* why =
-      cluster.IsUp(index) ? cluster.core(index).stop_reason() : nullptr;
-  if (why == nullptr || !consensus::NeedsNewId(*why)) return false;
-  cluster.Wipe(index);
+  if (!RestartByPlan(cluster, index, start::OperatorOrder::kNone)) return false;
   plan(index).wrong_options = false;
-  MemberId& id = cluster.member(index).spec().id;
-  id = SuccessorId(id, random().Next());
-  static_cast<void>(cluster.Start(index));
+  // The actors find a member by this id.
+  SimMember& member = cluster.member(index);
+  member.spec().id = member.disk().durable().hard_state.member;
   return true;
 }
 

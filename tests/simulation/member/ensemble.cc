@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -10,10 +11,11 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "coord/consensus/life_cycle/lost_disk.h"
+#include "coord/base/status_macros.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/state/options.h"
 #include "coord/replica/replica.h"
+#include "tests/simulation/common/peers_answer.h"
 
 namespace quorate::simulation {
 
@@ -94,11 +96,33 @@ void Ensemble::CrashFor(int index, CrashLoss loss, Micros downtime) {
   world_.scheduler.After(downtime, [this, index] { Revive(index); });
 }
 
+absl::Status Ensemble::Start(int index, const start::Restart& restart) {
+  std::vector<const consensus::CoreState*> reachable;
+  for (const std::unique_ptr<WholeMember>& other : members_) {
+    if (other->active() && !peers_.IsCut(index, other->index()))
+      reachable.push_back(&other->replica().core());
+  }
+  return member(index).Start(restart,
+                             std::bind_front(AnswerOfPeers, reachable));
+}
+
+absl::StatusOr<bool> Ensemble::Restart(int index, start::OperatorOrder order) {
+  WholeMember& which = member(index);
+  const auto restart = start::PlanRestart(
+      which.plan(), start::FactsOfStop(which.replica().core(), order));
+  if (!restart) return false;
+  which.Crash(CrashLoss::kNothing);
+  RETURN_IF_ERROR(Start(index, *restart));
+  return true;
+}
+
 void Ensemble::Revive(int index) {
   down_on_purpose_[static_cast<size_t>(index)] = false;
   WholeMember& which = member(index);
   if (which.running() || which.destroyed()) return;
-  const absl::Status status = which.Start();
+  // A crash must never look like damage, so no peer may help to heal that.
+  const absl::Status status =
+      which.Start({}, [](const auto&, const auto&) { return EnsembleId(); });
   if (status.ok()) {
     ++world_.statistics.outcomes["processes started"];
     return;
@@ -146,10 +170,11 @@ void Ensemble::Supervise() {
     if (why != nullptr && which.replica().core().hard_state().stop_cause ==
                               consensus::StopCause::kGaveWay)
       continue;
-    if (why != nullptr && consensus::NeedsNewId(*why)) {
-      const absl::Status status = which.TakeNewId();
-      if (!status.ok()) world_.Report("recovery", status.ToString());
-      continue;
+    if (why != nullptr) {
+      const auto restarted = Restart(index, start::OperatorOrder::kNone);
+      if (!restarted.ok())
+        world_.Report("recovery", restarted.status().ToString());
+      if (restarted.value_or(true)) continue;
     }
     if (which.running() && !which.storage_failed()) {
       world_.Report("needless_stop",

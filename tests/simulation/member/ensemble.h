@@ -7,8 +7,11 @@
 #include <memory>
 #include <vector>
 
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/client_message.h"
+#include "coord/start/plan/restart_plan.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/member/ensemble_options.h"
@@ -29,6 +32,12 @@ class Ensemble final : private WireEnds {
   const EnsembleOptions& options() const { return options_; }
   PeerNetwork& peers() { return peers_; }
   Wire& wire() { return wire_; }
+  // Starts a member, which may ask the others for their quorum.
+  absl::Status Start(int index, const start::Restart& restart = {});
+  // Returns false, and does nothing, unless PlanRestart() starts the stopped
+  // member again.
+  absl::StatusOr<bool> Restart(int index, start::OperatorOrder order);
+
   int size() const { return static_cast<int>(members_.size()); }
   WholeMember& member(int index) {
     return *members_[static_cast<size_t>(index)];

@@ -8,11 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
-#include "coord/base/lineage.h"
-#include "coord/consensus/life_cycle/ensemble_choice.h"
 #include "coord/offline/rescue.h"
 #include "coord/offline/restore.h"
-#include "coord/replica/record_codec.h"
 #include "coord/runtime/file_system.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
@@ -41,8 +38,12 @@ int MemberMachines::Add(const Flags& flags) {
   return index;
 }
 
-void MemberMachines::Start(int index) {
-  QUORATE_CHECK(ensemble_.member(index).Start().ok());
+void MemberMachines::Start(int index) { QUORATE_CHECK(TryStart(index)); }
+
+bool MemberMachines::TryStart(int index) { return ensemble_.Start(index).ok(); }
+
+bool MemberMachines::Restart(int index, start::OperatorOrder order) {
+  return ensemble_.Restart(index, order).value();
 }
 
 void MemberMachines::Crash(int index) {
@@ -59,18 +60,8 @@ void MemberMachines::SetFlags(int index, const Flags& flags) {
                                     flags.seeds};
 }
 
-// The old data is not set aside, because an image has no subdirectories.
-void MemberMachines::TakeNewId(int index) {
-  WholeMember& member = ensemble_.member(index);
-  member.spec().id = SuccessorId(CoreOf(index)->key().id, world_.random.Next());
-  if (!CoreOf(index)->IsStoppedInConflict())
-    member.spec().ensemble_to_join = consensus::EnsembleToJoin(*CoreOf(index));
-  member.Wipe();
-  Start(index);
-}
-
 // Flips a byte near the start of a segment or a snapshot.
-bool MemberMachines::Damage(int index) {
+void MemberMachines::Damage(int index) {
   DiskImage image = Save(index);
   std::string& content =
       std::next(image.begin(),
@@ -79,7 +70,6 @@ bool MemberMachines::Damage(int index) {
   if (!content.empty())
     content[world_.random.Below(std::min<size_t>(content.size(), 64))] ^= 1;
   Restore(index, image);
-  return ensemble_.member(index).Start().ok();
 }
 
 void MemberMachines::SkewClock(int index) {
@@ -209,26 +199,6 @@ void MemberMachines::Retire(int index) {
   ensemble_.member(index).Feed([](replica::Replica& replica) {
     replica.Retire(replica.core().hard_state().ensemble).IgnoreError();
   });
-}
-
-void MemberMachines::Resume(int index) {
-  Crash(index);
-  {
-    const storage::OpenedStorage opened =
-        storage::MemberStorage::Open(Files(index), WholeMember::kDirectory,
-                                     ensemble_.options().member.log)
-            .value();
-    storage::Batch batch;
-    storage::HardState& stored =
-        batch.hard_state.emplace(opened.state.hard_state);
-    consensus::HardState state =
-        replica::DecodeHardState(stored.ensemble, stored.bytes).value();
-    state.refusal.clear();
-    state.stop_cause = {};
-    stored.bytes = replica::EncodeHardState(state);
-    QUORATE_CHECK(opened.storage->Write(batch).ok());
-  }
-  Start(index);
 }
 
 // The number of the write also identifies its call.

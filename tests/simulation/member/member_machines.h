@@ -34,11 +34,12 @@ class MemberMachines {
 
   int Add(const Flags& flags);
   void Start(int index);
+  bool TryStart(int index);
+  bool Restart(int index, start::OperatorOrder order);
   void Crash(int index);
   void Wipe(int index, const Flags& flags);
   void SetFlags(int index, const Flags& flags);
-  void TakeNewId(int index);
-  bool Damage(int index);
+  void Damage(int index);
   void SkewClock(int index);
 
   DiskImage Save(int index);
@@ -52,7 +53,6 @@ class MemberMachines {
   void Change(int index, const consensus::MembershipChange& change);
   void OrderFounding(int index);
   void Retire(int index);
-  void Resume(int index);
   void ReportOthersLackQuorum(int index, bool lack);
 
   void WriteAsClient(int index, uint64_t write);

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <ostream>
 #include <string>
 #include <utility>
 #include <variant>
@@ -13,22 +14,16 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
 #include "coord/base/ids.h"
-#include "coord/base/lineage.h"
-#include "coord/base/status_macros.h"
-#include "coord/consensus/life_cycle/ensemble_choice.h"
 #include "coord/consensus/state/core_state.h"
 #include "coord/replica/output.h"
-#include "coord/replica/recovery.h"
 #include "coord/replica/replica.h"
-#include "coord/replica/successor.h"
-#include "coord/runtime/storage_error.h"
+#include "coord/runtime/logger.h"
 #include "coord/storage/member_storage.h"
 #include "tests/simulation/common/trace.h"
 
 namespace quorate::simulation {
 
 using storage::CrashLoss;
-using storage::StorageErrorKind;
 
 namespace {
 
@@ -60,32 +55,34 @@ CrashLoss WholeMember::AnyLoss() {
 
 // --- The process ------------------------------------------------------------
 
-absl::StatusOr<storage::OpenedStorage> WholeMember::OpenDisk() {
-  auto opened = storage::MemberStorage::Open(disk_, kDirectory, options_.log);
-  if (storage::StorageErrorOf(opened.status()).kind !=
-      StorageErrorKind::kUnused) {
-    return opened;
-  }
-  const MemberKey key = {spec_.id, Incarnation{world_.random.Next() | 1}};
-  const absl::Status status =
-      replica::FormatMember(disk_, kDirectory, key, options_.log);
-  if (!status.ok()) return status;
-  return storage::MemberStorage::Open(disk_, kDirectory, options_.log);
+absl::StatusOr<start::LoadedData> WholeMember::LoadDisk(
+    const start::Restart& restart, const start::AskPeers& ask_peers) {
+  consensus::Options flags = options_.replica.core;
+  flags.address = spec_.address;
+  flags.manifest = spec_.manifest;
+  flags.seeds = spec_.seeds;
+  std::ostream nowhere(nullptr);
+  server::Logger logger(server::LogLevel::kError, server::LogFormat::kText,
+                        nowhere);
+  start::DataDirectory directory(
+      disk_,
+      {.path = kDirectory,
+       .log = options_.log,
+       .id = spec_.id,
+       .ask_peers = ask_peers,
+       .random_bits = [this] { return world_.random.Next() | 1; }},
+      logger);
+  return directory.Load({.flags = flags, .restart = restart});
 }
 
-absl::Status WholeMember::Start() {
-  auto opened = OpenDisk();
-  const auto recover = [&]() -> absl::StatusOr<replica::Recovered> {
-    if (!opened.ok()) return opened.status();
-    return replica::Recover(*opened->storage, std::move(opened->state),
-                            nullptr);
-  };
-  absl::StatusOr<replica::Recovered> recovered = recover();
+absl::Status WholeMember::Start(const start::Restart& restart,
+                                const start::AskPeers& ask_peers) {
+  absl::StatusOr<start::LoadedData> data = LoadDisk(restart, ask_peers);
   if (disk_.crashed()) {
     disk_.Crash(AnyLoss());
     return absl::UnavailableError("the power went during recovery");
   }
-  if (!recovered.ok()) return recovered.status();
+  if (!data.ok()) return data.status();
 
   ++life_;
   paused_ = drain_scheduled_ = storage_failed_ = false;
@@ -95,18 +92,16 @@ absl::Status WholeMember::Start() {
   ticked_at_ = world_.now();
   ledger_.Forget(index_);
   replica::Options options = options_.replica;
-  options.core.address = spec_.address;
-  options.core.manifest = spec_.manifest;
-  options.core.seeds = spec_.seeds;
-  options.core.ensemble_to_join = std::exchange(spec_.ensemble_to_join, {});
+  options.core = data->plan.options;
   options.core.fresh_ensemble_id = {world_.random.Next(),
                                     world_.random.Next() | 1};
   world_.trace.Line(TraceKind::kDisk, index_, {life_},
                     [] { return std::string("starts"); });
   process_ = std::make_shared<Process>();
-  process_->storage = std::move(opened->storage);
+  process_->plan = std::move(data->plan);
+  process_->storage = std::move(data->storage);
   process_->replica = std::make_unique<replica::Replica>(
-      options, *std::move(recovered), world_.random.Next());
+      options, std::move(data->recovered), world_.random.Next());
   process_->worker = std::make_unique<DiskThreads>(
       world_, disk_, *process_->storage, options_.disk,
       static_cast<DiskListener&>(*this));
@@ -145,18 +140,6 @@ void WholeMember::Wipe() {
     QUORATE_CHECK(disk_.Remove(storage::JoinPath(kDirectory, name)).ok());
   }
   QUORATE_CHECK(disk_.SyncDirectory(kDirectory).ok());
-}
-
-absl::Status WholeMember::TakeNewId() {
-  const MemberKey successor = {
-      SuccessorId(replica().core().key().id, world_.random.Next()),
-      Incarnation{world_.random.Next() | 1}};
-  spec_.ensemble_to_join = consensus::EnsembleToJoin(replica().core());
-  Crash(CrashLoss::kNothing);
-  RETURN_IF_ERROR(
-      replica::FormatSuccessor(disk_, kDirectory, successor, options_.log)
-          .status());
-  return Start();
 }
 
 void WholeMember::Resume() {

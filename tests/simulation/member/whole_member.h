@@ -27,6 +27,8 @@
 #include "coord/replica/options.h"
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"
+#include "coord/start/data_directory.h"
+#include "coord/start/plan/start_plan.h"
 #include "coord/storage/member_storage.h"
 #include "coord/storage/testing/fault_file_system.h"
 #include "coord/storage/write_ahead_log.h"
@@ -46,7 +48,6 @@ struct WholeMemberSpec {
   // As in consensus::Options: for an empty disk, at least one of these.
   std::optional<consensus::Manifest> manifest = {};
   std::vector<std::string> seeds = {};
-  EnsembleId ensemble_to_join = {};  // for the next start only
 };
 
 struct MemberDriverOptions {
@@ -69,10 +70,9 @@ class WholeMember final : private DiskListener {
   ~WholeMember() override;
 
   // --- The process ----------------------------------------------------------
-  // ------------------------------------------------------------- Starts on
-  // what the disk holds; formats an empty one. Unavailable: the disk lost its
-  // power meanwhile.
-  absl::Status Start();
+  // Starts as coordd does. Unavailable: the disk lost its power meanwhile.
+  absl::Status Start(const start::Restart& restart,
+                     const start::AskPeers& ask_peers);
   // The power goes: what is not durable is lost, as `loss` says.
   void Crash(storage::CrashLoss loss);
   // SIGSTOP and SIGCONT: meanwhile everything queues up.
@@ -88,8 +88,6 @@ class WholeMember final : private DiskListener {
   void Wipe();
   // What it does in another ensemble is not part of the history.
   void ObserveOnly(EnsembleId ensemble) { observed_ = ensemble; }
-  // Restarts it under a new id, as coordd does after the loss of a disk.
-  absl::Status TakeNewId();
 
   void Receive(const PeerPayload& payload);
   void LosePeer(const std::string& address);
@@ -117,6 +115,7 @@ class WholeMember final : private DiskListener {
   uint32_t life() const { return running() ? life_ : 0; }
   // REQUIRES: running().
   const replica::Replica& replica() const { return *process_->replica; }
+  const start::StartPlan& plan() const { return process_->plan; }
   storage::FaultFileSystem& disk() { return disk_; }
   DiskTimes& disk_times() { return options_.disk; }
   // The storage of this process has failed.
@@ -126,6 +125,7 @@ class WholeMember final : private DiskListener {
 
  private:
   struct Process {
+    start::StartPlan plan;
     std::unique_ptr<storage::MemberStorage> storage;
     std::unique_ptr<replica::Replica> replica;
     std::unique_ptr<DiskThreads> worker;
@@ -146,7 +146,8 @@ class WholeMember final : private DiskListener {
   void PowerLost() override;
 
   storage::CrashLoss AnyLoss();
-  absl::StatusOr<storage::OpenedStorage> OpenDisk();
+  absl::StatusOr<start::LoadedData> LoadDisk(const start::Restart& restart,
+                                             const start::AskPeers& ask_peers);
   void Run(std::function<void()> action);  // when it is not paused
   void ScheduleTick();
   void OnTick();
