@@ -8,6 +8,8 @@
 // Exit code 0: all caught; 1: one survived, or the core as it ships fails; 2: a
 // bad command line.
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -139,6 +141,17 @@ int Judge(const std::vector<Row>& rows) {
   return survived == 0 ? 0 : 1;
 }
 
+// A terminal gets one line that is overwritten, and a log a line for each
+// tenth.
+void PrintProgress(size_t done, size_t all) {
+  if (isatty(STDERR_FILENO) != 0) {
+    std::fprintf(stderr, "\r%zu of %zu trials%s", done, all,
+                 done == all ? "\n" : "");
+  } else if (done * 10 / all != (done - 1) * 10 / all) {
+    std::fprintf(stderr, "%zu of %zu trials\n", done, all);
+  }
+}
+
 int RunMutations(const std::vector<Guard>& guards, int jobs) {
   const std::vector<ScenarioFile> files =
       ReadScenarios(absl::GetFlag(FLAGS_scenarios));
@@ -148,11 +161,9 @@ int RunMutations(const std::vector<Guard>& guards, int jobs) {
     trials.push_back(SeedTrial(guard));
   }
   size_t done = 0;
-  const std::vector<TrialResult> results =
-      RunTrials(trials, jobs, [&](size_t /*trial*/) {
-        std::fprintf(stderr, "\r%zu of %zu trials", ++done, trials.size());
-      });
-  std::fprintf(stderr, "\n");
+  const std::vector<TrialResult> results = RunTrials(
+      trials, jobs,
+      [&](size_t /*trial*/) { PrintProgress(++done, trials.size()); });
   std::vector<Row> rows;
   for (size_t i = 0; i < guards.size(); ++i) {
     rows.push_back({guards[i], results[2 * i], results[2 * i + 1]});

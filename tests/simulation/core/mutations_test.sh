@@ -10,8 +10,10 @@ mutations=$1
 
 # A guard that nothing looks for survives, and that is a failure.
 code=0
-"${mutations}" --guard=rule6 --seeds=0 --scenarios= > /dev/null 2>&1 || code=$?
+said=$("${mutations}" --guard=rule6 --seeds=0 --scenarios= 2>&1) || code=$?
 [[ "${code}" == 1 ]]
+# Without a terminal, the progress comes in whole lines.
+grep --quiet --line-regexp '2 of 4 trials' <<< "${said}"
 
 for bad in --guard=nonsense --seeds=many --scenarios=/nowhere --scenarios=tests stray; do
   code=0
