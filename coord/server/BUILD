@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program", "test")
 
 # The simulators link it too.
 library(
@@ -63,17 +63,22 @@ program(
     deps = [":main"],
 )
 
-folder_tests(
+test(
+    name = "coordd_test",
+    size = "medium",
+    srcs = glob(["coordd*_test.cc"]),
     data = [":coordd"],
-    separate = [
-        "coordd_start_test.cc",
-        "coordd_test.cc",
-        "coordd_unsafe_test.cc",
-    ],
     deps = [
         ":server",
         "//coord/server/testing",
-        "//coord/storage/testing",
         "@com_github_yhirose_cpp_httplib//:httplib",
+    ],
+)
+
+folder_tests(
+    exclude = ["coordd*_test.cc"],
+    deps = [
+        ":server",
+        "//coord/storage/testing",
     ],
 )

@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library")
 
 folder_library(
     name = "common",
@@ -10,6 +10,5 @@ folder_library(
     ],
 )
 
-folder_tests(
-    deps = [":common"],
-)
+# It is part of //tests/simulation/core:test.
+exports_files(["event_queue_test.cc"])

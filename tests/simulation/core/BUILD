@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "program", "script_test")
+load("//tools/build_rules:defs.bzl", "folder_library", "library", "program", "script_test", "test")
 
 folder_library(
     name = "core",
@@ -61,7 +61,13 @@ library(
     ],
 )
 
-folder_tests(
+test(
+    name = "test",
+    size = "medium",
+    srcs = glob([
+        "*_test.cc",
+        "*/*_test.cc",
+    ]) + ["//tests/simulation/common:event_queue_test.cc"],
     deps = [
         ":check_test_support",
         ":core",

@@ -35,7 +35,6 @@ program(
 )
 
 folder_tests(
-    optimised = ["disk_trouble_test.cc"],
     deps = [
         ":member",
         "//tests/support",
