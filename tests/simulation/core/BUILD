@@ -6,6 +6,7 @@ folder_library(
     exclude = [
         "checks/check_test_support.*",
         "guard_names.*",
+        "known_scenarios.h",
         "mutations.cc",
         "swarm.cc",
     ],
@@ -35,6 +36,7 @@ program(
     srcs = [
         "guard_names.cc",
         "guard_names.h",
+        "known_scenarios.h",
         "mutations.cc",
     ],
     data = ["//tests/scenarios:files"],

@@ -31,6 +31,7 @@
 #include "tests/simulation/common/command_line.h"
 #include "tests/simulation/common/trial.h"
 #include "tests/simulation/core/guard_names.h"
+#include "tests/simulation/core/known_scenarios.h"
 #include "tests/simulation/core/life_cycle.h"
 #include "tests/simulation/core/run_seed.h"
 #include "tests/simulation/core/swarm_options.h"
@@ -65,22 +66,32 @@ std::vector<ScenarioFile> ReadScenarios(const std::string& folder) {
   return files;
 }
 
+void PlayStories(TrialProgress& progress) {
+  for (uint64_t seed = 1; seed <= kStorySeeds; ++seed) {
+    progress.BeginStep();
+    const Story story = PlayLifeCycle(DrawSwarmOptions(seed), nullptr);
+    if (!story.wrong.empty())
+      progress.Caught("story: " + story.name, story.wrong);
+  }
+}
+
 Trial ScenarioTrial(Guard guard, const std::vector<ScenarioFile>& files) {
   return [guard, &files](TrialProgress& progress) {
+    if (files.empty()) return;
     consensus::SwitchOff(guard);
-    for (const ScenarioFile& file : files) {
+    const std::string known = KnownScenario(guard);
+    std::vector<ScenarioFile> ordered = files;
+    std::ranges::stable_partition(
+        ordered, [&](const ScenarioFile& file) { return file.name == known; });
+    if (known == kAnyStory) PlayStories(progress);
+    for (const ScenarioFile& file : ordered) {
       progress.BeginStep();
       const auto failure = scenarios::PlayScenario(file);
       if (!failure.has_value()) continue;
       progress.Caught(absl::StrCat(failure->file, ":", failure->line),
                       failure->why);
     }
-    for (uint64_t seed = 1; seed <= kStorySeeds && !files.empty(); ++seed) {
-      progress.BeginStep();
-      const Story story = PlayLifeCycle(DrawSwarmOptions(seed), nullptr);
-      if (!story.wrong.empty())
-        progress.Caught("story: " + story.name, story.wrong);
-    }
+    if (known != kAnyStory) PlayStories(progress);
   };
 }
 
