@@ -1,13 +1,11 @@
 #include "coord/replica/successor.h"
 
-#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
-#include "coord/replica/record_codec.h"
 #include "coord/replica/recovery.h"
 #include "coord/storage/file_names.h"
 #include "coord/storage/hard_state_file.h"
@@ -64,22 +62,6 @@ absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
 }
 
 }  // namespace
-
-bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
-                     bool rejoin) {
-  const auto slot = storage::ReadHardState(files, directory);
-  if (!slot.ok()) return false;
-  const auto state = DecodeHardState(slot->state.ensemble, slot->state.bytes);
-  if (!state.ok()) return false;
-  if (!state->ensemble.IsNone()) {
-    const bool has_lost_writes =
-        !state->refusal.empty() &&
-        state->stop_cause == consensus::StopCause::kLostWrites;
-    return rejoin && (state->removed || has_lost_writes);
-  }
-  const auto names = files.List(directory);
-  return names.ok() && std::ranges::none_of(*names, IsSegment);
-}
 
 absl::StatusOr<std::string> FormatSuccessor(storage::FileSystem& files,
                                             absl::string_view directory,

@@ -15,12 +15,6 @@
 
 namespace quorate::replica {
 
-// Whether FormatSuccessor() is due: a crash has interrupted it, or `rejoin` is
-// set and the member knows that it was removed or has lost writes. False if the
-// hard state cannot be read.
-bool AwaitsSuccessor(storage::FileSystem& files, absl::string_view directory,
-                     bool rejoin);
-
 // Formats `directory`, which must not be open, for `successor`. The files of a
 // member that belonged to an ensemble are first moved to a subdirectory, whose
 // path is returned; otherwise the result is empty. After a crash, the directory
