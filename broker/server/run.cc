@@ -2,9 +2,6 @@
 
 #include <systemd/sd-daemon.h>
 
-#include <atomic>
-#include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
 
@@ -14,10 +11,9 @@
 #include "broker/server/settings.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/logger.h"
-#include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/open_files.h"
-#include "coord/runtime/signal_thread.h"
 #include "coord/runtime/stop_latch.h"
+#include "coord/runtime/stop_signals.h"
 #include "coord/version/version.h"
 
 namespace quorate::broker {
@@ -26,26 +22,12 @@ namespace {
 using server::ExitCode;
 using server::LogLevel;
 
-// Some supervisors signal a process and then its group: that is one signal.
-constexpr int64_t kInsistenceUs = 1'000'000;
-
 }  // namespace
 
 Ended Run(const Settings& settings) {
   server::AllowMostOpenFiles();
   server::StopLatch latch;
-  std::atomic<bool> is_running = false;
-  int64_t first_us = 0;  // the signal thread's
-  const server::SignalThread signal_thread([&](int number) {
-    if (!is_running.load()) std::_Exit(static_cast<int>(ExitCode::kOk));
-    const int64_t now_us = MonotonicUs();
-    if (first_us == 0) {
-      first_us = now_us;
-      latch.Signal();
-    } else if (now_us - first_us >= kInsistenceUs) {
-      std::_Exit(128 + number);
-    }
-  });
+  server::StopSignals signals(latch);
   server::Logger logger(settings.log_level, settings.log_format);
   logger.Log(LogLevel::kInfo, "starting",
              {{"version", Release()},
@@ -56,7 +38,7 @@ Ended Run(const Settings& settings) {
   const Ended failure =
       broker->Start([&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return failure;
-  is_running.store(true);
+  signals.SetRunning();
   // Ready means loaded and listening. Serving needs the ensemble, which may
   // start later.
   sd_notify(/*unset_environment=*/0, "READY=1");

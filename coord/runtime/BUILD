@@ -6,6 +6,7 @@ folder_library(
         "file_system.*",
         "hex.h",
         "server_flags.cc",
+        "stop_signals.*",
         "storage_error.*",
     ],
     deps = [
@@ -18,10 +19,14 @@ folder_library(
     ],
 )
 
-# Separate, because only the servers may depend on the version.
+# What only the servers use. Separate, because only they may depend on the version.
 library(
     name = "server_flags",
-    srcs = ["server_flags.cc"],
+    srcs = [
+        "server_flags.cc",
+        "stop_signals.cc",
+    ],
+    hdrs = ["stop_signals.h"],
     deps = [
         ":runtime",
         "//coord/base",

@@ -120,6 +120,25 @@ class TestMember : public TestServer {
                : response.refusal().message();
   }
 
+  grpc::Status Retire() const {
+    coord::v1::RetireRequest request;
+    request.set_ensemble_id(Status().ensemble_id());
+    coord::v1::RetireResponse response;
+    grpc::ClientContext context;
+    Limit(context);
+    return admin_->Retire(&context, request, &response);
+  }
+
+  // The restart may cut the answer off.
+  void OrderToRejoin() const {
+    coord::v1::ResumeRequest request;
+    request.set_rejoin(true);
+    coord::v1::ResumeResponse response;
+    grpc::ClientContext context;
+    Limit(context);
+    admin_->Resume(&context, request, &response);
+  }
+
  private:
   static void Limit(grpc::ClientContext& context,
                     absl::Duration patience = kPatience) {
@@ -162,6 +181,24 @@ TEST_F(OneMemberTest, WritesReadsAndEndsInOrder) {
   ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
   EXPECT_EQ(member_.Get("/a"), "hello");
   member_.process().Kill(SIGINT);
+  EXPECT_EQ(member_.process().Wait(), 0) << member_.process().Stderr();
+}
+
+TEST_F(OneMemberTest, ASignalEndsARestartThatWaitsForThePeers) {
+  ASSERT_TRUE(member_.Retire().ok());
+  ASSERT_TRUE(member_.process().WaitFor("gave way"));
+  member_.process().Kill(SIGTERM);
+  ASSERT_EQ(member_.process().Wait(), 0);
+
+  // The restart would ask the absent peer for eight minutes.
+  Start({"--join", TestMember(2).address(), "--election-ms=60000"});
+  ASSERT_TRUE(member_.process().WaitFor("gave way"));
+  member_.OrderToRejoin();
+  ASSERT_TRUE(Eventually([&] {
+    const std::string log = member_.process().Stderr();
+    return log.find("metrics listening") != log.rfind("metrics listening");
+  }));
+  member_.process().Kill(SIGTERM);
   EXPECT_EQ(member_.process().Wait(), 0) << member_.process().Stderr();
 }
 

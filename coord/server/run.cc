@@ -2,9 +2,6 @@
 
 #include <systemd/sd-daemon.h>
 
-#include <atomic>
-#include <cstdint>
-#include <cstdlib>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,10 +11,9 @@
 #include "absl/time/time.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/logger.h"
-#include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/open_files.h"
-#include "coord/runtime/signal_thread.h"
 #include "coord/runtime/stop_latch.h"
+#include "coord/runtime/stop_signals.h"
 #include "coord/server/member.h"
 #include "coord/server/memory_budget.h"
 #include "coord/server/settings.h"
@@ -33,19 +29,17 @@ using start::Restart;
 
 // So long a member that has stopped can still be asked why.
 constexpr absl::Duration kAfterStop = absl::Seconds(1);
-// Some supervisors signal a process and then its group: that is one signal.
-constexpr int64_t kInsistenceUs = 1'000'000;
 
 // Runs one member until a signal comes or it stops. Returns nothing if it must
 // be started again, and says how in `restart`.
 std::optional<Ended> RunMember(const Settings& settings, Restart& restart,
                                Logger& logger, StopLatch& latch,
-                               std::atomic<bool>& is_running) {
+                               StopSignals& signals) {
   Member member(settings, logger);
   const Member::Failure failure = member.Start(
       restart, [&](const absl::Status& why) { latch.Stopped(why); });
   if (failure.code != ExitCode::kOk) return Ended{failure.code, failure.why};
-  is_running.store(true);
+  signals.SetRunning();
   // Ready means loaded and listening. Serving needs other members, which the
   // operator may start only after this start has finished.
   sd_notify(/*unset_environment=*/0, "READY=1");
@@ -57,6 +51,7 @@ std::optional<Ended> RunMember(const Settings& settings, Restart& restart,
   if (next) {
     restart = *std::move(next);
     member.Shutdown();
+    signals.SetRestarting();
     if (restart.step != Restart::Step::kImport) return std::nullopt;
     const Member::Failure founding = member.FinishFounding();
     if (founding.code == ExitCode::kOk) return std::nullopt;
@@ -96,18 +91,7 @@ Ended Run(const Settings& settings) {
   AllowMostOpenFiles();
   FitStacksToProcessLimit();
   StopLatch latch;
-  std::atomic<bool> is_running = false;
-  int64_t first_us = 0;  // the signal thread's
-  const SignalThread signal_thread([&](int number) {
-    if (!is_running.load()) std::_Exit(static_cast<int>(ExitCode::kOk));
-    const int64_t now_us = MonotonicUs();
-    if (first_us == 0) {
-      first_us = now_us;
-      latch.Signal();
-    } else if (now_us - first_us >= kInsistenceUs) {
-      std::_Exit(128 + number);
-    }
-  });
+  StopSignals signals(latch);
   Logger logger(settings.log_level, settings.log_format);
   logger.Log(LogLevel::kInfo, "starting",
              {{"version", Release()},
@@ -118,7 +102,7 @@ Ended Run(const Settings& settings) {
 
   Restart restart;
   while (true) {
-    if (auto ended = RunMember(settings, restart, logger, latch, is_running)) {
+    if (auto ended = RunMember(settings, restart, logger, latch, signals)) {
       return *ended;
     }
     latch.ForgetStop();
