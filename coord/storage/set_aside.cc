@@ -12,6 +12,9 @@
 namespace quorate::storage {
 namespace {
 
+// It is in the subdirectory while files are being moved there.
+constexpr absl::string_view kUnfinishedName = "unfinished";
+
 enum class MoveOrder { kHardState, kOther, kSnapshot, kSegment };
 
 // Without the hard state, what is left never passes for a member's whole data.
@@ -24,14 +27,23 @@ MoveOrder MoveOrderOf(absl::string_view name) {
              : MoveOrder::kOther;
 }
 
-absl::Status DeleteMemberData(FileSystem& files, const std::string& directory) {
-  ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
+// Deletes what `aside` holds, unless that is the first part of the same data,
+// whose move a crash has interrupted. The hard state is the first file to move.
+absl::Status PrepareSubdirectory(FileSystem& files, const std::string& aside,
+                                 bool has_hard_state) {
+  RETURN_IF_ERROR(files.CreateDirectory(aside));
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(aside));
+  if (!has_hard_state && std::ranges::count(names, kUnfinishedName) > 0)
+    return files.SyncDirectory(aside);
   for (const std::string& name : names) {
-    if (IsMemberData(name)) {
-      RETURN_IF_ERROR(files.Remove(JoinPath(directory, name)));
+    if (IsMemberData(name) || name == kUnfinishedName) {
+      RETURN_IF_ERROR(files.Remove(JoinPath(aside, name)));
     }
   }
-  return files.SyncDirectory(directory);
+  RETURN_IF_ERROR(files.SyncDirectory(aside));
+  RETURN_IF_ERROR(
+      files.Open(JoinPath(aside, kUnfinishedName), OpenMode::kCreate).status());
+  return files.SyncDirectory(aside);
 }
 
 }  // namespace
@@ -46,9 +58,9 @@ absl::Status SetDamagedFilesAside(FileSystem& files,
   ASSIGN_OR_RETURN(const std::unique_ptr<FileLock> lock,
                    files.Lock(JoinPath(directory, kLockName)));
   const std::string aside = JoinPath(directory, kDamagedName);
-  RETURN_IF_ERROR(files.CreateDirectory(aside));
-  RETURN_IF_ERROR(DeleteMemberData(files, aside));
   ASSIGN_OR_RETURN(std::vector<std::string> names, files.List(directory));
+  RETURN_IF_ERROR(PrepareSubdirectory(
+      files, aside, std::ranges::count(names, kStateName) > 0));
   std::ranges::stable_sort(names, {}, MoveOrderOf);
   for (const std::string& name : names) {
     if (!IsMemberData(name)) continue;
@@ -57,7 +69,8 @@ absl::Status SetDamagedFilesAside(FileSystem& files,
     RETURN_IF_ERROR(files.SyncDirectory(aside));
     RETURN_IF_ERROR(files.SyncDirectory(directory));
   }
-  return absl::OkStatus();
+  RETURN_IF_ERROR(files.Remove(JoinPath(aside, kUnfinishedName)));
+  return files.SyncDirectory(aside);
 }
 
 }  // namespace quorate::storage
