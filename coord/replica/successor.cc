@@ -1,5 +1,6 @@
 #include "coord/replica/successor.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -18,6 +19,12 @@ using storage::JoinPath;
 
 bool IsSegment(const std::string& name) {
   return storage::ParseSegmentName(name).has_value();
+}
+
+std::string RemovedPath(absl::string_view directory, MemberKey member) {
+  return JoinPath(
+      directory, absl::StrCat(storage::kRemovedPrefix, ToString(member.id), "-",
+                              ToString(member.incarnation)));
 }
 
 // Moves the file to the directory `aside`, or deletes it if that is empty.
@@ -41,10 +48,7 @@ absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
                    storage::ReadHardState(files, directory));
   std::string aside;
   if (!slot.state.ensemble.IsNone()) {
-    aside =
-        JoinPath(directory,
-                 absl::StrCat(storage::kRemovedPrefix, ToString(slot.member.id),
-                              "-", ToString(slot.member.incarnation)));
+    aside = RemovedPath(directory, slot.member);
     RETURN_IF_ERROR(files.CreateDirectory(aside));
   }
   ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
@@ -62,6 +66,13 @@ absl::StatusOr<std::string> Vacate(storage::FileSystem& files,
 }
 
 }  // namespace
+
+bool IsPartlyMoved(storage::FileSystem& files, absl::string_view directory,
+                   MemberKey member) {
+  const auto moved = files.List(RemovedPath(directory, member));
+  return moved.ok() && std::ranges::any_of(*moved, IsSegment) &&
+         std::ranges::count(*moved, storage::kStateName) == 0;
+}
 
 absl::StatusOr<std::string> FormatSuccessor(storage::FileSystem& files,
                                             absl::string_view directory,

@@ -15,6 +15,10 @@
 
 namespace quorate::replica {
 
+// Whether FormatSuccessor() has moved some files of `member`, but not all.
+bool IsPartlyMoved(storage::FileSystem& files, absl::string_view directory,
+                   MemberKey member);
+
 // Formats `directory`, which must not be open, for `successor`. The files of a
 // member that belonged to an ensemble are first moved to a subdirectory, whose
 // path is returned; otherwise the result is empty. After a crash, the directory

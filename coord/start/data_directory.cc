@@ -234,10 +234,12 @@ absl::StatusOr<LoadedData> DataDirectory::Load(StartFacts facts) {
 
 absl::Status DataDirectory::ReadStoredState(StartFacts& facts) {
   facts.stored = {};
-  facts.has_state_without_log = false;
+  facts.has_state_without_log = facts.is_partly_moved = false;
   ASSIGN_OR_RETURN(const storage::HardStateSlot slot,
                    storage::ReadHardState(files_, options_.path));
   facts.stored = StateOf(slot.member, slot.state);
+  facts.is_partly_moved =
+      replica::IsPartlyMoved(files_, options_.path, slot.member);
   const auto names = files_.List(options_.path);
   facts.has_state_without_log =
       names.ok() && storage::SegmentNumbers(*names).empty() &&

@@ -188,5 +188,35 @@ TEST_P(DataDirectoryTest, MovesNothingWithoutAQuorumWhicheverCallFails) {
   }
 }
 
+// The new process knows nothing of the restart, and at first finds no quorum.
+void ExpectStartAfterCrash(TestMachine& machine) {
+  const absl::Status alone = machine.Start({}, /*has_quorum=*/false).status();
+  if (!alone.ok()) {
+    EXPECT_THAT(std::string(alone.message()),
+                testing::EndsWith("no other member was found with a quorum"));
+  }
+  EXPECT_EQ(machine.Start({}, /*has_quorum=*/true).status(), absl::OkStatus());
+}
+
+TEST_P(DataDirectoryTest, KeepsTheOldDataWholeAfterACrashAtAnyCall) {
+  const StartCase& row = GetParam();
+  for (const CrashLoss loss : {CrashLoss::kNothing, CrashLoss::kEverything,
+                               CrashLoss::kPrefix, CrashLoss::kAnySectors}) {
+    for (uint64_t call = 1;; ++call) {
+      SCOPED_TRACE(testing::Message()
+                   << "loss " << static_cast<int>(loss) << ", call " << call);
+      TestMachine machine(row.content, call);
+      const auto before = machine.DataIn("data");
+      machine.disk.CrashAt(machine.disk.calls() + call);
+      machine.Start(row.step, /*has_quorum=*/true).IgnoreError();
+      if (!machine.disk.crashed()) break;
+      machine.disk.Crash(loss);
+      ExpectStartAfterCrash(machine);
+      ASSERT_TRUE(row.old_data == nullptr || machine.DataIn("data") == before ||
+                  machine.DataIn(row.old_data) == before);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate::start

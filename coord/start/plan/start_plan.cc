@@ -49,6 +49,11 @@ StartStep StepForNewId(const StartFacts& facts) {
 
 StartStep StepForDamage(const StartFacts& facts,
                         const consensus::Options& options) {
+  // The missing files are in removed-*, and the rest belongs there too.
+  if (facts.is_partly_moved) {
+    return WasRejoinRefused(facts) ? StartStep::kRefuseDamaged
+                                   : StepForNewId(facts);
+  }
   const bool can_join = options.manifest || !options.seeds.empty();
   if (!can_join || facts.set_aside_from) return StartStep::kRefuseDamaged;
   if (!facts.damage_answer) return StartStep::kAskAboutDamage;

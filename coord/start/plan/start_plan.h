@@ -33,6 +33,7 @@ struct StartFacts {
 
   consensus::HardState stored = {};  // empty if it cannot be read
   bool has_state_without_log = false;
+  bool is_partly_moved = false;  // to removed-*, when a crash came
   Opening opening = Opening::kNotTried;
   // The members that the files name. Finding them takes a pass over the log, so
   // the caller adds them only before it asks the peers.

@@ -158,6 +158,17 @@ TEST(StartPlanTest, HealsDamage) {
   });
 }
 
+TEST(StartPlanTest, FinishesAnInterruptedMove) {
+  StartFacts facts = {.stored = Healthy(), .is_partly_moved = true};
+  EXPECT_EQ(PlanStart(facts).step, kOpen);
+  facts.opening = Opening::kDamaged;
+  EXPECT_EQ(PlanStart(facts).step, kAskToRejoin);
+  facts.rejoin_answer = kNobody;
+  EXPECT_EQ(PlanStart(facts).step, kRefuseDamaged);
+  facts.rejoin_answer = kOwn;
+  EXPECT_EQ(PlanStart(facts).step, kTakeNewId);
+}
+
 TEST(StartPlanTest, OnlyAnOperatorLiftsAStop) {
   StartFacts facts = {.rejoin = true,
                       .stored = StoppedFor(StopCause::kGaveWay)};
@@ -252,6 +263,7 @@ std::optional<StartFacts> Combination(uint64_t number) {
               StoppedFor(StopCause::kOtherHistory)});
   SetByDigit(number, facts.stored.removed, {false, true});
   SetByDigit(number, facts.has_state_without_log, {false, true});
+  SetByDigit(number, facts.is_partly_moved, {false, true});
   SetByDigit(number, facts.opening,
              {Opening::kNotTried, Opening::kUnused, Opening::kDamaged});
   SetByDigit(number, facts.stored_addresses, {{}, {"c:1"}});
@@ -275,7 +287,8 @@ bool ManualAllows(StartStep step, const StartFacts& facts) {
                            facts.stored == StoppedFor(StopCause::kLostWrites);
   return facts.rejoin_answer == kOwn &&
          (facts.restart.step == Restart::Step::kJoinUnderNewId ||
-          (facts.rejoin && is_excluded));
+          (facts.rejoin && is_excluded) ||
+          (facts.is_partly_moved && facts.opening == Opening::kDamaged));
 }
 
 TEST(StartPlanTest, SetsDataAsideOnlyAsTheManualSays) {
