@@ -116,5 +116,6 @@ sh_test(
         "//tests/compatibility:released/0.5.0/volumes.tar.xz",
         "//tests/compatibility:released/0.6.0/volumes.tar.xz",
         "//tests/compatibility:released/0.7.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.8.0/volumes.tar.xz",
     ],
 )

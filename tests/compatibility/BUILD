@@ -68,7 +68,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.7.0/headers.txt"],
+    srcs = ["released/0.8.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -146,6 +146,7 @@ PROGRAMS = [
         "0.5.0",
         "0.6.0",
         "0.7.0",
+        "0.8.0",
     ]
 ]
 
@@ -167,6 +168,7 @@ PROGRAMS = [
         "0.5.0",
         "0.6.0",
         "0.7.0",
+        "0.8.0",
     ]
     for states in ["released/%s/states.tar.xz" % release]
 ]
@@ -187,7 +189,7 @@ test(
     size = "small",
     srcs = ["protos_test.cc"],
     data = [
-        "released/0.7.0/protos.pb",
+        "released/0.8.0/protos.pb",
         ":current_protos",
     ],
     grpc = True,
