@@ -54,33 +54,40 @@ std::vector<std::string> EnvironmentWith(
 
 struct Descendant {
   pid_t pid = 0;
+  pid_t parent = 0;  // 0 if the process is gone
   bool is_in_our_group = false;
   bool ignores_sigint = false;
 };
 
-// Maps the pid of each process to its children.
-std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
+Descendant ReadProcess(pid_t pid) {
   constexpr size_t kMaxStatBytes = 4096;
-  // Positions after the name in /proc/PID/stat; see proc(5).
+  // Positions after the name; see proc(5).
   constexpr size_t kParent = 1;
   constexpr size_t kGroup = 2;
   constexpr size_t kIgnoredSignals = 30;
+  const std::string stat =
+      ReadFile(absl::StrCat("/proc/", pid, "/stat"), kMaxStatBytes)
+          .value_or("");
+  const std::vector<std::string> fields =
+      absl::StrSplit(stat.substr(stat.rfind(')') + 1), ' ', absl::SkipEmpty());
+  if (fields.size() <= kIgnoredSignals) return {.pid = pid};
+  const uint64_t ignored = std::stoull(fields[kIgnoredSignals]);
+  return {.pid = pid,
+          .parent = std::stoi(fields[kParent]),
+          .is_in_our_group = std::stoi(fields[kGroup]) == getpgrp(),
+          .ignores_sigint = (ignored & (1U << (SIGINT - 1))) != 0};
+}
+
+// Maps the pid of each process to its children.
+std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
   std::map<pid_t, std::vector<Descendant>> children;
   std::error_code error;
   for (std::filesystem::directory_iterator entry("/proc", error), end;
        entry != end; entry.increment(error)) {
     pid_t pid = 0;
     if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
-    const std::string stat =
-        ReadFile(entry->path() / "stat", kMaxStatBytes).value_or("");
-    const std::vector<std::string> fields = absl::StrSplit(
-        stat.substr(stat.rfind(')') + 1), ' ', absl::SkipEmpty());
-    if (fields.size() <= kIgnoredSignals) continue;
-    const uint64_t ignored = std::stoull(fields[kIgnoredSignals]);
-    children[std::stoi(fields[kParent])].push_back(
-        {.pid = pid,
-         .is_in_our_group = std::stoi(fields[kGroup]) == getpgrp(),
-         .ignores_sigint = (ignored & (1U << (SIGINT - 1))) != 0});
+    const Descendant process = ReadProcess(pid);
+    children[process.parent].push_back(process);
   }
   return children;
 }
@@ -137,9 +144,10 @@ std::optional<int> GuardedCommand::Poll() {
   int status = 0;
   for (pid_t ended = 0; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
     if (ended != pid_) continue;
-    exit_code_ =
-        WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+    was_killed_ = WIFSIGNALED(status);
+    exit_code_ = was_killed_ ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
   }
+  ignores_sigint_ = ReadProcess(pid_).ignores_sigint;
   return exit_code_;
 }
 
@@ -150,10 +158,13 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
     return !after_ctrl_c || !process.is_in_our_group;
   });
   if (after_ctrl_c) {
-    // The command goes first: it may stop its workers itself, or ignore SIGINT
-    // only because it is already cleaning up.
-    while (!Poll() && absl::Now() < deadline - grace / 2)
+    // A command that has heard Ctrl-C may stop its workers itself. If it begins
+    // to ignore SIGINT only now, it is cleaning up, and gets all the time.
+    const bool has_heard = !ignores_sigint_;
+    while (has_heard && !Poll() &&
+           absl::Now() < (ignores_sigint_ ? deadline : deadline - grace / 2)) {
       absl::SleepFor(kStopPoll);
+    }
     SignalDescendants(SIGTERM, [](const Descendant& process) {
       return process.is_in_our_group && process.ignores_sigint;
     });

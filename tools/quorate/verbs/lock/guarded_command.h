@@ -29,6 +29,8 @@ class GuardedCommand {
 
   // The exit code, or 128 plus the signal's number; nullopt while it runs.
   std::optional<int> Poll();
+  // Whether Poll() has seen a signal end it.
+  bool was_killed() const { return was_killed_; }
 
   // Sends SIGTERM to the command and to all that it has started, and SIGKILL
   // after `grace`. Returns when they have ended, or may not be signalled.
@@ -41,6 +43,8 @@ class GuardedCommand {
 
   pid_t pid_;
   std::optional<int> exit_code_;
+  bool was_killed_ = false;
+  bool ignores_sigint_ = false;  // at the last Poll()
 };
 
 }  // namespace quorate::tools

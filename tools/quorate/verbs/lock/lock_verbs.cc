@@ -1,6 +1,7 @@
 // lock, elect: the client library's recipes, around a command.
 
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <future>
 #include <memory>
@@ -157,7 +158,9 @@ absl::Status RunCommand(const LockOptions& options,
       if (!code)
         return LocalError("no permission to stop " + options.command.front());
       // A command that has handled Ctrl-C keeps its own exit code.
-      const bool died_of_ctrl_c = interrupt.CameFromKeyboard() && *code > 128;
+      const bool died_of_ctrl_c =
+          interrupt.CameFromKeyboard() &&
+          (command.was_killed() || *code == 128 + SIGINT);
       return died_of_ctrl_c ? EndingBySigint(CommandExit(*code))
                             : CommandExit(*code);
     }
