@@ -45,10 +45,10 @@ EnsembleContact::EnsembleContact(Options options)
     : options_(std::move(options)), ensemble_id_(options_.ensemble_id) {}
 
 int64_t EnsembleContact::TimeoutMs(const std::string& address) const {
-  if (std::ranges::count(options_.endpoints, address) != 0 ||
-      std::ranges::count(members_, address) == 0) {
+  if (std::ranges::count(options_.endpoints, address) != 0)
     return options_.timeout_ms;
-  }
+  if (std::ranges::count(members_, address) == 0)
+    return std::max(options_.timeout_ms, options_.newcomer_timeout_ms);
   return std::max<int64_t>(options_.timeout_ms / std::ssize(members_),
                            std::min(options_.timeout_ms, kCallTimeoutMs));
 }

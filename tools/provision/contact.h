@@ -35,6 +35,8 @@ class EnsembleContact final : public Ensemble {
     // Of one call to an endpoint. The other members share this time, because a
     // firewall may drop the packets to all of them.
     int64_t timeout_ms = kCallTimeoutMs;
+    // Of one call to any other address, if it is longer.
+    int64_t newcomer_timeout_ms = 0;
     TlsFiles tls = {};
     // A cancelled call looks like a silent member, so leave this unset where
     // silence permits something.

@@ -156,6 +156,11 @@ class MemberReplacer {
     if (!after.ok())
       return failed(after.status(),
                     !client::IsError(after.status(), "Timeout"));
+    if (is_swap && !WasRemoved(*after, request.remove(0))) {
+      return {
+          UsageError("--change-id names another change, so no member was "
+                     "replaced; leave it out")};
+    }
     response->set_configuration(after->configuration());
     response->set_version(after->configuration_version());
     return {response};
