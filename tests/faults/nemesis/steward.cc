@@ -121,7 +121,9 @@ absl::Status Steward::Invite(int count) {
 
 void Steward::PromoteTooEarly(client::AdminClient& admin) {
   const absl::Time deadline = absl::Now() + kToBeAdmitted;
-  while (absl::Now() < deadline) {
+  // On a slow machine, the first newcomer qualifies while the others start.
+  const auto refused = voter_changes_.refused;
+  while (voter_changes_.refused == refused && absl::Now() < deadline) {
     // Another fault may have taken the quorum.
     const absl::StatusOr<MembersResponse> all = admin.Members();
     if (!all.ok() || !all->from_leader()) return;
@@ -130,7 +132,7 @@ void Steward::PromoteTooEarly(client::AdminClient& admin) {
     for (const coord::v1::MemberInfo& member : all->members()) {
       if (!member.voter()) request.add_promote(member.id());
     }
-    if (request.promote_size() > 0) return Change(admin, std::move(request));
+    if (request.promote_size() > 0) Change(admin, std::move(request));
     absl::SleepFor(absl::Milliseconds(20));
   }
 }
