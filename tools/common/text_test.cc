@@ -75,8 +75,7 @@ TEST(TextTest, APasswordIsNoHashInAnAcl) {
         "digest:ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM:r",
         "digest:ann:hunter2hunter2hunter2hunter2:r"}) {
     const absl::Status status = ParseAcl(bad).status();
-    EXPECT_THAT(status.message(), HasSubstr("--auth digest:USER:PASSWORD"))
-        << bad;
+    EXPECT_THAT(status.message(), HasSubstr("openssl sha1")) << bad;
     EXPECT_THAT(status.message(), Not(HasSubstr("hunter2")));
   }
 }
