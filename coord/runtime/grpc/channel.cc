@@ -88,6 +88,9 @@ std::shared_ptr<grpc::Channel> MakeGrpcChannel(
       // Measuring the bandwidth would add pings to every idle session.
       arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
       arguments.SetMaxReceiveMessageSize(kMaxClientMessageBytes);
+      // By default, the retry layer resends only calls of up to 256 KiB.
+      arguments.SetInt(GRPC_ARG_PER_RPC_RETRY_BUFFER_SIZE,
+                       kMaxClientMessageBytes);
       break;
     }
     case ChannelKind::kBetweenMembers:
