@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
@@ -324,12 +325,14 @@ absl::Status GrpcAdminClient::SaveSnapshot(
   const absl::Status valid = CheckEndpoint(endpoint);
   if (!valid.ok()) return valid;
   ChannelPtr channel;
-  const absl::Status connected =
-      caller_.ConnectForStream(endpoint, Deadline(), channel);
+  // Behind a load balancer, only the connection of TakeSnapshot() leads to the
+  // member that took the snapshot.
+  const absl::Status connected = caller_.Connect(endpoint, Deadline(), channel);
   if (!connected.ok()) return connected;
 
   const std::unique_ptr<v1::Admin::Stub> stub = v1::Admin::NewStub(channel);
   grpc::ClientContext context;
+  const std::stop_callback cancel(options_.stop, [&] { context.TryCancel(); });
   grpc::CompletionQueue queue;
   // A snapshot may take long; it is the next part that must come in time.
   absl::Status failure;

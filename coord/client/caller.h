@@ -71,7 +71,8 @@ class Caller {
   // A channel that is connected. Unavailable if it cannot be.
   absl::Status Connect(const std::string& endpoint, absl::Time deadline,
                        std::shared_ptr<grpc::Channel>& channel);
-  // The same, but the channel is new and has no retry layer.
+  // The same, but the channel is new and has no retry layer. Behind a load
+  // balancer, it may reach another member than the other calls do.
   absl::Status ConnectForStream(const std::string& endpoint,
                                 absl::Time deadline,
                                 std::shared_ptr<grpc::Channel>& channel) const;

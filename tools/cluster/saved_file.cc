@@ -49,9 +49,12 @@ struct SnapshotSink {
 class Receiver {
  public:
   // `pinned`: the bytes of the only ensemble id that will do; empty: any.
-  Receiver(SnapshotSink sink, const std::string& pinned,
+  Receiver(SnapshotSink sink, const std::string& pinned, client::Zxid at_least,
            const std::function<absl::Status(uint64_t, uint64_t)>& progress)
-      : sink_(std::move(sink)), pinned_(pinned), progress_(progress) {}
+      : sink_(std::move(sink)),
+        pinned_(pinned),
+        at_least_(at_least),
+        progress_(progress) {}
 
   // Returns OK only if the whole snapshot has arrived unchanged.
   absl::Status Fetch(client::AdminClient& admin, const std::string& endpoint) {
@@ -94,14 +97,25 @@ class Receiver {
           ", but the snapshot is from ensemble ",
           ToString(EnsembleIdOf(head.ensemble_id()))));
     }
-    RETURN_IF_ERROR(
-        sink_.begin({.ensemble = EnsembleIdOf(head.ensemble_id()),
-                     .zxid = consensus::Zxid::FromValue(head.zxid()),
-                     .size_bytes = head.size_bytes(),
-                     .meta = head.meta()}));
+    // Another member may have answered the earlier calls.
+    if (head.zxid() < at_least_) {
+      return KindError(
+          absl::StatusCode::kAborted, "StaleSnapshot",
+          absl::StrCat("expected a snapshot with the acknowledged write ",
+                       FormatZxid(at_least_),
+                       ", but received one that ends at ",
+                       FormatZxid(head.zxid()),
+                       ", so nothing was saved. A load balancer may have sent "
+                       "the calls to different members; pass one member's own "
+                       "address with --from"));
+    }
     has_begun_ = true;
     all_ = head.size_bytes();
-    return progress_(0, all_);
+    RETURN_IF_ERROR(progress_(0, all_));
+    return sink_.begin({.ensemble = EnsembleIdOf(head.ensemble_id()),
+                        .zxid = consensus::Zxid::FromValue(head.zxid()),
+                        .size_bytes = head.size_bytes(),
+                        .meta = head.meta()});
   }
 
   absl::Status TakeData(const std::string& data) {
@@ -113,6 +127,7 @@ class Receiver {
 
   const SnapshotSink sink_;
   const std::string pinned_;
+  const client::Zxid at_least_;
   const std::function<absl::Status(uint64_t, uint64_t)>& progress_;
   bool has_begun_ = false;
   uint64_t done_ = 0;
@@ -185,7 +200,7 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
 
 absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
     client::AdminClient& admin, const std::string& endpoint,
-    storage::FileSystem& files, const std::string& path,
+    client::Zxid at_least, storage::FileSystem& files, const std::string& path,
     const std::function<absl::Status(uint64_t, uint64_t)>& progress) {
   const std::string unverified = absl::StrCat(path, ".unverified");
   const auto remove = [&] { files.Remove(unverified).IgnoreError(); };
@@ -202,8 +217,9 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
     const auto append = [&](absl::string_view data) {
       return AsLocal(writer->Append(data));
     };
-    status = Receiver({begin, append}, admin.pin().ensemble_id, progress)
-                 .Fetch(admin, endpoint);
+    status =
+        Receiver({begin, append}, admin.pin().ensemble_id, at_least, progress)
+            .Fetch(admin, endpoint);
     if (status.ok()) status = AsLocal(writer->Finish());
   }
   if (!status.ok()) return status;
@@ -222,7 +238,8 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
 }
 
 absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
-    client::AdminClient& admin, const std::string& endpoint, std::ostream& out,
+    client::AdminClient& admin, const std::string& endpoint,
+    client::Zxid at_least, std::ostream& out,
     const std::function<absl::Status(uint64_t, uint64_t)>& progress) {
   std::optional<replica::SavedSnapshotInfo> info;
   replica::StreamHash sum;
@@ -236,7 +253,7 @@ absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
     return append(replica::EncodeSavedHeader(head));
   };
   const absl::Status status =
-      Receiver({begin, append}, admin.pin().ensemble_id, progress)
+      Receiver({begin, append}, admin.pin().ensemble_id, at_least, progress)
           .Fetch(admin, endpoint);
   if (!info) return status;
   if (!status.ok()) {

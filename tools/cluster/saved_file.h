@@ -44,16 +44,18 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
 // is there, and reads it back. It has its name only once it is whole and
 // verified. `progress` hears of bytes so far and in all; not OK ends it. Errors
 // of the member as they came; Pinned: it belongs to another ensemble than
-// `admin`; Local: the file, or what arrived is not what was sent.
+// `admin`; StaleSnapshot: it is older than `at_least`; Local: the file, or what
+// arrived is not what was sent.
 absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
     client::AdminClient& admin, const std::string& endpoint,
-    storage::FileSystem& files, const std::string& path,
+    client::Zxid at_least, storage::FileSystem& files, const std::string& path,
     const std::function<absl::Status(uint64_t done, uint64_t all)>& progress);
 
 // The same into a stream. Every failure after the first byte is Local, and
 // leaves an output that no reader accepts.
 absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
-    client::AdminClient& admin, const std::string& endpoint, std::ostream& out,
+    client::AdminClient& admin, const std::string& endpoint,
+    client::Zxid at_least, std::ostream& out,
     const std::function<absl::Status(uint64_t done, uint64_t all)>& progress);
 
 // Reads all of a saved snapshot. Local: it is damaged, or none.

@@ -32,7 +32,7 @@ enum class ChannelKind {
 // gRPC's retry layer resends a call that no server has seen, as after a GOAWAY.
 // But in gRPC 1.51 it may never end a stream that is cancelled while its
 // connection fails. Only kClient and kSlowClient have that layer, so pass these
-// arguments if they carry a stream.
+// arguments if they carry a session's stream.
 grpc::ChannelArguments WithoutRetries(grpc::ChannelArguments arguments = {});
 
 // The channel has a connection of its own and ignores http_proxy. Without `tls`

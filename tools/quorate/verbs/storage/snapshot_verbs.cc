@@ -133,16 +133,20 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
                     absl::StrCat("waiting for the snapshot of ", endpoint));
   RETURN_IF_ERROR(
       TakeFreshSnapshot(admin, endpoint, at_least, context.timeout()));
-  const Interrupt interrupt;
+  // Until there is a file to remove, Ctrl-C may end the command at once.
+  std::optional<Interrupt> interrupt;
   const auto on_progress = [&](uint64_t done, uint64_t all) -> absl::Status {
+    if (!interrupt) interrupt.emplace();
     progress.Update(absl::StrCat("fetching the snapshot of ", endpoint, ": ",
                                  FormatBytes(done), " of ", FormatBytes(all)));
-    if (!interrupt.HasCome()) return absl::OkStatus();
+    if (!interrupt->HasCome()) return absl::OkStatus();
     return LocalError("interrupted; nothing was saved");
   };
-  if (file == "-")
-    return StreamSnapshot(admin, endpoint, context.console().out, on_progress);
-  return SaveSnapshot(admin, endpoint, *files, file, on_progress);
+  if (file == "-") {
+    return StreamSnapshot(admin, endpoint, at_least, context.console().out,
+                          on_progress);
+  }
+  return SaveSnapshot(admin, endpoint, at_least, *files, file, on_progress);
 }
 
 // Puts the members that answer promptly first, so that a frozen one does not
