@@ -147,27 +147,27 @@ std::optional<int> GuardedCommand::Poll() {
     was_killed_ = WIFSIGNALED(status);
     exit_code_ = was_killed_ ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
   }
-  ignores_sigint_ = ReadProcess(pid_).ignores_sigint;
   return exit_code_;
 }
 
 void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
-  const absl::Time deadline = absl::Now() + grace;
+  absl::Time deadline = absl::Now() + grace;
   constexpr absl::Duration kStopPoll = absl::Milliseconds(20);
   SignalDescendants(SIGTERM, [&](const Descendant& process) {
     return !after_ctrl_c || !process.is_in_our_group;
   });
   if (after_ctrl_c) {
-    // A command that has heard Ctrl-C may stop its workers itself. If it begins
-    // to ignore SIGINT only now, it is cleaning up, and gets all the time.
-    const bool has_heard = !ignores_sigint_;
-    while (has_heard && !Poll() &&
-           absl::Now() < (ignores_sigint_ ? deadline : deadline - grace / 2)) {
+    const auto hears = [](const Descendant& process) {
+      return process.is_in_our_group && !process.ignores_sigint;
+    };
+    const auto is_deaf = [](const Descendant& process) {
+      return process.is_in_our_group && process.ignores_sigint;
+    };
+    // A shell around the real job may end at once, long before that job does.
+    while ((!Poll() || SignalDescendants(0, hears)) && absl::Now() < deadline) {
       absl::SleepFor(kStopPoll);
     }
-    SignalDescendants(SIGTERM, [](const Descendant& process) {
-      return process.is_in_our_group && process.ignores_sigint;
-    });
+    if (SignalDescendants(SIGTERM, is_deaf)) deadline = absl::Now() + grace;
   }
   do {
     absl::SleepFor(kStopPoll);

@@ -34,8 +34,10 @@ class GuardedCommand {
 
   // Sends SIGTERM to the command and to all that it has started, and SIGKILL
   // after `grace`. Returns when they have ended, or may not be signalled.
-  // `after_ctrl_c`: our process group has had its signal, so in that group only
-  // the processes that ignore SIGINT get SIGTERM.
+  //
+  // `after_ctrl_c`: our process group has had its signal. The command, and the
+  // processes that heard it, get all of `grace` to end. Then those that ignore
+  // SIGINT get SIGTERM, and `grace` again.
   void Stop(absl::Duration grace, bool after_ctrl_c);
 
  private:
@@ -44,7 +46,6 @@ class GuardedCommand {
   pid_t pid_;
   std::optional<int> exit_code_;
   bool was_killed_ = false;
-  bool ignores_sigint_ = false;  // at the last Poll()
 };
 
 }  // namespace quorate::tools

@@ -233,9 +233,9 @@ Verb Add(CommandLine& line, Context& context, const std::string& name,
               "the next client takes over when the ensemble has not heard from "
               "this one for this long (default 10s)")
       .Option("--kill-after", TimeOrZero{&options->kill_after}, "TIME",
-              "time between SIGTERM or Ctrl-C and SIGKILL when the command is "
-              "stopped "
-              "(default 5s)")
+              "how long the command has to end after SIGTERM or Ctrl-C, before "
+              "SIGKILL (default 5s). Processes that ignore Ctrl-C then get "
+              "SIGTERM, and this time again")
       .Does([options, &context] { return Run(context, *options); });
 }
 
