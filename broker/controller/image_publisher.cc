@@ -68,20 +68,39 @@ void ImagePublisher::Answered(BrokerId broker, const absl::Status& status) {
   if (Is(status, ErrorKind::kStaleController)) options_.doubt();
 }
 
+// A refused connection is taken for a dead process only if that is the likely
+// cause. The address of a broker that has never answered may not be routed yet.
+// Unless a majority has answered since, our own firewall may be at fault.
+bool ImagePublisher::HasDied(BrokerId broker,
+                             const ImagePushers::Contact& contact) const {
+  if (!contact.refused_since_ms || !contact.answered_at_ms ||
+      broker == writer_.token().broker_id) {
+    return false;
+  }
+  size_t answers = 0;
+  for (const auto& [id, other] : store_.image().brokers) {
+    const ImagePushers::Contact witness = pushers_->ContactWith(other);
+    answers += !witness.refused_since_ms &&
+               witness.answered_at_ms >= contact.refused_since_ms;
+  }
+  return 2 * answers > store_.image().brokers.size();
+}
+
 void ImagePublisher::RefreshContacts() {
   BrokerContacts contacts;
   contacts.unconfirmed = Behind(store_.brokers_version());
   for (const auto& [id, broker] : store_.image().brokers) {
     ImagePushers::Contact contact = pushers_->ContactWith(broker);
+    const bool is_unreachable =
+        HasDied(id, contact) ||
+        (contact.silent_since_ms &&
+         MonotonicMs() - *contact.silent_since_ms >= options_.unreachable_ms);
     if (contact.report) {
       contacts.reports[id] = *std::move(contact.report);
     } else {
       contacts.unheard.insert(id);
     }
-    if (!contact.silent_since_ms ||
-        MonotonicMs() - *contact.silent_since_ms < options_.unreachable_ms) {
-      continue;
-    }
+    if (!is_unreachable) continue;
     contacts.unreachable.insert(id);
     if (store_.state().unreachable.contains(id)) continue;
     options_.logger->Log(
@@ -133,6 +152,10 @@ std::set<BrokerId> ImagePublisher::Behind(uint64_t version) const {
 }
 
 int64_t ImagePublisher::NextDeadlineMs(int64_t limit_ms) const {
+  // A probe stays overdue while the controller waits for the ensemble.
+  constexpr int64_t kShortestWaitMs = 50;
+  limit_ms = std::min(limit_ms,
+                      std::max(probe_at_ms_, MonotonicMs() + kShortestWaitMs));
   for (const Waiter& waiter : waiters_) {
     limit_ms = std::min(limit_ms, waiter.deadline_ms);
   }

@@ -36,10 +36,11 @@ struct PublisherOptions {
   std::function<void()> wake;
   // Called on any thread when a broker obeys a newer controller.
   std::function<void()> doubt;
-  // A broker that owes an answer for this long is unreachable.
+  // A broker that owes an answer for this long is unreachable. One that has
+  // died is unreachable at once.
   int64_t unreachable_ms = 5'000;
   // How often every broker is asked for an answer, even if nothing has changed.
-  int64_t probe_ms = 2'000;
+  int64_t probe_ms = 500;
 };
 
 class ImagePublisher {
@@ -55,7 +56,8 @@ class ImagePublisher {
   // Sends the store's image to the brokers and listeners, if it has changed.
   void Publish();
   void ProbeIfDue();
-  // Records in the store what the brokers have answered, and which are silent.
+  // Records in the store what the brokers have answered, and which are
+  // unreachable.
   void RefreshContacts();
 
   // Publishes, and lets AnswerWaiters() call `done` once `brokers` obey that
@@ -64,7 +66,8 @@ class ImagePublisher {
   void AwaitBrokers(std::set<BrokerId> brokers, int64_t timeout_ms,
                     Callback done, bool with_logs = false);
   void AnswerWaiters();
-  // Returns the earliest of `limit_ms` and the waiters' deadlines.
+  // Returns the earliest of `limit_ms`, the next probe and the waiters'
+  // deadlines.
   int64_t NextDeadlineMs(int64_t limit_ms) const;
 
   // Returns the brokers that do not yet obey the image of this version.
@@ -85,6 +88,7 @@ class ImagePublisher {
 
   // Runs on any thread, one call at a time.
   void Answered(BrokerId broker, const absl::Status& status);
+  bool HasDied(BrokerId broker, const ImagePushers::Contact& contact) const;
   bool Obeys(BrokerId broker, const Waiter& waiter) const;
 
   ClusterStore& store_;

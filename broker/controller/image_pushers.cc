@@ -14,6 +14,7 @@
 #include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
+#include "coord/client/error_detail.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/monotonic_clock.h"
 
@@ -93,7 +94,8 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     uint64_t acknowledged = 0;
     uint64_t obeyed = 0;
     Contact contact;
-    bool is_busy = false;  // a call or a pause is under way
+    int64_t sent_at_ms = 0;  // of the latest call
+    bool is_busy = false;    // a call or a pause is under way
     int64_t backoff_ms = 0;
   };
 
@@ -119,8 +121,9 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
 
   void Send(Target& target) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     target.is_busy = true;
+    target.sent_at_ms = MonotonicMs();
     if (!target.contact.silent_since_ms) {
-      target.contact.silent_since_ms = MonotonicMs();
+      target.contact.silent_since_ms = target.sent_at_ms;
     }
     target.link->ApplyImage(
         *image_, [self = shared_from_this(), id = target.broker.id,
@@ -139,7 +142,11 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
     if (status.ok() || Is(status, ErrorKind::kNotReady) ||
         Is(status, ErrorKind::kDiskFull)) {
       target->obeyed = std::max(target->obeyed, version);
-      target->contact = {.report = std::move(report)};
+      target->contact = {.report = std::move(report),
+                         .answered_at_ms = MonotonicMs()};
+    } else if (client::IsConnectionRefused(status) &&
+               !target->contact.refused_since_ms) {
+      target->contact.refused_since_ms = target->sent_at_ms;
     }
     if (status.ok()) {
       target->acknowledged = std::max(target->acknowledged, version);

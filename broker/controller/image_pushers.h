@@ -56,6 +56,10 @@ class ImagePushers {
     std::optional<BrokerReport> report = {};  // the latest; empty: none yet
     // Since when it has owed an answer, by MonotonicMs(); empty: it owes none.
     std::optional<int64_t> silent_since_ms = {};
+    // When its latest answer came.
+    std::optional<int64_t> answered_at_ms = {};
+    // When the first call after that answer began whose connection was refused.
+    std::optional<int64_t> refused_since_ms = {};
   };
   Contact ContactWith(const BrokerInfo& broker) const;
 

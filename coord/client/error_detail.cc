@@ -42,10 +42,12 @@ std::optional<Message> Find(const coord::v1::RpcStatus& status) {
 }
 
 constexpr char kTlsFailureType[] = "quorate.client.TlsFailure";
+constexpr char kRefusedType[] = "quorate.client.ConnectionRefused";
 
-absl::Status TlsFailure(absl::StatusCode code, absl::string_view message) {
+absl::Status Marked(absl::string_view type, absl::StatusCode code,
+                    absl::string_view message) {
   absl::Status status(code, message);
-  status.SetPayload(kTlsFailureType, absl::Cord());
+  status.SetPayload(type, absl::Cord());
   return status;
 }
 
@@ -60,16 +62,16 @@ absl::Status InPlainWords(absl::StatusCode code, absl::string_view message) {
                                " (check it with `getent hosts NAME`)")};
   }
   if (absl::StrContains(message, "Connection refused")) {
-    return {
-        code,
-        "cannot connect: nothing listens on this port (Connection refused)"};
+    return Marked(
+        kRefusedType, code,
+        "cannot connect: nothing listens on this port (Connection refused)");
   }
   if (const size_t at = message.find("TLS failed: "); at != message.npos)
-    return TlsFailure(code, message.substr(at));
+    return Marked(kTlsFailureType, code, message.substr(at));
   if (absl::StrContains(message, "wrong version number")) {
-    return TlsFailure(code,
-                      "TLS failed: the server has no certificate; omit the "
-                      "--tls flags, or give it one");
+    return Marked(kTlsFailureType, code,
+                  "TLS failed: the server has no certificate; omit the "
+                  "--tls flags, or give it one");
   }
   return {code, message};
 }
@@ -78,6 +80,10 @@ absl::Status InPlainWords(absl::StatusCode code, absl::string_view message) {
 
 bool IsTlsFailure(const absl::Status& status) {
   return status.GetPayload(kTlsFailureType).has_value();
+}
+
+bool IsConnectionRefused(const absl::Status& status) {
+  return status.GetPayload(kRefusedType).has_value();
 }
 
 absl::Status StatusOf(const coord::v1::ErrorDetail& detail,

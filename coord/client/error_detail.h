@@ -28,6 +28,9 @@ absl::Status StatusOfCall(int32_t code, absl::string_view message,
 // handshake.
 bool IsTlsFailure(const absl::Status& status);
 
+// Whether a call to one endpoint has failed because its connection was refused.
+bool IsConnectionRefused(const absl::Status& status);
+
 }  // namespace quorate::client
 
 #endif  // QUORATE_COORD_CLIENT_ERROR_DETAIL_H_
