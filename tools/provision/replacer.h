@@ -22,13 +22,14 @@ struct Replacement {
   std::string by = {};
   // These three apply only to the swap.
   uint64_t change_id = 0;
-  uint64_t expected_version = 0;  // 0 accepts any version.
+  uint64_t expected_version = 0;  // 0: the one that the swap was planned on.
   bool no_wait = false;
   absl::Duration wait;       // for the outcome of an accepted change
   absl::Duration retry_for;  // for the successor and the rules
 };
 
 // Blocks until the member is replaced, and passes to `show` what it waits for.
+// It adds no voter, and leaves no fewer than it found, whatever else changes.
 // Fails with Usage if the replacement makes no sense. Any other error is the
 // obstacle that waiting did not or cannot remove.
 absl::StatusOr<coord::v1::ChangeMembershipResponse> ReplaceMember(
