@@ -1,5 +1,7 @@
 """Collects what a program outside Bazel needs in order to use some libraries."""
 
+load("@rules_cc//cc:defs.bzl", "CcInfo", "cc_common")
+
 _ARCHIVE = """
 archive=$1
 shift

@@ -1,5 +1,7 @@
 # A user's program, built with pkg-config, CMake and Bazel.
 
+load("@rules_cc//cc:defs.bzl", "cc_binary")
+
 cc_binary(
     name = "take_lock",
     srcs = ["take_lock.cc"],

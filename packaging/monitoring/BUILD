@@ -1,5 +1,7 @@
 # Alert rules for Prometheus and a dashboard for Grafana; see docs/monitoring.md.
 
+load("@rules_shell//shell:sh_test.bzl", "sh_test")
+
 filegroup(
     name = "files",
     srcs = [

@@ -1,4 +1,6 @@
-load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
+load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "program", "test")
+load("//tools/build_rules:script_test.bzl", "script_test")
 
 program(
     name = "faults",

@@ -1,4 +1,7 @@
-load("//tools/build_rules:defs.bzl", "library", "program", "script_test")
+load("@rules_cc//cc:defs.bzl", "cc_binary")
+load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "library", "program")
+load("//tools/build_rules:script_test.bzl", "script_test")
 
 config_setting(
     name = "libfuzzer",
@@ -216,5 +219,5 @@ RUNS = {
     )
     for name in ALL
     for fuzzer in [":fuzzer" if name in PLAIN else ":server_fuzzer"]
-    for found in [glob(["regressions/%s/*" % name])]
+    for found in [glob(["regressions/%s/*" % name], allow_empty = True)]
 ]

@@ -18,6 +18,7 @@ headers and templates. A unit of the product is its files' unchanged text, one
 after the other. Only in test code does combine.py keep private names apart.
 """
 
+load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
 load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
 
 _FILES_PER_UNIT = 24
@@ -82,18 +83,18 @@ def library(name, level = 2, grpc = False, **kwargs):
     """A library of the listed files."""
     header = "rpc" if grpc else "common"
     kwargs.setdefault("visibility", ["//visibility:public"])
-    _define(native.cc_library, header, level, name = name, **kwargs)
+    _define(cc_library, header, level, name = name, **kwargs)
 
 def program(name, level = 2, grpc = False, **kwargs):
     """An executable of the listed files."""
     header = "rpc" if grpc else "common"
     kwargs.setdefault("visibility", ["//visibility:public"])
-    _define(native.cc_binary, header, level, name = name, **kwargs)
+    _define(cc_binary, header, level, name = name, **kwargs)
 
 def test(name, level = 0, grpc = False, copts = [], deps = [], **kwargs):
     """A GoogleTest program of the listed files."""
     _define(
-        native.cc_test,
+        cc_test,
         "rpc_test" if grpc else "test",
         level,
         name = name,
@@ -118,8 +119,8 @@ def folder_library(name, exclude = [], aliases = [], **kwargs):
     others = ["**/*_test.cc", "main.cc"] + exclude
     library(
         name = name,
-        srcs = native.glob(["**/*.cc"], exclude = others),
-        hdrs = native.glob(["**/*.h"], exclude = others),
+        srcs = native.glob(["**/*.cc"], exclude = others, allow_empty = True),
+        hdrs = native.glob(["**/*.h"], exclude = others, allow_empty = True),
         **kwargs
     )
     for alias in aliases:
@@ -152,17 +153,6 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
             **kwargs
         )
     others = optimised + separate + exclude
-    srcs = native.glob(["**/*_test.cc"], exclude = others)
+    srcs = native.glob(["**/*_test.cc"], exclude = others, allow_empty = True)
     if srcs:
         test(name = "test", srcs = srcs, tags = tags, **kwargs)
-
-def script_test(name, arguments, data = [], size = "large", **kwargs):
-    """Runs NAME.sh with the paths of the labels in `arguments`."""
-    native.sh_test(
-        name = name,
-        size = size,
-        srcs = [name + ".sh"],
-        args = ["$(rootpath %s)" % label for label in arguments],
-        data = arguments + data,
-        **kwargs
-    )

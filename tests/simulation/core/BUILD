@@ -1,4 +1,5 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "library", "program", "script_test", "test")
+load("//tools/build_rules:defs.bzl", "folder_library", "library", "program", "test")
+load("//tools/build_rules:script_test.bzl", "script_test")
 
 folder_library(
     name = "core",

@@ -1,3 +1,5 @@
+load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library")
+
 # For LD_PRELOAD, so it is compiled without the precompiled headers.
 cc_binary(
     name = "libquorate-partition.so",
