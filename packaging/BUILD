@@ -3,9 +3,11 @@
 load("@rules_shell//shell:sh_binary.bzl", "sh_binary")
 load("@rules_shell//shell:sh_test.bzl", "sh_test")
 load(":client_library.bzl", "client_library")
+load(":public_headers.bzl", "PUBLIC_HEADERS")
 
 client_library(
     name = "client",
+    headers = PUBLIC_HEADERS,
     protos = [
         "//proto/broker/v1:files",
         "//proto/coord/v1:files",
@@ -85,6 +87,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
+        "//tests/compatibility:released/0.8.0/headers.txt",
     ],
 )
 

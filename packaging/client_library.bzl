@@ -28,11 +28,14 @@ def _client_library_impl(ctx):
         use_default_shell_env = True,
     )
 
-    headers = [
-        file
+    available = {
+        file.short_path: file
         for file in graph.compilation_context.headers.to_list()
-        if file.extension == "h" and not file.short_path.startswith("third_party/")
-    ]
+    }
+    missing = [path for path in ctx.attr.headers if path not in available]
+    if missing:
+        fail("no library in deps has these headers: " + ", ".join(missing))
+    headers = [available[path] for path in ctx.attr.headers]
     options = {
         option: None
         for each in inputs
@@ -51,10 +54,11 @@ def _client_library_impl(ctx):
 client_library = rule(
     implementation = _client_library_impl,
     doc = """Makes three files in the folder NAME, from `deps` and all below them:
-    libquorate.a, with the code; includes, which lists the headers and `protos`;
+    libquorate.a, with the code; includes, which lists `headers` and `protos`;
     and link_options, which lists the system's libraries.""",
     attrs = {
         "deps": attr.label_list(mandatory = True, providers = [CcInfo]),
+        "headers": attr.string_list(mandatory = True),
         "protos": attr.label_list(allow_files = [".proto"]),
     },
 )

@@ -151,6 +151,17 @@ class PackageTest(Scratch):
             *shlex.split(options))
         self.check_takes_a_lock(self.data / "take_lock")
 
+    def test_the_headers_are_complete(self):
+        folder = self.root / "usr/include/quorate"
+        headers = {str(path.relative_to(folder))
+                   for path in folder.rglob("*.h")}
+        released, = Path("tests/compatibility").glob("released/*/headers.txt")
+        self.assertEqual(set(released.read_text().split()) - headers, set())
+        # The preprocessor is enough to find an include of a private header.
+        source = self.data / "all.cc"
+        source.write_text("".join(f'#include "{name}"\n' for name in headers))
+        run("g++", "-std=c++20", "-M", f"-I{folder}", source)
+
     def test_a_program_builds_with_cmake(self):
         run("cmake", "-S", EXAMPLE, "-B", self.data / "build",
             f"-DCMAKE_PREFIX_PATH={self.root / 'usr'}")

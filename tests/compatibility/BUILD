@@ -4,7 +4,10 @@ load("@rules_cc//cc:defs.bzl", "cc_binary")
 load("@rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "program", "test")
 
-exports_files(glob(["released/*/volumes.tar.xz"]))
+exports_files(glob([
+    "released/*/headers.txt",
+    "released/*/volumes.tar.xz",
+]))
 
 # The plain rule and the released labels, as in a user's BUILD file.
 cc_binary(
