@@ -55,7 +55,8 @@ def compiler_options(files: list[str]) -> list[str]:
                 if each["file"] in files] or [database[0]["arguments"]]
     words = " ".join(word for command in commands for word in command)
     return list(dict.fromkeys(
-        ["-std=c++20", "-iquote.", "-iquoteout/bazel-bin", "-w"]
+        ["-std=c++20", "-iquote.", "-iquoteout/bazel-bin",
+         "-Wno-everything", "-Wthread-safety"]
         + re.findall(r"(?<= )-D[A-Z]\w*(?= )", words)))
 
 
