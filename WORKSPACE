@@ -1,12 +1,7 @@
-# Everything the build uses is installed by tools/setup from Debian packages;
-# nothing is downloaded (.bazelrc forbids it). third_party/README.md explains
-# how the repositories are made.
+# For Debian's Bazel, which downloads nothing: tools/setup installs all that the
+# build uses. Bazel 7 and later read MODULE.bazel instead.
 
 workspace(name = "quorate")
-
-load("//third_party:bazel_version.bzl", "require_debian_bazel")
-
-require_debian_bazel()
 
 load("//third_party:repositories.bzl", "debian_bazel_repositories", "quorate_repositories")
 

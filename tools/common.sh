@@ -98,6 +98,14 @@ source_commit() {
   [[ ! -e .git ]] || git describe --always --dirty --abbrev=12 --exclude='*'
 }
 
+# Warns of the wait if no earlier build has left anything in the cache.
+announce_first_build() {
+  [[ -z "$(ls -A -- "${BAZEL_CACHE}" 2> /dev/null)" ]] || return 0
+  echo "The build cache is empty, so this run compiles the programs from" \
+    "source, with optimisation. That takes 7 to 15 minutes on two cores." \
+    "Later runs compile only what has changed." >&2
+}
+
 # build_programs LABEL... [-- BAZEL_OPTION...]: builds programs, optimised, into
 # out/bin/; each is called as its target is.
 build_programs() {
@@ -166,14 +174,15 @@ compile_jobs() {
 }
 
 # bazel COMMAND ARGUMENT...: runs Debian's Bazel, whatever comes first on PATH,
-# with the user's cache. Without a terminal, it reports progress less often.
+# with the user's cache and without downloads. Without a terminal, it reports
+# progress less often.
 bazel() {
   local command=$1
   shift
-  local options=() jobs
+  local options=(--experimental_repository_disable_download) jobs
   case "${command}" in
     build | test | run)
-      options=("--disk_cache=${BAZEL_CACHE}")
+      options+=("--disk_cache=${BAZEL_CACHE}")
       jobs=$(compile_jobs)
       ((jobs == $(nproc))) || options+=("--jobs=${jobs}")
       [[ -t 2 ]] || options+=(--curses=no --show_progress_rate_limit=20)
@@ -181,7 +190,7 @@ bazel() {
   esac
   env --chdir="$(bazel_workspace)" \
     /usr/bin/bazel ${BAZEL_STARTUP[@]+"${BAZEL_STARTUP[@]}"} "${command}" \
-    ${options[@]+"${options[@]}"} "$@"
+    "${options[@]}" "$@"
 }
 
 # lenient_bazel COMMAND ARGUMENT...: runs Bazel for somebody who wants the

@@ -59,6 +59,7 @@ library(
 # another frees.
 program(
     name = "coordd",
+    additional_linker_inputs = ["@gperftools//:tcmalloc_is_installed"],
     linkopts = ["-l:libtcmalloc_minimal.so.4"],
     deps = [":main"],
 )

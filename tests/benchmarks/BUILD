@@ -7,6 +7,7 @@ program(
     testonly = True,
     srcs = glob(["*.cc"]),
     grpc = True,
+    additional_linker_inputs = ["@gperftools//:tcmalloc_is_installed"],
     linkopts = ["-l:libtcmalloc_minimal.so.4"],
     deps = [
         "//broker/log",

@@ -151,3 +151,26 @@ mkdir -p "${root}/tools/build_rules"
 echo 'import sys; print("tidy", *sys.argv[1:])' > "${root}/tools/build_rules/tidy.py"
 expect 0 lint --no-bazel new.cc
 has output "tidy 6 new.cc"
+
+echo "only the first build announces that it takes long"
+echo 'build_programs() { exit 7; }' >> "${root}/tools/common.sh"
+for script in build demo; do
+  QUORATE_CONTAINER=no expect 7 "${script}"
+  has output "The build cache is empty"
+done
+mkdir -p .cache/quorate-bazel/cas
+QUORATE_CONTAINER=no expect 7 demo
+lacks output "The build cache is empty"
+
+echo "without Debian's Bazel, a launcher gets its own version"
+sed --in-place "s|^DEBIAN_BAZEL=.*|DEBIAN_BAZEL=${scratch}/bin/bazel-4|" \
+  "${root}/tools/bazel"
+ln -s mock bin/bazel-9
+BAZEL_REAL=bazel-9 expect 1 bazel build //...
+has calls "bazel-9 build //..."
+BAZEL_REAL="" expect 1 bazel build //...
+has output "run tools/setup"
+ln -s mock bin/bazel-4
+BAZEL_REAL=bazel-9 expect 1 bazel build //...
+has calls "bazel-4 "
+lacks calls bazel-9

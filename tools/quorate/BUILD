@@ -33,6 +33,7 @@ program(
     srcs = ["main.cc"],
     grpc = True,
     level = 1,
+    additional_linker_inputs = ["@gperftools//:tcmalloc_is_installed"],
     linkopts = ["-l:libtcmalloc_minimal.so.4"],
     deps = [
         ":context",
