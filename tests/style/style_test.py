@@ -256,6 +256,44 @@ class StyleTest(unittest.TestCase):
             "tests/folder/f_test.cc:1: no-target",
             "tests/other/d.cc:1: no-target"])
 
+    def test_rules_are_loaded(self):
+        for path, use, name in (
+                ("a/BUILD", 'cc_library(name = "a")', "cc_library"),
+                ("a/BUILD.bazel", "[sh_test(name = n) for n in N]", "sh_test"),
+                ("a/BUILD", 'py_binary(name = "a")', "py_binary"),
+                ("a/b.bzl", "define(cc_test)", "cc_test"),
+                ("a/b.bzl", "info = dep[CcInfo]", "CcInfo"),
+                ("a/b.bzl", "cc_common.link()", "cc_common")):
+            for first in ("", f'# load(":c.bzl", "{name}")',
+                          'load(":c.bzl", "sh_binary")',
+                          f'load(":c.bzl", other = "{name}")'):
+                self.assertEqual(self.findings({path: f"{first}\n{use}\n"}),
+                                 [f"{path}:2: missing-load"])
+            self.assertEqual(self.findings({
+                path: f'load(\n  ":c.bzl",\n  "{name}",\n)\n{use}\n'}), [])
+
+    def test_native_rules_are_for_the_stand_ins_alone(self):
+        text = 'load(":c.bzl", "sh_test")\nrule = native.sh_test\n'
+        self.assertEqual(self.findings({
+            "a/b.bzl": text, "third_party/rules_shell/b.bzl": text,
+        }), ["a/b.bzl:2: missing-load"])
+
+    def test_loads_ignore_comments_strings_and_other_rules(self):
+        self.assertEqual(self.findings({"a/b.bzl": (
+            '"""A\ncc_library()."""\n# sh_test()\n'
+            'native.genrule(name = "cc_test")\ncc_proto()\n')}), [])
+
+    def test_the_module_has_every_repository(self):
+        self.assertEqual(self.findings({
+            "MODULE.bazel": 'bazel_dep(name = "a", version = "1")\n'
+                            'use_repo(\n  system,\n  "b",\n  # "c",\n)\n',
+            "x/BUILD": 'deps = ["@a//:x", "@b", "@bazel_tools//x"]\n'
+                       'deps = ["@c//:x"]\ndeps = ["@d"]\n# "@e//:x"\n'
+                       'cmd = "touch $@"\n',
+            "x/y.bzl": 'load("@f//:defs.bzl", "g")\n',
+        }), [f"x/{place}: missing-repository"
+             for place in ("BUILD:2", "BUILD:3", "y.bzl:1")])
+
     def test_no_two_paths_differ_only_in_case(self):
         files = dict.fromkeys(["a/BUILD", "a/build", "B/x", "b/y",
                                "c/BUILD.bazel", "c/build"], "")
