@@ -35,22 +35,30 @@ std::vector<uint64_t> Sequence(uint64_t first, size_t count) {
   return numbers;
 }
 
-consensus::Limits DrawLimits(SeededRandom& random, bool auto_promote) {
+// The changes that the leader makes by itself.
+struct Automation {
+  bool promotes = false;
+  bool removes_dead = false;
+};
+
+consensus::Limits DrawLimits(SeededRandom& random, Automation automation) {
   consensus::Limits limits;
   limits.stabilisation_ms = random.Between(1'000, 4'000);
   limits.promotion_distance_ms = random.Between(1'000, 4'000);
   limits.contact_ms = random.Between(250, 3'000);
   limits.max_learners = 10;
-  limits.auto_promote = auto_promote;
+  limits.auto_promote = automation.promotes;
+  limits.auto_remove_dead = automation.removes_dead;
+  if (automation.removes_dead) limits.dead_ms = 4'000;
   return limits;
 }
 
 // Three or five voters, and an operator who applies declarations to them.
 struct Site final : ProvisionListener {
-  explicit Site(uint64_t seed, bool auto_promote = false)
+  explicit Site(uint64_t seed, Automation automation = {})
       : random(seed),
         voters(Sequence(1, 3 + 2 * random.Below(2))),
-        sim(voters, DrawLimits(random, auto_promote), seed) {
+        sim(voters, DrawLimits(random, automation), seed) {
     sim.Advance(5'000);
   }
 
@@ -133,11 +141,11 @@ struct Site final : ProvisionListener {
   std::string warnings;
 };
 
-void OnManySites(void (*play)(Site&), bool auto_promote = false) {
+void OnManySites(void (*play)(Site&), Automation automation = {}) {
   const uint64_t first = TestSeed();
   for (int i = 0; i < Rounds(100) && !testing::Test::HasFailure(); ++i) {
     SCOPED_TRACE(absl::StrCat("QUORATE_SEED=", first + i));
-    Site site(first + i, auto_promote);
+    Site site(first + i, automation);
     play(site);
   }
 }
@@ -306,7 +314,57 @@ TEST(Playbook, MemberReplaceLeavesAsManyVotersAsItFound) {
           << site.sim.configuration().Describe();
     }
   };
-  for (const bool auto_promote : {false, true}) OnManySites(play, auto_promote);
+  for (const bool auto_promote : {false, true})
+    OnManySites(play, {auto_promote});
+}
+
+// The second command runs to its end between two calls of the first. Both name
+// any old member, also the learner 7, and may name the same successor.
+void ReplaceTwiceAtOnce(Site& site) {
+  for (const uint64_t learner : {7, 8, 9}) {
+    site.sim.StartNewcomer(learner);
+    coord::v1::ChangeMembershipRequest join;
+    join.set_change_id(learner);
+    join.add_add_learners()->set_id(learner);
+    ASSERT_FALSE(site.sim.Change(join).value().has_refusal());
+    site.sim.Advance(100);
+  }
+  if (site.random.Chance(500'000)) site.sim.Stop(site.AnyVoter());
+  const auto count = [&] { return site.sim.configuration().voters().size(); };
+  const bool may_grow = site.sim.configuration().limits().auto_promote;
+  const auto replace = [&](const std::function<void()>& meanwhile) {
+    const uint64_t old = site.random.Chance(200'000) ? 7 : site.AnyVoter();
+    const uint64_t successor = 8 + site.random.Below(2);
+    const absl::Status status = site.Replace(old, absl::StrCat(successor), [&] {
+      meanwhile();
+      EXPECT_TRUE(count() == site.voters.size() ||
+                  (may_grow && count() > site.voters.size()))
+          << site.sim.configuration().Describe();
+    });
+    EXPECT_TRUE(!status.ok() || site.sim.configuration().WasRemoved({old}));
+    return status.ok();
+  };
+  uint64_t calls_left = 1 + site.random.Below(40);
+  bool any_succeeded = false;
+  const bool succeeded = replace([&] {
+    if (--calls_left == 0) any_succeeded = replace([] {});
+  });
+  // Without automation and deaths, only the other command is a reason to fail.
+  const bool all_run = std::ranges::all_of(site.voters, [&](uint64_t id) {
+    return site.sim.Runs(id) || site.sim.RemovalsOf(id) > 0;
+  });
+  EXPECT_TRUE(succeeded || any_succeeded || may_grow || !all_run ||
+              site.sim.configuration().limits().auto_remove_dead);
+}
+
+TEST(Playbook, MemberReplaceByItselfNeverChangesTheNumberOfVoters) {
+  for (const bool promotes : {false, true}) {
+    for (const bool removes_dead : {false, true}) {
+      SCOPED_TRACE(absl::StrCat("auto_promote=", promotes,
+                                " auto_remove_dead=", removes_dead));
+      OnManySites(ReplaceTwiceAtOnce, {promotes, removes_dead});
+    }
+  }
 }
 
 TEST(Playbook, MemberReplaceKeepsTheOldVoterIfItsSuccessorsDiskFills) {
@@ -323,7 +381,8 @@ TEST(Playbook, MemberReplaceKeepsTheOldVoterIfItsSuccessorsDiskFills) {
     EXPECT_EQ(status.ok(), site.sim.Stores(9)) << status;
     EXPECT_EQ(site.sim.configuration().WasRemoved({1}), site.sim.Stores(9));
   };
-  for (const bool auto_promote : {false, true}) OnManySites(play, auto_promote);
+  for (const bool auto_promote : {false, true})
+    OnManySites(play, {auto_promote});
 }
 
 TEST(Playbook, MemberReplaceWaitsForAWipedMachineButTakesNoOldVoter) {

@@ -1,6 +1,7 @@
 #include "tools/provision/replacer.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <set>
 #include <utility>
@@ -128,7 +129,6 @@ class MemberReplacer {
     const bool is_swap = request.add_learners().empty();
     const uint64_t id = is_swap ? options_.change_id : server::RandomBits();
     request.set_change_id(id);
-    if (is_swap) request.set_expected_version(options_.expected_version);
     const auto failed = [id](const absl::Status& why, bool lost_leader) {
       return Attempt{WithChangeId(why, id),
                      lost_leader ? Retry{kReplanPause, "waiting for the leader"}
@@ -175,6 +175,13 @@ class MemberReplacer {
         view_ = *std::move(view);
         NoteFirstVoters(view_.members);
         ASSIGN_OR_RETURN(ReplaceStep step, PlanStep());
+        // The swap is right only for the members that it was planned on.
+        if (step.request && step.request->add_learners().empty()) {
+          step.request->set_expected_version(
+              options_.expected_version != 0
+                  ? options_.expected_version
+                  : view_.members.configuration_version());
+        }
         if (step.pending.ok()) return step;
         pending = step.pending;
       }
@@ -276,7 +283,13 @@ class MemberReplacer {
       return ReplaceStep{.pending = CheckFit(successor)};
     }
     if (old == nullptr || has_left) return NoOldMember();
-    if (votes && first_voters_.contains(successor.address)) {
+    // The successor's vote may come from auto_promote, but also from a swap for
+    // another member. Only a voter in excess may leave without a promotion.
+    const bool has_spare_voter = std::cmp_greater(
+        absl::c_count_if(view_.machines, std::mem_fn(&Machine::voter)),
+        first_voters_.size());
+    if (successor.voter && (first_voters_.contains(successor.address) ||
+                            (old->voter && !has_spare_voter))) {
       return UsageError(absl::StrCat("member ", successor.id,
                                      " is already a voter; to remove the other "
                                      "member, run `quorate member remove ",

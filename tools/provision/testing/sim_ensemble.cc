@@ -132,13 +132,14 @@ void SimEnsemble::Tick() {
   Hear();
   Commit();
   const bool any_was_wiped = processes_.rbegin()->first > kLineages;
-  if ((any_was_wiped || configuration_->limits().auto_promote) && committed_ &&
-      !leader_.IsNone())
+  const consensus::Limits& limits = configuration_->limits();
+  if ((any_was_wiped || limits.auto_promote || limits.auto_remove_dead) &&
+      committed_ && !leader_.IsNone())
     ChangeAutomatically();
 }
 
 // Admits the machines that ask to join, heals lost disks, and follows
-// auto_promote.
+// auto_promote and auto_remove_dead.
 void SimEnsemble::ChangeAutomatically() {
   for (const auto& [id, process] : processes_) {
     if (!process.runs || process.belongs || !process.joins_at_ms ||
