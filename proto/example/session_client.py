@@ -2,11 +2,13 @@
 
 It applies each line of its input, a Write in JSON, exactly once, and prints
 the results and all events under PATH. Events may repeat after a reconnect.
-Generate the stubs as docs/api.md shows, and then run:
+Generate the stubs as docs/api.md shows. Then run, in the repository's root:
 
+  out/bin/quorate cluster up --dir out/example --members 1 --base-port 7400
+  export PYTHONPATH=out/python
   echo '{"create": {"path": "/greeting", "data": "aGVsbG8="}}' |
-    PYTHONPATH=out/python /usr/bin/python3 proto/example/session_client.py \\
-    /greeting 127.0.0.1:7400
+    /usr/bin/python3 proto/example/session_client.py /greeting 127.0.0.1:7400
+  out/bin/quorate cluster down --dir out/example
 """
 
 import contextlib
@@ -36,7 +38,8 @@ class Reconnect(Exception):
 class Session:
     """Holds everything that outlives a connection."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, addresses: list[str]) -> None:
+        self.addresses = addresses
         self.hello = pb.Hello(
             api_version=1, password=os.urandom(16), timeout_ms=60_000)
         self.watch = pb.AddWatch(path=path, kind="WATCH_KIND_RECURSIVE")
@@ -65,10 +68,10 @@ class Connection:
     def __init__(self, session: Session) -> None:
         self.session = session
         self.outbox: queue.Queue[pb.ClientFrame | None] = queue.Queue()
-        self.inbox: queue.Queue[pb.ServerMessage | None] = queue.Queue()
+        self.inbox: queue.Queue[pb.ServerMessage | Reconnect] = queue.Queue()
         self.tags = itertools.count(1)
         self.in_flight: set[int] = set()  # the tags of unanswered writes
-        self.window = 0
+        self.window = 0  # until the Welcome
         self.is_watching = False
         self.pinged_at = self.heard_at = time.monotonic()
 
@@ -88,11 +91,13 @@ class Connection:
             self.outbox.put(None)
 
     def receive(self, frames: Iterator[pb.ServerFrame]) -> None:
-        with contextlib.suppress(grpc.RpcError):
+        try:
             for frame in frames:
                 for message in frame.messages:
                     self.inbox.put(message)
-        self.inbox.put(None)
+            self.inbox.put(Reconnect("the stream has ended"))
+        except grpc.RpcError as error:
+            self.inbox.put(Reconnect(error.details() or error.code().name))
 
     def send(self, *requests: pb.Request) -> None:
         self.outbox.put(pb.ClientFrame(requests=requests))
@@ -101,6 +106,9 @@ class Connection:
         now, timeout = time.monotonic(), self.session.timeout
         if now - self.session.refreshed_at > timeout:
             sys.exit("no member has answered within the session timeout")
+        share = max(1, timeout / len(self.session.addresses))
+        if not self.window and now - self.heard_at > share:
+            raise Reconnect("no Welcome has come in time")
         if now - self.heard_at > timeout * 2 / 3:
             raise Reconnect("the member is silent")
         is_answered = self.session.refreshed_at >= self.pinged_at
@@ -123,9 +131,9 @@ class Connection:
         if requests:
             self.send(*requests)
 
-    def on_message(self, message: pb.ServerMessage | None) -> None:
-        if message is None:
-            raise Reconnect("the stream has ended")
+    def on_message(self, message: pb.ServerMessage | Reconnect) -> None:
+        if isinstance(message, Reconnect):
+            raise message
         if message.HasField("welcome"):
             self.on_welcome(message.welcome)
         elif message.HasField("reply"):
@@ -139,7 +147,7 @@ class Connection:
         elif message.HasField("goodbye"):
             if (error := message.goodbye.error).kind in FATAL:
                 sys.exit(f"{error.kind}: {error.message}")
-            raise Reconnect(error.kind)
+            raise Reconnect(f"{error.kind}: {error.message}")
 
     def on_welcome(self, welcome: pb.Welcome) -> None:
         self.session.hello.session_id = welcome.session_id
@@ -188,13 +196,13 @@ class Connection:
 if __name__ == "__main__":
     if len(sys.argv) < 3:
         sys.exit(f"Usage: session_client.py PATH HOST:PORT...\n\n{__doc__}")
-    session = Session(sys.argv[1])
+    session = Session(sys.argv[1], sys.argv[2:])
     threading.Thread(target=session.read_input, daemon=True).start()
     options = [("grpc.max_receive_message_length", 256 * MIB)]
-    for address in itertools.cycle(sys.argv[2:]):
+    for address in itertools.cycle(session.addresses):
         try:
             with grpc.insecure_channel(address, options) as channel:
                 Connection(session).run(channel)
         except Reconnect as reason:
             print(f"leaving {address}: {reason}", file=sys.stderr)
-            time.sleep(0.1)
+            time.sleep(0.25)

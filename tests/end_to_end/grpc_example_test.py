@@ -9,6 +9,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import socket
 import subprocess
 import sys
 import tempfile
@@ -104,6 +105,25 @@ class IdleTest(ClientTest):
         client.communicate(timeout=120)
         self.assertEqual(client.returncode, 0)
         self.assertNotIn("mine", quorate("ls", "/").split())
+
+
+class ConnectTest(unittest.TestCase):
+    def test_it_leaves_silent_and_refusing_addresses_and_says_why(self):
+        # With 60 addresses, each gets one second of the timeout of a minute.
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        refusing = self.enterContext(socket.socket())
+        refusing.bind(("127.0.0.1", 0))
+        bad = [f"127.0.0.1:{each.getsockname()[1]}"
+               for each in (silent, refusing, silent)]
+        status = quorate("cluster", "status", "--json").splitlines()[0]
+        client = subprocess.run(
+            [sys.executable, "proto/example/session_client.py", "/none", *bad,
+             *[json.loads(status)["address"]] * 57],
+            input=json.dumps(create("/reached")), capture_output=True,
+            text=True, timeout=120)
+        self.assertEqual(client.stdout, "OK /reached\n", client.stderr)
+        self.assertIn(f"leaving {bad[0]}: no Welcome", client.stderr)
+        self.assertRegex(client.stderr, f"leaving {bad[1]}: .*refused")
 
 
 class FaultTest(ClientTest):

@@ -18,6 +18,15 @@ blocks() {
 bash -ec "$(blocks sh)"
 [[ -s out/go/quorate/proto/coord/v1/coord.pb.go ]] || fail "no code for Go"
 
+# The commands at the top of the example work as they stand in its source.
+mkdir out/bin
+ln --symbolic "${QUORATE}" out/bin/quorate
+free_address
+sed -n "2,/^\"\"\"/{s/7400/${address##*:}/; s/^  //p}" \
+  proto/example/session_client.py > pasted.sh
+bash -e pasted.sh > pasted.txt || fail "the example's own commands"
+grep --quiet '^OK /greeting' pasted.txt || fail "the example has not written"
+
 export QUORATE PYTHONPATH=out/python
 
 # The idle session mostly waits, so it runs meanwhile in a cluster of its own.
@@ -25,7 +34,7 @@ cluster_up idle --members 1 > /dev/null
 cluster_up faults --members 3 > /dev/null
 QUORATE_DIR=idle /usr/bin/python3 "${tests}" IdleTest &
 idle=$!
-QUORATE_DIR=faults /usr/bin/python3 "${tests}" FaultTest || fail "the faults"
+QUORATE_DIR=faults /usr/bin/python3 "${tests}" ConnectTest FaultTest || fail "the faults"
 wait "${idle}" || fail "the idle session"
 
 report
