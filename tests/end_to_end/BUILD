@@ -78,6 +78,22 @@ TOUR = [
     }.items()
 ]
 
+# Each script starts a cluster for the Python tests of the same name.
+[
+    script_test(
+        name = name,
+        arguments = PROGRAMS,
+        data = [
+            "cluster.sh",
+            name + ".py",
+        ],
+    )
+    for name in [
+        "balanced_backup_test",
+        "lock_stop_test",
+    ]
+]
+
 script_test(
     name = "operations_test",
     arguments = ["//docs:operations.md"] + PROGRAMS,

@@ -127,16 +127,6 @@ for text, keys in zip(lines[::2], lines[1::2] + [b""]):
     fail "at a terminal: $*"
 }
 
-echo "one Ctrl-C is one signal for the command of a lock"
-talk $'working\n\x03\ncleaned up' lock /l --kill-after 1m -- bash -c \
-  'trap "trap \"\" INT; sleep 0.5; echo cleaned up; exit" INT; echo working
-   while :; do sleep 0.1; done'
-
-echo "a background worker, which ignores Ctrl-C, gets SIGTERM"
-talk $'working\n\x03\ncleaned up' lock /worker -- sh -c \
-  '(trap "echo cleaned up; exit" TERM; echo working
-    while :; do sleep 0.1; done) & wait'
-
 echo "Ctrl-C ends a script, whether it holds its lock or waits for it"
 # shellcheck disable=SC2016 # The inner shell expands these.
 script='trap "echo \${went_on:-stopped}" EXIT; "$0" "$@"; went_on=continued'

@@ -163,7 +163,7 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
     const auto is_deaf = [](const Descendant& process) {
       return process.is_in_our_group && process.ignores_sigint;
     };
-    // A shell around the real job may end at once, long before that job does.
+    // A wrapper around the real job may end long before that job does.
     while ((!Poll() || SignalDescendants(0, hears)) && absl::Now() < deadline) {
       absl::SleepFor(kStopPoll);
     }

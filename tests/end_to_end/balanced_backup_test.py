@@ -1,0 +1,131 @@
+"""A backup that succeeds holds every write that was acknowledged before it.
+
+All members have an older snapshot, as after any uptime.
+"""
+
+import concurrent.futures
+import contextlib
+import itertools
+import json
+import os
+import socket
+import socketserver
+import subprocess
+import tempfile
+import threading
+import unittest
+from pathlib import Path
+
+import grpc
+
+COMMAND = [os.environ["QUORATE"], "--timeout", "60s"]
+NUMBERS = itertools.count()
+
+
+def quorate(*arguments):
+    return subprocess.check_output([*COMMAND, *arguments], text=True)
+
+
+MEMBERS = [json.loads(line)["address"]
+           for line in quorate("cluster", "status", "--json").splitlines()]
+
+
+def copy(source, sink):
+    with contextlib.suppress(OSError):
+        while data := source.recv(65536):
+            sink.sendall(data)
+        sink.shutdown(socket.SHUT_WR)
+
+
+class ConnectionBalancer(socketserver.BaseRequestHandler):
+    """Gives each connection to the next member."""
+
+    members = itertools.cycle(MEMBERS)
+
+    def handle(self):
+        with socket.create_connection(next(self.members).split(":")) as member:
+            threading.Thread(target=copy, args=(member, self.request)).start()
+            copy(self.request, member)
+
+
+class CallBalancer(grpc.GenericRpcHandler):
+    """Gives each call to the member that `choose` returns for its method."""
+
+    def __init__(self, choose):
+        self.choose = choose
+
+    def service(self, details):
+        def forward(request, context):
+            with grpc.insecure_channel(self.choose(details.method)) as channel:
+                try:
+                    yield from channel.unary_stream(details.method)(request)
+                except grpc.RpcError as error:
+                    context.set_trailing_metadata(error.trailing_metadata())
+                    context.abort(error.code(), error.details())
+        return grpc.unary_stream_rpc_method_handler(forward)
+
+
+class BackupTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        quorate("snapshot", "take")
+
+    def balance_calls(self, choose):
+        server = grpc.server(concurrent.futures.ThreadPoolExecutor(),
+                             handlers=[CallBalancer(choose)],
+                             options=[("grpc.so_reuseport", 0)])
+        port = server.add_insecure_port("127.0.0.1:0")
+        server.start()
+        self.addCleanup(server.stop, None)
+        return f"127.0.0.1:{port}"
+
+    def back_up(self, endpoint, streams, *options):
+        """Returns whether it saved the last write or clearly refused."""
+        znode = f"/write-{next(NUMBERS):04}"
+        quorate("create", znode)
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        file = folder / "backup.snap"
+        save = subprocess.run(
+            [*COMMAND, "--endpoints", endpoint, "snapshot", "save", "--json",
+             "-" if streams else file, *options], capture_output=True)
+        if save.returncode != 0:
+            self.assertRegex(save.stderr, b"StaleSnapshot.*--from")
+            self.assertEqual((save.stdout, list(folder.iterdir())), (b"", []))
+            return False
+        self.assertIn(b'"quorum_answered":true',
+                      save.stderr if streams else save.stdout)
+        if streams:
+            file.write_bytes(save.stdout)
+        self.assertIn(znode, quorate("du", znode, "--snapshot", file))
+        return True
+
+    def outcomes(self, endpoint, *options):
+        return {self.back_up(endpoint, streams, *options)
+                for streams in (False, True) * 2}
+
+    def test_directly(self):
+        for member in MEMBERS:
+            self.assertEqual(self.outcomes(member), {True})
+
+    def test_through_a_balancer_of_connections(self):
+        server = self.enterContext(socketserver.ThreadingTCPServer(
+            ("127.0.0.1", 0), ConnectionBalancer))
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        self.assertEqual(
+            self.outcomes(f"127.0.0.1:{server.server_address[1]}"), {True})
+
+    def test_through_a_balancer_of_calls_in_turn(self):
+        members = itertools.cycle(MEMBERS)
+        # back_up() accepts a fresh backup and a clear error, and nothing else.
+        self.outcomes(self.balance_calls(lambda _: next(members)))
+
+    def test_a_member_that_took_no_snapshot_is_refused(self):
+        balancer = self.balance_calls(
+            lambda method: MEMBERS[method.endswith("/SaveSnapshot")])
+        self.assertEqual(self.outcomes(balancer), {False})
+        self.assertEqual(self.outcomes(balancer, "--from", MEMBERS[1]), {True})
+
+
+if __name__ == "__main__":
+    unittest.main()
