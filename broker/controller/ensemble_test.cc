@@ -17,6 +17,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "broker/controller/bootstrap.h"
 #include "broker/controller/cluster_reader.h"
 #include "broker/controller/election.h"
@@ -30,6 +32,7 @@
 #include "broker/image/cluster_image.h"
 #include "broker/image/znodes.h"
 #include "coord/client/error.h"
+#include "coord/client/error_detail.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/executor.h"
@@ -609,6 +612,81 @@ TEST_F(ReignTest, AnIdleControllerNoticesAnUnreachableLeader) {
   links_.Take("host:3").done(absl::OkStatus());
   reign_->Work();
   EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
+}
+
+// Broker 1 is the controller, and broker N leads partition N - 1.
+class RefusalTest : public ReignTest {
+ protected:
+  void SetUp() override {
+    ReignTest::SetUp();
+    ASSERT_TRUE(CreateTopic("t", 3).ok());
+    probe_ms_ = 0;
+    Reelect();
+  }
+  // These brokers answer the call in flight, and the others refuse its
+  // connection. The controller decides after each one, in the order given.
+  void Respond(const std::vector<BrokerId>& order,
+               const std::set<BrokerId>& answering) {
+    const absl::Status refused = client::StatusOfCall(
+        static_cast<int32_t>(absl::StatusCode::kUnavailable),
+        "failed to connect to all addresses: Connection refused", "");
+    for (const BrokerId id : order) {
+      links_.Take(Where(id).address)
+          .done(answering.contains(id) ? absl::OkStatus() : refused);
+      reign_->Work();
+    }
+  }
+  // The next calls begin later than all answers so far.
+  void AnswerAndPause() {
+    for (const BrokerId id : {1, 2, 3})
+      links_.Take(Where(id).address).done(absl::OkStatus());
+    absl::SleepFor(absl::Milliseconds(2));
+    reign_->Work();
+  }
+  void ExpectNoLoss() {
+    for (int32_t partition = 0; partition < 3; ++partition) {
+      EXPECT_EQ(counts_.newest->Find("t", partition)->leader, partition + 1);
+      EXPECT_EQ(counts_.newest->Find("t", partition)->isr.size(), 3);
+    }
+    EXPECT_FALSE(reign_->is_over());
+    EXPECT_FALSE(session_->Exists(kIsolatedPath).ok());
+  }
+};
+
+TEST_F(RefusalTest, ABrokerThatHasDiedIsReplacedAtOnce) {
+  AnswerAndPause();
+  Respond({2, 1}, {1});
+  ExpectNoLoss();
+  Respond({3}, {3});
+  EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
+  EXPECT_FALSE(counts_.newest->Find("t", 0)->IsInSync(2));
+}
+
+TEST_F(RefusalTest, SilenceKeepsItsTime) {
+  AnswerAndPause();
+  links_.Take("host:2").done(absl::UnavailableError("Socket closed"));
+  Respond({1, 3}, {1, 3});
+  ExpectNoLoss();
+}
+
+TEST_F(RefusalTest, ABrokerThatHasNeverAnsweredKeepsItsTime) {
+  Respond({2, 1, 3}, {1, 3});
+  ExpectNoLoss();
+}
+
+TEST_F(RefusalTest, TheControllersOwnFirewallCostsNoBrokerAnything) {
+  AnswerAndPause();
+  Respond({2, 1, 3, 2, 1, 3}, {1});
+  ExpectNoLoss();
+  // When the firewall opens, one connection is made again before the other.
+  Respond({2, 1, 3, 2, 1, 3}, {1, 2});
+  ExpectNoLoss();
+}
+
+TEST_F(RefusalTest, TheControllersOwnAddressKeepsItsTime) {
+  AnswerAndPause();
+  Respond({1, 2, 3}, {2, 3});
+  ExpectNoLoss();
 }
 
 TEST_F(ReignTest, AnIsolatedControllerGivesWayOnlyToABetterOne) {

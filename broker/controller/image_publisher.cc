@@ -70,7 +70,8 @@ void ImagePublisher::Answered(BrokerId broker, const absl::Status& status) {
 
 // A refused connection is taken for a dead process only if that is the likely
 // cause. The address of a broker that has never answered may not be routed yet.
-// Unless a majority has answered since, our own firewall may be at fault.
+// Unless a majority has answered since, and without a failure, our own firewall
+// may be at fault.
 bool ImagePublisher::HasDied(BrokerId broker,
                              const ImagePushers::Contact& contact) const {
   if (!contact.refused_since_ms || !contact.answered_at_ms ||
@@ -80,8 +81,8 @@ bool ImagePublisher::HasDied(BrokerId broker,
   size_t answers = 0;
   for (const auto& [id, other] : store_.image().brokers) {
     const ImagePushers::Contact witness = pushers_->ContactWith(other);
-    answers += !witness.refused_since_ms &&
-               witness.answered_at_ms >= contact.refused_since_ms;
+    answers += witness.answered_at_ms >= contact.refused_since_ms &&
+               witness.failed_at_ms < contact.silent_since_ms;
   }
   return 2 * answers > store_.image().brokers.size();
 }

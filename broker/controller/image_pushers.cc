@@ -143,10 +143,14 @@ class ImagePushers::Shared : public std::enable_shared_from_this<Shared> {
         Is(status, ErrorKind::kDiskFull)) {
       target->obeyed = std::max(target->obeyed, version);
       target->contact = {.report = std::move(report),
-                         .answered_at_ms = MonotonicMs()};
-    } else if (client::IsConnectionRefused(status) &&
-               !target->contact.refused_since_ms) {
-      target->contact.refused_since_ms = target->sent_at_ms;
+                         .answered_at_ms = MonotonicMs(),
+                         .failed_at_ms = target->contact.failed_at_ms};
+    } else {
+      target->contact.failed_at_ms = MonotonicMs();
+      if (client::IsConnectionRefused(status) &&
+          !target->contact.refused_since_ms) {
+        target->contact.refused_since_ms = target->sent_at_ms;
+      }
     }
     if (status.ok()) {
       target->acknowledged = std::max(target->acknowledged, version);

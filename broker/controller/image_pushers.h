@@ -60,6 +60,8 @@ class ImagePushers {
     std::optional<int64_t> answered_at_ms = {};
     // When the first call after that answer began whose connection was refused.
     std::optional<int64_t> refused_since_ms = {};
+    // When a call last failed, even if it has answered since.
+    std::optional<int64_t> failed_at_ms = {};
   };
   Contact ContactWith(const BrokerInfo& broker) const;
 
