@@ -332,7 +332,8 @@ std::optional<Refusal> CheckOneAtATime(const AdmissionCase& c) {
   refusal.rule = Rule::kOneAtATime;
   refusal.reason = absl::StrCat(
       "the change to configuration version ", c.present.version(), " is ",
-      joint ? "joint" : "not committed", " yet; ask again when it is finished");
+      joint ? "still in its joint phase" : "not committed yet",
+      "; ask again when it is finished");
   refusal.numbers = {{"version", static_cast<int64_t>(c.present.version())},
                      {"committed", c.facts.configuration_committed ? 1 : 0},
                      {"joint", joint ? 1 : 0}};
