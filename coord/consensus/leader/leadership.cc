@@ -84,6 +84,11 @@ void Leadership::TickPeer(Progress& peer) {
 }
 
 void Leadership::Flush() {
+  // Writes pause during a transfer, so it continues after any input. Only ticks
+  // repeat the order to campaign.
+  if (leader_.hand_over.IsActive() && !leader_.hand_over.IsOrdered()) {
+    Use<HandOver>().Tick();
+  }
   Use<ReadConfirmer>().Flush();
   Use<Broadcaster>().SendRecords();
   for (auto& [id, peer] : leader_.peers) {
@@ -141,9 +146,7 @@ void Leadership::TakeAck(Progress& peer, Zxid acked) {
   if (!state_.log().Contains(acked) && acked > state_.log().base()) return;
   peer.match = acked;
   peer.received = std::max(peer.received, acked);
-  const MemberId sender = peer.key.id;  // A commit may remove the peer.
-  AdvanceCommit();
-  if (leader_.hand_over.target() == sender) Use<HandOver>().Tick();
+  AdvanceCommit();  // This may remove the peer.
 }
 
 void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
