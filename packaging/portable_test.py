@@ -183,13 +183,13 @@ class ImageTest(unittest.TestCase):
                 for word in ("--bind", folder / name / path, "/" + path)]
 
     def test_it_finds_a_released_member_beside_an_empty_volume(self):
-        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0":
+        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
             volumes = self.released_volumes(release, "confluent")
             with self.serving(*volumes) as client:
                 self.assertEqual(client.get("/kept")[0], b"precious")
 
     def test_a_released_protected_root_stays_protected(self):
-        for release in "0.5.0", "0.6.0", "0.7.0", "0.8.0":
+        for release in "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
             with self.serving(*self.released_volumes(release, "bitnami"), "env",
                               "ZOO_ENABLE_AUTH=yes", "ZOO_SERVER_USERS=a",
                               "ZOO_SERVER_PASSWORDS=x") as stranger:
@@ -215,7 +215,7 @@ class ImageTest(unittest.TestCase):
     def test_a_released_volume_serves_goes_back_and_moves_again(self):
         with self.assertRaisesRegex(AssertionError, "found none"):
             run(*self.container("quorate-go-back"))
-        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0":
+        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
             self.go_back_and_move_again(self.released_volumes(release, "moved"))
 
     def go_back_and_move_again(self, volumes):

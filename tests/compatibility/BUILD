@@ -73,7 +73,7 @@ cc_binary(
 
 genrule(
     name = "installed_headers",
-    srcs = ["released/0.8.0/headers.txt"],
+    srcs = ["released/0.9.0/headers.txt"],
     outs = ["installed_headers.inc"],
     cmd = "sed 's/.*/#include \"&\"/' $< > $@",
 )
@@ -152,6 +152,7 @@ PROGRAMS = [
         "0.6.0",
         "0.7.0",
         "0.8.0",
+        "0.9.0",
     ]
 ]
 
@@ -174,6 +175,7 @@ PROGRAMS = [
         "0.6.0",
         "0.7.0",
         "0.8.0",
+        "0.9.0",
     ]
     for states in ["released/%s/states.tar.xz" % release]
 ]
@@ -194,7 +196,7 @@ test(
     size = "small",
     srcs = ["protos_test.cc"],
     data = [
-        "released/0.8.0/protos.pb",
+        "released/0.9.0/protos.pb",
         ":current_protos",
     ],
     grpc = True,
