@@ -75,7 +75,7 @@ absl::Status WriteReport(const Console& console, const std::string& out,
   if (status.ok() && !console.json) {
     console.out
         << "\nreport: " << html << "\ndata:   " << json
-        << "\nnext:   `tools/scenario --why` shows what each rule prevents"
+        << "\nnext:   `tools/scenario --why` draws lessons about the rules"
         << std::endl;
   }
   return status;
