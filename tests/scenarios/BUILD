@@ -34,7 +34,11 @@ folder_tests(
         "README.md",
         "//docs:testing.md",
     ],
-    deps = [":scenarios"],
+    optimised = ["harm_judge_random_test.cc"],
+    deps = [
+        ":scenarios",
+        "//tests/support",
+    ],
 )
 
 SCENARIOS = glob(["*.txt"])

@@ -1,6 +1,7 @@
 #include "tests/scenarios/harm.h"
 
 #include <algorithm>
+#include <cstddef>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -8,6 +9,26 @@
 namespace quorate::scenarios {
 
 using simulation::Micros;
+
+namespace {
+
+std::string DescribeOutages(const std::vector<Outage>& outages) {
+  if (outages.back().is_permanent) return "even after all faults had ended";
+  const bool is_cut_short = outages.back().is_cut_short;
+  const size_t count = outages.size() - (is_cut_short ? 1 : 0);
+  if (count == 0) return "when the script ended";
+  Micros total = 0;
+  for (size_t i = 0; i < count; ++i) total += outages[i].end - outages[i].begin;
+  return absl::StrCat(
+      "for ",
+      total < simulation::kSecond
+          ? absl::StrCat(total / simulation::kMillisecond, " ms")
+          : absl::StrCat(total / simulation::kSecond, " s"),
+      count > 1 ? " in total" : "",
+      is_cut_short ? ", and again when the script ended" : "");
+}
+
+}  // namespace
 
 std::optional<Micros> FirstHarm(const ClientExperience& clients) {
   std::vector<Micros> times = clients.stale_reads;
@@ -35,17 +56,9 @@ std::string DescribeHarm(const ClientExperience& clients) {
   }
   if (!clients.stale_reads.empty())
     harms.emplace_back("a read returned stale data");
-  if (!clients.outages.empty()) {
-    Micros total = 0;
-    for (const Outage& outage : clients.outages)
-      total += outage.end - outage.begin;
-    harms.push_back(
-        clients.outages.back().is_permanent
-            ? "no write was possible even after all faults had ended"
-            : absl::StrCat("no write was possible for ",
-                           total / simulation::kSecond, " s",
-                           clients.outages.size() > 1 ? " in total" : ""));
-  }
+  if (!clients.outages.empty())
+    harms.push_back("no write was possible " +
+                    DescribeOutages(clients.outages));
   return harms.empty() ? "no harm" : absl::StrJoin(harms, "; ");
 }
 

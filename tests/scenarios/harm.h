@@ -27,11 +27,12 @@ struct SplitBrain {
   int second = 0;
 };
 
-// No leader could commit, for longer than an election takes.
+// No leader could commit, and an ordinary election does not explain that.
 struct Outage {
   simulation::Micros begin = 0;
   simulation::Micros end = 0;
   bool is_permanent = false;  // it outlasted the repair of every fault
+  bool is_cut_short = false;  // only the closing repair kept it brief
 };
 
 struct ClientExperience {

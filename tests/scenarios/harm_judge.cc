@@ -98,29 +98,47 @@ void HarmJudge::Sample() {
   JudgeLosses(leaders);
 }
 
-bool HarmJudge::ReachesQuorum(int leader) const {
-  const CoreState& core = cluster_.core(leader);
+bool HarmJudge::IsAwake(int member) const {
+  return cluster_.IsUp(member) && !cluster_.member(member).paused() &&
+         !cluster_.core(member).IsStopped();
+}
+
+bool HarmJudge::ReachesQuorum(int member, Voters counted) const {
+  if (!IsAwake(member)) return false;
+  const CoreState& core = cluster_.core(member);
   const simulation::Network& network = cluster_.network();
   const auto would_store = [&](MemberId id) -> uint64_t {
     for (int i = 0; i < cluster_.size(); ++i) {
       const simulation::SimMember& voter = cluster_.member(i);
-      if (voter.spec().id == id && voter.running() && !voter.paused() &&
-          !voter.disk_full() &&
+      if (voter.spec().id == id && IsAwake(i) && !voter.disk_full() &&
           voter.ensemble() == core.hard_state().ensemble &&
-          voter.core().leader() == core.key().id &&
-          (i == leader ||
-           !(network.IsCut(leader, i) || network.IsCut(i, leader)))) {
+          (counted == Voters::kAny || voter.core().leader() == core.key().id) &&
+          (i == member ||
+           !(network.IsCut(member, i) || network.IsCut(i, member)))) {
         return 1;
       }
     }
     return 0;
   };
-  return !cluster_.member(leader).paused() &&
-         core.Effective().QuorumNumber(
+  return core.Effective().QuorumNumber(
              would_store, consensus::Guard::kQuorumOfBothInCommit) > 0;
 }
 
+bool HarmJudge::CanElect() const {
+  for (int i = 0; i < cluster_.size(); ++i) {
+    if (ReachesQuorum(i, Voters::kAny) &&
+        IsSameService(*served_, cluster_.core(i).configuration())) {
+      return true;
+    }
+  }
+  return false;
+}
+
 void HarmJudge::JudgeAvailability(const std::vector<int>& leaders) {
+  // A loss that takes no time, as in a restart, costs only an election.
+  outage_lacked_quorum_ |=
+      lacked_quorum_at_ && *lacked_quorum_at_ < cluster_.now();
+  lacked_quorum_at_.reset();
   bool is_available = false;
   for (const int leader : leaders) {
     const CoreState& core = cluster_.core(leader);
@@ -130,18 +148,22 @@ void HarmJudge::JudgeAvailability(const std::vector<int>& leaders) {
     const bool has_committed =
         std::exchange(last_commit_[leader], core.commit()) != core.commit();
     const bool is_idle = core.commit() == core.log().last();
-    is_available |= has_committed || (is_idle && ReachesQuorum(leader));
+    is_available |=
+        has_committed || (is_idle && ReachesQuorum(leader, Voters::kFollowing));
   }
   if (is_available) {
     EndOutage(/*is_permanent=*/false);
-  } else if (served_ != nullptr && !unavailable_since_) {
-    unavailable_since_ = cluster_.now();
+  } else if (served_ != nullptr) {
+    if (!unavailable_since_) unavailable_since_ = cluster_.now();
+    if (!CanElect()) lacked_quorum_at_ = cluster_.now();
   }
 }
 
 void HarmJudge::EndOutage(bool is_permanent) {
   const std::optional<Micros> begin = std::exchange(unavailable_since_, {});
-  if (begin && (is_permanent || cluster_.now() - *begin >= shortest_outage_)) {
+  const bool lacked_quorum = std::exchange(outage_lacked_quorum_, false);
+  if (begin && (is_permanent || lacked_quorum ||
+                cluster_.now() - *begin >= shortest_outage_)) {
     clients_.outages.push_back({*begin, cluster_.now(), is_permanent});
   }
 }

@@ -42,6 +42,9 @@ class HarmJudge {
   // Call this whenever the cluster may have changed.
   void Sample();
 
+  // An ordinary election takes less time than this.
+  simulation::Micros shortest_outage() const { return shortest_outage_; }
+
   // `is_healed`: every fault was ended, and the members had time to recover.
   ClientExperience Finish(bool is_healed);
 
@@ -56,7 +59,10 @@ class HarmJudge {
   const AppliedState& AppliedBy(int member) const {
     return cluster_.member(member).applied();
   }
-  bool ReachesQuorum(int leader) const;
+  enum class Voters { kFollowing, kAny };
+  bool IsAwake(int member) const;
+  bool ReachesQuorum(int member, Voters counted) const;
+  bool CanElect() const;
   void JudgeAvailability(const std::vector<int>& leaders);
   void JudgeSplit(const std::vector<int>& leaders);
   void JudgeLosses(const std::vector<int>& leaders);
@@ -73,6 +79,9 @@ class HarmJudge {
   consensus::ConfigurationPtr served_;
   std::map<int, consensus::Zxid> last_commit_;  // by leader
   std::optional<simulation::Micros> unavailable_since_;
+  // The time of the latest sample, if no member could reach a quorum then.
+  std::optional<simulation::Micros> lacked_quorum_at_;
+  bool outage_lacked_quorum_ = false;
   bool is_split_ = false;
 };
 

@@ -33,6 +33,8 @@ TEST(HarmJudge, AcceptsElectionsRefusalsAndUnacknowledgedLosses) {
 
 TEST(HarmJudge, AcceptsAQuietEnsembleWithoutAnyOneRule) {
   for (int rule = 1; rule < consensus::kRuleCount; ++rule) {
+    // A majority would found the ensemble, and rule 3 still refuses the rest.
+    if (static_cast<Rule>(rule) == Rule::kUnanimousBootstrap) continue;
     EXPECT_EQ(
         Judged("ensemble 5\nwrite 1 x\nread 2", {static_cast<Rule>(rule)}),
         "no harm")
@@ -49,6 +51,53 @@ TEST(HarmJudge, FindsAnOutageWhateverCausesIt) {
                 testing::MatchesRegex("no write was possible for [567] s"))
         << faults;
   }
+}
+
+TEST(HarmJudge, FindsAnOutageThatTheClosingRepairCutsShort) {
+  for (const std::string faults :
+       {"crash 2 3", "isolate 1 2", "drop all\nrun 200ms",
+        "drop proposals\nwrite 1 x", "fail-sync 2\nfail-sync 3",
+        "only-candidate 1\ncrash 1"}) {
+    EXPECT_EQ(Judged("ensemble 3\n" + faults),
+              "no write was possible when the script ended")
+        << faults;
+  }
+}
+
+TEST(HarmJudge, FindsABriefLossOfTheQuorum) {
+  const std::string script = "ensemble 3\nisolate 1 2\nrun 300ms\nmend-network";
+  EXPECT_EQ(Judged(script), "no write was possible for 300 ms");
+  EXPECT_EQ(
+      Judged(script + "\nrun 1s\npause 2 3"),
+      "no write was possible for 300 ms, and again when the script ended");
+  EXPECT_EQ(Judged("ensemble 2\nrun 70ms\nrestart 1\nrun 2s"), "no harm");
+}
+
+TEST(HarmJudge, GivesNoVerdictIfTheRuleStillActs) {
+  const std::string because = "no verdict, because rule ";
+  const std::string still = " cannot be switched off completely: it ";
+  EXPECT_EQ(Judged("ensemble 3\nwipe 2\nstart 2\nrun 2s", {Rule::kIncarnation}),
+            because + "4" + still + "made member 1 refuse something at line 5");
+  EXPECT_EQ(
+      Judged("ensemble 3\nrun 12s\nremove 3\nrun 2s", {Rule::kOrderlyExit}),
+      because + "18" + still + "stopped member 3 at line 5");
+  EXPECT_EQ(Judged("ensemble 3\nplan remove 3 at 2", {Rule::kSettledLeader}),
+            because + "8" + still + "refused the request at line 3");
+  EXPECT_EQ(Judged("ensemble 3\nwrite 1 a\nwrite 1 b\nrot 2 1:1\nrestart 2",
+                   {Rule::kBadStorage}),
+            because + "21" + still + "stopped member 2 at line 6");
+  EXPECT_EQ(Judged("ensemble 3\ncrash 3\njoin 4 at m3:1 seeds 1\nrun 1s",
+                   {Rule::kNoResurrection}),
+            because + "5" + still + "made member 4 refuse something at line 5");
+}
+
+TEST(HarmJudge, GivesNoVerdictIfStaticListsPreventAChange) {
+  const std::string script = "ensemble 3\njoin 4 seeds 1\nrun 12s\n";
+  EXPECT_EQ(Judged(script + "promote 4", {Rule::kNoSelfStart}),
+            "no verdict, because static lists refused the change at line 5");
+  EXPECT_EQ(Judged("settings auto_promote=1\n" + script, {Rule::kNoSelfStart}),
+            "no verdict, because static lists make no automatic changes");
+  EXPECT_EQ(Judged(script, {Rule::kNoSelfStart}), "no harm");
 }
 
 TEST(HarmJudge, FindsAPermanentOutage) {

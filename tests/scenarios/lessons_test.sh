@@ -53,11 +53,27 @@ echo "the runs part at the refused command"
 line=$(grep --line-number '^remove' "${lessons}/rule_15.txt" | cut -d: -f1)
 plays 0 "The runs part at line ${line}." --without=14,15 "${lessons}/rule_15.txt"
 
-echo "each rule's own scenario can be played without it"
+echo "the verdicts on the rules' own scenarios, with and without the rule"
 for file in tests/scenarios/rule_*.txt; do
   rule=$((10#${file//[^0-9]/}))
   plays 0 "without rule ${rule}: " --without "${rule}" "${file}"
-done
+  echo "${rule}: $(sed -n 's/^with[^:]*: *//p' "${output}" | paste -sd '|')"
+done > "${TEST_TMPDIR}/verdicts"
+# Most of these scenarios show only a refusal, so both runs are harmless.
+diff - <(grep -v ': no harm|no harm$' "${TEST_TMPDIR}/verdicts") << 'END'
+2: no write was possible for 31 s|no write was possible for 32 s
+3: no harm|no verdict, because rule 3 cannot be switched off completely: it made member 1 refuse something at line 18
+4: no write was possible for 590 ms in total|no harm
+5: no harm|no verdict, because rule 5 cannot be switched off completely: it made member 5 refuse something at line 57
+8: no harm|no verdict, because rule 8 cannot be switched off completely: it refused the request at line 31
+9: no write was possible for 10 s|no write was possible for 5 s
+15: no harm|no write was possible for 2 s, and again when the script ended
+15: no write was possible for 300 ms|no write was possible for 347 ms
+18: no harm|no verdict, because rule 18 cannot be switched off completely: it stopped member 1 at line 27
+20: no write was possible for 20 s|no write was possible for 20 s
+21: no harm|no verdict, because rule 21 cannot be switched off completely: it stopped member 3 at line 34
+23: two leaders both committed; no write was possible for 3 s|no write was possible for 3 s
+END
 
 echo "endless elections end the run"
 plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt

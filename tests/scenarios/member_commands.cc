@@ -172,6 +172,7 @@ absl::Status Start(Stage& stage, Arguments& arguments, std::string& out) {
   }
   const absl::Status started = stage.cluster().Start(member);
   if (!started.ok()) {
+    stage.NoteFailedStart(member, started);
     absl::StrAppend(&out, stage.Name(member),
                     " does not start: ", std::string(started.message()), "\n");
   }
@@ -197,6 +198,7 @@ absl::Status Restart(Stage& stage, Arguments& arguments, std::string& out) {
   const absl::Status started =
       stage.cluster().RestartWith(member, std::move(spec));
   if (!started.ok()) {
+    stage.NoteFailedStart(member, started);
     absl::StrAppend(&out, stage.Name(member),
                     " does not start: ", std::string(started.message()), "\n");
   }

@@ -28,12 +28,20 @@ std::string OutputOfRun(const Recording& run, size_t command) {
 
 }  // namespace
 
+Outcome OutcomeOf(const Recording& run) {
+  if (!run.unfairness.empty()) return Outcome::kNoVerdict;
+  if (FirstHarm(run.clients)) return Outcome::kHarm;
+  return run.interruption.empty() ? Outcome::kNoHarm : Outcome::kNoVerdict;
+}
+
 std::string Verdict(const Recording& run) {
-  if (run.interruption.empty()) return DescribeHarm(run.clients);
-  return FirstHarm(run.clients)
-             ? absl::StrCat(DescribeHarm(run.clients), "; then ",
-                            run.interruption)
-             : absl::StrCat("no verdict, because ", run.interruption);
+  if (OutcomeOf(run) == Outcome::kNoVerdict) {
+    return "no verdict, because " +
+           (run.unfairness.empty() ? run.interruption : run.unfairness);
+  }
+  return absl::StrCat(DescribeHarm(run.clients),
+                      run.interruption.empty() ? "" : "; then ",
+                      run.interruption);
 }
 
 std::string FormatVerdicts(const std::vector<Recording>& runs) {

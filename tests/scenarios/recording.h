@@ -28,13 +28,14 @@ struct Recording {
   ClientExperience clients;
   // Why the run failed or ended early; empty if it did neither.
   std::string interruption;
+  // Why the run does not show what the missing rules prevent; empty if it does.
+  std::string unfairness;
 };
 
-inline bool IsHarmless(const Recording& run) {
-  return run.interruption.empty() && !FirstHarm(run.clients);
-}
+enum class Outcome { kNoHarm, kHarm, kNoVerdict };
+Outcome OutcomeOf(const Recording& run);
 
-// "no harm", or the harm. It says so if the run was interrupted.
+// "no harm", the harm, or "no verdict" with the reason.
 std::string Verdict(const Recording& run);
 
 // One aligned line for each run: "without rule 14: VERDICT".

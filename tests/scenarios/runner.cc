@@ -173,17 +173,19 @@ std::optional<ScenarioFailure> PlayScript(
 void FinishRecording(Player& player, Recording& run) {
   player.stage().Sample();
   if (HarmJudge* judge = player.stage().judge()) {
-    run.clients = judge->Finish(/*is_healed=*/run.interruption.empty());
+    run.clients = judge->Finish(/*is_healed=*/run.interruption.empty() &&
+                                run.commands.back().text == kLastCommand);
   }
 }
 
-// Plays the commands of `original` again, whatever becomes of each.
-Recording ReplayWithout(const RuleSet& rules, const Recording& original) {
+// Plays `commands` again, whatever becomes of each.
+Recording ReplayWithout(const RuleSet& rules,
+                        const std::vector<PlayedLine>& commands) {
   const RulesOff rules_off(rules);
   Recording run;
   run.without = rules;
   Player player(&run);
-  for (const PlayedLine& command : original.commands) {
+  for (const PlayedLine& command : commands) {
     run.commands.push_back({command.number, command.text, player.now()});
     std::vector<std::string>& output = run.commands.back().output;
     player.stage().stored_output = {command.output.begin(),
@@ -207,8 +209,41 @@ Recording ReplayWithout(const RuleSet& rules, const Recording& original) {
       break;
     }
   }
+  const consensus::Limits& limits = player.stage().limits();
+  if (NeedsStaticLists(rules) &&
+      (limits.auto_promote || limits.auto_remove_dead)) {
+    run.unfairness = "static lists make no automatic changes";
+  }
   FinishRecording(player, run);
   return run;
+}
+
+// A script may end before a lost quorum can be told from an election. This
+// replays it with a write and a long wait in place of the closing repair.
+void JudgeEnding(simulation::Micros shortest_outage, Recording& run) {
+  if (!run.interruption.empty() || !run.unfairness.empty()) return;
+  const PlayedLine& repair = run.commands.back();
+  std::vector<Outage>& outages = run.clients.outages;
+  const bool is_listed = !outages.empty() && outages.back().end >= repair.at;
+  if (is_listed &&
+      (outages.back().is_permanent ||
+       outages.back().end - outages.back().begin >= shortest_outage)) {
+    return;
+  }
+  // Members may need a while to notice the fault, before the outage begins.
+  const simulation::Micros wait = 2 * shortest_outage;
+  std::vector<PlayedLine> commands = run.commands;
+  commands.back().text = "propose leader probe";
+  commands.push_back(
+      {repair.number,
+       absl::StrCat("run ", wait / simulation::kMillisecond, "ms")});
+  const Recording unrepaired = ReplayWithout(run.without, commands);
+  if (unrepaired.clients.outages.empty()) return;
+  const Outage& last = unrepaired.clients.outages.back();
+  if (last.end < unrepaired.timeline.end) return;
+  if (!is_listed)
+    outages.push_back({std::min(last.begin, repair.at), repair.at});
+  outages.back().is_cut_short = true;
 }
 
 }  // namespace
@@ -255,9 +290,11 @@ Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without) {
   }
   FinishRecording(player, run);
   result.runs.push_back(std::move(run));
-  if (!result.failure && !without.empty()) {
-    result.runs.push_back(ReplayWithout(without, result.runs.front()));
-  }
+  if (result.failure) return result;
+  if (!without.empty())
+    result.runs.push_back(ReplayWithout(without, result.runs.front().commands));
+  for (Recording& played : result.runs)
+    JudgeEnding(player.stage().judge()->shortest_outage(), played);
   return result;
 }
 

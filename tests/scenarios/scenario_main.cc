@@ -117,7 +117,8 @@ bool PlayLesson(const fs::path& path, std::vector<Comparison>& played) {
   std::cout << Printable(lesson.narration.title) << "\n"
             << FormatVerdicts(lesson.runs) << "\n";
   played.push_back(lesson);
-  return (IsHarmless(lesson.runs[0]) && FirstHarm(lesson.runs[1].clients)) ||
+  return (OutcomeOf(lesson.runs[0]) == Outcome::kNoHarm &&
+          OutcomeOf(lesson.runs[1]) == Outcome::kHarm) ||
          Complain(
              name +
              ": a lesson must show harm without its rule, and none with it");

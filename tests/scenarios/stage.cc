@@ -34,9 +34,6 @@ using consensus::Envelope;
 using simulation::Cluster;
 using simulation::MemberSpec;
 
-// Between events, a recorded run is sampled this often.
-constexpr simulation::Micros kSampleInterval = 50 * simulation::kMillisecond;
-
 bool IsCampaign(const consensus::Message& message) {
   return std::holds_alternative<consensus::PreVote>(message) ||
          std::holds_alternative<consensus::Vote>(message);
@@ -59,14 +56,13 @@ Stage::Stage(Recording* recording)
 Cluster& Stage::cluster() {
   if (cluster_ == nullptr) {
     cluster_ = std::make_unique<Cluster>(options_);
-    cluster_->SetTrace(
-        [this](const simulation::TraceLine& line) { OnTrace(line); });
+    if (recording_ != nullptr)
+      recorder_ = std::make_unique<Recorder>(*recording_, *cluster_, options_);
+    cluster_->SetTrace([this](const simulation::TraceLine& line) {
+      events_.Note(line);
+      if (recorder_ != nullptr) recorder_->OnTrace(line);
+    });
     FilterMessages();
-    if (recording_ != nullptr) {
-      judge_ = std::make_unique<HarmJudge>(*cluster_, options_);
-      // The checks assume the rules, and some only restate them.
-      if (!recording_->without.empty()) cluster_->DropChecks();
-    }
   }
   return *cluster_;
 }
@@ -106,14 +102,7 @@ absl::StatusOr<int> Stage::Add(const std::string& name, MemberSpec spec) {
   names_.push_back(name);
   ApplyStaticList(spec);
   const int index = cluster().Add(std::move(spec));
-  if (recording_ == nullptr) return index;
-  recording_->timeline.names.push_back(name);
-  cluster().member(index).ObserveApplying(
-      [this, index](const simulation::AppliedState& before,
-                    const consensus::Record& record) {
-        judge_->OnApply(index, before, record);
-        next_sample_ = 0;
-      });
+  if (recorder_ != nullptr) recorder_->OnMemberAdded(index, name);
   return index;
 }
 
@@ -206,10 +195,7 @@ size_t Stage::Release() {
 // --- Requests and their recording --------------------------------------------
 
 void Stage::NoteAnswer(std::optional<consensus::Refusal> refusal) {
-  if (recording_ != nullptr && refusal &&
-      refusal->rule != consensus::Rule::kNone) {
-    recording_->timeline.refusals.push_back({cluster().now(), *refusal});
-  }
+  if (recorder_ != nullptr && refusal) recorder_->OnRefusal(*refusal);
   last_refusal_ = std::move(refusal);
 }
 
@@ -219,38 +205,9 @@ void Stage::NoteStatus(const absl::Status& status) {
     last_refusal_.emplace().reason = std::string(status.message());
 }
 
-void Stage::OnTrace(const simulation::TraceLine& line) {
-  events_.Note(line);
-  if (recording_ != nullptr && !recording_->without.empty())
-    AbortEndlessElections();
-  if (line.at >= next_sample_ || line.kind == simulation::TraceKind::kEvent ||
-      line.kind == simulation::TraceKind::kDisk) {
-    Sample();
-  }
-}
-
-// Without rule 19, members can depose each other every few milliseconds, and a
-// simulated minute would take many real ones.
-void Stage::AbortEndlessElections() {
-  constexpr uint64_t kMostCampaignsPerTimeout = 100;
-  const uint64_t campaigns = cluster_->statistics().campaigns;
-  if (cluster_->now() - campaigns_counted_at_ >
-      options_.core.election_ms * simulation::kMillisecond) {
-    campaigns_counted_at_ = cluster_->now();
-    campaigns_before_ = campaigns;
-  }
-  if (campaigns - campaigns_before_ > kMostCampaignsPerTimeout) {
-    throw RunAborted{absl::StrCat("members began over ",
-                                  kMostCampaignsPerTimeout,
-                                  " elections within one election timeout")};
-  }
-}
-
-void Stage::Sample() {
-  if (judge_ == nullptr) return;
-  judge_->Sample();
-  recording_->timeline.Sample(*cluster_);
-  next_sample_ = cluster_->now() + kSampleInterval;
+void Stage::NoteFailedStart(int index, const absl::Status& status) {
+  if (recorder_ != nullptr && absl::IsDataLoss(status))
+    recorder_->OnDamagedDisk(index);
 }
 
 // --- Words -------------------------------------------------------------------

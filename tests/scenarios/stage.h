@@ -26,6 +26,7 @@
 #include "coord/consensus/state/message.h"
 #include "tests/scenarios/event_log.h"
 #include "tests/scenarios/harm_judge.h"
+#include "tests/scenarios/recorder.h"
 #include "tests/scenarios/recording.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/cluster.h"
@@ -36,7 +37,7 @@ namespace quorate::scenarios {
 
 class Stage {
  public:
-  // With a `recording`, the stage fills its timeline and has a judge.
+  // With a `recording`, the stage has a Recorder that fills it.
   explicit Stage(Recording* recording = nullptr);
   Stage(const Stage&) = delete;
   Stage& operator=(const Stage&) = delete;
@@ -108,13 +109,17 @@ class Stage {
   // Notes the answer to the latest request; no refusal means that it was taken.
   void NoteAnswer(std::optional<consensus::Refusal> refusal);
   void NoteStatus(const absl::Status& status);
+  // Notes why a member did not start.
+  void NoteFailedStart(int index, const absl::Status& status);
   const std::optional<consensus::Refusal>& last_refusal() const {
     return last_refusal_;
   }
   // Returns nullptr unless the run is recorded.
-  HarmJudge* judge() { return judge_.get(); }
+  HarmJudge* judge() { return recorder_ ? &recorder_->judge() : nullptr; }
   // Shows the present state to the judge and the timeline.
-  void Sample();
+  void Sample() {
+    if (recorder_ != nullptr) recorder_->Sample();
+  }
 
   // --- Words
   // --------------------------------------------------------------------
@@ -134,8 +139,6 @@ class Stage {
  private:
   bool Keeps(int from, int to, const consensus::Envelope& envelope);
   void LearnIncarnations();
-  void OnTrace(const simulation::TraceLine& line);
-  void AbortEndlessElections();
   bool HasStaticLists() const {
     return recording_ != nullptr && NeedsStaticLists(recording_->without);
   }
@@ -144,10 +147,7 @@ class Stage {
   simulation::ClusterOptions options_;
   consensus::Limits limits_;
   std::unique_ptr<simulation::Cluster> cluster_;
-  std::unique_ptr<HarmJudge> judge_;
-  simulation::Micros next_sample_ = 0;
-  simulation::Micros campaigns_counted_at_ = 0;
-  uint64_t campaigns_before_ = 0;
+  std::unique_ptr<Recorder> recorder_;
   std::optional<consensus::Refusal> last_refusal_;
   std::vector<std::string> names_;  // by index
   std::map<std::string, std::string> addresses_;

@@ -206,6 +206,7 @@ void StartAll(Stage& stage, std::string& out) {
     if (cluster.IsUp(i)) continue;
     const absl::Status started = cluster.Start(i);
     if (started.ok()) continue;
+    stage.NoteFailedStart(i, started);
     absl::StrAppend(&out, stage.Name(i),
                     " stays down: ", std::string(started.message()), "\n");
   }

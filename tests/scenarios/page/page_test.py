@@ -85,6 +85,14 @@ class PageTest(unittest.TestCase):
         self.assertEqual(len(self.boxes(f"{hurried} svg .down")), 8)
         self.save_picture(hurried)
 
+    def test_an_unfair_run_is_neither_green_nor_red(self):
+        self.draw("--without", "2", "--html",
+                  "tests/scenarios/lessons/rule_17.txt")
+        self.page.await_text("s1", "no verdict, because static lists")
+        self.assertIn("no verdict", self.each(".undecided + svg text"))
+        self.assertNotIn("no harm", self.each(".undecided + svg text"))
+        self.assertEqual(self.boxes(".bad, svg :is(.harm, .moment)"), [])
+
     def test_a_users_text_stays_text(self):
         file = self.folder / "<img src=x>.txt"
         file.write_text(f"# {MARKUP}\n#\n# {MARKUP}\nensemble 3\n# {MARKUP}\n"

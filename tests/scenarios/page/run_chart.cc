@@ -306,7 +306,17 @@ class Painter {
     const ClientExperience& clients = run_.clients;
     const std::optional<Micros> first = FirstHarm(clients);
     chart_.LaneName("clients");
-    DrawBand(0, first.value_or(run_.timeline.end), {"fine", {"no harm"}});
+    if (OutcomeOf(run_) == Outcome::kNoVerdict) {
+      DrawBand(0, run_.timeline.end, {"unattached", {"no verdict"}});
+      chart_.Advance();
+      chart_.Advance(4);
+      return;
+    }
+    // Such an outage may be too brief to see beside the green band.
+    const bool ends_in_outage =
+        !clients.outages.empty() && clients.outages.back().is_cut_short;
+    DrawBand(0, first.value_or(run_.timeline.end),
+             {"fine", {ends_in_outage ? "no harm yet" : "no harm"}});
     std::optional<Micros> loss;
     for (const ClientWrite& write : clients.writes) {
       if (write.lost_at && (!loss || write.lost_at < loss))

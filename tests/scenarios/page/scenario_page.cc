@@ -23,6 +23,7 @@ p { max-width: none; }
 .runs { display: grid; grid-auto-flow: column; grid-template-rows: auto auto;
   grid-auto-columns: minmax(0, 1fr); gap: 0 32px; }
 .verdict { padding: 6px 12px; margin: 8px 0; }
+.undecided { background: #f0f0f0; border-color: #888; }
 .verdict b { display: block; font-size: 17px; }
 .steps { display: flex; flex-wrap: wrap; gap: 2px 20px; padding: 0;
   list-style: none; counter-reset: step; font-size: 14px; }
@@ -38,11 +39,12 @@ pre { white-space: pre-wrap; font-size: 12.5px; color: #222; }
 @media (max-width: 800px) { body { padding: 16px; } .runs { display: block; } }
 )";
 
-constexpr char kLessonsIntroduction[] = R"(<h1>What each rule prevents</h1>
+constexpr char kLessonsIntroduction[] = R"(<h1>What the rules prevent</h1>
 <p>Quorate's members replicate one log. A write needs a <i>quorum</i>, which is
 a majority of the <i>voters</i>; a new member is a <i>learner</i> until it is
-promoted. Each lesson plays one mistake twice on the real consensus code, with
-the same commands and simulated faults.</p>
+promoted. Some of the membership rules have a lesson, which plays one mistake
+twice on the real consensus code, with the same commands and simulated
+faults.</p>
 )";
 
 std::string TitleOf(const Comparison& scenario) {
@@ -91,6 +93,12 @@ ChartScale ScaleOf(const Comparison& scenario, bool skips_waiting) {
   return scale;
 }
 
+const char* StyleOf(const Recording& run) {
+  const Outcome outcome = OutcomeOf(run);
+  if (outcome == Outcome::kNoVerdict) return "undecided";
+  return outcome == Outcome::kHarm ? "bad" : "good";
+}
+
 std::string SectionOf(const Comparison& scenario, size_t number,
                       bool skips_waiting) {
   std::string html = absl::StrCat(
@@ -105,8 +113,7 @@ std::string SectionOf(const Comparison& scenario, size_t number,
   for (auto run = scenario.runs.rbegin(); run != scenario.runs.rend(); ++run) {
     std::string name = NameOfRun(run->without);
     name[0] = absl::ascii_toupper(name[0]);
-    absl::StrAppend(&html, "<div class=\"verdict ",
-                    IsHarmless(*run) ? "good" : "bad", "\">",
+    absl::StrAppend(&html, "<div class=\"verdict ", StyleOf(*run), "\">",
                     Element("b", name), Escape(Verdict(*run)), "</div>\n",
                     RunChart(*run, scenario.narration, scale));
   }
@@ -122,8 +129,9 @@ std::string SectionOf(const Comparison& scenario, size_t number,
 }
 
 std::string VerdictCell(const Recording& run) {
-  return absl::StrCat(IsHarmless(run) ? "<td class=\"harmless\">" : "<td>",
-                      Escape(Verdict(run)), "</td>");
+  return absl::StrCat(
+      OutcomeOf(run) == Outcome::kNoHarm ? "<td class=\"harmless\">" : "<td>",
+      Escape(Verdict(run)), "</td>");
 }
 
 }  // namespace
@@ -148,7 +156,7 @@ std::string LessonsPage(const std::vector<Comparison>& lessons) {
                     VerdictCell(runs[0]), "</tr>\n");
     sections += SectionOf(lessons[i], i + 1, /*skips_waiting=*/true);
   }
-  return tools::Page("Quorate: what each rule prevents",
+  return tools::Page("Quorate: what the rules prevent",
                      kPageStyle + RunChartStyle(),
                      kLessonsIntroduction + Element("table", rows) + sections);
 }
