@@ -10,7 +10,7 @@ namespace quorate::tools {
 namespace {
 
 constexpr char kStyle[] = R"(
-:root { color-scheme: light; }
+:root { color-scheme: only light; }
 * { box-sizing: border-box; }
 body { margin: 0 auto; padding: 24px 40px 60px; max-width: 1280px;
   background: #fff; color: #222;
@@ -48,6 +48,15 @@ svg .name { fill: #555; }
 svg .inside { fill: #fff; font-size: 11px; pointer-events: none; }
 svg .grid { stroke: #e6e6e6; }
 svg .axis { stroke: #777; }
+@media (max-width: 800px) {
+  body { padding: 16px; }
+  .tiles { grid-template-columns: 1fr 1fr; }
+  .columns { display: block; }
+  table { display: block; overflow-x: auto; font-size: 12.5px; }
+  th, td { padding-right: 8px; }
+  .wide { overflow-x: auto; }
+  .wide svg { min-width: 900px; }
+}
 )";
 
 }  // namespace

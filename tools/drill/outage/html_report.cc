@@ -46,7 +46,11 @@ ol .quiet { white-space: nowrap; }
 .no::before { content: "\2717"; color: #c81e1e; }
 .bar { display: inline-block; height: 12px; vertical-align: -1px;
   margin-right: 8px; }
-@media (max-width: 800px) { .pair { grid-template-columns: 1fr; } }
+@media (max-width: 800px) {
+  .pair { grid-template-columns: minmax(0, 1fr); }
+  .acts .tiles { grid-template-columns: 1fr 1fr; }
+  .bar { display: none; }
+}
 )";
 
 constexpr char kIntroduction[] = R"(
@@ -214,7 +218,8 @@ std::string Comparison(const ActFacts& left, const ActFacts& right) {
 }
 
 std::string ActSection(const ActFacts& act) {
-  return absl::StrCat(Title(act), ActChart(act, kFullWidth), ChartLegend(),
+  return absl::StrCat(Title(act), "<div class=\"wide\">",
+                      ActChart(act, kFullWidth), "</div>\n", ChartLegend(),
                       Pair(Narrative(act), Results(act)));
 }
 
