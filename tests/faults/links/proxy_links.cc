@@ -85,6 +85,7 @@ class ProxyLinks final : public Links {
     Node client;
     Node server;
     std::unique_ptr<Connection> connection;
+    int64_t due_us = 0;  // before this, only an event gives it work
   };
 
   // Listens on one more port for `node`, and returns its number.
@@ -252,12 +253,14 @@ void ProxyLinks::OnEvent(const epoll_event& event) {
   if (key == kWakeKey) {
     eventfd_t count = 0;
     eventfd_read(wake_.fd, &count);
+    for (auto& [unused, ends] : connections_) ends.due_us = 0;
   } else if (key < kFirstConnectionKey) {
     const auto server = static_cast<Node>(key);
     for (const Door& door : doors_.at(server)) Accept(server, door);
   } else if (const auto found = connections_.find(key & ~uint64_t{1});
              found != connections_.end()) {
     found->second.connection->OnEvents(key, event.events);
+    found->second.due_us = 0;
   }
 }
 
@@ -294,9 +297,10 @@ void ProxyLinks::Accept(Node named, const Door& door) {
 int64_t ProxyLinks::PumpAll(int64_t now_us) {
   int64_t next_us = kNeverUs;
   for (auto at = connections_.begin(); at != connections_.end();) {
-    Connection& connection = *at->second.connection;
-    next_us = std::min(next_us, connection.Pump(now_us));
-    at = connection.is_over() ? connections_.erase(at) : std::next(at);
+    Ends& ends = at->second;
+    if (ends.due_us <= now_us) ends.due_us = ends.connection->Pump(now_us);
+    next_us = std::min(next_us, ends.due_us);
+    at = ends.connection->is_over() ? connections_.erase(at) : std::next(at);
   }
   return next_us;
 }
