@@ -18,6 +18,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/runtime/command_line.h"
@@ -53,9 +54,12 @@ constexpr char kDescription[] =
     "the\n"
     "machine's own timing is not repeated.\n"
     "\n"
-    "Exit codes: 0 nothing was violated; 6 something was; 130 the run was\n"
-    "interrupted; others as quorate's.";
+    "Exit codes: 0 nothing was violated; 6 something was; 7 the machine was "
+    "too\n"
+    "busy to judge the timing; 130 the run was interrupted; others as "
+    "quorate's.";
 
+constexpr int kTooBusyExitCode = 7;
 constexpr int kInterruptedExitCode = 130;
 
 struct Flags {
@@ -164,7 +168,7 @@ std::vector<std::string> Names(const std::string& text) {
 // a leak needs many.
 std::string CommandOf(const Flags& flags, const RunFacts& facts) {
   std::string command = "tools/faults";
-  const bool one = !facts.rounds.empty() && !facts.rounds.back().ok();
+  const bool one = !facts.rounds.empty() && facts.rounds.back().IsViolated();
   absl::StrAppend(
       &command, " --seed ", one ? facts.rounds.back().seed : facts.seed,
       one ? " --rounds 1" : absl::StrCat(" --minutes ", flags.minutes),
@@ -233,6 +237,13 @@ absl::Status FindPrograms(const std::string& directory, RunOptions& run) {
   return absl::OkStatus();
 }
 
+// A path that cannot be written must not cost a whole run.
+absl::Status PreparePage(const std::string& path) {
+  if (path.empty()) return absl::OkStatus();
+  const absl::Status made = tools::MakeDirectories(tools::DirectoryOf(path));
+  return made.ok() ? tools::CheckCanWrite(path) : made;
+}
+
 absl::Status Report(const Flags& flags, const RunFacts& facts,
                     const Console& console) {
   if (flags.json) {
@@ -249,6 +260,7 @@ absl::Status Report(const Flags& flags, const RunFacts& facts,
     return tools::AlreadyTold(tools::NotObservedError("violated"));
   }
   if (facts.was_interrupted) return tools::CommandExit(kInterruptedExitCode);
+  if (facts.IsTooBusy()) return tools::CommandExit(kTooBusyExitCode);
   if (flags.broken.empty() || !RejectingWorkloads(facts).empty()) {
     return absl::OkStatus();
   }
@@ -266,6 +278,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   absl::Status status =
       flags.broken.empty() ? absl::OkStatus() : Break(flags.broken, flags.run);
   if (status.ok()) status = FindPrograms(flags.programs, flags.run);
+  if (status.ok()) status = PreparePage(flags.html);
   if (!status.ok()) return status;
   tools::Workplace place;
   status = place.Make(flags.directory, flags.run.keep);
@@ -289,7 +302,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   facts->when = tools::FormatTime(absl::ToUnixMillis(began));
   facts->command = CommandOf(flags, *facts);
   facts->planted_bug = flags.broken;
-  if (facts->IsViolated() || flags.run.keep) {
+  if (facts->IsViolated() || facts->IsTooBusy() || flags.run.keep) {
     place.Keep();
     facts->kept = place.path();
   }
@@ -297,6 +310,8 @@ absl::Status Run(Flags& flags, const Console& console) {
 }
 
 int Main(int argc, char** argv) {
+  // Debian's Abseil tracks the order of all locks, which slows gRPC down.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   Console console{.out = std::cout,
                   .err = std::cerr,
                   .out_is_terminal = isatty(STDOUT_FILENO) != 0,

@@ -26,7 +26,8 @@ search() {
     "${bin}/faults" --broken "$1" --workloads "$2" --faults "$3" "${@:5}" \
       --seed "${seed}" --rounds 1 --round 1s > "${summary}" || status=$?
     cat -- "${summary}"
-    ((status == 0 || status == 6)) || fail "$1: exit code ${status}"
+    # A round that was too busy to judge (7) has not found the bug either.
+    ((status == 0 || status == 6 || status == 7)) || fail "$1: exit code ${status}"
     grep --quiet -E "^round 1 .*, $2: .*($4)" "${summary}" || continue
     ((status == 0)) || fail "$1 was found, but the exit code is ${status}"
     expect '^client [0-9]+ .* [0-9]{1,3}\.[0-9]{4} s'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Short rounds with fixed seeds, over all workloads. Every named fault must
-# strike, and nothing may be violated.
+# strike, and every check must pass: a round that is too busy to judge fails too.
 #
 # Usage: short_test.sh SET FAULTS PROGRAM...
 #

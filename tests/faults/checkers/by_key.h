@@ -12,6 +12,10 @@
 //   static bool HasChanged(const Operation&);  // an acknowledged change
 //   static bool Shows(const Operation& read, const Operation& write);
 //   static DescribedCall Describe(const Operation&);
+// If its writes are answered with versions, it also says whether the answer to
+// `write` fits only if one of `others` was undone:
+//   static bool ShowsLoss(const Operation& write,
+//                         const std::vector<const Operation*>& others);
 
 #ifndef QUORATE_TESTS_FAULTS_CHECKERS_BY_KEY_H_
 #define QUORATE_TESTS_FAULTS_CHECKERS_BY_KEY_H_
@@ -26,6 +30,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/linearizable.h"
 #include "tests/faults/checkers/search_bound.h"
 #include "tests/faults/checkers/shorten.h"
@@ -72,11 +77,10 @@ class KeyChecker {
         }
       }
       if (result.answer == Answer::kUnknown && verdict.ok()) {
-        verdict = {Answer::kUnknown,
-                   absl::StrCat(key, ": no order of its ", all.size(),
-                                " operations was found or ruled out within ",
-                                bound_.situations, " situations"),
-                   {}};
+        verdict =
+            Undecided(absl::StrCat(key, ": no order of its ", all.size(),
+                                   " operations was found or ruled out within ",
+                                   bound_.situations, " situations"));
       }
     }
     if (first < 0) return verdict;
@@ -89,6 +93,9 @@ class KeyChecker {
   static constexpr size_t kTries = 2'000;
   static constexpr size_t kShort = 1'000;
   static constexpr SearchBound kTryBound = {.situations = 20'000};
+  static constexpr bool kHasVersions = requires { Model::ShowsLoss; };
+  // The name of an anomaly is worth this much.
+  static constexpr SearchBound kNameBound = {.situations = 200'000};
   // Of more answers than this, the last ones are tried first.
   static constexpr size_t kFew = 16;
 
@@ -98,6 +105,7 @@ class KeyChecker {
     Start start = Start::kUntouched;
     std::vector<int> all = {};
     std::vector<int> known = {};
+    int backdated = -1;  // this one may take effect before it was called
   };
 
   const Operation& Of(int index) const {
@@ -105,7 +113,7 @@ class KeyChecker {
   }
 
   SearchResult Search(const Scope& scope, SearchBound bound) const {
-    const auto& [start, all, known] = scope;
+    const auto& [start, all, known, backdated] = scope;
     std::vector<KeyPart<Operation>> parts;
     std::vector<size_t> places;  // in `all`
     for (size_t i = 0; i < all.size(); ++i) {
@@ -123,7 +131,7 @@ class KeyChecker {
     for (size_t i = 0; i < parts.size(); ++i) {
       const Call& call = parts[i].operation->call;
       search.push_back(
-          {.called = call.called,
+          {.called = all[places[i]] == backdated ? 0 : call.called,
            .returned = parts[i].known ? call.returned : kNever,
            .known = parts[i].known,
            .effect = parts[i].known ? 0 : model.EffectOf(static_cast<int>(i))});
@@ -197,6 +205,46 @@ class KeyChecker {
     return calls;
   }
 
+  // Whether the read would have been right before some changes that had already
+  // been acknowledged when it began.
+  bool IsOutdated(const std::vector<int>& all, int read) const {
+    Scope scope = Narrow(all, read);
+    std::erase_if(scope.all, [&](int i) {
+      return i != read && Of(i).call.ok() && !Model::HasChanged(Of(i));
+    });
+    std::erase_if(scope.known, [&](int i) {
+      return i != read && !Of(i).call.Before(Of(read).call);
+    });
+    if (Search(scope, kNameBound).answer != Answer::kIllegal) return false;
+    scope.backdated = read;
+    return Search(scope, kNameBound).answer == Answer::kOk;
+  }
+
+  // Names the anomaly, or returns "" if the calls do not show which it is.
+  std::string Diagnose(const std::vector<int>& all, int culprit) const {
+    if constexpr (kHasVersions) {
+      std::vector<const Operation*> others;
+      for (const int i : all) {
+        if (i != culprit) others.push_back(&Of(i));
+      }
+      if (Model::ShowsLoss(Of(culprit), others)) return kLostWrite;
+    }
+    if (Model::Writes(Of(culprit)) || !IsOutdated(all, culprit)) return "";
+    // Nothing was lost if the writes and the last read agree with each other.
+    int last_read = culprit;
+    for (const int i : all) {
+      if (Model::Writes(Of(i))) continue;
+      if (Of(i).call.called > Of(last_read).call.called) last_read = i;
+    }
+    Scope scope = {.all = all, .known = all};
+    std::erase_if(scope.known, [&](int i) {
+      return i != last_read && !Model::Writes(Of(i));
+    });
+    if (Search(scope, kNameBound).answer == Answer::kIllegal) return kLostWrite;
+    // Without versions, later writes hide a loss.
+    return kHasVersions ? kStaleRead : "a stale read, or a lost write: ";
+  }
+
   Verdict Explain(const std::vector<int>& all, int blocked) const {
     Scope scope = Narrow(all, blocked);
     const size_t size = scope.known.size();
@@ -214,11 +262,20 @@ class KeyChecker {
                  Answer::kIllegal;
         },
         static_cast<int>(tries));
-    return WithCalls(Illegal(absl::StrCat(Model::SubjectOf(Of(blocked)),
-                                          " is not linearizable: no order of "
-                                          "its calls explains their answers"),
-                             shortest, WritesBehind(all, shortest)),
-                     operations_, Model::Describe);
+    // The shortest part may fail at another call than the whole history does.
+    const int place =
+        Search({scope.start, scope.all, shortest}, kTryBound).blocked;
+    const int culprit = place < 0 ? blocked : scope.all[place];
+    std::vector<DescribedCall> calls = WritesBehind(all, shortest);
+    for (const int i : shortest) {
+      calls.push_back(Model::Describe(Of(i)));
+      calls.back().is_culprit = i == culprit;
+    }
+    return Illegal(
+        absl::StrCat(Diagnose(all, culprit), Model::SubjectOf(Of(culprit)),
+                     " is not linearizable; no order of its calls explains "
+                     "their answers"),
+        std::move(shortest), std::move(calls));
   }
 
   const std::vector<Operation>& operations_;

@@ -96,6 +96,7 @@ std::string IncompleteRead(const CommandHistory& history,
 }
 
 std::string LostLines(const CommandHistory& history, const CommandRun& run) {
+  if (run.was_killed) return "";  // It could not report; see SlowStop().
   const LineSet remaining = Remaining(history, run);
   if (!HasAcknowledged(run, remaining)) {
     return absl::StrCat("exited with ", run.exit_code, ", and ",
@@ -119,10 +120,9 @@ std::string FalseSuccess(const CommandHistory& history, const CommandRun& run) {
 }
 
 std::string SlowStop(const CommandHistory& /*history*/, const CommandRun& run) {
-  if (run.kind != CommandKind::kProduce || run.signalled == kNever ||
-      run.ended - run.signalled < kStopLimit) {
-    return "";
-  }
+  if (run.kind != CommandKind::kProduce) return "";
+  if (run.signalled == kNever) return run.was_killed ? "had to be killed" : "";
+  if (!run.was_killed && run.ended - run.signalled < kStopLimit) return "";
   return absl::StrCat("was still running ", kStopLimit / 1'000'000,
                       " s after SIGTERM");
 }
@@ -178,28 +178,29 @@ DescribedCall DescribeCommand(const CommandRun& run) {
   }
   return {{run.number, run.started, run.ended, Outcome::kOk},
           "quorate " + run.arguments.substr(0, run.arguments.find(" --")),
-          answer};
+          answer,
+          /*is_culprit=*/true};
 }
 
 struct CommandRule {
   const char* name;
+  Basis basis;
   std::string (*check)(const CommandHistory&, const CommandRun&);
 };
 
 constexpr CommandRule kCommandRules[] = {
-    {"incomplete read", IncompleteRead},
-    {"lost lines", LostLines},
-    {"false success", FalseSuccess},
-    {"slow stop", SlowStop},
-    {"no service", NoService},
-    {"endless elections", EndlessElections}};
+    {"incomplete read", Basis::kData, IncompleteRead},
+    {"lost lines", Basis::kData, LostLines},
+    {"false success", Basis::kData, FalseSuccess},
+    {"slow stop", Basis::kTiming, SlowStop},
+    {"no service", Basis::kTiming, NoService},
+    {"endless elections", Basis::kTiming, EndlessElections}};
 
-}  // namespace
-
-Verdict CheckCommands(const CommandHistory& history) {
-  Verdict verdict;
+Verdict CheckRules(const CommandHistory& history, Basis basis) {
+  Verdict verdict = {.basis = basis};
   std::set<int> operations;
   for (const CommandRule& rule : kCommandRules) {
+    if (rule.basis != basis) continue;
     int count = 0;
     std::string first;
     for (size_t i = 0; i < history.operations.size(); ++i) {
@@ -218,6 +219,13 @@ Verdict CheckCommands(const CommandHistory& history) {
   }
   verdict.operations.assign(operations.begin(), operations.end());
   return verdict;
+}
+
+}  // namespace
+
+Verdict CheckCommands(const CommandHistory& history) {
+  const Verdict verdict = CheckRules(history, Basis::kData);
+  return verdict.ok() ? CheckRules(history, Basis::kTiming) : verdict;
 }
 
 }  // namespace quorate::faults

@@ -7,7 +7,9 @@
 //   - a lost line: it is neither acknowledged and in the log, nor in the spool,
 //     nor named as failed. A replay must bring every dead letter into the log;
 //   - exit code 0 of a producer or a replay that left something behind;
-//   - a producer that was still running kStopLimit after SIGTERM;
+// If it finds none of these, it checks the timing:
+//   - a producer that was still running kStopLimit after SIGTERM, or that the
+//     test had to kill;
 //   - no service: a command did not succeed within kServiceLimit, although the
 //     cluster had had kSettleTime to recover, and at most one broker was
 //     faulty;
@@ -47,6 +49,7 @@ struct CommandRun {
   Micros signalled = kNever;
   Micros ended = 0;
   int exit_code = 0;
+  bool was_killed = false;  // by the test, because it took too long
   std::string last_error = {};
   // Its timeouts allowed it kServiceLimit, and no signal was planned.
   bool expects_service = false;

@@ -101,6 +101,22 @@ TEST_F(CommandsTest, AProducerMustStopSoonAfterASignal) {
   EXPECT_EQ(Violation(), "");
 }
 
+TEST_F(CommandsTest, AProducerThatWasKilledIsSlowButHasLostNothing) {
+  producer_.acknowledged = 0;
+  EXPECT_EQ(Violation(), "lost lines");
+  producer_.was_killed = true;
+  EXPECT_EQ(Violation(), "slow stop");
+  EXPECT_EQ(CheckCommands(history_).basis, Basis::kTiming);
+}
+
+TEST_F(CommandsTest, WrongDataIsReportedWithoutMissedDeadlines) {
+  producer_.signalled = producer_.ended - kStopLimit;
+  reader_.output = {2};
+  const Verdict verdict = CheckCommands(history_);
+  EXPECT_EQ(verdict.basis, Basis::kData);
+  EXPECT_EQ(verdict.operations.size(), 1u);
+}
+
 TEST_F(CommandsTest, AMajorityOfBrokersMustServePromptly) {
   reader_.exit_code = 3;
   EXPECT_EQ(Violation(), "no service");

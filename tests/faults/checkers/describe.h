@@ -12,6 +12,10 @@
 
 namespace quorate::faults {
 
+// These begin the sentence of a verdict whose calls show that much.
+inline constexpr char kStaleRead[] = "a stale read: ";
+inline constexpr char kLostWrite[] = "an acknowledged write was lost: ";
+
 // "client 3", or "client 3 at member 1".
 std::string ClientText(const Call& call);
 

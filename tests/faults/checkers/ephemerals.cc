@@ -16,6 +16,27 @@ namespace quorate::faults {
 
 namespace {
 
+// If no look is answered for longer, the ensemble may have had no leader.
+// Sessions do not expire then, and a new leader restarts their timeouts.
+constexpr Micros kLongestPause = 700'000;
+
+std::vector<Unrest> PausesOfService(const EphemeralHistory& history) {
+  std::vector<Micros> answers;
+  for (const EphemeralOperation& operation : history.operations) {
+    if (operation.action == EphemeralAction::kLook && operation.call.ok()) {
+      answers.push_back(operation.call.returned);
+    }
+  }
+  std::ranges::sort(answers);
+  std::vector<Unrest> pauses;
+  Micros last = 0;
+  for (const Micros answer : answers) {
+    if (answer - last > kLongestPause) pauses.push_back({last, answer});
+    last = answer;
+  }
+  return pauses;
+}
+
 DescribedCall DescribeEphemeral(const EphemeralOperation& operation) {
   if (operation.action == EphemeralAction::kLook) {
     return {operation.call, "read " + operation.path,
@@ -54,6 +75,9 @@ class EphemeralChecker {
     for (const Unrest& unrest : history.unrest) {
       ends_.emplace_back(unrest.from, unrest.to);
     }
+    for (const Unrest& pause : PausesOfService(history)) {
+      ends_.emplace_back(pause.from, pause.to);
+    }
     std::sort(ends_.begin(), ends_.end());
     for (size_t i = 1; i < ends_.size(); ++i) {
       ends_[i].second = std::max(ends_[i].second, ends_[i - 1].second);
@@ -61,6 +85,7 @@ class EphemeralChecker {
   }
 
   Verdict Check() {
+    Verdict late;
     for (auto& [name, path] : paths_) {
       std::sort(path.looks.begin(), path.looks.end(), [&](int a, int b) {
         return Of(a).call.called < Of(b).call.called;
@@ -68,13 +93,15 @@ class EphemeralChecker {
       for (const int look : path.looks) {
         for (Verdict verdict :
              {CheckThere(path, look), CheckGone(path, look)}) {
-          if (!verdict.ok()) return verdict;
+          if (verdict.ok()) continue;
+          if (verdict.basis == Basis::kData) return verdict;
+          if (late.ok()) late = verdict;
         }
       }
       Verdict verdict = CheckReturned(path);
       if (!verdict.ok()) return verdict;
     }
-    return {};
+    return late;
   }
 
  private:
@@ -117,7 +144,7 @@ class EphemeralChecker {
         look.call.called - since <= session.timeout + bound_) {
       return {};
     }
-    return Illegal(
+    return TooLate(
         absl::StrCat(text, "which has been silent for ",
                      (look.call.called - session.silent) / 1000,
                      " ms, in calm for ", (look.call.called - since) / 1000,

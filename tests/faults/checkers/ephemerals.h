@@ -6,7 +6,8 @@
 //     session had a write answered that was called later;
 //   - one that is there after Close() of its session has returned OK;
 //   - one that is there longer than timeout and bound after the last that its
-//     client can have said, in calm times;
+//     client can have said, in calm times: without unrest, and while looks were
+//     answered. This is the only check of timing, and it comes last;
 //   - one of a session that has certainly not created it;
 //   - one that was seen gone and is there again, though it was created once.
 // NOT SEEN: a session that ends before its timeout while its client says

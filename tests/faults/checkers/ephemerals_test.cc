@@ -83,6 +83,28 @@ TEST_F(EphemeralsTest, RejectsOneThatOutlivesASilentSession) {
   session().silent = 20;
   Look(21 + kTimeout + kBound, 7);
   EXPECT_THAT(Check().operations, ElementsAre(1));
+  EXPECT_EQ(Check().basis, Basis::kTiming);
+}
+
+TEST_F(EphemeralsTest, WrongDataIsReportedBeforeALateEnd) {
+  Create(10, 7);
+  session().silent = 20;
+  Look(21 + kTimeout + kBound, 7);
+  Look(5'000, 8);
+  EXPECT_THAT(Check().operations, ElementsAre(2));
+  EXPECT_EQ(Check().basis, Basis::kData);
+}
+
+TEST_F(EphemeralsTest, CountsOnlyTimeInWhichLooksWereAnswered) {
+  constexpr Micros kMinute = 60'000'000;
+  Create(10, 7);
+  session().silent = 20;
+  Look(30, 7);
+  Look(kMinute, 7);
+  Look(kMinute + kTimeout, 7);
+  EXPECT_TRUE(Check().ok()) << Check().why;
+  Look(kMinute + 2 * kTimeout, 7);
+  EXPECT_THAT(Check().operations, ElementsAre(4));
 }
 
 TEST_F(EphemeralsTest, CountsOnlyCalmTime) {

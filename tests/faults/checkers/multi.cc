@@ -118,6 +118,7 @@ Verdict CheckMultis(const MultiHistory& history, SearchBound bound) {
       std::string why = written.WhyNot(path, value);
       if (why.empty()) continue;
       std::vector<DescribedCall> calls = {GroupModel::Describe(each)};
+      calls.front().is_culprit = true;
       for (const MultiOperation& write : history.operations) {
         if (write.writes && GroupModel::Shows(each, write)) {
           calls.push_back(GroupModel::Describe(write));

@@ -15,7 +15,7 @@ Verdict CheckPromptness(const std::vector<Call>& calls,
     };
     const Micros took = call.returned - call.called;
     if (took <= bound || std::ranges::any_of(unrest, excuses)) continue;
-    return Illegal(absl::StrCat("a healthy client waited ", took / 1'000,
+    return TooLate(absl::StrCat("a healthy client waited ", took / 1'000,
                                 " ms, although no fault was at work"),
                    {}, {{call, "read or write", "OK"}});
   }

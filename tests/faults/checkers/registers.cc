@@ -1,5 +1,6 @@
 #include "tests/faults/checkers/registers.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -79,6 +80,8 @@ class RegisterModel final : public SearchModel {
   static std::string SubjectOf(const Operation& operation) {
     return absl::StrCat("the znode ", operation.path);
   }
+  static bool ShowsLoss(const Operation& write,
+                        const std::vector<const Operation*>& others);
   static DescribedCall Describe(const Operation& operation);
   int EffectOf(int part) const { return effects_[static_cast<size_t>(part)]; }
 
@@ -170,6 +173,28 @@ class RegisterModel final : public SearchModel {
   Numbering<std::tuple<int, int32_t, int>> numbers_;  // of effects
   Numbering<Znode> states_;
 };
+
+// Only a delete lets a znode vanish, or its version start again.
+bool RegisterModel::ShowsLoss(const Operation& write,
+                              const std::vector<const Operation*>& others) {
+  if (!Writes(write)) return false;
+  const bool found_nothing =
+      write.answer == RegisterAnswer::kNoNode ||
+      (write.action == RegisterAction::kCreate && HasChanged(write));
+  return std::ranges::any_of(others, [&](const Operation* earlier) {
+    const auto may_delete_it = [&](const Operation* other) {
+      return other->action == RegisterAction::kDelete &&
+             (HasChanged(*other) || !other->call.ok()) &&
+             !other->call.Before(earlier->call) &&
+             !write.call.Before(other->call);
+    };
+    return HasChanged(*earlier) && earlier->call.Before(write.call) &&
+           earlier->action != RegisterAction::kDelete &&
+           (found_nothing ||
+            (write.version != -1 && write.version <= earlier->version)) &&
+           std::ranges::none_of(others, may_delete_it);
+  });
+}
 
 DescribedCall RegisterModel::Describe(const Operation& operation) {
   std::string text;

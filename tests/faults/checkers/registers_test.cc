@@ -16,6 +16,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::StartsWith;
 
 class RegistersTest : public testing::Test {
  protected:
@@ -100,6 +101,49 @@ TEST_F(RegistersTest, RejectsAStaleRead) {
   EXPECT_THAT(verdict.why, HasSubstr("/k is not linearizable"));
   EXPECT_THAT(OneLine(verdict), HasSubstr("set \"b\" -> OK, version 1"));
   EXPECT_THAT(OneLine(verdict), HasSubstr("create \"a\" -> OK"));
+}
+
+TEST_F(RegistersTest, BlamesTheOldReadAndCallsItStaleIfTheWriteIsKept) {
+  Create(1, 2, "a");
+  Set(3, 4, "b", 1);
+  Read(5, 6, "a");
+  EXPECT_THAT(Check().why, StartsWith(kLostWrite));
+  Read(7, 8, "b");
+  const Verdict verdict = Check();
+  EXPECT_THAT(verdict.why, StartsWith(kStaleRead));
+  ASSERT_EQ(verdict.calls.size(), 3u);
+  for (const DescribedCall& each : verdict.calls) {
+    EXPECT_EQ(each.is_culprit, each.call.called == 5) << each.request;
+  }
+}
+
+TEST_F(RegistersTest, AWriteThatBuildsOnAnOldStateShowsALoss) {
+  Create(1, 2, "a");
+  Set(3, 4, "b", 1);
+  Set(7, 8, "c", 1);
+  Read(9, 10, "c");
+  EXPECT_THAT(Check().why, StartsWith(kLostWrite));
+  Read(5, 6, "a");
+  EXPECT_THAT(Check().why, StartsWith(kLostWrite));
+}
+
+TEST_F(RegistersTest, AWriteThatWasNeverAcknowledgedIsNotCalledLost) {
+  SetOutcome(Create(1, 2, "a"), Outcome::kUnknown);
+  Read(3, 4, "a");
+  Answered(5, 6, RegisterAction::kRead, RegisterAnswer::kNoNode);
+  EXPECT_THAT(Check().why, StartsWith("the znode /k"));
+}
+
+TEST_F(RegistersTest, AVersionThatIsTooHighIsNeitherStaleNorLost) {
+  Create(1, 2, "a");
+  Set(3, 4, "b", 1);
+  Set(5, 6, "c", 2);
+  Answered(7, 8, RegisterAction::kDelete, RegisterAnswer::kDone);
+  Create(9, 10, "d");
+  Set(13, 14, "e", 2);
+  EXPECT_THAT(Check().why, StartsWith("the znode /k"));
+  Read(11, 12, "d", 1);
+  EXPECT_THAT(Check().why, StartsWith("the znode /k"));
 }
 
 TEST_F(RegistersTest, ShowsOnlyTheLastCallsOfALongHistory) {

@@ -16,6 +16,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/real_time.h"
 #include "tests/faults/checkers/verdict.h"
 
@@ -72,14 +73,19 @@ Verdict CheckGiven(const std::vector<SequentialCreate>& creates) {
     const std::string& other = creates[static_cast<size_t>(higher.index)].given;
     std::vector<int> both = {higher.index, lower.index};
     std::sort(both.begin(), both.end());
+    // The counter can go back only if the earlier create was undone.
+    const char* loss =
+        higher.call.Before(lower.call) || lower.call.Before(higher.call)
+            ? kLostWrite
+            : "";
     if (lower.number == higher.number) {
-      return Illegal(
-          absl::StrCat("one number was given twice: ", name, " and ", other),
-          std::move(both));
+      return Illegal(absl::StrCat(loss, "one number was given twice: ", name,
+                                  " and ", other),
+                     std::move(both));
     }
-    return Illegal(
-        absl::StrCat(name, " was asked for after ", other, " had been given"),
-        std::move(both));
+    return Illegal(absl::StrCat(loss, name, " was asked for after ", other,
+                                " had been given"),
+                   std::move(both));
   }
   return {};
 }
@@ -116,11 +122,16 @@ class ListingChecker {
       const SequentialCreate& create = history_.creates[i];
       if (!create.call.ok() || !create.call.Before(listing.call)) continue;
       if (ParentOf(create.given) != listing.parent) continue;
-      if (names.contains(create.given.substr(listing.parent.size() + 1))) {
-        continue;
-      }
+      const std::string name = create.given.substr(listing.parent.size() + 1);
+      if (names.contains(name)) continue;
+      const auto has_it = [&](const SequentialListing& other) {
+        return other.parent == listing.parent &&
+               !other.call.Before(listing.call) &&
+               std::ranges::count(other.names, name) > 0;
+      };
+      const bool is_kept = std::ranges::any_of(history_.listings, has_it);
       return Illegal(
-          absl::StrCat(create.given,
+          absl::StrCat(is_kept ? kStaleRead : kLostWrite, create.given,
                        " was created, and is missing in a listing"),
           {static_cast<int>(i)},
           {{listing.call, "list " + listing.parent, "lacks that name"}});

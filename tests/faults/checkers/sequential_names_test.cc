@@ -70,6 +70,9 @@ TEST_F(SequentialNamesTest, RejectsALostZnode) {
   List(5, {"n-0000000000"});
   EXPECT_THAT(Check().operations, ElementsAre(1));
   EXPECT_THAT(Check().why, HasSubstr("/q/n-0000000001 was created"));
+  EXPECT_THAT(Check().why, HasSubstr("an acknowledged write was lost"));
+  List(7, {"n-0000000000", "n-0000000001"});
+  EXPECT_THAT(Check().why, HasSubstr("a stale read"));
 }
 
 TEST_F(SequentialNamesTest, RejectsACreateThatWasAppliedTwice) {

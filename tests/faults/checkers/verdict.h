@@ -16,6 +16,15 @@ enum class Answer {
   kIllegal,
   // The search was given up at its bound: nothing is proven. It fails a run.
   kUnknown,
+  // A check of timing failed while the test was starved. No checker says this;
+  // see run/timing_rule.h.
+  kTooBusy,
+};
+
+// What a check relies on.
+enum class Basis {
+  kData,    // what was answered or stored; no load can excuse a failure
+  kTiming,  // a deadline, which a starved machine can miss
 };
 
 // A call as the reports show it.
@@ -23,6 +32,7 @@ struct DescribedCall {
   Call call = {};
   std::string request = {};  // such as: set "b"
   std::string answer = {};   // counts only if the outcome is kOk
+  bool is_culprit = false;   // the other calls cannot explain its answer
 };
 
 struct Verdict {
@@ -33,15 +43,32 @@ struct Verdict {
   // list of the history. May be empty: `why` then names what it is about.
   std::vector<int> operations = {};
   // The calls that show the violation, from any list and in any order.
+  // Unless one is marked, the culprit is the call that was answered last.
   std::vector<DescribedCall> calls = {};
+  Basis basis = Basis::kData;
 
   bool ok() const { return answer == Answer::kOk; }
+  bool IsViolation() const { return !ok() && answer != Answer::kTooBusy; }
 };
 
 inline Verdict Illegal(std::string why, std::vector<int> operations,
                        std::vector<DescribedCall> calls = {}) {
   return {Answer::kIllegal, std::move(why), std::move(operations),
           std::move(calls)};
+}
+
+// A deadline was missed. The calls must span the time that was measured.
+inline Verdict TooLate(std::string why, std::vector<int> operations,
+                       std::vector<DescribedCall> calls) {
+  return {Answer::kIllegal, std::move(why), std::move(operations),
+          std::move(calls), Basis::kTiming};
+}
+
+// Timeouts have left the history incomplete, or too vague to be searched.
+inline Verdict Undecided(std::string why) {
+  return {.answer = Answer::kUnknown,
+          .why = std::move(why),
+          .basis = Basis::kTiming};
 }
 
 // Adds the verdict's operations, which are in `list`, to its calls.

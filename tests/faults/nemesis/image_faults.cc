@@ -276,7 +276,7 @@ class Parent {
       RETURN_IF_ERROR(SwitchOffUncrashed(stage_, node));
     }
     return has_outstayed_
-               ? tools::LocalError("the parent serves beside its successor")
+               ? tools::TimeoutError("the parent serves beside its successor")
                : absl::OkStatus();
   }
 

@@ -21,6 +21,7 @@
 #include "tests/faults/nemesis/stage.h"
 #include "tests/faults/site/site.h"
 #include "tests/faults/workloads/clock.h"
+#include "tests/faults/workloads/outcome.h"
 
 namespace quorate::faults {
 namespace {
@@ -82,7 +83,7 @@ bool Nemesis::Insist(ScheduledFault fault,
                      const std::function<bool()>& should_stop) {
   const Micros deadline = Now() + kLongestDelay;
   while (!BeginOne(fault)) {
-    if (Now() > deadline || !deaths_.empty() || should_stop()) return false;
+    if (Now() > deadline || !troubles_.empty() || should_stop()) return false;
     records_.pop_back();
     ++fault.seed;  // Another choice of victim may work.
     for (int turn = 0; turn < kTurnsPerStep; ++turn) {
@@ -118,7 +119,8 @@ bool Nemesis::BeginOne(const ScheduledFault& scheduled) {
                    record.struck ? ": " : " cannot strike now: ", record.what));
   // Local errors; one that has nobody to strike is left out, no more.
   if (begun.status().code() == absl::StatusCode::kInternal) {
-    deaths_.push_back(absl::StrCat(record.fault, ": ", record.what));
+    troubles_.push_back(
+        {absl::StrCat(record.fault, ": ", record.what), Basis::kData});
   }
   records_.push_back(std::move(record));
   if (!begun.ok()) return false;
@@ -132,8 +134,10 @@ void Nemesis::EndOne(Active& active) {
   if (active.begun.end != nullptr) {
     const absl::Status ended = active.begun.end();
     if (!ended.ok()) {
-      deaths_.push_back(absl::StrCat("the fault ", record.fault,
-                                     " could not be ended: ", ended.message()));
+      troubles_.push_back(
+          {absl::StrCat("the fault ", record.fault,
+                        " could not be ended: ", ended.message()),
+           BasisOf(ended), record.begin, Now()});
     }
   }
   record.end = Now();
@@ -185,7 +189,7 @@ void Nemesis::NoteDeaths() {
     const bool belongs = IsBroker(node) || !stage_.steward.MayEnd(node);
     if (end->exit_code >= kBySignal ||
         (belongs && stage_.excused.count(node) == 0)) {
-      deaths_.push_back(words);
+      troubles_.push_back({words, Basis::kData});
     }
     // What lies on its disk is damaged, and it says so.
     if (end->exit_code == kDamaged && belongs && !IsBroker(node)) {

@@ -16,6 +16,7 @@
 #include "absl/time/time.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/ephemerals.h"
+#include "tests/faults/checkers/trouble.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/nemesis/schedule.h"
@@ -53,8 +54,8 @@ class Nemesis {
   const std::vector<FaultRecord>& records() const { return records_; }
   // When something was at fault, or put right, or had only just been.
   const std::vector<Unrest>& unrest() const { return unrest_; }
-  // Processes that ended though nobody had given them a reason: a line each.
-  const std::vector<std::string>& deaths() const { return deaths_; }
+  // Processes that ended without a reason, and faults that went wrong.
+  const std::vector<Trouble>& troubles() const { return troubles_; }
 
  private:
   struct Active {
@@ -81,7 +82,7 @@ class Nemesis {
   std::vector<FaultRecord> records_;
   std::vector<Unrest> unrest_;
   std::set<Node> dead_;  // noted, and not started again since
-  std::vector<std::string> deaths_;
+  std::vector<Trouble> troubles_;
 };
 
 }  // namespace quorate::faults

@@ -56,8 +56,8 @@ absl::StatusOr<Begun> CutPower(Stage& stage, const std::vector<Node>& victims,
     sectors += loss->sectors;
     names += loss->names;
   }
-  absl::StrAppend(&what, ": ", sectors, " sectors and ", names,
-                  " changes of names were not synced, and are lost");
+  if (sectors > 0) absl::StrAppend(&what, "; unsynced sectors lost: ", sectors);
+  if (names > 0) absl::StrAppend(&what, "; unsynced file names lost: ", names);
   return Begun{.what = std::move(what),
                .end = [&stage, victims] { return stage.Start(victims); }};
 }

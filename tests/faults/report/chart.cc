@@ -22,20 +22,58 @@ namespace {
 using tools::TimeChart;
 
 constexpr double kWidth = 1180;
+// The calls of a violation must fit a phone without scrolling.
+constexpr double kCallsWidth = 600;
 constexpr double kBarsHeight = 110;
 constexpr double kTimesHeight = 130;
 // Latency is drawn on a logarithmic scale between these.
 constexpr double kLeastUs = 100;
 constexpr double kMostUs = 10'000'000;
 
+// The chart's own estimate is too low for digits, and for wide fonts.
+double LabelWidth(absl::string_view label) {
+  return 1.2 * TimeChart::TextWidth(label);
+}
+
+// Ends a row with its label: to the right of the interval, to its left, or on
+// further rows if it fits on neither side.
+void EndRow(int64_t begin_ms, int64_t end_ms, absl::string_view style,
+            const std::string& label, TimeChart& chart) {
+  constexpr double kGap = 9;
+  constexpr double kBaseline = 13;
+  const double edge = chart.X(kNever);
+  const auto characters_per_row = static_cast<size_t>(edge / LabelWidth("x"));
+  const double right = chart.X(end_ms) + kGap;
+  const double left = chart.X(begin_ms) - kGap;
+  if (right + LabelWidth(label) < edge) {
+    chart.Add(tools::Text(right, chart.y() + kBaseline, style, "start", label));
+  } else if (left > LabelWidth(label)) {
+    chart.Add(tools::Text(left, chart.y() + kBaseline, style, "end", label));
+  } else {
+    const double x = std::clamp(edge - LabelWidth(label), kGap, left + kGap);
+    for (std::string rest = label; !rest.empty();) {
+      size_t size = rest.size();
+      if (size > characters_per_row) {
+        size =
+            std::min(rest.rfind(' ', characters_per_row), characters_per_row) +
+            1;
+      }
+      chart.Advance();
+      chart.Add(tools::Text(x, chart.y() + kBaseline, style, "start",
+                            rest.substr(0, size)));
+      rest.erase(0, size);
+    }
+  }
+  chart.Advance();
+}
+
 // Draws a row with one span, and its label inside it or beside it.
 void DrawLabelled(int64_t begin_ms, int64_t end_ms, absl::string_view style,
                   const std::string& label, TimeChart& chart) {
-  const bool fits =
-      chart.X(end_ms) - chart.X(begin_ms) - 1 > TimeChart::TextWidth(label);
-  chart.Span(begin_ms, end_ms, style, label, label);
-  if (!fits) chart.Caption(begin_ms, end_ms, label);
-  chart.Advance();
+  const bool fits = chart.X(end_ms) - chart.X(begin_ms) > LabelWidth(label);
+  chart.Span(begin_ms, end_ms, style, fits ? label : "", label);
+  if (fits) return chart.Advance();
+  EndRow(begin_ms, end_ms, "caption", label, chart);
 }
 
 // Each fault has its words behind it, so each has a line of its own.
@@ -125,20 +163,22 @@ void DrawLane(const std::vector<DescribedCall>& calls, TimeChart& chart) {
     const std::string label =
         absl::StrCat(each.request, ": ", AnswerText(each));
     const double x = x_of(call.called);
-    chart.Add(tools::Rect(
-        x, chart.y() + 1, std::max(2.0, x_of(call.returned) - x),
-        TimeChart::kLaneHeight - 2, call.ok() ? "call" : "refused", label));
-    chart.Caption(call.called / 1'000, call.returned / 1'000 + 1, label);
-    chart.Advance();
+    const char* style = call.ok() ? "call" : "refused";
+    chart.Add(tools::Rect(x, chart.y() + 1,
+                          std::max(2.0, x_of(call.returned) - x),
+                          TimeChart::kLaneHeight - 2,
+                          each.is_culprit ? "culprit" : style, label));
+    EndRow(call.called / 1'000, call.returned / 1'000 + 1,
+           each.is_culprit ? "caption culprit" : "caption", label, chart);
   }
   chart.Advance(4);
-  chart.AddBehind(tools::Rect(0, top + 3, kWidth, chart.y() - top - 3, "lane",
-                              ClientText(calls.front().call)));
+  chart.AddBehind(tools::Rect(0, top + 3, kCallsWidth, chart.y() - top - 3,
+                              "lane", ClientText(calls.front().call)));
 }
 
 // The chart itself labels only whole seconds.
 void DrawFineTicks(int64_t begin_ms, int64_t end_ms, TimeChart& chart) {
-  const int64_t step = tools::AxisStep(end_ms - begin_ms, 10, 1);
+  const int64_t step = tools::AxisStep(end_ms - begin_ms, 6, 1);
   for (int64_t at = (begin_ms / step + 1) * step; at < end_ms - step / 4;
        at += step) {
     if (at % 1'000 == 0) continue;
@@ -159,7 +199,7 @@ std::string ViolationChart(const Violation& violation) {
   const int64_t begin_ms =
       std::max<int64_t>(0, violation.begin_ms - length_ms / 10);
   const int64_t end_ms = violation.end_ms + length_ms * 2 / 3;
-  TimeChart chart(begin_ms, end_ms, kWidth);
+  TimeChart chart(begin_ms, end_ms, kCallsWidth);
   std::vector<FaultFacts> faults = violation.faults;
   std::erase_if(
       faults, [&](const FaultFacts& fault) { return fault.end_ms < begin_ms; });
@@ -202,6 +242,7 @@ std::string ChartStyle() {
 svg .fault { fill: #d9641c; }
 svg .band { fill: #d9641c; opacity: 0.1; }
 svg .reign, svg .call { fill: #1f6fb4; }
+svg .culprit { fill: #c81e1e; }
 svg .lane { fill: #f5f6f8; }
 svg .violation { fill: #c81e1e; stroke: #c81e1e; stroke-width: 3px; }
 svg .mark { stroke: #c81e1e; stroke-dasharray: 4 3; }

@@ -8,16 +8,16 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "tools/bench/histogram.h"
 
 namespace quorate::faults {
 
-bool RoundFacts::ok() const {
-  return troubles.empty() && std::all_of(workloads.begin(), workloads.end(),
-                                         [](const WorkloadFacts& workload) {
-                                           return workload.verdict.ok();
-                                         });
+bool RoundFacts::IsViolated() const {
+  return !troubles.empty() ||
+         std::ranges::any_of(workloads, &Verdict::IsViolation,
+                             &WorkloadFacts::verdict);
 }
 
 void RunFacts::Add(RoundFacts round) {
@@ -29,12 +29,16 @@ void RunFacts::Add(RoundFacts round) {
 }
 
 bool RunFacts::IsViolated() const {
-  return !std::ranges::all_of(rounds, &RoundFacts::ok) ||
+  return std::ranges::any_of(rounds, &RoundFacts::IsViolated) ||
          std::ranges::any_of(leaks, &LeakFacts::grows);
 }
 
+bool RunFacts::IsTooBusy() const {
+  return !IsViolated() && !std::ranges::all_of(rounds, &RoundFacts::ok);
+}
+
 bool RunFacts::ok() const {
-  return !rounds.empty() && !was_interrupted && !IsViolated();
+  return !rounds.empty() && !was_interrupted && !IsViolated() && !IsTooBusy();
 }
 
 std::vector<std::string> RejectingWorkloads(const RunFacts& facts) {
@@ -55,6 +59,28 @@ std::string SearchResultOf(const RunFacts& facts) {
   if (finders.empty()) return bug + " was NOT FOUND.";
   return absl::StrCat(bug, " was FOUND in round ", facts.rounds.back().number,
                       ", by: ", absl::StrJoin(finders, ", "), ".");
+}
+
+std::string ProcessorShareOf(const RunFacts& facts) {
+  double least = 1;
+  for (const RoundFacts& round : facts.rounds) {
+    least = std::min(least, round.processor_share);
+  }
+  return absl::StrFormat(
+      "In its worst five seconds, the test got %.0f %% of a processor.",
+      100 * least);
+}
+
+std::vector<std::string> UnjudgedChecksOf(const RunFacts& facts) {
+  std::vector<std::string> lines;
+  for (const RoundFacts& round : facts.rounds) {
+    for (const Unjudged& check : round.unjudged) {
+      lines.push_back(absl::StrFormat(
+          "not judged in round %d, at %.0f %% of a processor: %s", round.number,
+          100 * check.processor_share, check.what));
+    }
+  }
+  return lines;
 }
 
 std::vector<std::string> OmissionsOf(
@@ -96,7 +122,7 @@ std::vector<Sum> SumsOf(const RunFacts& facts) {
       sum->refused += workload.refused;
       sum->unknown += workload.unknown;
       ++sum->checked;
-      if (!workload.verdict.ok()) ++sum->failed;
+      if (workload.verdict.IsViolation()) ++sum->failed;
     }
   }
   for (Sum& sum : sums) {

@@ -55,6 +55,12 @@ struct Reign {
   int64_t to_ms = 0;  // last seen
 };
 
+// A check of timing that failed while the test was starved.
+struct Unjudged {
+  std::string what = {};
+  double processor_share = 0;  // what the test got at that time
+};
+
 struct RoundFacts {
   int number = 0;  // from 1
   uint64_t seed = 0;
@@ -75,8 +81,15 @@ struct RoundFacts {
   // What went wrong that no history tells: a process that has crashed, a system
   // that did not serve again. Any of it fails the run.
   std::vector<std::string> troubles = {};
+  std::vector<Unjudged> unjudged = {};
+  // The least share of one processor that the test got over five seconds.
+  double processor_share = 1;
 
-  bool ok() const;
+  bool IsViolated() const;
+  // Whether every check has passed.
+  bool ok() const { return !IsViolated() && unjudged.empty(); }
+  // Later rounds can check data even if this one was too busy to judge.
+  bool AllowsAnotherRound() const { return has_recovered && !IsViolated(); }
 };
 
 // One quantity of one process, when all was calm after each round.
@@ -106,7 +119,9 @@ struct RunFacts {
   // One more round, whose latencies are added to those of the run.
   void Add(RoundFacts round);
   bool IsViolated() const;
-  // Whether the run was completed, and nothing was violated.
+  // Whether nothing was violated, but some check could not be judged.
+  bool IsTooBusy() const;
+  // Whether the run was completed, and every check has passed.
   bool ok() const;
 };
 
@@ -116,6 +131,18 @@ std::vector<std::string> RejectingWorkloads(const RunFacts& facts);
 
 // A sentence that says whether the planted bug was found.
 std::string SearchResultOf(const RunFacts& facts);
+
+// What the reports say about a run that is too busy to judge.
+inline constexpr char kTooBusyAdvice[] =
+    "no wrong data was found, but the machine was too busy to judge the "
+    "timing. "
+    "Stop other work, and run it again.";
+
+// A sentence that says how much of a processor the test got at worst.
+std::string ProcessorShareOf(const RunFacts& facts);
+
+// A sentence for each check that could not be judged, with its round.
+std::vector<std::string> UnjudgedChecksOf(const RunFacts& facts);
 
 // Names what a round was to test, but did not: each of the `named_faults` that
 // did not strike in its turn, and each workload that got no answer.

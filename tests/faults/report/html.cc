@@ -29,6 +29,12 @@ using tools::Tile;
 // Of these each has its chart unfolded.
 constexpr size_t kFewRounds = 3;
 
+constexpr char kPageStyle[] = R"(
+p, li { overflow-wrap: anywhere; }
+.calls td:nth-child(n + 4) { white-space: nowrap; }
+tr.culprit { color: #c81e1e; background: #fdeaea; font-weight: 600; }
+)";
+
 std::string Row(absl::string_view tag,
                 std::initializer_list<std::string> cells) {
   std::string html = "<tr>";
@@ -41,12 +47,18 @@ std::string Row(absl::string_view tag,
   return html + "</tr>\n";
 }
 
+// On a phone, a wide chart scrolls sideways so that its labels stay legible.
+std::string Scrollable(const std::string& chart) {
+  return absl::StrCat("<div class=\"wide\">", chart, "</div>\n");
+}
+
 std::string Header(const RunFacts& facts) {
-  return absl::StrCat(
-      "<h1>Faults on real processes</h1>\n<p class=\"quiet\">",
-      Escape(facts.when), ", ", AsSeconds(facts.duration_ms), " in all; ",
-      facts.members, " members, ", facts.brokers, " brokers; seed ", facts.seed,
-      ". To run it again: <code>", Escape(facts.command), "</code></p>\n");
+  return absl::StrCat("<h1>Faults on real processes</h1>\n<p class=\"quiet\">",
+                      Escape(facts.when), ", ", AsSeconds(facts.duration_ms),
+                      " in all; ", facts.members, " members, ", facts.brokers,
+                      " brokers; seed ", facts.seed,
+                      ". To run it again: <code>", Escape(facts.command),
+                      "</code><br>", ProcessorShareOf(facts), "</p>\n");
 }
 
 std::string TroublesOf(const RoundFacts& round, Micros run_began) {
@@ -67,13 +79,16 @@ std::string CallsTable(const Violation& violation) {
   const auto row = [](const char* tag, const std::vector<std::string>& cells) {
     std::string html;
     for (const std::string& cell : cells) html += Element(tag, Escape(cell));
-    return Element("tr", html);
+    return html;
   };
-  std::string rows = row("th", CallColumns());
+  std::string rows = Element("tr", row("th", CallColumns()));
   for (const DescribedCall& call : violation.calls) {
-    rows += row("td", CallCells(call));
+    absl::StrAppend(&rows, call.is_culprit ? "<tr class=\"culprit\">" : "<tr>",
+                    row("td", CallCells(call)), "</tr>\n");
   }
-  return Element("table", rows);
+  return absl::StrCat("<table class=\"calls\">", rows, "</table>\n",
+                      "<p class=\"quiet\">The call in red is the one that "
+                      "breaks the check.</p>\n");
 }
 
 std::string ViolationSections(const RunFacts& facts) {
@@ -93,13 +108,22 @@ std::string ViolationSections(const RunFacts& facts) {
   return html;
 }
 
-// Says so if the run was interrupted, or searched for a planted bug.
+// Says so if the run was interrupted or starved, or searched for a planted bug.
 std::string Notices(const RunFacts& facts) {
   std::string html;
   if (facts.was_interrupted) {
     html +=
         "<div class=\"verdict\"><b>Interrupted:</b> only what had happened "
         "until then was checked.</div>\n";
+  }
+  std::string unjudged;
+  for (const std::string& line : UnjudgedChecksOf(facts)) {
+    unjudged += Element("li", Escape(line));
+  }
+  if (!unjudged.empty()) {
+    absl::StrAppend(&html, "<div class=\"verdict\"><b>Too busy:</b> ",
+                    facts.IsTooBusy() ? kTooBusyAdvice : "",
+                    Element("ul", unjudged), "</div>\n");
   }
   if (!facts.planted_bug.empty()) {
     absl::StrAppend(&html, "<div class=\"verdict\"><b>",
@@ -139,8 +163,8 @@ std::string Tiles(const RunFacts& facts) {
   int64_t faults = 0;
   for (const FaultSum& sum : FaultSumsOf(facts)) faults += sum.struck;
   return absl::StrCat(
-      "<div class=\"tiles\">\n", Tile(Grouped(operations), "operations"),
-      Tile(Grouped(faults), "faults"),
+      "<h2>The run</h2>\n<div class=\"tiles\">\n",
+      Tile(Grouped(operations), "operations"), Tile(Grouped(faults), "faults"),
       Tile(Grouped(static_cast<int64_t>(facts.rounds.size())), "rounds"),
       Tile(Grouped(ElectionsOf(facts)), "elections seen"),
       Tile(Grouped(ConfigurationChangesOf(facts)),
@@ -188,11 +212,15 @@ std::string Rounds(const RunFacts& facts) {
     const bool open = !round.ok() || facts.rounds.size() <= kFewRounds;
     absl::StrAppend(
         &html, "<details", open ? " open" : "", "><summary>Round ",
-        round.number, ", seed ", round.seed, round.ok() ? "" : ": violated",
+        round.number, ", seed ", round.seed,
+        round.ok()           ? ""
+        : round.IsViolated() ? ": violated"
+                             : ": too busy to judge",
         round.has_recovered ? "; served again after "
                             : "; not recovered after ",
         AsSeconds(round.recovery_ms), "</summary>\n",
-        RoundChart(round, ViolationsOf(round, facts.began)), "</details>\n");
+        Scrollable(RoundChart(round, ViolationsOf(round, facts.began))),
+        "</details>\n");
   }
   return html;
 }
@@ -201,10 +229,10 @@ std::string Rounds(const RunFacts& facts) {
 
 std::string HtmlReport(const RunFacts& facts) {
   return tools::Page(
-      "Quorate: faults on real processes", ChartStyle(),
+      "Quorate: faults on real processes", kPageStyle + ChartStyle(),
       absl::StrCat(Header(facts), Notices(facts), VerdictOf(facts),
-                   Tiles(facts), Tables(facts), LeaksTable(facts),
-                   ViolationSections(facts), Rounds(facts)));
+                   ViolationSections(facts), Tiles(facts), Tables(facts),
+                   LeaksTable(facts), Rounds(facts)));
 }
 
 }  // namespace quorate::faults

@@ -203,6 +203,25 @@ TEST(SummaryTest, AnInterruptedRunNeitherPassesNorHidesAViolation) {
   }
 }
 
+TEST(SummaryTest, ARunThatIsTooBusyNeitherPassesNorHidesAViolation) {
+  for (const bool is_broken : {false, true}) {
+    RunFacts facts = is_broken ? Broken() : Sample();
+    facts.rounds[0].workloads[0].verdict.answer = Answer::kTooBusy;
+    facts.rounds[0].unjudged = {{"registers: slow", 0.07}};
+    const tools::Json json = SummaryJson(facts);
+    EXPECT_FALSE(json["ok"].get<bool>());
+    EXPECT_EQ(json["too_busy"].get<bool>(), !is_broken);
+    EXPECT_EQ(json["workloads"]["registers"]["violated"], is_broken ? 1 : 0);
+    const std::string text = Printed(facts);
+    EXPECT_THAT(text, HasSubstr("at 7 % of a processor: registers: slow"));
+    EXPECT_THAT(text, Not(HasSubstr("\nOK")));
+    EXPECT_EQ(absl::StrContains(text, "VIOLATED"), is_broken);
+    EXPECT_EQ(absl::StrContains(text, "TOO BUSY"), !is_broken);
+    EXPECT_THAT(HtmlReport(facts), HasSubstr("at 7 % of a processor"));
+    EXPECT_EQ(absl::StrContains(HtmlReport(facts), "Violated:"), is_broken);
+  }
+}
+
 TEST(SummaryTest, OnlyARejectedHistoryFindsAPlantedBug) {
   RunFacts facts = Broken();
   facts.planted_bug = "stale-reads";
@@ -235,6 +254,17 @@ TEST(HtmlTest, MarksAViolationAndDrawsALaneForEachClient) {
   EXPECT_EQ(CountOf(page, "class=\"lane\""), 2u);
   EXPECT_THAT(page, HasSubstr("read: &lt;old&gt;"));
   EXPECT_THAT(page, Not(HasSubstr("<old>")));
+}
+
+TEST(HtmlTest, PaintsTheCulpritBeforeTheTablesOfTheRun) {
+  RunFacts facts = Broken();
+  const std::string page = HtmlReport(facts);
+  EXPECT_EQ(CountOf(page, "class=\"culprit\""), 2u);  // its row and its bar
+  EXPECT_LT(page.find("<tr class=\"culprit\"><td>client 5"),
+            page.find("<h2>Workloads"));
+  facts.rounds[1].workloads[0].verdict.calls[1].is_culprit = true;
+  EXPECT_THAT(HtmlReport(facts),
+              HasSubstr("<tr class=\"culprit\"><td>client 1"));
 }
 
 TEST(HtmlTest, ShowsNoServiceOfMembersThatStayDead) {

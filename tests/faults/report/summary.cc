@@ -30,6 +30,8 @@ const char* NameOf(Answer answer) {
       return "illegal";
     case Answer::kUnknown:
       return "unknown";
+    case Answer::kTooBusy:
+      return "too_busy";
   }
   return "";
 }
@@ -85,6 +87,7 @@ void PrintViolations(const RoundFacts& round, Micros run_began,
       std::vector<std::string> cells = CallCells(call);
       for (std::string& cell : cells) cell = tools::Printable(cell);
       table.Add(cells);
+      if (call.is_culprit) table.PaintLast(tools::Colour::kRed);
     }
     table.Print(console);
     for (const std::string& note : violation.notes) console.out << note << "\n";
@@ -104,6 +107,10 @@ void PrintVerdict(const RunFacts& facts, const Console& console) {
     console.out << console.Paint(tools::Colour::kYellow, "INTERRUPTED")
                 << ": only what had happened until then was checked\n";
   }
+  if (facts.IsTooBusy()) {
+    console.out << console.Paint(tools::Colour::kYellow, "TOO BUSY") << ": "
+                << kTooBusyAdvice << "\n";
+  }
   if (!facts.planted_bug.empty()) {
     console.out << SearchResultOf(facts) << "\n";
   } else if (facts.ok()) {
@@ -117,6 +124,11 @@ Json RoundJson(const RoundFacts& round) {
                {"end_ms", round.end_ms},    {"recovery_ms", round.recovery_ms},
                {"troubles", round.troubles}};
   json["recovered"] = round.has_recovered;
+  json["processor_share"] = round.processor_share;
+  for (const Unjudged& check : round.unjudged) {
+    json["not_judged"].push_back(
+        {{"what", check.what}, {"processor_share", check.processor_share}});
+  }
   json["refused_voter_changes"] = round.refused_voter_changes;
   json["completed_voter_changes"] = round.completed_voter_changes;
   for (const WorkloadFacts& workload : round.workloads) {
@@ -152,7 +164,11 @@ void PrintSummary(const RunFacts& facts, const Console& console) {
               << facts.rounds.size() << " rounds in "
               << AsSeconds(facts.duration_ms) << ", " << ElectionsOf(facts)
               << " elections, " << ConfigurationChangesOf(facts)
-              << " changes of the configuration\n";
+              << " changes of the configuration\n"
+              << ProcessorShareOf(facts) << "\n";
+  for (const std::string& line : UnjudgedChecksOf(facts)) {
+    console.out << tools::Printable(line) << "\n";
+  }
   for (const RoundFacts& round : facts.rounds) {
     PrintViolations(round, facts.began, console);
   }
@@ -170,7 +186,8 @@ Json SummaryJson(const RunFacts& facts) {
                {"elections", ElectionsOf(facts)},
                {"configuration_changes", ConfigurationChangesOf(facts)},
                {"kept", facts.kept},
-               {"interrupted", facts.was_interrupted}};
+               {"interrupted", facts.was_interrupted},
+               {"too_busy", facts.IsTooBusy()}};
   if (!facts.planted_bug.empty()) {
     json["planted_bug_found"] = !RejectingWorkloads(facts).empty();
   }

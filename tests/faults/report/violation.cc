@@ -22,10 +22,21 @@ std::string PreciseSeconds(Micros time) {
   return absl::StrFormat("%.4f s", static_cast<double>(time) / 1e6);
 }
 
+void MarkCulprit(std::vector<DescribedCall>& calls) {
+  if (std::ranges::any_of(calls, &DescribedCall::is_culprit)) return;
+  std::ranges::max_element(calls, {}, [](const DescribedCall& each) {
+    return each.call.ok() ? each.call.returned : 0;
+  })->is_culprit = true;
+}
+
 void AddCalls(std::vector<DescribedCall> calls, Micros run_began,
               Violation& violation) {
+  MarkCulprit(calls);
   if (const int64_t omitted = std::ssize(calls) - kMaxCalls; omitted > 0) {
-    calls.erase(calls.begin(), calls.begin() + omitted);
+    for (int64_t i = 0; i < omitted; ++i) {
+      calls.erase(
+          std::ranges::min_element(calls, {}, &DescribedCall::is_culprit));
+    }
     violation.notes.push_back(
         absl::StrCat("Earlier calls that are not shown: ", omitted));
   }
@@ -64,7 +75,7 @@ std::vector<Violation> ViolationsOf(const RoundFacts& round, Micros run_began) {
   std::vector<Violation> violations;
   for (const WorkloadFacts& workload : round.workloads) {
     const Verdict& verdict = workload.verdict;
-    if (verdict.ok()) continue;
+    if (!verdict.IsViolation()) continue;
     Violation& violation = violations.emplace_back();
     violation.workload = workload.workload;
     violation.sentence =

@@ -22,4 +22,5 @@ folder_library(
 exports_files([
     "breakages_test.cc",
     "leaks_test.cc",
+    "timing_rule_test.cc",
 ])

@@ -19,14 +19,18 @@
 #include "absl/time/time.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/commands.h"
+#include "tests/faults/checkers/trouble.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/nemesis/nemesis.h"
 #include "tests/faults/nemesis/schedule.h"
 #include "tests/faults/nemesis/stage.h"
 #include "tests/faults/report/facts.h"
 #include "tests/faults/report/seconds.h"
+#include "tests/faults/run/processor_probe.h"
+#include "tests/faults/run/timing_rule.h"
 #include "tests/faults/workloads/all.h"
 #include "tests/faults/workloads/clock.h"
+#include "tests/faults/workloads/outcome.h"
 #include "tests/faults/workloads/tally.h"
 #include "tests/faults/workloads/workload.h"
 #include "tools/common/atomic_file.h"
@@ -39,6 +43,12 @@ constexpr int64_t kQuietMs = 3'000;
 // Newcomers have to prove themselves, one after the other.
 constexpr absl::Duration kPatience = absl::Seconds(120);
 constexpr size_t kMostExcerpt = 60;
+
+// Many workloads at full pace would starve the test on two cores, so they share
+// the pace of four.
+double PaceOf(size_t workloads) {
+  return workloads <= 6 ? 1 : 4 / static_cast<double>(workloads);
+}
 
 class Round {
  public:
@@ -63,11 +73,14 @@ class Round {
   }
 
   RoundFacts Play() {
-    if (Prepare()) {
+    const bool is_prepared = Prepare();
+    if (is_prepared) {
       PlayFaults();
       Finish();
       Judge();
     }
+    ApplyTimingRule(troubles_, probe_.Samples(), facts_);
+    if (is_prepared) Conclude();
     facts_.end_ms = SinceBegan(Now());
     return std::move(facts_);
   }
@@ -81,7 +94,13 @@ class Round {
   bool IsFirst() const { return plan_.number == 1; }
   int64_t SinceBegan(Micros at) const { return (at - plan_.run_began) / 1'000; }
 
+  // Notes the failure of a step that began at `from`, and has just ended.
+  void AddTrouble(std::string what, const absl::Status& error, Micros from) {
+    troubles_.push_back({std::move(what), BasisOf(error), from, Now()});
+  }
+
   bool Prepare() {
+    const double pace = PaceOf(plan_.workloads.size());
     for (const WorkloadKind& kind : plan_.workloads) {
       const std::string name = absl::StrCat(kind.name, "-", plan_.number);
       const std::string directory = absl::StrCat(plan_.directory, "/", name);
@@ -93,11 +112,14 @@ class Round {
                                             .seed = plan_.seed,
                                             .length_ms = length_ms_,
                                             .broken = plan_.broken,
-                                            .quorate = plan_.quorate})});
+                                            .quorate = plan_.quorate,
+                                            .pace = pace})});
+      const Micros began = Now();
       const absl::Status ready = all_.back().workload->Prepare();
       if (!ready.ok()) {
-        facts_.troubles.push_back(
-            absl::StrCat(kind.name, " could not begin: ", ready.message()));
+        AddTrouble(
+            absl::StrCat(kind.name, " could not begin: ", ready.message()),
+            ready, began);
         return false;
       }
     }
@@ -116,7 +138,8 @@ class Round {
     facts_.has_recovered = healed.ok();
     was_healing_interrupted_ = absl::IsCancelled(healed);
     if (!healed.ok() && !was_healing_interrupted_) {
-      facts_.troubles.push_back(absl::StrCat("not healed: ", healed.message()));
+      AddTrouble(absl::StrCat("not healed: ", healed.message()), healed,
+                 healing);
     }
     absl::SleepFor(absl::Milliseconds(kQuietMs));
     const VoterChanges changes = stage_.steward.TakeVoterChanges();
@@ -133,6 +156,7 @@ class Round {
 
   void Finish() {
     tell_("last reads");
+    const Micros began = Now();
     // Side by side, because each waits for its timeouts if the members are
     // dead.
     std::vector<std::future<absl::Status>> results;
@@ -148,8 +172,9 @@ class Round {
       if (finished.ok()) continue;
       facts_.has_recovered = false;
       if (was_healing_interrupted_) continue;  // Service was not due yet.
-      facts_.troubles.push_back(absl::StrCat(
-          one.name, " was not served in the end: ", finished.ToString()));
+      AddTrouble(absl::StrCat(one.name, " was not served in the end: ",
+                              finished.ToString()),
+                 finished, began);
     }
   }
 
@@ -191,23 +216,29 @@ class Round {
       if (!facts.verdict.ok()) Quote(one, facts);
       facts_.workloads.push_back(std::move(facts));
     }
-    const std::vector<std::string>& deaths = nemesis_.deaths();
-    facts_.troubles.insert(facts_.troubles.end(), deaths.begin(), deaths.end());
+    for (const Trouble& trouble : nemesis_.troubles())
+      troubles_.push_back(trouble);
     if (IsFirst() && !should_stop_()) {
       for (std::string& omission : OmissionsOf(facts_, plan_.named_faults))
-        facts_.troubles.push_back(std::move(omission));
+        troubles_.push_back({std::move(omission), Basis::kTiming});
     }
     facts_.seconds = SecondsOf(samples, plan_.run_began);
+  }
+
+  void Conclude() {
+    for (const WorkloadFacts& facts : facts_.workloads) {
+      if (!facts.verdict.IsViolation()) continue;
+      tell_(absl::StrCat(facts.workload, " is violated: ", facts.verdict.why));
+    }
     // Whatever went wrong, a crash too: what clients saw of it tells more.
     for (const Named& one : all_) {
       if (plan_.keep || !facts_.ok()) Keep(one);
-      if (facts_.ok() && !should_stop_()) one.workload->Clear();
+      if (facts_.AllowsAnotherRound() && !should_stop_()) one.workload->Clear();
     }
   }
 
   // The part of the history that the verdict is about.
-  void Quote(const Named& one, WorkloadFacts& facts) const {
-    tell_(absl::StrCat(one.name, " is violated: ", facts.verdict.why));
+  static void Quote(const Named& one, WorkloadFacts& facts) {
     const std::vector<std::string> lines =
         absl::StrSplit(one.workload->History(), '\n');
     for (const int operation : facts.verdict.operations) {
@@ -235,6 +266,8 @@ class Round {
   int64_t length_ms_ = 0;
   bool was_healing_interrupted_ = false;
   std::vector<Named> all_;
+  ProcessorProbe probe_;
+  std::vector<Trouble> troubles_;
   RoundFacts facts_;
 };
 

@@ -175,12 +175,13 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
     round.configuration_changes = static_cast<int64_t>(newest - version);
     version = newest;
     const bool ok = round.ok();
+    const bool goes_on = round.AllowsAnotherRound();
     facts.Add(std::move(round));
     facts.duration_ms = (Now() - began) / 1'000;
-    if (!ok) return;
+    if (!goes_on) return;
     if (options.soak) LookForLeaks(stage.site, leaks);
     facts.leaks = leaks.Facts();
-    if (!options.keep) std::filesystem::remove_all(plan.directory, error);
+    if (ok && !options.keep) std::filesystem::remove_all(plan.directory, error);
     const absl::Status forgotten = stage.steward.Forget();
     if (!forgotten.ok()) tell(std::string(forgotten.message()));
   } while (Now() < end && !should_stop() &&

@@ -86,11 +86,12 @@ class BrokerLog final : public Workload {
     for (int i = 0; i < kProducers; ++i) {
       const auto random = std::make_shared<SeededRandom>(
           setting().seed + static_cast<uint64_t>(i));
-      clients_.Add(kMessagesPerSecond, [this, i, random] { Send(i, *random); });
+      clients_.Add(Paced(kMessagesPerSecond),
+                   [this, i, random] { Send(i, *random); });
     }
     clients_.Add(10, [this] { ReadSome(); });
     for (const Node broker : setting().site.Brokers()) {
-      clients_.Add(2, [this, broker, client = NewReader()] {
+      clients_.Add(Paced(2), [this, broker, client = NewReader()] {
         AskForEnds(broker, client);
       });
     }
@@ -120,8 +121,7 @@ class BrokerLog final : public Workload {
   Verdict Check(const Circumstances& /*circumstances*/) override {
     // Of half a log nothing could be said but nonsense.
     return is_whole_ ? CheckBrokerLog(history_)
-                     : Verdict{.answer = Answer::kUnknown,
-                               .why = "the log could not be read to its end"};
+                     : Undecided("the log could not be read to its end");
   }
   void Clear() override { DropTopic(setting().site, setting().name); }
   std::string History() const override { return ToJson(history_); }

@@ -85,6 +85,7 @@ absl::StatusOr<int> Supervise(const CommandPlan& plan,
       kill_at = run.signalled + kStopLimit;
     }
   }
+  run.was_killed = true;
   return child.Kill();
 }
 

@@ -157,7 +157,7 @@ class Commands final : public Workload {
   Verdict Check(const Circumstances& circumstances) override {
     history_.faults = circumstances.faults;
     if (is_complete_) return CheckCommands(history_);
-    return {.answer = Answer::kUnknown, .why = "the last reads are missing"};
+    return Undecided("the last reads are missing");
   }
 
   void Clear() override {

@@ -62,7 +62,7 @@ class Ephemerals : public SessionWorkload<EphemeralHistory> {
         uses_zookeeper_(uses_zookeeper) {}
 
   void Start() override {
-    for (int i = 0; i < kHolders; ++i) {
+    for (int i = 0; i < Paced(kHolders); ++i) {
       const auto random = std::make_shared<SeededRandom>(
           setting().seed + 1'000 + static_cast<uint64_t>(i));
       holders_.Add(1, [this, random] {
@@ -208,12 +208,12 @@ class Stalls final : public Ephemerals {
 
   void Start() override {
     Ephemerals::Start();
-    others_.Add(40, [this] {
+    others_.Add(Paced(40), [this] {
       const auto endpoints = setting().site.ZooKeeperEndpoints();
       if (!endpoints.empty()) stalled_.TakeTurn(endpoints.front());
     });
     for (Healthy& client : healthy_) {
-      others_.Add(5, [this, &client] { WriteAndRead(client); });
+      others_.Add(Paced(5), [this, &client] { WriteAndRead(client); });
     }
   }
   void Stop() override {
@@ -224,12 +224,14 @@ class Stalls final : public Ephemerals {
   }
 
   Verdict Check(const Circumstances& circumstances) override {
+    // First the data, which a missed deadline must not hide.
+    Verdict verdict = Ephemerals::Check(circumstances);
     for (const Healthy& client : healthy_) {
-      Verdict verdict =
+      if (!verdict.ok()) break;
+      verdict =
           CheckPromptness(client.calls, circumstances.unrest, kAnswerBound);
-      if (!verdict.ok()) return verdict;
     }
-    return Ephemerals::Check(circumstances);
+    return verdict;
   }
 
  private:

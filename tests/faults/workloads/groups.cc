@@ -67,7 +67,7 @@ class Groups final : public Workload {
   }
 
   void Start() override {
-    clients_.Add(kMessagesPerSecond, [this] {
+    clients_.Add(Paced(kMessagesPerSecond), [this] {
       const Micros called = Now();
       // What is refused is none of the group's business.
       (void)producer_->Send(

@@ -67,13 +67,13 @@ class Membership final : public Workload {
   absl::Status Prepare() override { return MakeRoot(); }
 
   void Start() override {
-    clients_.Add(4, [this] {
+    clients_.Add(Paced(4), [this] {
       for (const Node member : setting().site.Members()) LookAt(member);
     });
     for (int i = 0; i < kWriters; ++i) {
       const auto random = std::make_shared<SeededRandom>(
           setting().seed + static_cast<uint64_t>(i));
-      clients_.Add(6, [this, random] { WriteThroughAny(*random); });
+      clients_.Add(Paced(6), [this, random] { WriteThroughAny(*random); });
     }
   }
   void Stop() override { clients_.Stop(); }

@@ -22,4 +22,11 @@ Outcome OutcomeOf(const absl::Status& status) {
   return Outcome::kUnknown;
 }
 
+Basis BasisOf(const absl::Status& error) {
+  return OutcomeOf(error) == Outcome::kOk || absl::IsInternal(error) ||
+                 absl::IsDataLoss(error)
+             ? Basis::kData
+             : Basis::kTiming;
+}
+
 }  // namespace quorate::faults

@@ -5,12 +5,18 @@
 
 #include "absl/status/status.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
 
 // kOk: done, or an answer about the state, such as NoNode. kFailed: refused for
 // another reason and certainly not carried out. Else kUnknown.
 Outcome OutcomeOf(const absl::Status& status);
+
+// Classifies the error of a step that had to succeed. An answer about the
+// state, a crash, a local error or damaged data is kData. Every other error can
+// follow from a timeout.
+Basis BasisOf(const absl::Status& error);
 
 }  // namespace quorate::faults
 

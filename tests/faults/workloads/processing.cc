@@ -74,7 +74,7 @@ class Processing final : public Workload {
   }
 
   void Start() override {
-    clients_.Add(kMessagesPerSecond, [this] {
+    clients_.Add(Paced(kMessagesPerSecond), [this] {
       const Micros called = Now();
       // One that is refused is not in the log.
       (void)producer_->Send(
@@ -132,8 +132,7 @@ class Processing final : public Workload {
 
   Verdict Check(const Circumstances& /*circumstances*/) override {
     return is_whole_ ? CheckEffects(history_)
-                     : Verdict{.answer = Answer::kUnknown,
-                               .why = "not all was processed"};
+                     : Undecided("not all was processed");
   }
   void Clear() override { DropTopic(setting().site, setting().name); }
   std::string History() const override { return ToJson(history_); }

@@ -139,7 +139,7 @@ class SessionWorkload : public Workload {
                    .random = SeededRandom(setting().seed + all_.size()),
                    .number = NewClient(),
                    .member = member}));
-    clients_.Add(turns_per_second_, [this, client = all_.back().get()] {
+    clients_.Add(Paced(turns_per_second_), [this, client = all_.back().get()] {
       if (client->is_reader() && setting().site.PidOf(client->member) == 0) {
         client->session.End();
       } else {

@@ -36,6 +36,7 @@ struct Setting {
   int64_t length_ms = 0;  // from Start() to Stop(), about
   ClientBreakage broken = ClientBreakage::kNone;
   std::string quorate = {};  // the path of the program
+  double pace = 1;  // below 1 if it shares the machine with many workloads
 };
 
 // What the nemesis knows and no client can.
@@ -80,6 +81,8 @@ class Workload {
   client::SessionOptions LastOptions() const;
   // Options for a session that stays with one member.
   client::SessionOptions OptionsAt(Node member) const;
+  // Scales a rate, or a number of clients, to this workload's pace.
+  double Paced(double full) const { return full * setting_.pace; }
   // A number for a client that was never used.
   int NewClient() { return ++clients_; }
 
