@@ -286,8 +286,9 @@ std::string CountsTable(const OutageFacts& facts) {
 std::string RefusalsTable(const OutageFacts& facts) {
   std::vector<RuleRefusals> refusals = RefusalsOf(facts);
   // Requests that were invalid, and so never reached a rule, come last.
-  std::ranges::stable_partition(
-      refusals, [](const RuleRefusals& rule) { return rule.rule != 0; });
+  std::stable_partition(
+      refusals.begin(), refusals.end(),
+      [](const RuleRefusals& rule) { return rule.rule != 0; });
   std::string html = "<h2>Refusals by rule</h2>\n";
   if (refusals.empty()) return html + "<p>Nothing was refused.</p>\n";
   int64_t most = 1;
