@@ -43,6 +43,11 @@ import os, sys
 os.system(f"exec {sys.executable} worker.py step")
 print("script", file=open("log", "a"))
 """
+STEPS = """
+import os
+os.system(": > ready; exec sleep 3600")
+os.system("trap 'echo step >> log; exit' TERM; sleep 3600 & wait")
+"""
 POOL = """
 import multiprocessing, signal, sys, time
 started = multiprocessing.Barrier(3)
@@ -65,7 +70,7 @@ signal.signal(signal.SIGINT, signal.SIG_DFL)
 os.spawnl(os.P_WAIT, sys.executable, sys.executable, "system.py")
 """
 SCRIPTS = {"worker.py": WORKER, "system.py": SYSTEM, "pool.py": POOL,
-           "wrapper.py": WRAPPER}
+           "steps.py": STEPS, "wrapper.py": WRAPPER}
 PYTHON = shlex.quote(sys.executable)
 
 
@@ -101,6 +106,9 @@ JOBS = {
         f"exec {PYTHON} system.py", "step SIGINT\nscript", "step SIGTERM"),
     "system() under a wrapper that dies first": Job(
         f"exec {PYTHON} wrapper.py", "step SIGINT\nscript", "step SIGTERM"),
+    "system() that goes on to its next step": Job(
+        f"exec {PYTHON} steps.py", "step", "",
+        kill_after=5, periods_after_ctrl_c=1),
     "a process pool": Job(f"exec {PYTHON} pool.py", "workers 1 2", ""),
     "a job that ignores every signal": Job(
         "trap '' INT TERM HUP; : > ready; sleep 3600", "", "",

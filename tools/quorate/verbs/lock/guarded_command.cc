@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -167,7 +168,11 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
     while ((!Poll() || SignalDescendants(0, hears)) && absl::Now() < deadline) {
       absl::SleepFor(kStopPoll);
     }
-    if (SignalDescendants(SIGTERM, is_deaf)) deadline = absl::Now() + grace;
+    if (SignalDescendants(0, is_deaf)) {
+      // What they have started since Ctrl-C has not heard it either.
+      SignalDescendants(SIGTERM, std::mem_fn(&Descendant::is_in_our_group));
+      deadline = absl::Now() + grace;
+    }
   }
   do {
     absl::SleepFor(kStopPoll);
