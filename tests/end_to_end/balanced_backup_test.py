@@ -121,9 +121,10 @@ class BackupTest(unittest.TestCase):
         self.outcomes(self.balance_calls(lambda _: next(members)))
 
     def test_a_member_that_took_no_snapshot_is_refused(self):
-        balancer = self.balance_calls(
-            lambda method: MEMBERS[method.endswith("/SaveSnapshot")])
-        self.assertEqual(self.outcomes(balancer), {False})
+        for odd in "/SaveSnapshot", "/TakeSnapshot":
+            balancer = self.balance_calls(
+                lambda method, odd=odd: MEMBERS[method.endswith(odd)])
+            self.assertEqual(self.outcomes(balancer), {False})
         self.assertEqual(self.outcomes(balancer, "--from", MEMBERS[1]), {True})
 
 

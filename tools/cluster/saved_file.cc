@@ -185,13 +185,16 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
     if (wanted == 0) wanted = std::max(at_least, status.applied_zxid());
     if (status.snapshot_zxid() >= wanted) return absl::OkStatus();
     if (absl::Now() >= deadline) {
-      return last.ok() ? TimeoutError(absl::StrCat(
-                             endpoint, " is behind: it has not applied ",
-                             FormatZxid(wanted),
-                             " yet; choose another member with --from"))
-                       : last;
+      return last.ok()
+                 ? TimeoutError(
+                       absl::StrCat(endpoint, " is behind: it has not applied ",
+                                    FormatZxid(wanted),
+                                    " yet; choose another member with --from"))
+                 : WithHint(last, "pass one member's own address with --from");
     }
-    last = admin.TakeSnapshot(endpoint).status();
+    const auto taken = admin.TakeSnapshot(endpoint);
+    if (taken.ok() && taken->zxid() >= wanted) return absl::OkStatus();
+    last = taken.status();
     // One may be under way, or the member may be behind: both pass.
     if (!last.ok() && !absl::IsFailedPrecondition(last)) return last;
     if (!last.ok()) RETURN_IF_ERROR(SleepUnlessCancelled(kPause));

@@ -135,18 +135,22 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveFrom(Context& context,
       TakeFreshSnapshot(admin, endpoint, at_least, context.timeout()));
   // Until there is a file to remove, Ctrl-C may end the command at once.
   std::optional<Interrupt> interrupt;
+  const absl::Status interrupted = LocalError("interrupted; nothing was saved");
   const auto on_progress = [&](uint64_t done, uint64_t all) -> absl::Status {
     if (!interrupt) interrupt.emplace();
     progress.Update(absl::StrCat("fetching the snapshot of ", endpoint, ": ",
                                  FormatBytes(done), " of ", FormatBytes(all)));
-    if (!interrupt->HasCome()) return absl::OkStatus();
-    return LocalError("interrupted; nothing was saved");
+    return interrupt->HasCome() ? interrupted : absl::OkStatus();
   };
   if (file == "-") {
     return StreamSnapshot(admin, endpoint, at_least, context.console().out,
                           on_progress);
   }
-  return SaveSnapshot(admin, endpoint, at_least, *files, file, on_progress);
+  auto saved =
+      SaveSnapshot(admin, endpoint, at_least, *files, file, on_progress);
+  // After a signal, the failure of a stalled member must not lead to the next.
+  if (!saved.ok() && interrupt && interrupt->HasCome()) return interrupted;
+  return saved;
 }
 
 // Puts the members that answer promptly first, so that a frozen one does not
