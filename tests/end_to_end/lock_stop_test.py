@@ -94,8 +94,9 @@ JOBS = {
         f"{PYTHON} worker.py worker & wait",
         "worker SIGUSR1", "worker SIGTERM"),
     "a trap that never ends": Job(
-        "trap 'sleep 3600' INT; (: > ready; exec sleep 3600) & wait",
-        "", "", kill_after=1, periods_after_ctrl_c=2),
+        "trap '' TERM; trap 'sleep 3600' INT;"
+        "(: > ready; exec sleep 3600) & wait", "", "",
+        kill_after=1, periods_after_ctrl_c=2, periods_otherwise=1),
     "background workers": Job(
         f"{PYTHON} worker.py worker & wait",
         "worker SIGTERM", "worker SIGTERM"),
