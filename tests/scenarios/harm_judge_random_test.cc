@@ -72,7 +72,7 @@ TEST(RandomScripts, AreHarmfulExactlyIfOnlyAMinorityIsSpared) {
     std::string script =
         absl::StrCat("settings seed=", seed, "\nensemble ", size, "\n");
     bool is_harmful = false;
-    for (int64_t left = random.Below(3); left >= 0; --left) {
+    for (auto left = static_cast<int64_t>(random.Below(3)); left >= 0; --left) {
       const int64_t victims = random.Between(0, tolerated + 1);
       is_harmful |= victims > tolerated;
       const auto [faults, repairs] = Strike(random, size, victims);

@@ -168,6 +168,7 @@ std::string CausesTable(const ActFacts& act) {
   const std::map<std::string, int64_t> causes = CausesOf(act.writes);
   if (causes.empty()) return "";
   std::vector<std::string> words;
+  words.reserve(causes.size());
   for (const auto& [cause, count] : causes) {
     words.push_back(
         absl::StrCat(Grouped(count), " with <code>", Escape(cause), "</code>"));
