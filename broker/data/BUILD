@@ -9,6 +9,7 @@ folder_library(
         "//broker/partition",
         "//broker/record",
         "//coord/base",
+        "//coord/runtime",
         "//coord/runtime:file_system",
     ],
 )

@@ -17,6 +17,7 @@ folder_library(
         "//broker/group",
         "//broker/image",
         "//broker/record",
+        "//coord/base",
         "//coord/client",
         "//coord/runtime",
         "//coord/runtime/grpc",

@@ -21,6 +21,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//coord/consensus",
+        "//coord/runtime:file_system",
         "//coord/storage",
         "//coord/tree",
         "@com_github_cyan4973_xxhash//:xxhash",

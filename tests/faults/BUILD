@@ -10,6 +10,7 @@ program(
     level = 0,
     deps = [
         "//coord/runtime",
+        "//coord/runtime/tls",
         "//tests/faults/nemesis",
         "//tests/faults/report",
         "//tests/faults/run",

@@ -18,6 +18,7 @@ folder_library(
         "//proto/coord/v1:admin_proto",
         "//proto/coord/v1:error_proto",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
         "//tools/provision",
     ],

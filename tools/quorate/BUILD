@@ -24,6 +24,7 @@ library(
         "//coord/runtime:hex",
         "//coord/runtime/tls",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
     ],
 )

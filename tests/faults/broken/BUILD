@@ -24,6 +24,7 @@ program(
     deps = [
         "//coord/base",
         "//coord/consensus",
+        "//coord/consensus:guard",
         "//coord/replica",
         "//coord/runtime:file_system",
         "//coord/server:main",

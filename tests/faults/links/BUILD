@@ -8,6 +8,7 @@ folder_library(
         "//coord/base",
         "//coord/runtime",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
         "@com_google_googletest//:gtest",
     ],

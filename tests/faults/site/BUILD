@@ -18,6 +18,7 @@ folder_library(
         "//tests/faults/links",
         "//tests/faults/preload",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
     ],
 )

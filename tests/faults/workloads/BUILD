@@ -20,6 +20,7 @@ folder_library(
         "//tests/faults/links",
         "//tests/faults/site",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
         "@org_apache_zookeeper//:zookeeper_mt",
     ],

@@ -4,6 +4,7 @@ folder_library(
     name = "split_brain",
     level = 0,
     deps = [
+        "//coord/base",
         "//tools/cluster",
         "//tools/common",
         "//tools/drill",

@@ -5,6 +5,7 @@ folder_library(
     grpc = True,
     level = 1,
     deps = [
+        "//coord/base",
         "//coord/client",
         "//coord/runtime",
         "//coord/tree",

@@ -55,6 +55,7 @@ folder_library(
         "//proto/coord/v1:error_proto",
         "//tools/bench",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
         "//tools/image",
         "//tools/kubernetes",
