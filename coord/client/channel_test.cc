@@ -38,6 +38,8 @@ class SilentMember {
 
   const std::string& endpoint() const { return endpoint_; }
   int Accept() const { return accept(listener_, nullptr, nullptr); }
+  // Makes Accept() fail, also if it is waiting.
+  void StopListening() const { shutdown(listener_, SHUT_RDWR); }
 
  private:
   const int listener_;
@@ -66,6 +68,47 @@ TEST(ChannelTest, OneGivenUpWhileItConnectsLeavesNoConnection) {
   ASSERT_EQ(write(connection, settings, sizeof(settings)), 9);
   ReadToEnd(connection);  // for ever, if the client forgets it
   close(connection);
+}
+
+// Greets the client, and returns whether it then begins a large request.
+bool ReceivesLargeRequest(int connection) {
+  const char settings[9] = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+  char bytes[10'000];
+  return send(connection, settings, sizeof(settings), MSG_NOSIGNAL) == 9 &&
+         recv(connection, bytes, sizeof(bytes), MSG_WAITALL) == sizeof(bytes);
+}
+
+TEST(ChannelTest, ALargeCallThatTheMemberHasNotSeenIsResent) {
+  const SilentMember member;
+  bool is_resent = false;
+  std::jthread server([&] {
+    const int first = member.Accept();
+    EXPECT_TRUE(ReceivesLargeRequest(first));
+    // This GOAWAY says that no call was accepted.
+    const char goaway[17] = {0, 0, 8, 7};
+    EXPECT_EQ(send(first, goaway, sizeof(goaway), MSG_NOSIGNAL), 17);
+    const int second = member.Accept();
+    is_resent = ReceivesLargeRequest(second);
+    close(first);
+    close(second);
+  });
+  grpc::GenericStub stub(
+      MakeGrpcChannel(member.endpoint(), ChannelKind::kClient));
+  grpc::CompletionQueue queue;
+  grpc::ClientContext context;
+  const grpc::Slice data(std::string(1'000'000, 'x'));
+  grpc::ByteBuffer reply;
+  grpc::Status status;
+  const auto call = stub.PrepareUnaryCall(&context, "/any/Method",
+                                          grpc::ByteBuffer(&data, 1), &queue);
+  call->StartCall();
+  call->Finish(&reply, &status, /*tag=*/nullptr);
+  void* tag = nullptr;
+  bool ok = false;
+  queue.Next(&tag, &ok);
+  member.StopListening();
+  server.join();
+  EXPECT_TRUE(is_resent) << status.error_message();
 }
 
 // With gRPC's retry layer, some of these calls never end.
