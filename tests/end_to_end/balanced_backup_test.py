@@ -13,6 +13,7 @@ import socketserver
 import subprocess
 import tempfile
 import threading
+import time
 import unittest
 from pathlib import Path
 
@@ -65,14 +66,36 @@ class CallBalancer(grpc.GenericRpcHandler):
         return grpc.unary_stream_rpc_method_handler(forward)
 
 
+class StallingBalancer(CallBalancer):
+    """Sends the first part of a snapshot, and fails once `fail` is set."""
+
+    def __init__(self):
+        super().__init__(lambda _: MEMBERS[0])
+        self.fail = threading.Event()
+
+    def service(self, details):
+        handler = super().service(details)
+        if not details.method.endswith("/SaveSnapshot"):
+            return handler
+
+        def stall(request, context):
+            yield next(handler.unary_stream(request, context))
+            self.fail.wait()
+            context.abort(grpc.StatusCode.UNAVAILABLE, "the member is gone")
+        return grpc.unary_stream_rpc_method_handler(stall)
+
+
 class BackupTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         quorate("snapshot", "take")
 
     def balance_calls(self, choose):
+        return self.serve(CallBalancer(choose))
+
+    def serve(self, balancer):
         server = grpc.server(concurrent.futures.ThreadPoolExecutor(),
-                             handlers=[CallBalancer(choose)],
+                             handlers=[balancer],
                              options=[("grpc.so_reuseport", 0)])
         port = server.add_insecure_port("127.0.0.1:0")
         server.start()
@@ -126,6 +149,22 @@ class BackupTest(unittest.TestCase):
                 lambda method, odd=odd: MEMBERS[method.endswith(odd)])
             self.assertEqual(self.outcomes(balancer), {False})
         self.assertEqual(self.outcomes(balancer, "--from", MEMBERS[1]), {True})
+
+    def test_a_signal_during_a_stalled_transfer_ends_the_command(self):
+        balancer = StallingBalancer()
+        endpoint = self.serve(balancer)
+        self.addCleanup(balancer.fail.set)
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        save = subprocess.Popen(
+            [*COMMAND, "--endpoints", endpoint,
+             "snapshot", "save", folder / "backup.snap"],
+            stderr=subprocess.PIPE)
+        while save.poll() is None and not any(folder.iterdir()):
+            time.sleep(0.01)
+        save.terminate()
+        balancer.fail.set()
+        self.assertIn(b"interrupted; nothing was saved", save.communicate()[1])
+        self.assertEqual(list(folder.iterdir()), [])
 
 
 if __name__ == "__main__":
