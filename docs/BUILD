@@ -1,6 +1,6 @@
 # The manual, and the tests that keep it correct.
 
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 
 # End-to-end tests run the commands on these pages.
 exports_files(

@@ -1,7 +1,7 @@
 # What tools/install and tools/package run. The scripts start in their runfiles.
 
-load("@rules_shell//shell:sh_binary.bzl", "sh_binary")
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_binary.bzl", "sh_binary")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load(":client_library.bzl", "client_library")
 load(":public_headers.bzl", "PUBLIC_HEADERS")
 

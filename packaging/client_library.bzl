@@ -1,6 +1,6 @@
 """Collects what a program outside Bazel needs in order to use some libraries."""
 
-load("@rules_cc//cc:defs.bzl", "CcInfo", "cc_common")
+load("@quorate_rules_cc//cc:defs.bzl", "CcInfo", "cc_common")
 
 _ARCHIVE = """
 archive=$1

@@ -1,6 +1,6 @@
 # A user's program, built with pkg-config, CMake and Bazel.
 
-load("@rules_cc//cc:defs.bzl", "cc_binary")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary")
 
 cc_binary(
     name = "take_lock",

@@ -1,6 +1,6 @@
 # Alert rules for Prometheus and a dashboard for Grafana; see docs/monitoring.md.
 
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 
 filegroup(
     name = "files",

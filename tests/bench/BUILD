@@ -1,6 +1,6 @@
 # Measurements of whole ensembles, run by hand. Here only what can be tested.
 
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 
 package(default_visibility = ["//visibility:private"])
 

@@ -1,7 +1,7 @@
 # What was released keeps working: programs, protos and stored data.
 
-load("@rules_cc//cc:defs.bzl", "cc_binary")
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "program", "test")
 
 exports_files(glob([

@@ -1,8 +1,7 @@
 # What a user meets: programs and documents, tried as they stand.
 
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
-load("//tools/build_rules:defs.bzl", "program")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "program", "script_test")
 
 exports_files(["cluster.sh"])
 

@@ -1,6 +1,5 @@
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
-load("//tools/build_rules:defs.bzl", "program", "test")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "program", "script_test", "test")
 
 program(
     name = "faults",

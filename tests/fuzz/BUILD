@@ -1,7 +1,6 @@
-load("@rules_cc//cc:defs.bzl", "cc_binary")
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
-load("//tools/build_rules:defs.bzl", "library", "program")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "library", "program", "script_test")
 
 config_setting(
     name = "libfuzzer",

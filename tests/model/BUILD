@@ -1,4 +1,4 @@
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("//tools/build_rules:defs.bzl", "script_test")
 
 script_test(
     name = "core_test",

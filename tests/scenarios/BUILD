@@ -1,7 +1,6 @@
-load("@rules_shell//shell:sh_binary.bzl", "sh_binary")
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("@quorate_rules_shell//shell:sh_binary.bzl", "sh_binary")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program", "script_test")
 
 folder_library(
     name = "scenarios",

@@ -1,4 +1,4 @@
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 
 exports_files(["browser.py"])
 

@@ -1,5 +1,5 @@
-load("@rules_cc//cc:defs.bzl", "cc_library")
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_library")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tests/style:linked_objects.bzl", "linked_objects")
 
 exports_files(

@@ -1,6 +1,6 @@
 """The compiled code of libraries and of all that they depend on."""
 
-load("@rules_cc//cc:defs.bzl", "CcInfo")
+load("@quorate_rules_cc//cc:defs.bzl", "CcInfo")
 
 def _linked_objects_impl(ctx):
     contexts = [dep[CcInfo].linking_context for dep in ctx.attr.deps]

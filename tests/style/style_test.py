@@ -294,6 +294,12 @@ class StyleTest(unittest.TestCase):
         }), [f"x/{place}: missing-repository"
              for place in ("BUILD:2", "BUILD:3", "y.bzl:1")])
 
+    def test_a_renamed_repository_has_only_its_new_name(self):
+        self.assertEqual(self.findings({
+            "MODULE.bazel": 'bazel_dep(name = "a", repo_name = "b")\n',
+            "x/BUILD": 'deps = ["@a//:x"]\ndeps = ["@b//:x"]\n',
+        }), ["x/BUILD:1: missing-repository"])
+
     def test_no_two_paths_differ_only_in_case(self):
         files = dict.fromkeys(["a/BUILD", "a/build", "B/x", "b/y",
                                "c/BUILD.bazel", "c/build"], "")

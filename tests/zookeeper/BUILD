@@ -1,6 +1,6 @@
 # ZooKeeper's own clients and servers, as Debian ships them; see README.md.
 
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "test")
 
 # Needs a server, so clients_test runs it.

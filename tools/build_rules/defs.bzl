@@ -18,7 +18,8 @@ headers and templates. A unit of the product is its files' unchanged text, one
 after the other. Only in test code does combine.py keep private names apart.
 """
 
-load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
 
 _FILES_PER_UNIT = 24
@@ -156,3 +157,14 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
     srcs = native.glob(["**/*_test.cc"], exclude = others, allow_empty = True)
     if srcs:
         test(name = "test", srcs = srcs, tags = tags, **kwargs)
+
+def script_test(name, arguments, data = [], size = "large", **kwargs):
+    """Runs NAME.sh with the paths of the labels in `arguments`."""
+    sh_test(
+        name = name,
+        size = size,
+        srcs = [name + ".sh"],
+        args = ["$(rootpath %s)" % label for label in arguments],
+        data = arguments + data,
+        **kwargs
+    )

@@ -1,4 +1,4 @@
-load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary", "cc_library")
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
 
 folder_library(

@@ -1,4 +1,4 @@
-load("@rules_shell//shell:sh_test.bzl", "sh_test")
+load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(

@@ -1,5 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "library", "program", "test")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("//tools/build_rules:defs.bzl", "folder_library", "library", "program", "script_test", "test")
 
 folder_library(
     name = "core",

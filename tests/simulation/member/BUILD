@@ -1,5 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program")
-load("//tools/build_rules:script_test.bzl", "script_test")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program", "script_test")
 
 folder_library(
     name = "member",

@@ -1,4 +1,4 @@
-load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library")
+load("@quorate_rules_cc//cc:defs.bzl", "cc_binary", "cc_library")
 
 # For LD_PRELOAD, so it is compiled without the precompiled headers.
 cc_binary(
