@@ -190,7 +190,9 @@ absl::Status TakeFreshSnapshot(client::AdminClient& admin,
                        absl::StrCat(endpoint, " is behind: it has not applied ",
                                     FormatZxid(wanted),
                                     " yet; choose another member with --from"))
-                 : WithHint(last, "pass one member's own address with --from");
+                 : WithHint(
+                       last,
+                       "try another member: pass its own address with --from");
     }
     const auto taken = admin.TakeSnapshot(endpoint);
     if (taken.ok() && taken->zxid() >= wanted) return absl::OkStatus();
