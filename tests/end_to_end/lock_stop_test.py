@@ -1,8 +1,8 @@
 """How `quorate lock` stops each kind of job, for each cause.
 
 The rule: the command gets all of --kill-after to end. After Ctrl-C, processes
-that could not hear it then get SIGTERM, and that time again. Only lower bounds
-of time are checked, so a slow machine changes no result.
+that ignore it, and their descendants, then get SIGTERM, and that time again.
+Only lower bounds of time are checked, so a slow machine changes no result.
 """
 
 import concurrent.futures
@@ -93,6 +93,11 @@ JOBS = {
         "trap 'trap \"\" INT; sleep 0.3; kill -USR1 $!; wait; exit' INT;"
         f"{PYTHON} worker.py worker & wait",
         "worker SIGUSR1", "worker SIGTERM"),
+    "a trap that waits for its workers": Job(
+        "trap 'wait; echo script >> log; exit' INT;"
+        f"{PYTHON} worker.py worker & wait",
+        "worker SIGTERM\nscript", "worker SIGTERM",
+        kill_after=5, periods_after_ctrl_c=1),
     "a trap that never ends": Job(
         "trap '' TERM; trap 'sleep 3600' INT;"
         "(: > ready; exec sleep 3600) & wait", "", "",

@@ -10,7 +10,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -58,6 +57,7 @@ struct Descendant {
   pid_t parent = 0;  // 0 if the process is gone
   bool is_in_our_group = false;
   bool ignores_sigint = false;
+  bool ancestor_ignores_sigint = false;  // one between it and this process
 };
 
 Descendant ReadProcess(pid_t pid) {
@@ -102,8 +102,11 @@ bool SignalDescendants(int signal,
   while (!pending.empty()) {
     const Descendant process = pending.back();
     pending.pop_back();
-    pending.insert(pending.end(), children[process.pid].begin(),
-                   children[process.pid].end());
+    for (Descendant child : children[process.pid]) {
+      child.ancestor_ignores_sigint =
+          process.ignores_sigint || process.ancestor_ignores_sigint;
+      pending.push_back(child);
+    }
     if (is_meant(process)) any |= kill(process.pid, signal) == 0;
   }
   return any;
@@ -161,16 +164,16 @@ void GuardedCommand::Stop(absl::Duration grace, bool after_ctrl_c) {
     const auto hears = [](const Descendant& process) {
       return process.is_in_our_group && !process.ignores_sigint;
     };
-    const auto is_deaf = [](const Descendant& process) {
-      return process.is_in_our_group && process.ignores_sigint;
+    // A process that ignores SIGINT may have started others since Ctrl-C.
+    const auto may_have_missed_it = [](const Descendant& process) {
+      return process.is_in_our_group &&
+             (process.ignores_sigint || process.ancestor_ignores_sigint);
     };
     // A wrapper around the real job may end long before that job does.
     while ((!Poll() || SignalDescendants(0, hears)) && absl::Now() < deadline) {
       absl::SleepFor(kStopPoll);
     }
-    if (SignalDescendants(0, is_deaf)) {
-      // What they have started since Ctrl-C has not heard it either.
-      SignalDescendants(SIGTERM, std::mem_fn(&Descendant::is_in_our_group));
+    if (SignalDescendants(SIGTERM, may_have_missed_it)) {
       deadline = absl::Now() + grace;
     }
   }

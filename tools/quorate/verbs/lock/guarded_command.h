@@ -36,8 +36,8 @@ class GuardedCommand {
   // after `grace`. Returns when they have ended, or may not be signalled.
   //
   // `after_ctrl_c`: our process group has had its signal. The command, and the
-  // processes that heard it, get all of `grace` to end. If some remain that
-  // ignore SIGINT, the group then gets SIGTERM, and `grace` again.
+  // processes that heard it, get all of `grace` to end. Then those that ignore
+  // SIGINT, and their descendants, get SIGTERM, and all get `grace` again.
   void Stop(absl::Duration grace, bool after_ctrl_c);
 
  private:
