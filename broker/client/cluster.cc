@@ -30,6 +30,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/addresses.h"
 #include "coord/client/error.h"
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -173,6 +174,10 @@ absl::Status Cluster::CallOne(const std::string& address, int64_t deadline_ms,
   under_way_.erase(&context);
   if (status.ok() || client::ErrorInfoOf(status)) return status;
   if (cancelled_ || interrupts_ != interrupts) return Cancelled();
+  if (absl::IsDeadlineExceeded(status)) {
+    const absl::Status found = AddressBook::Get().Await(address, 0).status();
+    if (!found.ok()) status = absl::DeadlineExceededError(found.message());
+  }
   // No broker has said this: name the one that was asked.
   return absl::Status(status.code(),
                       absl::StrCat(address, ": ", status.message()));

@@ -1,11 +1,13 @@
 #include "coord/client/addresses.h"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/resolve.h"
 
 namespace quorate::client {
@@ -22,12 +24,15 @@ std::vector<std::string> SplitEndpointLists(
 }
 
 std::vector<std::string> WithEachAddress(
-    const std::vector<std::string>& endpoints) {
+    const std::vector<std::string>& endpoints, int64_t timeout_ms) {
   // A list names each server, and a slow name in it must not hold up the
   // others.
   if (endpoints.size() != 1) return endpoints;
   std::vector<std::string> all = endpoints;
-  const std::vector<std::string> servers = EachServerOf(endpoints.front());
+  const std::vector<std::string> servers =
+      EachServerAmong(AddressBook::Get()
+                          .Await(endpoints.front(), timeout_ms)
+                          .value_or(AddressBook::Addresses()));
   all.insert(all.end(), servers.begin(), servers.end());
   return all;
 }

@@ -4,6 +4,7 @@
 #ifndef QUORATE_COORD_CLIENT_ADDRESSES_H_
 #define QUORATE_COORD_CLIENT_ADDRESSES_H_
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -15,9 +16,9 @@ std::vector<std::string> SplitEndpointLists(
 
 // If the only endpoint is such a name, adds its addresses, so that all are
 // tried: gRPC would always take the first that connects. The name stays, for
-// when its addresses change. Blocks while names are resolved.
+// when its addresses change. Waits up to `timeout_ms` for the name's look-up.
 std::vector<std::string> WithEachAddress(
-    const std::vector<std::string>& endpoints);
+    const std::vector<std::string>& endpoints, int64_t timeout_ms = 30'000);
 
 }  // namespace quorate::client
 

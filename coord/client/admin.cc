@@ -47,8 +47,8 @@ class GrpcAdminClient final : public AdminClient {
  public:
   GrpcAdminClient(AdminOptions options, std::shared_ptr<TlsSource> tls)
       : options_(std::move(options)),
-        caller_(WithEachAddress(options_.endpoints), std::move(tls),
-                options_.stop),
+        caller_(WithEachAddress(options_.endpoints, options_.timeout_ms),
+                std::move(tls), options_.stop),
         pin_(options_.pin) {}
 
   absl::StatusOr<WriteResult> Write(quorate::client::Write write) override {

@@ -19,6 +19,7 @@
 #include "absl/time/time.h"
 #include "coord/client/channel.h"
 #include "coord/client/error.h"
+#include "coord/runtime/address_book.h"
 #include "grpc/impl/codegen/connectivity_state.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -70,6 +71,11 @@ absl::Status WhyNotConnected(const std::shared_ptr<grpc::Channel>& channel) {
 
 absl::Status NoConnectionInTime() {
   return absl::UnavailableError("no connection in time");
+}
+
+absl::Status NoAddress(const absl::Status& look_up) {
+  return absl::UnavailableError(
+      absl::StrCat("cannot connect: ", look_up.message()));
 }
 
 bool HasFailed(grpc_connectivity_state state) {
@@ -127,6 +133,8 @@ struct Caller::Round {
   std::string unreachable = {};               // the errors of the others
   // The attempts to connect that go on in the background, by endpoint.
   std::map<std::string, std::shared_ptr<grpc::Channel>> connecting = {};
+  bool is_looking_up = false;  // a name without a known address
+  bool has_address = false;    // of any endpoint
 };
 
 Caller::Connection Caller::ConnectionTo(const std::string& endpoint,
@@ -155,6 +163,25 @@ void Caller::Forget(const std::string& endpoint,
   }
 }
 
+absl::Status Caller::AwaitAddress(const std::string& endpoint,
+                                  absl::Time until) {
+  {
+    absl::MutexLock lock(&mutex_);
+    if (connections_.contains(endpoint)) return absl::OkStatus();
+  }
+  while (true) {
+    const int64_t left_ms = absl::ToInt64Milliseconds(until - absl::Now());
+    const absl::Status found =
+        AddressBook::Get()
+            .Await(endpoint, std::min(left_ms, AddressBook::kFreshMs))
+            .status();
+    if (!absl::IsDeadlineExceeded(found) || stop_.stop_requested() ||
+        left_ms <= AddressBook::kFreshMs) {
+      return found;
+    }
+  }
+}
+
 std::shared_ptr<grpc::Channel> Caller::AwaitChannel(const std::string& endpoint,
                                                     absl::Time until) {
   const Connection first = ConnectionTo(endpoint, ChannelKind::kClient);
@@ -172,8 +199,10 @@ std::shared_ptr<grpc::Channel> Caller::AwaitChannel(const std::string& endpoint,
 
 absl::Status Caller::Connect(const std::string& endpoint, absl::Time deadline,
                              std::shared_ptr<grpc::Channel>& channel) {
-  channel = AwaitChannel(endpoint, deadline);
+  const absl::Status found = AwaitAddress(endpoint, deadline);
+  if (found.ok()) channel = AwaitChannel(endpoint, deadline);
   if (stop_.stop_requested()) return CallCancelled();
+  if (!found.ok()) return AtEndpoint(endpoint, NoAddress(found));
   const grpc_connectivity_state state =
       channel->GetState(/*try_to_connect=*/false);
   if (state == GRPC_CHANNEL_READY) return absl::OkStatus();
@@ -226,8 +255,19 @@ absl::Status Caller::CallIfConnected(const std::string& endpoint,
     absl::MutexLock lock(&mutex_);
     if (silent_.contains(endpoint)) wait = round.pause;
   }
+  const absl::Time connect_until = std::min(until, absl::Now() + wait);
+  if (const absl::Status found = AwaitAddress(endpoint, connect_until);
+      !found.ok()) {
+    if (absl::IsDeadlineExceeded(found)) {
+      round.is_looking_up = true;
+      absl::MutexLock lock(&mutex_);
+      silent_.insert(endpoint);
+    }
+    return AtEndpoint(endpoint, NoAddress(found));
+  }
+  round.has_address = true;
   const std::shared_ptr<grpc::Channel> channel =
-      AwaitChannel(endpoint, std::min(until, absl::Now() + wait));
+      AwaitChannel(endpoint, connect_until);
   const grpc_connectivity_state state =
       channel->GetState(/*try_to_connect=*/false);
   const bool is_connecting = state != GRPC_CHANNEL_READY && !HasFailed(state);
@@ -310,7 +350,7 @@ absl::Status Caller::CallAny(absl::Time deadline, CallKind kind,
                     round.connecting.end());
     if (result) break;
     // Waiting for a connection takes the place of the pause.
-    const bool is_connecting = !round.connecting.empty();
+    const bool is_connecting = round.is_looking_up || !round.connecting.empty();
     const bool may_help =
         is_connecting || (round.answered && MayHelpLater(*round.answered));
     if (!may_help ||
@@ -328,8 +368,9 @@ absl::Status Caller::CallAny(absl::Time deadline, CallKind kind,
     }
   }
   if (result) return *result;
-  return round.answered.value_or(absl::UnavailableError(
-      absl::StrCat("no endpoint answered: ", round.unreachable)));
+  return round.answered.value_or(absl::UnavailableError(absl::StrCat(
+      round.has_address ? "no endpoint answered: " : "no address was found: ",
+      round.unreachable)));
 }
 
 }  // namespace quorate::client

@@ -92,6 +92,9 @@ class Caller {
   // Makes the next call open a new connection.
   void Forget(const std::string& endpoint,
               const std::shared_ptr<grpc::Channel>& channel);
+  // Waits until a connection to the endpoint needs no look-up. The errors are
+  // those of AddressBook::Await().
+  absl::Status AwaitAddress(const std::string& endpoint, absl::Time until);
   // Returns the channel once it is ready or has failed, or else at `until`.
   std::shared_ptr<grpc::Channel> AwaitChannel(const std::string& endpoint,
                                               absl::Time until);

@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "coord/client/error_detail.h"
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/grpc/channel.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
@@ -65,8 +66,12 @@ std::shared_ptr<grpc::Channel> NewChannel(const std::string& endpoint,
                                           grpc::ChannelArguments arguments,
                                           const TlsCredentials* tls,
                                           ChannelKind kind) {
+  const AddressBook::Addresses resolved =
+      AddressBook::Get()
+          .Await(endpoint, AddressBook::kFreshMs)
+          .value_or(AddressBook::Addresses());
   auto used = std::make_shared<Used>(
-      MakeGrpcChannel(endpoint, kind, tls, std::move(arguments)));
+      MakeResolvedChannel(endpoint, resolved, kind, tls, std::move(arguments)));
   grpc::Channel* const channel = used->channel.get();
   return std::shared_ptr<grpc::Channel>(std::move(used), channel);
 }

@@ -19,7 +19,8 @@ namespace quorate::client {
 
 // Connects in the background, once: a channel whose attempt has failed is of no
 // use any more. Shares nothing with other channels, so that what one has failed
-// to reach is tried at once by the next. `arguments`: besides its own.
+// to reach is tried at once by the next. `arguments`: besides its own. It waits
+// up to 100 ms for the look-up of a name, and then uses the last answer.
 std::shared_ptr<grpc::Channel> NewChannel(
     const std::string& endpoint, grpc::ChannelArguments arguments = {},
     const TlsCredentials* tls = nullptr,

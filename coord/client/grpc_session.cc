@@ -23,6 +23,7 @@
 #include "coord/client/session_driver.h"
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
+#include "coord/runtime/address_book.h"
 
 namespace quorate::client {
 namespace {
@@ -195,13 +196,16 @@ absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
   const absl::Status valid = CheckOptions(options);
   if (!valid.ok()) return valid;
   ASSIGN_OR_RETURN(const auto tls, TlsSource::Open(options.tls));
-  options.endpoints = WithEachAddress(options.endpoints);
+  options.endpoints =
+      WithEachAddress(options.endpoints, options.call_timeout_ms);
   auto driver = std::make_shared<SessionDriver>(
-      options, [tls](const std::string& endpoint,
-                     std::shared_ptr<StreamListener> listener) {
+      options,
+      [tls](const std::string& endpoint,
+            std::shared_ptr<StreamListener> listener) {
         return Stream::Open(endpoint, std::move(listener),
                             tls ? tls->Refreshed().get() : nullptr);
-      });
+      },
+      &AddressBook::Get());
   driver->Start();
   const absl::Status opened = driver->WaitUntilOpen();
   if (!opened.ok()) {

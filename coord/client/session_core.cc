@@ -642,6 +642,7 @@ absl::Status SessionCore::OnWelcome(const v1::Welcome& welcome,
 void SessionCore::Learn(const v1::Voters& voters) {
   if (options_.only_endpoints) return;
   endpoints_.Learn({voters.addresses().begin(), voters.addresses().end()});
+  output_.has_learnt_endpoints = true;
 }
 
 absl::Status SessionCore::OnGoodbye(const v1::Goodbye& goodbye) {

@@ -88,6 +88,7 @@ struct CoreOutput {
   bool disconnect = false;              // the connection there was; first
   std::optional<ConnectOrder> connect;  // then
   std::vector<Notice> notices;          // in order
+  bool has_learnt_endpoints = false;
 };
 
 class SessionCore {

@@ -25,6 +25,8 @@
 #include "coord/client/session_core.h"
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
+#include "coord/runtime/address_book.h"
+#include "coord/runtime/resolve.h"
 #include "proto/coord/v1/coord.pb.h"
 
 namespace quorate::client {
@@ -95,9 +97,10 @@ class SessionDriver::Attempt final : public StreamListener {
 };
 
 SessionDriver::SessionDriver(const SessionOptions& options,
-                             StreamFactory open_stream)
+                             StreamFactory open_stream, AddressBook* book)
     : call_timeout_ms_(options.call_timeout_ms),
       open_stream_(std::move(open_stream)),
+      book_(book),
       core_(CoreOptionsOf(options), NewSeed(), MonotonicMs()) {
   if (options.on_state) {
     state_handlers_.emplace(++last_state_handler_, options.on_state);
@@ -143,9 +146,13 @@ absl::Status SessionDriver::WaitUntilOpen() {
     if (!failure.ok()) return failure;
     const int64_t left_ms = until_ms - MonotonicMs();
     if (left_ms <= 0) {
-      return absl::DeadlineExceededError(
-          absl::StrCat("no endpoint served within ", call_timeout_ms_, " ms; ",
-                       core_.endpoints().Describe()));
+      if (unresolved_ && !look_up_.ok()) {
+        core_.Break(look_up_, MonotonicMs());  // so that it is described
+        Pump();
+      }
+      return absl::DeadlineExceededError(absl::StrCat(
+          KnowsAnyAddress() ? "no endpoint served" : "no address was found",
+          " within ", call_timeout_ms_, " ms; ", core_.endpoints().Describe()));
     }
     changed_.WaitFor(&mutex_, left_ms);
   }
@@ -285,17 +292,21 @@ void SessionDriver::OnDone(uint64_t attempt, const absl::Status& status,
 
 void SessionDriver::Pump() {
   CoreOutput output = core_.TakeOutput();
+  if (output.has_learnt_endpoints) LookUpEndpoints();
+  if (output.disconnect) unresolved_.reset();
   if (output.disconnect && stream_ != nullptr) {
     stream_->Cancel();
     stream_ = nullptr;
     paused_ = false;
   }
   if (output.connect && !stopping_) {
-    stream_ = open_stream_(
-        output.connect->endpoint,
-        std::make_shared<Attempt>(shared_from_this(), output.connect->attempt));
-    stream_attempt_ = output.connect->attempt;
-    ++streams_;
+    if (book_ != nullptr && HasHostName(output.connect->endpoint)) {
+      unresolved_ = output.connect;
+      look_up_ = absl::OkStatus();
+      sooner_.SignalAll();
+    } else {
+      OpenStream(*output.connect);
+    }
   }
   while (stream_ != nullptr && stream_->CanWrite()) {
     std::optional<v1::ClientFrame> frame = core_.NextFrame(MonotonicMs());
@@ -320,13 +331,71 @@ void SessionDriver::Pump() {
   if (core_.NextTick() < sleeping_until_ms_) sooner_.SignalAll();
 }
 
+void SessionDriver::OpenStream(const ConnectOrder& order) {
+  stream_ = open_stream_(
+      order.endpoint,
+      std::make_shared<Attempt>(shared_from_this(), order.attempt));
+  stream_attempt_ = order.attempt;
+  ++streams_;
+}
+
+// --- Names -------------------------------------------------------------------
+
+void SessionDriver::LookUpEndpoints() {
+  if (book_ == nullptr) return;
+  for (const auto& endpoint : core_.endpoints().endpoints()) {
+    book_->LookUp(endpoint.address, AddressBook::kRefreshMs);
+  }
+}
+
+bool SessionDriver::KnowsAnyAddress() const {
+  return book_ == nullptr ||
+         std::ranges::any_of(core_.endpoints().endpoints(),
+                             [this](const auto& endpoint) {
+                               return !HasHostName(endpoint.address) ||
+                                      !book_->Known(endpoint.address).empty();
+                             });
+}
+
+void SessionDriver::AwaitAddress() {
+  const ConnectOrder order = *unresolved_;
+  const int64_t until_ms = core_.NextTick();
+  mutex_.Unlock();
+  const absl::Status found =
+      book_
+          ->Await(order.endpoint,
+                  std::min(AddressBook::kFreshMs, until_ms - MonotonicMs()))
+          .status();
+  mutex_.Lock();
+  if (!unresolved_ || unresolved_->attempt != order.attempt) return;
+  look_up_ = found;
+  // The look-up goes on in any case, so a known address is tried meanwhile.
+  if (absl::IsDeadlineExceeded(found) && MonotonicMs() < until_ms &&
+      !KnowsAnyAddress()) {
+    return;
+  }
+  unresolved_.reset();
+  if (found.ok()) {
+    OpenStream(order);
+  } else {
+    core_.OnBroken(order.attempt, found, MonotonicMs());
+  }
+  Pump();
+}
+
 // --- The threads -------------------------------------------------------------
 
 void SessionDriver::KeepTime() {
   absl::MutexLock lock(&mutex_);
   while (!stopping_) {
+    if (!IsOver()) LookUpEndpoints();
+    if (unresolved_) {
+      AwaitAddress();
+      continue;
+    }
     core_.Tick(MonotonicMs());
     Pump();
+    if (unresolved_) continue;
     sleeping_until_ms_ = core_.NextTick();
     if (sleeping_until_ms_ == std::numeric_limits<int64_t>::max()) {
       sooner_.Wait(&mutex_);

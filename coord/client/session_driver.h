@@ -16,6 +16,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <variant>
@@ -34,6 +35,10 @@
 #include "coord/client/types.h"
 #include "proto/coord/v1/coord.pb.h"
 
+namespace quorate {
+class AddressBook;
+}  // namespace quorate
+
 namespace quorate::client {
 
 using StreamFactory = std::function<std::shared_ptr<Stream>(
@@ -42,8 +47,11 @@ using AnswerCallback = std::function<void(absl::StatusOr<Answer>)>;
 
 class SessionDriver : public std::enable_shared_from_this<SessionDriver> {
  public:
-  // REQUIRES: valid options.
-  SessionDriver(const SessionOptions& options, StreamFactory open_stream);
+  // REQUIRES: valid options. With `book`, which must outlive it, the names of
+  // all endpoints are looked up ahead, and a stream is opened only to a name
+  // whose address is known.
+  SessionDriver(const SessionOptions& options, StreamFactory open_stream,
+                AddressBook* book = nullptr);
   ~SessionDriver();
 
   // Begins to connect, and starts the threads.
@@ -92,6 +100,13 @@ class SessionDriver : public std::enable_shared_from_this<SessionDriver> {
 
   // Carries out what the core asks for. After every input.
   void Pump() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void LookUpEndpoints() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool KnowsAnyAddress() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // Waits briefly, without the mutex, for the address of `unresolved_`. Then it
+  // opens the stream, fails the attempt, or leaves it waiting.
+  void AwaitAddress() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void OpenStream(const ConnectOrder& order)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // The threads.
   void KeepTime();
   void TellAll();
@@ -110,6 +125,7 @@ class SessionDriver : public std::enable_shared_from_this<SessionDriver> {
 
   const int64_t call_timeout_ms_;
   const StreamFactory open_stream_;
+  AddressBook* const book_;
 
   mutable absl::Mutex mutex_;
   // There is something to tell, or to destroy.
@@ -119,6 +135,9 @@ class SessionDriver : public std::enable_shared_from_this<SessionDriver> {
   // Something has changed that WaitUntilOpen() or Stop() wait for.
   MonotonicCondVar changed_;
   SessionCore core_ ABSL_GUARDED_BY(mutex_);
+  // The attempt that waits for a look-up, and the last result of that wait.
+  std::optional<ConnectOrder> unresolved_ ABSL_GUARDED_BY(mutex_);
+  absl::Status look_up_ ABSL_GUARDED_BY(mutex_);
   std::shared_ptr<Stream> stream_ ABSL_GUARDED_BY(mutex_);
   uint64_t stream_attempt_ ABSL_GUARDED_BY(mutex_) = 0;  // of stream_
   size_t streams_ ABSL_GUARDED_BY(mutex_) = 0;           // not done yet

@@ -3,6 +3,7 @@
 #include "coord/client/session_driver.h"
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 #include <thread>
@@ -16,6 +17,7 @@
 #include "coord/client/session.h"
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
+#include "coord/runtime/address_book.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.pb.h"
 
@@ -102,6 +104,28 @@ class YesStream final : public Stream {
   bool written_ ABSL_GUARDED_BY(mutex_) = false;
   bool cancelled_ ABSL_GUARDED_BY(mutex_) = false;
 };
+
+TEST(SessionDriver, ANameWithoutAnAnswerDoesNotHoldUpAKnownAddress) {
+  std::promise<void> test_ends;
+  AddressBook book(
+      [silence = test_ends.get_future().share()](const std::string&) {
+        silence.wait();
+        return absl::UnavailableError("too late");
+      });
+  SessionOptions options;
+  options.endpoints = {"a:1", "b:1", "c:1", "d:1", "e:1", "10.0.0.1:1"};
+  options.timeout_ms = 3'600'000;  // so an attempt may take ten minutes
+  const auto driver = std::make_shared<SessionDriver>(
+      options,
+      [](const std::string&, std::shared_ptr<StreamListener> listener) {
+        return YesStream::Open(std::move(listener), [] {});
+      },
+      &book);
+  driver->Start();
+  EXPECT_EQ(driver->WaitUntilOpen(), absl::OkStatus());
+  EXPECT_EQ(driver->endpoint(), "10.0.0.1:1");
+  driver->Stop();
+}
 
 TEST(SessionDriver, KeepsTheSessionWhileACallbackTakesItsTime) {
   absl::Mutex mutex;

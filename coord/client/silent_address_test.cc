@@ -3,6 +3,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -56,6 +57,18 @@ TEST_F(SilentAddressTest, AChannelThatTriesAllAddressesConnects) {
   for (const ChannelKind kind :
        {ChannelKind::kSlowClient, ChannelKind::kBrokerClient}) {
     EXPECT_TRUE(NewChannel(name_, {}, nullptr, kind)
+                    ->WaitForConnected(std::chrono::system_clock::now() +
+                                       std::chrono::seconds(30)));
+  }
+}
+
+TEST_F(SilentAddressTest, AChannelConnectsToResolvedAddressesOfBothFamilies) {
+  const std::string address = name_.substr(name_.find(',') + 1);
+  for (const std::vector<std::string>& resolved :
+       {std::vector<std::string>{address},
+        {"[::1]:1", "[fe80::1%lo]:1", address}}) {
+    EXPECT_TRUE(MakeResolvedChannel("nowhere.invalid:1", resolved,
+                                    ChannelKind::kClient, nullptr)
                     ->WaitForConnected(std::chrono::system_clock::now() +
                                        std::chrono::seconds(30)));
   }

@@ -3,42 +3,94 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <map>
 #include <set>
 #include <string>
+#include <system_error>
+#include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
 
 namespace quorate {
+namespace {
 
-std::vector<std::string> EachServerOf(const std::string& endpoint) {
-  const absl::StatusOr<server::HostPort> name = server::ParseHostPort(endpoint);
+std::string WhyNotResolved(int error, int error_number) {
+  switch (error) {
+    case EAI_NONAME:
+    case EAI_NODATA:
+      return "the name is unknown";
+    case EAI_AGAIN:
+      return "no name server gave an answer";
+    case EAI_SYSTEM:
+      return std::generic_category().message(error_number);
+    default:
+      return gai_strerror(error);
+  }
+}
+
+}  // namespace
+
+bool HasHostName(const std::string& endpoint) {
+  const absl::StatusOr<server::HostPort> parsed =
+      server::ParseHostPort(endpoint);
+  return parsed.ok() && !endpoint.starts_with('[') &&
+         parsed->host.find_first_not_of("0123456789.") != std::string::npos;
+}
+
+absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
+  ASSIGN_OR_RETURN(const server::HostPort name,
+                   server::ParseHostPort(endpoint));
   addrinfo hints = {};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
-  if (!name.ok() ||
-      getaddrinfo(name->host.c_str(), nullptr, &hints, &found) != 0) {
-    return {};
+  if (const int error = getaddrinfo(name.host.c_str(), nullptr, &hints, &found);
+      error != 0) {
+    const std::string why = WhyNotResolved(error, errno);
+    return absl::UnavailableError(absl::StrCat(
+        "the look-up of the host name ", name.host, " failed: ", why,
+        " (check it with `getent hosts ", name.host, "`)"));
   }
-  std::map<int, std::set<std::string>> by_family;
+  std::vector<std::string> addresses;
   for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
     char host[NI_MAXHOST];
     if (getnameinfo(each->ai_addr, each->ai_addrlen, host, sizeof(host),
-                    nullptr, 0, NI_NUMERICHOST) == 0) {
-      by_family[each->ai_family].insert(
-          server::HostPort{host, name->port}.ToString());
+                    nullptr, 0, NI_NUMERICHOST) != 0) {
+      continue;
+    }
+    std::string address = server::HostPort{host, name.port}.ToString();
+    if (std::ranges::count(addresses, address) == 0) {
+      addresses.push_back(std::move(address));
     }
   }
   freeaddrinfo(found);
+  return addresses;
+}
+
+std::vector<std::string> EachServerAmong(
+    const std::vector<std::string>& addresses) {
+  std::map<bool, std::set<std::string>> by_family;
+  for (const std::string& address : addresses) {
+    by_family[address.starts_with('[')].insert(address);
+  }
   std::vector<std::string> all;
-  for (const auto& [family, addresses] : by_family) {
-    if (addresses.size() > 1) {
-      all.insert(all.end(), addresses.begin(), addresses.end());
+  for (const auto& [is_ipv6, of_family] : by_family) {
+    if (of_family.size() > 1) {
+      all.insert(all.end(), of_family.begin(), of_family.end());
     }
   }
   return all;
+}
+
+std::vector<std::string> EachServerOf(const std::string& endpoint) {
+  return EachServerAmong(
+      Resolve(endpoint).value_or(std::vector<std::string>()));
 }
 
 }  // namespace quorate

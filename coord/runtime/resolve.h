@@ -1,4 +1,4 @@
-// Resolves a name that stands for several servers.
+// Resolves host names with the system's resolver.
 
 #ifndef QUORATE_COORD_RUNTIME_RESOLVE_H_
 #define QUORATE_COORD_RUNTIME_RESOLVE_H_
@@ -6,11 +6,24 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/statusor.h"
+
 namespace quorate {
 
-// Returns the addresses of `endpoint`, a HOST:PORT, if it has several of one
-// family; a single server often has one of each. Returns none if the name
-// cannot be resolved. Blocks.
+// Whether `endpoint` is a HOST:PORT whose host is not an IP address.
+bool HasHostName(const std::string& endpoint);
+
+// Returns the addresses of `endpoint`, a HOST:PORT, as IP:PORT and in the
+// system's order of preference. The error names the host. Blocks.
+absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint);
+
+// Returns those of a name's addresses of whose family it has several; a single
+// server often has one of each.
+std::vector<std::string> EachServerAmong(
+    const std::vector<std::string>& addresses);
+
+// The same for the addresses of `endpoint`. Returns none if the name cannot be
+// resolved. Blocks.
 std::vector<std::string> EachServerOf(const std::string& endpoint);
 
 }  // namespace quorate

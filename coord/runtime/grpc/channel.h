@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "coord/runtime/tls/credentials.h"
 #include "grpcpp/channel.h"
@@ -40,6 +41,13 @@ grpc::ChannelArguments WithoutRetries(grpc::ChannelArguments arguments = {});
 std::shared_ptr<grpc::Channel> MakeGrpcChannel(
     const std::string& address, ChannelKind kind,
     const TlsCredentials* tls = nullptr, grpc::ChannelArguments arguments = {});
+
+// The same, but the channel connects to `resolved`, the IP:PORT addresses of
+// the name in `address`, and never looks it up. If there are none, gRPC does.
+std::shared_ptr<grpc::Channel> MakeResolvedChannel(
+    const std::string& address, const std::vector<std::string>& resolved,
+    ChannelKind kind, const TlsCredentials* tls,
+    grpc::ChannelArguments arguments = {});
 
 }  // namespace quorate
 
