@@ -50,6 +50,9 @@ constexpr auto kReopenAfter = std::chrono::milliseconds(50);
 constexpr auto kProvenAfter = std::chrono::seconds(2);
 // By then a wrong member, or one that denies us, would have ended the stream.
 constexpr auto kBackAfter = std::chrono::milliseconds(500);
+// By then an attempt to connect would have failed, and ended the stream.
+constexpr auto kConnectedAfter = std::chrono::seconds(10);
+constexpr auto kIdleAfter = std::chrono::minutes(1);
 
 const char* MethodName(PeerMethod method) {
   return method == PeerMethod::kMessages ? "/quorate.coord.v1.Peer/Messages"
@@ -71,8 +74,9 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool Keep(AnyEnvelope envelope) override ABSL_LOCKS_EXCLUDED(mutex_);
   void Flush() override ABSL_LOCKS_EXCLUDED(mutex_);
   void Probe() override ABSL_LOCKS_EXCLUDED(mutex_);
+  void KeepOpen() override ABSL_LOCKS_EXCLUDED(mutex_);
   bool IsDown() override ABSL_LOCKS_EXCLUDED(mutex_);
-  bool IsIdle(int64_t idle_ms) override ABSL_LOCKS_EXCLUDED(mutex_);
+  bool IsIdle() override ABSL_LOCKS_EXCLUDED(mutex_);
   void Close() override ABSL_LOCKS_EXCLUDED(mutex_);
   void AwaitClosed() override ABSL_LOCKS_EXCLUDED(mutex_);
 
@@ -89,6 +93,7 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   };
 
   bool IsClosed() const ABSL_SHARED_LOCKS_REQUIRED(mutex_);
+  bool CarriesMessages() const ABSL_SHARED_LOCKS_REQUIRED(mutex_);
   void DropAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void DropOldest() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // What goes into one batch: messages of one sender.
@@ -118,6 +123,8 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
   bool probing_ ABSL_GUARDED_BY(mutex_) = false;  // once `writing_` is free
   Clock::time_point used_ ABSL_GUARDED_BY(mutex_) = Clock::now();
+  bool was_used_ ABSL_GUARDED_BY(mutex_) = false;
+  Clock::time_point opened_ ABSL_GUARDED_BY(mutex_);  // the stream
   Clock::time_point open_from_ ABSL_GUARDED_BY(mutex_);
   // Of the stream's first successful write.
   std::optional<Clock::time_point> written_ ABSL_GUARDED_BY(mutex_);
@@ -212,6 +219,7 @@ bool Link::Keep(AnyEnvelope envelope) {
   const size_t bytes = SizeOf(envelope);
   absl::MutexLock lock(&mutex_);
   used_ = Clock::now();
+  was_used_ = true;
   peer_ = std::visit([](const auto& one) { return one.to; }, envelope);
   if (closed_) {
     context_->counts.peer_dropped.fetch_add(1);
@@ -283,6 +291,7 @@ Stream* Link::OpenStream() {
   if (stream_ != nullptr) return stream_;
   if (Clock::now() < open_from_) return nullptr;
   written_.reset();
+  opened_ = Clock::now();
   streams_ += 1;
   stream_ = new Stream(shared_from_this(), channel_.Get(), MethodName(method_),
                        context_->loop.queue());
@@ -305,6 +314,26 @@ void Link::LetGo() {
 void Link::Probe() {
   absl::MutexLock lock(&mutex_);
   ProbeNow();
+}
+
+void Link::KeepOpen() {
+  {
+    absl::MutexLock lock(&mutex_);
+    if (writing_ || closed_) return;
+    writing_ = probing_ = true;
+    // Without messages, the member at an outdated address cannot object.
+    if (stream_ != nullptr && !CarriesMessages() && channel_.HasMoved()) {
+      ended_ = true;
+    } else if (stream_ != nullptr &&
+               Clock::now() - opened_ >= kConnectedAfter) {
+      channel_.Ended(grpc::Status::OK);
+    }
+  }
+  Flush();
+}
+
+bool Link::CarriesMessages() const {
+  return was_used_ && Clock::now() - used_ < kIdleAfter;
 }
 
 void Link::ProbeNow() {
@@ -354,7 +383,7 @@ void Link::Gone(const grpc::Status& why, Clock::duration age) {
   absl::MutexLock lock(&mutex_);
   streams_ -= 1;
   const bool falls_back = channel_.Ended(why);
-  if (closed_ || method_ != PeerMethod::kMessages) return;
+  if (closed_ || method_ != PeerMethod::kMessages || !CarriesMessages()) return;
   if (falls_back) {
     if (std::exchange(has_fallen_back_, true) && is_lost_) return;
     return context_->logger.Log(server::LogLevel::kWarn,
@@ -386,10 +415,9 @@ bool Link::IsDown() {
   return is_lost_ && (stream_ == nullptr || !written_.has_value());
 }
 
-bool Link::IsIdle(int64_t idle_ms) {
+bool Link::IsIdle() {
   absl::MutexLock lock(&mutex_);
-  return kept_.empty() &&
-         Clock::now() - used_ >= std::chrono::milliseconds(idle_ms);
+  return kept_.empty() && Clock::now() - used_ >= kIdleAfter;
 }
 
 void Link::Close() {

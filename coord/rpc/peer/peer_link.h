@@ -1,9 +1,10 @@
 // PeerLink: one stream of messages to one address.
 //
-// It opens its stream when there is something to send, sends one batch at a
-// time with all that has gathered by then, and drops what cannot be sent: peers
-// count on no message. Each link has a connection of its own, so that a
-// snapshot on one holds up nothing on the other.
+// It opens its stream when there is something to send, or is asked to keep it
+// open. It sends one batch at a time with all that has gathered by then, and
+// drops what cannot be sent: peers count on no message. Each link has a
+// connection of its own, so that a snapshot on one holds up nothing on the
+// other.
 
 #ifndef QUORATE_COORD_RPC_PEER_PEER_LINK_H_
 #define QUORATE_COORD_RPC_PEER_PEER_LINK_H_
@@ -33,10 +34,13 @@ class PeerLink {
   virtual void Flush() = 0;
   // Finds out whether anybody serves there: if not, the replica is told.
   virtual void Probe() = 0;
+  // Opens a stream if there is none. While the link carries no messages, a
+  // failure is neither logged nor reported. On the loop's thread.
+  virtual void KeepOpen() = 0;
   // Its stream has broken, and no later one has carried anything.
   virtual bool IsDown() = 0;
-  // Nothing was kept for so long, and nothing is.
-  virtual bool IsIdle(int64_t idle_ms) = 0;
+  // Nothing was kept for a minute, and nothing is.
+  virtual bool IsIdle() = 0;
   // Drops what is kept and ends the stream, soon; takes nothing any more.
   virtual void Close() = 0;
   // Waits until the stream that Close() ends is gone.

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -12,11 +13,14 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/bytes.h"
+#include "coord/consensus/state/core_state.h"
 #include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
+#include "coord/replica/replica.h"
 #include "coord/rpc/codec/peer_codec.h"
 #include "coord/rpc/loop.h"
 #include "coord/rpc/peer/peer_link.h"
+#include "coord/runtime/address_book.h"
 
 namespace quorate::rpc {
 namespace {
@@ -26,15 +30,28 @@ namespace {
 constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
 constexpr size_t kMaxChunksWaiting = 256;
-constexpr int64_t kIdleMs = 60'000;
-constexpr int64_t kLookForIdleMs = 10'000;
+constexpr int64_t kFollowMembersMs = 1'000;
+
+// Learners are included: one may be promoted, and then ask for votes, before
+// this member hears of it.
+std::set<std::string> OtherMembers(const consensus::CoreState& self) {
+  std::set<std::string> addresses;
+  if (self.IsStopped() || self.IsUnsafe()) return addresses;
+  for (const consensus::Member& member : self.configuration().members()) {
+    if (member.id != self.key().id && !member.displaced) {
+      addresses.insert(member.address);
+    }
+  }
+  addresses.erase(self.options().address);
+  return addresses;
+}
 
 }  // namespace
 
 std::shared_ptr<PeerTransport> PeerTransport::Make(
     std::shared_ptr<Context> context) {
   auto transport = std::make_shared<PeerTransport>(std::move(context));
-  transport->CloseIdleLater();
+  transport->FollowMembersLater();
   return transport;
 }
 
@@ -154,13 +171,41 @@ void PeerTransport::ReadChunks(std::vector<consensus::Envelope> chunks) {
   }
 }
 
-void PeerTransport::CloseIdleLater() {
-  context_->timer.After(kLookForIdleMs, [weak = weak_from_this()] {
+void PeerTransport::FollowMembersLater() {
+  context_->timer.After(kFollowMembersMs, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (self == nullptr) return;
+    self->context_->inbox.Post([self](replica::Replica& replica) {
+      self->context_->timer.Run([self, members = OtherMembers(replica.core())] {
+        self->FollowMembers(members);
+      });
+    });
     self->CloseIdle();
-    self->CloseIdleLater();
+    self->FollowMembersLater();
   });
+}
+
+void PeerTransport::FollowMembers(const std::set<std::string>& members) {
+  {
+    absl::MutexLock lock(&mutex_);
+    if (closed_) return;
+    RememberOnly(members);
+  }
+  for (const std::string& address : members) {
+    if (auto link = LinkTo({address, PeerMethod::kMessages})) {
+      context_->loop.Add([link = std::move(link)] { link->KeepOpen(); });
+    }
+  }
+}
+
+void PeerTransport::RememberOnly(const std::set<std::string>& members) {
+  AddressBook& book = AddressBook::Get();
+  for (const std::string& address : std::exchange(members_, members)) {
+    if (!members.contains(address)) book.Forget(address);
+  }
+  for (const std::string& address : members) {
+    book.LookUp(address, AddressBook::kRefreshMs);
+  }
 }
 
 void PeerTransport::CloseIdle() {
@@ -168,7 +213,9 @@ void PeerTransport::CloseIdle() {
   {
     absl::MutexLock lock(&mutex_);
     for (auto it = links_.begin(); it != links_.end();) {
-      if (it->second->IsIdle(kIdleMs)) {
+      const bool stays_open = it->first.method == PeerMethod::kMessages &&
+                              members_.contains(it->first.address);
+      if (!stays_open && it->second->IsIdle()) {
         idle.push_back(std::move(it->second));
         it = links_.erase(it);
       } else {
@@ -184,6 +231,7 @@ void PeerTransport::Shutdown() {
   {
     absl::MutexLock lock(&mutex_);
     closed_ = true;
+    RememberOnly({});
     for (auto& [key, link] : links_) links.push_back(std::move(link));
     links_.clear();
   }

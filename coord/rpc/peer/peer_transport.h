@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,7 +25,9 @@
 
 namespace quorate::rpc {
 
-// Thread-safe. The links to an address are closed when they were not used for a
+// Thread-safe. The link for messages to each other member stays open, and its
+// name stays in the AddressBook, so that an election needs neither a look-up
+// nor a new connection. Other links are closed when they were not used for a
 // minute.
 class PeerTransport : public PeerSink,
                       public std::enable_shared_from_this<PeerTransport> {
@@ -63,7 +66,12 @@ class PeerTransport : public PeerSink,
       ABSL_LOCKS_EXCLUDED(mutex_);
   void ReadChunks(std::vector<consensus::Envelope> chunks)
       ABSL_LOCKS_EXCLUDED(mutex_);
-  void CloseIdleLater();
+  void FollowMembersLater();
+  // `members` has the addresses of the other members.
+  void FollowMembers(const std::set<std::string>& members)
+      ABSL_LOCKS_EXCLUDED(mutex_);
+  void RememberOnly(const std::set<std::string>& members)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void CloseIdle() ABSL_LOCKS_EXCLUDED(mutex_);
   void CountDropped() { context_->counts.peer_dropped.fetch_add(1); }
 
@@ -71,6 +79,7 @@ class PeerTransport : public PeerSink,
   absl::Mutex mutex_;
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<Key, std::shared_ptr<PeerLink>> links_ ABSL_GUARDED_BY(mutex_);
+  std::set<std::string> members_ ABSL_GUARDED_BY(mutex_);
   size_t chunks_waiting_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 

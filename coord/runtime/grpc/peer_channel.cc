@@ -1,10 +1,12 @@
 #include "coord/runtime/grpc/peer_channel.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <mutex>
 #include <utility>
 
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/monotonic_clock.h"
 
 namespace quorate {
@@ -36,13 +38,18 @@ void PeerChannel::Refresh() {
       successor_ ? successor_->GetState(/*try_to_connect=*/true)
                  : GRPC_CHANNEL_SHUTDOWN;
 
+  ReadAddressBook();
+  if (std::exchange(has_moved_, false)) {
+    channel_ = plaintext_ = nullptr;
+    falls_back_ = false;
+  }
   if (std::exchange(credentials_, wanted) != wanted || channel_ == nullptr) {
     channel_ = Make();
     successor_ = nullptr;
   } else if (successor == GRPC_CHANNEL_READY) {
     channel_ = std::exchange(successor_, nullptr);
   } else if (is_due && successor != GRPC_CHANNEL_CONNECTING) {
-    successor_ = Make();
+    successor_ = MakeSuccessor();
     successor_->GetState(/*try_to_connect=*/true);
   }
 
@@ -54,8 +61,23 @@ void PeerChannel::Refresh() {
   }
 }
 
+void PeerChannel::ReadAddressBook() {
+  if (kind_ != ChannelKind::kBetweenMembers) return;
+  AddressBook::Addresses known = AddressBook::Get().Known(address_);
+  has_moved_ |= !known.empty() && !known_addresses_.empty() &&
+                !std::ranges::is_permutation(known, known_addresses_);
+  known_addresses_ = std::move(known);
+}
+
 std::shared_ptr<grpc::Channel> PeerChannel::Make() {
   made_ms_ = MonotonicMs();
+  return MakeResolvedChannel(address_, known_addresses_, kind_,
+                             credentials_.get());
+}
+
+std::shared_ptr<grpc::Channel> PeerChannel::MakeSuccessor() {
+  made_ms_ = MonotonicMs();
+  if (!known_addresses_.empty()) AddressBook::Get().LookUp(address_);
   return MakeGrpcChannel(address_, kind_, credentials_.get());
 }
 
@@ -71,7 +93,8 @@ bool PeerChannel::Ended(const grpc::Status& status) {
       channel_->GetState(false) != GRPC_CHANNEL_TRANSIENT_FAILURE)
     return false;
   if (plaintext_ == nullptr) {
-    plaintext_ = MakeGrpcChannel(address_, kind_, nullptr);
+    plaintext_ =
+        MakeResolvedChannel(address_, known_addresses_, kind_, nullptr);
     is_reachable_ = false;
   }
   const bool was_reachable = std::exchange(is_reachable_, IsReady(*plaintext_));
@@ -93,6 +116,12 @@ bool PeerChannel::MustLeavePlaintext() {
   if (!gave_plaintext_) return false;
   Refresh();
   return !falls_back_;
+}
+
+bool PeerChannel::HasMoved() {
+  const std::scoped_lock lock(mutex_);
+  ReadAddressBook();
+  return has_moved_;
 }
 
 }  // namespace quorate

@@ -4,7 +4,8 @@
 // takes over once it is connected. gRPC alone would wait up to two minutes to
 // ask for a name that was missing, and would stay connected to the wrong server
 // for ever. The first channel is used meanwhile, so no name server is needed
-// to reach a known address.
+// to reach a known address. Between members, a new channel needs none either if
+// the AddressBook knows the name, as it does for each current member.
 //
 // A server with a certificate uses TLS. Until TLS is required, it falls back to
 // plaintext if TLS fails while plaintext connects, as the other may have no
@@ -20,6 +21,7 @@
 #include <mutex>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "coord/runtime/grpc/channel.h"
 #include "coord/runtime/tls/gatekeeper.h"
@@ -43,13 +45,19 @@ class PeerChannel {
   // Whether calls that are still open must end, because they are in plaintext
   // and TLS now works or is required.
   bool MustLeavePlaintext();
+  // Whether the name has got other addresses since the last Get().
+  bool HasMoved();
 
   const std::string& address() const { return address_; }
 
  private:
   // Replaces outdated channels, and ends a fallback that is not needed.
   void Refresh();
+  void ReadAddressBook();
+  // To the known addresses, if there are any.
   std::shared_ptr<grpc::Channel> Make();
+  // To the addresses that the name has now.
+  std::shared_ptr<grpc::Channel> MakeSuccessor();
 
   const std::string address_;
   const ChannelKind kind_;
@@ -61,6 +69,8 @@ class PeerChannel {
   std::shared_ptr<const TlsCredentials> credentials_;  // of both
   std::shared_ptr<grpc::Channel> plaintext_;  // a probe, then the fallback
   bool is_reachable_ = false;                 // by that probe
+  std::vector<std::string> known_addresses_;
+  bool has_moved_ = false;
   int64_t made_ms_ = 0;
   bool has_failed_ = false;
   bool may_fall_back_ = false;
