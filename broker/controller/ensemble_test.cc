@@ -638,8 +638,8 @@ class RefusalTest : public ReignTest {
   }
   // The next calls begin later than all answers so far.
   void AnswerAndPause() {
-    for (const BrokerId id : {1, 2, 3})
-      links_.Take(Where(id).address).done(absl::OkStatus());
+    for (const auto& [id, broker] : counts_.newest->brokers)
+      links_.Take(broker.address).done(absl::OkStatus());
     absl::SleepFor(absl::Milliseconds(2));
     reign_->Work();
   }
@@ -660,6 +660,40 @@ TEST_F(RefusalTest, ABrokerThatHasDiedIsReplacedAtOnce) {
   Respond({3}, {3});
   EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
   EXPECT_FALSE(counts_.newest->Find("t", 0)->IsInSync(2));
+}
+
+// Three of these five are a majority without broker 3, which has replicas.
+class FiveBrokersRefusalTest : public RefusalTest {
+ protected:
+  void SetUp() override {
+    RefusalTest::SetUp();
+    for (const BrokerId id : {4, 5}) {
+      others_[id] = ensemble_.Open();
+      ASSERT_TRUE(Register(*others_[id], id, Where(id)).ok());
+    }
+    Reelect();
+    AnswerAndPause();
+  }
+};
+
+TEST_F(FiveBrokersRefusalTest, NothingGoesToABrokerThatHasJustFallenSilent) {
+  Respond({2, 1, 4, 5}, {1, 4, 5});
+  ExpectNoLoss();
+  Respond({3}, {3});
+  EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
+}
+
+TEST_F(FiveBrokersRefusalTest, TwoThatDieTogetherKeepTheirTime) {
+  Respond({2, 3, 1, 4, 5}, {1, 4, 5});
+  ExpectNoLoss();
+}
+
+TEST_F(FiveBrokersRefusalTest, AnUnreachableBrokerIsNotWaitedFor) {
+  Respond({4, 1, 2, 3, 5}, {1, 2, 3, 5});
+  absl::SleepFor(absl::Milliseconds(2));
+  Respond({1, 2, 3, 5}, {1, 2, 3, 5});
+  Respond({2, 1, 3, 5, 1, 3, 5}, {1, 3, 5});
+  EXPECT_NE(counts_.newest->Find("t", 1)->leader, 2);
 }
 
 TEST_F(RefusalTest, SilenceKeepsItsTime) {

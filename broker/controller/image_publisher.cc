@@ -1,6 +1,7 @@
 #include "broker/controller/image_publisher.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -71,18 +72,27 @@ void ImagePublisher::Answered(BrokerId broker, const absl::Status& status) {
 // A refused connection is taken for a dead process only if that is the likely
 // cause. The address of a broker that has never answered may not be routed yet.
 // Unless a majority has answered since, and without a failure, our own firewall
-// may be at fault.
+// may be at fault. And every broker that could take over its partitions must
+// have answered, or they might go to one that has just fallen silent.
 bool ImagePublisher::HasDied(BrokerId broker,
                              const ImagePushers::Contact& contact) const {
-  if (!contact.refused_since_ms || !contact.answered_at_ms ||
-      broker == writer_.token().broker_id) {
+  if (!contact.refused_since_ms || !contact.silent_since_ms ||
+      !contact.answered_at_ms || broker == writer_.token().broker_id) {
     return false;
   }
+  const std::set<BrokerId>& unreachable = store_.state().unreachable;
+  if (unreachable.contains(broker)) return true;
   size_t answers = 0;
   for (const auto& [id, other] : store_.image().brokers) {
     const ImagePushers::Contact witness = pushers_->ContactWith(other);
-    answers += witness.answered_at_ms >= contact.refused_since_ms &&
-               witness.failed_at_ms < contact.silent_since_ms;
+    const bool has_failed = witness.failed_at_ms.has_value() &&
+                            *witness.failed_at_ms >= *contact.silent_since_ms;
+    if (!has_failed && witness.answered_at_ms.has_value() &&
+        *witness.answered_at_ms >= *contact.refused_since_ms) {
+      ++answers;
+    } else if (id != broker && !unreachable.contains(id)) {
+      return false;
+    }
   }
   return 2 * answers > store_.image().brokers.size();
 }
