@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -166,7 +167,11 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
     return {ExitCode::kCannotListen, absl::StrCat("--metrics: ", s.message())};
   }
   if (absl::Status s = OpenDirectory(); !s.ok()) {
-    return {ExitCode::kDirectory, std::string(s.message())};
+    const bool is_read_only = storage::StorageErrorOf(s).error_number == EROFS;
+    return {ExitCode::kDirectory,
+            is_read_only
+                ? absl::StrCat(s.message(), "; ", storage::kReadOnlyAdvice)
+                : std::string(s.message())};
   }
   const Owner& owner = directory_->owner();
   if (absl::Status s =

@@ -61,10 +61,11 @@ StorageErrorKind KindOf(int error_number) {
 }
 
 absl::Status WithPayload(absl::Status status, StorageErrorKind kind,
-                         uint64_t offset, absl::string_view file) {
-  status.SetPayload(
-      kPayloadUrl,
-      absl::Cord(absl::StrCat(static_cast<int>(kind), " ", offset, " ", file)));
+                         uint64_t offset, absl::string_view file,
+                         int error_number = 0) {
+  status.SetPayload(kPayloadUrl,
+                    absl::Cord(absl::StrCat(static_cast<int>(kind), " ", offset,
+                                            " ", error_number, " ", file)));
   return status;
 }
 
@@ -92,7 +93,7 @@ absl::Status SystemError(absl::string_view operation, absl::string_view file,
   const std::string text = std::generic_category().message(error_number);
   return WithPayload(
       absl::Status(code, absl::StrCat(operation, " ", file, ": ", text)), kind,
-      0, file);
+      0, file, error_number);
 }
 
 absl::Status AsFinal(const absl::Status& status) {
@@ -100,7 +101,7 @@ absl::Status AsFinal(const absl::Status& status) {
   if (error.kind != StorageErrorKind::kDiskFull) return status;
   return WithPayload(
       absl::Status(CodeOf(StorageErrorKind::kIo), status.message()),
-      StorageErrorKind::kIo, error.offset, error.file);
+      StorageErrorKind::kIo, error.offset, error.file, error.error_number);
 }
 
 StorageError StorageErrorOf(const absl::Status& status) {
@@ -109,14 +110,15 @@ StorageError StorageErrorOf(const absl::Status& status) {
   if (!payload) return error;
   const std::string text(*payload);
   const std::vector<std::string> parts =
-      absl::StrSplit(text, absl::MaxSplits(' ', 2));
+      absl::StrSplit(text, absl::MaxSplits(' ', 3));
   int kind = 0;
-  if (parts.size() != 3 || !absl::SimpleAtoi(parts[0], &kind) ||
-      !absl::SimpleAtoi(parts[1], &error.offset)) {
+  if (parts.size() != 4 || !absl::SimpleAtoi(parts[0], &kind) ||
+      !absl::SimpleAtoi(parts[1], &error.offset) ||
+      !absl::SimpleAtoi(parts[2], &error.error_number)) {
     return StorageError();
   }
   error.kind = static_cast<StorageErrorKind>(kind);
-  error.file = parts[2];
+  error.file = parts[3];
   return error;
 }
 

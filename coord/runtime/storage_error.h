@@ -34,8 +34,9 @@ enum class StorageErrorKind : uint8_t {
 
 struct StorageError {
   StorageErrorKind kind = StorageErrorKind::kNone;
-  std::string file;     // path; empty: no single one
-  uint64_t offset = 0;  // bytes; where the damage was found (kDamaged only)
+  std::string file;      // path; empty: no single one
+  uint64_t offset = 0;   // bytes; where the damage was found (kDamaged only)
+  int error_number = 0;  // of the system call that failed, if one did
 };
 
 // `detail` says what was expected and what was found.
@@ -76,6 +77,12 @@ inline bool IsExhausted(const absl::Status& status) {
 
 absl::string_view Name(StorageErrorKind kind);    // "damaged"
 absl::string_view Advice(StorageErrorKind kind);  // what an operator can do
+// For a server that finds its directory read-only as it starts.
+inline constexpr absl::string_view kReadOnlyAdvice =
+    "systemd lets the server write only where its unit allows, so add the "
+    "directory to ReadWritePaths= with `systemctl edit`; without systemd, "
+    "check "
+    "why the disk is mounted read-only";
 
 }  // namespace quorate::storage
 

@@ -15,6 +15,7 @@ TEST(StorageErrorTest, NamesOperationFileAndCause) {
   EXPECT_EQ(status.message(), "pwrite dir/log 1: Input/output error");
   EXPECT_EQ(StorageErrorOf(status).kind, StorageErrorKind::kIo);
   EXPECT_EQ(StorageErrorOf(status).file, "dir/log 1");
+  EXPECT_EQ(StorageErrorOf(status).error_number, EIO);
 }
 
 TEST(StorageErrorTest, WantOfRoomIsDistinguished) {

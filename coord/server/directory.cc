@@ -1,5 +1,6 @@
 #include "coord/server/directory.h"
 
+#include <cerrno>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -99,6 +100,8 @@ std::string Explain(const absl::Status& status, const Settings& settings) {
   } else if (kind == StorageErrorKind::kIo &&
              absl::IsPermissionDenied(status)) {
     advice = "let the user that runs coordd write there, or correct --dir";
+  } else if (storage::StorageErrorOf(status).error_number == EROFS) {
+    advice = storage::kReadOnlyAdvice;
   } else if (kind == StorageErrorKind::kDiskFull) {
     advice = "free disk space, then start the member again";
   } else if (kind != StorageErrorKind::kNone) {
