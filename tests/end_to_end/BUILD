@@ -94,6 +94,15 @@ TOUR = [
 ]
 
 script_test(
+    name = "name_server_test",
+    arguments = PROGRAMS + BROKERD + ["name_server.py"],
+    data = [
+        "cluster.sh",
+        "machines.sh",
+    ],
+)
+
+script_test(
     name = "operations_test",
     arguments = ["//docs:operations.md"] + PROGRAMS,
 )
