@@ -1,0 +1,33 @@
+# Runs the core tests, and the check of the layers, as on a new Debian machine.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      # The tests kill servers that run in the background, and those must be reaped.
+      options: --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # Bazel never shrinks its cache, so each month begins with an empty one.
+      - id: date
+        run: date +month=%Y-%m >> "${GITHUB_OUTPUT}"
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/quorate-bazel
+          key: bazel-${{ steps.date.outputs.month }}-${{ github.sha }}
+          restore-keys: bazel-${{ steps.date.outputs.month }}-
+      - run: tools/test
+      - run: tools/test layering
