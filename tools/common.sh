@@ -109,7 +109,7 @@ announce_first_build() {
 # build_programs LABEL... [-- BAZEL_OPTION...]: builds programs, optimised, into
 # out/bin/; each is called as its target is.
 build_programs() {
-  local programs=() bin program built
+  local programs=() bin program built copy
   while (($# > 0)) && [[ "$1" != -- ]]; do
     programs+=("$1")
     shift
@@ -120,13 +120,14 @@ build_programs() {
   mkdir -p out/bin
   for program in "${programs[@]}"; do
     built="${program#//}"
-    # A program that runs at this moment keeps its own file.
-    install --mode=755 -- "${bin}/${built/://}" "out/bin/${program##*:}"
+    # One rename puts it in place, so it can be started at any moment, and a
+    # process that runs keeps its own file.
+    copy=$(mktemp "out/bin/.${program##*:}.XXXXXX")
+    install --mode=755 -- "${bin}/${built/://}" "${copy}"
     case "${program##*:}" in
-      brokerd | coordd | quorate)
-        packaging/stamp "$(source_commit)" "out/bin/${program##*:}"
-        ;;
+      brokerd | coordd | quorate) packaging/stamp "$(source_commit)" "${copy}" ;;
     esac
+    mv --force -- "${copy}" "out/bin/${program##*:}"
     echo "out/bin/${program##*:}"
   done
 }
