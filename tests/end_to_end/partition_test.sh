@@ -11,9 +11,12 @@ mkdir "${SCRATCH}/my bin"
 cp -- "${QUORATE_COORDD}" "${SCRATCH}/my bin/"
 QUORATE_COORDD="${SCRATCH}/my bin/coordd"
 export QUORATE_DIR="${SCRATCH}/cluster"
-cluster_up "${QUORATE_DIR}" > /dev/null
 
-echo "members without the library"
+echo "members without the library: quorate's own may be of another build"
+mkdir "${SCRATCH}/other bin"
+cp -- "${QUORATE}" "$3" "${SCRATCH}/other bin/"
+QUORATE="${SCRATCH}/other bin/quorate"
+cluster_up "${QUORATE_DIR}" > /dev/null
 expect 5 "member 1 cannot be cut off*rolling-restart" cluster partition 1
 cp -- "$3" "${SCRATCH}/my bin/"
 expect 0 "" cluster rolling-restart

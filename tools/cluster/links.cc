@@ -8,10 +8,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -36,17 +34,13 @@ uint16_t PortOfAddress(const std::string& address) {
   return static_cast<uint16_t>(std::strtoul(port.c_str(), nullptr, 10));
 }
 
-// tools/build puts the library beside the programs, and a package into lib.
-std::string FindPartitionLibrary(const std::string& coordd) {
-  std::error_code ignored;
-  const std::string self =
-      std::filesystem::read_symlink("/proc/self/exe", ignored);
-  for (const std::string& program : {self, coordd}) {
-    for (const char* folder : {"/", "/../lib/quorate/"}) {
-      std::string path =
-          absl::StrCat(DirectoryOf(program), folder, kPartitionLibrary);
-      if (FileExists(path)) return path;
-    }
+// tools/build puts the library beside the programs, and a package into lib. It
+// must be the server's own: one that was built with another gRPC crashes it.
+std::string FindPartitionLibrary(const std::string& server) {
+  for (const char* folder : {"/", "/../lib/quorate/"}) {
+    std::string path =
+        absl::StrCat(DirectoryOf(server), folder, kPartitionLibrary);
+    if (FileExists(path)) return path;
   }
   return "";
 }
@@ -99,17 +93,17 @@ absl::Status CheckCanBeCut(const std::string& name, const Process& process,
       LocalError(absl::StrCat(
           name, " cannot be cut off, because it was started without ",
           kPartitionLibrary)),
-      absl::StrCat("tools/build puts that library beside quorate; then run "
-                   "quorate cluster ",
+      absl::StrCat("put that library beside the server's program, as "
+                   "tools/build does; then run quorate cluster ",
                    restart));
 }
 
 }  // namespace
 
 absl::StatusOr<std::vector<std::string>> PrepareLinks(
-    const std::string& directory, const ClusterFile& cluster,
+    const std::string& directory, const std::string& program,
     const std::string& address, const std::string& home) {
-  const std::string library = FindPartitionLibrary(cluster.coordd);
+  const std::string library = FindPartitionLibrary(program);
   if (library.empty()) return std::vector<std::string>();
   const std::string path = directory + kSideTableName;
   RETURN_IF_ERROR(WriteSideTable(path, ReadSideTable(directory)));

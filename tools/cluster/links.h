@@ -25,11 +25,11 @@ struct Side {
 // Empty if the cluster is not partitioned.
 using Sides = std::vector<Side>;
 
-// Returns the environment that preloads the library into the server that
-// listens at `address` and runs in `home`; it is empty if the library is not
-// installed.
+// Returns the environment that preloads the library into the server `program`,
+// which listens at `address` and runs in `home`; it is empty if the library is
+// not installed with that program.
 absl::StatusOr<std::vector<std::string>> PrepareLinks(
-    const std::string& directory, const ClusterFile& cluster,
+    const std::string& directory, const std::string& program,
     const std::string& address, const std::string& home);
 
 // Fails without a change if a running server on a side lacks the library.

@@ -315,20 +315,20 @@ absl::Status LocalCluster::Launch(const ClusterNode& node,
   const std::string& address = node.is_broker
                                    ? file_.FindBroker(broker)->address
                                    : file_.Find(node.id)->address;
+  const std::string& program = node.is_broker ? file_.brokerd : file_.coordd;
   ASSIGN_OR_RETURN(std::vector<std::string> environment,
-                   PrepareLinks(directory_, file_, address, home));
+                   PrepareLinks(directory_, program, address, home));
   KeepLogShort(log);
-  return StartDetached(
-             {.executable = node.is_broker ? file_.brokerd : file_.coordd,
-              .arguments = std::move(arguments),
-              .environment = std::move(environment),
-              .working_directory = home,
-              .log_path = log,
-              .record =
-                  [&](const Process& started) {
-                    *named.process = started;
-                    return Save();
-                  }})
+  return StartDetached({.executable = program,
+                        .arguments = std::move(arguments),
+                        .environment = std::move(environment),
+                        .working_directory = home,
+                        .log_path = log,
+                        .record =
+                            [&](const Process& started) {
+                              *named.process = started;
+                              return Save();
+                            }})
       .status();
 }
 
