@@ -1,5 +1,6 @@
 """Collects what a program outside Bazel needs in order to use some libraries."""
 
+load("@quorate_libraries//:options.bzl", "LIBRARY_INCLUDE_FOLDERS")
 load("@quorate_rules_cc//cc:defs.bzl", "CcInfo", "cc_common")
 
 _ARCHIVE = """
@@ -40,10 +41,11 @@ def _client_library_impl(ctx):
         option: None
         for each in inputs
         for option in each.user_link_flags
-        if option.startswith("-l")
+        if option.startswith(("-l", "-L", "-Wl,-rpath,"))
     }
     files = [archive] + headers + ctx.files.protos
     for name, lines in {
+        "compile_options": ["-isystem" + folder for folder in LIBRARY_INCLUDE_FOLDERS],
         "includes": [file.short_path for file in headers + ctx.files.protos],
         "link_options": options.keys(),
     }.items():
@@ -53,9 +55,10 @@ def _client_library_impl(ctx):
 
 client_library = rule(
     implementation = _client_library_impl,
-    doc = """Makes three files in the folder NAME, from `deps` and all below them:
+    doc = """Makes four files in the folder NAME, from `deps` and all below them:
     libquorate.a, with the code; includes, which lists `headers` and `protos`;
-    and link_options, which lists the system's libraries.""",
+    link_options, which lists the system's libraries; and compile_options, which
+    finds their headers.""",
     attrs = {
         "deps": attr.label_list(mandatory = True, providers = [CcInfo]),
         "headers": attr.string_list(mandatory = True),

@@ -22,12 +22,14 @@ fill() {
   text=${text//@BIN@/"${prefix%/}/bin"}
   text=${text//@ETC@/"${etc}"}
   text=${text//@RELEASE@/"${release}"}
+  text=${text//@COMPILE_OPTIONS@/"${compile_options}"}
   text=${text//@LINK_OPTIONS@/"${link_options}"}
   mkdir --parents -- "${2%/*}"
   printf '%s\n' "${text}" > "$2"
 }
 
 read -r _ release _ < <(tools/quorate/quorate --version)
+compile_options=$(paste --serial --delimiters=' ' packaging/client/compile_options)
 link_options=$(paste --serial --delimiters=' ' packaging/client/link_options)
 
 for program in broker/server/brokerd coord/server/coordd \

@@ -9,6 +9,7 @@ if(NOT TARGET Quorate::client)
     IMPORTED_LOCATION "${_quorate}/lib/libquorate.a"
     INTERFACE_COMPILE_FEATURES cxx_std_20
     INTERFACE_INCLUDE_DIRECTORIES "${_quorate}/include/quorate")
+  target_compile_options(Quorate::client INTERFACE @COMPILE_OPTIONS@)
   target_link_libraries(Quorate::client INTERFACE @LINK_OPTIONS@ -pthread)
   unset(_quorate)
 endif()

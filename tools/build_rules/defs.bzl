@@ -18,6 +18,7 @@ headers and templates. A unit of the product is its files' unchanged text, one
 after the other. Only in test code does combine.py keep private names apart.
 """
 
+load("@quorate_libraries//:options.bzl", "LIBRARY_COPTS")
 load("@quorate_rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
 load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//third_party/pch:pch.bzl", "by_mode", "compile_options")
@@ -75,7 +76,7 @@ def _define(
         name = name,
         testonly = testonly,
         srcs = by_mode(units, units, srcs),
-        copts = options.copts + copts,
+        copts = options.copts + LIBRARY_COPTS + copts,
         deps = deps + ["//third_party:abseil"] + options.deps,
         **kwargs
     )
