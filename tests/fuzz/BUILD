@@ -26,6 +26,13 @@ library(
 )
 
 library(
+    name = "proto_string",
+    testonly = True,
+    hdrs = ["proto_string.h"],
+    deps = ["@com_google_protobuf//:protobuf"],
+)
+
+library(
     name = "replay_main",
     testonly = True,
     srcs = ["replay_main.cc"],
@@ -35,7 +42,7 @@ library(
         ":fuzz",
         ":mutate",
         "//coord/base",
-        "@com_google_protobuf//:protobuf",
+        "//coord/runtime/grpc",
     ],
 )
 
@@ -47,7 +54,7 @@ library(
     level = 1,
     deps = [
         ":fuzz",
-        "@com_google_protobuf//:protobuf",
+        "//coord/runtime/grpc",
     ],
 )
 
@@ -105,6 +112,7 @@ library(
     level = 0,
     deps = [
         ":fuzz",
+        ":proto_string",
         "//broker/log",
         "//broker/record",
         "//coord/base",
@@ -140,6 +148,7 @@ library(
     level = 0,
     deps = [
         ":fuzz",
+        ":proto_string",
         "//broker/data",
         "//broker/dlq",
         "//broker/error",

@@ -17,17 +17,12 @@
 #include "coord/rpc/codec/ids_codec.h"
 #include "coord/runtime/utf8.h"
 #include "coord/tree/acl.h"
-#include "google/protobuf/stubs/common.h"
 #include "proto/coord/v1/coord.pb.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/proto_string.h"
 
 namespace quorate::fuzz {
 namespace {
-
-bool IsUtf8(absl::string_view text) {
-  return google::protobuf::internal::IsStructurallyValidUTF8(
-      text.data(), static_cast<int>(text.size()));
-}
 
 void CheckAddress(absl::string_view peer) {
   const std::optional<tree::Identity> identity = rpc::AddressIdentity(peer);
@@ -57,7 +52,7 @@ void CheckCredential(Choices& choices) {
     return;
   }
   // It travels in strings of protos.
-  QUORATE_CHECK(IsUtf8(identity->id));
+  QUORATE_CHECK(ParsesAsProtoString(identity->id));
   const tree::Acl acl = {{tree::kRead, *identity}};
   const absl::StatusOr<tree::Acl> resolved = tree::ResolveAcl("/", acl, {});
   QUORATE_CHECK(identity->id.size() > tree::kMaxAclIdBytes || resolved.ok());
@@ -73,7 +68,7 @@ void CheckClean(Choices& choices) {
   const absl::string_view text = choices.rest();
   const std::string clean = CleanUtf8(text, max_bytes);
   QUORATE_CHECK(clean.size() <= max_bytes && clean.size() <= text.size());
-  QUORATE_CHECK(IsUtf8(clean));
+  QUORATE_CHECK(ParsesAsProtoString(clean));
   QUORATE_CHECK(CleanUtf8(clean, max_bytes) == clean);
 }
 

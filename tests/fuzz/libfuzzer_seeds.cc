@@ -13,7 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
-#include "google/protobuf/stubs/logging.h"
+#include "coord/runtime/grpc/log.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv);
@@ -42,9 +42,7 @@ int WriteSeeds(absl::string_view folder) {
 }  // namespace quorate::fuzz
 
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
-  // For as long as the process lives.
-  static const auto* const silencer = new google::protobuf::LogSilencer();
-  static_cast<void>(silencer);
+  quorate::DiscardGrpcLog();
   const absl::string_view program = (*argv)[0];
   quorate::fuzz::chosen =
       &quorate::fuzz::FindTarget(program.substr(program.rfind('/') + 1));

@@ -26,7 +26,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "coord/base/seeded_random.h"
-#include "google/protobuf/stubs/logging.h"
+#include "coord/runtime/grpc/log.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/fuzz/mutate.h"
 
@@ -175,7 +175,7 @@ void RunAll(const Target& target, const Arguments& arguments) {
 
 int main(int argc, char** argv) {
   const quorate::fuzz::Arguments arguments = quorate::fuzz::Parse(argc, argv);
-  const google::protobuf::LogSilencer silencer;
+  quorate::DiscardGrpcLog();
   std::printf("[ SEED     ] QUORATE_SEED=%llu\n",
               static_cast<unsigned long long>(arguments.seed));
   std::fflush(stdout);

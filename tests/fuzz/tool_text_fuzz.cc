@@ -14,8 +14,8 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/json.h"
-#include "google/protobuf/stubs/common.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/fuzz/proto_string.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -70,9 +70,7 @@ void CheckPrintable(absl::string_view bytes) {
   for (const char byte : shown) {
     QUORATE_CHECK(static_cast<unsigned char>(byte) >= 0x20 && byte != 0x7f);
   }
-  QUORATE_CHECK(tools::IsUtf8(bytes) ==
-                google::protobuf::internal::IsStructurallyValidUTF8(
-                    bytes.data(), static_cast<int>(bytes.size())));
+  QUORATE_CHECK(tools::IsUtf8(bytes) == ParsesAsProtoString(bytes));
   tools::Json json;
   tools::SetDataJson(bytes, json);
   QUORATE_CHECK(json.size() == 1 && tools::IsUtf8(tools::Dump(json)));

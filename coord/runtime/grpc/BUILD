@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
 folder_library(
     name = "grpc",
@@ -10,4 +10,9 @@ folder_library(
         "@com_github_grpc_grpc//:grpc++",
         "@com_google_protobuf//:protobuf",
     ],
+)
+
+folder_tests(
+    grpc = True,
+    deps = [":grpc"],
 )
