@@ -136,7 +136,7 @@ void AwaitRound(Stage& stage, int at, uint64_t change_id, std::string& out) {
                ? consensus::UnconfirmedDecision(cluster.core(at), change_id)
                : nullptr;
   };
-  cluster.RunUntil(
+  stage.RunUntil(
       [&] {
         return decision() == nullptr ||
                decision()->outcome != AdmissionDecision::Outcome::kAccepted;

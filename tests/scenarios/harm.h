@@ -27,7 +27,7 @@ struct SplitBrain {
   int second = 0;
 };
 
-// No leader could commit, and an ordinary election does not explain that.
+// No write was possible, and an ordinary election does not explain that.
 struct Outage {
   simulation::Micros begin = 0;
   simulation::Micros end = 0;

@@ -1,12 +1,10 @@
 #include "tests/scenarios/harm_judge.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <utility>
 
-#include "coord/base/ids.h"
-#include "coord/consensus/guard.h"
 #include "coord/consensus/state/core_state.h"
+#include "tests/scenarios/trial_write.h"
 
 namespace quorate::scenarios {
 namespace {
@@ -17,6 +15,9 @@ using simulation::Micros;
 
 // An ordinary election, even with split votes, takes fewer timeouts than this.
 constexpr int kTimeoutsOfAnOutage = 6;
+
+// A fault may take a while to show, so a long wait needs further trial writes.
+constexpr Micros kTrialInterval = simulation::kSecond;
 
 // Clients cannot tell two ensembles apart that claim the same member. Other
 // ensembles are independent, and may each have a leader.
@@ -30,12 +31,12 @@ bool IsSameService(const Configuration& a, const Configuration& b) {
 
 }  // namespace
 
-HarmJudge::HarmJudge(const simulation::Cluster& cluster,
+HarmJudge::HarmJudge(simulation::Cluster& cluster,
                      const simulation::ClusterOptions& options)
     : cluster_(cluster),
-      shortest_outage_(std::max(simulation::kSecond,
-                                kTimeoutsOfAnOutage * options.core.election_ms *
-                                    simulation::kMillisecond)) {}
+      write_timeout_(std::max(simulation::kSecond,
+                              kTimeoutsOfAnOutage * options.core.election_ms *
+                                  simulation::kMillisecond)) {}
 
 void HarmJudge::OnWrite(int member, const std::string& text,
                         consensus::Zxid zxid) {
@@ -89,83 +90,48 @@ void HarmJudge::Sample() {
     // A new process cannot answer the clients of the previous one.
     if (core.now_ms() == 0) pending_.erase(i);
     const auto* leader = core.As<consensus::Leader>();
-    if (leader != nullptr && AppliedBy(i).zxid >= leader->newleader)
-      leaders.push_back(i);
+    if (leader == nullptr || AppliedBy(i).zxid < leader->newleader) continue;
+    leaders.push_back(i);
+    if (IsOfService(i)) served_ = core.configurations().Newest().configuration;
   }
-  JudgeAvailability(leaders);
   if (!histories_.HasForked()) return;
   JudgeSplit(leaders);
   JudgeLosses(leaders);
 }
 
-bool HarmJudge::IsAwake(int member) const {
-  return cluster_.IsUp(member) && !cluster_.member(member).paused() &&
-         !cluster_.core(member).IsStopped();
+bool HarmJudge::IsOfService(int member) const {
+  return served_ == nullptr ||
+         IsSameService(*served_, cluster_.core(member).configuration());
 }
 
-bool HarmJudge::ReachesQuorum(int member, Voters counted) const {
-  if (!IsAwake(member)) return false;
-  const CoreState& core = cluster_.core(member);
-  const simulation::Network& network = cluster_.network();
-  const auto would_store = [&](MemberId id) -> uint64_t {
-    for (int i = 0; i < cluster_.size(); ++i) {
-      const simulation::SimMember& voter = cluster_.member(i);
-      if (voter.spec().id == id && IsAwake(i) && !voter.disk_full() &&
-          voter.ensemble() == core.hard_state().ensemble &&
-          (counted == Voters::kAny || voter.core().leader() == core.key().id) &&
-          (i == member ||
-           !(network.IsCut(member, i) || network.IsCut(i, member)))) {
-        return 1;
-      }
-    }
-    return 0;
-  };
-  return core.Effective().QuorumNumber(
-             would_store, consensus::Guard::kQuorumOfBothInCommit) > 0;
+void HarmJudge::TryWrite() {
+  // The wait for the first leader is no outage, unless the script ends in it.
+  if (served_ != nullptr) JudgeAvailability();
 }
 
-bool HarmJudge::CanElect() const {
-  for (int i = 0; i < cluster_.size(); ++i) {
-    if (ReachesQuorum(i, Voters::kAny) &&
-        IsSameService(*served_, cluster_.core(i).configuration())) {
-      return true;
-    }
-  }
-  return false;
+void HarmJudge::TryWriteIfDue() {
+  if (cluster_.now() >= next_trial_) TryWrite();
 }
 
-void HarmJudge::JudgeAvailability(const std::vector<int>& leaders) {
-  // A loss that takes no time, as in a restart, costs only an election.
-  outage_lacked_quorum_ |=
-      lacked_quorum_at_ && *lacked_quorum_at_ < cluster_.now();
-  lacked_quorum_at_.reset();
-  bool is_available = false;
-  for (const int leader : leaders) {
-    const CoreState& core = cluster_.core(leader);
-    if (served_ != nullptr && !IsSameService(*served_, core.configuration()))
-      continue;
-    served_ = core.configurations().Newest().configuration;
-    const bool has_committed =
-        std::exchange(last_commit_[leader], core.commit()) != core.commit();
-    const bool is_idle = core.commit() == core.log().last();
-    is_available |=
-        has_committed || (is_idle && ReachesQuorum(leader, Voters::kFollowing));
-  }
-  if (is_available) {
-    EndOutage(/*is_permanent=*/false);
-  } else if (served_ != nullptr) {
-    if (!unavailable_since_) unavailable_since_ = cluster_.now();
-    if (!CanElect()) lacked_quorum_at_ = cluster_.now();
-  }
+void HarmJudge::BeforeRepair() {
+  JudgeAvailability();
+  repair_cut_outage_short_ =
+      is_unavailable_ &&
+      cluster_.now() - clients_.outages.back().begin < write_timeout_;
 }
 
-void HarmJudge::EndOutage(bool is_permanent) {
-  const std::optional<Micros> begin = std::exchange(unavailable_since_, {});
-  const bool lacked_quorum = std::exchange(outage_lacked_quorum_, false);
-  if (begin && (is_permanent || lacked_quorum ||
-                cluster_.now() - *begin >= shortest_outage_)) {
-    clients_.outages.push_back({*begin, cluster_.now(), is_permanent});
+void HarmJudge::JudgeAvailability() {
+  const Micros now = cluster_.now();
+  next_trial_ = now + kTrialInterval;
+  const std::optional<Micros> time = TimeOfTrialWrite(
+      cluster_, write_timeout_, [this](int i) { return IsOfService(i); });
+  std::vector<Outage>& outages = clients_.outages;
+  if (is_unavailable_) {
+    outages.back().end = now + time.value_or(0);
+  } else if (!time && (outages.empty() || outages.back().end < now)) {
+    outages.push_back({now, now});
   }
+  is_unavailable_ = !time;
 }
 
 void HarmJudge::JudgeSplit(const std::vector<int>& leaders) {
@@ -210,9 +176,13 @@ void HarmJudge::JudgeLosses(const std::vector<int>& leaders) {
 }
 
 ClientExperience HarmJudge::Finish(bool is_healed) {
-  // The wait for the first leader is no outage, unless it never ends.
-  if (served_ == nullptr && is_healed) unavailable_since_ = 0;
-  EndOutage(/*is_permanent=*/is_healed);
+  if (is_healed) JudgeAvailability();
+  if (!clients_.outages.empty()) {
+    Outage& last = clients_.outages.back();
+    if (is_unavailable_ || last.end > cluster_.now()) last.end = cluster_.now();
+    last.is_permanent = is_healed && is_unavailable_;
+    last.is_cut_short = is_healed && repair_cut_outage_short_;
+  }
   return std::move(clients_);
 }
 

@@ -1,7 +1,9 @@
 // HarmJudge: watches a run, and notes what its clients suffer.
 //
-// It judges by what members apply and whom they reach, never by a refusal or by
-// the simulator's checks. It sends nothing, so it does not change the run.
+// It judges by what members apply and acknowledge, never by a refusal, by the
+// faults of the script or by the simulator's checks. An outage begins when a
+// trial write fails, and lasts until one is acknowledged. The judge does not
+// change the run.
 
 #ifndef QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
 #define QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
@@ -28,7 +30,7 @@ class HarmJudge {
   using AppliedState = simulation::AppliedState;
 
   // `cluster` must outlive the judge.
-  HarmJudge(const simulation::Cluster& cluster,
+  HarmJudge(simulation::Cluster& cluster,
             const simulation::ClusterOptions& options);
 
   // `zxid` is none if the member did not take the write.
@@ -42,8 +44,12 @@ class HarmJudge {
   // Call this whenever the cluster may have changed.
   void Sample();
 
-  // An ordinary election takes less time than this.
-  simulation::Micros shortest_outage() const { return shortest_outage_; }
+  // Call these only between two events of the simulation: the first before time
+  // passes under new faults, and the second while it passes.
+  void TryWrite();
+  void TryWriteIfDue();
+  // Every fault is about to end.
+  void BeforeRepair();
 
   // `is_healed`: every fault was ended, and the members had time to recover.
   ClientExperience Finish(bool is_healed);
@@ -59,17 +65,13 @@ class HarmJudge {
   const AppliedState& AppliedBy(int member) const {
     return cluster_.member(member).applied();
   }
-  enum class Voters { kFollowing, kAny };
-  bool IsAwake(int member) const;
-  bool ReachesQuorum(int member, Voters counted) const;
-  bool CanElect() const;
-  void JudgeAvailability(const std::vector<int>& leaders);
+  bool IsOfService(int member) const;
+  void JudgeAvailability();
   void JudgeSplit(const std::vector<int>& leaders);
   void JudgeLosses(const std::vector<int>& leaders);
-  void EndOutage(bool is_permanent);
 
-  const simulation::Cluster& cluster_;
-  const simulation::Micros shortest_outage_;
+  simulation::Cluster& cluster_;
+  const simulation::Micros write_timeout_;
   ClientExperience clients_;
   HistoryTree histories_;
   std::map<int, std::map<consensus::Zxid, size_t>> pending_;  // by member
@@ -77,11 +79,9 @@ class HarmJudge {
   std::map<std::string, AppliedState> seen_by_client_;
   // Of the service that had the first leader; only its outages count.
   consensus::ConfigurationPtr served_;
-  std::map<int, consensus::Zxid> last_commit_;  // by leader
-  std::optional<simulation::Micros> unavailable_since_;
-  // The time of the latest sample, if no member could reach a quorum then.
-  std::optional<simulation::Micros> lacked_quorum_at_;
-  bool outage_lacked_quorum_ = false;
+  simulation::Micros next_trial_ = 0;
+  bool is_unavailable_ = false;  // the latest trial write failed
+  bool repair_cut_outage_short_ = false;
   bool is_split_ = false;
 };
 

@@ -6,33 +6,77 @@
 #include <cstdint>
 #include <iterator>
 #include <numeric>
+#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/string_view.h"
 #include "absl/strings/substitute.h"
+#include "absl/types/span.h"
 #include "coord/base/seeded_random.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/scenarios/commands.h"
 #include "tests/scenarios/runner.h"
 #include "tests/support/rounds.h"
 
 namespace quorate::scenarios {
 namespace {
 
-using testing::StartsWith;
+using simulation::Micros;
 
-// Each fault keeps member $0 from storing writes.
+// $0 is the victim, and $2 the list of the members that are spared so far. A
+// line with $1 is repeated for each of those.
 struct Fault {
   const char* begin;
-  const char* end;
+  const char* end = "";
 };
-constexpr Fault kFaults[] = {
-    {"crash $0\n", "start $0\n"},         {"stop $0\n", "start $0\n"},
-    {"pause $0\n", "resume $0\n"},        {"isolate $0\n", "mend-network\n"},
-    {"fill-disk $0\n", "free-disk $0\n"},
+
+// Each keeps its victim from being part of a quorum.
+constexpr Fault kDisablingFaults[] = {
+    {"crash $0", "start $0"},
+    {"stop $0", "start $0"},
+    {"pause $0", "resume $0"},
+    {"isolate $0", "mend-network"},
+    {"partition {$0} {$2}", "mend-network"},
+    {"cut $0 $1", "mend $0 $1"},
+    {"cut $1 $0", "mend $1 $0"},
+    {"drop all from $0", "stop-dropping"},
+    {"drop all to $0", "stop-dropping"},
+    {"hold all from $0", "release"},
+    {"hold all to $0", "stop-holding"},
+    {"fill-disk $0", "free-disk $0"},
+    {"fail-sync $0", "restart $0"},
+    {"slow-disk $0 20000", "slow-disk $0 1\nrestart $0"},
+    {"save-disk $0\ncopy-back $0", "start $0"},
+    {"save-disk $0\nwipe $0", "copy-back $0\nstart $0"},
+    {"save-disk $0\nrot $0 1:1\nrestart $0", "copy-back $0\nstart $0"},
+};
+
+// Each stops all writes, although a majority runs and is connected.
+constexpr Fault kBlockingFaults[] = {
+    {"drop all", "stop-dropping"},
+    {"hold all", "release"},
+    {"drop proposals", "stop-dropping"},
+    {"hold proposals", "release"},
+    {"only-candidate leader\nisolate leader",
+     "only-candidate all\nmend-network"},
+    {"clock-speed $0 0\nclock-speed $1 0\nrestart leader",
+     "clock-speed $0 100\nclock-speed $1 100"},
+};
+
+// Each costs at most an election.
+constexpr Fault kHarmlessFaults[] = {
+    {"restart $0"},
+    {"transfer leader"},
+    {"elapse $0 2s"},
+    {"forge $0 $1 pre-vote 1 1:0"},
+    {"clock-speed $0 150", "clock-speed $0 100"},
+    {"slow-disk $0 50", "slow-disk $0 1"},
 };
 
 template <typename T, size_t kSize>
@@ -40,23 +84,56 @@ const T& Pick(SeededRandom& random, const T (&choices)[kSize]) {
   return choices[random.Below(kSize)];
 }
 
-// The commands that strike `count` of `size` members, and those that undo it.
-std::pair<std::string, std::string> Strike(SeededRandom& random, int size,
-                                           int64_t count) {
-  std::vector<int> spared(size);
-  std::iota(spared.begin(), spared.end(), 1);
-  std::string faults;
-  std::string repairs;
-  for (int64_t i = 0; i < count; ++i) {
-    const auto victim =
-        spared.begin() + random.Between(0, std::ssize(spared) - 1);
-    const Fault& fault = Pick(random, kFaults);
-    absl::SubstituteAndAppend(&faults, fault.begin, *victim);
-    absl::SubstituteAndAppend(&repairs, fault.end, *victim);
-    spared.erase(victim);
+// Faults that strike at once, and the commands that undo them.
+class Strike {
+ public:
+  Strike(SeededRandom& random, int size) : spared_(size) {
+    std::iota(spared_.begin(), spared_.end(), 1);
+    if (const uint64_t kind = random.Below(6); kind < 2) {
+      is_harmful_ = kind == 0;
+      Add(random, is_harmful_ ? Pick(random, kBlockingFaults)
+                              : Pick(random, kHarmlessFaults));
+      return;
+    }
+    const int tolerated = (size - 1) / 2;
+    is_harmful_ = random.Below(2) == 0;
+    for (int i = 0; i < tolerated + (is_harmful_ ? 1 : 0); ++i)
+      Add(random, Pick(random, kDisablingFaults));
   }
-  return {faults, repairs};
-}
+
+  bool is_harmful() const { return is_harmful_; }
+  const std::string& faults() const { return faults_; }
+  const std::string& repairs() const { return repairs_; }
+
+ private:
+  void Add(SeededRandom& random, const Fault& fault) {
+    const auto at =
+        spared_.begin() + random.Between(0, std::ssize(spared_) - 1);
+    const int victim = *at;
+    spared_.erase(at);
+    faults_ += Expand(fault.begin, victim);
+    repairs_ += Expand(fault.end, victim);
+  }
+
+  std::string Expand(absl::string_view lines, int victim) const {
+    std::string commands;
+    for (const absl::string_view line :
+         absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
+      for (const int other : spared_) {
+        commands +=
+            absl::Substitute(line, victim, other, absl::StrJoin(spared_, " "));
+        commands += "\n";
+        if (!absl::StrContains(line, "$1")) break;
+      }
+    }
+    return commands;
+  }
+
+  std::vector<int> spared_;
+  bool is_harmful_ = false;
+  std::string faults_;
+  std::string repairs_;
+};
 
 Comparison Play(const std::string& commands, const RuleSet& without) {
   return CompareRuns(
@@ -64,31 +141,77 @@ Comparison Play(const std::string& commands, const RuleSet& without) {
       without);
 }
 
-TEST(RandomScripts, AreHarmfulExactlyIfOnlyAMinorityIsSpared) {
-  for (int seed = 0; seed < Rounds(100); ++seed) {
-    SeededRandom random(seed);
-    const int size = static_cast<int>(random.Between(1, 5));
-    const int tolerated = (size - 1) / 2;
-    std::string script =
-        absl::StrCat("settings seed=", seed, "\nensemble ", size, "\n");
-    bool is_harmful = false;
-    for (auto left = static_cast<int64_t>(random.Below(3)); left >= 0; --left) {
-      const int64_t victims = random.Between(0, tolerated + 1);
-      is_harmful |= victims > tolerated;
-      const auto [faults, repairs] = Strike(random, size, victims);
-      absl::StrAppend(&script, "write leader before\n", faults);
-      if (random.Below(2) == 0) script += "propose 1 meanwhile\n";
-      // Only the last faults may be followed at once by their repair.
-      if (left > 0 || random.Below(2) == 0)
-        absl::StrAppend(&script, "run ", random.Between(1, 2500), "ms\n");
-      if (left > 0) absl::StrAppend(&script, repairs, "run 3s\n");
-    }
-    SCOPED_TRACE(script);
-    const Comparison played = Play(script, {});
-    ASSERT_FALSE(played.failure) << Describe(*played.failure);
-    EXPECT_THAT(Verdict(played.runs.front()),
-                StartsWith(is_harmful ? "no write was possible" : "no harm"));
+TEST(RandomScripts, DrawFromEveryCommandThatIsAFault) {
+  std::set<absl::string_view> known = {
+      // These are not faults. `elect` is `only-candidate` for a while.
+      "settings", "ensemble", "address", "founder", "init",
+      "join",     "propose",  "write",   "read",    "client",
+      "rescue",   "run",      "await",   "elect",   "heal-and-converge"};
+  for (const auto& group :
+       {ChangeCommands(), ViewCommands(), ExpectCommands()}) {
+    for (const Command& command : group) known.insert(command.name);
   }
+  using Faults = absl::Span<const Fault>;
+  for (const Faults& faults :
+       {Faults(kDisablingFaults), Faults(kBlockingFaults),
+        Faults(kHarmlessFaults)}) {
+    for (const Fault& fault : faults) {
+      for (const char* lines : {fault.begin, fault.end}) {
+        for (const absl::string_view line : absl::StrSplit(lines, '\n'))
+          known.insert(line.substr(0, line.find(' ')));
+      }
+    }
+  }
+  for (const Command& command : AllCommands()) {
+    EXPECT_TRUE(known.contains(command.name))
+        << "add " << command.name << " to a table of faults in this file";
+  }
+}
+
+// Expects an outage for each harmful strike, from its start to its repair.
+void ExpectOutagesOfSeed(int seed) {
+  SeededRandom random(seed);
+  const int size = static_cast<int>(random.Between(2, 5));
+  std::string script = absl::StrCat("settings seed=", seed, "\nensemble ", size,
+                                    "\nwrite 1 a\nwrite 1 b\nrun 200ms\n");
+  struct Harm {
+    int64_t first_command;
+    Micros duration;
+  };
+  std::vector<Harm> harms;
+  for (int64_t left = random.Between(0, 2); left >= 0; --left) {
+    const Strike strike(random, size);
+    // Only the last faults may be followed at once by their repair.
+    const int64_t ms =
+        left > 0 || random.Below(2) == 0 ? random.Between(1, 2500) : 0;
+    if (strike.is_harmful()) {
+      harms.push_back(
+          {std::ranges::count(script, '\n'), ms * simulation::kMillisecond});
+    }
+    script += strike.faults();
+    if (random.Below(2) == 0) script += "propose 1 meanwhile\n";
+    if (ms > 0) absl::StrAppend(&script, "run ", ms, "ms\n");
+    if (left > 0) absl::StrAppend(&script, strike.repairs(), "run 3s\n");
+  }
+  SCOPED_TRACE(script);
+  // It may fail at its end, for a lost disk or a `drop` that matched nothing.
+  const Comparison played = Play(script, {});
+  const Recording& run = played.runs.front();
+  ASSERT_EQ(run.commands.back().text, "heal-and-converge")
+      << Describe(played.failure.value_or(ScenarioFailure()));
+  EXPECT_THAT(
+      DescribeHarm(run.clients),
+      testing::StartsWith(harms.empty() ? "no harm" : "no write was possible"));
+  const std::vector<Outage>& outages = run.clients.outages;
+  ASSERT_EQ(outages.size(), harms.size());
+  for (size_t i = 0; i < harms.size(); ++i) {
+    EXPECT_EQ(outages[i].begin, run.commands[harms[i].first_command].at);
+    EXPECT_GE(outages[i].end - outages[i].begin, harms[i].duration);
+  }
+}
+
+TEST(RandomScripts, HaveAnOutageExactlyWhileNoQuorumCanWork) {
+  for (int seed = 0; seed < Rounds(100); ++seed) ExpectOutagesOfSeed(seed);
 }
 
 bool HasPrinted(const Recording& run, const std::string& text) {

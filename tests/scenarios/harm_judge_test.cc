@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "coord/base/check.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -65,12 +66,47 @@ TEST(HarmJudge, FindsAnOutageThatTheClosingRepairCutsShort) {
 }
 
 TEST(HarmJudge, FindsABriefLossOfTheQuorum) {
+  // The first write after the repair takes another millisecond.
   const std::string script = "ensemble 3\nisolate 1 2\nrun 300ms\nmend-network";
-  EXPECT_EQ(Judged(script), "no write was possible for 300 ms");
+  EXPECT_EQ(Judged(script), "no write was possible for 301 ms");
   EXPECT_EQ(
       Judged(script + "\nrun 1s\npause 2 3"),
-      "no write was possible for 300 ms, and again when the script ended");
+      "no write was possible for 301 ms, and again when the script ended");
   EXPECT_EQ(Judged("ensemble 2\nrun 70ms\nrestart 1\nrun 2s"), "no harm");
+}
+
+TEST(HarmJudge, FindsAnOutageInWhichNoClientOfTheScriptWrites) {
+  EXPECT_EQ(Judged("ensemble 3\ndrop proposals\nrun 10s\nwrite 1 "
+                   "x\nstop-dropping\nrun 2s"),
+            "no write was possible for 12 s");
+}
+
+TEST(HarmJudge, FindsAnOutageThatBeginsDuringAWait) {
+  // The leader commits until it misses its followers and steps down.
+  EXPECT_THAT(Judged("ensemble 3\ndrop pre-vote\ndrop heartbeat\nrun "
+                     "8s\nstop-dropping\nrun 2s"),
+              testing::MatchesRegex("no write was possible for [5-8] s"));
+}
+
+TEST(HarmJudge, AsksAtTheEndAlsoIfNoLeaderHasServed) {
+  EXPECT_EQ(Judged("founder 1 of 1 2 3\nfounder 2 of 1 2 3\nfounder 3 of 1 2 "
+                   "3\ndrop pre-vote\nrun 2s"),
+            "no write was possible when the script ended");
+  EXPECT_EQ(Judged("founder 1 of 1 2\nrun 5s\nfounder 2 of 1 2\nrun 3s"),
+            "no harm");
+}
+
+TEST(HarmJudge, FindsTheSecondLeaderWhateverTheNewcomersSeedsAre) {
+  for (const std::string seeds : {"1", "1 2 3", "1 2 3 4 5 6 7"}) {
+    for (const std::string pause : {"", "run 1s\n"}) {
+      std::string script = "ensemble 3\nwrite 1 jobs\n";
+      for (int id = 4; id <= 7; ++id)
+        absl::StrAppend(&script, "join ", id, " seeds ", seeds, "\n", pause);
+      EXPECT_THAT(Judged(script + "run 3s", {Rule::kNoSelfStart}),
+                  testing::StartsWith("two leaders both committed"))
+          << script;
+    }
+  }
 }
 
 TEST(HarmJudge, GivesNoVerdictIfTheRuleStillActs) {

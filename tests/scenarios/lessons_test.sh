@@ -63,17 +63,24 @@ done > "${TEST_TMPDIR}/verdicts"
 diff - <(grep -v ': no harm|no harm$' "${TEST_TMPDIR}/verdicts") << 'END'
 2: no write was possible for 31 s|no write was possible for 32 s
 3: no harm|no verdict, because rule 3 cannot be switched off completely: it made member 1 refuse something at line 18
-4: no write was possible for 590 ms in total|no harm
+4: no write was possible for 504 ms in total|no write was possible for 504 ms in total
 5: no harm|no verdict, because rule 5 cannot be switched off completely: it made member 5 refuse something at line 57
 8: no harm|no verdict, because rule 8 cannot be switched off completely: it refused the request at line 31
 9: no write was possible for 10 s|no write was possible for 5 s
 15: no harm|no write was possible for 2 s, and again when the script ended
-15: no write was possible for 300 ms|no write was possible for 347 ms
+15: no write was possible for 301 ms|no write was possible for 303 ms
 18: no harm|no verdict, because rule 18 cannot be switched off completely: it stopped member 1 at line 27
 20: no write was possible for 20 s|no write was possible for 20 s
 21: no harm|no verdict, because rule 21 cannot be switched off completely: it stopped member 3 at line 34
 23: two leaders both committed; no write was possible for 3 s|no write was possible for 3 s
 END
+
+echo "a scenario gets a verdict without any option, also if it fails"
+mine="${TEST_TMPDIR}/mine.txt"
+printf '%s\n' '# Mine.' 'ensemble 3' 'crash 2 3' 'run 5s' heal-and-converge ---- > "${mine}"
+plays 0 "with all rules: no write was possible for 5 s" --show "${mine}"
+sed -i 's/crash 2 3/wipe 2\nwipe 3/' "${mine}"
+plays 1 "no write was possible even after all faults had ended" --show "${mine}"
 
 echo "endless elections end the run"
 plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt

@@ -61,7 +61,9 @@ std::string NameOfRun(const RuleSet& without) {
 std::string ExplainAbsence(const RuleSet& without) {
   if (NeedsStaticLists(without)) {
     return "Without rule 2, each member trusts its own list of servers, which "
-           "also switches off rules 3 to 18.";
+           "also switches off rules 3 to 18. The founders list only each "
+           "other, and a member \"refuses by rule 6\" any sender that it does "
+           "not list.";
   }
   if (without.contains(Rule::kBothMajorities)) {
     return "Without rule 9, a member that knows of a change counts only the "

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <ostream>
 #include <string>
@@ -17,6 +18,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/types/span.h"
+#include "coord/base/ids.h"
 #include "tests/scenarios/arguments.h"
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/script.h"
@@ -170,21 +172,23 @@ std::optional<ScenarioFailure> PlayScript(
   return std::nullopt;
 }
 
-void FinishRecording(Player& player, Recording& run) {
+void FinishRecording(Player& player, bool was_aborted, Recording& run) {
   player.stage().Sample();
   if (HarmJudge* judge = player.stage().judge()) {
-    run.clients = judge->Finish(/*is_healed=*/run.interruption.empty() &&
+    run.clients = judge->Finish(/*is_healed=*/!was_aborted &&
                                 run.commands.back().text == kLastCommand);
   }
 }
 
 // Plays `commands` again, whatever becomes of each.
 Recording ReplayWithout(const RuleSet& rules,
-                        const std::vector<PlayedLine>& commands) {
+                        const std::vector<PlayedLine>& commands,
+                        const std::map<MemberId, std::string>& joiners) {
   const RulesOff rules_off(rules);
   Recording run;
   run.without = rules;
   Player player(&run);
+  player.stage().joiners = joiners;
   for (const PlayedLine& command : commands) {
     run.commands.push_back({command.number, command.text, player.now()});
     std::vector<std::string>& output = run.commands.back().output;
@@ -214,36 +218,8 @@ Recording ReplayWithout(const RuleSet& rules,
       (limits.auto_promote || limits.auto_remove_dead)) {
     run.unfairness = "static lists make no automatic changes";
   }
-  FinishRecording(player, run);
+  FinishRecording(player, /*was_aborted=*/!run.interruption.empty(), run);
   return run;
-}
-
-// A script may end before a lost quorum can be told from an election. This
-// replays it with a write and a long wait in place of the closing repair.
-void JudgeEnding(simulation::Micros shortest_outage, Recording& run) {
-  if (!run.interruption.empty() || !run.unfairness.empty()) return;
-  const PlayedLine& repair = run.commands.back();
-  std::vector<Outage>& outages = run.clients.outages;
-  const bool is_listed = !outages.empty() && outages.back().end >= repair.at;
-  if (is_listed &&
-      (outages.back().is_permanent ||
-       outages.back().end - outages.back().begin >= shortest_outage)) {
-    return;
-  }
-  // Members may need a while to notice the fault, before the outage begins.
-  const simulation::Micros wait = 2 * shortest_outage;
-  std::vector<PlayedLine> commands = run.commands;
-  commands.back().text = "propose leader probe";
-  commands.push_back(
-      {repair.number,
-       absl::StrCat("run ", wait / simulation::kMillisecond, "ms")});
-  const Recording unrepaired = ReplayWithout(run.without, commands);
-  if (unrepaired.clients.outages.empty()) return;
-  const Outage& last = unrepaired.clients.outages.back();
-  if (last.end < unrepaired.timeline.end) return;
-  if (!is_listed)
-    outages.push_back({std::min(last.begin, repair.at), repair.at});
-  outages.back().is_cut_short = true;
 }
 
 }  // namespace
@@ -254,23 +230,19 @@ std::string Describe(const ScenarioFailure& failure) {
   return absl::StrCat(failure.file, ":", failure.line, ": ", failure.why);
 }
 
-std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
-                                            std::ostream* transcript) {
+std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file) {
   absl::StatusOr<Script> script = ParseScript(file.text);
   if (!script.ok()) {
     return ScenarioFailure{file.name, 0,
                            std::string(script.status().message())};
   }
   Player player;
-  return PlayScript(
-      file.name,
-      transcript == nullptr ? Compared::kAll : Compared::kThoseWithOutput,
-      *script, player, [&](const PlayedLine& command) {
-        if (transcript != nullptr) *transcript << FormatCommand(command);
-      });
+  return PlayScript(file.name, Compared::kAll, *script, player,
+                    [](const PlayedLine&) {});
 }
 
-Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without) {
+Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without,
+                       std::ostream* transcript) {
   Comparison result;
   result.file = file.name;
   absl::StatusOr<Script> script = ParseScript(file.text);
@@ -281,20 +253,22 @@ Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without) {
   result.narration = NarrationOf(*script);
   Recording run;
   Player player(&run);
-  result.failure = PlayScript(
-      file.name, Compared::kThoseWithOutput, *script, player,
-      [&](const PlayedLine& command) { run.commands.push_back(command); });
+  result.failure = PlayScript(file.name, Compared::kThoseWithOutput, *script,
+                              player, [&](const PlayedLine& command) {
+                                run.commands.push_back(command);
+                                if (transcript != nullptr)
+                                  *transcript << FormatCommand(command);
+                              });
   if (result.failure) {
     run.interruption =
         absl::StrCat("the scenario failed at line ", result.failure->line);
   }
-  FinishRecording(player, run);
+  FinishRecording(player, /*was_aborted=*/false, run);
   result.runs.push_back(std::move(run));
-  if (result.failure) return result;
-  if (!without.empty())
-    result.runs.push_back(ReplayWithout(without, result.runs.front().commands));
-  for (Recording& played : result.runs)
-    JudgeEnding(player.stage().judge()->shortest_outage(), played);
+  if (!result.failure && !without.empty()) {
+    result.runs.push_back(ReplayWithout(without, result.runs.front().commands,
+                                        player.stage().joiners));
+  }
   return result;
 }
 

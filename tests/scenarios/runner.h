@@ -40,11 +40,8 @@ struct ScenarioFailure {
 // "rule_07.txt:12: WHY".
 std::string Describe(const ScenarioFailure& failure);
 
-// Plays one file up to its first failure; nothing: it passed. A `transcript`
-// receives each command and its events; steps without an expected output are
-// then not compared.
-std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file,
-                                            std::ostream* transcript = nullptr);
+// Plays one file up to its first failure; nothing: it passed.
+std::optional<ScenarioFailure> PlayScenario(const ScenarioFile& file);
 
 struct Comparison {
   std::string file;
@@ -56,8 +53,11 @@ struct Comparison {
 };
 
 // Records the file with all rules, and again `without` some, if any are named.
-// The second run goes on past every failure. No other thread may run meanwhile.
-Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without);
+// Steps without an expected output are not compared, and the second run goes on
+// past every failure. A `transcript` receives each command of the first run as
+// it ends. No other thread may run meanwhile.
+Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without,
+                       std::ostream* transcript = nullptr);
 
 // Plays all, and returns the first failure.
 std::optional<ScenarioFailure> FirstFailure(

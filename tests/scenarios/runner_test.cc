@@ -86,7 +86,7 @@ TEST(Runner, StopsAtTheFirstOfManyThatFails) {
 // Returns the transcript, followed by the failure or "passed".
 std::string Shown(const std::string& text) {
   std::ostringstream out;
-  const auto failure = PlayScenario({"x.txt", text}, &out);
+  const auto failure = CompareRuns({"x.txt", text}, {}, &out).failure;
   return out.str() + (failure ? Describe(*failure) : "passed");
 }
 

@@ -1,7 +1,7 @@
 // Plays scenario files, or rewrites what they expect.
 //
 //   scenario_main FILE...            exit code 1 and FILE:LINE at a failure
-//   scenario_main --show FILE...     also prints each step; see tools/scenario
+//   scenario_main --show FILE...     also prints each step and the verdict
 //   scenario_main --rewrite          rewrites every .txt of tests/scenarios
 //
 // `bazel run //tests/scenarios:rewrite` does the latter in the source tree.
@@ -72,11 +72,16 @@ std::vector<std::string> ScenariosIn(const fs::path& folder) {
   return files;
 }
 
-bool Play(const std::string& path, bool show) {
-  const auto failure =
-      PlayScenario({path, ReadFile(path)}, show ? &std::cout : nullptr);
-  if (failure) return Complain(Describe(*failure));
-  if (show) std::cout << "\n" << Printable(path) << ": passed\n";
+bool Play(const std::string& path) {
+  const auto failure = PlayScenario({path, ReadFile(path)});
+  return !failure || Complain(Describe(*failure));
+}
+
+bool Show(const std::string& path) {
+  const Comparison result = CompareRuns({path, ReadFile(path)}, {}, &std::cout);
+  if (!result.runs.empty()) std::cout << "\n" << FormatVerdicts(result.runs);
+  if (result.failure) return Complain(Describe(*result.failure));
+  std::cout << Printable(path) << ": passed\n";
   return true;
 }
 
@@ -160,7 +165,7 @@ int Main(int argc, char** argv) {
     } else if (call->html || !call->without.empty()) {
       good &= Compare(file, call->without, played);
     } else {
-      good &= Play(file, call->show);
+      good &= call->show ? Show(file) : Play(file);
     }
   }
   if ((call->html || call->why) && !played.empty())

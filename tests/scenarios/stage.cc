@@ -100,6 +100,7 @@ absl::StatusOr<int> Stage::Add(const std::string& name, MemberSpec spec) {
   spec.id = *id;
   spec.address = AddressOf(name);
   names_.push_back(name);
+  if (!spec.manifest) joiners.emplace(spec.id, spec.address);
   ApplyStaticList(spec);
   const int index = cluster().Add(std::move(spec));
   if (recorder_ != nullptr) recorder_->OnMemberAdded(index, name);
@@ -118,14 +119,15 @@ void Stage::SetSeeds(const std::vector<std::string>& names,
   }
 }
 
-// A founder lists the founders. A joiner lists its seeds and all members so
-// far.
+// A founder lists the founders. A joiner lists its seeds, all members so far
+// and all later joiners, as if the operator had written one list for them all.
 void Stage::ApplyStaticList(MemberSpec& spec) {
   if (!HasStaticLists()) return;
   std::map<MemberId, std::string> listed;
   if (spec.manifest) {
     spec.static_members = spec.manifest->founders;
   } else if (!spec.seeds.empty()) {
+    listed = joiners;
     for (int i = 0; i < cluster().size(); ++i) {
       const MemberSpec& other = cluster().member(i).spec();
       listed[other.id] = other.address;
@@ -190,6 +192,20 @@ size_t Stage::Release() {
   const auto held = std::exchange(held_, {});
   for (const auto& [from, envelope] : held) cluster().Inject(from, envelope);
   return held.size();
+}
+
+// --- Time --------------------------------------------------------------------
+
+bool Stage::RunUntil(absl::FunctionRef<bool()> done, simulation::Micros limit) {
+  if (judge() == nullptr) return cluster().RunUntil(done, limit);
+  if (done()) return true;
+  judge()->TryWrite();
+  return cluster().RunUntil(
+      [&] {
+        judge()->TryWriteIfDue();
+        return done();
+      },
+      limit);
 }
 
 // --- Requests and their recording --------------------------------------------

@@ -101,9 +101,8 @@ class Stage {
 
   // --- Time
   // ---------------------------------------------------------------------
-  bool RunUntil(absl::FunctionRef<bool()> done, simulation::Micros limit) {
-    return cluster().RunUntil(done, limit);
-  }
+  // As Cluster::RunUntil(), and lets the judge try writes meanwhile.
+  bool RunUntil(absl::FunctionRef<bool()> done, simulation::Micros limit);
 
   // --- Requests and their recording ------------------------------------------
   // Notes the answer to the latest request; no refusal means that it was taken.
@@ -131,6 +130,8 @@ class Stage {
   std::map<std::string, consensus::ClientPin> clients;
   std::map<int, simulation::Disk> saved_disks;
   std::set<std::string> proposed_texts;
+  // The address of each member that has joined. A replay knows them in advance.
+  std::map<MemberId, std::string> joiners;
   int current_line = 0;
   uint64_t last_change = 0;  // id of the newest change that was accepted
   // The lines of this step's stored output that no `await` has used yet.

@@ -36,7 +36,7 @@ constexpr Micros kPatience = 60 * kSecond;
 absl::Status Run(Stage& stage, Arguments& arguments, std::string&) {
   const Micros duration = arguments.Duration();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
-  stage.cluster().RunFor(duration);
+  stage.RunUntil([] { return false; }, duration);
   return absl::OkStatus();
 }
 
@@ -216,10 +216,13 @@ absl::Status HealAndConverge(Stage& stage, Arguments& arguments,
                              std::string& out) {
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   Cluster& cluster = stage.cluster();
+  HarmJudge* const judge = stage.judge();
+  if (judge != nullptr) judge->BeforeRepair();
   stage.ClearRules();
   cluster.HealAll();
   stage.FilterMessages();
   StartAll(stage, out);
+  if (judge != nullptr) judge->TryWrite();
   std::vector<EnsembleId> ensembles;
   for (int i = 0; i < cluster.size(); ++i) {
     const EnsembleId id = cluster.member(i).ensemble();
