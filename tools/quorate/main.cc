@@ -24,6 +24,7 @@
 #include "tools/quorate/no_quorum.h"
 #include "tools/quorate/shell/shell.h"
 #include "tools/quorate/verbs/overview.h"
+#include "tools/quorate/verbs/usage_hints.h"
 #include "tools/quorate/verbs/verbs.h"
 #include "tools/quorate/verbs/zookeeper_hints.h"
 
@@ -74,7 +75,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
   const absl::StatusOr<Action> action = line.Parse(arguments);
-  if (!action.ok()) return WithZkCliHint(action.status());
+  if (!action.ok()) return WithUsageHint(line, action.status());
   console.json = context.options().json;
   for (const std::string& warning : line.warnings()) console.Warn(warning);
   if (!line.help().empty()) {

@@ -33,8 +33,8 @@
 #include "tools/quorate/no_quorum.h"
 #include "tools/quorate/shell/line_editor.h"
 #include "tools/quorate/verbs/overview.h"
+#include "tools/quorate/verbs/usage_hints.h"
 #include "tools/quorate/verbs/verbs.h"
-#include "tools/quorate/verbs/zookeeper_hints.h"
 
 namespace quorate::tools {
 namespace {
@@ -56,7 +56,7 @@ absl::Status RunWords(Context& context, const std::vector<std::string>& words) {
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
   const absl::StatusOr<Action> action = line.Parse(words);
-  absl::Status status = WithZkCliHint(action.status());
+  absl::Status status = WithUsageHint(line, action.status());
   if (status.ok()) {
     console.json = context.options().json;
     for (const std::string& note : line.notes()) console.Remark(note);

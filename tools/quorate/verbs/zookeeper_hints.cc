@@ -7,36 +7,15 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
-#include "absl/strings/str_cat.h"
-#include "absl/strings/string_view.h"
-#include "coord/runtime/command_line.h"
 #include "coord/runtime/host_port.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
 namespace {
-
-constexpr std::pair<absl::string_view, absl::string_view> kCounterparts[] = {
-    {"getAcl", "quorate acl get PATH"},
-    {"setAcl", "quorate acl set PATH ACL"},
-    {"addauth", "quorate --auth digest:USER:PASSWORD, or --auth-file FILE"},
-    {"-w", "quorate watch PATH"},
-    {"addWatch", "quorate watch PATH"},
-    {"-server", "--endpoints HOST:PORT, with the gRPC port (default 7400)"},
-    {"connect", "--endpoints HOST:PORT, with the gRPC port (default 7400)"},
-    {"setquota", "quorate quota set"},
-    {"listquota", "quorate quota get"},
-    {"delquota", "quorate quota delete"},
-    {"getAllChildrenNumber", "quorate du PATH"},
-    {"getEphemerals", "quorate who PATH"},
-    {"config", "quorate member list"},
-    {"reconfig", "quorate member"},
-};
 
 // ZooKeeper answers "srvr" by default, even without a quorum. A gRPC port
 // sends a binary frame.
@@ -68,17 +47,6 @@ bool IsZooKeeperPort(const std::string& endpoint) {
 }
 
 }  // namespace
-
-absl::Status WithZkCliHint(const absl::Status& status) {
-  const std::string unknown = UnknownWordIn(status);
-  for (const auto& [theirs, ours] : kCounterparts) {
-    if (theirs == unknown) {
-      return WithHint(status,
-                      absl::StrCat("for zkCli's ", theirs, ", use ", ours));
-    }
-  }
-  return status;
-}
 
 absl::Status WithPortHint(const absl::Status& status,
                           const std::vector<std::string>& endpoints) {

@@ -1,4 +1,4 @@
-// Hints for users who bring zkCli's commands or a ZooKeeper connect string.
+// A hint for users who bring a ZooKeeper connect string.
 
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_ZOOKEEPER_HINTS_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_ZOOKEEPER_HINTS_H_
@@ -9,9 +9,6 @@
 #include "absl/status/status.h"
 
 namespace quorate::tools {
-
-// If parsing failed at a command or option of zkCli, names ours.
-absl::Status WithZkCliHint(const absl::Status& status);
 
 // If no member was reached, asks the endpoints whether they are ZooKeeper
 // ports, and says so. That takes up to a second for each.
