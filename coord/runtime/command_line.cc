@@ -205,12 +205,21 @@ std::vector<std::string> NamesOf(const CLI::App& app) {
   return names;
 }
 
+// Commands and options with these names can destroy or remove something for
+// good, so a user has to spell them correctly.
+constexpr absl::string_view kNeverSuggested[] = {
+    "delete",      "deleteall", "drop",    "end",     "go-back",
+    "remove",      "replace",   "rescue",  "reset",   "restore",
+    "retire",      "shrink",    "--all",   "--force", "--overwrite",
+    "--recursive", "--rejoin",  "--remove"};
+
 // Returns "; did you mean get or set?", or nothing.
 std::string Suggestion(const std::vector<std::string>& names,
                        const std::string& word) {
   std::vector<std::string> best;
   size_t best_distance = std::min<size_t>(3, word.size());
   for (const std::string& name : names) {
+    if (std::ranges::count(kNeverSuggested, name) > 0) continue;
     const size_t distance = EditDistance(name, word);
     if (distance < best_distance) {
       best = {name};

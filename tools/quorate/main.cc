@@ -75,7 +75,7 @@ absl::Status Run(Console& console, const std::vector<std::string>& arguments,
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
   const absl::StatusOr<Action> action = line.Parse(arguments);
-  if (!action.ok()) return WithUsageHint(line, action.status());
+  if (!action.ok()) return WithUsageHint(action.status());
   console.json = context.options().json;
   for (const std::string& warning : line.warnings()) console.Warn(warning);
   if (!line.help().empty()) {

@@ -56,7 +56,7 @@ absl::Status RunWords(Context& context, const std::vector<std::string>& words) {
   AddGlobalOptions(line, context);
   AddAllVerbs(line, context);
   const absl::StatusOr<Action> action = line.Parse(words);
-  absl::Status status = WithUsageHint(line, action.status());
+  absl::Status status = WithUsageHint(action.status());
   if (status.ok()) {
     console.json = context.options().json;
     for (const std::string& note : line.notes()) console.Remark(note);

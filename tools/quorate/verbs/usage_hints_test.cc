@@ -33,7 +33,7 @@ class UsageHints : public testing::TestWithParam<bool> {
   absl::Status ErrorOf(const std::string& command) {
     const std::vector<std::string> words =
         absl::StrSplit(command, ' ', absl::SkipEmpty());
-    return WithUsageHint(line_, line_.Parse(words).status());
+    return WithUsageHint(line_.Parse(words).status());
   }
 
   // The names after "did you mean".
@@ -119,7 +119,6 @@ TEST_P(UsageHints, KeepHarmlessSuggestionsAndListsOfCommands) {
   EXPECT_EQ(SuggestionsFor("gett /a"), Names{"get"});
   EXPECT_EQ(SuggestionsFor("member lst"), Names{"list"});
   EXPECT_EQ(SuggestionsFor("member change --promot 4"), Names{"--promote"});
-  EXPECT_EQ(SuggestionsFor("ls --recursiv"), Names{"--recursive"});
   EXPECT_THAT(std::string(ErrorOf("quota show").message()),
               HasSubstr("expected one of get, set, delete"));
 }
