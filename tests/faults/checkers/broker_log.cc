@@ -60,8 +60,8 @@ Verdict CheckEnds(const BrokerHistory& history) {
               "\"", sent.message,
               "\" was acknowledged, and its partition later ended before it"),
           {i},
-          {{end.call, "ask for the end",
-            absl::StrCat("the next offset is ", end.offset)}});
+          {AsCulprit({end.call, "ask for the end",
+                      absl::StrCat("the next offset is ", end.offset)})});
     }
   }
   return {};

@@ -1,6 +1,10 @@
 // By key: judges each key's operations by a search, and names the shortest part
 // of the first that fails.
 //
+// The answers in that part cannot all be right, so each is a suspect. One is
+// the culprit only if its answer is impossible whatever the other calls were
+// told, given no more than the changes that were acknowledged and kept.
+//
 // `Model` is a SearchModel of one key, for some kind of `Operation` that has a
 // `call`:
 //   using Operation = ...;
@@ -12,8 +16,8 @@
 //   static bool HasChanged(const Operation&);  // an acknowledged change
 //   static bool Shows(const Operation& read, const Operation& write);
 //   static DescribedCall Describe(const Operation&);
-// If its writes are answered with versions, it also says whether the answer to
-// `write` fits only if one of `others` was undone:
+// If its writes are answered with a `version` (-1: none), it also says whether
+// the answer to `write` fits only if one of `others` was undone:
 //   static bool ShowsLoss(const Operation& write,
 //                         const std::vector<const Operation*>& others);
 
@@ -22,7 +26,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -106,6 +112,7 @@ class KeyChecker {
     std::vector<int> all = {};
     std::vector<int> known = {};
     int backdated = -1;  // this one may take effect before it was called
+    bool trusts_versions = true;  // in the answers to changes
   };
 
   const Operation& Of(int index) const {
@@ -113,7 +120,8 @@ class KeyChecker {
   }
 
   SearchResult Search(const Scope& scope, SearchBound bound) const {
-    const auto& [start, all, known, backdated] = scope;
+    const auto& [start, all, known, backdated, trusts_versions] = scope;
+    std::deque<Operation> without_versions;
     std::vector<KeyPart<Operation>> parts;
     std::vector<size_t> places;  // in `all`
     for (size_t i = 0; i < all.size(); ++i) {
@@ -124,6 +132,11 @@ class KeyChecker {
       if (!is_known && !Model::Writes(operation)) continue;
       parts.push_back({&operation, is_known});
       places.push_back(i);
+      if constexpr (kHasVersions) {
+        if (trusts_versions || !Model::HasChanged(operation)) continue;
+        without_versions.emplace_back(operation).version = -1;
+        parts.back().operation = &without_versions.back();
+      }
     }
     Model model(parts, start);
     std::vector<SearchOperation> search;
@@ -168,7 +181,8 @@ class KeyChecker {
     for (const int i : scope.known) calls.push_back(Of(i).call.called);
     const auto first = calls.end() - static_cast<std::ptrdiff_t>(count);
     std::nth_element(calls.begin(), first, calls.end());
-    Scope last = {.start = Start::kAnywhere};
+    Scope last = {.start = Start::kAnywhere,
+                  .trusts_versions = scope.trusts_versions};
     for (const int i : scope.known) {
       if (Of(i).call.called >= *first) last.known.push_back(i);
     }
@@ -220,62 +234,122 @@ class KeyChecker {
     return Search(scope, kNameBound).answer == Answer::kOk;
   }
 
-  // Names the anomaly, or returns "" if the calls do not show which it is.
-  std::string Diagnose(const std::vector<int>& all, int culprit) const {
-    if constexpr (kHasVersions) {
-      std::vector<const Operation*> others;
-      for (const int i : all) {
-        if (i != culprit) others.push_back(&Of(i));
-      }
-      if (Model::ShowsLoss(Of(culprit), others)) return kLostWrite;
-    }
-    if (Model::Writes(Of(culprit)) || !IsOutdated(all, culprit)) return "";
-    // Nothing was lost if the writes and the last read agree with each other.
-    int last_read = culprit;
+  // Searches the writes and the last read. If they agree, nothing was lost.
+  // The answer to `doubted` does not count, unless it is that read.
+  Answer SearchWrites(const std::vector<int>& all, int doubted) const {
+    int last_read = -1;
     for (const int i : all) {
       if (Model::Writes(Of(i))) continue;
-      if (Of(i).call.called > Of(last_read).call.called) last_read = i;
+      if (last_read < 0 || Of(i).call.called > Of(last_read).call.called) {
+        last_read = i;
+      }
     }
     Scope scope = {.all = all, .known = all};
     std::erase_if(scope.known, [&](int i) {
-      return i != last_read && !Model::Writes(Of(i));
+      return i != last_read && (i == doubted || !Model::Writes(Of(i)));
     });
-    if (Search(scope, kNameBound).answer == Answer::kIllegal) return kLostWrite;
-    // Without versions, later writes hide a loss.
-    return kHasVersions ? kStaleRead : "a stale read, or a lost write: ";
+    return Search(scope, kNameBound).answer;
   }
 
-  Verdict Explain(const std::vector<int>& all, int blocked) const {
-    Scope scope = Narrow(all, blocked);
-    const size_t size = scope.known.size();
-    for (size_t count = 2; size > kFew && count < size; count *= 2) {
-      Scope last = LastOf(scope, count);
-      if (Search(last, kTryBound).answer != Answer::kIllegal) continue;
-      scope = std::move(last);
-      break;
+  enum class Anomaly { kUnnamed, kStale, kLoss };
+
+  Anomaly Diagnose(const std::vector<int>& all, int call) const {
+    if constexpr (kHasVersions) {
+      std::vector<const Operation*> others;
+      for (const int i : all) {
+        if (i != call) others.push_back(&Of(i));
+      }
+      if (Model::ShowsLoss(Of(call), others)) return Anomaly::kLoss;
     }
+    if (Model::Writes(Of(call)) || !IsOutdated(all, call)) {
+      return Anomaly::kUnnamed;
+    }
+    return SearchWrites(all, call) == Answer::kIllegal ? Anomaly::kLoss
+                                                       : Anomaly::kStale;
+  }
+
+  // The fewest of the last calls of `scope` that fail, if they are not all.
+  std::optional<Scope> FailingEndOf(const Scope& scope) const {
+    for (size_t count = 2; count < scope.known.size(); count *= 2) {
+      Scope last = LastOf(scope, count);
+      if (Search(last, kTryBound).answer == Answer::kIllegal) return last;
+    }
+    return std::nullopt;
+  }
+
+  // A few of the answers in `scope` that fail together.
+  std::vector<int> ShortestOf(Scope scope) const {
+    if (scope.known.size() > kFew) scope = FailingEndOf(scope).value_or(scope);
     const size_t tries = kTries / (1 + scope.all.size() / kShort);
-    std::vector<int> shortest = Shorten(
+    return Shorten(
         scope.known,
         [&](const std::vector<int>& rest) {
           return Search({scope.start, scope.all, rest}, kTryBound).answer ==
                  Answer::kIllegal;
         },
         static_cast<int>(tries));
-    // The shortest part may fail at another call than the whole history does.
-    const int place =
-        Search({scope.start, scope.all, shortest}, kTryBound).blocked;
-    const int culprit = place < 0 ? blocked : scope.all[place];
-    std::vector<DescribedCall> calls = WritesBehind(all, shortest);
-    for (const int i : shortest) {
+  }
+
+  // Whether the answer to `call` contradicts the mere fact that the
+  // acknowledged changes of `scope` took effect, and none of them was lost.
+  bool ContradictsChanges(const std::vector<int>& all, Scope scope,
+                          int call) const {
+    if (Model::HasChanged(Of(call))) return false;
+    scope.trusts_versions = false;
+    std::erase_if(scope.known, [&](int i) {
+      return i != call && !Model::HasChanged(Of(i));
+    });
+    return (FailingEndOf(scope).has_value() ||
+            Search(scope, kTryBound).answer == Answer::kIllegal) &&
+           SearchWrites(all, call) == Answer::kOk;
+  }
+
+  struct Conflict {
+    std::vector<int> calls = {};  // ascending
+    int culprit = -1;             // one of them, or none
+  };
+
+  Conflict ConflictAt(const std::vector<int>& all, int blocked) const {
+    Scope scope = Narrow(all, blocked);
+    const std::vector<int> shortest = ShortestOf(scope);
+    if (shortest.size() == 1) return {shortest, shortest.front()};
+    for (const int call : shortest) {
+      if (!ContradictsChanges(all, scope, call)) continue;
+      // Other reads are no part of the proof.
+      std::erase_if(scope.known,
+                    [&](int i) { return i != call && !Model::Writes(Of(i)); });
+      return {ShortestOf(scope), call};
+    }
+    return {shortest};
+  }
+
+  // The beginning of the sentence; "" if the calls do not show what happened.
+  std::string AnomalyText(const std::vector<int>& all,
+                          const Conflict& conflict) const {
+    for (const int call : conflict.calls) {
+      if (conflict.culprit >= 0 && call != conflict.culprit) continue;
+      const Anomaly anomaly = Diagnose(all, call);
+      if (anomaly == Anomaly::kLoss) return kLostWrite;
+      if (anomaly != Anomaly::kStale || call != conflict.culprit) continue;
+      // Without versions, later writes hide a loss.
+      return kHasVersions ? kStaleRead : "a stale read, or a lost write: ";
+    }
+    return "";
+  }
+
+  Verdict Explain(const std::vector<int>& all, int blocked) const {
+    const Conflict conflict = ConflictAt(all, blocked);
+    std::vector<DescribedCall> calls = WritesBehind(all, conflict.calls);
+    for (const int i : conflict.calls) {
       calls.push_back(Model::Describe(Of(i)));
-      calls.back().is_culprit = i == culprit;
+      calls.back().is_culprit = i == conflict.culprit;
+      calls.back().is_suspect = conflict.culprit < 0;
     }
     return Illegal(
-        absl::StrCat(Diagnose(all, culprit), Model::SubjectOf(Of(culprit)),
+        absl::StrCat(AnomalyText(all, conflict), Model::SubjectOf(Of(blocked)),
                      " is not linearizable; no order of its calls explains "
                      "their answers"),
-        std::move(shortest), std::move(calls));
+        conflict.calls, std::move(calls));
   }
 
   const std::vector<Operation>& operations_;

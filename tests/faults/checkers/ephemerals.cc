@@ -134,9 +134,10 @@ class EphemeralChecker {
     const EphemeralSession& session = *found->second;
     const int owner = Of(*create).call.client;
     if (look.call.called > session.closed) {
-      return Illegal(
-          absl::StrCat(text, "which was closed before"), {index},
-          {{Call::At(owner, session.closed), "close the session", "OK"}});
+      return WithCulprit(
+          index, Illegal(absl::StrCat(text, "which was closed before"), {index},
+                         {{Call::At(owner, session.closed), "close the session",
+                           "OK"}}));
     }
     if (session.silent == kNever) return {};
     const Micros since = CalmSince(session.silent, look.call.called);
@@ -144,13 +145,15 @@ class EphemeralChecker {
         look.call.called - since <= session.timeout + bound_) {
       return {};
     }
-    return TooLate(
-        absl::StrCat(text, "which has been silent for ",
-                     (look.call.called - session.silent) / 1000,
-                     " ms, in calm for ", (look.call.called - since) / 1000,
-                     " ms; its timeout is ", session.timeout / 1000, " ms"),
-        {index},
-        {{Call::At(owner, session.silent), "exit", "the client is gone"}});
+    return WithCulprit(
+        index,
+        TooLate(
+            absl::StrCat(text, "which has been silent for ",
+                         (look.call.called - session.silent) / 1000,
+                         " ms, in calm for ", (look.call.called - since) / 1000,
+                         " ms; its timeout is ", session.timeout / 1000, " ms"),
+            {index},
+            {{Call::At(owner, session.silent), "exit", "the client is gone"}}));
   }
 
   // From when on nothing has kept the ensemble from ending a session that was

@@ -82,7 +82,7 @@ Verdict CheckUses(std::vector<LockUse> uses) {
     if (use.accepted && use.token < token) {
       return Illegal(absl::StrCat(text, " was carried out after one with ",
                                   ZxidText(token)),
-                     {}, {DescribeUse(before), DescribeUse(use)});
+                     {}, {DescribeUse(before), AsCulprit(DescribeUse(use))});
     }
     if (!use.accepted && use.token >= token) {
       return Illegal(absl::StrCat(text, " was refused, and the newest was ",

@@ -117,8 +117,8 @@ Verdict CheckMultis(const MultiHistory& history, SearchBound bound) {
     for (const auto& [path, value] : each.values) {
       std::string why = written.WhyNot(path, value);
       if (why.empty()) continue;
-      std::vector<DescribedCall> calls = {GroupModel::Describe(each)};
-      calls.front().is_culprit = true;
+      std::vector<DescribedCall> calls = {
+          AsCulprit(GroupModel::Describe(each))};
       for (const MultiOperation& write : history.operations) {
         if (write.writes && GroupModel::Shows(each, write)) {
           calls.push_back(GroupModel::Describe(write));

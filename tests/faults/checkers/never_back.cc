@@ -93,14 +93,15 @@ class SeenChecker {
     std::vector<int> all = {newest, change->second, index};
     std::sort(all.begin(), all.end());
     all.erase(std::unique(all.begin(), all.end()), all.end());
-    return Illegal(
-        absl::StrCat(
-            read.path, " was read ",
-            read.zxid == 0 ? "as not there" : "as of " + ZxidText(read.zxid),
-            " by a client that had seen the state at ",
-            ZxidText(Of(newest).zxid), "; it had changed at ",
-            ZxidText(change->first)),
-        std::move(all));
+    return WithCulprit(
+        index,
+        Illegal(absl::StrCat(read.path, " was read ",
+                             read.zxid == 0 ? "as not there"
+                                            : "as of " + ZxidText(read.zxid),
+                             " by a client that had seen the state at ",
+                             ZxidText(Of(newest).zxid), "; it had changed at ",
+                             ZxidText(change->first)),
+                std::move(all)));
   }
 
   const std::vector<SeenOperation>& operations_;

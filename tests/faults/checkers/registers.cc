@@ -32,11 +32,15 @@ struct Znode {
   Presence presence = kGone;
   int value = kNeverRead;
   int32_t version = 0;
+  // Flipped by a change that shows in no other field. The search would take
+  // such a change for a read, and not try it at a later place.
+  bool flip = false;
 
   bool operator==(const Znode&) const = default;
   template <typename H>
   friend H AbslHashValue(H h, const Znode& znode) {
-    return H::combine(std::move(h), znode.presence, znode.value, znode.version);
+    return H::combine(std::move(h), znode.presence, znode.value, znode.version,
+                      znode.flip);
   }
 };
 
@@ -100,6 +104,7 @@ class RegisterModel final : public SearchModel {
           !Fits(operation, values_[i], value, after)) {
         return kImpossible;
       }
+      if (after == before && HasChanged(operation)) after.flip = !after.flip;
     }
     return after == before ? state : states_.Of(after);
   }
@@ -253,7 +258,7 @@ Verdict CheckRegisters(const RegisterHistory& history, SearchBound bound) {
     std::string why = written.WhyNot(each.path, each.value);
     if (why.empty()) continue;
     return Illegal(std::move(why), {static_cast<int>(i)},
-                   {RegisterModel::Describe(each)});
+                   {AsCulprit(RegisterModel::Describe(each))});
   }
   return KeyChecker<RegisterModel>(history.operations, bound).Check();
 }

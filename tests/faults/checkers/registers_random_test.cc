@@ -12,6 +12,7 @@
 #include "coord/base/seeded_random.h"
 #include "gtest/gtest.h"
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/describe.h"
 #include "tests/faults/checkers/registers.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/support/test_seed.h"
@@ -214,6 +215,64 @@ TEST(RegistersRandomTest, AgreesWithTryingEveryOrder) {
   }
   EXPECT_GT(legal, 500);
   EXPECT_GT(illegal, 500);
+}
+
+// Gives one answered call a wrong answer, and returns its place; -1 if the call
+// that it drew is of no use. It never acknowledges a write that had no effect:
+// no client could tell that from a stale read after it.
+int PlantWrongAnswer(SeededRandom& random, RegisterHistory& history) {
+  std::vector<RegisterOperation>& all = history.operations;
+  const size_t place = random.Below(all.size());
+  RegisterOperation& wrong = all[place];
+  // Mostly one of the calls shortly before or after it.
+  const RegisterOperation other =
+      all[(place + all.size() + random.Below(12) - 8) % all.size()];
+  if (!wrong.call.ok()) return -1;
+  if (wrong.action == RegisterAction::kRead && other.version >= 0) {
+    wrong.answer = RegisterAnswer::kDone;
+    wrong.value = other.value;
+    wrong.version = other.version;
+  } else if (wrong.version >= 0 && random.Chance(500'000)) {
+    wrong.version = static_cast<int32_t>(random.Below(5));
+  } else {
+    wrong.answer = static_cast<RegisterAnswer>(1 + random.Below(3));
+    wrong.version = -1;
+  }
+  return static_cast<int>(place);
+}
+
+TEST(RegistersRandomTest, BlamesThePlantedCallOrAGroupThatHoldsIt) {
+  SeededRandom random(TestSeed());
+  int blamed = 0;
+  int groups = 0;
+  for (int round = 0; round < 4'000; ++round) {
+    RegisterHistory history =
+        Simulation(random,
+                   {.clients = 2 + static_cast<int>(random.Below(4)),
+                    .operations = 8 + static_cast<int>(random.Below(40)),
+                    .unknown_per_million = 50'000,
+                    .deletes_per_million = 50'000})
+            .Run();
+    const int planted = PlantWrongAnswer(random, history);
+    const Verdict verdict = CheckRegisters(history);
+    if (verdict.ok()) continue;
+    const Call& wrong = history.operations.at(planted).call;
+    const auto planted_call =
+        std::ranges::find(verdict.calls, wrong, &DescribedCall::call);
+    const auto culprits =
+        std::ranges::count(verdict.calls, true, &DescribedCall::is_culprit);
+    SCOPED_TRACE(testing::Message()
+                 << "round " << round << ": " << OneLine(verdict));
+    ASSERT_EQ(culprits,
+              planted_call != verdict.calls.end() && planted_call->is_culprit
+                  ? 1
+                  : 0);
+    ASSERT_NE(planted_call, verdict.calls.end());
+    ASSERT_TRUE(planted_call->is_culprit || planted_call->is_suspect);
+    ++(planted_call->is_culprit ? blamed : groups);
+  }
+  EXPECT_GT(blamed, 400);
+  EXPECT_GT(groups, 150);
 }
 
 // As long as a run gives: it has to end within the time of a test.

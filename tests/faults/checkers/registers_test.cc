@@ -117,6 +117,32 @@ TEST_F(RegistersTest, BlamesTheOldReadAndCallsItStaleIfTheWriteIsKept) {
   }
 }
 
+TEST_F(RegistersTest, BlamesAStaleReadAndNotTheCallsThatOverlapIt) {
+  Create(1, 2, "a");
+  Set(3, 4, "b", 1);
+  Read(5, 8, "a", 0);
+  Set(6, 9, "c", 2);
+  Read(7, 10, "b", 1);
+  Read(11, 12, "c", 2);
+  const Verdict verdict = Check();
+  EXPECT_THAT(verdict.why, StartsWith(kStaleRead));
+  for (const DescribedCall& each : verdict.calls) {
+    EXPECT_EQ(each.is_culprit, each.call.called == 5) << each.request;
+  }
+}
+
+TEST_F(RegistersTest, BlamesNeitherOfTwoReadsThatOnlyContradictEachOther) {
+  Create(1, 2, "a");
+  Set(3, 10, "b", 1);
+  Read(4, 5, "b");
+  Read(6, 7, "a");
+  Read(11, 12, "b");
+  for (const DescribedCall& each : Check().calls) {
+    EXPECT_FALSE(each.is_culprit) << each.request;
+    EXPECT_TRUE(each.is_suspect || each.request != "read");
+  }
+}
+
 TEST_F(RegistersTest, AWriteThatBuildsOnAnOldStateShowsALoss) {
   Create(1, 2, "a");
   Set(3, 4, "b", 1);

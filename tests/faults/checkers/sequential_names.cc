@@ -134,7 +134,8 @@ class ListingChecker {
           absl::StrCat(is_kept ? kStaleRead : kLostWrite, create.given,
                        " was created, and is missing in a listing"),
           {static_cast<int>(i)},
-          {{listing.call, "list " + listing.parent, "lacks that name"}});
+          {{listing.call, "list " + listing.parent, "lacks that name",
+            /*is_culprit=*/is_kept}});
     }
     return {};
   }
@@ -155,7 +156,9 @@ class ListingChecker {
                        open.size(), " creates of ", asked,
                        " were never answered, and ", unclaimed.size(),
                        " such znodes were seen"),
-          open, {{listing.call, "list " + listing.parent, "includes " + name}});
+          open,
+          {AsCulprit(
+              {listing.call, "list " + listing.parent, "includes " + name})});
     }
     return {};
   }

@@ -32,8 +32,17 @@ struct DescribedCall {
   Call call = {};
   std::string request = {};  // such as: set "b"
   std::string answer = {};   // counts only if the outcome is kOk
-  bool is_culprit = false;   // the other calls cannot explain its answer
+  // Its answer is provably wrong: it is impossible, late, or contradicts what
+  // had been acknowledged. Reports paint it red.
+  bool is_culprit = false;
+  // It is one of several calls whose answers cannot all be right.
+  bool is_suspect = false;
 };
+
+inline DescribedCall AsCulprit(DescribedCall call) {
+  call.is_culprit = true;
+  return call;
+}
 
 struct Verdict {
   Answer answer = Answer::kOk;
@@ -43,9 +52,10 @@ struct Verdict {
   // list of the history. May be empty: `why` then names what it is about.
   std::vector<int> operations = {};
   // The calls that show the violation, from any list and in any order.
-  // Unless one is marked, the culprit is the call that was answered last.
+  // Unless one is marked, all are suspects, and a lone call is the culprit.
   std::vector<DescribedCall> calls = {};
   Basis basis = Basis::kData;
+  int culprit = -1;  // one of `operations`, which WithCalls() marks
 
   bool ok() const { return answer == Answer::kOk; }
   bool IsViolation() const { return !ok() && answer != Answer::kTooBusy; }
@@ -71,12 +81,18 @@ inline Verdict Undecided(std::string why) {
           .basis = Basis::kTiming};
 }
 
+inline Verdict WithCulprit(int operation, Verdict verdict) {
+  verdict.culprit = operation;
+  return verdict;
+}
+
 // Adds the verdict's operations, which are in `list`, to its calls.
 template <typename Operation, typename Describer>
 Verdict WithCalls(Verdict verdict, const std::vector<Operation>& list,
                   Describer describe) {
   for (const int index : verdict.operations) {
     verdict.calls.push_back(describe(list[index]));
+    if (index == verdict.culprit) verdict.calls.back().is_culprit = true;
   }
   return verdict;
 }

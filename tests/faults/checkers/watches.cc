@@ -201,11 +201,12 @@ class WatchChecker {
       if (!told.empty() && told.back().zxid >= each.zxid) {
         const bool twice = told.back().zxid == each.zxid;
         if (!twice || told.back().type == each.type) {
-          return Illegal(absl::StrCat(Name(), "tells ", event,
-                                      twice ? " twice" : " after ",
-                                      twice ? "" : ZxidText(told.back().zxid)),
-                         {},
-                         {Received(*news_[told.back().place]), Received(each)});
+          return Illegal(
+              absl::StrCat(Name(), "tells ", event,
+                           twice ? " twice" : " after ",
+                           twice ? "" : ZxidText(told.back().zxid)),
+              {},
+              {Received(*news_[told.back().place]), AsCulprit(Received(each))});
         }
       }
       told.push_back({each.zxid, each.type, i});
@@ -250,7 +251,7 @@ class WatchChecker {
           {meaning.change},
           {{change.call, "write " + change.path,
             absl::StrCat(ToText(change.type), " at ", ZxidText(change.zxid))},
-           Received(sign)});
+           AsCulprit(Received(sign))});
     }
     return {};
   }

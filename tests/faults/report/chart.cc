@@ -163,7 +163,8 @@ void DrawLane(const std::vector<DescribedCall>& calls, TimeChart& chart) {
     const std::string label =
         absl::StrCat(each.request, ": ", AnswerText(each));
     const double x = x_of(call.called);
-    const char* style = call.ok() ? "call" : "refused";
+    const char* style = call.ok() ? "call" : "unanswered";
+    if (each.is_suspect) style = "suspect";
     chart.Add(tools::Rect(x, chart.y() + 1,
                           std::max(2.0, x_of(call.returned) - x),
                           TimeChart::kLaneHeight - 2,
@@ -243,6 +244,8 @@ svg .fault { fill: #d9641c; }
 svg .band { fill: #d9641c; opacity: 0.1; }
 svg .reign, svg .call { fill: #1f6fb4; }
 svg .culprit { fill: #c81e1e; }
+svg .suspect { fill: #e6b422; }
+svg .unanswered { fill: #9aa3ad; }
 svg .lane { fill: #f5f6f8; }
 svg .violation { fill: #c81e1e; stroke: #c81e1e; stroke-width: 3px; }
 svg .mark { stroke: #c81e1e; stroke-dasharray: 4 3; }

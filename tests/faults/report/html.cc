@@ -33,6 +33,7 @@ constexpr char kPageStyle[] = R"(
 p, li { overflow-wrap: anywhere; }
 .calls td:nth-child(n + 4) { white-space: nowrap; }
 tr.culprit { color: #c81e1e; background: #fdeaea; font-weight: 600; }
+tr.suspect { color: #7a5200; background: #fff3c4; font-weight: 600; }
 )";
 
 std::string Row(absl::string_view tag,
@@ -83,12 +84,13 @@ std::string CallsTable(const Violation& violation) {
   };
   std::string rows = Element("tr", row("th", CallColumns()));
   for (const DescribedCall& call : violation.calls) {
-    absl::StrAppend(&rows, call.is_culprit ? "<tr class=\"culprit\">" : "<tr>",
+    absl::StrAppend(&rows,
+                    call.is_culprit   ? "<tr class=\"culprit\">"
+                    : call.is_suspect ? "<tr class=\"suspect\">"
+                                      : "<tr>",
                     row("td", CallCells(call)), "</tr>\n");
   }
-  return absl::StrCat("<table class=\"calls\">", rows, "</table>\n",
-                      "<p class=\"quiet\">The call in red is the one that "
-                      "breaks the check.</p>\n");
+  return absl::StrCat("<table class=\"calls\">", rows, "</table>\n");
 }
 
 std::string ViolationSections(const RunFacts& facts) {

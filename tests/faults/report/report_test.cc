@@ -60,10 +60,13 @@ RunFacts Broken() {
   RunFacts facts = Sample();
   WorkloadFacts& workload = facts.rounds[1].workloads[0];
   facts.began = 900'000'000;
-  workload.verdict = Illegal(
-      "a stale <read>", {4, 9},
-      {{{5, 907'000'000, 907'001'000, Outcome::kOk, 3}, "read", "<old>"},
-       {{1, 906'000'000, 906'500'000, Outcome::kOk}, "set", "OK"}});
+  workload.verdict =
+      Illegal("a stale <read>", {4, 9},
+              {{{5, 907'000'000, 907'001'000, Outcome::kOk, 3},
+                "read",
+                "<old>",
+                /*is_culprit=*/true},
+               {{1, 906'000'000, 906'500'000, Outcome::kOk}, "set", "OK"}});
   workload.excerpt = {"{\"a\": 1}"};
   facts.kept = "out/faults";
   return facts;
@@ -148,6 +151,7 @@ round 2 (seed 8), registers: a stale <read>.
 client                call  answer  from      to
 client 1              set   OK      6.0000 s  6.5000 s
 client 5 at member 3  read  <old>   7.0000 s  7.0010 s
+The call in red is the one that breaks the check.
 Fault in force: kill, 5.0 s to 8.0 s (leader 2 is killed)
 )"));
   EXPECT_TRUE(absl::StrContains(bad, "VIOLATED\n")) << bad;
@@ -242,7 +246,8 @@ TEST(ViolationTest, ShowsTheLastCallsAndTheFaultsNearThem) {
   round.workloads[0].verdict.calls.assign(12, {Call::By(1, 20'000'000)});
   const Violation violation = ViolationsOf(round, 0).at(0);
   EXPECT_THAT(violation.notes,
-              ElementsAre("Earlier calls that are not shown: 2",
+              ElementsAre(HasSubstr("No single call"),
+                          "Earlier calls that are not shown: 2",
                           "Fault just ended: recent, 16.0 s to 17.0 s (b)"));
   EXPECT_THAT(CallCells(violation.calls.at(9)),
               ElementsAre("client 1", "", "no answer", "20.0000 s", "-"));
@@ -262,9 +267,21 @@ TEST(HtmlTest, PaintsTheCulpritBeforeTheTablesOfTheRun) {
   EXPECT_EQ(CountOf(page, "class=\"culprit\""), 2u);  // its row and its bar
   EXPECT_LT(page.find("<tr class=\"culprit\"><td>client 5"),
             page.find("<h2>Workloads"));
-  facts.rounds[1].workloads[0].verdict.calls[1].is_culprit = true;
-  EXPECT_THAT(HtmlReport(facts),
-              HasSubstr("<tr class=\"culprit\"><td>client 1"));
+  EXPECT_EQ(CountOf(page, "class=\"suspect\""), 0u);
+}
+
+TEST(HtmlTest, MarksTheGroupUnlessTheCheckerHasProvedOneCallWrong) {
+  RunFacts facts = Broken();
+  std::vector<DescribedCall>& calls =
+      facts.rounds[1].workloads[0].verdict.calls;
+  calls[0].is_culprit = false;
+  const std::string page = HtmlReport(facts);
+  EXPECT_EQ(CountOf(page, "class=\"culprit\""), 0u);
+  EXPECT_EQ(CountOf(page, "class=\"suspect\""), 4u);  // two rows, two bars
+  EXPECT_THAT(page, HasSubstr("No single call can be blamed"));
+  EXPECT_THAT(Printed(facts), HasSubstr("No single call can be blamed"));
+  calls.pop_back();
+  EXPECT_EQ(CountOf(HtmlReport(facts), "class=\"culprit\""), 2u);
 }
 
 TEST(HtmlTest, ShowsNoServiceOfMembersThatStayDead) {

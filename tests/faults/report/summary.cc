@@ -88,6 +88,7 @@ void PrintViolations(const RoundFacts& round, Micros run_began,
       for (std::string& cell : cells) cell = tools::Printable(cell);
       table.Add(cells);
       if (call.is_culprit) table.PaintLast(tools::Colour::kRed);
+      if (call.is_suspect) table.PaintLast(tools::Colour::kYellow);
     }
     table.Print(console);
     for (const std::string& note : violation.notes) console.out << note << "\n";

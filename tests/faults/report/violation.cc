@@ -22,20 +22,28 @@ std::string PreciseSeconds(Micros time) {
   return absl::StrFormat("%.4f s", static_cast<double>(time) / 1e6);
 }
 
-void MarkCulprit(std::vector<DescribedCall>& calls) {
-  if (std::ranges::any_of(calls, &DescribedCall::is_culprit)) return;
-  std::ranges::max_element(calls, {}, [](const DescribedCall& each) {
-    return each.call.ok() ? each.call.returned : 0;
-  })->is_culprit = true;
+bool IsMarked(const DescribedCall& call) {
+  return call.is_culprit || call.is_suspect;
+}
+
+// For the calls of a checker that has marked none.
+void MarkAll(std::vector<DescribedCall>& calls) {
+  for (DescribedCall& each : calls) {
+    (calls.size() == 1 ? each.is_culprit : each.is_suspect) = true;
+  }
 }
 
 void AddCalls(std::vector<DescribedCall> calls, Micros run_began,
               Violation& violation) {
-  MarkCulprit(calls);
+  if (std::ranges::none_of(calls, IsMarked)) MarkAll(calls);
+  violation.notes.emplace_back(
+      std::ranges::any_of(calls, &DescribedCall::is_culprit)
+          ? "The call in red is the one that breaks the check."
+          : "No single call can be blamed: the calls in yellow break the "
+            "check together.");
   if (const int64_t omitted = std::ssize(calls) - kMaxCalls; omitted > 0) {
     for (int64_t i = 0; i < omitted; ++i) {
-      calls.erase(
-          std::ranges::min_element(calls, {}, &DescribedCall::is_culprit));
+      calls.erase(std::ranges::min_element(calls, {}, IsMarked));
     }
     violation.notes.push_back(
         absl::StrCat("Earlier calls that are not shown: ", omitted));

@@ -24,7 +24,8 @@ struct Violation {
   int64_t end_ms = 0;
   // Those that were in force during the calls, or had just ended.
   std::vector<FaultFacts> faults = {};
-  // The lines below the table, which name the faults and count omitted calls.
+  // The lines below the table: what its colours mean, how many calls it omits,
+  // and the faults.
   std::vector<std::string> notes = {};
 };
 
