@@ -15,6 +15,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/seeded_random.h"
+#include "coord/base/status_macros.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/nemesis/schedule.h"
@@ -232,6 +233,10 @@ absl::Status Nemesis::AwaitAll(Micros deadline,
             absl::StrCat("the ensemble has not got its size again: ",
                          stage_.steward.trouble()));
       }
+      std::vector<Node> staying = stage_.steward.Members();
+      std::erase_if(staying,
+                    [&](Node node) { return stage_.steward.MayEnd(node); });
+      RETURN_IF_ERROR(stage_.site.CheckNoneStopped(staying));
       Attend(true);
       absl::SleepFor(kTurn * 5);
     }

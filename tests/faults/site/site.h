@@ -70,9 +70,13 @@ class Site {
   // Formats the brokers and starts them; returns likewise.
   absl::Status OpenBrokers(absl::Duration patience);
   // Waits until each of the nodes serves: members clients, and brokers with a
-  // controller that they know. Timeout: as above. Local: one has ended.
+  // controller that they know. Timeout: as above. Local: one has ended, or has
+  // stopped for good.
   absl::Status AwaitServing(const std::vector<Node>& nodes,
                             absl::Duration patience) const;
+  // Local: one of these members runs, but a rule has stopped it. Only an
+  // operator could make it serve again, so waiting is useless.
+  absl::Status CheckNoneStopped(const std::vector<Node>& nodes) const;
 
   // One more member, which asks the others to be admitted, and is promoted by
   // their leader once the rules allow it. Returns when its process runs, so

@@ -226,6 +226,17 @@ absl::Status Site::OrderFounding(absl::Duration patience) const {
   return tools::TimeoutError("the founders have not founded the ensemble");
 }
 
+absl::Status Site::CheckNoneStopped(const std::vector<Node>& nodes) const {
+  for (const Node node : nodes) {
+    if (IsBroker(node) || StateOf(node) != NodeState::kRunning) continue;
+    const auto status = LookAtMember(node);
+    if (!status.ok() || status->stopped().rule() == 0) continue;
+    return tools::LocalError(absl::StrCat(
+        NameOf(node), " has stopped for good: ", status->stopped().message()));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status Site::AwaitServing(const std::vector<Node>& nodes,
                                 absl::Duration patience) const {
   const absl::Time deadline = absl::Now() + patience;
@@ -239,6 +250,8 @@ absl::Status Site::AwaitServing(const std::vector<Node>& nodes,
       }
       const absl::Status status = CheckServing(node);
       if (status.ok()) break;
+      // It may be waiting for one of the others.
+      RETURN_IF_ERROR(CheckNoneStopped(nodes));
       if (absl::Now() >= deadline) {
         return tools::TimeoutError(
             absl::StrCat(NameOf(node), " does not serve: ", status.message()));

@@ -18,6 +18,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/client/admin.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tests/faults/links/links.h"
@@ -145,6 +146,18 @@ TEST_F(SiteTest, WhatEndsByItselfIsToldFromWhatWasStopped) {
   EXPECT_EQ(end->exit_code, 128 + SIGABRT);
   EXPECT_NE(end->last_words, "");
   EXPECT_TRUE(site_->MemberEndpoints().empty());
+}
+
+TEST_F(SiteTest, NobodyWaitsForAMemberThatHasStoppedForGood) {
+  ASSERT_NO_FATAL_FAILURE(Open(1, 0));
+  const std::string address = site_->DirectAddressOf(1);
+  coord::v1::RetireRequest request;
+  request.set_ensemble_id(site_->LookAtMember(1).value().ensemble_id());
+  const auto admin = client::AdminClient::Create({.endpoints = {address}});
+  ASSERT_TRUE(admin.value()->Retire(address, request).ok());
+  const absl::Status status = site_->AwaitServing({1}, kPatience);
+  EXPECT_TRUE(absl::IsInternal(status)) << status;
+  EXPECT_EQ(site_->StateOf(1), NodeState::kRunning);
 }
 
 TEST_F(SiteTest, AJoinedMemberIsPromoted) {
