@@ -31,17 +31,20 @@ class Connection {
   int64_t Pump(int64_t now_us);
   // Both ends have been told so.
   bool is_over() const { return is_over_; }
+  // The server has sent something.
+  bool is_answered() const { return to_client_.has_read_bytes(); }
 
   // To be called after the state of a link has changed.
   void ArriveBy(int64_t to_server_us, int64_t to_client_us);
   // Resets the connection in the middle of the next bytes, or when none have
   // passed for a while.
   void BreakSoon(int64_t now_us);
+  // Resets it at once.
+  void Reset();
 
  private:
   // False: it cannot be told to the server yet, or never.
   bool Connect();
-  void Reset();
 
   const sockaddr_in server_address_;
   LinkTiming& to_server_link_;

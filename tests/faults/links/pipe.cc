@@ -74,6 +74,7 @@ void Pipe::Read(int64_t now_us) {
       const auto size = static_cast<size_t>(got);
       pieces_.push_back({std::string(buffer, size), ArrivalOf(size, now_us)});
       held_bytes_ += size;
+      has_read_bytes_ = true;
     } else if (got == 0) {
       source_state_ = State::kFinished;
       end_arrival_us_ = ArrivalOf(0, now_us);

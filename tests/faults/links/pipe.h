@@ -57,6 +57,7 @@ class Pipe {
   int64_t Pump(int64_t now_us);
 
   State state() const { return state_; }
+  bool has_read_bytes() const { return has_read_bytes_; }
   // Nobody takes what this pipe brings: the other direction has to say so.
   bool target_is_gone() const { return target_is_gone_; }
 
@@ -91,6 +92,7 @@ class Pipe {
   std::deque<Piece> pieces_;
   size_t first_sent_ = 0;  // bytes of the first piece that were written
   size_t held_bytes_ = 0;  // of all pieces
+  bool has_read_bytes_ = false;
   bool target_is_gone_ = false;
   bool break_inside_ = false;
 };

@@ -16,6 +16,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -103,6 +104,9 @@ class ProxyLinks final : public Links {
   const uint64_t seed_;
   Socket epoll_;
   Socket wake_;
+  // Held while waiting for mutex_. Otherwise a busy proxy takes mutex_ again
+  // and again, and faults begin and end many seconds late.
+  absl::Mutex turn_ ABSL_ACQUIRED_BEFORE(mutex_);
   absl::Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<Node, std::list<Door>> doors_ ABSL_GUARDED_BY(mutex_);
@@ -111,12 +115,15 @@ class ProxyLinks final : public Links {
   std::map<Node, Node> misdirected_ ABSL_GUARDED_BY(mutex_);
   std::map<std::pair<Node, Node>, LinkTiming> links_ ABSL_GUARDED_BY(mutex_);
   std::map<uint64_t, Ends> connections_ ABSL_GUARDED_BY(mutex_);
+  // Keys of connections; the lowest is the oldest.
+  std::set<uint64_t> unanswered_ ABSL_GUARDED_BY(mutex_);
   uint64_t next_key_ ABSL_GUARDED_BY(mutex_) = kFirstConnectionKey;
   std::thread thread_;
 };
 
 ProxyLinks::~ProxyLinks() {
   {
+    const absl::MutexLock turn(&turn_);
     const absl::MutexLock lock(&mutex_);
     stopping_ = true;
   }
@@ -149,6 +156,7 @@ absl::StatusOr<uint16_t> ProxyLinks::AddDoor(Node node, Service service) {
   absl::StatusOr<tools::HeldPort> port = tools::HeldPort::AnyFree();
   if (!port.ok()) return port.status();
   const uint16_t number = port->port();
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   Door& door = doors_[node].emplace_back();
   door.service = service;
@@ -176,6 +184,7 @@ LinkTiming& ProxyLinks::LinkOf(Node from, Node to) {
 }
 
 absl::Status ProxyLinks::Set(Node from, Node to, const LinkState& state) {
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   LinkOf(from, to).Set(state);
   const int64_t arrival_us = MonotonicUs() + state.latency_ms * 1000;
@@ -192,6 +201,7 @@ absl::Status ProxyLinks::Set(Node from, Node to, const LinkState& state) {
 }
 
 absl::Status ProxyLinks::Misdirect(Node node, Node instead) {
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   misdirected_[node] = instead;
   return absl::OkStatus();
@@ -200,6 +210,7 @@ absl::Status ProxyLinks::Misdirect(Node node, Node instead) {
 absl::StatusOr<std::string> ProxyLinks::Readdress(Node node) {
   const absl::StatusOr<uint16_t> port = AddDoor(node, kNative);
   if (!port.ok()) return port.status();
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   std::list<Door>& doors = doors_.at(node);
   for (Door& door : doors) {
@@ -209,6 +220,7 @@ absl::StatusOr<std::string> ProxyLinks::Readdress(Node node) {
 }
 
 absl::Status ProxyLinks::Heal() {
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   misdirected_.clear();
   for (auto& [nodes, link] : links_) link.Set({});
@@ -221,6 +233,7 @@ absl::Status ProxyLinks::Heal() {
 }
 
 absl::Status ProxyLinks::Reset(Node one, Node other) {
+  const absl::MutexLock turn(&turn_);
   const absl::MutexLock lock(&mutex_);
   const int64_t now_us = MonotonicUs();
   for (auto& [key, ends] : connections_) {
@@ -240,7 +253,9 @@ void ProxyLinks::Run() {
   while (true) {
     const int count = epoll_wait(epoll_.fd, events, kMaxEvents, timeout_ms);
     QUORATE_CHECK(count >= 0 || errno == EINTR);
+    turn_.Lock();
     const absl::MutexLock lock(&mutex_);
+    turn_.Unlock();
     if (stopping_) return;
     for (int i = 0; i < count; ++i) OnEvent(events[i]);
     const int64_t now_us = MonotonicUs();
@@ -273,11 +288,8 @@ void ProxyLinks::Accept(Node named, const Door& door) {
         accept4(door.listener.fd, reinterpret_cast<sockaddr*>(&source), &size,
                 SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd < 0 && (errno == EINTR || errno == ECONNABORTED)) continue;
-    if (fd < 0) {
-      // Else a run would go on with connections that are not there.
-      QUORATE_CHECK(errno == EAGAIN || errno == EWOULDBLOCK);
-      return;
-    }
+    // Without a free descriptor, it waits until the next connection arrives.
+    if (fd < 0) return;
     const Node client = NodeOfSource(ntohl(source.sin_addr.s_addr));
     const bool is_member = client != kClients && !IsBroker(client);
     if (server == kClients || (door.is_former && is_member)) {
@@ -291,6 +303,11 @@ void ProxyLinks::Accept(Node named, const Door& door) {
         std::make_unique<Connection>(fd, servers_.at({server, door.service}),
                                      LinkOf(client, server),
                                      LinkOf(server, client), epoll_.fd, key)};
+    unanswered_.insert(key);
+    if (unanswered_.size() > kMaxUnansweredConnections) {
+      const uint64_t oldest = unanswered_.extract(unanswered_.begin()).value();
+      connections_.at(oldest).connection->Reset();
+    }
   }
 }
 
@@ -298,7 +315,12 @@ int64_t ProxyLinks::PumpAll(int64_t now_us) {
   int64_t next_us = kNeverUs;
   for (auto at = connections_.begin(); at != connections_.end();) {
     Ends& ends = at->second;
-    if (ends.due_us <= now_us) ends.due_us = ends.connection->Pump(now_us);
+    if (ends.due_us <= now_us) {
+      ends.due_us = ends.connection->Pump(now_us);
+      if (ends.connection->is_answered() || ends.connection->is_over()) {
+        unanswered_.erase(at->first);
+      }
+    }
     next_us = std::min(next_us, ends.due_us);
     at = ends.connection->is_over() ? connections_.erase(at) : std::next(at);
   }

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <deque>
 #include <memory>
 #include <string>
 
@@ -243,6 +244,22 @@ TEST_F(ProxyLinksTest, TheDeathOfOneEndPassesNoCutLink) {
   EXPECT_TRUE(client.IsSilent());
   ASSERT_TRUE(links_->Heal().ok());
   EXPECT_EQ(client.ReceiveUntilReset(), "");
+}
+
+TEST_F(ProxyLinksTest, OnlyTheNewestUnansweredConnectionsAreKept) {
+  const TestSocket answered = Connect(1);
+  const TestSocket accepted = server_.Accept();
+  accepted.Send("!");
+  ASSERT_EQ(answered.Receive(1), "!");
+  ASSERT_TRUE(links_->Set(3, 2, kCut).ok());
+  std::deque<TestSocket> waiting;
+  while (waiting.size() <= kMaxUnansweredConnections) {
+    waiting.push_back(Connect(3));
+  }
+  EXPECT_EQ(waiting[0].ReceiveUntilReset(), "");
+  answered.Send("?");
+  EXPECT_EQ(accepted.Receive(1), "?");
+  EXPECT_TRUE(waiting[1].IsSilent());
 }
 
 TEST_F(ProxyLinksTest, NobodyListens) {
