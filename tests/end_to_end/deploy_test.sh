@@ -6,6 +6,8 @@
 # SCRIPT may redefine prepare, verify and the stand-ins.
 
 set -euo pipefail
+# The usual limit in a terminal. Bazel gives its tests a higher one.
+ulimit -Sn 1024
 if [[ -z "${SCRATCH:-}" ]]; then
   SCRATCH=$(mktemp -d "${TEST_TMPDIR:-/tmp}/deploy.XXXXXX")
   export SCRATCH

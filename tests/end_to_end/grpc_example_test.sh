@@ -6,6 +6,8 @@
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname "$0")/cluster.sh"
 
+# The usual limit in a terminal. Bazel gives its tests a higher one.
+ulimit -Sn 1024
 page="${PWD}/$3"
 tests="$(realpath "$(dirname "$0")/grpc_example_test.py")"
 cp --recursive --dereference proto "${SCRATCH}"

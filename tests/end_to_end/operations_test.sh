@@ -4,6 +4,8 @@
 # Usage: operations_test.sh PAGE QUORATE COORDD
 
 set -euo pipefail
+# The usual limit in a terminal. Bazel gives its tests a higher one.
+ulimit -Sn 1024
 page=$(realpath -- "$1")
 quorate=$(realpath -- "$2")
 coordd=$(realpath -- "$3")

@@ -8,6 +8,8 @@
 # command must succeed, unless the README shows its error.
 
 set -euo pipefail
+# The usual limit in a terminal. Bazel gives its tests a higher one.
+ulimit -Sn 1024
 readme=$(realpath -- "$1")
 shift
 

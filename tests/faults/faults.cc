@@ -22,12 +22,14 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/open_files.h"
 #include "coord/runtime/tls/flags.h"
 #include "tests/faults/nemesis/fault.h"
 #include "tests/faults/report/facts.h"
 #include "tests/faults/report/html.h"
 #include "tests/faults/report/summary.h"
 #include "tests/faults/run/breakages.h"
+#include "tests/faults/run/open_files_guard.h"
 #include "tests/faults/run/options.h"
 #include "tests/faults/run/run.h"
 #include "tests/faults/workloads/all.h"
@@ -280,6 +282,13 @@ absl::Status Run(Flags& flags, const Console& console) {
   if (status.ok()) status = FindPrograms(flags.programs, flags.run);
   if (status.ok()) status = PreparePage(flags.html);
   if (!status.ok()) return status;
+  server::AllowMostOpenFiles();
+  // The servers end with this process.
+  const OpenFilesGuard guard([&](const absl::Status& error) {
+    tools::PrintFailure(console, error);
+    console.out.flush();
+    _exit(static_cast<int>(tools::ExitCodeOf(error)));
+  });
   tools::Workplace place;
   status = place.Make(flags.directory, flags.run.keep);
   if (!status.ok()) return status;

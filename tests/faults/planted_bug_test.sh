@@ -53,6 +53,18 @@ check_interrupted_run() {
   [[ -s "${kept}/site/round-1/registers-1.jsonl" ]] || fail "--keep kept no history"
 }
 
+# The herd needs about 600 descriptors.
+check_open_files() {
+  local status=0 herd=("${bin}/faults" --brokers 0 --workloads zookeeper-herd
+    --faults resets --rounds 1 --round 1s)
+  (ulimit -n 200 && exec "${herd[@]}") > "${summary}" 2>&1 || status=$?
+  ((status == 5)) || fail "a run with too few descriptors exited with ${status}"
+  expect 'limit of 200 open files'
+  status=0
+  (ulimit -Sn 200 && exec "${herd[@]}") > "${summary}" || status=$?
+  ((status == 0 || status == 7)) || fail "a run with a low soft limit exited with ${status}"
+}
+
 search stale-reads registers leader-alone 'not linearizable' --brokers 0
 search early-acks sequential blackout 'given twice|is missing' --brokers 0 --members 1
 search lost-watches watches resets 'has not told' --brokers 0
@@ -70,6 +82,7 @@ search hasty-commits groups resets 'nobody had processed' --brokers 1
 search lone-effects processing resets 'effect twice' --brokers 1
 search short-reads commands resets 'incomplete read' --brokers 1
 if is_my_turn; then check_interrupted_run; fi
+if is_my_turn; then check_open_files; fi
 
 diff <("${bin}/faults" --list | sed '1,/^broken  /d; s/ .*//' | sort) \
   <(printf '%s\n' "${searched[@]}" | sort --unique) || fail "each planted bug needs a search"

@@ -3,6 +3,9 @@
 #
 # Usage: source test_setup.sh FAULTS PROGRAM...
 
+# The usual limit in a terminal. Bazel gives its tests a higher one.
+ulimit -Sn 1024
+
 # The program looks for the others beside itself.
 bin="${TEST_TMPDIR}/bin"
 mkdir -p -- "${bin}"

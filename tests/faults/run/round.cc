@@ -44,8 +44,8 @@ constexpr int64_t kQuietMs = 3'000;
 constexpr absl::Duration kPatience = absl::Seconds(120);
 constexpr size_t kMostExcerpt = 60;
 
-// Many workloads at full pace would starve the test on two cores, so they share
-// the pace of four.
+// Many workloads at full rate would starve the test on two cores, so they slow
+// down until together they do as much as four would.
 double PaceOf(size_t workloads) {
   return workloads <= 6 ? 1 : 4 / static_cast<double>(workloads);
 }
