@@ -50,11 +50,6 @@ links() {
   ss --tcp --processes --no-header state established dst "${host[$2]}:7400" |
     grep --count "pid=${pid[$1]}," || true
 }
-# session_of PATH: prints the session of the first ephemeral there.
-session_of() { quorate who "$1" --json | json_field session | head --lines=1; }
-has_other_session() {
-  [[ "$(session_of "$1")" =~ ^(|$2)$ ]] || echo yes
-}
 
 : > resolv.conf
 publish_names
@@ -82,7 +77,9 @@ await_output 1 links "${b}" "${a}"
 holder=$!
 started_pids+=($!)
 "${brokerd}" --format --bootstrap --id 1 --dir broker --endpoints "${NAMES}" > /dev/null
-"${brokerd}" --dir broker --endpoints "${NAMES}" --listen 127.0.0.1:7500 2> broker.log &
+"${brokerd}" --dir broker --endpoints "${NAMES}" --listen 127.0.0.1:7500 \
+  --session-timeout-ms 2000 2> broker.log &
+broker=$!
 started_pids+=($!)
 await 0 "" get /broker/ids/1
 await_output held ls
@@ -118,9 +115,10 @@ equal 0 "${exit_code}" "${ROW}: the lock holder's exit code"
 expect 0 "" lock /job --timeout 5s -- true
 
 # A new session, in a process that knows the addresses.
-session=$(session_of /broker/ids/1)
-expect 0 "" session end "${session}"
-await_output yes has_other_session /broker/ids/1 "${session}"
+pause "${broker}"
+await 1 NoNode get /broker/ids/1
+kill -CONT "${broker}"
+await 0 "" get /broker/ids/1
 
 # A new session, in a process that starts.
 echo "${host[a]} listed.example" > hosts
@@ -131,7 +129,7 @@ case "${ROW}" in
     expect 0 "" lock /new --endpoints "${NAMES}" --timeout 60s -- true
     ;;
   *)
-    why="no address was found*the look-up of the host name m?.example"
+    why="no address was found*the look-up of the host name m?.example*no member was asked"
     expect 3 "${why}" lock /new --endpoints "${NAMES}" --timeout 1s -- true
     expect 3 "${why}" get /after --endpoints "${NAMES}" --timeout 1s
     ;;

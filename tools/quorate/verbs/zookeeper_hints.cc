@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/match.h"
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/host_port.h"
 #include "tools/common/failure.h"
 
@@ -19,8 +20,8 @@ namespace {
 
 // ZooKeeper answers "srvr" by default, even without a quorum. A gRPC port
 // sends a binary frame.
-bool IsZooKeeperPort(const std::string& endpoint) {
-  const auto address = server::ParseHostPort(endpoint);
+bool IsZooKeeperPort(const std::string& ip_and_port) {
+  const auto address = server::ParseHostPort(ip_and_port);
   addrinfo hints = {};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -30,20 +31,18 @@ bool IsZooKeeperPort(const std::string& endpoint) {
     return false;
   }
   std::string answer(64, '\0');
-  for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {
-    const int fd = socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    const timeval timeout = {.tv_sec = 0, .tv_usec = 300'000};
-    setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
-    const bool has_answered = connect(fd, at->ai_addr, at->ai_addrlen) == 0 &&
-                              send(fd, "srvr", 4, MSG_NOSIGNAL) == 4 &&
-                              recv(fd, answer.data(), answer.size(), 0) > 0;
-    close(fd);
-    if (has_answered) break;
-  }
+  const int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const timeval timeout = {.tv_sec = 0, .tv_usec = 300'000};
+  setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
+  setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
+  const bool has_answered =
+      connect(fd, found->ai_addr, found->ai_addrlen) == 0 &&
+      send(fd, "srvr", 4, MSG_NOSIGNAL) == 4 &&
+      recv(fd, answer.data(), answer.size(), 0) > 0;
+  close(fd);
   freeaddrinfo(found);
-  return absl::StartsWith(answer, "Zookeeper version") ||
-         absl::StartsWith(answer, "This ZooKeeper");
+  return has_answered && (absl::StartsWith(answer, "Zookeeper version") ||
+                          absl::StartsWith(answer, "This ZooKeeper"));
 }
 
 }  // namespace
@@ -52,12 +51,23 @@ absl::Status WithPortHint(const absl::Status& status,
                           const std::vector<std::string>& endpoints) {
   const std::string kind = KindOf(status);
   if (kind != "Unreachable" && kind != "Timeout") return status;
-  const auto found = std::ranges::find_if(endpoints, IsZooKeeperPort);
-  if (found == endpoints.end()) return status;
-  return WithHint(status,
-                  *found +
-                      " is a port for ZooKeeper clients; quorate needs the "
-                      "member's gRPC port, its --listen (default 7400)");
+  bool has_address = endpoints.empty();
+  for (const std::string& endpoint : endpoints) {
+    auto addresses = AddressBook::Get().Await(endpoint, AddressBook::kFreshMs);
+    if (!addresses.ok()) continue;
+    has_address = true;
+    if (addresses->empty()) addresses->push_back(endpoint);  // It is no name.
+    if (std::ranges::any_of(*addresses, IsZooKeeperPort)) {
+      return WithHint(status,
+                      endpoint +
+                          " is a port for ZooKeeper clients; quorate needs the "
+                          "member's gRPC port, its --listen (default 7400)");
+    }
+  }
+  return has_address ? status
+                     : WithHint(status,
+                                "no member was asked; check the host names and "
+                                "the name servers, or give IP addresses");
 }
 
 }  // namespace quorate::tools

@@ -11,7 +11,8 @@
 namespace quorate::tools {
 
 // If no member was reached, asks the endpoints whether they are ZooKeeper
-// ports, and says so. That takes up to a second for each.
+// ports, and says so. That takes up to a second for each. If none of them has
+// an address, it says that instead.
 absl::Status WithPortHint(const absl::Status& status,
                           const std::vector<std::string>& endpoints);
 
