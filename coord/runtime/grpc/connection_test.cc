@@ -76,7 +76,10 @@ grpc::Status CallDeafServer(ChannelKind kind,
                             absl::FunctionRef<void(int socket)> answer) {
   std::promise<int> accepted;
   const auto listener = Listener::Open({"127.0.0.1", 0}).value();
-  listener->Start([&](int socket) { accepted.set_value(socket); }, nullptr);
+  listener->Start([&accepted, is_first = true](int socket) mutable {
+    if (std::exchange(is_first, false)) return accepted.set_value(socket);
+    close(socket);  // The channel reconnects after it has dropped the server.
+  });
 
   grpc::GenericStub stub(
       MakeGrpcChannel(absl::StrCat("127.0.0.1:", listener->port()), kind));
