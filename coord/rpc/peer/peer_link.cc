@@ -30,6 +30,7 @@
 #include "coord/rpc/loop.h"
 #include "coord/rpc/peer/batch_buffer.h"
 #include "coord/rpc/server_options.h"
+#include "coord/runtime/address_book.h"
 #include "coord/runtime/grpc/peer_channel.h"
 
 namespace quorate::rpc {
@@ -94,6 +95,8 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
 
   bool IsClosed() const ABSL_SHARED_LOCKS_REQUIRED(mutex_);
   bool CarriesMessages() const ABSL_SHARED_LOCKS_REQUIRED(mutex_);
+  // Checks that the stream that was kept open still leads to the right address.
+  void Wake() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void DropAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void DropOldest() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // What goes into one batch: messages of one sender.
@@ -124,6 +127,7 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   bool probing_ ABSL_GUARDED_BY(mutex_) = false;  // once `writing_` is free
   Clock::time_point used_ ABSL_GUARDED_BY(mutex_) = Clock::now();
   bool was_used_ ABSL_GUARDED_BY(mutex_) = false;
+  Clock::time_point woken_ ABSL_GUARDED_BY(mutex_);
   Clock::time_point opened_ ABSL_GUARDED_BY(mutex_);  // the stream
   Clock::time_point open_from_ ABSL_GUARDED_BY(mutex_);
   // Of the stream's first successful write.
@@ -218,6 +222,7 @@ class Stream final {
 bool Link::Keep(AnyEnvelope envelope) {
   const size_t bytes = SizeOf(envelope);
   absl::MutexLock lock(&mutex_);
+  if (!CarriesMessages()) Wake();
   used_ = Clock::now();
   was_used_ = true;
   peer_ = std::visit([](const auto& one) { return one.to; }, envelope);
@@ -321,8 +326,11 @@ void Link::KeepOpen() {
     absl::MutexLock lock(&mutex_);
     if (writing_ || closed_) return;
     writing_ = probing_ = true;
-    // Without messages, the member at an outdated address cannot object.
-    if (stream_ != nullptr && !CarriesMessages() && channel_.HasMoved()) {
+    // A stream that has carried messages for a while stays, whatever the name
+    // says: the wrong member or a silent one would have ended it.
+    const bool is_unproven =
+        !CarriesMessages() || Clock::now() - woken_ < kConnectedAfter;
+    if (stream_ != nullptr && is_unproven && channel_.HasMoved()) {
       ended_ = true;
     } else if (stream_ != nullptr &&
                Clock::now() - opened_ >= kConnectedAfter) {
@@ -330,6 +338,16 @@ void Link::KeepOpen() {
     }
   }
   Flush();
+}
+
+void Link::Wake() {
+  AddressBook& book = AddressBook::Get();
+  if (stream_ == nullptr || book.Known(channel_.address()).empty()) return;
+  woken_ = Clock::now();
+  book.LookUp(channel_.address());
+  context_->timer.After(AddressBook::kFreshMs, [self = shared_from_this()] {
+    self->context_->loop.Add([self] { self->KeepOpen(); });
+  });
 }
 
 bool Link::CarriesMessages() const {
