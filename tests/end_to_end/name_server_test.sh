@@ -135,4 +135,8 @@ case "${ROW}" in
     ;;
 esac
 
+# The name localhost needs neither a name server nor a line in /etc/hosts.
+[[ "${ROW}" != forgets ]] ||
+  expect 3 "Connection refused" get /after --endpoints localhost:1 --timeout 1s
+
 report
