@@ -15,6 +15,8 @@ from kazoo.exceptions import NoAuthError
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 
+# The releases whose volumes are in tests/compatibility.
+RELEASES = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"]
 JAAS = """Client {
   org.apache.zookeeper.server.auth.DigestLoginModule required
   username="alice" password="secret";
@@ -183,13 +185,13 @@ class ImageTest(unittest.TestCase):
                 for word in ("--bind", folder / name / path, "/" + path)]
 
     def test_it_finds_a_released_member_beside_an_empty_volume(self):
-        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
+        for release in RELEASES:
             volumes = self.released_volumes(release, "confluent")
             with self.serving(*volumes) as client:
                 self.assertEqual(client.get("/kept")[0], b"precious")
 
     def test_a_released_protected_root_stays_protected(self):
-        for release in "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
+        for release in RELEASES[1:]:  # 0.4.0 did not protect it.
             with self.serving(*self.released_volumes(release, "bitnami"), "env",
                               "ZOO_ENABLE_AUTH=yes", "ZOO_SERVER_USERS=a",
                               "ZOO_SERVER_PASSWORDS=x") as stranger:
@@ -215,7 +217,7 @@ class ImageTest(unittest.TestCase):
     def test_a_released_volume_serves_goes_back_and_moves_again(self):
         with self.assertRaisesRegex(AssertionError, "found none"):
             run(*self.container("quorate-go-back"))
-        for release in "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0":
+        for release in RELEASES:
             self.go_back_and_move_again(self.released_volumes(release, "moved"))
 
     def go_back_and_move_again(self, volumes):
