@@ -1,7 +1,9 @@
 #include "coord/runtime/resolve.h"
 
 #include <netdb.h>
+#include <netinet/in.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -35,6 +37,34 @@ std::string WhyNotResolved(int error, int error_number) {
   }
 }
 
+bool HasIpv6() {
+  sockaddr_in6 loopback = {};
+  loopback.sin6_family = AF_INET6;
+  loopback.sin6_addr = in6addr_loopback;
+  const int probe = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (probe < 0) return errno != EAFNOSUPPORT;
+  const bool can_bind = bind(probe, reinterpret_cast<sockaddr*>(&loopback),
+                             sizeof(loopback)) == 0;
+  close(probe);
+  return can_bind;
+}
+
+// As in gRPC's own resolver, IPv4 goes before unique local IPv6 addresses (RFC
+// 6724), and a machine without IPv6 does not try it.
+std::vector<std::string> InOrderOfUse(std::vector<std::string> addresses) {
+  const auto is_ipv6 = [](const std::string& each) {
+    return each.starts_with('[');
+  };
+  const size_t ipv6 = std::ranges::count_if(addresses, is_ipv6);
+  if (ipv6 > 0 && ipv6 < addresses.size() && !HasIpv6()) {
+    std::erase_if(addresses, is_ipv6);
+  }
+  std::ranges::stable_partition(addresses, [](const std::string& each) {
+    return !each.starts_with("[fc") && !each.starts_with("[fd");
+  });
+  return addresses;
+}
+
 }  // namespace
 
 bool HasHostName(const std::string& endpoint) {
@@ -54,8 +84,8 @@ absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
       error != 0) {
     // A bare container has no /etc/hosts.
     if (name.host == "localhost") {
-      return std::vector{absl::StrCat("127.0.0.1:", name.port),
-                         absl::StrCat("[::1]:", name.port)};
+      return InOrderOfUse({absl::StrCat("127.0.0.1:", name.port),
+                           absl::StrCat("[::1]:", name.port)});
     }
     const std::string why = WhyNotResolved(error, errno);
     return absl::UnavailableError(absl::StrCat(
@@ -75,7 +105,7 @@ absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
     }
   }
   freeaddrinfo(found);
-  return addresses;
+  return InOrderOfUse(std::move(addresses));
 }
 
 std::vector<std::string> EachServerAmong(
