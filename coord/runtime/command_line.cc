@@ -219,7 +219,6 @@ std::string Suggestion(const std::vector<std::string>& names,
   std::vector<std::string> best;
   size_t best_distance = std::min<size_t>(3, word.size());
   for (const std::string& name : names) {
-    if (std::ranges::count(kNeverSuggested, name) > 0) continue;
     const size_t distance = EditDistance(name, word);
     if (distance < best_distance) {
       best = {name};
@@ -228,6 +227,9 @@ std::string Suggestion(const std::vector<std::string>& names,
       best.push_back(name);
     }
   }
+  std::erase_if(best, [](const std::string& name) {
+    return std::ranges::count(kNeverSuggested, name) > 0;
+  });
   if (best.empty()) return "";
   return absl::StrCat("; did you mean ", absl::StrJoin(best, " or "), "?");
 }
