@@ -167,7 +167,8 @@ TEST_F(EveryRpcTest, IsHeldToTheTableOfRoles) {
       ASSERT_NE(AccessTo(path).roles, 0U) << path;
       const bool is_allowed =
           AccessTo(path).Allows(tls->principal().role) &&
-          (name == "broker:0" || !with_claim.contains(method->name()));
+          (name == "broker:0" ||
+           !with_claim.contains(std::string(method->name())));
       EXPECT_NE(
           client::IsError(FromGrpc(Call(*method, "")), "PermissionDenied"),
           is_allowed)

@@ -35,6 +35,8 @@ def copy(source, sink):
     with contextlib.suppress(OSError):
         while data := source.recv(65536):
             sink.sendall(data)
+    # Also after a reset, or the other direction would never end.
+    with contextlib.suppress(OSError):
         sink.shutdown(socket.SHUT_WR)
 
 
