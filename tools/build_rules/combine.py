@@ -13,6 +13,8 @@ import sys
 
 # Headers, and the switches that are defined for them.
 INCLUDE = re.compile(r'^#(?:include .*(?<!\.inc")|define \w+)$', re.MULTILINE)
+# What is included under a condition may not exist otherwise, so it stays there.
+CONDITIONAL = re.compile(r"(^#if.*?^#endif)", re.MULTILINE | re.DOTALL)
 ANONYMOUS = re.compile(r"^namespace \{$(.*?)^\}  // namespace$",
                        re.MULTILINE | re.DOTALL)
 # clang-format starts each declaration of a namespace in the first column.
@@ -34,13 +36,20 @@ def clashing_names(text: str, others: str) -> list[str]:
     return sorted(private.intersection(used) - members)
 
 
+def without_includes(text: str) -> str:
+    """Removes the includes that move to the top of the unit."""
+    return "".join(part if part.startswith("#if") else INCLUDE.sub("", part)
+                   for part in CONDITIONAL.split(text))
+
+
 def combine(paths: list[str]) -> str:
     """Returns one translation unit with the code of all these files."""
     texts = [pathlib.Path(path).read_text("utf-8") for path in paths]
     # Headers come first, so that the macros below cannot change them.
-    lines = list(dict.fromkeys(INCLUDE.findall("".join(texts))))
+    unconditional = "".join(CONDITIONAL.sub("", text) for text in texts)
+    lines = list(dict.fromkeys(INCLUDE.findall(unconditional)))
     for i, path in enumerate(paths):
-        text, names = INCLUDE.sub("", texts[i]), []
+        text, names = without_includes(texts[i]), []
         if path.endswith(("_test.cc", "_fuzz.cc")):
             # A test is entirely anonymous, so it can have its own namespace.
             text = ANONYMOUS.sub(
