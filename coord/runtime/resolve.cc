@@ -59,9 +59,10 @@ std::vector<std::string> InOrderOfUse(std::vector<std::string> addresses) {
   if (ipv6 > 0 && ipv6 < addresses.size() && !HasIpv6()) {
     std::erase_if(addresses, is_ipv6);
   }
-  std::ranges::stable_partition(addresses, [](const std::string& each) {
-    return !each.starts_with("[fc") && !each.starts_with("[fd");
-  });
+  std::stable_partition(
+      addresses.begin(), addresses.end(), [](const std::string& each) {
+        return !each.starts_with("[fc") && !each.starts_with("[fd");
+      });
   return addresses;
 }
 
