@@ -71,6 +71,9 @@ sh_test(
 script_test(
     name = "lessons_test",
     size = "medium",
+    # The judge forks for each trial write, which is slow under a sanitizer.
+    # scenarios_test runs the same code under one.
+    tags = ["no_sanitizer"],
     arguments = [":scenario_main"],
     data = [":files"],
 )
@@ -79,6 +82,7 @@ script_test(
 sh_test(
     name = "page_test",
     size = "medium",
+    tags = ["no_sanitizer"],  # as for lessons_test
     srcs = ["//tests/style:python_test.sh"],
     args = [
         "-m",
