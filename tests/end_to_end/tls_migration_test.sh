@@ -43,6 +43,7 @@ for id in 1 2; do
   start "broker-${id}"
 done
 await 0 created topic create orders --replication-factor 2
+expect 3 "the server has no certificate" ls / "${alice[@]}" --timeout 3s
 "${writer}" "${QUORATE_ENDPOINTS}" stop-plain > plain &
 plain=$!
 started_pids+=("${plain}")
