@@ -7,7 +7,7 @@ test_suite(
         "//coord/consensus:test",
         "//coord/storage:test",
         "//coord/tree:test",
-        "//tests/end_to_end:hurried_operator_test",
+        "//tests/end_to_end:member_identity_rules_test",
         "//tests/end_to_end:member_rules_test",
         "//tests/end_to_end:readme_test",
         "//tests/end_to_end:tour_test",
