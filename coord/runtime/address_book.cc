@@ -18,6 +18,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/resolve.h"
 
@@ -40,6 +42,14 @@ absl::Status StillLookingUp(const std::string& endpoint) {
   return absl::DeadlineExceededError(absl::StrCat(
       "the look-up of the host name ", endpoint.substr(0, endpoint.rfind(':')),
       " has had no answer yet (check the name servers in /etc/resolv.conf)"));
+}
+
+// A bare container has no /etc/hosts, and would ask a name server for
+// localhost. IPv4 is last, because gRPC reports the last address's error.
+AddressBook::Addresses KnownFromTheStart(absl::string_view endpoint) {
+  if (!absl::ConsumePrefix(&endpoint, "localhost:")) return {};
+  return {absl::StrCat("[::1]:", endpoint),
+          absl::StrCat("127.0.0.1:", endpoint)};
 }
 
 }  // namespace
@@ -79,6 +89,7 @@ std::shared_ptr<AddressBook::Entry> AddressBook::Start(
   std::shared_ptr<Entry>& entry = entries[endpoint];
   if (entry == nullptr) {
     entry = std::make_shared<Entry>();
+    entry->addresses = KnownFromTheStart(endpoint);
   } else if (!entry->ended_ms ||
              MonotonicMs() - *entry->ended_ms < max_age_ms) {
     return entry;

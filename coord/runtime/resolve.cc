@@ -83,11 +83,6 @@ absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
   addrinfo* found = nullptr;
   if (const int error = getaddrinfo(name.host.c_str(), nullptr, &hints, &found);
       error != 0) {
-    // A bare container has no /etc/hosts.
-    if (name.host == "localhost") {
-      return InOrderOfUse({absl::StrCat("127.0.0.1:", name.port),
-                           absl::StrCat("[::1]:", name.port)});
-    }
     const std::string why = WhyNotResolved(error, errno);
     return absl::UnavailableError(absl::StrCat(
         "the look-up of the host name ", name.host, " failed: ", why,

@@ -136,7 +136,6 @@ case "${ROW}" in
 esac
 
 # The name localhost needs neither a name server nor a line in /etc/hosts.
-[[ "${ROW}" != forgets ]] ||
-  expect 3 "Connection refused" get /after --endpoints localhost:1 --timeout 1s
+expect 3 "Connection refused" get /after --endpoints localhost:1 --timeout 3s
 
 report
