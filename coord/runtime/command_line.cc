@@ -227,10 +227,10 @@ std::string Suggestion(const std::vector<std::string>& names,
       best.push_back(name);
     }
   }
-  std::erase_if(best, [](const std::string& name) {
+  const auto is_destructive = [](const std::string& name) {
     return std::ranges::count(kNeverSuggested, name) > 0;
-  });
-  if (best.empty()) return "";
+  };
+  if (best.empty() || std::ranges::any_of(best, is_destructive)) return "";
   return absl::StrCat("; did you mean ", absl::StrJoin(best, " or "), "?");
 }
 

@@ -41,7 +41,6 @@ constexpr Counterpart kEtcdctlWords[] = {
      "quorate create --ttl TIME PATH, or create --ephemeral in the shell"},
     {"--lease",
      "quorate create --ttl TIME PATH, or create --ephemeral in the shell"},
-    {"check", "quorate bench"},
     {"auth", "quorate acl get PATH and quorate acl set PATH ACL"},
     {"user", "quorate acl get PATH and quorate acl set PATH ACL"},
     {"role", "quorate acl get PATH and quorate acl set PATH ACL"},
@@ -57,8 +56,7 @@ constexpr Counterpart kEtcdctlWords[] = {
     {"--write-out", "--json"},
     {"--user", "--auth digest:USER:PASSWORD, or --auth-file FILE"},
     {"--cacert", "--tls-ca FILE"},
-    {"--cert", "--tls-cert FILE"},
-    {"--key", "--tls-key FILE"},
+    {"--cert", "--tls-cert FILE and --tls-key FILE"},
     {"--command-timeout", "--timeout TIME"},
     {"--dial-timeout", "--timeout TIME"},
 };

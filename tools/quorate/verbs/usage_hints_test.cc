@@ -123,6 +123,13 @@ TEST_P(UsageHints, KeepHarmlessSuggestionsAndListsOfCommands) {
               HasSubstr("expected one of get, set, delete"));
 }
 
+TEST_P(UsageHints, DoNotGuessIfAWordMayMeanSomethingElse) {
+  EXPECT_THAT(SuggestionsFor("dele /a"), testing::IsEmpty());
+  for (const char* command : {"wal check", "produce t --key k"}) {
+    EXPECT_THAT(HintFor(ErrorOf(command)), testing::Not(HasSubstr("etcdctl")));
+  }
+}
+
 TEST_P(UsageHints, SayThatVotersCannotBeDemoted) {
   for (const char* command : {"member demote 3", "--json member demote",
                               "member change --demote=3"}) {
