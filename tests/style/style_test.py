@@ -307,11 +307,11 @@ class StyleTest(unittest.TestCase):
                          ["a/build:1: path-case", "b/y:1: path-case"])
 
     def test_a_core_test_runs_in_a_plain_container(self):
-        text = "# machines.sh\nsource a/machines.sh\nunshare -n\nx=$(curl y)\n"
+        text = "# ip\n. a/machines.sh\nunshare -n\nip link\n(($#)) || curl y\n"
         self.assertEqual(self.findings({
             "tests/BUILD": 'tests = ["//a:core_test", "//a:test"]',
             "a/core_test.sh": text, "a/other_test.sh": text,
-        }), [f"a/core_test.sh:{line}: core-test" for line in (2, 3, 4)])
+        }), [f"a/core_test.sh:{line}: core-test" for line in (2, 3, 4, 5)])
 
     def test_generated_folders_are_skipped(self):
         text = f"#!/bin/sh\n# {MARKER}\n"
