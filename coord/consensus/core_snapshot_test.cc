@@ -87,6 +87,17 @@ TEST(CoreSnapshotTest, HeartbeatsAreAnsweredWhileAPieceIsWritten) {
   EXPECT_TRUE(std::holds_alternative<HeartbeatAck>(output.messages[0].message));
 }
 
+// The member would later truncate its log to a record that it never had.
+TEST(CoreSnapshotTest, ASnapshotThatNamesALaterEpochIsIgnored) {
+  for (const Epoch named : {1u, 2u}) {
+    Core core(OptionsOf(2), MemberDisk(2, 3), 1);
+    SnapshotChunk chunk = PieceOf(Zxid(1, 5), 3, 0);
+    chunk.meta.epochs.Append({named, 7, Zxid(named - 1, 9)});
+    core.Step(From(1, 2, kEnsemble, chunk));
+    EXPECT_EQ(core.TakeOutput().install_snapshot.has_value(), named == 1);
+  }
+}
+
 TEST(CoreSnapshotTest, TheNextSnapshotWaitsUntilTheLastIsInstalled) {
   // An output names the pieces before the installation, so a piece of the next
   // one would take the place of what is to be installed.

@@ -264,9 +264,12 @@ void Following::OnHeartbeat(const Envelope& envelope,
 void Following::OnSnapshotChunk(const Envelope& envelope,
                                 const SnapshotChunk& chunk) {
   const SnapshotMeta& meta = chunk.meta;
-  const bool is_sound = meta.configuration != nullptr &&
-                        meta.configuration_zxid <= meta.zxid &&
-                        meta.zxid.epoch() <= chunk.epoch;
+  const std::vector<EpochStart>& epochs = meta.epochs.starts();
+  // A snapshot describes nothing that comes after its own zxid.
+  const bool is_sound =
+      meta.configuration != nullptr && meta.configuration_zxid <= meta.zxid &&
+      (epochs.empty() || epochs.back().epoch <= meta.zxid.epoch()) &&
+      meta.zxid.epoch() <= chunk.epoch;
   if (!is_sound || !FollowSender(envelope, chunk.epoch)) return;
   // A piece of the next one would come before this installation; the leader
   // repeats it.
