@@ -79,6 +79,10 @@ std::vector<std::string> Control::Environment(
   return variables;
 }
 
+bool Control::IsLoaded() const { return block_->loaded != 0; }
+
+void Control::ForgetLoad() { block_->loaded = 0; }
+
 void Control::SetSyncDelay(absl::Duration delay) {
   block_->sync_delay_us = absl::ToInt64Microseconds(delay);
 }

@@ -30,7 +30,7 @@ namespace quorate::faults {
 struct ControlBlock;
 
 struct FaultyProcess {
-  // Where libfaulty.so is; absolute.
+  // The path of libfaulty.so. LD_PRELOAD splits it at spaces and colons.
   std::string library;
   // Faults of the disk strike files in it and below it; absolute. Need not
   // exist, but its parent must. On the file system of the control file.
@@ -63,6 +63,11 @@ class Control {
   // "NAME=value", to be added to the environment of a process that is started.
   // One process at a time uses a control.
   std::vector<std::string> Environment(const FaultyProcess& process) const;
+
+  // Whether a process has used the library since Make() or ForgetLoad(). The
+  // loader only prints a warning if it cannot load a library.
+  bool IsLoaded() const;
+  void ForgetLoad();
 
   // --- The disk -------------------------------------------------------------
 

@@ -1,9 +1,9 @@
 // ControlBlock: the memory that Control shares with libfaulty.so in the process
 // under test. Zero everywhere: no fault.
 //
-// Only the runner writes it, but for `struck` and the counts of what is still
-// to fail. Plain atomics of a file mapped by both: whoever dies leaves nothing
-// locked.
+// Only the runner writes it, but for `loaded`, `struck` and the counts of what
+// is still to fail. Plain atomics of a file mapped by both: whoever dies leaves
+// nothing locked.
 
 #ifndef QUORATE_TESTS_FAULTS_PRELOAD_CONTROL_BLOCK_H_
 #define QUORATE_TESTS_FAULTS_PRELOAD_CONTROL_BLOCK_H_
@@ -57,6 +57,7 @@ struct ControlBlock {
   ClockError clocks[2];
 
   StruckCounts struck;
+  std::atomic<int64_t> loaded;  // The library sets this to 1.
 };
 
 static_assert(std::atomic<int64_t>::is_always_lock_free);

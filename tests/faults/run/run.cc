@@ -140,9 +140,10 @@ absl::StatusOr<std::unique_ptr<Site>> OpenSite(const RunOptions& options) {
 }
 
 // Rounds on a site, until the time is up or one has failed.
-void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
-                const Nemesis::Tell& print,
-                const std::function<bool()>& should_stop, RunFacts& facts) {
+absl::Status PlayRounds(const RunOptions& options, const Choices& choices,
+                        Stage& stage, const Nemesis::Tell& print,
+                        const std::function<bool()>& should_stop,
+                        RunFacts& facts) {
   const Micros began = Now();
   facts.began = began;
   const Nemesis::Tell tell = [&](const std::string& line) {
@@ -170,6 +171,7 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
     std::error_code error;
     std::filesystem::create_directory(plan.directory, error);
     RoundFacts round = PlayRound(plan, stage, tell, should_stop);
+    if (round.has_recovered) RETURN_IF_ERROR(stage.site.CheckLibraryLoaded());
     round.reigns = reigns.TakeReigns();
     const uint64_t newest = reigns.configuration_version();
     round.configuration_changes = static_cast<int64_t>(newest - version);
@@ -178,7 +180,7 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
     const bool goes_on = round.AllowsAnotherRound();
     facts.Add(std::move(round));
     facts.duration_ms = (Now() - began) / 1'000;
-    if (!goes_on) return;
+    if (!goes_on) break;
     if (options.soak) LookForLeaks(stage.site, leaks);
     facts.leaks = leaks.Facts();
     if (ok && !options.keep) std::filesystem::remove_all(plan.directory, error);
@@ -186,6 +188,7 @@ void PlayRounds(const RunOptions& options, const Choices& choices, Stage& stage,
     if (!forgotten.ok()) tell(std::string(forgotten.message()));
   } while (Now() < end && !should_stop() &&
            static_cast<int64_t>(facts.rounds.size()) != options.rounds);
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -209,7 +212,8 @@ absl::StatusOr<RunFacts> PlayRun(const RunOptions& options,
   RunFacts facts = {.seed = options.seed,
                     .members = options.members,
                     .brokers = options.brokers};
-  PlayRounds(options, *choices, stage, tell, should_stop, facts);
+  RETURN_IF_ERROR(
+      PlayRounds(options, *choices, stage, tell, should_stop, facts));
   facts.was_interrupted = should_stop();
   return facts;
 }

@@ -39,6 +39,9 @@ constexpr absl::Duration kFormatPatience = absl::Seconds(60);
 constexpr absl::Duration kPause = absl::Milliseconds(2);
 constexpr int kFirstSignalCode = 128;
 constexpr char kDiskOut[] = "/disk-out";
+// LD_PRELOAD cannot name a path with a space or a colon, so each server loads
+// the library through this link in its working directory.
+constexpr char kLibraryLink[] = "./libfaulty.so";
 
 std::string CommonName(Node node) {
   return IsBroker(node) ? absl::StrCat("broker:", node - kFirstBroker)
@@ -102,7 +105,10 @@ absl::Status Site::Add(Node node, bool is_forgotten) {
   absl::StatusOr<Links::Place> place = links_->AddNode(node);
   if (!place.ok()) return place.status();
   std::error_code error;
-  fs::create_directory(HomeOf(node), error);
+  const fs::path home = HomeOf(node);
+  fs::create_directory(home, error);
+  if (!error)
+    fs::create_symlink(options_.libfaulty, home / kLibraryLink, error);
   if (error) {
     return LocalError(absl::StrCat(HomeOf(node), ": ", error.message()));
   }
@@ -130,7 +136,7 @@ tools::StartOptions Site::OptionsOf(Node node,
   return {.executable = IsBroker(node) ? options_.brokerd : options_.coordd,
           .arguments = std::move(flags),
           .environment = ControlOf(node).Environment(
-              {.library = options_.libfaulty,
+              {.library = kLibraryLink,
                .directory = DataDirectoryOf(node),
                .source_address = SourceAddressOf(node)}),
           .working_directory = HomeOf(node),
@@ -152,6 +158,7 @@ absl::Status Site::Start(Node node) {
       flags.insert(flags.end(), entry.flags.begin(), entry.flags.end());
     if (entry.has_lost_disk) flags.emplace_back("--observer");
   }
+  ControlOf(node).ForgetLoad();
   return links_->StartIn(node, [&]() -> absl::Status {
     ASSIGN_OR_RETURN(std::unique_ptr<ChildProcess> process,
                      ChildProcess::Start(OptionsOf(node, flags)));
@@ -175,7 +182,8 @@ absl::Status Site::Found(absl::Duration patience) {
   absl::Status status;
   for (const Node member : Members()) status.Update(Start(member));
   if (status.ok()) status = OrderFounding(patience);
-  return status.ok() ? AwaitServing(Members(), patience) : status;
+  if (status.ok()) status = AwaitServing(Members(), patience);
+  return status.ok() ? CheckLibraryLoaded() : status;
 }
 
 absl::Status Site::OpenBrokers(absl::Duration patience) {
@@ -184,7 +192,18 @@ absl::Status Site::OpenBrokers(absl::Duration patience) {
     if (status.ok()) status = FormatBroker(broker);
     if (status.ok()) status = Start(broker);
   }
-  return status.ok() ? AwaitServing(Brokers(), patience) : status;
+  if (status.ok()) status = AwaitServing(Brokers(), patience);
+  return status.ok() ? CheckLibraryLoaded() : status;
+}
+
+absl::Status Site::CheckLibraryLoaded() const {
+  for (const Node node : NodesBetween(kClients + 1, kLastNode)) {
+    if (PidOf(node) == 0 || ControlOf(node).IsLoaded()) continue;
+    return LocalError(absl::StrCat(
+        NameOf(node), " has not loaded ", options_.libfaulty,
+        ", so the faults would have no effect; see ", LogPathOf(node)));
+  }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<Node> Site::Join() {

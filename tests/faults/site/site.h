@@ -65,10 +65,14 @@ class Site {
   Site& operator=(const Site&) = delete;
 
   // Starts the members, founds their ensemble, and returns when all serve.
-  // Timeout: they did not within `patience`; says who.
+  // Timeout: they did not within `patience`; says who. Also fails like
+  // CheckLibraryLoaded().
   absl::Status Found(absl::Duration patience);
   // Formats the brokers and starts them; returns likewise.
   absl::Status OpenBrokers(absl::Duration patience);
+  // Local: a node runs without libfaulty.so. Call it while the nodes serve: one
+  // that has only just started may not have loaded the library yet.
+  absl::Status CheckLibraryLoaded() const;
   // Waits until each of the nodes serves: members clients, and brokers with a
   // controller that they know. Timeout: as above. Local: one has ended, or has
   // stopped for good.

@@ -56,7 +56,7 @@ absl::StatusOr<std::unique_ptr<Links>> MakeLinks() {
 
 class SiteTest : public testing::Test {
  protected:
-  void Open(int members, int brokers) {
+  void Make(int members, int brokers) {
     absl::StatusOr<std::unique_ptr<Links>> links = MakeLinks();
     if (!links.ok()) GTEST_SKIP() << links.status();
     const std::string directory =
@@ -69,10 +69,15 @@ class SiteTest : public testing::Test {
                     .brokerd = Runfile("broker/server/brokerd"),
                     .members = members,
                     .brokers = brokers,
-                    .libfaulty = Runfile("tests/faults/preload/libfaulty.so")},
+                    .libfaulty = library_},
                    *std::move(links));
     ASSERT_TRUE(site.ok()) << site.status();
     site_ = *std::move(site);
+  }
+
+  void Open(int members, int brokers) {
+    Make(members, brokers);
+    if (site_ == nullptr) return;
     absl::Status status = site_->Found(kPatience);
     if (status.ok()) status = site_->OpenBrokers(kPatience);
     ASSERT_TRUE(status.ok()) << status;
@@ -92,8 +97,31 @@ class SiteTest : public testing::Test {
     return kClients;
   }
 
+  std::string library_ = Runfile("tests/faults/preload/libfaulty.so");
   std::unique_ptr<Site> site_;
 };
+
+TEST_F(SiteTest, TheLibraryIsLoadedFromAnyPathAndMissedAfterARestart) {
+  const std::string copy = testing::TempDir() + "/a space:and a colon.so";
+  std::filesystem::copy_file(library_, copy);
+  library_ = copy;
+  ASSERT_NO_FATAL_FAILURE(Open(1, 0));
+  EXPECT_EQ(site_->CheckLibraryLoaded(), absl::OkStatus());
+  ASSERT_TRUE(site_->Kill(1).ok());
+  std::filesystem::remove(copy);
+  ASSERT_TRUE(site_->Start(1).ok());
+  ASSERT_EQ(site_->AwaitServing({1}, kPatience), absl::OkStatus());
+  EXPECT_FALSE(site_->CheckLibraryLoaded().ok());
+}
+
+TEST_F(SiteTest, ASiteDoesNotOpenWithoutTheLibrary) {
+  library_ = "/dev/null";
+  ASSERT_NO_FATAL_FAILURE(Make(1, 0));
+  const absl::Status status = site_->Found(kPatience);
+  EXPECT_NE(status.message().find("member 1 has not loaded /dev/null"),
+            std::string::npos)
+      << status;
+}
 
 TEST_F(SiteTest, ALeaderThatIsHeardByNobodyIsFollowedByAnother) {
   ASSERT_NO_FATAL_FAILURE(Open(3, 0));

@@ -76,6 +76,7 @@ void Read() {
     Resolve(directory);
   }
   settings.control = Map(path);
+  settings.control->loaded = 1;
 }
 
 }  // namespace
