@@ -56,12 +56,13 @@ class Trial {
       : random_(seed),
         lose_(random_.Chance(500'000) ? random_.Below(300'000) : 0),
         seek_(random_.Chance(500'000) ? random_.Below(20'000) : 0),
+        core_seed_(random_.Next()),
         core_({.max_bytes = 4'000,
                .max_buffered_bytes =
                    static_cast<size_t>(random_.Between(1, 2'000)),
                .min_backoff_ms = 5,
                .max_backoff_ms = 100},
-              random_.Next()) {
+              core_seed_) {
     image_.controller.controller_epoch = 1;
     image_.version = 1;
     for (BrokerId id = 1; id <= kBrokers; ++id) {
@@ -220,6 +221,7 @@ class Trial {
   SeededRandom random_;
   uint64_t lose_;
   const uint64_t seek_;
+  const uint64_t core_seed_;
   FetchCore core_;
   ClusterImage image_;
   std::vector<std::vector<std::string>> logs_;

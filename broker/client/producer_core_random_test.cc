@@ -53,8 +53,9 @@ class Trial {
         knows_gaps_(random_.Chance(700'000)),
         weather_(Draw()),
         cluster_(kBrokers, kPartitions, knows_gaps_, random_.Next()),
-        core_(Limits(), "0123456789abcdef0123456789abcdef", true,
-              random_.Next(), 0) {}
+        core_seed_(random_.Next()),
+        core_(Limits(), "0123456789abcdef0123456789abcdef", true, core_seed_,
+              0) {}
 
   ProducerHistory Play() {
     // When all had ended after the faults; then something must be delivered.
@@ -282,6 +283,7 @@ class Trial {
   const bool knows_gaps_;
   Weather weather_;
   ModelCluster cluster_;
+  const uint64_t core_seed_;
   ProducerCore core_;
   ProducerHistory history_;
   // By time; events with the same time stay in order of insertion.

@@ -125,9 +125,10 @@ class World {
 
   void CreateTopic() {
     if (cluster_.image.topics.size() >= 4) return;
+    const auto replicas = static_cast<int32_t>(random_.Between(1, 3));
+    const auto partitions = static_cast<int32_t>(random_.Between(1, 6));
     absl::StatusOr<std::vector<PartitionState>> placed =
-        PlaceReplicas(cluster_, static_cast<int32_t>(random_.Between(1, 6)),
-                      static_cast<int32_t>(random_.Between(1, 3)));
+        PlaceReplicas(cluster_, partitions, replicas);
     if (!placed.ok()) return;
     const std::string name = absl::StrCat("t", cluster_.image.topics.size());
     cluster_.written[name].assign(placed->size(), ++zxid_);

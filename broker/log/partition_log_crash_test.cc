@@ -92,8 +92,8 @@ class Life {
   }
 
   bool Append() {
-    const std::string value(random_.Below(700),
-                            static_cast<char>('a' + random_.Below(26)));
+    const auto letter = static_cast<char>('a' + random_.Below(26));
+    const std::string value(random_.Below(700), letter);
     std::string batch = *EncodeBatch(
         {}, std::vector<Record>(1 + random_.Below(3), Record{.value = value}));
     if (random_.Below(8) == 0) ++epoch_;

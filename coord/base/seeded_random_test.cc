@@ -22,8 +22,9 @@ TEST(SeededRandomTest, SeedsGiveDifferentSequences) {
   SeededRandom first(1);
   SeededRandom same(1);
   SeededRandom other(2);
-  EXPECT_EQ(first.Next(), same.Next());
-  EXPECT_NE(first.Next(), other.Next());
+  const uint64_t value = first.Next();
+  EXPECT_EQ(same.Next(), value);
+  EXPECT_NE(other.Next(), value);
 }
 
 TEST(SeededRandomTest, BelowReachesEveryValueEvenly) {

@@ -124,10 +124,11 @@ class World {
       case 6:
         if (random_.Chance(200'000) && !reading_only_) model_.WriteElsewhere();
         break;
-      case 7:
-        model_.CatchUp(random_.Below(kMembers),
-                       random_.Below(model_.log().size() + 1));
+      case 7: {
+        const uint64_t applied = random_.Below(model_.log().size() + 1);
+        model_.CatchUp(random_.Below(kMembers), applied);
         break;
+      }
     }
     if (random_.Chance(breaks_) && attempt_ != 0) {
       core_.OnBroken(attempt_, absl::UnavailableError("broken"), now_ms_);

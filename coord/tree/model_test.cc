@@ -92,12 +92,13 @@ class Requests {
 
   std::string Data(const std::string& path) {
     if (path.ends_with("zookeeper_limits")) {
+      const int64_t count_limit = random_.Between(-1, 12);
       return "count=3,bytes=5=;byteHardLimit=" +
              std::to_string(random_.Between(10, 60)) +
-             ";countHardLimit=" + std::to_string(random_.Between(-1, 12));
+             ";countHardLimit=" + std::to_string(count_limit);
     }
-    return std::string(random_.Below(8),
-                       static_cast<char>('a' + random_.Below(26)));
+    const auto letter = static_cast<char>('a' + random_.Below(26));
+    return std::string(random_.Below(8), letter);
   }
 
   Acl SomeAcl() {

@@ -76,10 +76,11 @@ void ChangeOnce(std::string& input, const std::vector<std::string>& inputs,
     case 2:
       PutNumber(input, random);
       break;
-    case 3:
-      input.insert(at, std::string(1 + random.Below(8),
-                                   static_cast<char>(random.Below(256))));
+    case 3: {
+      const auto byte = static_cast<char>(random.Below(256));
+      input.insert(at, std::string(1 + random.Below(8), byte));
       break;
+    }
     case 4:
       input.erase(at, 1 + random.Below(16));
       break;

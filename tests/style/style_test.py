@@ -111,6 +111,19 @@ class StyleTest(unittest.TestCase):
                                       f"{top}{upper}.cc"), [])
         self.assert_rule("layer", "", path=f"{top}a.cc")
 
+    def test_draws_have_a_fixed_order(self):
+        start = ("int Any(SeededRandom& dice) { return dice.Below(9); }\n"
+                 "int Roll() { return Any(random_); }\n"
+                 "void F(SeededRandom& dice) {\n")
+        for statement in ("G(dice.Next(), 1, H(dice.Next()))",
+                          "G(Roll(), Any(dice))", "G({Roll()}, Roll())",
+                          "x = Roll() - 2 * Roll()"):
+            self.assert_rule("draw-order", f"{start}{statement};\n}}\n", line=4)
+        for statement in ("G({Roll(), Roll()})", "G(Roll() ? Roll() : 0)",
+                          "G(dice, dice.Next())", "x = Roll() > 1 && Roll()",
+                          "G(Roll(), [&] { return Roll(); })"):
+            self.assertEqual(self.cxx(f"{start}{statement};\n}}\n"), [])
+
     def test_function_length(self):
         self.assertEqual(self.cxx(function(70)), [])
         self.assert_rule("function-length", function(71))

@@ -312,10 +312,12 @@ void LoadLoop::FillRequest() {
       return Prepare(RequestKind::kGetLinearizable, any());
     case LoadOp::kExists:
       return Prepare(RequestKind::kExists, any());
-    case LoadOp::kMixed:
+    case LoadOp::kMixed: {
+      const std::string path = any();
       return Prepare(random_() % 10 == 0 ? RequestKind::kSet
                                          : RequestKind::kGetLinearizable,
-                     any());
+                     path);
+    }
     case LoadOp::kMulti:
       request_.kind = RequestKind::kMulti;
       request_.paths.clear();

@@ -53,10 +53,13 @@ tree::StateMachine RandomState(uint64_t seed) {
   for (int step = 0; step < 400; ++step) {
     zxid = zxid.Next();
     std::string path;
-    for (int64_t depth = random.Between(1, 3); depth > 0; --depth)
-      absl::StrAppend(&path, random.Below(2) ? "/ü" : "/n-", random.Below(2));
+    for (int64_t depth = random.Between(1, 3); depth > 0; --depth) {
+      const uint64_t number = random.Below(2);
+      absl::StrAppend(&path, random.Below(2) ? "/ü" : "/n-", number);
+    }
+    const auto byte = static_cast<char>(random.Next());
     const std::string data(random.Below(3) * (step % 50 == 0 ? 400'000 : 9),
-                           static_cast<char>(random.Next()));
+                           byte);
     const bool is_null = data.empty() && random.Below(2) == 0;
     const tree::Acl& acl = acls[random.Below(acls.size())];
     const int64_t time_ms = random.Between(0, int64_t{1} << 42);

@@ -75,8 +75,9 @@ class RandomMoves {
     // In half of the rounds ZooKeeper cannot be started at all.
     const bool has_java = random_.Below(2) == 0;
     for (int step = 0; step < 6; ++step) {
-      TryGoBack(AnyMachine(), random_.Below(3) == 0,
-                random_.Below(3) == 0 && !lost_ ? saved_ : "");
+      const bool has_file = random_.Below(3) == 0 && !lost_;
+      const bool is_interrupted = random_.Below(3) == 0;
+      TryGoBack(AnyMachine(), is_interrupted, has_file ? saved_ : "");
       if (has_java && random_.Below(2) == 0) RunZooKeeper();
     }
     for (const uint64_t id : kAll) {

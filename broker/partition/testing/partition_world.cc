@@ -548,9 +548,9 @@ void PartitionWorld::TickFaults() {
     });
   }
   if (random_.Chance(2'000)) {
-    const std::pair<BrokerId, BrokerId> link(
-        static_cast<BrokerId>(random_.Between(0, kNodes)),
-        static_cast<BrokerId>(random_.Between(1, kNodes)));
+    const auto to = static_cast<BrokerId>(random_.Between(1, kNodes));
+    const auto from = static_cast<BrokerId>(random_.Between(0, kNodes));
+    const std::pair<BrokerId, BrokerId> link(from, to);
     cut_links_.insert(link);
     At(random_.Between(50, 900), [this, link] { cut_links_.erase(link); });
   }

@@ -190,8 +190,9 @@ class RandomMessages {
   explicit RandomMessages(SeededRandom& random) : random_(random) {}
 
   Envelope For(const Core& core) {
-    Envelope envelope =
-        From(1 + Below(4), 1, Below(20) == 0 ? kOther : kEnsemble, Next(core));
+    const Message message = Next(core);
+    const auto ensemble = Below(20) == 0 ? kOther : kEnsemble;
+    Envelope envelope = From(1 + Below(4), 1, ensemble, message);
     envelope.stamp = Below(8) == 0 ? Below(3) : 0;
     return envelope;
   }
@@ -202,7 +203,8 @@ class RandomMessages {
   }
   Zxid AnyZxid(const Core& core) {
     if (Below(2) == 0) return core.state().log().last();
-    return Zxid(Below(core.state().epoch() + 2), Below(4));
+    const uint32_t counter = Below(4);
+    return Zxid(Below(core.state().epoch() + 2), counter);
   }
 
   EpochHistory AnyEpochs(const Core& core) {

@@ -102,10 +102,14 @@ void ExpectSame(const LogView& log, const NaiveLog& model) {
   }
 }
 
+Zxid ZxidBelow(uint64_t epochs, uint64_t counters, SeededRandom& random) {
+  const auto counter = static_cast<uint32_t>(random.Below(counters));
+  return Zxid(static_cast<Epoch>(random.Below(epochs)), counter);
+}
+
 void ExpectSameQuestions(const LogView& log, const NaiveLog& model,
                          SeededRandom& random) {
-  const Zxid probe(static_cast<Epoch>(random.Below(log.last().epoch() + 2)),
-                   static_cast<uint32_t>(random.Below(6)));
+  const Zxid probe = ZxidBelow(log.last().epoch() + 2, 6, random);
   ASSERT_EQ(log.Contains(probe), model.Find(probe).has_value())
       << ToString(probe);
   const uint64_t keep = random.Below(400);
@@ -159,8 +163,7 @@ TEST(LogViewModelTest, RandomOperationsAgreeWithAVector) {
       }
       case 2: {
         if (random.Below(20) != 0) break;
-        const Zxid base(static_cast<Epoch>(random.Below(20)),
-                        static_cast<uint32_t>(random.Below(4)));
+        const Zxid base = ZxidBelow(20, 4, random);
         log.Reset(base);
         model = NaiveLog(base);
         break;
@@ -274,8 +277,7 @@ TEST(LogViewModelTest, LastCommonTrustsNobody) {
       run.last = random.Below(8) == 0 ? UINT32_MAX
                                       : static_cast<uint32_t>(random.Below(6));
     }
-    const Zxid base(static_cast<Epoch>(random.Below(10)),
-                    static_cast<uint32_t>(random.Below(6)));
+    const Zxid base = ZxidBelow(10, 6, random);
     const std::optional<Zxid> common = log.LastCommon(base, runs);
     if (common.has_value()) {
       EXPECT_TRUE(log.Contains(*common));

@@ -34,8 +34,8 @@ TEST(BatchBufferTest, APeerReadsWhatProtobufAloneWouldHaveSent) {
     std::vector<AnyEnvelope> envelopes;
     coord::v1::PeerBatch expected;
     for (int i = 0; i <= round % 5; ++i) {
-      const std::string payload =
-          RandomBytes(random) + std::string(random.Below(200'000), 'x');
+      const std::string padding(random.Below(200'000), 'x');
+      const std::string payload = RandomBytes(random) + padding;
       envelopes.push_back(
           random.Below(2) == 0
               ? ProposalsWith(MakeBytes(payload), random)

@@ -36,7 +36,8 @@ std::string ClientWorkload::Register() {
 }
 
 std::string ClientWorkload::Child() {
-  return absl::StrCat(Register(), "/k", random_.Below(3));
+  const uint64_t child = random_.Below(3);
+  return absl::StrCat(Register(), "/k", child);
 }
 
 std::string ClientWorkload::AnyPath() {

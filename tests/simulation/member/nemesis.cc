@@ -200,6 +200,13 @@ void Nemesis::ReleaseWrites(size_t client, Micros deadline) {
 
 // --- Machines ---------------------------------------------------------------
 
+void Nemesis::CutPower(int victim) {
+  const Micros downtime = world_.random.Between(
+      10 * kMillisecond, ensemble_.options().max_downtime);
+  ensemble_.CrashFor(victim, static_cast<CrashLoss>(world_.random.Below(4)),
+                     downtime);
+}
+
 void Nemesis::Crash() {
   const int victim = AnyRunning();
   if (victim < 0) return;
@@ -207,10 +214,7 @@ void Nemesis::Crash() {
   switch (world_.random.Below(3)) {
     case 0:
       Count("power lost");
-      ensemble_.CrashFor(
-          victim, static_cast<CrashLoss>(world_.random.Below(4)),
-          world_.random.Between(10 * kMillisecond,
-                                ensemble_.options().max_downtime));
+      CutPower(victim);
       break;
     case 1:
       Count("power lost in the middle of an output");
@@ -227,10 +231,7 @@ void Nemesis::Crash() {
 void Nemesis::CrashAll() {
   Count("power lost everywhere");
   for (const int victim : ensemble_.Living()) {
-    if (!ensemble_.member(victim).running()) continue;
-    ensemble_.CrashFor(victim, static_cast<CrashLoss>(world_.random.Below(4)),
-                       world_.random.Between(10 * kMillisecond,
-                                             ensemble_.options().max_downtime));
+    if (ensemble_.member(victim).running()) CutPower(victim);
   }
 }
 

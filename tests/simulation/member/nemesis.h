@@ -50,6 +50,7 @@ class Nemesis {
   void ClientCut();
   void StrandWrites();
   void ReleaseWrites(size_t client, Micros deadline);
+  void CutPower(int victim);
   void Crash();
   void CrashAll();
   void Pause();

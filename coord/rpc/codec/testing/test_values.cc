@@ -60,7 +60,8 @@ class Maker {
     refusal.rule = static_cast<consensus::Rule>(1 + random_.Below(23));
     refusal.reason = Text();
     for (size_t i = Some(); i > 0; --i) {
-      refusal.numbers.emplace_back(Text(), I64());
+      const int64_t number = I64();
+      refusal.numbers.emplace_back(Text(), number);
     }
     refusal.retry_after_ms = I64();
     return refusal;
@@ -81,8 +82,10 @@ class Maker {
 
   absl::Status Error() {
     switch (random_.Below(4)) {
-      case 0:
-        return tree::Error(tree::ErrorCode::kNoNode, "/" + Text(), Text());
+      case 0: {
+        const std::string detail = Text();
+        return tree::Error(tree::ErrorCode::kNoNode, "/" + Text(), detail);
+      }
       case 1:
         return replica::Error(replica::ErrorKind::kOverloaded, Text());
       case 2:

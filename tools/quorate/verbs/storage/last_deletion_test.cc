@@ -208,8 +208,8 @@ class RandomLosses {
     for (uint64_t left = random_.Below(4); left > 0; --left) {
       const std::string parent = absl::StrCat("/app/", random_.Below(3));
       Create(parent, "");
-      Create(absl::StrCat(parent, "/", random_.Below(20)),
-             absl::StrCat(random_.Below(2)));
+      const std::string data = absl::StrCat(random_.Below(2));
+      Create(absl::StrCat(parent, "/", random_.Below(20)), data);
     }
   }
 
