@@ -1,6 +1,7 @@
 exports_files([
     ".clang-format",
     ".devcontainer/Dockerfile",
+    ".gitattributes",
     "CHANGELOG.md",
     "LICENSE",
     "README.md",

@@ -14,6 +14,10 @@ done
 QUORATE_ROOT=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd -- "${QUORATE_ROOT}"
 
+# Whether Bazel can work below the path: it fails on a space, and on a character
+# outside ASCII.
+suits_bazel() { [[ "$1" != *" "* && "$1" != *[![:ascii:]]* ]]; }
+
 # HOME and USER may be unset; HOME may name a folder that cannot be written to.
 if [[ -z "${HOME:-}" ]]; then
   HOME=$(getent passwd "$(id -u)" | cut -d: -f6 || true)
@@ -132,10 +136,10 @@ build_programs() {
   done
 }
 
-# Prints the folder in which to run Bazel. Bazel refuses a path with a space, so
-# for such a checkout this is a folder of links to its files, beside the cache.
+# Prints the folder in which to run Bazel. If Bazel cannot work in the path of
+# the checkout, this is a folder of links to its files, beside the cache.
 bazel_workspace() {
-  if [[ "${QUORATE_ROOT}" != *" "* ]]; then
+  if suits_bazel "${QUORATE_ROOT}"; then
     echo "${QUORATE_ROOT}"
     return
   fi
@@ -194,13 +198,17 @@ bazel() {
     "${options[@]}" "$@"
 }
 
+has_ci_compiler() { [[ "$(g++ -dumpversion)" == 12 ]]; }
+
+LENIENT=--copt=-Wno-error
+
 # lenient_bazel COMMAND ARGUMENT...: runs Bazel for somebody who wants the
 # programs, and whom the warnings of a newer compiler must not stop. CI uses
 # g++ 12, so there the options stay those of tools/test, and share its cache.
 lenient_bazel() {
-  if [[ "$(g++ -dumpversion)" == 12 ]]; then
+  if has_ci_compiler; then
     bazel "$@"
   else
-    bazel "$1" --copt=-Wno-error "${@:2}"
+    bazel "$1" "${LENIENT}" "${@:2}"
   fi
 }

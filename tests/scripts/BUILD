@@ -6,6 +6,7 @@ script_test(
     arguments = [],
     data = [
         "//:.devcontainer/Dockerfile",
+        "//:.gitattributes",
         "//tools:scripts",
     ],
 )

@@ -7,7 +7,7 @@ set -euo pipefail
 scratch=$(realpath -- "${TEST_TMPDIR}")
 root="${scratch}/my checkout"
 mkdir -- "${root}" "${scratch}/bin"
-cp --recursive --dereference tools .devcontainer "${root}"
+cp --recursive --dereference tools .devcontainer .gitattributes "${root}"
 cd -- "${scratch}"
 export HOME=${scratch} PATH=${scratch}/bin:${PATH} CALLS=${scratch}/calls
 unset QUORATE_CONTAINER XDG_CACHE_HOME
@@ -27,7 +27,7 @@ case "${0##*/} $1" in
 esac
 END
 chmod +x bin/mock
-for name in apt-get docker dpkg-query podman sudo; do ln -s mock "bin/${name}"; done
+for name in apt-get docker dpkg-query lslocks podman sudo; do ln -s mock "bin/${name}"; done
 
 fail() {
   echo "FAILED: $1" >&2
@@ -120,6 +120,43 @@ QUORATE_CONTAINER=docker expect 1 demo
 has output "no working Docker or Podman"
 QUORATE_CONTAINER=yes expect 2 demo
 
+echo "setup waits for another apt, also for one that starts just before it"
+mkdir busy
+printf '#!/bin/sh\nexec "$@"\n' > busy/sudo
+cat > busy/lslocks << 'END'
+#!/bin/sh
+[ ! -e "${HOME}/lock" ] || echo /var/lib/apt/lists/lock unattended-upgr 77
+rm -f "${HOME}/lock"
+END
+cat > busy/apt-get << 'END'
+#!/bin/sh
+echo "apt-get $*" >> "${CALLS}"
+[ ! -e "${HOME}/lock" ] || exit 100
+[ ! -e "${HOME}/race" ] || { mv "${HOME}/race" "${HOME}/lock"; exit 100; }
+END
+chmod +x busy/*
+touch lock race
+PATH=${scratch}/busy:${PATH} expect 1 setup build  # The mock installs nothing.
+has output "waiting for unattended-upgr (process 77)"
+has calls " install --yes "
+
+echo "a clone by Git for Windows has the same bytes"
+printf 'stored\r\nbytes\n' > "${root}/fixture"
+git -C "${root}" init --quiet
+git -C "${root}" -c core.autocrlf=true add .
+git -C "${root}" -c core.autocrlf=true checkout-index --all --prefix=../windows/
+rm -rf "${root}/.git"
+diff --recursive --brief --exclude=out "${root}" windows || fail "Git has changed a file"
+
+echo "Bazel runs in a folder of links if it cannot run in the checkout"
+for name in "a space" Téléchargements; do
+  mkdir -- "${name}"
+  cp --recursive "${root}/tools" "${name}"
+  found=$(bash -c 'source "$0"; bazel_workspace' "${name}/tools/common.sh")
+  [[ "${found}" != *"${name}"* && "${found}/tools" -ef "${name}/tools" ]] ||
+    fail "the workspace of ${name} is ${found}"
+done
+
 echo "the full run names the setting for namespaces before it builds"
 ln -s mock bin/unshare
 printf '#!/bin/sh\n' > "${root}/tools/setup"
@@ -143,7 +180,15 @@ echo "the sanitizers' compilers and the lint fit into the memory too"
 cat >> "${root}/tools/common.sh" << 'END'
 available_memory_kib() { echo 8000000; }
 nproc() { echo 16; }
-bazel() { echo "bazel $*" >> "${CALLS}"; }
+# The tests print SUMMARY and end with STATUS; UNBUILT has failed to build.
+bazel() {
+  echo "bazel $*" >> "${CALLS}"
+  case "$1" in
+    info) echo "${HOME}/command.log" ;;
+    build) [[ -z "${UNBUILT:-}" ]] || printf 'Target %s failed to build\n' ${UNBUILT} ;;
+    test) printf '%b\n' "${SUMMARY:-}" > "${HOME}/command.log" && return "${STATUS:-0}" ;;
+  esac
+}
 END
 QUORATE_CONTAINER=no expect 0 test asan
 has calls " --jobs=3 "
@@ -151,6 +196,31 @@ mkdir -p "${root}/tools/build_rules"
 echo 'import sys; print("tidy", *sys.argv[1:])' > "${root}/tools/build_rules/tidy.py"
 expect 0 lint --no-bazel new.cc
 has output "tidy 6 new.cc"
+
+echo "each test is counted from Bazel's summary, and each failure is named"
+export QUORATE_CONTAINER=no
+summary='//a:fresh   PASSED in 0.1s\n\r\e[1A\e[K//a:old   \e[0m(cached) \e[32mPASSED\e[0m in 1s'
+SUMMARY=${summary} expect 0 test
+has output "3 passed, 0 failed"
+summary+='\n//a:slow   TIMEOUT in 9s\n//a:split   (1/2 cached) FAILED in 1 out of 2 in 1s'
+SUMMARY=${summary} STATUS=3 expect 1 test
+has output "FAILED core //a:slow"
+has output "FAILED core //a:split"
+has output "3 passed, 2 failed"
+SUMMARY='//a:fifth   FAILED TO BUILD' UNBUILT="//a:fifth //a:sixth" STATUS=1 expect 1 test
+has output "FAILED core //a:sixth"
+has output "0 passed, 3 failed"
+STATUS=3 expect 1 test
+
+echo "with another compiler, only the core tests tolerate warnings, as the demo does"
+printf '#!/bin/sh\necho 13\n' > bin/g++
+chmod +x bin/g++
+expect 0 test
+has calls " --copt=-Wno-error "
+lacks calls debian13
+expect 0 test long
+lacks calls -Wno-error
+unset QUORATE_CONTAINER
 
 echo "only the first build announces that it takes long"
 echo 'build_programs() { exit 7; }' >> "${root}/tools/common.sh"
