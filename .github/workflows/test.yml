@@ -1,4 +1,5 @@
 # Runs the core tests, and the check of the layers, as on a new Debian machine.
+# The core tests run on x86 and on Arm.
 name: test
 
 on:
@@ -11,7 +12,11 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     container:
       image: debian:12
@@ -27,7 +32,8 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/quorate-bazel
-          key: bazel-${{ steps.date.outputs.month }}-${{ github.sha }}
-          restore-keys: bazel-${{ steps.date.outputs.month }}-
+          key: bazel-${{ runner.arch }}-${{ steps.date.outputs.month }}-${{ github.sha }}
+          restore-keys: bazel-${{ runner.arch }}-${{ steps.date.outputs.month }}-
       - run: tools/test
       - run: tools/test layering
+        if: runner.arch == 'X64'
