@@ -252,8 +252,9 @@ TEST(AutopilotTest, IsNeverBolderThanTheRules) {
     const AdmissionFacts facts = RandomFacts(random);
     const Configuration& present = *facts.configuration;
     const Limits& limits = present.limits();
+    // The changes that built the configuration have used the small ids.
     const std::optional<MembershipChange> change =
-        ChooseAutomaticChange(facts, 1 + random.Below(1'000'000));
+        ChooseAutomaticChange(facts, 1'000'000 + random.Below(1'000'000));
     if (!change.has_value()) continue;
     const AdmissionDecision decision = DecideAdmission(*change, facts);
     if (decision.outcome == Outcome::kRefused) continue;
