@@ -18,6 +18,14 @@ cd -- "${QUORATE_ROOT}"
 # outside ASCII.
 suits_bazel() { [[ "$1" != *" "* && "$1" != *[![:ascii:]]* ]]; }
 
+# Creates the folder for this user alone, or exits if it is somebody else's.
+make_private_folder() {
+  [[ -d "$1" ]] || mkdir -m 700 -- "$1"
+  [[ ! -O "$1" ]] || return 0
+  echo "$1 belongs to somebody else; set HOME or TMPDIR" >&2
+  exit 1
+}
+
 # HOME and USER may be unset; HOME may name a folder that cannot be written to.
 if [[ -z "${HOME:-}" ]]; then
   HOME=$(getent passwd "$(id -u)" | cut -d: -f6 || true)
@@ -28,15 +36,18 @@ if [[ -d "${HOME}" && -w "${HOME}" ]]; then
   BAZEL_CACHE="${XDG_CACHE_HOME:-${HOME}/.cache}/quorate-bazel"
 else
   HOME="${TMPDIR:-/tmp}/quorate-$(id -u)"
-  [[ -d "${HOME}" ]] || mkdir -m 700 -- "${HOME}"
-  if [[ ! -O "${HOME}" ]]; then
-    echo "${HOME} belongs to somebody else; set HOME" >&2
-    exit 1
-  fi
+  make_private_folder "${HOME}"
   BAZEL_STARTUP+=("--output_user_root=${HOME}/bazel")
   BAZEL_CACHE="${HOME}/quorate-bazel"
 fi
 export HOME
+BAZEL_LINKS="${BAZEL_CACHE}-links"
+# Only the cache can stay in a home whose own path does not suit Bazel.
+if ! suits_bazel "${HOME}${BAZEL_CACHE}"; then
+  BAZEL_LINKS="${TMPDIR:-/var/tmp}/quorate-$(id -u)"
+  make_private_folder "${BAZEL_LINKS}"
+  BAZEL_STARTUP=("--output_user_root=${BAZEL_LINKS}/bazel")
+fi
 # For whoever needs another place for Bazel's output.
 if [[ -n "${QUORATE_OUTPUT_BASE:-}" ]]; then
   BAZEL_STARTUP+=("--output_base=${QUORATE_OUTPUT_BASE}")
@@ -137,14 +148,14 @@ build_programs() {
 }
 
 # Prints the folder in which to run Bazel. If Bazel cannot work in the path of
-# the checkout, this is a folder of links to its files, beside the cache.
+# the checkout, this is a folder of links to its files.
 bazel_workspace() {
   if suits_bazel "${QUORATE_ROOT}"; then
     echo "${QUORATE_ROOT}"
     return
   fi
   local links entry
-  links="${BAZEL_CACHE}-links/$(cksum <<< "${QUORATE_ROOT}" | cut -d' ' -f1)"
+  links="${BAZEL_LINKS}/$(cksum <<< "${QUORATE_ROOT}" | cut -d' ' -f1)"
   mkdir -p -- "${links}"
   for entry in "${QUORATE_ROOT}"/* "${QUORATE_ROOT}"/.[!.]*; do
     [[ -L "${links}/${entry##*/}" || "${entry##*/}" == out ]] ||

@@ -148,13 +148,16 @@ git -C "${root}" -c core.autocrlf=true checkout-index --all --prefix=../windows/
 rm -rf "${root}/.git"
 diff --recursive --brief --exclude=out "${root}" windows || fail "Git has changed a file"
 
-echo "Bazel runs in a folder of links if it cannot run in the checkout"
+echo "Bazel runs in a folder of links if it cannot run in the checkout or the home"
 for name in "a space" Téléchargements; do
   mkdir -- "${name}"
   cp --recursive "${root}/tools" "${name}"
-  found=$(bash -c 'source "$0"; bazel_workspace' "${name}/tools/common.sh")
-  [[ "${found}" != *"${name}"* && "${found}/tools" -ef "${name}/tools" ]] ||
-    fail "the workspace of ${name} is ${found}"
+  for home in "${scratch}" "${scratch}/${name}"; do
+    found=$(HOME=${home} TMPDIR=${scratch} bash -c 'source "$0"; bazel_workspace' \
+      "${name}/tools/common.sh")
+    [[ "${found}" != *"${name}"* && "${found}/tools" -ef "${name}/tools" ]] ||
+      fail "the workspace of ${name} is ${found}"
+  done
 done
 
 echo "the full run names the setting for namespaces before it builds"
