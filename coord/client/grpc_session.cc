@@ -16,6 +16,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/addresses.h"
 #include "coord/client/await.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/endpoint_rotation.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
@@ -86,15 +87,17 @@ class GrpcSession final : public Session {
                                     WatchHandler handler) override {
     const absl::Status may_block = MayBlock();
     if (!may_block.ok()) return may_block;
+    ASSIGN_OR_RETURN(const int64_t wait_ms,
+                     CallDeadline::RequestTimeoutMs(call_timeout_ms()));
     uint64_t id = 0;
     std::optional<absl::StatusOr<uint64_t>> result =
-        Await<uint64_t>(call_timeout_ms(), [&](Callback<uint64_t> done) {
+        Await<uint64_t>(wait_ms, [&](Callback<uint64_t> done) {
           id = driver_->AddWatch(path, kind, std::move(handler),
                                  Unpack(std::move(done)));
         });
     if (result) return *std::move(result);
     driver_->RemoveWatch(id);
-    return Late("the watch is not set");
+    return Late(wait_ms, "the watch is not set");
   }
   void AsyncAddWatch(std::string path, WatchKind kind, WatchHandler handler,
                      Callback<uint64_t> done) override {
@@ -113,8 +116,9 @@ class GrpcSession final : public Session {
         Await<Answer>(call_timeout_ms(), [&](AnswerCallback done) {
           driver_->AddCredential(credential, std::move(done));
         });
-    return result ? result->status()
-                  : Late("the credential may still be added");
+    return result
+               ? result->status()
+               : Late(call_timeout_ms(), "the credential may still be added");
   }
 
   int64_t id() const override { return driver_->id(); }
@@ -138,7 +142,8 @@ class GrpcSession final : public Session {
         call_timeout_ms(),
         [this](AnswerCallback done) { driver_->Close(std::move(done)); });
     if (!result) {
-      const absl::Status late = Late("the session will expire instead");
+      const absl::Status late =
+          Late(call_timeout_ms(), "the session will expire instead");
       driver_->Abandon();
       return late;
     }
@@ -159,10 +164,9 @@ class GrpcSession final : public Session {
     const SessionState now = state();
     return now == SessionState::kExpired || now == SessionState::kClosed;
   }
-  absl::Status Late(const char* consequence) const {
-    return absl::DeadlineExceededError(
-        absl::StrCat("no answer within ", call_timeout_ms(), " ms, ",
-                     consequence, "; ", Trouble()));
+  absl::Status Late(int64_t waited_ms, const char* consequence) const {
+    return absl::DeadlineExceededError(absl::StrCat(
+        "no answer within ", waited_ms, " ms, ", consequence, "; ", Trouble()));
   }
 
   const std::shared_ptr<SessionDriver> driver_;
@@ -195,6 +199,8 @@ absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
   options.endpoints = SplitEndpointLists(options.endpoints);
   const absl::Status valid = CheckOptions(options);
   if (!valid.ok()) return valid;
+  // The look-up of a name and the wait for a member share the timeout.
+  const CallDeadline deadline(options.call_timeout_ms);
   ASSIGN_OR_RETURN(const auto tls, TlsSource::Open(options.tls));
   options.endpoints =
       WithEachAddress(options.endpoints, options.call_timeout_ms);

@@ -1,5 +1,6 @@
 #include "coord/client/session.h"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,7 +9,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/await.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/types.h"
 
 namespace quorate::client {
@@ -38,15 +41,17 @@ absl::StatusOr<WriteResult> Session::Write(quorate::client::Write write,
                                            Callback<WriteResult> late) {
   const absl::Status may_block = MayBlock();
   if (!may_block.ok()) return may_block;
+  ASSIGN_OR_RETURN(const int64_t wait_ms,
+                   CallDeadline::RequestTimeoutMs(call_timeout_ms_));
   std::optional<absl::StatusOr<WriteResult>> result = Await<WriteResult>(
-      call_timeout_ms_,
+      wait_ms,
       [&](Callback<WriteResult> done) {
         AsyncWrite(std::move(write), std::move(done));
       },
       std::move(late));
   if (result) return *std::move(result);
   return absl::DeadlineExceededError(
-      absl::StrCat("no answer within ", call_timeout_ms_,
+      absl::StrCat("no answer within ", wait_ms,
                    " ms, and the write may still be applied; ", Trouble()));
 }
 
@@ -54,13 +59,15 @@ absl::StatusOr<ReadResult> Session::Read(quorate::client::Read read,
                                          Consistency consistency) {
   const absl::Status may_block = MayBlock();
   if (!may_block.ok()) return may_block;
+  ASSIGN_OR_RETURN(const int64_t wait_ms,
+                   CallDeadline::RequestTimeoutMs(call_timeout_ms_));
   std::optional<absl::StatusOr<ReadResult>> result =
-      Await<ReadResult>(call_timeout_ms_, [&](Callback<ReadResult> done) {
+      Await<ReadResult>(wait_ms, [&](Callback<ReadResult> done) {
         AsyncRead(std::move(read), consistency, std::move(done));
       });
   if (result) return *std::move(result);
   return absl::DeadlineExceededError(
-      absl::StrCat("no answer within ", call_timeout_ms_, " ms; ", Trouble()));
+      absl::StrCat("no answer within ", wait_ms, " ms; ", Trouble()));
 }
 
 absl::StatusOr<Data> Session::GetData(std::string path,

@@ -19,6 +19,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
 #include "coord/base/check.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/error.h"
 #include "coord/client/monotonic_wait.h"
 #include "coord/client/session.h"
@@ -139,7 +140,10 @@ absl::Status SessionDriver::OpenFailure() const {
 }
 
 absl::Status SessionDriver::WaitUntilOpen() {
-  const int64_t until_ms = MonotonicIn(call_timeout_ms_);
+  // Even after the deadline, one attempt is needed to find out what is wrong.
+  const int64_t until_ms =
+      MonotonicIn(CallDeadline::RequestTimeoutMs(call_timeout_ms_)
+                      .value_or(CallDeadline::kMinAnswerMs));
   absl::MutexLock lock(&mutex_);
   while (core_.state() != SessionState::kConnected) {
     const absl::Status failure = OpenFailure();

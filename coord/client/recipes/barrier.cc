@@ -6,8 +6,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/error.h"
-#include "coord/client/monotonic_wait.h"
 #include "coord/client/recipes/paths.h"
 #include "coord/client/recipes/wait_until.h"
 #include "coord/client/session.h"
@@ -35,13 +35,16 @@ absl::StatusOr<bool> Barrier::Open() {
 }
 
 absl::Status Barrier::Wait(int64_t timeout_ms) {
-  return WaitUntil(session_, path_, MonotonicIn(timeout_ms),
-                   [this]() -> absl::StatusOr<bool> {
-                     const absl::Status exists =
-                         session_.Exists(path_).status();
-                     if (IsError(exists, "NoNode")) return true;
-                     if (!exists.ok()) return exists;
-                     return false;
+  const CallDeadline deadline(timeout_ms);
+  Zxid closed_at = 0;
+  return WaitUntil(session_, path_, deadline.until_ms(),
+                   [&]() -> absl::StatusOr<bool> {
+                     const absl::StatusOr<Stat> stat = session_.Exists(path_);
+                     if (IsError(stat.status(), "NoNode")) return true;
+                     if (!stat.ok()) return stat.status();
+                     if (closed_at == 0) closed_at = stat->czxid;
+                     // Another znode means that it was open in between.
+                     return stat->czxid != closed_at;
                    });
 }
 

@@ -26,7 +26,9 @@ class Barrier {
   absl::StatusOr<bool> Close();
   // Opens it. False: it was open already.
   absl::StatusOr<bool> Open();
-  // Returns when it is open. DeadlineExceeded, SessionExpired: see WaitUntil().
+  // Returns when it is open, or has opened and closed again meanwhile.
+  // DeadlineExceeded, SessionExpired: see WaitUntil(). The timeout works as
+  // LockOptions::timeout_ms does.
   absl::Status Wait(int64_t timeout_ms);
 
  private:

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/recipes/paths.h"
 #include "coord/client/session.h"
@@ -19,20 +20,23 @@ namespace {
 // So often somebody else may be faster. Each time one of them succeeds.
 constexpr int kAttempts = 1'000;
 
+absl::StatusOr<int64_t> ParseCount(const std::string& path,
+                                   const std::string& data) {
+  int64_t number = 0;
+  if (absl::SimpleAtoi(data, &number)) return number;
+  return absl::DataLossError(
+      absl::StrCat(path, " should hold a decimal number; found '",
+                   data.substr(0, 100), "'"));
+}
+
 }  // namespace
 
 absl::StatusOr<Counter::Value> Counter::Load() {
   for (;;) {
     const absl::StatusOr<Data> data = session_.GetData(path_);
     if (data.ok()) {
-      Value value;
-      value.version = data->stat.version;
-      if (!absl::SimpleAtoi(data->data, &value.number)) {
-        return absl::DataLossError(
-            absl::StrCat(path_, " should hold a decimal number; found '",
-                         data->data.substr(0, 100), "'"));
-      }
-      return value;
+      ASSIGN_OR_RETURN(const int64_t number, ParseCount(path_, data->data));
+      return Value{.number = number, .version = data->stat.version};
     }
     if (!IsError(data.status(), "NoNode")) return data.status();
     const size_t slash = path_.rfind('/');
@@ -55,9 +59,10 @@ absl::StatusOr<bool> Counter::Store(int64_t number, int32_t version) {
 }
 
 absl::StatusOr<int64_t> Counter::Get() {
-  const absl::StatusOr<Value> value = Load();
-  if (!value.ok()) return value.status();
-  return value->number;
+  const absl::StatusOr<Data> data = session_.GetData(path_);
+  if (IsError(data.status(), "NoNode")) return 0;
+  if (!data.ok()) return data.status();
+  return ParseCount(path_, data->data);
 }
 
 absl::StatusOr<int64_t> Counter::Add(int64_t delta) {

@@ -17,7 +17,7 @@ namespace quorate::client {
 
 class Counter {
  public:
-  // The znode is made, at 0, if it is not there.
+  // Add() and CompareAndSet() make the znode, at 0, if it is not there.
   Counter(Session& session, std::string path)
       : session_(session), path_(std::move(path)) {}
 

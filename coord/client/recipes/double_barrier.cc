@@ -12,8 +12,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/error.h"
-#include "coord/client/monotonic_wait.h"
 #include "coord/client/recipes/paths.h"
 #include "coord/client/recipes/wait_until.h"
 #include "coord/client/session.h"
@@ -108,15 +108,16 @@ absl::StatusOr<bool> DoubleBarrier::HaveAllEntered() {
 }
 
 absl::Status DoubleBarrier::Enter(int64_t timeout_ms) {
-  const int64_t until_ms = MonotonicIn(timeout_ms);
+  const CallDeadline deadline(timeout_ms);
   const absl::Status made = EnsurePath(session_, directory_);
   if (!made.ok()) return made;
   const absl::StatusOr<WriteResult> created =
       CreateEphemeral(session_, Path(name_));
   if (!created.ok()) return created.status();
   czxid_ = created->zxid;
-  const absl::Status entered = WaitUntil(session_, Path(kReady), until_ms,
-                                         [this] { return HaveAllEntered(); });
+  const absl::Status entered =
+      WaitUntil(session_, Path(kReady), deadline.until_ms(),
+                [this] { return HaveAllEntered(); });
   if (!entered.ok()) GoOut();
   return entered;
 }
@@ -134,7 +135,8 @@ absl::Status DoubleBarrier::WaitUntilGone(const Entered& other,
 }
 
 absl::Status DoubleBarrier::Leave(int64_t timeout_ms) {
-  const absl::Status left = WaitUntilAllLeft(MonotonicIn(timeout_ms));
+  const CallDeadline deadline(timeout_ms);
+  const absl::Status left = WaitUntilAllLeft(deadline.until_ms());
   if (left.ok()) czxid_ = 0;
   GoOut();
   return left;

@@ -6,6 +6,8 @@
 // too. ZooKeeper's recipe: one ephemeral each; the lowest waits for the highest
 // to go, the others for the lowest, so that no crowd is woken at each step.
 //
+// Timeouts work as LockOptions::timeout_ms does.
+//
 // Not thread-safe. The session must outlive it.
 
 #ifndef QUORATE_COORD_CLIENT_RECIPES_DOUBLE_BARRIER_H_

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <variant>
@@ -138,6 +139,7 @@ class GroupWatcher::Impl : public std::enable_shared_from_this<Impl> {
     }
     if (watch != 0) (void)session_.RemoveWatch(watch);
     if (handler != 0) session_.RemoveStateHandler(handler);
+    const std::scoped_lock no_callback_runs(callback_mutex_);
   }
 
  private:
@@ -160,6 +162,7 @@ class GroupWatcher::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void OnLook(absl::StatusOr<ReadResult> result) {
+    const std::scoped_lock calling(callback_mutex_);
     bool again = false;
     {
       absl::MutexLock lock(&mutex_);
@@ -176,6 +179,7 @@ class GroupWatcher::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void End(const absl::Status& why) {
+    const std::scoped_lock calling(callback_mutex_);
     {
       absl::MutexLock lock(&mutex_);
       if (std::exchange(over_, true)) return;
@@ -186,6 +190,9 @@ class GroupWatcher::Impl : public std::enable_shared_from_this<Impl> {
   Session& session_;
   const std::string directory_;
   const OnChange on_change_;
+  // Held from the check of over_ to the end of on_change_. It is recursive,
+  // because the callback may destroy the watcher.
+  std::recursive_mutex callback_mutex_;
   absl::Mutex mutex_;
   bool over_ ABSL_GUARDED_BY(mutex_) = false;
   bool looking_ ABSL_GUARDED_BY(mutex_) = false;

@@ -76,6 +76,8 @@ class GroupWatcher {
   // the watch is set.
   static absl::StatusOr<std::unique_ptr<GroupWatcher>> Watch(
       Session& session, const std::string& directory, OnChange on_change);
+  // Waits for a running `on_change`, so hold no lock that it needs. It may also
+  // be destroyed by `on_change` itself.
   ~GroupWatcher();
   GroupWatcher(const GroupWatcher&) = delete;
   GroupWatcher& operator=(const GroupWatcher&) = delete;

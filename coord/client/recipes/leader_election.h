@@ -59,7 +59,8 @@ class LeaderElection {
   LeaderElection(const LeaderElection&) = delete;
   LeaderElection& operator=(const LeaderElection&) = delete;
 
-  // As far as it knows.
+  // False as soon as the session's time has run out, even during a callback.
+  // The deletion of its znode is noticed only between callbacks.
   bool IsLeader() const { return place_->IsGranted(); }
   // Gives up leading, or standing. Returns at once; no callback begins after
   // that, but one that is under way may still go on.

@@ -31,6 +31,9 @@ namespace quorate::client {
 struct LockOptions {
   std::string directory;  // of the lock alone; made if it is not there
   std::string data = {};  // for people who look
+  // Bounds Acquire(), and Release(). With 0, a free lock is still acquired:
+  // each request gets half a second, and none is sent after the timeout or the
+  // first second, whichever is later.
   int64_t timeout_ms = 60'000;
   // Do not wait: Unavailable if somebody else holds it.
   bool only_if_free = false;
@@ -51,7 +54,8 @@ class Lock {
   Lock& operator=(const Lock&) = delete;
 
   const FencingToken& token() const { return token_; }
-  // False: released, or lost. True proves nothing: see above.
+  // False: released, or lost, or the session's time has run out. True proves
+  // nothing: see above.
   bool IsHeld() const { return place_->IsGranted(); }
   // Its znode.
   std::string path() const { return place_->path(); }

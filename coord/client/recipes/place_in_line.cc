@@ -35,6 +35,10 @@ absl::Status BlockedError(const std::string& blocker) {
   return status;
 }
 
+bool HasEnded(SessionState state) {
+  return state == SessionState::kExpired || state == SessionState::kClosed;
+}
+
 // Curator makes the directory a container, which the leader deletes at any time
 // while it is empty. It is then created again, up to `retries` times.
 void CreateInDirectory(
@@ -73,9 +77,7 @@ std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
   }
   const std::weak_ptr<PlaceInLine> weak = place;
   const uint64_t handler = session.AddStateHandler([weak](SessionState state) {
-    if (state != SessionState::kExpired && state != SessionState::kClosed) {
-      return;
-    }
+    if (!HasEnded(state)) return;
     if (const std::shared_ptr<PlaceInLine> alive = weak.lock()) {
       ErrorInfo info;
       info.kind = "SessionExpired";
@@ -205,6 +207,7 @@ void PlaceInLine::OnLook(uint64_t look, absl::StatusOr<ReadResult> result) {
   } else if (options_.fail_if_blocked) {
     Fail(BlockedError(ChildPath(options_.directory, *blocker)));
   } else {
+    if (options_.on_blocked) options_.on_blocked();
     WaitFor(look, *blocker);
   }
 }
@@ -283,6 +286,8 @@ void PlaceInLine::LookAfter(uint64_t look) {
 }
 
 void PlaceInLine::Grant() {
+  // The answer has waited behind other callbacks. The state handler follows.
+  if (HasEnded(session_.state())) return;
   std::function<void(absl::StatusOr<FencingToken>)> granted;
   FencingToken token;
   {
@@ -384,8 +389,12 @@ std::string PlaceInLine::path() const {
 }
 
 bool PlaceInLine::IsGranted() const {
-  absl::MutexLock lock(&mutex_);
-  return state_ == State::kGranted;
+  {
+    absl::MutexLock lock(&mutex_);
+    if (state_ != State::kGranted) return false;
+  }
+  // The session consults its clock, so it knows before any callback has run.
+  return !HasEnded(session_.state());
 }
 
 }  // namespace quorate::client

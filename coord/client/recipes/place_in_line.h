@@ -51,6 +51,8 @@ struct PlaceOptions {
   bool fail_if_blocked = false;
   // Comes directly before the number. It is empty or ends with "-".
   std::string marker = {};
+  // Called whenever it finds that it must wait. May be empty.
+  std::function<void()> on_blocked = {};
 };
 
 class PlaceInLine : public std::enable_shared_from_this<PlaceInLine> {
@@ -71,6 +73,7 @@ class PlaceInLine : public std::enable_shared_from_this<PlaceInLine> {
 
   // Of the znode; empty: not created yet.
   std::string path() const;
+  // False once the session is over, even if `lost` has not been called yet.
   bool IsGranted() const;
 
  private:

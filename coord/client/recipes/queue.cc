@@ -9,6 +9,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "coord/client/call_deadline.h"
 #include "coord/client/error.h"
 #include "coord/client/monotonic_wait.h"
 #include "coord/client/recipes/lock.h"
@@ -26,12 +28,10 @@ Queue::Queue(Session& session, std::string directory)
       late_(std::make_shared<std::optional<std::string>>()) {}
 
 absl::Status Queue::EnsureDirectories() {
-  if (ensured_) return absl::OkStatus();
   for (const std::string& path : {items_, waiting_}) {
     const absl::Status made = EnsurePath(session_, path);
     if (!made.ok()) return made;
   }
-  ensured_ = true;
   return absl::OkStatus();
 }
 
@@ -40,21 +40,17 @@ absl::Status Queue::Put(std::string item) {
                          .data = std::move(item),
                          .mode = CreateMode::kPersistentSequential};
   for (;;) {
-    const absl::Status made = EnsureDirectories();
-    if (!made.ok()) return made;
     const absl::Status put = session_.Write(create).status();
     if (!IsError(put, "NoNode")) return put;
-    ensured_ = false;  // somebody has deleted them since
+    const absl::Status made = EnsureDirectories();
+    if (!made.ok()) return made;
   }
 }
 
 absl::Status Queue::List() {
   names_.clear();
   const absl::StatusOr<Children> children = session_.GetChildren(items_);
-  if (IsError(children.status(), "NoNode")) {
-    ensured_ = false;  // somebody has deleted them since
-    return absl::OkStatus();
-  }
+  if (IsError(children.status(), "NoNode")) return EnsureDirectories();
   if (!children.ok()) return children.status();
   for (const std::string& name : children->names) {
     if (SequenceOf(name)) names_.push_back(name);
@@ -67,29 +63,19 @@ absl::Status Queue::List() {
 }
 
 absl::StatusOr<std::optional<std::string>> Queue::TryTake() {
-  const absl::Status made = EnsureDirectories();
-  if (!made.ok()) return made;
-  bool listed = false;
   for (;;) {
     if (names_.empty()) {
-      // A list that was just made and is used up: there are no more.
-      if (listed) return std::nullopt;
       const absl::Status status = List();
       if (!status.ok()) return status;
-      listed = true;
       if (late_->has_value()) return std::exchange(*late_, std::nullopt);
       if (names_.empty()) return std::nullopt;
     }
     const std::string path = ChildPath(items_, names_.front());
-    names_.pop_front();
     absl::StatusOr<Data> data = session_.GetData(path);
+    if (!data.ok() && !IsError(data.status(), "NoNode")) return data.status();
+    names_.pop_front();
     // Somebody else has taken it.
-    if (IsError(data.status(), "NoNode")) continue;
-    if (!data.ok()) {
-      // It is still there, and stands before the others.
-      names_.clear();
-      return data.status();
-    }
+    if (!data.ok()) continue;
     const absl::Status deleted =
         session_
             .Write(Delete{path},
@@ -109,7 +95,7 @@ absl::StatusOr<std::optional<std::string>> Queue::TryTake() {
 }
 
 absl::StatusOr<std::string> Queue::Take(int64_t timeout_ms) {
-  const int64_t until_ms = MonotonicIn(timeout_ms);
+  const CallDeadline deadline(timeout_ms);
   std::optional<std::string> item;
   const auto take = [&]() -> absl::StatusOr<bool> {
     absl::StatusOr<std::optional<std::string>> taken = TryTake();
@@ -121,11 +107,16 @@ absl::StatusOr<std::string> Queue::Take(int64_t timeout_ms) {
   if (!taken.ok()) return taken.status();
   if (*taken) return *std::move(item);
 
-  const int64_t left_ms = std::max<int64_t>(until_ms - MonotonicMs(), 1);
+  const int64_t left_ms = deadline.until_ms() - MonotonicMs();
+  if (left_ms <= 0) {
+    return absl::DeadlineExceededError(
+        absl::StrCat("there was no item in ", items_));
+  }
   const absl::StatusOr<std::unique_ptr<Lock>> turn =
       Lock::Acquire(session_, {.directory = waiting_, .timeout_ms = left_ms});
   if (!turn.ok()) return turn.status();
-  const absl::Status status = WaitUntil(session_, items_, until_ms, take);
+  const absl::Status status =
+      WaitUntil(session_, items_, deadline.until_ms(), take);
   if (!status.ok()) return status;
   return *std::move(item);
 }

@@ -36,7 +36,8 @@ class Queue {
   absl::StatusOr<std::optional<std::string>> TryTake();
   // The first item, as soon as there is one. DeadlineExceeded: there was none
   // in time, or no answer; an item taken all the same comes with the next call.
-  // SessionExpired: the session is over.
+  // SessionExpired: the session is over. The timeout works as
+  // LockOptions::timeout_ms does.
   absl::StatusOr<std::string> Take(int64_t timeout_ms);
 
  private:
@@ -47,7 +48,6 @@ class Queue {
   Session& session_;
   const std::string items_;    // a znode for each item
   const std::string waiting_;  // a lock: who holds it waits for items
-  bool ensured_ = false;
   // Names of items as listed last, oldest first. Some may have gone.
   std::deque<std::string> names_;
   // The item that was deleted too late for its call. The session's thread puts
