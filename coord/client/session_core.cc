@@ -32,6 +32,9 @@ namespace v1 = coord::v1;
 constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
 // An attempt is given at least so long, if the session's time allows it.
 constexpr int64_t kMinAttemptMs = 1'000;
+// After a timeout, this fraction of the requests is sent together. An answer is
+// prompt if it takes less than this fraction of the session's timeout.
+constexpr int kLinkFraction = 8;
 
 // Programs expect BadArguments for every oversized request above this size,
 // although only the member knows whether its limit has been raised.
@@ -385,6 +388,15 @@ void SessionCore::Finish(SessionState state, const absl::Status& why) {
 
 // --- Time --------------------------------------------------------------------
 
+// Answers that trickle in over a slow link do not keep the session alive,
+// because each proves only that it was alive when the request was sent. A new
+// connection helps only if it can ask for less: watches would be set again from
+// the start.
+int64_t SessionCore::WaitingSinceMs() const {
+  if (next_ <= 1 || !rearms_.empty()) return last_reply_ms_;
+  return std::min(last_reply_ms_, sent_.front().sent_ms);
+}
+
 void SessionCore::Tick(int64_t now_ms) {
   if (ExpireIfDue(now_ms)) return;
   switch (phase_) {
@@ -400,9 +412,12 @@ void SessionCore::Tick(int64_t now_ms) {
       }
       return;
     case Phase::kLive:
-      if (now_ms >= last_reply_ms_ + int64_t{timeout_ms_} * 2 / 3) {
+      if (now_ms >= WaitingSinceMs() + int64_t{timeout_ms_} * 2 / 3) {
+        if (next_ > 1) {
+          link_window_ = std::max<size_t>(next_ / kLinkFraction, 1);
+        }
         Drop(absl::DeadlineExceededError(
-                 absl::StrCat("no answer for ", now_ms - last_reply_ms_,
+                 absl::StrCat("no answer for ", now_ms - WaitingSinceMs(),
                               " ms, two thirds of the session's timeout")),
              now_ms);
         return;
@@ -426,7 +441,7 @@ int64_t SessionCore::NextTick() const {
       next = give_up_at_ms_;
       break;
     case Phase::kLive:
-      next = last_reply_ms_ + int64_t{timeout_ms_} * 2 / 3;
+      next = WaitingSinceMs() + int64_t{timeout_ms_} * 2 / 3;
       if (resend_at_ms_ != 0) next = std::min(next, resend_at_ms_);
       if (!ping_due_) {
         next = std::min(next, last_proof_sent_ms_ + timeout_ms_ / 3);
@@ -546,7 +561,8 @@ void SessionCore::SendRearms(int64_t now_ms, v1::ClientFrame& frame) {
 
 void SessionCore::SendQueued(int64_t now_ms, v1::ClientFrame& frame) {
   size_t frame_bytes = 0;
-  while (next_ < queue_.size() && Fits(queue_[next_].bytes)) {
+  while (next_ < std::min(queue_.size(), link_window_) &&
+         Fits(queue_[next_].bytes)) {
     Queued& queued = queue_[next_];
     frame_bytes += queued.bytes;
     // A request that is larger than a frame should be goes alone.
@@ -716,6 +732,7 @@ absl::Status SessionCore::OnReply(const v1::Reply& reply, int64_t now_ms) {
   sent_.pop_front();
   sent_bytes_ -= sent.bytes;
   last_reply_ms_ = now_ms;
+  if (now_ms - sent.sent_ms < timeout_ms_ / kLinkFraction) ++link_window_;
   pin_.highest_zxid = std::max(pin_.highest_zxid, reply.zxid());
   registry_.OnAnswer(reply.zxid());
 

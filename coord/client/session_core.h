@@ -66,9 +66,10 @@ struct CoreOptions {
   std::vector<Credential> credentials;
 };
 
-// The largest request that is sent, and the size at which a frame is closed.
+// The largest request that is sent, and the size at which a frame is closed. No
+// request is answered before its whole frame has crossed the link.
 inline constexpr size_t kMaxRequestBytes = 18 << 20;
-inline constexpr size_t kMaxFrameBytes = 1 << 20;
+inline constexpr size_t kMaxFrameBytes = 64 << 10;
 
 // Of a write, a read, a watch (its id), or none: credential, close.
 using Answer = std::variant<std::monostate, WriteResult, ReadResult, uint64_t>;
@@ -178,6 +179,8 @@ class SessionCore {
   void SetState(SessionState state);
   void Connect(int64_t now_ms);
   void Drop(const absl::Status& why, int64_t now_ms);
+  // Since when the member has kept the live connection waiting.
+  int64_t WaitingSinceMs() const;
   bool HasOutlived(int64_t now_ms) const;
   bool ExpireIfDue(int64_t now_ms);
   void Expire(const absl::Status& why);
@@ -273,6 +276,9 @@ class SessionCore {
   size_t suspects_ = 0;
   size_t together_ = 1;
   absl::Status refusal_;
+  // How many queued requests may be in flight. A timeout lowers it, because the
+  // link may be too slow for so many, and each prompt answer raises it.
+  size_t link_window_ = SIZE_MAX / 2;
 };
 
 // The error of every call when the session has expired.
