@@ -58,6 +58,7 @@ folder_tests(
     deps = [
         ":client",
         "//broker/client/testing",
+        "//coord/client/testing",
         "//tests/support",
     ],
 )

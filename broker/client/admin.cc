@@ -16,6 +16,7 @@
 #include "broker/client/cluster.h"
 #include "broker/client/group_member.h"
 #include "broker/client/list_offset.h"
+#include "broker/client/timeouts.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
@@ -124,7 +125,7 @@ absl::StatusOr<std::unique_ptr<Admin>> Admin::Create(ClientOptions options,
 
 Admin::Admin(std::shared_ptr<Cluster> cluster, int64_t timeout_ms)
     : cluster_(std::move(cluster)),
-      timeout_ms_(timeout_ms),
+      timeout_ms_(ClampedMs(timeout_ms)),
       on_stop_(std::make_shared<std::stop_callback<std::function<void()>>>(
           cluster_->options().stop,
           [shared = cluster_] { shared->Cancel(); })) {}

@@ -105,7 +105,7 @@ class Admin {
   absl::StatusOr<int64_t> ListOffset(const TopicPartition& partition,
                                      OffsetAt at, int64_t timestamp_ms = 0);
   // The same as kLatest for each partition, but it confirms all leaders at
-  // once.
+  // once. The timeout begins again after each partition that answers.
   std::map<TopicPartition, absl::StatusOr<int64_t>> ListEnds(
       const std::vector<TopicPartition>& partitions);
 

@@ -16,6 +16,7 @@
 #include "broker/client/consumer_driver.h"
 #include "broker/client/list_offset.h"
 #include "broker/client/offset_at.h"
+#include "broker/client/timeouts.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
@@ -74,6 +75,7 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(
     ConsumerOptions options) {
   const absl::Status valid = Check(options);
   if (!valid.ok()) return valid;
+  options.auto_commit_ms = ClampedMs(options.auto_commit_ms);
   absl::StatusOr<std::shared_ptr<Cluster>> cluster =
       Cluster::Create(options.client);
   if (!cluster.ok()) return cluster.status();
@@ -85,10 +87,10 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(
 Consumer::Consumer(std::unique_ptr<ConsumerDriver> driver)
     : driver_(std::move(driver)) {}
 
-Consumer::~Consumer() { static_cast<void>(driver_->Close()); }
+Consumer::~Consumer() { driver_->CloseForDestruction(); }
 
 absl::StatusOr<std::vector<ConsumedRecord>> Consumer::Poll(int64_t timeout_ms) {
-  return driver_->Poll(timeout_ms);
+  return driver_->Poll(ClampedMs(timeout_ms));
 }
 
 absl::Status Consumer::Obstacle() const { return driver_->Obstacle(); }
@@ -126,7 +128,7 @@ std::map<TopicPartition, int64_t> Consumer::HighWatermarks() const {
   return driver_->HighWatermarks();
 }
 
-absl::Status Consumer::Commit() { return driver_->Commit(Positions()); }
+absl::Status Consumer::Commit() { return driver_->CommitPositions(); }
 
 absl::Status Consumer::Commit(
     const std::map<TopicPartition, int64_t>& offsets) {

@@ -14,6 +14,11 @@
 // takes partitions away, what was processed is committed. For effects that must
 // not come twice: broker/processor.
 //
+// Close() and the destructor commit the last batch too, unless an exception
+// destroys the consumer. So before you return or break in the middle of a
+// batch, or catch an exception within the consumer's scope, Seek() back to the
+// first unprocessed record of each partition, or let `is_processed` say false.
+//
 // A group's partitions are assigned by its coordinator; who does not poll for
 // longer than the rebalance time-out while others come or go is a member no
 // more, and joins again at its next Poll().
@@ -82,17 +87,21 @@ class Consumer {
   // InvalidArgument: options that are out of their range.
   static absl::StatusOr<std::unique_ptr<Consumer>> Create(
       ConsumerOptions options);
-  // As Close(), without its error.
+  // As Close(), without its error. During an exception it commits nothing.
   ~Consumer();
 
   // Records, as soon as there are some; empty: there were none in time. Errors
   // are those that do not go by themselves: OffsetOutOfRange, NoTopic,
   // DamagedBatch, WrongEnsemble; it can be called again all the same. A topic
   // that was made again is NoTopic to who has assigned the former one by hand.
+  // A member waits for a topic that does not exist yet; see Obstacle().
+  // An automatic commit can make the call last half a second despite a shorter
+  // timeout, and the one before a rebalance up to `session_timeout_ms`.
   absl::StatusOr<std::vector<ConsumedRecord>> Poll(int64_t timeout_ms);
   // Why nothing comes from a partition, or why there is none yet, while that is
   // tried again: the last error, such as NoLeader, or Unavailable. OK: all that
   // there is comes; if nothing is assigned then, the group has nothing for it.
+  // NoTopic: a subscribed topic has never been seen, and may be mistyped.
   absl::Status Obstacle() const;
   // Lets a Poll() that waits return at once.
   void Wake();
@@ -113,7 +122,10 @@ class Consumer {
   std::map<TopicPartition, int64_t> HighWatermarks() const;
 
   // Commits the positions: all that Poll() has given counts as processed. OK:
-  // durable. RebalanceInProgress is no error; FencedGeneration, UnknownMember:
+  // durable. The group goes back only with the first commit after Seek(),
+  // SeekTo() or an Assign() of an earlier offset. Any other lower offset is
+  // stale, and is ignored, as are those of a deleted topic. Aborted: another
+  // consumer has committed past the seek. FencedGeneration, UnknownMember:
   // others have the partitions now. FailedPrecondition: there is no group.
   absl::Status Commit();
   absl::Status Commit(const std::map<TopicPartition, int64_t>& offsets);

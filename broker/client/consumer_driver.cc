@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <limits>
 #include <map>
 #include <memory>
@@ -14,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "broker/client/call_status.h"
 #include "broker/client/channels.h"
 #include "broker/client/clock.h"
@@ -27,6 +29,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/check.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/random_bits.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -37,8 +40,8 @@
 namespace quorate::broker {
 namespace {
 
-// A call ends so long after the leader was to answer.
-constexpr int64_t kAnswerMs = 5'000;
+// How long a commit waits to learn where SeekTo() has led.
+constexpr int64_t kPositionMs = 2'000;
 // Nothing is read while offsets are committed. So an automatic commit gives up
 // early; if it has failed, there is none for so many times as long as it took.
 constexpr int64_t kAutoCommitMs = 500;
@@ -151,6 +154,11 @@ absl::StatusOr<std::vector<ConsumedRecord>> ConsumerDriver::Poll(
 absl::Status ConsumerDriver::Obstacle() const {
   if (member_ != nullptr && !assigned_) return member_->obstacle();
   const Lock lock(mutex_);
+  if (has_image_ && !unseen_topics_.empty()) {
+    return BrokerError(
+        ErrorKind::kNoTopic,
+        absl::StrCat("there is no topic ", *unseen_topics_.begin()));
+  }
   return core_.obstacle();
 }
 
@@ -178,11 +186,11 @@ void ConsumerDriver::StartCall(const FetchCall& order) {
   auto owned = std::make_unique<Call>();
   Call* call = owned.get();
   call->id = order.id;
-  SetTimeout(call->context, order.wait_ms + kAnswerMs);
+  SetTimeout(call->context, order.timeout_ms);
   cluster_->FillHeader(*call->request.mutable_header());
   call->request.set_replica_id(-1);
   call->request.set_max_wait_ms(static_cast<uint32_t>(order.wait_ms));
-  call->request.set_max_bytes(options_.fetch.max_bytes);
+  call->request.set_max_bytes(order.max_bytes);
   for (const FetchCall::Wanted& wanted : order.partitions) {
     v1::FetchPartition& wire = *call->request.add_partitions();
     wire.set_topic(wanted.partition.topic);
@@ -230,6 +238,10 @@ void ConsumerDriver::Ask() {
           cluster_->Refresh(MonotonicMs() + timeout_ms);
       lock.lock();
       if (image.ok()) {
+        has_image_ = true;
+        std::erase_if(unseen_topics_, [&](const std::string& topic) {
+          return (*image)->topics.contains(topic);
+        });
         core_.OnImage(*std::move(image), MonotonicMs());
       } else {
         core_.OnMetadataFailed(image.status(), MonotonicMs());
@@ -263,11 +275,12 @@ absl::Status ConsumerDriver::Assign(
     const absl::StatusOr<Offsets> committed = Committed();
     if (!committed.ok()) return committed.status();
     committed_ = highest_ = *committed;
+    sought_.clear();
     for (auto& [where, position] : all) {
       const auto it = committed->find(where);
-      if (!position.has_value() && it != committed->end()) {
-        position = it->second;
-      }
+      if (it == committed->end()) continue;
+      if (!position.has_value()) position = it->second;
+      if (*position < it->second) sought_.insert(where);
     }
   }
   Lock lock(mutex_);
@@ -288,14 +301,16 @@ uint64_t ConsumerDriver::TopicId(const std::string& topic) const {
 
 bool ConsumerDriver::Seek(const TopicPartition& partition, int64_t offset) {
   const Lock lock(mutex_);
+  if (!core_.Seek(partition, offset)) return false;
   sought_.insert(partition);
-  return core_.Seek(partition, offset);
+  return true;
 }
 
 bool ConsumerDriver::SeekTo(const TopicPartition& partition, OffsetAt at) {
   const Lock lock(mutex_);
+  if (!core_.SeekTo(partition, at)) return false;
   sought_.insert(partition);
-  return core_.SeekTo(partition, at);
+  return true;
 }
 
 Offsets ConsumerDriver::Positions() const {
@@ -321,11 +336,12 @@ void ConsumerDriver::FollowGroup() {
     }
     if (assigned_ && !lost && MayAutoCommit()) {
       // If it fails, records since the last commit come again.
-      static_cast<void>(Commit(Positions()));
+      static_cast<void>(CommitPositions());
     }
     assigned_ = false;
     {
       const Lock lock(mutex_);
+      sought_.clear();
       core_.Assign({});
     }
     member_->Rejoin();
@@ -341,7 +357,9 @@ void ConsumerDriver::FollowGroup() {
   highest_ = committed_;
   {
     Lock lock(mutex_);
-    sought_.clear();
+    for (const auto& [where, offset] : assignment->partitions) {
+      unseen_topics_.erase(where.topic);
+    }
     core_.Assign(assignment->partitions, &assignment->topic_ids);
   }
   assigned_ = true;
@@ -350,6 +368,66 @@ void ConsumerDriver::FollowGroup() {
 
 absl::Status ConsumerDriver::Commit(const Offsets& offsets) {
   return CommitWithin(offsets, options_.session_timeout_ms);
+}
+
+absl::Status ConsumerDriver::CommitPositions() {
+  const absl::Status known =
+      options_.group.empty() ? absl::OkStatus() : AwaitSoughtPositions();
+  RETURN_IF_ERROR(Commit(Positions()));
+  return known;
+}
+
+absl::Status ConsumerDriver::AwaitSoughtPositions() {
+  const int64_t deadline_ms = MonotonicMs() + kPositionMs;
+  Lock lock(mutex_);
+  while (!sought_.empty()) {
+    Pump(lock);
+    const Offsets positions = core_.Positions();
+    const auto unknown = std::ranges::find_if(
+        sought_, [&](const auto& where) { return !positions.contains(where); });
+    if (unknown == sought_.end()) break;
+    const int64_t now_ms = MonotonicMs();
+    if (now_ms >= deadline_ms) {
+      return absl::DeadlineExceededError(
+          absl::StrCat(ToString(*unknown),
+                       " was not committed, because its position after the "
+                       "seek is not known yet"));
+    }
+    const int64_t until_ms = std::min(deadline_ms, core_.NextTick());
+    changed_.wait_for(lock, std::chrono::milliseconds(until_ms - now_ms));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ConsumerDriver::FinishSeeks(const Offsets& offsets,
+                                         int64_t deadline_ms) {
+  if (sought_.empty()) return absl::OkStatus();
+  Offsets finished;
+  for (const auto& [where, position] : Positions()) {
+    const auto offset = offsets.find(where);
+    if (sought_.contains(where) && offset != offsets.end() &&
+        offset->second <= position) {
+      finished.insert(*offset);
+    }
+  }
+  // Without a membership, others may have committed further, and the brokers
+  // ignore a lower offset without an error.
+  Offsets stored = finished;
+  if (member_ == nullptr && !finished.empty()) {
+    ASSIGN_OR_RETURN(stored,
+                     FetchOffsets(*cluster_, options_.group, deadline_ms));
+  }
+  for (const auto& [where, offset] : finished) {
+    const auto found = stored.find(where);
+    if (found != stored.end() && found->second > offset) {
+      return absl::AbortedError(absl::StrCat(
+          "offset ", offset, " of ", ToString(where),
+          " was not stored, because another consumer has committed ",
+          found->second, "; call Assign() to go back nevertheless"));
+    }
+    sought_.erase(where);
+  }
+  return absl::OkStatus();
 }
 
 absl::Status ConsumerDriver::CommitWithin(const Offsets& offsets,
@@ -401,11 +479,14 @@ absl::Status ConsumerDriver::CommitWithin(const Offsets& offsets,
       return status;
     }
     for (const auto& [where, offset] : some) {
-      committed_[where] = highest_[where] = offset;
+      // The brokers ignore an offset below the one that they have.
+      int64_t& highest = highest_[where];
+      highest = rewind ? offset : std::max(highest, offset);
+      if (highest == offset) committed_[where] = offset;
     }
   }
   next_commit_ms_ = MonotonicMs() + options_.auto_commit_ms;
-  return absl::OkStatus();
+  return FinishSeeks(offsets, deadline_ms);
 }
 
 bool ConsumerDriver::MayAutoCommit() const {
@@ -440,8 +521,22 @@ absl::Status ConsumerDriver::Close() {
   absl::Status status;
   const bool reads = member_ == nullptr || assigned_;
   if (reads && !options_.group.empty() && MayAutoCommit()) {
-    status = Commit(Positions());
+    status = CommitPositions();
   }
+  Stop();
+  return status;
+}
+
+void ConsumerDriver::CloseForDestruction() {
+  // The exception may have left records of the last Poll() unprocessed.
+  if (std::uncaught_exceptions() <= exceptions_at_creation_) {
+    Close().IgnoreError();
+  } else if (!std::exchange(closed_, true)) {
+    Stop();
+  }
+}
+
+void ConsumerDriver::Stop() {
   if (member_ != nullptr) {
     member_->Leave(MonotonicMs() + 2'000);
     member_ = nullptr;
@@ -456,7 +551,6 @@ absl::Status ConsumerDriver::Close() {
   asker_.join();
   Lock lock(mutex_);
   changed_.wait(lock, [this] { return calls_.empty(); });
-  return status;
 }
 
 }  // namespace quorate::broker

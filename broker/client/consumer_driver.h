@@ -10,6 +10,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
+#include <exception>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -48,8 +49,11 @@ class ConsumerDriver {
   Offsets Positions() const;
   Offsets HighWatermarks() const;
   absl::Status Commit(const Offsets& offsets);
+  absl::Status CommitPositions();
   absl::StatusOr<Offsets> Committed();
   absl::Status Close();
+  // As Close(), but it commits nothing if an exception is the cause.
+  void CloseForDestruction();
 
   const ConsumerOptions& options() const { return options_; }
   Cluster& cluster() { return *cluster_; }
@@ -65,6 +69,13 @@ class ConsumerDriver {
   void OnAnswered(Call* call, const absl::Status& status);
 
   absl::Status CommitWithin(const Offsets& offsets, int64_t timeout_ms);
+  // Waits until each partition that was sought has a position.
+  absl::Status AwaitSoughtPositions();
+  // Checks that the group has taken the commit of a seek, then forgets the
+  // seek.
+  absl::Status FinishSeeks(const Offsets& offsets, int64_t deadline_ms);
+  // Leaves the group and ends the threads.
+  void Stop();
   // Follows the group: takes what is assigned, gives up what is not.
   void FollowGroup();
   void AutoCommit();
@@ -77,6 +88,10 @@ class ConsumerDriver {
   FetchCore core_;
   std::map<uint64_t, std::unique_ptr<Call>> calls_;
   std::deque<OffsetQuestion> questions_;
+  // Subscribed topics that no image has shown yet.
+  std::set<std::string> unseen_topics_{options_.topics.begin(),
+                                       options_.topics.end()};
+  bool has_image_ = false;
   bool refresh_ = false;
   bool woken_ = false;
   bool stopping_ = false;
@@ -93,9 +108,11 @@ class ConsumerDriver {
   // The highest that the group may have of this consumer: also of commits that
   // were not answered well.
   Offsets highest_;
-  std::set<TopicPartition> sought_;  // may go back below that
-  int64_t next_commit_ms_ = 0;       // AutoCommit() does nothing before
+  // These may go back below that, until their new position is committed.
+  std::set<TopicPartition> sought_;
+  int64_t next_commit_ms_ = 0;  // AutoCommit() does nothing before
   bool closed_ = false;
+  const int exceptions_at_creation_ = std::uncaught_exceptions();
 };
 
 }  // namespace quorate::broker

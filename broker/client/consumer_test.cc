@@ -479,6 +479,20 @@ TEST_F(OnePartitionTest, SaysWhatIsInTheWay) {
   }));
 }
 
+TEST(ConsumerTest, AMemberReportsATopicThatItHasNeverSeen) {
+  FakeCluster cluster(1);
+  const auto member = NewMember(cluster);
+  const auto await_obstacle = [&](bool is_missing) {
+    return cluster.WaitUntil([&] {
+      EXPECT_TRUE(member->Poll(10).ok());
+      return Is(member->Obstacle(), ErrorKind::kNoTopic) == is_missing;
+    });
+  };
+  EXPECT_TRUE(await_obstacle(true));
+  cluster.AddTopic("t", 1);
+  EXPECT_TRUE(await_obstacle(false));
+}
+
 TEST(ConsumerTest, ReadsOnThoughTheOldControllerIsSilent) {
   FakeCluster cluster(2);
   cluster.AddTopic("t", 1);

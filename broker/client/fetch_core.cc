@@ -38,6 +38,12 @@ constexpr int64_t kMetadataMaxAgeMs = 2'000;
 constexpr uint64_t kAbandonedTurn = 0;
 // Of a leader that could soon be asked for more: how long it waits at least.
 constexpr int64_t kMinWaitMs = 10;
+// A call ends so long after the leader was to answer.
+constexpr int64_t kFetchAnswerMs = 5'000;
+// Four times the records of such an answer would still arrive well in time.
+constexpr int64_t kPromptFetchMs = kFetchAnswerMs / 8;
+// The largest batch then has time to arrive at 0.5 Mbit/s.
+constexpr int kMaxSlowness = 5;
 
 }  // namespace
 
@@ -154,6 +160,11 @@ void FetchCore::OnImage(std::shared_ptr<const ClusterImage> image,
       now_ms + BackoffMs(metadata_failures_ + 1, limits_.min_backoff_ms,
                          limits_.max_backoff_ms, random_);
   image_ = std::move(image);
+  std::erase_if(slowness_, [this](const auto& slow) {
+    return std::ranges::none_of(image_->brokers, [&](const auto& broker) {
+      return broker.second.address == slow.first;
+    });
+  });
   // A former leader may never answer, and the new one need not wait for that.
   for (auto& [id, call] : calls_) {
     for (size_t i = 0; i < call.partitions.size(); ++i) {
@@ -199,8 +210,13 @@ FetchOutput FetchCore::TakeOutput(int64_t now_ms) {
   if (image_ != nullptr) FindDue(now_ms, output);
   for (FetchCall& call : output.calls) {
     call.id = ++last_call_;
+    const auto slow = slowness_.find(call.address);
+    const int slowness = slow == slowness_.end() ? 0 : slow->second;
+    call.max_bytes = std::max<uint32_t>(limits_.max_bytes >> (2 * slowness), 1);
+    call.timeout_ms = call.wait_ms + (kFetchAnswerMs << slowness);
     CallState& state = calls_[call.id];
     state.address = call.address;
+    state.sent_ms = now_ms;
     for (const FetchCall::Wanted& wanted : call.partitions) {
       state.partitions.push_back(wanted.partition);
       state.turns.push_back(partitions_.at(wanted.partition).turn);
@@ -313,12 +329,28 @@ void FetchCore::FindDue(int64_t now_ms, FetchOutput& output) {
   }
 }
 
+void FetchCore::AdaptSlowness(const CallState& call, const absl::Status& status,
+                              const std::vector<FetchAnswer>& answers,
+                              int64_t now_ms) {
+  if (absl::IsDeadlineExceeded(status)) {
+    int& slowness = slowness_[call.address];
+    slowness = std::min(slowness + 1, kMaxSlowness);
+    return;
+  }
+  const auto slow = slowness_.find(call.address);
+  if (slow == slowness_.end() || now_ms - call.sent_ms > kPromptFetchMs) return;
+  const bool has_records = std::ranges::any_of(
+      answers, [](const FetchAnswer& one) { return !one.batches.empty(); });
+  if (has_records && --slow->second == 0) slowness_.erase(slow);
+}
+
 void FetchCore::OnFetched(uint64_t id, const absl::Status& status,
                           std::vector<FetchAnswer> answers, int64_t now_ms) {
   const auto it = calls_.find(id);
   if (it == calls_.end()) return;
   const CallState call = std::move(it->second);
   calls_.erase(it);
+  AdaptSlowness(call, status, answers, now_ms);
   absl::Status of_all = status;
   if (of_all.ok() && answers.size() != call.partitions.size()) {
     of_all = absl::UnavailableError(absl::StrCat(

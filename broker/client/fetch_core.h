@@ -8,6 +8,9 @@
 // Each partition has a position: the offset of the next record that
 // TakeRecords() gives. What was fetched before a Seek() is forgotten with it.
 //
+// After a fetch has timed out, the link may be slow. That broker is then asked
+// for less and gets more time, until it sends records promptly again.
+//
 // Not thread-safe.
 
 #ifndef QUORATE_BROKER_CLIENT_FETCH_CORE_H_
@@ -65,6 +68,8 @@ struct FetchCall {
   std::string address = {};
   int64_t wait_ms = 0;  // how long the leader may wait for something to come
   std::vector<Wanted> partitions = {};
+  uint32_t max_bytes = 0;
+  int64_t timeout_ms = 0;  // of the whole call
 };
 struct FetchAnswer {
   absl::Status status = {};
@@ -171,6 +176,7 @@ class FetchCore {
     std::vector<TopicPartition> partitions = {};
     std::vector<uint64_t> turns = {};
     std::vector<uint64_t> topic_ids = {};
+    int64_t sent_ms = 0;
   };
 
   void Reset(Partition& partition, OffsetReset reset, const absl::Status& why);
@@ -185,6 +191,8 @@ class FetchCore {
   void Learn(const std::string& topic, uint64_t topic_id);
   // Adds the questions and the calls that are due, these without their ids.
   void FindDue(int64_t now_ms, FetchOutput& output);
+  void AdaptSlowness(const CallState& call, const absl::Status& status,
+                     const std::vector<FetchAnswer>& answers, int64_t now_ms);
   void OnAnswer(const TopicPartition& where, Partition& partition,
                 const FetchAnswer& answer, int64_t now_ms);
   absl::Status TakeBatches(const TopicPartition& where, Partition& partition,
@@ -199,6 +207,9 @@ class FetchCore {
   std::map<std::string, uint64_t> topic_ids_;  // those that are read, if known
   std::vector<PositionReset> resets_;
   std::map<uint64_t, CallState> calls_;
+  // By address, where it is above 0. Each step doubles the timeout of a fetch,
+  // and quarters its size.
+  std::map<std::string, int> slowness_;
   uint64_t last_turn_ = 0;
   uint64_t last_call_ = 0;
   TopicPartition last_taken_;  // whose records came last

@@ -94,11 +94,12 @@ absl::StatusOr<int64_t> ListConfirmedOffset(Cluster& cluster,
 std::map<TopicPartition, absl::StatusOr<int64_t>> ListEnds(
     Cluster& cluster, const std::vector<TopicPartition>& partitions,
     uint64_t topic_id, int64_t timeout_ms) {
+  int64_t deadline_ms = MonotonicMs() + timeout_ms;
+  // The other half is left for confirming the leaders one by one.
   const auto list =
-      cluster.ConfirmLeaders(partitions, MonotonicMs() + timeout_ms)
+      cluster.ConfirmLeaders(partitions, deadline_ms - timeout_ms / 2)
           ? ListOffset
           : ListConfirmedOffset;
-  int64_t deadline_ms = MonotonicMs() + timeout_ms;
   std::map<TopicPartition, absl::StatusOr<int64_t>> ends;
   for (const TopicPartition& partition : partitions) {
     ends[partition] =

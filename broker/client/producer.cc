@@ -14,6 +14,7 @@
 #include "broker/client/cluster.h"
 #include "broker/client/delivery.h"
 #include "broker/client/producer_driver.h"
+#include "broker/client/timeouts.h"
 #include "broker/record/record_batch.h"
 
 namespace quorate::broker {
@@ -62,6 +63,14 @@ absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(
     ProducerOptions options) {
   const absl::Status valid = Check(options.limits, options.max_block_ms);
   if (!valid.ok()) return valid;
+  ProducerLimits& limits = options.limits;
+  for (int64_t* ms :
+       {&options.max_block_ms, &limits.delivery_timeout_ms, &limits.linger_ms,
+        &limits.min_backoff_ms, &limits.max_backoff_ms,
+        &limits.unknown_topic_ms, &limits.metadata_max_age_ms,
+        &limits.breaker.window_ms, &limits.breaker.open_ms}) {
+    *ms = ClampedMs(*ms);
+  }
   absl::StatusOr<std::shared_ptr<Cluster>> cluster =
       Cluster::Create(options.client);
   if (!cluster.ok()) return cluster.status();
@@ -96,11 +105,11 @@ absl::StatusOr<Delivery> Producer::SendAndWait(Message message) {
 }
 
 absl::Status Producer::Flush(int64_t timeout_ms) {
-  return driver_->Flush(timeout_ms);
+  return driver_->Flush(ClampedMs(timeout_ms));
 }
 
 absl::Status Producer::Close(int64_t timeout_ms) {
-  return driver_->Close(timeout_ms);
+  return driver_->Close(ClampedMs(timeout_ms));
 }
 
 ProducerStats Producer::stats() const { return driver_->stats(); }

@@ -42,6 +42,11 @@ constexpr int64_t kGraceMs = 500;
 constexpr size_t kMaxCallBytes = 4 << 20;
 // Former brokers refuse a call with more.
 constexpr size_t kMaxCallBatches = 4'000;
+// A link's window should cross it within this fraction of the request timeout.
+// One answer opens it to at most this multiple of what was in flight.
+constexpr int64_t kWindowFactor = 4;
+constexpr int kMaxDoublings = 6;
+constexpr int64_t kMaxRequestTimeoutMs = 300'000;
 
 absl::Status TooLate(int64_t timeout_ms, int32_t attempts, bool under_way,
                      const absl::Status& last) {
@@ -256,6 +261,12 @@ void ProducerCore::OnImage(std::shared_ptr<const ClusterImage> image,
   metadata_taken_ms_ = now_ms;
   const std::shared_ptr<const ClusterImage> before = std::move(image_);
   image_ = std::move(image);
+  std::erase_if(links_, [this](const auto& link) {
+    return link.second.in_flight_bytes == 0 &&
+           std::ranges::none_of(image_->brokers, [&](const auto& broker) {
+             return broker.second.address == link.first;
+           });
+  });
   // Where one has told nothing new, the next question is not so urgent.
   const bool old = before != nullptr && before->version == image_->version &&
                    before->controller.controller_epoch ==
@@ -322,6 +333,8 @@ int64_t ProducerCore::DeadlineOf(const Batch& batch) const {
 ProducerOutput ProducerCore::TakeOutput(int64_t now_ms, int64_t wall_ms) {
   next_tick_ms_ = kNever;
   if (image_ != nullptr) PlaceWaiting(now_ms, wall_ms);
+  // By their oldest ticket, so that no partition starves at a full window.
+  std::map<uint64_t, TopicPartition> pending;
   for (auto it = topics_.begin(); it != topics_.end();) {
     auto& [name, topic] = *it;
     ExpireWaiting(name, topic, now_ms, wall_ms);
@@ -331,8 +344,7 @@ ProducerOutput ProducerCore::TakeOutput(int64_t now_ms, int64_t wall_ms) {
       Expire(where, partition, now_ms, wall_ms);
       DropSettled(partition);
       if (!partition.batches.empty()) {
-        FindDue(where, topic, partition, now_ms, wall_ms);
-        DropSettled(partition);
+        pending[partition.batches.front().messages.front().ticket] = where;
       }
       idle = idle && partition.batches.empty();
     }
@@ -345,6 +357,12 @@ ProducerOutput ProducerCore::TakeOutput(int64_t now_ms, int64_t wall_ms) {
     } else {
       ++it;
     }
+  }
+  for (const auto& [ticket, where] : pending) {
+    Topic& topic = topics_.at(where.topic);
+    Partition& partition = topic.partitions.at(where.partition);
+    FindDue(where, topic, partition, now_ms, wall_ms);
+    DropSettled(partition);
   }
   if (now_ms >= metadata_taken_ms_ + limits_.metadata_max_age_ms) {
     metadata_wanted_ = true;
@@ -486,6 +504,7 @@ void ProducerCore::FindDue(const TopicPartition& where, Topic& topic,
          batch.identity.generation != partition.identity.generation);
     if (batch.identity.generation == 0 && old_before) break;
     old_before = old_before || is_old;
+    if (batch.call != 0) LeaveIfReplaced(where, partition, batch, now_ms);
     if (batch.call != 0) continue;
     if (now_ms < batch.retry_at_ms) {
       Wake(batch.retry_at_ms);
@@ -507,6 +526,8 @@ void ProducerCore::FindDue(const TopicPartition& where, Topic& topic,
       Fail(batch, partition, address.status(), now_ms);
       break;
     }
+    const Link& link = links_[*address];
+    if (link.in_flight_bytes >= link.window_bytes) break;
     if (batch.identity.generation == 0 && !GiveIdentity(partition, batch)) {
       break;
     }
@@ -514,11 +535,36 @@ void ProducerCore::FindDue(const TopicPartition& where, Topic& topic,
   }
 }
 
+// A longer timeout must not keep a batch at a frozen broker.
+void ProducerCore::LeaveIfReplaced(const TopicPartition& where,
+                                   Partition& partition, Batch& batch,
+                                   int64_t now_ms) {
+  const CallState& call = calls_.at(batch.call);
+  if (call.doublings == 0) return;
+  const int64_t overdue_ms = call.sent_ms + limits_.request_timeout_ms;
+  if (now_ms < overdue_ms) {
+    Wake(overdue_ms);
+  } else {
+    metadata_wanted_ = true;
+  }
+  const absl::StatusOr<std::string> leader =
+      LeaderAddress(*image_, where.topic, where.partition);
+  if (!leader.ok() || *leader == call.address) return;
+  batch.call = 0;
+  Fail(batch, partition,
+       absl::DeadlineExceededError(absl::StrCat(
+           call.address, " did not answer, and is no longer the leader")),
+       now_ms);
+  batch.retry_at_ms = now_ms;
+}
+
 void ProducerCore::Dispatch(const TopicPartition& where,
                             const std::string& address, Batch& batch,
                             int64_t now_ms) {
+  Link& link = links_[address];
   const int64_t timeout_ms =
-      std::min(limits_.request_timeout_ms, DeadlineOf(batch) - now_ms);
+      std::min({limits_.request_timeout_ms << link.doublings,
+                kMaxRequestTimeoutMs, DeadlineOf(batch) - now_ms});
   // Into a call that is being made, unless the partition is in it already.
   ProduceCall* call = nullptr;
   for (ProduceCall& other : output_.calls) {
@@ -537,15 +583,46 @@ void ProducerCore::Dispatch(const TopicPartition& where,
   if (call == nullptr) {
     output_.calls.push_back({.id = ++last_call_, .address = address});
     call = &output_.calls.back();
+    calls_[call->id] = {
+        .address = address, .sent_ms = now_ms, .doublings = link.doublings};
+    if (link.doublings > 0) Wake(now_ms + limits_.request_timeout_ms);
   }
   call->timeout_ms = std::max(call->timeout_ms, timeout_ms);
   call->batches.push_back({.partition = where,
                            .topic_id = image_->topics.at(where.topic).topic_id,
                            .bytes = batch.encoded});
-  calls_[call->id].push_back(where);
+  link.in_flight_bytes += batch.encoded->size();
+  CallState& state = calls_.at(call->id);
+  state.partitions.push_back(where);
+  state.bytes += batch.encoded->size();
+  state.link_bytes = link.in_flight_bytes;
   batch.call = call->id;
   ++batch.attempts;
   Wake(DeadlineOf(batch) + kGraceMs);
+}
+
+void ProducerCore::AdaptLink(const CallState& call, const absl::Status& status,
+                             int64_t now_ms) {
+  Link& link = links_.at(call.address);
+  link.in_flight_bytes -= call.bytes;
+  if (absl::IsDeadlineExceeded(status) && !client::ErrorInfoOf(status)) {
+    link.window_bytes = Link::kFirstWindowBytes;
+    link.doublings =
+        std::clamp(call.doublings + 1, link.doublings, kMaxDoublings);
+    return;
+  }
+  if (!status.ok()) return;
+  const int64_t prompt_ms =
+      std::max<int64_t>(limits_.request_timeout_ms / kWindowFactor, 1);
+  const int64_t took_ms = std::max<int64_t>(now_ms - call.sent_ms, 1);
+  if (took_ms > prompt_ms) return;
+  const auto bytes = static_cast<int64_t>(call.link_bytes);
+  const auto proven_bytes = static_cast<size_t>(
+      std::min(bytes * prompt_ms / took_ms, bytes * kWindowFactor));
+  // A small call says nothing about the link's speed.
+  if (proven_bytes <= link.window_bytes) return;
+  link.window_bytes = proven_bytes;
+  link.doublings = 0;
 }
 
 void ProducerCore::OnProduced(uint64_t call, const absl::Status& status,
@@ -553,7 +630,8 @@ void ProducerCore::OnProduced(uint64_t call, const absl::Status& status,
                               int64_t now_ms, int64_t wall_ms) {
   const auto it = calls_.find(call);
   if (it == calls_.end()) return;
-  const std::vector<TopicPartition> places = std::move(it->second);
+  AdaptLink(it->second, status, now_ms);
+  const std::vector<TopicPartition> places = std::move(it->second.partitions);
   calls_.erase(it);
   absl::Status of_all = status;
   if (of_all.ok() && answers.size() != places.size()) {

@@ -24,6 +24,11 @@
 // former version takes nothing behind a gap: what is there is sent anew, under
 // another producer id, and such a packet can make it stand in the log twice.
 //
+// SLOW LINKS. Calls share their link, so too many at once would all time out.
+// Each broker has a window of bytes in flight, which grows with prompt answers.
+// A call without an answer resets it, and doubles the timeout of the next ones.
+// Those are abandoned as soon as another broker leads.
+//
 // What was given up may stand in the log all the same, and a replay of its dead
 // letter makes it stand there twice: both have the same message id.
 //
@@ -57,7 +62,9 @@ struct ProducerLimits {
   // From when a message is taken until it is acknowledged or given up; up to a
   // twentieth less for one that shares its batch with an older one.
   int64_t delivery_timeout_ms = 30'000;
-  int64_t request_timeout_ms = 5'000;  // of one attempt; at most 300'000
+  // Of one attempt; at most 300'000. After an attempt without an answer, a
+  // broker gets longer for as long as it leads.
+  int64_t request_timeout_ms = 5'000;
   // How long a batch waits for more messages, and how large it gets. A message
   // that is larger goes alone.
   int64_t linger_ms = 5;
@@ -217,6 +224,23 @@ class ProducerCore {
     int32_t last_sticky = -1;
     int64_t missing_ms = -1;  // since when it is not in the image; -1: it is
   };
+  // The way to one broker. See SLOW LINKS.
+  struct Link {
+    // A full batch exceeds this, and takes two seconds at 1 Mbit/s.
+    static constexpr size_t kFirstWindowBytes = 128 << 10;
+
+    size_t in_flight_bytes = 0;
+    size_t window_bytes = kFirstWindowBytes;
+    int doublings = 0;  // of request_timeout_ms
+  };
+  struct CallState {
+    std::string address = {};
+    std::vector<TopicPartition> partitions = {};  // of its batches
+    int64_t sent_ms = 0;
+    size_t bytes = 0;
+    size_t link_bytes = 0;  // in flight when it was sent, including its own
+    int doublings = 0;
+  };
 
   // What comes in.
   void Place(const std::string& name, Topic& topic, Pending pending,
@@ -239,10 +263,14 @@ class ProducerCore {
                int64_t now_ms, int64_t wall_ms);
   void Dispatch(const TopicPartition& where, const std::string& address,
                 Batch& batch, int64_t now_ms);
+  void LeaveIfReplaced(const TopicPartition& where, Partition& partition,
+                       Batch& batch, int64_t now_ms);
   void AskForMetadata(int64_t now_ms);
   void AskForIdentity(int64_t now_ms);
 
   // How things end.
+  void AdaptLink(const CallState& call, const absl::Status& status,
+                 int64_t now_ms);
   void OnAnswer(const TopicPartition& where, Partition& partition, size_t index,
                 const ProduceAnswer& answer, int64_t now_ms, int64_t wall_ms);
   void Fail(Batch& batch, Partition& partition, const absl::Status& why,
@@ -275,8 +303,8 @@ class ProducerCore {
 
   std::shared_ptr<const ClusterImage> image_;
   std::map<std::string, Topic> topics_;
-  // Where the batches of each call are.
-  std::map<uint64_t, std::vector<TopicPartition>> calls_;
+  std::map<uint64_t, CallState> calls_;
+  std::map<std::string, Link> links_;  // by address
   std::map<uint64_t, Buried> buried_;
   uint64_t last_ticket_ = 0;
   uint64_t last_message_ = 0;

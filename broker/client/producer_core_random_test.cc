@@ -450,6 +450,21 @@ class ProducerCoreTest : public testing::Test {
     core_.OnProduced(call.id, absl::OkStatus(), answers, now_ms_, now_ms_);
   }
 
+  // Acknowledges calls at once until there are no more, and returns them.
+  std::vector<ProduceCall> AcknowledgeAll() {
+    std::vector<ProduceCall> all;
+    for (;;) {
+      const ProducerOutput output = core_.TakeOutput(0, 0);
+      if (output.init_producer) core_.OnProducerId(++last_id_, 0, 0);
+      if (output.calls.empty() && !output.init_producer) return all;
+      for (const ProduceCall& call : output.calls) {
+        core_.OnProduced(call.id, absl::OkStatus(),
+                         std::vector<ProduceAnswer>(call.batches.size()), 0, 0);
+        all.push_back(call);
+      }
+    }
+  }
+
   ProducerCore core_{{.delivery_timeout_ms = 1'000,
                       .linger_ms = 0,
                       .min_backoff_ms = 5,
@@ -488,9 +503,12 @@ TEST_F(ProducerCoreTest, BatchesThatOverflowRotate) {
                        .record = {.value = std::string(100'000, 'v')}};
     ASSERT_TRUE(core_.Send(std::move(message), 0, 0).ok());
   }
-  const ProducerOutput output = core_.TakeOutput(0, 0);
-  ASSERT_EQ(output.calls.size(), 1u);
-  EXPECT_EQ(output.calls[0].batches.size(), 3u) << "one for each partition";
+  std::multiset<int32_t> used;
+  for (const ProduceCall& call : AcknowledgeAll()) {
+    for (const auto& batch : call.batches)
+      used.insert(batch.partition.partition);
+  }
+  EXPECT_EQ(used, std::multiset<int32_t>({0, 1, 2}));
 }
 
 TEST_F(ProducerCoreTest, ALeaderThatTimesOutMayHaveBeenReplaced) {
@@ -563,13 +581,15 @@ TEST(ProducerCoreStartTest, ProducersOfOneMessageUseAllPartitions) {
 TEST_F(ProducerCoreTest, NoCallHasMoreBatchesThanBrokersTake) {
   const std::vector<std::string> topics = {"a", "b", "c", "d", "e"};
   Begin(1'000, topics);
+  // This opens the link's window.
+  const Record large = {.value = std::string(900'000, 'v')};
+  ASSERT_TRUE(core_.Send({.topic = "a", .record = large}, 0, 0).ok());
+  AcknowledgeAll();
   for (const std::string& topic : topics) {
     for (int32_t p = 0; p < 1'000; ++p) {
       ASSERT_TRUE(core_.Send({.topic = topic, .partition = p}, 0, 0).ok());
     }
   }
-  ASSERT_TRUE(core_.TakeOutput(0, 0).init_producer);
-  core_.OnProducerId(1, 0, 0);
   const ProducerOutput output = core_.TakeOutput(0, 0);
   size_t batches = 0;
   for (const ProduceCall& call : output.calls) {

@@ -140,7 +140,7 @@ absl::Status ProducerDriver::Close(int64_t timeout_ms) {
     if (stopping_) return status;
     closed_ = true;
     ended_.notify_all();  // who waits for memory waits no more
-    if (!WaitUntilEnded(lock, last_ticket_, std::max<int64_t>(0, timeout_ms))) {
+    if (!WaitUntilEnded(lock, last_ticket_, timeout_ms)) {
       status = absl::DeadlineExceededError(absl::StrCat(
           callbacks_.size(), " messages were still pending after ", timeout_ms,
           " ms when the producer was closed, and were abandoned"));
@@ -150,6 +150,9 @@ absl::Status ProducerDriver::Close(int64_t timeout_ms) {
           MonotonicMs(), WallMs());
       work_.notify_one();
       ended_.wait(lock, [this] { return callbacks_.empty(); });
+    } else if (too_late_) {
+      status = absl::DeadlineExceededError(
+          "another call of Close() abandoned the pending messages");
     }
     // Another thread may have closed it meanwhile, with less time.
     if (std::exchange(stopping_, true)) return status;
