@@ -73,6 +73,34 @@ absl::Status CheckSame(Consumer& consumer, const std::string& topic,
                                   "its earlier dead letters are gone"));
 }
 
+// Polls a consumer, and fails once its partitions have been unreadable for
+// twelve call timeouts, by default a minute.
+class BoundedPoller {
+ public:
+  BoundedPoller(Consumer& consumer, const ClientOptions& client)
+      : consumer_(consumer), limit_ms_(12 * client.call_timeout_ms) {}
+
+  absl::StatusOr<std::vector<ConsumedRecord>> Poll() {
+    absl::StatusOr<std::vector<ConsumedRecord>> records =
+        consumer_.Poll(kPollMs);
+    if (!records.ok()) return records;
+    absl::Status obstacle = consumer_.Obstacle();
+    // A member without partitions may be waiting for another replay.
+    if (!records->empty() || obstacle.ok() || consumer_.Assignment().empty()) {
+      blocked_since_ms_.reset();
+      return records;
+    }
+    if (!blocked_since_ms_) blocked_since_ms_ = MonotonicMs();
+    if (MonotonicMs() - *blocked_since_ms_ >= limit_ms_) return obstacle;
+    return records;
+  }
+
+ private:
+  Consumer& consumer_;
+  const int64_t limit_ms_;
+  std::optional<int64_t> blocked_since_ms_;
+};
+
 // What has become of the letters of one page.
 struct Page {
   // Done: sent again, or put behind the others.
@@ -245,8 +273,9 @@ absl::Status LetterTopic::Read(
   if (left.empty()) return absl::OkStatus();
   absl::Status assigned = (*consumer)->Assign(left);
   if (!assigned.ok()) return assigned;
+  BoundedPoller poller(**consumer, client_);
   while (!left.empty()) {
-    const auto records = (*consumer)->Poll(kPollMs);
+    const auto records = poller.Poll();
     if (!records.ok()) return records.status();
     absl::Status same = CheckSame(**consumer, topic_, found->topic_id);
     if (!same.ok()) return same;
@@ -289,8 +318,9 @@ absl::StatusOr<TopicLetter> LetterTopic::Get(int32_t partition,
   absl::Status assigned =
       (*consumer)->Assign({{{topic_, partition}, std::optional(offset)}});
   if (!assigned.ok()) return assigned;
+  BoundedPoller poller(**consumer, client_);
   for (;;) {
-    const auto records = (*consumer)->Poll(kPollMs);
+    const auto records = poller.Poll();
     if (!records.ok()) return records.status();
     absl::Status same = CheckSame(**consumer, topic_, found->topic_id);
     if (!same.ok()) return same;
@@ -338,12 +368,13 @@ absl::StatusOr<ReplayResult> LetterTopic::Replay(Producer& producer,
   };
   ReplayResult result;
   int64_t left = options.filter.limit;
+  BoundedPoller poller(**consumer, client_);
   while (left > 0 && !is_at_end()) {
     if (options.should_stop && options.should_stop()) {
       result.stopped = true;
       break;
     }
-    const auto records = (*consumer)->Poll(kPollMs);
+    const auto records = poller.Poll();
     // What waited is gone.
     if (!CheckSame(**consumer, topic_, found->topic_id).ok()) break;
     if (!records.ok()) return records.status();

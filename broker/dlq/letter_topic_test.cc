@@ -82,6 +82,24 @@ class LetterTopicTest : public testing::Test {
   FakeCluster spare_{1, "ensemble-id-0002"};
 };
 
+TEST_F(LetterTopicTest, NoCallWaitsForEverForAPartitionThatCannotBeRead) {
+  Fill(1);
+  spare_.Inject(FakeCluster::Method::kFetch,
+                {.before = BrokerError(ErrorKind::kNoLeader, "none")});
+  LetterTopic letters({.bootstrap = spare_.Addresses(), .call_timeout_ms = 200},
+                      "dead");
+  absl::Status ends[3];
+  {
+    const std::jthread read([&, own = letters]() mutable {
+      ends[0] = own.Read(false, [](const TopicLetter&) { return true; });
+    });
+    const std::jthread get(
+        [&, own = letters]() mutable { ends[1] = own.Get(0, 0).status(); });
+    ends[2] = letters.Replay(*NewProducer(), *Queue(), {}).status();
+  }
+  for (const absl::Status& end : ends) EXPECT_TRUE(IsWorthRetry(end)) << end;
+}
+
 TEST_F(LetterTopicTest, ReadsAndSendsAgainOnce) {
   Fill(30, 3);
   main_.AddTopic("t", 1);

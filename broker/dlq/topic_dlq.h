@@ -27,8 +27,8 @@ class TopicDlq final : public DeadLetterQueue {
       ProducerOptions options, std::string topic);
 
   // OK: every in-sync replica of the topic has all of them. It takes as long as
-  // the producer's delivery time-out at most. One that was put before stands
-  // there twice, with one message id.
+  // the producer's delivery time-out, plus any wait for its memory. One that
+  // was put before stands there twice, with one message id.
   absl::Status Put(const std::vector<DeadLetter>& letters) override;
   std::vector<absl::Status> PutEach(
       const std::vector<DeadLetter>& letters) override;

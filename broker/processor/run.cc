@@ -1,5 +1,6 @@
 #include "broker/processor/run.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -34,8 +35,10 @@ class Runner {
     // decides.
     options_.consumer.auto_commit = true;
     options_.consumer.on_assigned =
-        [this](const std::vector<TopicPartition>& partitions) {
+        [this, callers = options_.consumer.on_assigned](
+            const std::vector<TopicPartition>& partitions) {
           OnAssigned(partitions);
+          if (callers) callers(partitions);
         };
   }
 
@@ -104,7 +107,7 @@ class Runner {
   }
 
   absl::Status ProcessAll(uint64_t topic_id,
-                          const std::vector<ConsumedRecord>& records) {
+                          std::vector<ConsumedRecord>& records) {
     for (;;) {
       const int64_t failures = processor_.stats().failures;
       const absl::Status status = processor_.Process(
@@ -114,10 +117,21 @@ class Runner {
                                   client::IsError(status, "Busy");
       if (status.ok() || !goes_by_itself) return status;
       if (ShouldStop()) return absl::OkStatus();
-      // Those that were processed are passed over when they come again.
+      DropProcessed(topic_id, records);
       // Stays a member meanwhile: heartbeats have a thread of their own.
       std::this_thread::sleep_for(std::chrono::milliseconds(options_.retry_ms));
     }
+  }
+
+  // Otherwise each retry would count them as duplicates.
+  void DropProcessed(uint64_t topic_id, std::vector<ConsumedRecord>& records) {
+    const auto is_processed = [&](const ConsumedRecord& record) {
+      const absl::StatusOr<std::optional<int64_t>> next =
+          processor_.Position(topic_id, record.partition);
+      return next.ok() && record.offset < next->value_or(0);
+    };
+    records.erase(records.begin(),
+                  std::ranges::find_if_not(records, is_processed));
   }
 
   IdempotentProcessor& processor_;

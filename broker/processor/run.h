@@ -15,7 +15,7 @@ namespace quorate::broker {
 
 struct RunOptions {
   // Its topics; the group is the processor's. Offsets are committed by this
-  // function, as a hint, after what they stand for.
+  // function, as a hint; after a stop they may be ahead of the database.
   ConsumerOptions consumer = {};
   // Asked often, between records too; true: it ends. REQUIRES: not null.
   std::function<bool()> should_stop = {};

@@ -102,6 +102,7 @@ class RunTest : public testing::Test {
     options.consumer.session_timeout_ms = 1'000;
     options.consumer.fetch.wait_ms = 50;
     options.consumer.max_records = max_records;
+    options.consumer.on_assigned = [this](const auto&) { ++assignments_; };
     options.retry_ms = 1;
     int asked = 0;
     options.should_stop = [this, done, asked]() mutable {
@@ -127,6 +128,7 @@ class RunTest : public testing::Test {
   std::shared_ptr<SpoolDlq> spool_;
   std::unique_ptr<IdempotentProcessor> processor_;
   std::string poison_;
+  int assignments_ = 0;
   int patience_ = 5'000;  // how often a run asks whether it should stop
 };
 
@@ -171,6 +173,20 @@ TEST_F(RunTest, EachMessageHasItsEffectOnceWhateverHappens) {
   EXPECT_EQ(std::set<std::string>(effects.begin(), effects.end()).size(),
             static_cast<size_t>(kMessages));
   EXPECT_EQ(processor_->stats().processed, kMessages);
+}
+
+TEST_F(RunTest, ARetryCountsNoDuplicatesAndTheCallerHearsOfAssignments) {
+  cluster_.AddTopic("t", 1);
+  const auto producer = NewProducer(false);
+  poison_ = "poison";
+  for (const char* value : {"a", "b", "poison", "c"}) {
+    ASSERT_TRUE(
+        producer->SendAndWait({.topic = "t", .record = {.value = value}}).ok());
+  }
+  ASSERT_TRUE(Run(3).ok());
+  EXPECT_EQ(processor_->stats().dead_lettered, 1);
+  EXPECT_EQ(processor_->stats().duplicates, 0);
+  EXPECT_GT(assignments_, 0);
 }
 
 // As of a record that was passed on to both.
