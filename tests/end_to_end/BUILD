@@ -50,6 +50,7 @@ TOUR = [
         "cluster": [],
         "demo": BROKERD + DRILL,
         "drill": DRILL,
+        "example_worker": ["//coord/client:example"],
         "hurried_operator": [],
         "input": BROKERD,
         "life_cycle": [],
