@@ -98,6 +98,15 @@ printf 'delete %s\n' /again/{a,b} | quorate > /dev/null
 expect 5 "2 of its znodes were deleted again" undo /again "${data}"
 expect 5 "deleted in 2 steps" undo /again "${data}" --overwrite
 
+# An older export that was imported meanwhile does not pass for an undo.
+quorate put /stale/rate yesterday > /dev/null
+quorate export /stale > stale.json
+printf '%s\n' 'set /stale/rate today' 'deleteall /stale' 'import stale.json' |
+  quorate > /dev/null
+expect 1 "nothing was changed*--overwrite" undo /stale "${data}"
+expect 0 "1 changed" undo /stale "${data}" --overwrite
+equal today "$(quorate get /stale/rate)" "the value after the undo"
+
 # A version does not fall, although the application has created the znode again.
 printf '%s\n' 'create /ids' 'set /ids x'{,,} 'delete /ids' 'create /ids x' |
   quorate > /dev/null

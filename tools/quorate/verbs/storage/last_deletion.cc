@@ -5,9 +5,11 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/hash/hash.h"
+#include "coord/tree/acl.h"
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "tools/quorate/verbs/storage/wal_text.h"
+#include "tools/quorate/verbs/tree/import_login.h"
 
 namespace quorate::tools {
 namespace {
@@ -80,6 +82,17 @@ size_t HashOfZnode(absl::string_view path, absl::string_view data) {
 }
 
 size_t HashOfZnodePath(absl::string_view path) { return absl::HashOf(path); }
+
+// It leaves out the login that an undo adds to an ACL until it has finished.
+size_t HashOfContent(absl::string_view data, bool null_data,
+                     const tree::Acl& acl) {
+  size_t hash = absl::HashOf(data, null_data);
+  for (const auto& [permissions, who] : acl) {
+    if (who.scheme != "digest" || !who.id.starts_with(kImportLoginPrefix))
+      hash = absl::HashOf(hash, permissions, who.scheme, who.id);
+  }
+  return hash;
+}
 
 // A version that stood for other content must not be used again.
 int32_t VersionAfter(int32_t saved, int32_t seen) {
@@ -209,8 +222,10 @@ void LaterChanges::Observe(const tree::Txn& txn, const tree::Tree& before) {
   const auto* create = std::get_if<tree::CreateTxn>(&txn.body);
   if (create != nullptr && create->restored &&
       (tree::IsAtOrBelow(create->path, root_) ||
-       tree::IsAtOrBelow(root_, create->path)))
-    restored_.insert(HashOfZnodePath(create->path));
+       tree::IsAtOrBelow(root_, create->path))) {
+    restored_[HashOfZnodePath(create->path)] =
+        HashOfContent(create->data, create->null_data, create->acl);
+  }
   // A restored container can be swept away before its children are back.
   const auto* swept = std::get_if<tree::DeleteContainerTxn>(&txn.body);
   if (swept != nullptr) restored_.erase(HashOfZnodePath(swept->path));
@@ -230,8 +245,14 @@ void LaterChanges::RaiseCounters(absl::string_view path,
     saved.sequence = std::max(saved.sequence, seen.sequence);
 }
 
-bool LaterChanges::WasRestored(absl::string_view path) const {
-  return restored_.contains(HashOfZnodePath(path));
+bool LaterChanges::WasRestored(const client::Create& saved) const {
+  const auto found = restored_.find(HashOfZnodePath(saved.path));
+  if (found == restored_.end()) return false;
+  tree::Acl acl;
+  for (const client::AclEntry& entry : saved.acl)
+    acl.push_back({entry.permissions, {entry.scheme, entry.id}});
+  const bool null_data = saved.restoration && saved.restoration->null_data;
+  return found->second == HashOfContent(saved.data, null_data, acl);
 }
 
 }  // namespace quorate::tools

@@ -97,7 +97,7 @@ class DeletionFinder {
 };
 
 // Follows a subtree and its ancestors through the txns after the moment that is
-// to be restored. It keeps only hashes of paths, to save memory.
+// to be restored. It keeps only hashes, to save memory.
 class LaterChanges {
  public:
   explicit LaterChanges(std::string root) : root_(std::move(root)) {}
@@ -107,8 +107,9 @@ class LaterChanges {
   // Raises saved counters to the highest that a znode of this path had when it
   // was deleted.
   void RaiseCounters(absl::string_view path, client::Restoration& saved) const;
-  // Whether an undo or an import has brought this znode back.
-  bool WasRestored(absl::string_view path) const;
+  // Whether the latest undo or import of this path has brought the znode back
+  // with this data and ACL.
+  bool WasRestored(const client::Create& saved) const;
 
  private:
   struct Highest {
@@ -119,7 +120,7 @@ class LaterChanges {
 
   const std::string root_;
   absl::flat_hash_map<size_t, Highest> highest_;  // unless all are 0
-  absl::flat_hash_set<size_t> restored_;
+  absl::flat_hash_map<size_t, size_t> restored_;  // a hash of the content
 };
 
 }  // namespace quorate::tools

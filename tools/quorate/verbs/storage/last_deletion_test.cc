@@ -126,10 +126,27 @@ TEST_F(LastDeletionTest, KnowsWhatWasRestoredSince) {
   Create("/a/q/3");
   Log(8, 3, tree::DeleteTxn{"/a/q/1"});
   Log(0, 3, tree::DeleteContainerTxn{"/a/q/2"});
-  for (const char* path : {"/a/q", "/a/q/1"})
-    EXPECT_TRUE(later_->WasRestored(path)) << path;
-  for (const char* path : {"/a/q/2", "/a/q/3"})
-    EXPECT_FALSE(later_->WasRestored(path)) << path;
+  for (const int i : {0, 1}) EXPECT_TRUE(later_->WasRestored(saved_[i])) << i;
+  for (const int i : {2, 3}) EXPECT_FALSE(later_->WasRestored(saved_[i])) << i;
+}
+
+TEST_F(LastDeletionTest, AnImportOfOtherContentHasRestoredNothing) {
+  Save();
+  Log(0, 1, tree::DeleteRecursiveTxn{"/a/q"});
+  const auto also_for = [&](const char* path, const char* id) {
+    tree::Acl acl = tree::OpenAcl();
+    acl.push_back({tree::kAllPermissions, {"digest", id}});
+    Log(0, 2, tree::CreateTxn{path, "", acl, 0, false, tree::Counters()});
+  };
+  also_for("/a/q", "import:hash");
+  EXPECT_TRUE(later_->WasRestored(saved_[0]));
+  also_for("/a/q/1", "former:hash");
+  Create("/a/q/2", "older", tree::Counters());
+  Create("/a/q/3", "", tree::Counters());
+  Log(0, 3, tree::DeleteTxn{"/a/q/3"});
+  Create("/a/q/3", "older", tree::Counters());
+  for (const int i : {1, 2, 3})
+    EXPECT_FALSE(later_->WasRestored(saved_[i])) << i;
 }
 
 TEST_F(LastDeletionTest, CountersPassThoseThatClientsSawAfterTheChosenMoment) {
@@ -238,7 +255,8 @@ class RandomLosses {
     }
     const size_t txns = log_.size();
     for (const auto& [path, data] : saved) {
-      if (!later.WasRestored(path) &&
+      const client::AclEntry open = {tree::kAllPermissions, "world", "anyone"};
+      if (!later.WasRestored({.path = path, .data = data, .acl = {open}}) &&
           state_.tree().Find(tree::ParentPath(path)) != nullptr)
         Create(path, data, tree::Counters());
     }

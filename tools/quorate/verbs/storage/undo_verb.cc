@@ -343,8 +343,14 @@ absl::Status RunUndo(Context& context, const UndoOptions& options) {
       znode.path = MovedPath(znode.path, options.path, options.to);
     return znode;
   };
-  if (!options.overwrite && options.before.empty())
-    source.is_done = std::bind_front(&LaterChanges::WasRestored, &later);
+  if (!options.overwrite && options.before.empty()) {
+    source.is_done = [&](const std::string& path) {
+      const tree::Znode* node = saved.Find(path);
+      return node != nullptr &&
+             later.WasRestored(
+                 SavedZnode(saved, *node).value_or(client::Create()));
+    };
+  }
   if (options.to.empty())
     RETURN_IF_ERROR(AddLostAncestors(context, source, znodes));
   source.size = znodes.size();

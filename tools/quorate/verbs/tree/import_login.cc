@@ -31,9 +31,9 @@ void StoreLoginOnce(const std::string& path, const std::string& credential) {
 }  // namespace
 
 ImportLogin GetImportLogin() {
-  const std::string fresh =
-      absl::StrCat("import:", absl::Hex(server::RandomBits(), absl::kZeroPad16),
-                   absl::Hex(server::RandomBits(), absl::kZeroPad16));
+  const std::string fresh = absl::StrCat(
+      kImportLoginPrefix, absl::Hex(server::RandomBits(), absl::kZeroPad16),
+      absl::Hex(server::RandomBits(), absl::kZeroPad16));
   const char* home = std::getenv("HOME");
   if (home == nullptr) return {fresh};
   const std::string path = absl::StrCat(home, "/.quorate_import_login");

@@ -9,6 +9,9 @@
 
 namespace quorate::tools {
 
+// Every such login, and its id in an ACL, begins with this.
+inline constexpr char kImportLoginPrefix[] = "import:";
+
 struct ImportLogin {
   std::string credential;  // "import:SECRET"
   // It is stored in ~/.quorate_import_login, so that an import that was killed
