@@ -43,6 +43,7 @@ constexpr char kUnknownWordPayload[] = "quorate.UnknownWord";
 constexpr char kForeignGroup[] = "Foreign";
 constexpr char kDashesAdvice[] =
     "; to pass it to the command, put -- before the command";
+constexpr char kValueAdvice[] = "; if it is a value, put -- before it";
 
 absl::Status UnknownWordError(const std::string& word,
                               const std::string& message) {
@@ -318,13 +319,68 @@ const CLI::Option* ForeignCommandOf(const CLI::App& verb) {
                                                                    : nullptr;
 }
 
-// Whether `word` is an option of the verb, or of a parent, that takes a value.
-bool TakesValue(const CLI::App* verb, const std::string& word) {
+bool HasForeignCommand(const CLI::App& verb) {
+  const CLI::Option* command = ForeignCommandOf(verb);
+  return command != nullptr && !command->empty();
+}
+
+// The option of the verb or of a parent, or nullptr.
+const CLI::Option* FindOption(const CLI::App* verb, const std::string& name) {
   for (; verb != nullptr; verb = verb->get_parent()) {
-    if (const CLI::Option* option = verb->get_option_no_throw(word))
-      return option->get_expected_min() > 0;
+    if (const CLI::Option* option = verb->get_option_no_throw(name))
+      return option;
   }
-  return false;
+  return nullptr;
+}
+
+bool TakesValue(const CLI::App* verb, const std::string& word) {
+  const CLI::Option* option = FindOption(verb, word);
+  return option != nullptr && option->get_expected_min() > 0;
+}
+
+// CLI11 takes the h of "-host db1" for an option, and the e of "-e x" too.
+// Returns the first word that only begins like options, or "". A value that is
+// joined to a short option must be a number, as in -v5.
+std::string FindFalseOption(const CLI::App& verb,
+                            const std::vector<std::string>& arguments) {
+  bool is_value = false;
+  for (const std::string& word : arguments) {
+    if (std::exchange(is_value, false) || !word.starts_with('-')) continue;
+    if (word == "--") break;
+    if (word.starts_with("--help=")) return word;
+    if (word.starts_with("--") || word == "-help") {
+      is_value = TakesValue(&verb, word);
+      continue;
+    }
+    for (size_t i = 1; i < word.size(); ++i) {
+      const std::string name = {'-', word[i]};
+      if (FindOption(&verb, name) == nullptr) {
+        if (i == 1) break;  // CLI11 leaves such a word whole.
+        return word;
+      }
+      if (!TakesValue(&verb, name)) continue;
+      is_value = i + 1 == word.size();
+      if (!is_value && !absl::ascii_isdigit(word[i + 1])) return word;
+      break;
+    }
+  }
+  return "";
+}
+
+// `advice` is empty, or begins with "; ".
+absl::Status UnknownOptionError(const CLI::App& verb, const std::string& option,
+                                const std::string& advice) {
+  const std::string text =
+      absl::StrCat(FullName(verb), ": unknown option ", option);
+  if (HasForeignCommand(verb))
+    return absl::InvalidArgumentError(text + kDashesAdvice);
+  return UnknownWordError(
+      option, absl::StrCat(text, advice, "; see ", FullName(verb), " --help"));
+}
+
+std::vector<const CLI::Option*> PositionalsOf(const CLI::App& verb) {
+  return verb.get_options(
+      [](const CLI::Option* option) { return option->get_positional(); });
 }
 
 }  // namespace
@@ -460,19 +516,34 @@ absl::StatusOr<Action> CommandLine::Parse(
   // CLI11 takes the last word first.
   std::vector<std::string> words(arguments.size());
   std::transform(arguments.rbegin(), arguments.rend(), words.begin(), Shield);
+  absl::Status status;
+  bool wants_help = false;
   try {
     app_->parse(std::move(words));
   } catch (const CLI::CallForHelp&) {
-    const CLI::App* group = Reached(*app_).get_parent();
-    help_ = Reached(*app_).help(group == nullptr ? "" : FullName(*group));
-    return Action();
+    wants_help = true;
   } catch (const CLI::CallForVersion& version) {
     help_ = absl::StrCat(version.what(), "\n");
     return Action();
   } catch (const CLI::Error& error) {
-    return Explain(error.get_exit_code(), error.what());
+    status = Explain(error.get_exit_code(), error.what());
   }
-  return root_->parsed_->action;
+  const CLI::App& verb = Reached(*app_);
+  if (const auto word = FindFalseOption(verb, arguments); !word.empty()) {
+    return UnknownOptionError(verb, word,
+                              PositionalsOf(verb).empty() ? "" : kValueAdvice);
+  }
+  if (!status.ok()) return status;
+  if (!wants_help) return root_->parsed_->action;
+  // The caller of `lock /a df -h` would take success for the command's.
+  if (HasForeignCommand(verb)) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(FullName(verb), " takes -h or --help as its own option",
+                     kDashesAdvice));
+  }
+  const CLI::App* group = verb.get_parent();
+  help_ = verb.help(group == nullptr ? "" : FullName(*group));
+  return Action();
 }
 
 const std::vector<std::string>& CommandLine::notes() const {
@@ -535,14 +606,10 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));
     const std::vector<std::string> path = absl::StrSplit(FullName(verb), ' ');
-    if (const CLI::Option* command = ForeignCommandOf(verb);
-        command != nullptr && !command->empty()) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          FullName(verb), ": unknown option ", option, kDashesAdvice));
-    }
-    return UnknownWordError(
-        option, absl::StrCat(FullName(verb), ": unknown option ", option,
-                             Suggestion(OptionNames(path), option), help));
+    std::string advice = Suggestion(OptionNames(path), option);
+    if (std::ranges::any_of(PositionalsOf(verb), &CLI::Option::empty))
+      advice += kValueAdvice;
+    return UnknownOptionError(verb, option, advice);
   }
   if (!word.empty() && !names.empty()) {
     std::string advice = Suggestion(names, word);

@@ -143,6 +143,48 @@ TEST_F(CommandLineTest, HelpHasExamples) {
   EXPECT_THAT(line_.help(), HasSubstr("Examples:\n  tool put /a"));
 }
 
+// Returns the data, "help" or the error.
+std::string CreateWith(std::vector<std::string> words) {
+  CommandLine line("tool", "");
+  std::string data;
+  std::string tag;
+  int64_t version = 0;
+  bool flag = false;
+  line.AddVerb("create", "")
+      .OptionalPositional("DATA", &data, "")
+      .Flag("-e,--ephemeral", &flag, "")
+      .Option("-v,--version", Number{&version}, "N", "")
+      .Option("--tag", &tag, "TAG", "");
+  words.insert(words.begin(), "create");
+  const absl::Status status = line.Parse(words).status();
+  if (!status.ok()) return std::string(status.message());
+  return line.help().empty() ? data : "help";
+}
+
+TEST(CommandLineWordsTest, AValueThatLooksLikeAnOptionNeedsDashes) {
+  for (const char* value : {"-host db1", "-h db1", "--help=me", "-e x", "-e5",
+                            "-eh x", "-verbose", "-x", "--port=1"}) {
+    EXPECT_THAT(CreateWith({value}), HasSubstr("put -- before it")) << value;
+    EXPECT_EQ(CreateWith({"--", value}), value);
+    EXPECT_EQ(CreateWith({"--tag", value, "data"}), "data") << value;
+  }
+  EXPECT_EQ(CreateWith({"-ev5", "-7"}), "-7");
+  EXPECT_EQ(CreateWith({"-ev", "5", "-"}), "-");
+  for (const char* word : {"-h", "-eh", "-help", "--help"})
+    EXPECT_EQ(CreateWith({"data", word}), "help") << word;
+}
+
+TEST(CommandLineWordsTest, HelpDoesNotReplaceAForeignCommand) {
+  for (const char* word : {"-h", "-hs", "--help"}) {
+    CommandLine line("tool", "");
+    std::vector<std::string> command;
+    line.AddVerb("lock", "").ForeignCommand(&command, "");
+    EXPECT_THAT(
+        std::string(line.Parse({"lock", "du", word}).status().message()),
+        HasSubstr("put -- before the command"));
+  }
+}
+
 TEST_F(CommandLineTest, NamesForCompletion) {
   EXPECT_THAT(line_.VerbNames({}), ElementsAre("put", "group"));
   EXPECT_THAT(line_.VerbNames({"group"}), ElementsAre("list"));
@@ -269,7 +311,6 @@ TEST(CommandLineWordsTest, WarnsOfOptionsThatItTakesFromAForeignCommand) {
       warnings({"lock", "/l", "job", "--data", "job", "x", "--json"}),
       testing::ElementsAre(HasSubstr("--data as"), HasSubstr("--json as")));
   EXPECT_EQ(warnings({"lock", "/l", "job", "--data=1"}).size(), 1u);
-  EXPECT_EQ(warnings({"lock", "/l", "df", "-h"}).size(), 1u);
   EXPECT_EQ(warnings({"lock", "/l", "--data", "1", "job", "-5"}).size(), 0u);
   EXPECT_EQ(warnings({"lock", "/l", "--", "job", "--json"}).size(), 0u);
   EXPECT_EQ(warnings({"lock", "/l", "--json"}).size(), 0u);
