@@ -51,6 +51,22 @@ script 0 "Usage:" "help" "help get"
 script 0 "watching /" "watch / --for 1ms"
 script 2 "the shell is reading standard input" "set /a -"
 
+script 2 "put -- before it" "put /flags '-host db1'"
+script 0 "-host db1" "put /flags -- '-host db1'" "get /flags"
+
+echo "a signal ends a script, although its command takes it for a normal end"
+printf '%s\n' "watch /a" "delete /a" > "${SCRATCH}/script"
+for signal in TERM:1 INT:130; do
+  : > "${SCRATCH}/out"
+  env --default-signal=INT "${QUORATE}" < "${SCRATCH}/script" &> "${SCRATCH}/out" &
+  started_pids+=($!)
+  await_text "${SCRATCH}/out" "watching"
+  kill "-${signal%:*}" "${started_pids[-1]}"
+  await_exit "${started_pids[-1]}"
+  equal "${signal#*:}" "${exit_code}" "exit code after ${signal%:*}"
+  expect 0 "" get /a
+done
+
 # typed LINE...: each line is typed into a shell at a terminal of its own. All of
 # them are open before the first is typed, and then closed as a window is.
 # Prints what the terminals show.
@@ -139,6 +155,9 @@ PROGRAM=/bin/bash talk $'waiting for /script\n\x03\nstopped' -c "${script}" \
 
 echo "an interrupted watch has not seen its events"
 talk $'watching\n\x03\nInterrupted' watch /none --count 1
+
+echo "the shell outlives a Ctrl-C that a command has caught"
+talk $'quorate> \nwatch /none\r\nwatching\n\x03\nquorate> \ndu /\r\nZNODES'
 
 echo "Ctrl-C ends a command that waits, and not the shell"
 quorate cluster pause 1 > /dev/null

@@ -21,9 +21,11 @@ namespace {
 std::atomic<int> write_end = -1;
 std::atomic<bool> has_come = false;
 std::atomic<bool> came_from_keyboard = false;
+std::atomic<int> caught_signal = 0;
 
 void HandleSignal(int signal, siginfo_t* info, void* /*context*/) {
   if (signal == SIGINT && info->si_code == SI_KERNEL) came_from_keyboard = true;
+  caught_signal = signal;
   has_come = true;
   const int error = errno;
   const int fd = write_end.load();
@@ -70,6 +72,8 @@ Interrupt::~Interrupt() {
 bool Interrupt::HasCome() const { return has_come; }
 
 bool Interrupt::CameFromKeyboard() const { return came_from_keyboard; }
+
+int Interrupt::TakeCaughtSignal() { return caught_signal.exchange(0); }
 
 bool Interrupt::Wait(absl::Duration timeout) const {
   const int64_t ms = std::clamp<int64_t>(absl::ToInt64Milliseconds(timeout), 0,

@@ -33,6 +33,10 @@ class Interrupt {
   // True as soon as a signal has come, false after `timeout`.
   bool Wait(absl::Duration timeout) const;
 
+  // Returns the last signal that any Interrupt has caught since the previous
+  // call, or 0. A command may succeed although a signal was meant to end it.
+  static int TakeCaughtSignal();
+
  private:
   int read_end_ = -1;
   struct sigaction before_int_ = {};

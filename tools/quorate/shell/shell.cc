@@ -1,6 +1,7 @@
 #include "tools/quorate/shell/shell.h"
 
 #include <algorithm>
+#include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <istream>
@@ -27,6 +28,7 @@
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
+#include "tools/common/interrupt.h"
 #include "tools/common/text.h"
 #include "tools/common/words.h"
 #include "tools/quorate/context.h"
@@ -157,13 +159,21 @@ absl::Status MisreadError() {
       "represent, shown as ?; use a UTF-8 locale, or write \"\\xHH\"");
 }
 
+// The error for a signal that a command has caught, or OK for 0.
+absl::Status EndBySignal(int signal) {
+  if (signal == 0) return absl::OkStatus();
+  const absl::Status status =
+      KindError(absl::StatusCode::kAborted, "Interrupted",
+                "a signal came during this line, so no later line was run");
+  return signal == SIGINT ? EndingBySigint(status) : status;
+}
+
 }  // namespace
 
 absl::Status RunScript(Context& context, std::istream& input) {
   const Console& console = context.console();
   int number = 0;
-  // Whoever sees no results any more wants no more lines run.
-  for (std::string bytes; console.out && std::getline(input, bytes);) {
+  for (std::string bytes; std::getline(input, bytes);) {
     if (!input.eof()) bytes += '\n';
     // With CR as the line end, this is the whole script.
     ASSIGN_OR_RETURN(const std::string text, DecodeText(bytes));
@@ -173,8 +183,11 @@ absl::Status RunScript(Context& context, std::istream& input) {
       const auto words = WordsOf(console, line, where);
       if (words.ok() && words->empty()) continue;
       if (words.ok() && IsExit(*words)) return absl::OkStatus();
-      const absl::Status status =
+      absl::Status status =
           words.ok() ? RunWords(context, *words) : words.status();
+      // Whoever sees no results any more wants no more lines run.
+      if (status.ok() && !console.out) return status;
+      status.Update(EndBySignal(Interrupt::TakeCaughtSignal()));
       if (status.ok()) continue;
       PrintFailure(console, status);
       console.Remark(absl::StrCat("  ", where, Printable(line, 200)));
@@ -210,6 +223,9 @@ absl::Status RunInteractive(Context& context) {
         RunWords(context, *words).IgnoreError();
       }
       context.EndCommand(token.stop_requested());
+      // Ctrl-C ends only the command.
+      const int signal = Interrupt::TakeCaughtSignal();
+      if (signal == SIGTERM || signal == SIGHUP) return EndBySignal(signal);
     }
   }
   context.console().out << std::endl;
