@@ -53,6 +53,18 @@ expect 0 '"verified":true,"quorum_answered":true' snapshot save "${file}" \
 touch "${SCRATCH}/stop"
 wait "${load}"
 expect 0 "${old}" snapshot inspect "${file}"
+# Neither a pipe, nor a link to one or to the command's own output, is replaced.
+mkfifo "${SCRATCH}/pipe"
+ln -s pipe "${SCRATCH}/to_pipe"
+ln -s own_output "${SCRATCH}/to_output"
+for name in pipe to_pipe; do
+  expect 5 "found a device, a pipe*pass - as FILE" snapshot save "${SCRATCH}/${name}" --force
+  expect 5 "found a device, a pipe" bench --duration 100ms --save "${SCRATCH}/${name}"
+done
+! quorate snapshot save "${SCRATCH}/to_output" --force &> "${SCRATCH}/own_output" ||
+  fail "saved a snapshot over a link to the command's output"
+[[ -p "${SCRATCH}/pipe" && -L "${SCRATCH}/to_pipe" && -L "${SCRATCH}/to_output" ]] ||
+  fail "a pipe or a link was replaced"
 equal "backup.snap" "$(cd "${SCRATCH}" && echo backup.snap*)" "files left behind"
 exec 9>&-
 wait "${session}"

@@ -36,6 +36,33 @@ absl::Status WriteAll(int fd, const std::string& path,
   return absl::OkStatus();
 }
 
+bool IsStandardStream(const struct stat& file) {
+  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat stream;
+    if (fstat(fd, &stream) == 0 && stream.st_dev == file.st_dev &&
+        stream.st_ino == file.st_ino)
+      return true;
+  }
+  return false;
+}
+
+// A rename would replace /dev/stdout itself, instead of writing through it.
+absl::Status CheckReplaceable(const std::string& path) {
+  struct stat name;
+  struct stat target;
+  if (lstat(path.c_str(), &name) != 0 || stat(path.c_str(), &target) != 0)
+    return absl::OkStatus();
+  const std::string what = absl::StrCat("cannot write ", path);
+  if (S_ISDIR(target.st_mode)) return SystemError(what, EISDIR);
+  const bool is_stream = S_ISLNK(name.st_mode) && IsStandardStream(target);
+  if (S_ISREG(target.st_mode) && !is_stream) return absl::OkStatus();
+  return LocalError(
+      absl::StrCat(what, ": expected a regular file, found ",
+                   is_stream ? "a link to this command's own input or output"
+                             : "a device, a pipe or a socket",
+                   "; choose another name"));
+}
+
 // As long as it lives, Ctrl-C waits: it would leave a temporary file behind. A
 // program that has other threads by then may still end from it.
 class HeldInterrupt {
@@ -99,6 +126,7 @@ bool FileExists(const std::string& path) {
 
 absl::Status WriteFileAtomically(const std::string& path,
                                  absl::string_view content) {
+  RETURN_IF_ERROR(CheckReplaceable(path));
   const HeldInterrupt held;
   std::string temporary = absl::StrCat(path, ".XXXXXX");
   const int fd = mkostemp(temporary.data(), O_CLOEXEC);
@@ -118,12 +146,9 @@ absl::Status WriteFileAtomically(const std::string& path,
 }
 
 absl::Status CheckCanWrite(const std::string& path) {
+  RETURN_IF_ERROR(CheckReplaceable(path));
   const HeldInterrupt held;
   const std::string what = absl::StrCat("cannot write ", path);
-  struct stat found;
-  if (stat(path.c_str(), &found) == 0 && S_ISDIR(found.st_mode)) {
-    return SystemError(what, EISDIR);
-  }
   std::string temporary = absl::StrCat(path, ".XXXXXX");
   const int fd = mkostemp(temporary.data(), O_CLOEXEC);
   if (fd < 0) return SystemError(what, errno);

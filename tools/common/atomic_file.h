@@ -23,7 +23,8 @@ bool FileExists(const std::string& path);
 
 // Writes under a temporary name beside it, syncs, renames, syncs the directory:
 // whoever reads `path` sees the old or the new content. Local: it failed, and
-// the old file stands.
+// the old file stands; or `path` leads to a device, a pipe or a socket, or is a
+// link to a standard stream of this process, none of which may be replaced.
 absl::Status WriteFileAtomically(const std::string& path,
                                  absl::string_view content);
 

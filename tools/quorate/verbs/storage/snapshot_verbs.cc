@@ -182,9 +182,13 @@ absl::Status RunSave(Context& context, const SaveOptions& options) {
                           .err = console.err,
                           .json = console.json,
                           .out_is_terminal = console.out_is_terminal};
-  if (!streams && FileExists(options.file) && !options.force) {
-    return LocalError(absl::StrCat(
-        options.file, " already exists; choose another name, or use --force"));
+  if (!streams && FileExists(options.file)) {
+    if (const absl::Status bad = CheckCanWrite(options.file); !bad.ok())
+      return WithHint(bad, "to write to standard output, pass - as FILE");
+    if (!options.force) {
+      return LocalError(options.file +
+                        " already exists; choose another name, or use --force");
+    }
   }
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   ASSIGN_OR_RETURN(std::vector<std::string> endpoints,
