@@ -160,6 +160,29 @@ await_text "${SCRATCH}/none_left" "other members of group few"
 kill -INT "${reading}"
 await_exit "${reading}"
 
+# A group has not reached the end of a topic that was deleted meanwhile. The
+# consumer waits for its pipe to be read, and so cannot finish too soon.
+mkfifo "${SCRATCH}/slowly"
+for is_made_again in false true; do
+  expect 0 "" topic create doomed --partitions 1
+  expect 0 "" produce doomed --file <(seq -f '%0999.0f' 5000)
+  "${QUORATE}" consume doomed --group "doomed_${is_made_again}" --until-end \
+    > "${SCRATCH}/slowly" 2> "${SCRATCH}/doomed" &
+  started_pids+=($!)
+  exec 9< "${SCRATCH}/slowly"
+  read -r -u 9 _
+  expect 0 "" topic delete doomed
+  if "${is_made_again}"; then
+    expect 0 "" topic create doomed --partitions 1
+    expect 0 "" produce doomed --file "${SCRATCH}/input"
+  fi
+  cat <&9 > /dev/null
+  exec 9<&-
+  await_exit "${started_pids[-1]}"
+  equal 1 "${exit_code}" "exit code after the topic was deleted"
+  await_text "${SCRATCH}/doomed" "NoTopic"
+done
+
 # Retention passes what a group has committed: it goes on, and says so.
 expect 0 "" topic create short --retention-bytes 1 --segment-bytes 65536
 head -n 10 "${SCRATCH}/input" > "${SCRATCH}/ten"
@@ -234,6 +257,13 @@ quorate consume last --until-end --key-separator : > "${SCRATCH}/output"
 tail -n +2 "${SCRATCH}/ten" | cmp - "${SCRATCH}/output" ||
   fail "the replay of a topic differs"
 expect 0 "dropped 0" dlq drop --all --queue dead
+# Without @, the topic is at --brokers.
+broker=$(quorate get /broker/ids/1 | json_field address)
+for command in "produce last --dlq-topic" "dlq list --queue" "dlq replay --queue" \
+  "dlq drop --all --queue" "dlq show 0/2 --queue"; do
+  # shellcheck disable=SC2086 # It is split into words on purpose.
+  QUORATE_DIR='' expect 0 "" ${command} dead --brokers "${broker}"
+done
 
 # Nobody waits for ever for a leader that is dead, or for a quorum.
 expect 0 "" topic create alone --replication-factor 1

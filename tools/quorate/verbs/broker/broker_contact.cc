@@ -182,12 +182,12 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
     return UsageError(absl::StrCat("expected TOPIC or TOPIC@HOST:PORT,...: ",
                                    named.message()));
   }
-  std::vector<std::string> brokers;
-  if (at != std::string::npos) brokers.push_back(text.substr(at + 1));
+  std::vector<std::string> brokers = context.options().brokers;
+  if (at != std::string::npos) brokers = {text.substr(at + 1)};
   ASSIGN_OR_RETURN(broker::ClientOptions client,
                    BrokerClientOptions(context, brokers));
   // The pin file is about the other cluster.
-  if (!brokers.empty()) client.ensemble_id.clear();
+  if (at != std::string::npos) client.ensemble_id.clear();
   return LetterQueue{topic, std::move(client)};
 }
 

@@ -27,6 +27,7 @@
 #include "broker/client/fetch_core.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
+#include "broker/error/broker_error.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -79,10 +80,16 @@ void Print(const Console& console, const ConsumeOptions& options,
   console.out << Dump(json) << "\n";
 }
 
-// The partitions of the topic that are wanted, and where each ends now.
-absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
-    Context& context, const broker::ClientOptions& client,
-    const ConsumeOptions& options) {
+// The topic as it is when the command starts.
+struct TopicExtent {
+  uint64_t topic_id = 0;
+  // The partitions that are wanted, and where each ends.
+  std::map<TopicPartition, int64_t> ends;
+};
+
+absl::StatusOr<TopicExtent> FindExtent(Context& context,
+                                       const broker::ClientOptions& client,
+                                       const ConsumeOptions& options) {
   ASSIGN_OR_RETURN(
       const auto admin,
       broker::Admin::Create(
@@ -95,13 +102,31 @@ absl::StatusOr<std::map<TopicPartition, int64_t>> Ends(
                    SelectPartitions(options.topic, topic, options.partition));
   std::map<TopicPartition, int64_t> ends;
   for (const TopicPartition& partition : partitions) ends[partition] = 0;
-  if (!options.until_end) return ends;
+  if (!options.until_end) return TopicExtent{topic.topic_id, ends};
   progress.Update(absl::StrCat("waiting for the leaders of ", options.topic));
   for (const auto& [partition, end] : admin->ListEnds(partitions)) {
     if (!end.ok()) return PartitionError(end.status(), options.topic);
     ends[partition] = *end;
   }
-  return ends;
+  return TopicExtent{topic.topic_id, ends};
+}
+
+// A group outlives its topic. Its members then get no partitions, or those of a
+// new topic of that name.
+absl::Status CheckSameTopic(Context& context, broker::Consumer& consumer,
+                            const std::string& topic, uint64_t topic_id) {
+  if (consumer.Assignment().empty()) {
+    // The consumer would ask only one broker, whose metadata may lag.
+    ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
+    const auto found = FindTopic(view, topic);
+    if (found.ok() && found->topic_id == topic_id) return absl::OkStatus();
+  } else {
+    ASSIGN_OR_RETURN(const uint64_t assigned, consumer.TopicId(topic));
+    if (assigned == topic_id) return absl::OkStatus();
+  }
+  return broker::BrokerError(
+      broker::ErrorKind::kNoTopic,
+      absl::StrCat("topic ", topic, " was deleted before its end was read"));
 }
 
 bool IsAtEnd(const broker::Consumer& consumer,
@@ -131,10 +156,10 @@ absl::Status GiveBack(broker::Consumer& consumer,
 }
 
 absl::Status ReadAll(Context& context, const ConsumeOptions& options,
-                     broker::Consumer& consumer,
-                     const std::map<TopicPartition, int64_t>& ends,
+                     broker::Consumer& consumer, const TopicExtent& extent,
                      const Interrupt& interrupt) {
   const Console& console = context.console();
+  const auto& [topic_id, ends] = extent;
   ObstacleWatch watch(console, context.timeout(kPatience), options.topic,
                       options.group);
   int64_t count = 0;
@@ -143,6 +168,14 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
                      consumer.Poll(kPollMs));
     if (!IsStillRead(console.out)) break;
     RETURN_IF_ERROR(watch.Check(consumer, !records.empty()));
+    const bool is_at_end = options.until_end && IsAtEnd(consumer, ends);
+    const bool is_joining = !is_at_end && consumer.Assignment().empty();
+    if (options.until_end && !options.group.empty() && !is_joining) {
+      const absl::Status same =
+          CheckSameTopic(context, consumer, options.topic, topic_id);
+      if (!same.ok()) GiveBack(consumer, records).IgnoreError();
+      RETURN_IF_ERROR(same);
+    }
     for (size_t i = 0; i < records.size(); ++i) {
       const broker::ConsumedRecord& record = records[i];
       const auto end = ends.find(record.partition);
@@ -165,7 +198,7 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
     }
     // A full pipe may hold more than its reader handles during a rebalance.
     if (!options.group.empty()) AwaitEmptyPipe(STDOUT_FILENO, interrupt);
-    if (!options.until_end || !IsAtEnd(consumer, ends)) continue;
+    if (!is_at_end) continue;
     if (consumer.Assignment().empty()) {
       console.Remark(absl::StrCat("other members of group ", options.group,
                                   " read all partitions of ", options.topic));
@@ -190,7 +223,7 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
   }
   ASSIGN_OR_RETURN(broker::ClientOptions client,
                    BrokerClientOptions(context, context.options().brokers));
-  ASSIGN_OR_RETURN(const auto ends, Ends(context, client, options));
+  ASSIGN_OR_RETURN(const auto extent, FindExtent(context, client, options));
   broker::ConsumerOptions consumer_options;
   consumer_options.client = std::move(client);
   consumer_options.group = options.group;
@@ -213,11 +246,11 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
                    broker::Consumer::Create(std::move(consumer_options)));
   if (options.group.empty()) {
     std::map<TopicPartition, std::optional<int64_t>> partitions;
-    for (const auto& [partition, end] : ends) partitions[partition];
+    for (const auto& [partition, end] : extent.ends) partitions[partition];
     RETURN_IF_ERROR(consumer->Assign(partitions));
   }
   const absl::Status read =
-      ReadAll(context, options, *consumer, ends, interrupt);
+      ReadAll(context, options, *consumer, extent, interrupt);
   const absl::Status closed = consumer->Close();
   return read.ok() ? closed : read;
 }

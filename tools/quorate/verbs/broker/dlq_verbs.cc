@@ -290,8 +290,9 @@ void AddDlqVerbs(CommandLine& line, Context& context) {
   Verb dlq = line.AddVerb("dlq",
                           "manage dead letters: undeliverable messages stored "
                           "in a file or a topic");
-  Verb list = dlq.AddVerb(
-      "list", "list the dead letters that are waiting to be replayed");
+  Verb list =
+      AddBrokerCommand(dlq, context, "list",
+                       "list the dead letters that are waiting to be replayed");
   AddStore(list, *options);
   AddFilter(list, *options);
   list.Flag("--all", &options->all, "also list replayed dead letters")
@@ -301,7 +302,8 @@ void AddDlqVerbs(CommandLine& line, Context& context) {
       .Example("quorate dlq list --queue dead@10.0.1.1:7500 --all")
       .Does([options, &context] { return RunList(context, *options); });
 
-  Verb show = dlq.AddVerb("show", "print one dead letter in full");
+  Verb show =
+      AddBrokerCommand(dlq, context, "show", "print one dead letter in full");
   show.Positional("ID", &options->id, "the id shown by dlq list");
   AddStore(show, *options);
   show.Example("quorate dlq show 17 --spool orders.spool")
@@ -324,7 +326,8 @@ void AddDlqVerbs(CommandLine& line, Context& context) {
       .Example("quorate dlq replay --queue dead@10.0.1.1:7500 --limit 100")
       .Does([options, &context] { return RunReplay(context, *options); });
 
-  Verb drop = dlq.AddVerb("drop", "delete dead letters permanently");
+  Verb drop =
+      AddBrokerCommand(dlq, context, "drop", "delete dead letters permanently");
   drop.OptionalPositional("ID", &options->id, "the id shown by dlq list");
   AddStore(drop, *options);
   AddFilter(drop, *options);
