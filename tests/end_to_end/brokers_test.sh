@@ -27,14 +27,16 @@ dir="${SCRATCH}/cluster"
 up=(cluster up --dir "${dir}" --members 3 --coordd-flag --segment-bytes=4194304)
 expect 2 "--brokerd-flag needs --brokers" "${up[@]}" --brokerd-flag --x
 if [[ -e "${dir}" ]]; then fail "a refused cluster up has made ${dir}"; fi
-expect 0 "brokers at 127.0.0.1:" "${up[@]}" --brokers 3 \
-  --brokerd-flag --session-timeout-ms=2000
 export QUORATE_DIR="${dir}"
+expect 5 "none of these flags was saved" "${up[@]}" --brokers 3 --brokerd-flag --typo
+if grep --quiet typo "${dir}/cluster.json"; then fail "a bad flag was saved"; fi
+expect 0 "brokers at 127.0.0.1:" cluster up --brokers 3 \
+  --brokerd-flag --session-timeout-ms=2000
 mapfile -t first_pids < <(broker_pids)
 equal 3 "${#first_pids[@]}" "brokers that run"
 expect 5 "already running" cluster up
 expect 2 "brokers cannot be removed" cluster up --brokers 2
-expect 2 "gets its first brokers" cluster up --brokerd-flag --x
+expect 2 "only while no broker runs" cluster up --brokerd-flag --x
 
 # All are registered, and agree about their controller.
 equal 3 "$(quorate broker list --json | grep --count '"registered":true')" \

@@ -43,6 +43,10 @@ echo "a restarted member stays cut off"
 expect 0 "" cluster restart 1
 expect 1 "NoNode" get /config --local --endpoints "${one}"
 
+echo "up does not keep the lock until a member that is cut off serves"
+expect 0 "" cluster kill 1
+expect 0 "cluster heal" cluster up
+
 echo "no side has a quorum"
 expect 0 "{1}: no quorum?{2}: no quorum?{3}: no quorum" cluster partition "{1}" and "{2}"
 expect 0 "" cluster kill 3

@@ -19,6 +19,7 @@
 #include "coord/storage/hard_state_file.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
 #include "tools/common/cancellation.h"
@@ -140,12 +141,24 @@ absl::StatusOr<LocalCluster> OpenCluster(const Console& console,
   return LocalCluster::Open(directory, copies);
 }
 
+absl::Time EndOfWaitForQuorum(const LocalCluster& cluster) {
+  return ReadSides(cluster.directory(), cluster.file()).empty()
+             ? absl::InfiniteFuture()
+             : absl::Now() + absl::Seconds(5);
+}
+
 absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
                           const std::vector<uint64_t>& ids, WaitFor what,
                           absl::Time deadline,
                           std::optional<EndedMember>* ended,
                           const Interrupt* interrupt) {
   Look look(cluster, ids, what);
+  Look answers(cluster, ids, WaitFor::kAnswers);
+  const absl::Time give_up = EndOfWaitForQuorum(cluster);
+  const auto check_ready = [&] {
+    const bool gives_up = what == WaitFor::kServing && absl::Now() >= give_up;
+    return gives_up ? answers() : look();
+  };
   const auto check_alive = [&] {
     *ended = cluster.FindEnded(ids);
     if (!*ended) return absl::OkStatus();
@@ -153,10 +166,9 @@ absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
     return ExitError(NameOf({.id = id}), **ended,
                      MemberLogPath(cluster.directory(), id));
   };
-  return AwaitReady(
-      console, cluster,
-      {"starting the members", check_alive, std::ref(look), kPause}, deadline,
-      interrupt);
+  return AwaitReady(console, cluster,
+                    {"starting the members", check_alive, check_ready, kPause},
+                    deadline, interrupt);
 }
 
 absl::StatusOr<LocalCluster> OpenFounded(const ClusterContext& context) {

@@ -28,10 +28,16 @@ absl::StatusOr<LocalCluster> OpenCluster(
     storage::Copies copies = storage::Copies::kRefused);
 
 enum class WaitFor {
-  kServing,   // each of them serves, and the ensemble answers a read
+  kServing,   // each of them serves, and the ensemble answers a read; but see
+              // EndOfWaitForQuorum()
   kAnswers,   // each of them answers, whatever it is
   kAdmitted,  // each of them belongs to the ensemble
 };
+
+// The time after which a started server only has to answer. It is a few seconds
+// away in a partition, and never comes otherwise. A server that is cut off
+// needs `cluster heal`, which needs the lock that the waiting command holds.
+absl::Time EndOfWaitForQuorum(const LocalCluster& cluster);
 
 // Waits for the members `ids`. Local: one has ended by itself, described in
 // `ended`; the message has its last words; or `interrupt` has come, if there is

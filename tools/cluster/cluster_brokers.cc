@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
@@ -120,9 +121,11 @@ absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
     return ExitError(BrokerName(id), **ended,
                      BrokerLogPath(cluster.directory(), id));
   };
+  const absl::Time give_up = EndOfWaitForQuorum(cluster);
   const auto check_ready = [&] {
     for (const ClusterBroker& broker : cluster.file().brokers) {
       if (std::ranges::count(ids, broker.id) == 0) continue;
+      if (absl::Now() >= give_up && Listens(broker.address)) continue;
       RETURN_IF_ERROR(LookAt(*admin, broker));
     }
     return absl::OkStatus();
@@ -173,10 +176,13 @@ absl::StatusOr<std::string> CheckBrokerOptions(const ClusterContext& context,
         " brokers already, and brokers cannot be removed: --brokers ",
         *options.brokers, " is too few"));
   }
-  if (present != 0 && !options.flags.empty()) {
+  const auto runs = [](const ClusterBroker& broker) {
+    return StateOf(broker.process) != ProcessState::kGone;
+  };
+  if (!options.flags.empty() && std::ranges::any_of(cluster.brokers, runs)) {
     return UsageError(
-        "--brokerd-flag applies only when a cluster gets its first brokers; "
-        "omit it");
+        "--brokerd-flag applies only while no broker runs; omit it, or run "
+        "quorate cluster down first");
   }
   if (options.brokers.value_or(present) == 0) {
     if (!options.flags.empty()) {
@@ -205,22 +211,30 @@ absl::Status BringBrokersUp(const ClusterContext& context,
   const auto present = static_cast<int64_t>(cluster.file().brokers.size());
   const int64_t wanted = options.brokers.value_or(present);
   if (wanted == 0) return absl::OkStatus();
-  absl::Status status =
+  RETURN_IF_ERROR(
       wanted > present
-          ? cluster.AddBrokers(
-                static_cast<int32_t>(wanted - present), brokerd,
-                present == 0 ? options.flags : cluster.file().broker_flags)
-          : cluster.SetBrokerd(brokerd);
-  if (!status.ok()) return status;
-  status = FormatAll(cluster);
-  if (!status.ok()) return status;
+          ? cluster.AddBrokers(static_cast<int32_t>(wanted - present), brokerd)
+          : cluster.SetBrokerd(brokerd));
+  const std::vector<std::string> old_flags = cluster.file().broker_flags;
+  if (!options.flags.empty())
+    RETURN_IF_ERROR(cluster.SetBrokerFlags(options.flags));
   std::vector<int32_t> stopped;
   for (const ClusterBroker& broker : cluster.file().brokers) {
     if (StateOf(broker.process) == ProcessState::kGone) {
       stopped.push_back(broker.id);
     }
   }
-  return StartAndAwait(context, cluster, stopped, deadline, &interrupt);
+  absl::Status status = FormatAll(cluster);
+  if (status.ok())
+    status = StartAndAwait(context, cluster, stopped, deadline, &interrupt);
+  // After a timeout, the brokers still run with the new flags.
+  if (status.ok() || options.flags.empty() || KindOf(status) != "Local")
+    return status;
+  RETURN_IF_ERROR(cluster.SetBrokerFlags(old_flags));
+  return LocalError(absl::StrCat(
+      status.message(),
+      "; none of these flags was saved, so pass the correct ones again: ",
+      absl::StrJoin(options.flags, " ")));
 }
 
 absl::Status StartBrokerAndWait(const ClusterContext& context,

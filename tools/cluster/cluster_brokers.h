@@ -24,7 +24,7 @@ namespace quorate::tools {
 struct BrokerUpOptions {
   std::optional<int64_t> brokers;  // how many there shall be; as many as are
   std::string brokerd;             // empty: found by itself
-  std::vector<std::string> flags;  // of a cluster without brokers yet
+  std::vector<std::string> flags;  // empty: the saved ones
 };
 
 // Before anything is done: the program, empty if there will be no brokers.

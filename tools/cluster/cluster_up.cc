@@ -468,9 +468,12 @@ absl::Status RunUp(const ClusterContext& context, const UpOptions& options) {
   if (!options.from_snapshot.empty()) {
     RETURN_IF_ERROR(ForgetHalfRestored(context.directory));
   }
-  return FileExists(ClusterFilePath(context.directory))
-             ? UpAgain(context, context.directory, options, deadline)
-             : UpNew(context, context.directory, options, deadline);
+  absl::Status status =
+      FileExists(ClusterFilePath(context.directory))
+          ? UpAgain(context, context.directory, options, deadline)
+          : UpNew(context, context.directory, options, deadline);
+  if (KindOf(status) != "Timeout" || absl::Now() < deadline) return status;
+  return WithHint(status, "check quorate cluster status, or increase --wait");
 }
 
 }  // namespace quorate::tools

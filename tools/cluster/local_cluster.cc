@@ -527,11 +527,10 @@ absl::StatusOr<std::string> LocalCluster::ChooseAddress(uint16_t port) {
   }
 }
 
-absl::Status LocalCluster::AddBrokers(int32_t count, const std::string& brokerd,
-                                      const std::vector<std::string>& flags) {
+absl::Status LocalCluster::AddBrokers(int32_t count,
+                                      const std::string& brokerd) {
   const ClusterFile before = file_;
   file_.brokerd = brokerd;
-  file_.broker_flags = flags;
   for (int32_t i = 0; i < count; ++i) {
     ClusterBroker broker;
     broker.id = file_.brokers.empty() ? 1 : file_.brokers.back().id + 1;
@@ -545,6 +544,12 @@ absl::Status LocalCluster::AddBrokers(int32_t count, const std::string& brokerd,
     }
     file_.brokers.push_back(std::move(broker));
   }
+  return Save();
+}
+
+absl::Status LocalCluster::SetBrokerFlags(
+    const std::vector<std::string>& flags) {
+  file_.broker_flags = flags;
   return Save();
 }
 
@@ -579,6 +584,12 @@ absl::Status LocalCluster::FormatBroker(int32_t id, bool bootstrap) {
       "--endpoints",
       absl::StrJoin(file_.MemberAddresses(), ",")};
   if (bootstrap) arguments.push_back("--bootstrap");
+  // The znodes get their ACL now. --format refuses most of the other flags.
+  bool is_value = false;
+  for (const std::string& flag : file_.broker_flags) {
+    if (is_value || flag.starts_with("--auth-file")) arguments.push_back(flag);
+    is_value = flag == "--auth-file";
+  }
   const std::string log = BrokerLogPath(directory_, id);
   RETURN_IF_ERROR(Launch(BrokerNode(id), std::move(arguments)));
   const Process process = broker->process;

@@ -121,10 +121,10 @@ class LocalCluster {
 
   // --- Brokers
   // ---------------------------------------------------------------- So many
-  // more brokers, of this program and with these flags beside their own. They
-  // are not formatted yet.
-  absl::Status AddBrokers(int32_t count, const std::string& brokerd,
-                          const std::vector<std::string>& flags);
+  // more brokers, of this program. They are not formatted yet.
+  absl::Status AddBrokers(int32_t count, const std::string& brokerd);
+  // The flags that all brokers get beside their own, from their next start.
+  absl::Status SetBrokerFlags(const std::vector<std::string>& flags);
   // Makes its directory that of a broker, by running the program; whatever an
   // attempt before has left there goes. `bootstrap`: makes the znodes, too.
   absl::Status FormatBroker(int32_t id, bool bootstrap);

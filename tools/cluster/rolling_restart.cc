@@ -266,7 +266,9 @@ class RollingRestart {
 
 absl::Status RunRollingRestart(const ClusterContext& context,
                                const RollingRestartOptions& options) {
-  return RollingRestart(context, options).Run();
+  absl::Status status = RollingRestart(context, options).Run();
+  if (KindOf(status) != "Timeout") return status;
+  return WithHint(status, "check quorate cluster status, or increase --wait");
 }
 
 }  // namespace quorate::tools

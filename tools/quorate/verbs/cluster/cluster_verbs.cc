@@ -69,7 +69,8 @@ void AddUp(Verb& group, Context& context) {
               "the brokerd program (default: QUORATE_BROKERD, or brokerd "
               "beside quorate)")
       .Option("--brokerd-flag", &options->brokers.flags, "FLAG",
-              "pass this flag to every brokerd; may be repeated")
+              "pass this flag to every brokerd; may be repeated. It replaces "
+              "the saved flags, and no broker may be running")
       .Flag("--tls", &options->tls,
             "require TLS, with a CA and certificates in DIR/tls")
       .Option("--wait", &options->wait, "TIME",
@@ -247,8 +248,9 @@ void AddRollingRestart(Verb& group, Context& context) {
                "restart the members one at a time while the ensemble keeps "
                "serving; with --coordd, this is a rolling upgrade")
       .Option("--coordd", &options->coordd, "PATH",
-              "the coordd program to use from now on (default: QUORATE_COORDD, "
-              "coordd beside quorate, or the one in use)")
+              "the coordd program for this restart; set QUORATE_COORDD to keep "
+              "it for later ones (default: QUORATE_COORDD, coordd beside "
+              "quorate, or the one in use)")
       .Option("--wait", &options->wait, "TIME",
               "timeout of each step for each member (default 60s)")
       .Example("quorate cluster rolling-restart --dir demo")
