@@ -11,15 +11,56 @@
 #include "tests/scenarios/commands.h"
 #include "tests/scenarios/stage.h"
 #include "tests/simulation/core/cluster.h"
+#include "tests/simulation/core/member.h"
 
 namespace quorate::scenarios {
 namespace {
+
+// The name by which a script means this address, or else `fallback`.
+std::string NameAt(Stage& stage, const std::string& address,
+                   const std::string& fallback) {
+  if (stage.AddressOf(fallback) == address) return fallback;
+  for (int i = 0; i < stage.cluster().size(); ++i) {
+    if (stage.AddressOf(stage.Name(i)) == address) return stage.Name(i);
+  }
+  return fallback;
+}
+
+// The line that starts this member's machine with its flags and a new id.
+std::string LineWithNewId(Stage& stage, int member) {
+  constexpr uint64_t kStep = 10'000'000;
+  const simulation::MemberSpec& spec = stage.cluster().member(member).spec();
+  uint64_t id = spec.id.value + kStep;
+  while (stage.Find(absl::StrCat(id)) >= 0) id += kStep;
+  std::string line = absl::StrCat(spec.manifest ? "founder " : "join ", id,
+                                  " at ", spec.address);
+  if (!spec.seeds.empty()) line += spec.manifest ? " seed" : " seeds";
+  for (const std::string& seed : spec.seeds)
+    absl::StrAppend(&line, " ", NameAt(stage, seed, "NAME"));
+  if (!spec.manifest) return line;
+  line += " of";
+  for (const auto& [founder, address] : spec.manifest->founders) {
+    absl::StrAppend(&line, " ",
+                    NameAt(stage, address, absl::StrCat(founder.value)));
+  }
+  return line;
+}
+
+// coordd chooses the new id outside the consensus core, which is all that runs
+// here. So a simulated member that is started again keeps its id, and stops.
+void NoteNewId(Stage& stage, int member, const char* condition) {
+  stage.note =
+      absl::StrCat("note: a real member would take a new id at its next start",
+                   condition, ".\nTo play that, keep ", stage.Name(member),
+                   " down, and write: ", LineWithNewId(stage, member));
+}
 
 absl::Status Wipe(Stage& stage, Arguments& arguments, std::string&) {
   const int member = arguments.Member();
   if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
   stage.Anonymous("");  // gives the disk its name while it is there
   stage.cluster().Wipe(member);
+  NoteNewId(stage, member, "");
   return absl::OkStatus();
 }
 
@@ -81,6 +122,7 @@ absl::Status Rot(Stage& stage, Arguments& arguments, std::string&) {
     return absl::FailedPreconditionError(
         absl::StrCat("there is no record ", ToString(zxid), " on its disk"));
   }
+  NoteNewId(stage, member, ", if the others have a quorum");
   return absl::OkStatus();
 }
 

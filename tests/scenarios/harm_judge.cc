@@ -42,6 +42,9 @@ void HarmJudge::OnWrite(int member, const std::string& text,
                         consensus::Zxid zxid) {
   if (!zxid.IsNone()) pending_[member][zxid] = clients_.writes.size();
   clients_.writes.push_back({cluster_.now(), text});
+  // A client that insists on a deposed leader has only itself to blame.
+  if (!zxid.IsNone() && member == cluster_.Leader() && IsOfService(member))
+    observed_.NoteAttempt(cluster_.now());
 }
 
 void HarmJudge::OnApply(int member, const AppliedState& before,
@@ -52,6 +55,7 @@ void HarmJudge::OnApply(int member, const AppliedState& before,
   const auto pending = pending_[member].extract(record.zxid);
   if (pending.empty()) return;
   clients_.writes[pending.mapped()].acknowledged_at = cluster_.now();
+  if (IsOfService(member)) observed_.NoteAcknowledgement();
   acknowledgements_.push_back(
       {pending.mapped(), cluster_.now(), after,
        cluster_.core(member).configurations().Newest().configuration});
@@ -84,6 +88,7 @@ void HarmJudge::OnLocalRead(const std::string& client, int member) {
 
 void HarmJudge::Sample() {
   std::vector<int> leaders;  // those that have committed in their own epoch
+  bool is_led = false;
   for (int i = 0; i < cluster_.size(); ++i) {
     if (!cluster_.IsUp(i)) continue;
     const CoreState& core = cluster_.core(i);
@@ -92,8 +97,11 @@ void HarmJudge::Sample() {
     const auto* leader = core.As<consensus::Leader>();
     if (leader == nullptr || AppliedBy(i).zxid < leader->newleader) continue;
     leaders.push_back(i);
-    if (IsOfService(i)) served_ = core.configurations().Newest().configuration;
+    if (!IsOfService(i)) continue;
+    served_ = core.configurations().Newest().configuration;
+    is_led = true;
   }
+  observed_.NoteLeader(cluster_.now(), is_led);
   if (!histories_.HasForked()) return;
   JudgeSplit(leaders);
   JudgeLosses(leaders);
@@ -175,6 +183,18 @@ void HarmJudge::JudgeLosses(const std::vector<int>& leaders) {
   }
 }
 
+ClientExperience HarmJudge::SoFar() const {
+  ClientExperience clients = clients_;
+  if (is_unavailable_) {
+    Outage& last = clients.outages.back();
+    last.end = cluster_.now();
+    // Its trial writes have all looked beyond this moment.
+    if (last.end - last.begin < write_timeout_) clients.outages.pop_back();
+  }
+  observed_.AddTo(clients.outages);
+  return clients;
+}
+
 ClientExperience HarmJudge::Finish(bool is_healed) {
   if (is_healed) JudgeAvailability();
   if (!clients_.outages.empty()) {
@@ -183,6 +203,7 @@ ClientExperience HarmJudge::Finish(bool is_healed) {
     last.is_permanent = is_healed && is_unavailable_;
     last.is_cut_short = is_healed && repair_cut_outage_short_;
   }
+  observed_.AddTo(clients_.outages);
   return std::move(clients_);
 }
 

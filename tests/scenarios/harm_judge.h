@@ -2,8 +2,8 @@
 //
 // It judges by what members apply and acknowledge, never by a refusal, by the
 // faults of the script or by the simulator's checks. An outage begins when a
-// trial write fails, and lasts until one is acknowledged. The judge does not
-// change the run.
+// trial write fails, and lasts until one is acknowledged. The outages that the
+// run shows by itself count too. The judge does not change the run.
 
 #ifndef QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
 #define QUORATE_TESTS_SCENARIOS_HARM_JUDGE_H_
@@ -19,6 +19,7 @@
 #include "coord/consensus/membership/configuration.h"
 #include "tests/scenarios/harm.h"
 #include "tests/scenarios/history_tree.h"
+#include "tests/scenarios/observed_outages.h"
 #include "tests/simulation/common/event_queue.h"
 #include "tests/simulation/core/applied_state.h"
 #include "tests/simulation/core/cluster.h"
@@ -51,6 +52,8 @@ class HarmJudge {
   // Every fault is about to end.
   void BeforeRepair();
 
+  // The harm so far that nothing after this moment has caused.
+  ClientExperience SoFar() const;
   // `is_healed`: every fault was ended, and the members had time to recover.
   ClientExperience Finish(bool is_healed);
 
@@ -73,6 +76,7 @@ class HarmJudge {
   simulation::Cluster& cluster_;
   const simulation::Micros write_timeout_;
   ClientExperience clients_;
+  ObservedOutages observed_{write_timeout_};
   HistoryTree histories_;
   std::map<int, std::map<consensus::Zxid, size_t>> pending_;  // by member
   std::vector<Acknowledgement> acknowledgements_;

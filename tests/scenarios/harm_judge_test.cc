@@ -88,6 +88,25 @@ TEST(HarmJudge, FindsAnOutageThatBeginsDuringAWait) {
               testing::MatchesRegex("no write was possible for [5-8] s"));
 }
 
+std::string Repeated(int times, const std::string& commands) {
+  std::string script = "ensemble 3\n";
+  for (int i = 0; i < times; ++i) script += commands;
+  return script;
+}
+
+TEST(HarmJudge, FindsACrashLoopThatNoTrialWriteMeets) {
+  const std::string crash = "restart leader\nawait any-leader\n";
+  const std::string write = "propose leader x\n";
+  for (const std::string& loop : {crash, write + crash + "run 50ms\n"}) {
+    EXPECT_THAT(Judged(Repeated(8, loop)),
+                testing::MatchesRegex("no write was possible for [4-9] s"))
+        << loop;
+    EXPECT_EQ(Judged(Repeated(2, loop)), "no harm") << loop;
+  }
+  EXPECT_EQ(Judged(Repeated(8, write + crash + "write leader y\n")), "no harm");
+  EXPECT_EQ(Judged(Repeated(3, write + crash + "run 3s\n")), "no harm");
+}
+
 TEST(HarmJudge, AsksAtTheEndAlsoIfNoLeaderHasServed) {
   EXPECT_EQ(Judged("founder 1 of 1 2 3\nfounder 2 of 1 2 3\nfounder 3 of 1 2 "
                    "3\ndrop pre-vote\nrun 2s"),
@@ -134,6 +153,17 @@ TEST(HarmJudge, GivesNoVerdictIfStaticListsPreventAChange) {
   EXPECT_EQ(Judged("settings auto_promote=1\n" + script, {Rule::kNoSelfStart}),
             "no verdict, because static lists make no automatic changes");
   EXPECT_EQ(Judged(script, {Rule::kNoSelfStart}), "no harm");
+}
+
+TEST(HarmJudge, KeepsOnlyTheHarmThatPrecedesARefusedLine) {
+  const std::string refused = "static lists refused the change at line ";
+  std::string script = "ensemble 3\nwrite 1 a\n";
+  for (int id = 4; id <= 7; ++id)
+    absl::StrAppend(&script, "join ", id, " seeds 1\n");
+  EXPECT_EQ(Judged(script + "run 3s\npromote 4 5 6 7", {Rule::kNoSelfStart}),
+            "two leaders both committed; then " + refused + "9");
+  EXPECT_EQ(Judged(script + "remove 3\nrun 3s", {Rule::kNoSelfStart}),
+            "no verdict, because " + refused + "8");
 }
 
 TEST(HarmJudge, FindsAPermanentOutage) {

@@ -82,6 +82,14 @@ plays 0 "with all rules: no write was possible for 5 s" --show "${mine}"
 sed -i 's/crash 2 3/wipe 2\nwipe 3/' "${mine}"
 plays 1 "no write was possible even after all faults had ended" --show "${mine}"
 
+echo "a lost disk comes with the line that plays its new id, and that line heals"
+printf '%s\n' '# Mine.' 'ensemble 3' 'write 1 a' 'write 1 b' 'join 4 seeds 2' 'run 1s' \
+  'wipe 4' 'rot 3 1:1' 'crash 3' heal-and-converge ---- > "${mine}"
+plays 0 "write: join 10000004 at m4:1 seeds 2" --show "${mine}"
+line=$(grep --only-matching 'founder .*' "${output}")
+sed -i "s/crash 3/&\n${line}\nrun 15s\nexpect role 10000003 follower/" "${mine}"
+plays 0 "with all rules: no harm" --show "${mine}"
+
 echo "endless elections end the run"
 plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt
 

@@ -103,6 +103,8 @@ void Recorder::NoteRuleActed(Rule rule, absl::string_view action) {
 void Recorder::NoteUnfairness(absl::string_view why) {
   if (!run_.unfairness.empty()) return;
   run_.unfairness = absl::StrCat(why, " at line ", run_.commands.back().number);
+  const ClientExperience so_far = judge_.SoFar();
+  if (FirstHarm(so_far)) run_.fair_harm = DescribeHarm(so_far);
 }
 
 }  // namespace quorate::scenarios

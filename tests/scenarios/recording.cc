@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "tools/common/printable.h"
 
 namespace quorate::scenarios {
@@ -29,7 +30,8 @@ std::string OutputOfRun(const Recording& run, size_t command) {
 }  // namespace
 
 Outcome OutcomeOf(const Recording& run) {
-  if (!run.unfairness.empty()) return Outcome::kNoVerdict;
+  if (!run.unfairness.empty())
+    return run.fair_harm.empty() ? Outcome::kNoVerdict : Outcome::kHarm;
   if (FirstHarm(run.clients)) return Outcome::kHarm;
   return run.interruption.empty() ? Outcome::kNoHarm : Outcome::kNoVerdict;
 }
@@ -39,6 +41,8 @@ std::string Verdict(const Recording& run) {
     return "no verdict, because " +
            (run.unfairness.empty() ? run.interruption : run.unfairness);
   }
+  if (!run.unfairness.empty())
+    return absl::StrCat(run.fair_harm, "; then ", run.unfairness);
   return absl::StrCat(DescribeHarm(run.clients),
                       run.interruption.empty() ? "" : "; then ",
                       run.interruption);
@@ -56,8 +60,10 @@ std::string FormatVerdicts(const std::vector<Recording>& runs) {
 }
 
 std::string FormatCommand(const PlayedLine& command) {
-  return absl::StrCat(command.number, ": ", Printable(command.text), "\n",
-                      Indented(command.output));
+  return absl::StrCat(
+      command.number, ": ", Printable(command.text), "\n",
+      Indented(command.output),
+      Indented(absl::StrSplit(command.note, '\n', absl::SkipEmpty())));
 }
 
 std::string FormatTranscript(const std::vector<Recording>& runs) {
@@ -74,7 +80,9 @@ std::string FormatTranscript(const std::vector<Recording>& runs) {
       absl::StrAppend(&text, "\nThe runs part at line ", first[i].number,
                       ".\n\n");
     }
-    text += FormatCommand({first[i].number, first[i].text});
+    text += FormatCommand({.number = first[i].number,
+                           .text = first[i].text,
+                           .note = first[i].note});
     for (const Recording& run : runs) text += OutputOfRun(run, i);
   }
   if (runs.size() > 1 && !have_parted)

@@ -19,6 +19,8 @@ struct PlayedLine {
   std::string text;
   simulation::Micros at = 0;
   std::vector<std::string> output = {};
+  // Advice for the reader. It is shown, but not stored or compared.
+  std::string note = {};
 };
 
 struct Recording {
@@ -30,6 +32,8 @@ struct Recording {
   std::string interruption;
   // Why the run does not show what the missing rules prevent; empty if it does.
   std::string unfairness;
+  // The harm that preceded the unfairness, and so stands; empty if none did.
+  std::string fair_harm;
 };
 
 enum class Outcome { kNoHarm, kHarm, kNoVerdict };

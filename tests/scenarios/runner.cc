@@ -147,6 +147,7 @@ std::optional<ScenarioFailure> PlayScript(
       PlayedLine played{command.number, command.text, player.now()};
       absl::Status status = player.Play(command, played.output);
       status.Update(player.CheckAll());
+      played.note = std::exchange(player.stage().note, "");
       on_command(played);
       if (!status.ok()) {
         return ScenarioFailure{name, command.number,
@@ -217,6 +218,7 @@ Recording ReplayWithout(const RuleSet& rules,
   if (NeedsStaticLists(rules) &&
       (limits.auto_promote || limits.auto_remove_dead)) {
     run.unfairness = "static lists make no automatic changes";
+    run.fair_harm.clear();
   }
   FinishRecording(player, /*was_aborted=*/!run.interruption.empty(), run);
   return run;

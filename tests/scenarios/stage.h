@@ -133,6 +133,7 @@ class Stage {
   // The address of each member that has joined. A replay knows them in advance.
   std::map<MemberId, std::string> joiners;
   int current_line = 0;
+  std::string note;          // for PlayedLine::note of the current line
   uint64_t last_change = 0;  // id of the newest change that was accepted
   // The lines of this step's stored output that no `await` has used yet.
   std::multiset<std::string> stored_output;
