@@ -160,27 +160,26 @@ await_text "${SCRATCH}/none_left" "other members of group few"
 kill -INT "${reading}"
 await_exit "${reading}"
 
-# A group has not reached the end of a topic that was deleted meanwhile. The
-# consumer waits for its pipe to be read, and so cannot finish too soon.
+# A group has not reached the end of a topic that was deleted meanwhile. Its
+# pipe is read too slowly for it to finish before it learns of the deletion.
 mkfifo "${SCRATCH}/slowly"
 for is_made_again in false true; do
   expect 0 "" topic create doomed --partitions 1
-  expect 0 "" produce doomed --file <(seq -f '%0999.0f' 5000)
+  expect 0 "" produce doomed --file <(seq 30000)
   "${QUORATE}" consume doomed --group "doomed_${is_made_again}" --until-end \
     > "${SCRATCH}/slowly" 2> "${SCRATCH}/doomed" &
-  started_pids+=($!)
+  reading=$!
+  started_pids+=("${reading}")
   exec 9< "${SCRATCH}/slowly"
   read -r -u 9 _
   expect 0 "" topic delete doomed
-  if "${is_made_again}"; then
-    expect 0 "" topic create doomed --partitions 1
-    expect 0 "" produce doomed --file "${SCRATCH}/input"
-  fi
-  cat <&9 > /dev/null
+  if "${is_made_again}"; then expect 0 "" topic create doomed --partitions 1; fi
+  python3 -c 'import os, time
+while os.read(9, 64): time.sleep(0.02)' &
   exec 9<&-
-  await_exit "${started_pids[-1]}"
+  await_exit "${reading}"
   equal 1 "${exit_code}" "exit code after the topic was deleted"
-  await_text "${SCRATCH}/doomed" "NoTopic"
+  grep --quiet NoTopic "${SCRATCH}/doomed" || fail "$(< "${SCRATCH}/doomed")"
 done
 
 # Retention passes what a group has committed: it goes on, and says so.
