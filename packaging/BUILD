@@ -87,7 +87,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
-        "//tests/compatibility:released/0.10.0/headers.txt",
+        "//tests/compatibility:released/0.11.0/headers.txt",
     ],
 )
 
@@ -124,5 +124,6 @@ sh_test(
         "//tests/compatibility:released/0.8.0/volumes.tar.xz",
         "//tests/compatibility:released/0.9.0/volumes.tar.xz",
         "//tests/compatibility:released/0.10.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.11.0/volumes.tar.xz",
     ],
 )
