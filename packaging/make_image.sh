@@ -44,6 +44,8 @@ files="$(dirname -- "$0")/image"
 install --mode=644 -- "${files}/coordd.conf" "${root}/etc/quorate"
 install -- "${files}"/{nc,quorate-*,zkServer.sh} "${root}/opt/quorate/bin"
 echo 'hosts: files dns' > "${root}/etc/nsswitch.conf"
+# Without this, only the first line of /etc/hosts with a name counts.
+echo 'multi on' > "${root}/etc/host.conf"
 # A compose file may name the user of ZooKeeper's or Confluent's image.
 for user in root:x:0 zookeeper:x:1000 appuser:x:1000 quorate:x:65532; do
   echo "${user}:${user##*:}::/data:" >> "${root}/etc/passwd"
