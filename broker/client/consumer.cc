@@ -20,6 +20,7 @@
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
+#include "coord/runtime/thread_limit.h"
 
 namespace quorate::broker {
 namespace {
@@ -79,9 +80,13 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(
   absl::StatusOr<std::shared_ptr<Cluster>> cluster =
       Cluster::Create(options.client);
   if (!cluster.ok()) return cluster.status();
-  return std::unique_ptr<Consumer>(
-      new Consumer(std::make_unique<ConsumerDriver>(std::move(options),
-                                                    *std::move(cluster))));
+  std::unique_ptr<ConsumerDriver> driver;
+  const absl::Status started = TryToStartThread([&] {
+    driver = std::make_unique<ConsumerDriver>(std::move(options),
+                                              *std::move(cluster));
+  });
+  if (!started.ok()) return started;
+  return std::unique_ptr<Consumer>(new Consumer(std::move(driver)));
 }
 
 Consumer::Consumer(std::unique_ptr<ConsumerDriver> driver)

@@ -81,7 +81,6 @@ ConsumerDriver::ConsumerDriver(ConsumerOptions options,
     : options_(std::move(options)),
       cluster_(std::move(cluster)),
       core_(options_.fetch, server::RandomBits()) {
-  asker_ = std::thread([this] { Ask(); });
   if (!options_.topics.empty()) {
     member_ = std::make_unique<GroupMember>(
         cluster_,
@@ -95,6 +94,8 @@ ConsumerDriver::ConsumerDriver(ConsumerOptions options,
           changed_.notify_all();
         });
   }
+  // It is last, because nothing would end it if a later thread were refused.
+  asker_ = std::thread([this] { Ask(); });
 }
 
 ConsumerDriver::~ConsumerDriver() { QUORATE_CHECK(closed_); }

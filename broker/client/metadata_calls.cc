@@ -16,6 +16,7 @@
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
+#include "coord/runtime/thread_limit.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
@@ -55,7 +56,8 @@ MetadataCalls::~MetadataCalls() {
 
 bool MetadataCalls::Start(const std::string& address) {
   if (!asked_.insert(address).second) return false;
-  threads_.emplace_back([this, address] { Ask(address); });
+  const auto ask = [this, address] { Ask(address); };
+  if (!TryToStartThread([&] { threads_.emplace_back(ask); }).ok()) ask();
   return true;
 }
 

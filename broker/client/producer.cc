@@ -16,6 +16,7 @@
 #include "broker/client/producer_driver.h"
 #include "broker/client/timeouts.h"
 #include "broker/record/record_batch.h"
+#include "coord/runtime/thread_limit.h"
 
 namespace quorate::broker {
 namespace {
@@ -74,9 +75,13 @@ absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(
   absl::StatusOr<std::shared_ptr<Cluster>> cluster =
       Cluster::Create(options.client);
   if (!cluster.ok()) return cluster.status();
-  return std::unique_ptr<Producer>(
-      new Producer(std::make_shared<ProducerDriver>(std::move(options),
-                                                    *std::move(cluster))));
+  std::shared_ptr<ProducerDriver> driver;
+  const absl::Status started = TryToStartThread([&] {
+    driver = std::make_shared<ProducerDriver>(std::move(options),
+                                              *std::move(cluster));
+  });
+  if (!started.ok()) return started;
+  return std::unique_ptr<Producer>(new Producer(std::move(driver)));
 }
 
 Producer::Producer(std::shared_ptr<ProducerDriver> driver)

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -79,9 +80,23 @@ ProducerDriver::ProducerDriver(ProducerOptions options,
       cluster_(std::move(cluster)),
       core_(options_.limits, NewName(), options_.dead_letters != nullptr,
             server::RandomBits(), MonotonicMs()) {
+  // If the system refuses a thread, those before it must end.
+  absl::Cleanup end_threads = [this] {
+    {
+      const Lock lock(mutex_);
+      stopping_ = true;
+    }
+    cluster_->Cancel();
+    work_.notify_all();
+    ask_.notify_all();
+    for (std::thread* thread : {&worker_, &asker_}) {
+      if (thread->joinable()) thread->join();
+    }
+  };
   worker_ = std::thread([this] { Work(); });
   asker_ = std::thread([this] { Ask(); });
   burier_ = std::thread([this] { Bury(); });
+  std::move(end_threads).Cancel();
 }
 
 ProducerDriver::~ProducerDriver() { QUORATE_CHECK(!worker_.joinable()); }

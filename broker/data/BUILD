@@ -23,5 +23,6 @@ folder_tests(
         ":data",
         "//broker/data/testing",
         "//coord/storage/testing",
+        "//tests/support",
     ],
 )

@@ -39,6 +39,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/storage_error.h"
+#include "coord/runtime/thread_limit.h"
 
 namespace quorate::broker {
 namespace {
@@ -142,7 +143,7 @@ class DataPlaneImpl final : public DataPlane {
   absl::Status SaveLogList();
   absl::Status WriteFailed(const PartitionId& of, const absl::Status& why);
   void ChangeRoles(const ClusterImage& image);
-  void ChangeFetchers(const ClusterImage& image);
+  absl::Status ChangeFetchers(const ClusterImage& image);
   void LookAtIsrs();
   void LookAtDisk();
   void KeepHouse();
@@ -241,13 +242,13 @@ absl::Status DataPlaneImpl::ApplyImage(
   }
   // Before what takes time: others may wait for this broker to lead.
   ChangeRoles(*image);
-  ChangeFetchers(*image);
+  absl::Status made = ChangeFetchers(*image);
   const std::vector<PartitionId> missing = Missing(*image);
-  absl::Status made = MakeAll(missing, *image);
+  made.Update(MakeAll(missing, *image));
   made.Update(SaveLogList());
   if (missing.empty()) return made;
   ChangeRoles(*image);
-  ChangeFetchers(*image);
+  made.Update(ChangeFetchers(*image));
   return made;
 }
 
@@ -398,7 +399,7 @@ void DataPlaneImpl::ChangeRoles(const ClusterImage& image) {
   }
 }
 
-void DataPlaneImpl::ChangeFetchers(const ClusterImage& image) {
+absl::Status DataPlaneImpl::ChangeFetchers(const ClusterImage& image) {
   std::map<BrokerId, std::vector<ReplicaPointer>> followed;
   for (const ReplicaPointer& replica : All()) {
     const PartitionState* state =
@@ -411,14 +412,22 @@ void DataPlaneImpl::ChangeFetchers(const ClusterImage& image) {
   std::erase_if(fetchers_, [&](const auto& fetcher) {
     return !followed.contains(fetcher.first);
   });
+  // After an error, the controller sends the image again.
+  absl::Status status;
   for (auto& [leader, replicas] : followed) {
-    std::unique_ptr<Fetcher>& fetcher = fetchers_[leader];
-    if (fetcher == nullptr) {
-      fetcher = std::make_unique<Fetcher>(options_, leader,
-                                          owner_->broker_epoch, disk_);
+    const absl::Status started = TryToStartThread([this, id = leader] {
+      if (fetchers_.contains(id)) return;
+      fetchers_.emplace(id, std::make_unique<Fetcher>(
+                                options_, id, owner_->broker_epoch, disk_));
+    });
+    if (started.ok()) {
+      fetchers_.at(leader)->Follow(image.brokers.at(leader).address,
+                                   std::move(replicas));
+    } else {
+      status = BrokerError(ErrorKind::kNotReady, started.message());
     }
-    fetcher->Follow(image.brokers.at(leader).address, std::move(replicas));
   }
+  return status;
 }
 
 // --- Requests ---------------------------------------------------------------

@@ -32,6 +32,7 @@
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/posix_file_system.h"
 #include "gtest/gtest.h"
+#include "tests/support/no_threads.h"
 
 namespace quorate::broker {
 namespace {
@@ -173,6 +174,21 @@ TEST_F(DataPlaneTest, TakesAndGives) {
   EXPECT_EQ(LogOf(2), LogOf(1));
   EXPECT_EQ(LogOf(3), LogOf(1));
   EXPECT_TRUE(failed_.empty());
+}
+
+TEST_F(DataPlaneTest, AFollowerWithoutAThreadAsksForTheImageAgain) {
+  controller_.SetHears(2, false);
+  CreateTopic();
+  {
+    const NoThreads no_threads;
+    EXPECT_TRUE(
+        Is(planes_[2]->ApplyImage(planes_[1]->image()), ErrorKind::kNotReady));
+  }
+  controller_.SetHears(2, true);
+  ASSERT_TRUE(planes_[2]->ApplyImage(planes_[1]->image()).ok());
+  ASSERT_TRUE(Produce(1, Batch("a")).status.ok());
+  controller_.AwaitIsr("t", 0, {1, 2, 3});
+  EXPECT_EQ(LogOf(2), LogOf(1));
 }
 
 TEST_F(DataPlaneTest, FetchWaitsForWhatIsCommitted) {

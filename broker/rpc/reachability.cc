@@ -12,6 +12,7 @@
 #include "broker/image/cluster_image.h"
 #include "coord/runtime/grpc/channel.h"
 #include "coord/runtime/grpc/peer_channel.h"
+#include "coord/runtime/thread_limit.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/status.h"
@@ -42,7 +43,7 @@ size_t CountReachable(const Gatekeeper& gatekeeper,
   std::vector<std::future<bool>> answers;
   answers.reserve(brokers.size());
   for (const auto& [id, broker] : brokers) {
-    answers.push_back(std::async(std::launch::async, IsReachable,
+    answers.push_back(std::async(kOnThreadIfPossible, IsReachable,
                                  std::cref(gatekeeper), broker));
   }
   size_t count = 0;

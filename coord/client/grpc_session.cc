@@ -25,6 +25,7 @@
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
 #include "coord/runtime/address_book.h"
+#include "coord/runtime/thread_limit.h"
 
 namespace quorate::client {
 namespace {
@@ -212,8 +213,8 @@ absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
                             tls ? tls->Refreshed().get() : nullptr);
       },
       &AddressBook::Get());
-  driver->Start();
-  const absl::Status opened = driver->WaitUntilOpen();
+  absl::Status opened = TryToStartThread([&] { driver->Start(); });
+  if (opened.ok()) opened = driver->WaitUntilOpen();
   if (!opened.ok()) {
     driver->Stop();
     return opened;

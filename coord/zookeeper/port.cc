@@ -95,6 +95,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     context.random_bits = &server::RandomBits;
     context.on_reconfig = std::bind_front(&AsioPort::LogReconfig, this);
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
+    if (Credentials() != nullptr) {
+      handshakes_.emplace(static_cast<int>(std::clamp(
+          std::thread::hardware_concurrency(), 1U, kMaxHandshakeThreads)));
+    }
     thread_ = std::thread([this] { Run(); });
     Listen(*listener_, options.tls);
     if (secure_listener_) Listen(*secure_listener_, options.secure_tls);
@@ -299,10 +303,6 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   }
 
   void RunOnHandshakeThread(HandshakeQueue::Step step) override {
-    if (!handshakes_) {
-      handshakes_.emplace(static_cast<int>(std::clamp(
-          std::thread::hardware_concurrency(), 1U, kMaxHandshakeThreads)));
-    }
     handshake_queue_.Add(std::move(step));
     handshakes_->Run([this] {
       // Connected clients and heartbeats get the processor first.
@@ -488,7 +488,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
   std::optional<asio::ssl::context> tls_;
   server::RateLimiter log_limiter_{kLogPeriodUs};
   HandshakeQueue handshake_queue_;
-  std::optional<Executor> handshakes_;  // from the first TLS client on
+  std::optional<Executor> handshakes_;  // only with a certificate
 
   std::unique_ptr<Listener> listener_;
   std::unique_ptr<Listener> secure_listener_;

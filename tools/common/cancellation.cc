@@ -4,6 +4,7 @@
 #include <atomic>
 
 #include "absl/time/clock.h"
+#include "coord/runtime/thread_limit.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
@@ -25,17 +26,19 @@ CancellableCommand::CancellableCommand() {
   action.sa_handler = [](int) { is_cancelled = true; };
   action.sa_flags = SA_RESTART;
   sigaction(SIGINT, &action, &before_);
-  stopper_ = std::thread([] {
+  const auto await_signal = [] {
     while (is_cancellable && !is_cancelled)
       absl::SleepFor(absl::Milliseconds(5));
     if (is_cancelled) StopSource().request_stop();
-  });
+  };
+  // Without the thread, a call that is in flight ends only at its timeout.
+  TryToStartThread([&] { stopper_ = std::thread(await_signal); }).IgnoreError();
 }
 
 CancellableCommand::~CancellableCommand() {
   sigaction(SIGINT, &before_, nullptr);
   is_cancellable = false;
-  stopper_.join();
+  if (stopper_.joinable()) stopper_.join();
   if (StopSource().stop_requested()) StopSource() = std::stop_source();
   is_cancelled = false;
 }

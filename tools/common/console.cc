@@ -11,6 +11,7 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/runtime/thread_limit.h"
 #include "tools/common/terminal_filter.h"
 
 namespace quorate::tools {
@@ -93,7 +94,10 @@ Progress::Progress(const Console& console, absl::string_view text)
     : state_(std::make_unique<State>(console)) {
   state_->text = std::string(text);
   if (console.json) return;
-  state_->thread = std::thread([this] { state_->Run(); });
+  // The work matters more than its progress.
+  TryToStartThread([this] {
+    state_->thread = std::thread([this] { state_->Run(); });
+  }).IgnoreError();
 }
 
 Progress::~Progress() {
