@@ -20,6 +20,7 @@
 #include "coord/client/channel.h"
 #include "coord/client/error.h"
 #include "coord/runtime/address_book.h"
+#include "coord/runtime/resolve.h"
 #include "grpc/impl/codegen/connectivity_state.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -167,7 +168,17 @@ absl::Status Caller::AwaitAddress(const std::string& endpoint,
                                   absl::Time until) {
   {
     absl::MutexLock lock(&mutex_);
-    if (connections_.contains(endpoint)) return absl::OkStatus();
+    if (const auto kept = connections_.find(endpoint);
+        kept != connections_.end()) {
+      // A channel that has lost its connection would dial its old address
+      // again, whatever has become of the name.
+      if (!HasHostName(endpoint) ||
+          kept->second.channel->GetState(/*try_to_connect=*/false) !=
+              GRPC_CHANNEL_IDLE) {
+        return absl::OkStatus();
+      }
+      connections_.erase(kept);
+    }
   }
   while (true) {
     const int64_t left_ms = absl::ToInt64Milliseconds(until - absl::Now());

@@ -9,6 +9,7 @@
 #include "coord/client/error_detail.h"
 #include "coord/runtime/address_book.h"
 #include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/resolve.h"
 #include "grpc/grpc.h"
 #include "grpc/support/time.h"
 #include "grpcpp/alarm.h"
@@ -65,10 +66,11 @@ struct Used {
 std::shared_ptr<grpc::Channel> NewChannel(const std::string& endpoint,
                                           grpc::ChannelArguments arguments,
                                           const TlsCredentials* tls,
-                                          ChannelKind kind) {
+                                          ChannelKind kind,
+                                          DeletedName deleted) {
   const AddressBook::Addresses resolved =
       AddressBook::Get()
-          .Await(endpoint, AddressBook::kFreshMs)
+          .Await(endpoint, AddressBook::kFreshMs, deleted)
           .value_or(AddressBook::Addresses());
   auto used = std::make_shared<Used>(
       MakeResolvedChannel(endpoint, resolved, kind, tls, std::move(arguments)));

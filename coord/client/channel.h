@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "coord/runtime/grpc/channel.h"
+#include "coord/runtime/resolve.h"
 #include "grpcpp/support/channel_arguments.h"
 
 namespace grpc {
@@ -24,7 +25,8 @@ namespace quorate::client {
 std::shared_ptr<grpc::Channel> NewChannel(
     const std::string& endpoint, grpc::ChannelArguments arguments = {},
     const TlsCredentials* tls = nullptr,
-    ChannelKind kind = ChannelKind::kClient);
+    ChannelKind kind = ChannelKind::kClient,
+    DeletedName deleted = DeletedName::kFails);
 
 // With the ErrorDetail that it carries, if any.
 absl::Status FromGrpc(const grpc::Status& status);

@@ -72,6 +72,12 @@ uint64_t NewSeed() {
   return RandomBits(random);
 }
 
+// Only a session with a pin notices that an address leads to another ensemble.
+DeletedName DeletedNameFor(const Pin& pin) {
+  return pin.ensemble_id.empty() ? DeletedName::kFails
+                                 : DeletedName::kKeepsAddress;
+}
+
 // Whose session's thread this is.
 thread_local const SessionDriver* own_driver = nullptr;
 
@@ -353,22 +359,26 @@ void SessionDriver::LookUpEndpoints() {
 }
 
 bool SessionDriver::KnowsAnyAddress() const {
+  const DeletedName deleted = DeletedNameFor(core_.pin());
   return book_ == nullptr ||
-         std::ranges::any_of(core_.endpoints().endpoints(),
-                             [this](const auto& endpoint) {
-                               return !HasHostName(endpoint.address) ||
-                                      !book_->Known(endpoint.address).empty();
-                             });
+         std::ranges::any_of(
+             core_.endpoints().endpoints(),
+             [this, deleted](const auto& endpoint) {
+               return !HasHostName(endpoint.address) ||
+                      !book_->Known(endpoint.address, deleted).empty();
+             });
 }
 
 void SessionDriver::AwaitAddress() {
   const ConnectOrder order = *unresolved_;
   const int64_t until_ms = core_.NextTick();
+  const DeletedName deleted = DeletedNameFor(core_.pin());
   mutex_.Unlock();
   const absl::Status found =
       book_
           ->Await(order.endpoint,
-                  std::min(AddressBook::kFreshMs, until_ms - MonotonicMs()))
+                  std::min(AddressBook::kFreshMs, until_ms - MonotonicMs()),
+                  deleted)
           .status();
   mutex_.Lock();
   if (!unresolved_ || unresolved_->attempt != order.attempt) return;

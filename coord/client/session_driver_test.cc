@@ -2,6 +2,7 @@
 
 #include "coord/client/session_driver.h"
 
+#include <cstdint>
 #include <functional>
 #include <future>
 #include <memory>
@@ -18,8 +19,10 @@
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
 #include "coord/runtime/address_book.h"
+#include "coord/runtime/resolve.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.pb.h"
+#include "tests/support/no_threads.h"
 
 namespace quorate::client {
 namespace {
@@ -125,6 +128,39 @@ TEST(SessionDriver, ANameWithoutAnAnswerDoesNotHoldUpAKnownAddress) {
   EXPECT_EQ(driver->WaitUntilOpen(), absl::OkStatus());
   EXPECT_EQ(driver->endpoint(), "10.0.0.1:1");
   driver->Stop();
+}
+
+TEST(SessionDriver, OnlyASessionWithAPinUsesTheAddressOfADeletedName) {
+  AddressBook book([is_first = std::make_shared<bool>(true)](const std::string&)
+                       -> absl::StatusOr<AddressBook::Addresses> {
+    if (std::exchange(*is_first, false))
+      return AddressBook::Addresses{"10.0.0.1:1"};
+    return AsUnknownName(absl::UnavailableError("the name is unknown"));
+  });
+  ASSERT_TRUE(book.Await("gone:1", INT64_MAX).ok());
+  while (!book.Known("gone:1").empty()) book.LookUp("gone:1", /*max_age_ms=*/0);
+  for (const bool has_pin : {false, true}) {
+    SessionOptions options;
+    options.endpoints = {"gone:1"};
+    options.call_timeout_ms = has_pin ? 60'000 : 200;
+    if (has_pin) options.pin.ensemble_id = "0123456789abcdef";
+    const auto driver = std::make_shared<SessionDriver>(
+        options,
+        [](const std::string&, std::shared_ptr<StreamListener> listener) {
+          return YesStream::Open(std::move(listener), [] {});
+        },
+        &book);
+    driver->Start();
+    EXPECT_EQ(driver->WaitUntilOpen().ok(), has_pin);
+    driver->Stop();
+  }
+}
+
+TEST(SessionDriver, ASessionThatGetsNoThreadIsAnError) {
+  SessionOptions options;
+  options.endpoints = {"127.0.0.1:1"};
+  const NoThreads no_threads;
+  EXPECT_TRUE(absl::IsResourceExhausted(Session::Open(options).status()));
 }
 
 TEST(SessionDriver, KeepsTheSessionWhileACallbackTakesItsTime) {

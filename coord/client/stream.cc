@@ -11,6 +11,8 @@
 #include "coord/base/check.h"
 #include "coord/client/channel.h"
 #include "coord/client/monotonic_wait.h"
+#include "coord/runtime/grpc/callback_threads.h"
+#include "coord/runtime/resolve.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/support/client_callback.h"
@@ -62,9 +64,11 @@ class GrpcStream final
              const TlsCredentials* tls)
       : endpoint_(endpoint),
         listener_(std::move(listener)),
+        // The session's driver has decided whether it may use a deleted name.
         stub_(v1::Coord::NewStub(
             NewChannel(endpoint, WithoutRetries(), tls,
-                       SlowEndpoints::Get().KindFor(endpoint)))) {}
+                       SlowEndpoints::Get().KindFor(endpoint),
+                       DeletedName::kKeepsAddress))) {}
 
   void Start(std::shared_ptr<GrpcStream> self) {
     self_ = std::move(self);
@@ -155,6 +159,9 @@ class GrpcStream final
 std::shared_ptr<Stream> Stream::Open(const std::string& endpoint,
                                      std::shared_ptr<StreamListener> listener,
                                      const TlsCredentials* tls) {
+  // Otherwise gRPC ends all its threads between two connections of a session,
+  // and the system may refuse it new ones.
+  broker::KeepCallbackThreads();
   auto stream =
       std::make_shared<GrpcStream>(endpoint, std::move(listener), tls);
   stream->Start(stream);

@@ -63,5 +63,6 @@ folder_tests(
         ":runtime",
         ":server_flags",
         "//coord/storage",
+        "//tests/support",
     ],
 )

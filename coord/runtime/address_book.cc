@@ -22,6 +22,7 @@
 #include "absl/strings/strip.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/resolve.h"
+#include "coord/runtime/thread_limit.h"
 
 namespace quorate {
 namespace {
@@ -29,18 +30,25 @@ namespace {
 // The thread may outlive whatever handles the program's signals, so it gets
 // none.
 template <typename Task>
-void RunDetachedWithoutSignals(Task task) {
+absl::Status RunDetachedWithoutSignals(Task task) {
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread(std::move(task)).detach();
+  absl::Status started =
+      TryToStartThread([&] { std::thread(std::move(task)).detach(); });
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return started;
+}
+
+std::string DescribeLookUp(const std::string& endpoint) {
+  return "the look-up of the host name " +
+         endpoint.substr(0, endpoint.rfind(':'));
 }
 
 absl::Status StillLookingUp(const std::string& endpoint) {
   return absl::DeadlineExceededError(absl::StrCat(
-      "the look-up of the host name ", endpoint.substr(0, endpoint.rfind(':')),
+      DescribeLookUp(endpoint),
       " has had no answer yet (check the name servers in /etc/resolv.conf)"));
 }
 
@@ -55,8 +63,27 @@ AddressBook::Addresses KnownFromTheStart(absl::string_view endpoint) {
 }  // namespace
 
 struct AddressBook::Entry {
+  Addresses Usable(DeletedName deleted) const {
+    return is_deleted && deleted == DeletedName::kFails ? Addresses()
+                                                        : addresses;
+  }
+
+  void EndLookUp(const std::string& endpoint,
+                 absl::StatusOr<Addresses> answer) {
+    failure = answer.status();
+    if (answer.ok()) {
+      addresses = *std::move(answer);
+      is_deleted = false;
+    } else if (IsUnknownName(failure)) {
+      is_deleted = KnownFromTheStart(endpoint).empty();
+    }
+    ended_ms = MonotonicMs();
+    ended.notify_all();
+  }
+
   Addresses addresses;
-  absl::Status failure;  // of the last look-up that has ended
+  bool is_deleted = false;  // the last answer was that the name does not exist
+  absl::Status failure;     // of the last look-up that has ended
   int64_t started_ms = 0;
   std::optional<int64_t> ended_ms;  // empty while the look-up is in flight
   std::condition_variable ended;
@@ -96,14 +123,17 @@ std::shared_ptr<AddressBook::Entry> AddressBook::Start(
   }
   entry->started_ms = MonotonicMs();
   entry->ended_ms.reset();
-  RunDetachedWithoutSignals([state = state_, entry, endpoint] {
-    absl::StatusOr<Addresses> answer = state->resolver(endpoint);
-    const std::scoped_lock lock(state->mutex);
-    entry->failure = answer.status();
-    if (answer.ok()) entry->addresses = *std::move(answer);
-    entry->ended_ms = MonotonicMs();
-    entry->ended.notify_all();
-  });
+  const absl::Status started =
+      RunDetachedWithoutSignals([state = state_, entry, endpoint] {
+        absl::StatusOr<Addresses> answer = state->resolver(endpoint);
+        const std::scoped_lock lock(state->mutex);
+        entry->EndLookUp(endpoint, std::move(answer));
+      });
+  if (!started.ok()) {
+    entry->EndLookUp(endpoint, absl::UnavailableError(absl::StrCat(
+                                   DescribeLookUp(endpoint),
+                                   " failed: ", started.message())));
+  }
   return entry;
 }
 
@@ -114,27 +144,28 @@ void AddressBook::LookUp(const std::string& endpoint, int64_t max_age_ms) {
 }
 
 absl::StatusOr<AddressBook::Addresses> AddressBook::Await(
-    const std::string& endpoint, int64_t timeout_ms) {
+    const std::string& endpoint, int64_t timeout_ms, DeletedName deleted) {
   if (!HasHostName(endpoint)) return Addresses();
   std::unique_lock lock(state_->mutex);
   const std::shared_ptr<Entry> entry = Start(endpoint, kFreshMs);
   // No sum with it overflows.
   constexpr int64_t kLongestMs = int64_t{1} << 32;
   const int64_t wait_ms =
-      std::min(timeout_ms, entry->addresses.empty()
+      std::min(timeout_ms, entry->Usable(deleted).empty()
                                ? kLongestMs
                                : entry->started_ms + kFreshMs - MonotonicMs());
   entry->ended.wait_for(lock, std::chrono::milliseconds(wait_ms),
                         [&entry] { return entry->ended_ms.has_value(); });
-  if (!entry->addresses.empty()) return entry->addresses;
+  if (Addresses usable = entry->Usable(deleted); !usable.empty()) return usable;
   return entry->ended_ms ? entry->failure : StillLookingUp(endpoint);
 }
 
-AddressBook::Addresses AddressBook::Known(const std::string& endpoint) const {
+AddressBook::Addresses AddressBook::Known(const std::string& endpoint,
+                                          DeletedName deleted) const {
   const std::scoped_lock lock(state_->mutex);
   const auto found = state_->entries.find(endpoint);
   return found == state_->entries.end() ? Addresses()
-                                        : found->second->addresses;
+                                        : found->second->Usable(deleted);
 }
 
 void AddressBook::Forget(const std::string& endpoint) {

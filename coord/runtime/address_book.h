@@ -2,8 +2,9 @@
 // that has once learnt an address needs no name server to use it again.
 //
 // Each look-up runs on a thread of its own. It outlives the caller that began
-// it, and does not delay the exit of the process. A failed look-up changes no
-// address. Endpoints are HOST:PORT. Thread-safe.
+// it, and does not delay the exit of the process. A look-up that gets no
+// answer, or no thread, changes no address. For the answer that a name does not
+// exist, see DeletedName. Endpoints are HOST:PORT. Thread-safe.
 
 #ifndef QUORATE_COORD_RUNTIME_ADDRESS_BOOK_H_
 #define QUORATE_COORD_RUNTIME_ADDRESS_BOOK_H_
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "coord/runtime/resolve.h"
 
 namespace quorate {
 
@@ -47,10 +49,12 @@ class AddressBook {
   // none for an endpoint without a host name. The error names the host:
   // Unavailable if the look-up has failed, DeadlineExceeded if it goes on.
   absl::StatusOr<Addresses> Await(const std::string& endpoint,
-                                  int64_t timeout_ms);
+                                  int64_t timeout_ms,
+                                  DeletedName deleted = DeletedName::kFails);
 
   // The newest addresses, if any. Starts no look-up.
-  Addresses Known(const std::string& endpoint) const;
+  Addresses Known(const std::string& endpoint,
+                  DeletedName deleted = DeletedName::kFails) const;
 
   void Forget(const std::string& endpoint);
 

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <future>
@@ -16,6 +17,7 @@
 #include "coord/runtime/resolve.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/support/no_threads.h"
 
 namespace quorate {
 namespace {
@@ -82,8 +84,47 @@ TEST_F(AddressBookTest, TheLastAnswerOutlastsSilenceAndFailure) {
   Learn("10.0.0.2:7400");
   Ask();
   EXPECT_THAT(*book_.Await(kName, INT64_MAX), ElementsAre("10.0.0.2:7400"));
-  Reply(absl::UnavailableError("the name is unknown"));
+  Reply(absl::UnavailableError("no name server gave an answer"));
   EXPECT_THAT(*book_.Await(kName, kLongMs), ElementsAre("10.0.0.2:7400"));
+}
+
+TEST_F(AddressBookTest, OnlyACallerThatAsksForItKeepsADeletedName) {
+  Learn("10.0.0.1:7400");
+  // A name server that fails afterwards does not bring the name back.
+  for (const absl::Status& answer :
+       {AsUnknownName(absl::UnavailableError("unknown")),
+        absl::UnavailableError("no answer")}) {
+    Ask();
+    Reply(answer);
+    while (!book_.Known(kName).empty()) std::this_thread::yield();
+    EXPECT_EQ(book_.Await(kName, kLongMs).status(), answer);
+    EXPECT_THAT(*book_.Await(kName, kLongMs, DeletedName::kKeepsAddress),
+                ElementsAre("10.0.0.1:7400"));
+  }
+  Learn("10.0.0.2:7400");
+}
+
+TEST(AddressBookLocalhostTest, NoNameServerCanDeleteIt) {
+  AddressBook book([](const std::string&) {
+    return AsUnknownName(absl::UnavailableError("unknown"));
+  });
+  EXPECT_TRUE(book.Await("localhost:1", INT64_MAX).ok());
+}
+
+TEST_F(AddressBookTest, ALookUpWithoutAThreadFailsAndChangesNothing) {
+  Learn("10.0.0.1:7400");
+  {
+    const NoThreads no_threads;
+    book_.LookUp(kName, /*max_age_ms=*/0);
+    EXPECT_THAT(*book_.Await(kName, kLongMs), ElementsAre("10.0.0.1:7400"));
+    EXPECT_THAT(
+        std::string(book_.Await("m2.example:1", kLongMs).status().message()),
+        HasSubstr("m2.example failed: cannot start a thread"));
+  }
+  sigset_t blocked;
+  pthread_sigmask(SIG_SETMASK, nullptr, &blocked);
+  EXPECT_EQ(sigismember(&blocked, SIGTERM), 0);
+  Learn("10.0.0.2:7400");
 }
 
 TEST_F(AddressBookTest, WithoutAnAddressTheFailureIsReturned) {

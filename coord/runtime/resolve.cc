@@ -16,6 +16,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
@@ -23,11 +24,15 @@
 namespace quorate {
 namespace {
 
+constexpr char kUnknownNamePayload[] = "quorate/unknown-name";
+
+bool MeansUnknownName(int error) {
+  return error == EAI_NONAME || error == EAI_NODATA;
+}
+
 std::string WhyNotResolved(int error, int error_number) {
+  if (MeansUnknownName(error)) return "the name is unknown";
   switch (error) {
-    case EAI_NONAME:
-    case EAI_NODATA:
-      return "the name is unknown";
     case EAI_AGAIN:
       return "no name server gave an answer";
     case EAI_SYSTEM:
@@ -84,9 +89,10 @@ absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
   if (const int error = getaddrinfo(name.host.c_str(), nullptr, &hints, &found);
       error != 0) {
     const std::string why = WhyNotResolved(error, errno);
-    return absl::UnavailableError(absl::StrCat(
+    const absl::Status failure = absl::UnavailableError(absl::StrCat(
         "the look-up of the host name ", name.host, " failed: ", why,
         " (check it with `getent hosts ", name.host, "`)"));
+    return MeansUnknownName(error) ? AsUnknownName(failure) : failure;
   }
   std::vector<std::string> addresses;
   for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
@@ -102,6 +108,15 @@ absl::StatusOr<std::vector<std::string>> Resolve(const std::string& endpoint) {
   }
   freeaddrinfo(found);
   return InOrderOfUse(std::move(addresses));
+}
+
+absl::Status AsUnknownName(absl::Status error) {
+  error.SetPayload(kUnknownNamePayload, absl::Cord());
+  return error;
+}
+
+bool IsUnknownName(const absl::Status& error) {
+  return error.GetPayload(kUnknownNamePayload).has_value();
 }
 
 std::vector<std::string> EachServerAmong(

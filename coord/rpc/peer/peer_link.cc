@@ -32,6 +32,7 @@
 #include "coord/rpc/server_options.h"
 #include "coord/runtime/address_book.h"
 #include "coord/runtime/grpc/peer_channel.h"
+#include "coord/runtime/resolve.h"
 
 namespace quorate::rpc {
 namespace {
@@ -77,6 +78,7 @@ class Link final : public PeerLink, public std::enable_shared_from_this<Link> {
   void Probe() override ABSL_LOCKS_EXCLUDED(mutex_);
   void KeepOpen() override ABSL_LOCKS_EXCLUDED(mutex_);
   bool IsDown() override ABSL_LOCKS_EXCLUDED(mutex_);
+  bool IsConnected() override ABSL_LOCKS_EXCLUDED(mutex_);
   bool IsIdle() override ABSL_LOCKS_EXCLUDED(mutex_);
   void Close() override ABSL_LOCKS_EXCLUDED(mutex_);
   void AwaitClosed() override ABSL_LOCKS_EXCLUDED(mutex_);
@@ -342,7 +344,9 @@ void Link::KeepOpen() {
 
 void Link::Wake() {
   AddressBook& book = AddressBook::Get();
-  if (stream_ == nullptr || book.Known(channel_.address()).empty()) return;
+  if (stream_ == nullptr ||
+      book.Known(channel_.address(), DeletedName::kKeepsAddress).empty())
+    return;
   woken_ = Clock::now();
   book.LookUp(channel_.address());
   context_->timer.After(AddressBook::kFreshMs, [self = shared_from_this()] {
@@ -431,6 +435,11 @@ void Link::Gone(const grpc::Status& why, Clock::duration age) {
 bool Link::IsDown() {
   absl::MutexLock lock(&mutex_);
   return is_lost_ && (stream_ == nullptr || !written_.has_value());
+}
+
+bool Link::IsConnected() {
+  absl::MutexLock lock(&mutex_);
+  return stream_ != nullptr && !ended_ && channel_.IsConnected();
 }
 
 bool Link::IsIdle() {

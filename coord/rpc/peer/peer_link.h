@@ -39,6 +39,8 @@ class PeerLink {
   virtual void KeepOpen() = 0;
   // Its stream has broken, and no later one has carried anything.
   virtual bool IsDown() = 0;
+  // Its stream is open, over a connection that the other side has accepted.
+  virtual bool IsConnected() = 0;
   // Nothing was kept for a minute, and nothing is.
   virtual bool IsIdle() = 0;
   // Drops what is kept and ends the stream, soon; takes nothing any more.

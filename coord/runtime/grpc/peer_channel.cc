@@ -8,6 +8,7 @@
 
 #include "coord/runtime/address_book.h"
 #include "coord/runtime/monotonic_clock.h"
+#include "coord/runtime/resolve.h"
 
 namespace quorate {
 namespace {
@@ -63,7 +64,8 @@ void PeerChannel::Refresh() {
 
 void PeerChannel::ReadAddressBook() {
   if (kind_ != ChannelKind::kBetweenMembers) return;
-  AddressBook::Addresses known = AddressBook::Get().Known(address_);
+  AddressBook::Addresses known =
+      AddressBook::Get().Known(address_, DeletedName::kKeepsAddress);
   has_moved_ |= !known.empty() && !known_addresses_.empty() &&
                 !std::ranges::is_permutation(known, known_addresses_);
   known_addresses_ = std::move(known);
@@ -116,6 +118,13 @@ bool PeerChannel::MustLeavePlaintext() {
   if (!gave_plaintext_) return false;
   Refresh();
   return !falls_back_;
+}
+
+bool PeerChannel::IsConnected() {
+  const std::scoped_lock lock(mutex_);
+  const auto& channel = falls_back_ ? plaintext_ : channel_;
+  return channel != nullptr &&
+         channel->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
 }
 
 bool PeerChannel::HasMoved() {

@@ -47,6 +47,8 @@ class PeerChannel {
   bool MustLeavePlaintext();
   // Whether the name has got other addresses since the last Get().
   bool HasMoved();
+  // Whether the channel of the last Get() has a connection.
+  bool IsConnected();
 
   const std::string& address() const { return address_; }
 
