@@ -123,6 +123,7 @@ std::unique_ptr<client::Session> BrokerMembership::OpenSession() {
       options.endpoints.push_back(voter);
     }
   }
+  options.only_endpoints = options_.only_endpoints;
   options.timeout_ms = options_.session_timeout_ms;
   options.call_timeout_ms = options_.session_timeout_ms;
   options.tls = options_.tls;

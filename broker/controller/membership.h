@@ -42,6 +42,7 @@ struct MembershipOptions {
   BrokerId id = kNoBroker;
   Registration registration = {};
   std::vector<std::string> endpoints = {};
+  bool only_endpoints = false;  // see client::SessionOptions
   int32_t session_timeout_ms = 10'000;
   std::vector<client::Credential> credentials = {};  // see ActAsBroker()
   // The ensemble that this broker belongs to, and how far it has seen it.

@@ -197,6 +197,7 @@ Ended BrokerImpl::Start(std::function<void(const absl::Status&)> on_stop) {
           .id = owner.id,
           .registration = {settings_.advertised_address, owner.directory_id},
           .endpoints = settings_.endpoints,
+          .only_endpoints = settings_.only_endpoints,
           .session_timeout_ms = settings_.session_timeout_ms,
           .credentials = settings_.credentials,
           .pin = directory_->pin(),

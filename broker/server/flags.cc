@@ -70,6 +70,9 @@ void AddFlags(ServerFlags& line, Raw& raw) {
               "Addresses of the ensemble's members.")
       .Require("--dir")
       .Require("--endpoints");
+  flags.Flag("--only-endpoints", &settings.only_endpoints,
+             "Connect only to --endpoints, and never to the members' own "
+             "addresses. Use it behind a balancer.");
   line.AddNumber("--session-timeout-ms",
                  {&settings.session_timeout_ms, 100, kMaxFlagMs},
                  "The broker is considered dead when the ensemble has not "

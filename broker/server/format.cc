@@ -23,6 +23,7 @@ using server::ExitCode;
 Ended Format(const Settings& settings) {
   client::SessionOptions options;
   options.endpoints = settings.endpoints;
+  options.only_endpoints = settings.only_endpoints;
   options.timeout_ms = settings.session_timeout_ms;
   options.tls = settings.tls;
   ActAsBroker(settings.credentials, options);

@@ -17,6 +17,7 @@ namespace quorate::broker {
 struct Settings {
   std::string directory;
   std::vector<std::string> endpoints;  // of the ensemble, "host:port"
+  bool only_endpoints = false;
   int32_t session_timeout_ms = 10'000;
   std::vector<client::Credential> credentials;  // from --auth-file
   TlsFiles tls;                                 // with its source

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,13 @@
 #include "coord/base/seeded_random.h"
 
 namespace quorate::client {
+namespace {
+
+bool IsIn(const std::vector<std::string>& list, const std::string& address) {
+  return std::find(list.begin(), list.end(), address) != list.end();
+}
+
+}  // namespace
 
 absl::Status CheckEndpoint(absl::string_view endpoint) {
   const size_t colon = endpoint.rfind(':');
@@ -72,6 +80,13 @@ void EndpointRotation::Append(std::vector<std::string> addresses) {
 int64_t EndpointRotation::Failed(const absl::Status& why) {
   endpoints_[index_].status = why;
   ++endpoints_[index_].failures;
+  endpoints_[index_].is_tried = true;
+  if (const std::optional<size_t> balancer =
+          BalancerAfter(endpoints_[index_])) {
+    index_ = *balancer;
+    has_returned_ = true;
+    return 0;  // The silent attempt has waited already.
+  }
   const size_t failed = index_;
   index_ = (failed + 1) % endpoints_.size();
   for (size_t i = 2; i <= endpoints_.size(); ++i) {
@@ -82,6 +97,25 @@ int64_t EndpointRotation::Failed(const absl::Status& why) {
   const int64_t round = failures_ / static_cast<int64_t>(endpoints_.size());
   ++failures_;
   return FullJitter(min_backoff_ms_, max_backoff_ms_, round, random_);
+}
+
+std::optional<size_t> EndpointRotation::BalancerAfter(
+    const Endpoint& failed) const {
+  const auto balancer =
+      std::ranges::find(endpoints_, balancer_, &Endpoint::address);
+  if (balancer == endpoints_.end() ||
+      absl::IsDeadlineExceeded(balancer->status) ||
+      !absl::IsDeadlineExceeded(failed.status) ||
+      !IsIn(named_, failed.address)) {
+    return std::nullopt;
+  }
+  return static_cast<size_t>(balancer - endpoints_.begin());
+}
+
+int64_t EndpointRotation::AttemptsDue() const {
+  if (!has_returned_) return 1;
+  // The balancer may not have noticed the failure yet, so it gets a last one.
+  return 1 + std::ranges::count(endpoints_, false, &Endpoint::is_tried);
 }
 
 void EndpointRotation::Succeeded() {
@@ -97,19 +131,19 @@ void EndpointRotation::Succeeded() {
 void EndpointRotation::Learn(const std::vector<std::string>& named) {
   if (!CheckEndpoints(named).ok()) return;
   named_ = named;
-  const auto is_in = [](const std::vector<std::string>& list,
-                        const std::string& address) {
-    return std::find(list.begin(), list.end(), address) != list.end();
-  };
+  const bool is_direct = !IsIn(given_, current()) || IsIn(named, current());
+  balancer_ = is_direct ? "" : current();
+  has_returned_ = false;
   std::vector<std::string> added = named;
   std::vector<Endpoint> kept;
   for (size_t i = 0; i < endpoints_.size(); ++i) {
     const std::string& address = endpoints_[i].address;
-    if (i != index_ && !is_in(given_, address) && !is_in(named, address)) {
+    if (i != index_ && !IsIn(given_, address) && !IsIn(named, address)) {
       continue;
     }
     added.erase(std::remove(added.begin(), added.end(), address), added.end());
     if (i == index_) index_ = kept.size();
+    endpoints_[i].is_tried = false;
     kept.push_back(std::move(endpoints_[i]));
   }
   endpoints_ = std::move(kept);

@@ -5,13 +5,20 @@
 // the ensemble has named since, by which it is found again when all that were
 // given have been replaced. Who has failed has to wait until the others have,
 // too. The pause before an attempt is drawn between 0 and a bound ("full
-// jitter") that doubles with every round of failures. Pure; not thread-safe.
+// jitter") that doubles with every round of failures.
+//
+// A given endpoint that has served, and that the ensemble does not name, may be
+// a balancer, with a firewall in front of the members. So after each silent
+// address of a member, the rotation returns to it, unless it was silent too.
+//
+// Pure; not thread-safe.
 
 #ifndef QUORATE_COORD_CLIENT_ENDPOINT_ROTATION_H_
 #define QUORATE_COORD_CLIENT_ENDPOINT_ROTATION_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,8 +41,9 @@ class EndpointRotation {
  public:
   struct Endpoint {
     std::string address;
-    absl::Status status;   // what it last failed with; OK: it has not
-    int64_t failures = 0;  // since one has served, and perhaps one from before
+    absl::Status status;    // what it last failed with; OK: it has not
+    int64_t failures = 0;   // since one has served, and perhaps one from before
+    bool is_tried = false;  // it has failed since the last connection
   };
 
   // REQUIRES: at least one endpoint. `random` must outlive it.
@@ -60,11 +68,16 @@ class EndpointRotation {
   const std::vector<std::string>& named() const { return named_; }
   // Since one has served.
   int64_t failures() const { return failures_; }
+  // Among how many attempts a session must divide the time that it has left, so
+  // that a return to a balancer keeps no endpoint from being tried. At least 1.
+  int64_t AttemptsDue() const;
   // For people: "a:1: refused; b:2: not tried".
   std::string Describe() const;
 
  private:
   void Append(std::vector<std::string> addresses);
+  // The index of the balancer, if the next attempt is to return to it.
+  std::optional<size_t> BalancerAfter(const Endpoint& failed) const;
 
   const std::vector<std::string> given_;
   std::vector<std::string> named_;
@@ -74,6 +87,8 @@ class EndpointRotation {
   SeededRandom& random_;
   size_t index_ = 0;
   int64_t failures_ = 0;
+  std::string balancer_;       // empty if the last connection was to none
+  bool has_returned_ = false;  // to the balancer, since that connection
 };
 
 }  // namespace quorate::client

@@ -284,6 +284,11 @@ void SessionCore::Connect(int64_t now_ms) {
   const int64_t share = timeout_ms_ / static_cast<int64_t>(endpoints_.size());
   const int64_t most = int64_t{timeout_ms_} * 2 / 3;
   give_up_at_ms_ = now_ms + std::min(most, std::max(share, kMinAttemptMs));
+  if (session_id_ != 0) {
+    const int64_t left_ms = alive_since_ms_ + timeout_ms_ - now_ms;
+    give_up_at_ms_ =
+        std::min(give_up_at_ms_, now_ms + left_ms / endpoints_.AttemptsDue());
+  }
   output_.connect = {.attempt = ++attempt_, .endpoint = endpoints_.current()};
 }
 

@@ -25,6 +25,7 @@
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/hex.h"
+#include "coord/runtime/thread_limit.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
@@ -164,8 +165,11 @@ absl::StatusOr<Result> Context::UnlessCancelled(
   if (!CancellableCommand::IsRunning()) return call();
   RETURN_IF_ERROR(CheckNotCancelled());
   const auto result = std::make_shared<absl::StatusOr<Result>>();
-  std::future<void> done =
-      std::async(std::launch::async, [result, call] { *result = call(); });
+  std::future<void> done;
+  const absl::Status started = TryToStartThread([&] {
+    done = std::async(std::launch::async, [result, call] { *result = call(); });
+  });
+  if (!started.ok()) return call();
   while (done.wait_for(std::chrono::milliseconds(50)) !=
          std::future_status::ready) {
     if (absl::Status cancelled = CheckNotCancelled(); !cancelled.ok()) {
@@ -227,6 +231,7 @@ absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {
   ASSIGN_OR_RETURN(options.endpoints, Endpoints());
   ASSIGN_OR_RETURN(options.pin, StartingPin());
   ASSIGN_OR_RETURN(options.credentials, Credentials());
+  options.only_endpoints = options_.only_endpoints;
   options.tls = options_.Tls();
   options.call_timeout_ms = timeout_ms();
   if (options_.session_timeout) {

@@ -35,6 +35,7 @@ namespace quorate::tools {
 struct GlobalOptions : Destination {
   std::vector<std::string> brokers;  // only some commands take it
   bool json = false;
+  bool only_endpoints = false;
   std::optional<absl::Duration> timeout;          // of each request
   std::optional<absl::Duration> session_timeout;  // of lock and elect
   std::string pin_file;                           // empty: none

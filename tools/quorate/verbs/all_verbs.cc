@@ -23,6 +23,9 @@ void AddGlobalOptions(CommandLine& line, Context& context) {
   global.Option(
       "--endpoints", &options.endpoints, "HOST:PORT,...",
       "members to connect to (default: QUORATE_ENDPOINTS, or 127.0.0.1:7400)");
+  global.Flag("--only-endpoints", &options.only_endpoints,
+              "keep sessions away from the members' own addresses, as behind a "
+              "balancer");
   global.Option("--dir", &options.directory, "DIR",
                 "directory of a local cluster (default: QUORATE_DIR)");
   global.Option(
