@@ -92,6 +92,7 @@ enum class Guard {
   kReadIgnoresUnsynced,
   kOwnReadsOnly,
   kLearnersWait,
+  kStuckLinks,
   kCount,
 };
 

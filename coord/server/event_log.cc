@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/state/output.h"
 #include "coord/runtime/logger.h"
@@ -40,6 +41,20 @@ void WriteElectionTimeout(Logger& logger, const Event& event) {
               {"advice", "check the hosts and the network for overload"}});
 }
 
+void WriteLinkStuck(Logger& logger, const Event& event) {
+  logger.Log(LogLevel::kWarn, "a peer receives no records",
+             {{"peer", event.peer.value},
+              {"why", consensus::kStuckLinkCause},
+              {"advice", "it counts as down until a record arrives"}});
+}
+
+void WriteStopped(Logger& logger, const Event& event) {
+  logger.Log(LogLevel::kError, "stopped by a rule",
+             {{"rule", static_cast<int>(event.rule)},
+              {"name", RuleName(event.rule)},
+              {"why", event.reason}});
+}
+
 }  // namespace
 
 EventLog::EventLog(Logger& logger, std::function<int64_t()> clock)
@@ -65,7 +80,6 @@ void EventLog::WriteOne(const Event& event) {
   counts_[static_cast<size_t>(event.kind)].fetch_add(1,
                                                      std::memory_order_relaxed);
   const uint64_t peer = event.peer.value;
-  const int rule = static_cast<int>(event.rule);
   switch (event.kind) {
     case EventKind::kCampaign:
       logger_.Log(LogLevel::kInfo, "campaign", {{"epoch", event.number}});
@@ -123,12 +137,10 @@ void EventLog::WriteOne(const Event& event) {
       return;
     case EventKind::kElectionTimeout:
       return WriteElectionTimeout(logger_, event);
+    case EventKind::kLinkStuck:
+      return WriteLinkStuck(logger_, event);
     case EventKind::kStopped:
-      logger_.Log(LogLevel::kError, "stopped by a rule",
-                  {{"rule", rule},
-                   {"name", RuleName(event.rule)},
-                   {"why", event.reason}});
-      return;
+      return WriteStopped(logger_, event);
   }
 }
 

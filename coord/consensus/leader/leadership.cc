@@ -17,6 +17,13 @@
 #include "coord/consensus/state/log_writer.h"
 
 namespace quorate::consensus {
+namespace {
+
+// A leader whose records got stuck has the longest log, and would be elected
+// again. So it waits for longer than even a grown election timeout lasts.
+constexpr int64_t kStandBackTimeouts = 12;
+
+}  // namespace
 
 void Leadership::Begin() {
   leader_.since_ms = state_.now_ms();
@@ -38,6 +45,12 @@ bool Leadership::Tick() {
   const LeaderView view(state_, leader_);
   if (!view.HoldsQuorum() && On(Guard::kQuorumCheck)) {
     state_.StepDown();
+    return false;
+  }
+  if (view.LacksQuorumForRecords()) {
+    state_.StepDown();
+    state_.election().due_ms +=
+        kStandBackTimeouts * state_.options().election_ms;
     return false;
   }
   if (state_.log().last().counter() >= state_.options().last_counter) {
@@ -173,7 +186,7 @@ void Leadership::Handle(const Envelope& envelope, const HeartbeatAck& ack) {
   if (peer->IsSentRecords() && ack.sent_ms > peer->sent_ms &&
       ack.received < peer->sent) {
     // All that was sent before that heartbeat and is not there is lost.
-    Synchroniser(state_).AskHistory(*peer);
+    Synchroniser(state_).OnRecordsLost(*peer, ack.received);
   } else if (state_.log().Contains(ack.received)) {
     peer->received = std::max(peer->received, ack.received);
   }

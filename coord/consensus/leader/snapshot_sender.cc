@@ -162,6 +162,7 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
   }
   if (ack.next_offset >= peer.snapshot.size_bytes) {
     peer.was_stuck = false;
+    peer.losses = {};
     Synchroniser(state_).AskHistory(peer);
     return;
   }
@@ -170,6 +171,7 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
   if (ack.next_offset > window.acknowledged() || starts_again) {
     window.Acknowledged(ack.next_offset, state_.now_ms());
     peer.advanced_ms = state_.now_ms();
+    peer.losses = {};
   } else if (ack.next_offset == window.acknowledged() &&
              window.HasSeveralInFlight()) {
     window.GoBack();  // The follower could not use a chunk.

@@ -37,6 +37,20 @@ void Synchroniser::AskHistory(Progress& peer) {
   SendRequest(peer);
 }
 
+void Synchroniser::OnRecordsLost(Progress& peer, Zxid received) {
+  received = std::max(received, peer.received);
+  // A late message may report a loss that has been repaired since.
+  if (received < peer.sent) {
+    const bool was_stuck = peer.IsLinkStuck();
+    peer.losses.Add(received, state_.now_ms());
+    if (peer.IsLinkStuck() && !was_stuck) {
+      state_.outbox().Emit(
+          {EventKind::kLinkStuck, peer.key.id, Rule::kNone, 0, received});
+    }
+  }
+  AskHistory(peer);
+}
+
 void Synchroniser::AskHistoryAgain(Progress& peer) {
   if (state_.now_ms() - peer.asked_ms < state_.options().heartbeat_ms) return;
   peer.asked_ms = state_.now_ms();
@@ -45,7 +59,7 @@ void Synchroniser::AskHistoryAgain(Progress& peer) {
 
 bool Synchroniser::OnHistoryReply(Progress& peer, const HistoryReply& reply) {
   if (peer.IsSentRecords() && reply.ask == 0) {
-    AskHistory(peer);  // Proposals did not fit.
+    OnRecordsLost(peer, reply.last_zxid);  // Proposals did not fit.
     return false;
   }
   if (peer.state != Progress::State::kAsking || reply.ask != peer.ask) {

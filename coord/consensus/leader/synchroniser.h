@@ -16,6 +16,9 @@ class Synchroniser {
   Synchroniser(CoreState& state) : state_(state) {}
 
   void AskHistory(Progress& peer);
+  // The member has the records up to `received`, and those that were sent after
+  // it were lost.
+  void OnRecordsLost(Progress& peer, Zxid received);
   // Repeats the same request, because the answer may still be in flight.
   void AskHistoryAgain(Progress& peer);
   // Returns true if only a snapshot can help the member.

@@ -36,9 +36,10 @@ constexpr RuleCheck kFirst[] = {CheckNoResurrection, CheckOneAtATime,
 // and only if there is none, of the first that refuses: who is told to wait for
 // one rule while another one stays in the way waits in vain.
 constexpr RuleCheck kRest[] = {
-    CheckExpectedVersion, CheckBoundedJoining, CheckMemory,
-    CheckAllProven,       CheckStability,      CheckSeasonedMajority,
-    CheckLiveQuorum,      CheckCarefulRemoval, CheckAutomaticRemoval,
+    CheckExpectedVersion,  CheckBoundedJoining, CheckMemory,
+    CheckAllProven,        CheckStability,      CheckRecordsArrive,
+    CheckSeasonedMajority, CheckLiveQuorum,     CheckCarefulRemoval,
+    CheckAutomaticRemoval,
 };
 
 AdmissionDecision Refuse(Refusal refusal) {
@@ -85,6 +86,9 @@ std::string WhyUnfit(const MemberFacts& member, const Limits& limits,
     return absl::StrCat(name, " has been silent for ",
                         now_ms - *member.last_heard_ms,
                         " ms; check that it is running and reachable");
+  }
+  if (member.link_stuck) {
+    return absl::StrCat(name, " cannot catch up, because ", kStuckLinkCause);
   }
   if (member.OverdueRecords() > limits.max_lag_records) {
     return absl::StrCat(name, " is ", member.OverdueRecords(),
@@ -193,7 +197,8 @@ bool IsInContact(const MemberFacts& member, const Limits& limits,
 }
 
 bool IsUp(const MemberFacts& member, const Limits& limits, int64_t now_ms) {
-  return IsInContact(member, limits, now_ms) && !member.disk_hung;
+  return IsInContact(member, limits, now_ms) && !member.disk_hung &&
+         !member.link_stuck;
 }
 
 bool CanHoldTree(const MemberFacts& learner, const AdmissionFacts& facts) {

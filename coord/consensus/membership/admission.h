@@ -48,6 +48,10 @@ struct MemberFacts {
   bool disk_hung = false;  // see state/disk_health.h
   // The largest tree that it has memory for; 0 if unlimited or unknown.
   uint64_t max_tree_bytes = 0;
+  // It has acknowledged no record to this leader yet, or has received none
+  // since some were lost. So nothing shows that records reach it.
+  bool awaits_records = false;
+  bool link_stuck = false;  // see state/leader/record_losses.h
 
   uint64_t OverdueRecords() const {
     return lag_records - std::min(lag_records, inflight_records);
@@ -56,6 +60,11 @@ struct MemberFacts {
     return lag_bytes - std::min(lag_bytes, inflight_bytes);
   }
 };
+
+// What to say of a member with MemberFacts::link_stuck.
+inline constexpr char kStuckLinkCause[] =
+    "its link carries heartbeats but no records, as when the path drops large "
+    "packets (check the MTU)";
 
 // REQUIRES: `members` has one entry per member of the configuration, the
 // leader's own among them, which counts as heard and without lag.
@@ -125,8 +134,8 @@ std::optional<int64_t> SeasonedAtMs(const MemberFacts& member,
 bool IsInContact(const MemberFacts& member, const Limits& limits,
                  int64_t now_ms);
 
-// Rule 15: it is in contact and its disk does not hang, so a quorum can count
-// on it.
+// Rule 15: it is in contact, its link is not stuck and its disk does not hang,
+// so a quorum can count on it.
 bool IsUp(const MemberFacts& member, const Limits& limits, int64_t now_ms);
 
 // Rule 12: whether the learner has memory for the tree, or at least as much as

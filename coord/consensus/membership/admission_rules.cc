@@ -92,7 +92,7 @@ void ExplainMissingVoters(const AdmissionCase& c, Refusal& refusal) {
       absl::StrCat(is_one ? "voter " : "voters ", absl::StrJoin(down, ", "),
                    is_one ? " is" : " are",
                    " down, so this change would put the quorum at risk",
-                   DescribeHungDisks(c.facts), "; ", way_out);
+                   DescribeImpairedVoters(c.facts), "; ", way_out);
 }
 
 // Rule 14, on how many: one promotion a change.
@@ -303,12 +303,15 @@ bool AdmissionCase::KeepsQuorum(absl::FunctionRef<bool(MemberId)> alive) const {
          (is_first_growth || HasMajority(resulting_voters, counts));
 }
 
-std::string DescribeHungDisks(const AdmissionFacts& facts) {
+std::string DescribeImpairedVoters(const AdmissionFacts& facts) {
   std::string text;
   for (const MemberFacts& member : facts.members) {
-    if (member.disk_hung && facts.configuration->IsVoter(member.key)) {
-      absl::StrAppend(&text, "; voter ", ToString(member.key.id),
-                      " counts as down, because its disk is hung or full");
+    if ((member.disk_hung || member.link_stuck) &&
+        facts.configuration->IsVoter(member.key)) {
+      absl::StrAppend(
+          &text, "; voter ", ToString(member.key.id),
+          " counts as down, because ",
+          member.disk_hung ? "its disk is hung or full" : kStuckLinkCause);
     }
   }
   return text;
@@ -424,6 +427,22 @@ std::optional<Refusal> CheckAllProven(const AdmissionCase& c) {
     std::optional<Refusal> refusal =
         CheckProven(c.Facts(id), c.limits, c.facts.now_ms);
     if (refusal.has_value()) return refusal;
+  }
+  return std::nullopt;
+}
+
+// One lost batch delays a promotion, but does not restart the clock of rule 13.
+std::optional<Refusal> CheckRecordsArrive(const AdmissionCase& c) {
+  if (!On(Guard::kRule12ProvenLearner)) return std::nullopt;
+  for (MemberId id : c.change.promote) {
+    if (!c.Facts(id).awaits_records) continue;
+    return Refusal{
+        Rule::kProvenLearner,
+        absl::StrCat("learner ", ToString(id),
+                     " answers, but the records that were sent to it have not "
+                     "arrived; wait until it has caught up"),
+        {{"member", static_cast<int64_t>(id.value)}},
+        c.limits.contact_ms};
   }
   return std::nullopt;
 }

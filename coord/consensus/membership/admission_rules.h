@@ -47,8 +47,9 @@ struct AdmissionCase {
   bool is_first_growth;
 };
 
-// The end of a refusal by rule 15: one clause for each voter whose disk hangs.
-std::string DescribeHungDisks(const AdmissionFacts& facts);
+// The end of a refusal by rule 15: one clause for each voter that counts as
+// down because of its disk or its link.
+std::string DescribeImpairedVoters(const AdmissionFacts& facts);
 
 std::optional<Refusal> CheckNoResurrection(const AdmissionCase& c);    // 5
 std::optional<Refusal> CheckOneAtATime(const AdmissionCase& c);        // 7
@@ -57,6 +58,7 @@ std::optional<Refusal> CheckExpectedVersion(const AdmissionCase& c);   // 11
 std::optional<Refusal> CheckBoundedJoining(const AdmissionCase& c);    // 16
 std::optional<Refusal> CheckMemory(const AdmissionCase& c);            // 12
 std::optional<Refusal> CheckAllProven(const AdmissionCase& c);         // 12
+std::optional<Refusal> CheckRecordsArrive(const AdmissionCase& c);     // 12
 std::optional<Refusal> CheckStability(const AdmissionCase& c);         // 13
 std::optional<Refusal> CheckSeasonedMajority(const AdmissionCase& c);  // 14
 std::optional<Refusal> CheckLiveQuorum(const AdmissionCase& c);        // 15

@@ -582,6 +582,14 @@ TEST(AdmissionDiskTest, AVoterWhoseDiskHangsCountsAsDown) {
   ExpectAccepted(Remove(present, {3}), facts);
 }
 
+TEST(AdmissionLinkTest, AVoterWhoseLinkIsStuckCountsAsDown) {
+  const Configuration present = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(present);
+  FactsOf(facts, 3).link_stuck = true;
+  ExpectRefusedForGood(Remove(present, {2}), facts, Rule::kLiveQuorum);
+  ExpectAccepted(Remove(present, {3}), facts);
+}
+
 TEST(AdmissionMemoryTest, ALearnerMustHoldTheTree) {
   const Configuration present = Ensemble({1, 2, 3});
   AdmissionFacts facts = Healthy(present);

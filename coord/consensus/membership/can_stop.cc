@@ -29,7 +29,8 @@ const MemberFacts& FactsOf(const AdmissionFacts& facts, MemberId id) {
 }
 
 bool KeepsUp(const MemberFacts& member, const Limits& limits) {
-  return member.OverdueRecords() <= limits.max_lag_records &&
+  return !member.awaits_records &&
+         member.OverdueRecords() <= limits.max_lag_records &&
          member.OverdueBytes() <= limits.max_lag_bytes;
 }
 
@@ -105,7 +106,7 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
     refusal.retry_after_ms = limits.contact_ms;
   } else {
     refusal.reason =
-        absl::StrCat(names, " down", effect, DescribeHungDisks(facts),
+        absl::StrCat(names, " down", effect, DescribeImpairedVoters(facts),
                      "; first restart the ",
                      is_one ? "voter that is down" : "voters that are down");
   }
@@ -118,6 +119,7 @@ Fitness FitnessOf(const MemberFacts& member, const AdmissionFacts& facts) {
   const Limits& limits = facts.configuration->limits();
   if (!IsInContact(member, limits, facts.now_ms)) return Fitness::kSilent;
   if (member.disk_hung) return Fitness::kDiskHung;
+  if (member.link_stuck) return Fitness::kLinkStuck;
   return KeepsUp(member, limits) ? Fitness::kFit : Fitness::kLagging;
 }
 

@@ -6,7 +6,8 @@
 // contact and lack no more than rule 12 lets a learner lack hold a quorum of
 // the configuration, of each side by itself. One that is far behind counts as
 // down, too: with it alone, commits would stand still until it had caught up.
-// So does one whose disk hangs, even if it lacks nothing yet.
+// So does one whose disk hangs or whose link loses records, even if it lacks
+// little.
 // An ensemble of one or two voters has nobody to spare.
 //
 // The answer holds for this member alone, and is not remembered: a question is
@@ -28,7 +29,7 @@
 namespace quorate::consensus {
 
 // Whether a member does its job. CheckCanStop() counts only on fit voters.
-enum class Fitness { kFit, kSilent, kDiskHung, kLagging };
+enum class Fitness { kFit, kSilent, kDiskHung, kLinkStuck, kLagging };
 Fitness FitnessOf(const MemberFacts& member, const AdmissionFacts& facts);
 
 // Nothing: it is safe now. Else the rule in the way: 8 (the leader is not

@@ -21,6 +21,9 @@ using Outcome = AdmissionDecision::Outcome;
 // A snapshot of this many times the log in memory takes longer to write again
 // than the log after it takes to send.
 constexpr uint64_t kLargeSnapshotPerRetainedLog = 16;
+// A lost chunk looks like a late one. But beside a stuck link, a transfer that
+// has not advanced for this long is likely to have the same cause.
+constexpr int64_t kStalledSnapshotMs = 10'000;
 
 // The answer to `change` while another one, or the same, waits for its round.
 AdmissionDecision DecideBeside(const UnconfirmedChange& waiting,
@@ -76,6 +79,27 @@ int64_t LeaderView::QuorumSilenceMs() const {
 
 bool LeaderView::HoldsQuorum() const {
   return QuorumSilenceMs() < state_.election_timeout_ms();
+}
+
+bool LeaderView::LacksQuorumForRecords() const {
+  const auto is_stuck_voter = [&](const auto& entry) {
+    return entry.second.IsLinkStuck() &&
+           state_.Effective().IsVoter(entry.second.key);
+  };
+  if (std::ranges::none_of(leader_.peers, is_stuck_voter)) return false;
+  const int64_t now_ms = state_.now_ms();
+  return !state_.Effective().HasQuorum([&](MemberId id) {
+    const auto found = leader_.peers.find(id);
+    if (found == leader_.peers.end()) return id == state_.key().id;
+    const Progress& peer = found->second;
+    const int64_t silent_ms =
+        now_ms - peer.last_heard_ms.value_or(leader_.since_ms);
+    const bool is_snapshot_stalled =
+        peer.state == Progress::State::kSnapshotting &&
+        now_ms - peer.advanced_ms >= kStalledSnapshotMs;
+    return silent_ms < state_.election_timeout_ms() && !peer.IsLinkStuck() &&
+           !is_snapshot_stalled;
+  });
 }
 
 int64_t LeaderView::QuorumAnsweredMs() const {

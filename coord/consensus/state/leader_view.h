@@ -31,6 +31,9 @@ class LeaderView {
   // quorum.
   int64_t QuorumSilenceMs() const;
   bool HoldsQuorum() const;
+  // A voter's link is stuck, and the voters that records do reach are no
+  // quorum.
+  bool LacksQuorumForRecords() const;
   // When the newest heartbeat that a quorum has answered was sent.
   int64_t QuorumAnsweredMs() const;
   // The configuration without this leader's vote is committed (rule 18).

@@ -51,6 +51,8 @@ absl::string_view Name(EventKind kind) {
       return "fresh-epoch";
     case EventKind::kElectionTimeout:
       return "election-timeout";
+    case EventKind::kLinkStuck:
+      return "link-stuck";
     case EventKind::kRefusedByPeer:
       return "refused-by-peer";
     case EventKind::kHasNewestCopy:

@@ -82,6 +82,7 @@ enum class EventKind : uint8_t {
   kTransfer,         // peer: leadership is handed to
   kFreshEpoch,       // number: epoch that the leader moves from
   kElectionTimeout,  // number: ms; peer: the suspect, or none if it shrank
+  kLinkStuck,        // peer: see state/leader/record_losses.h
   kRefusedByPeer,    // rule, peer, reason: a peer has refused something of us
   kFoundingWaits,    // reason
   kStopped,          // rule, reason

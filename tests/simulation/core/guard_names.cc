@@ -73,6 +73,7 @@ constexpr const char* kSteps[] = {
     "read ignores unsynced offers",
     "request confirms own reads only",
     "learners wait",
+    "stuck links",
 };
 
 constexpr int kFirstStep = static_cast<int>(Guard::kSyncBeforeAck);

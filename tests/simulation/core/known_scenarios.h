@@ -63,6 +63,7 @@ inline std::string KnownScenario(consensus::Guard guard) {
       {"rule_12_proven_learner.txt", {kRule12ProvenLearner}},
       {"rule_22_clients_remember.txt", {kRule22ClientsRemember}},
       {"rule_23_rescue_mints.txt", {kLongerServiceStays}},
+      {"stuck_link.txt", {kStuckLinks}},
       {"sync_snap.txt", {kSnapshotChunkOrder}},
       {"two_ensembles_overlapping_addresses.txt", {kOnlyRelatedStop}},
   };

@@ -93,6 +93,8 @@ void Network::Send(int from, Envelope envelope) {
   const int to = Listener(envelope.to_address);
   if (to < 0) return Lose(from, envelope, " (nobody listens)");
   if (IsCut(from, to)) return Lose(from, envelope, " (cut)");
+  if (FallsIntoBlackHole(from, to, envelope))
+    return Lose(from, envelope, " (black hole)");
   if (random_.Chance(options_.loss_per_million)) {
     return Lose(from, envelope, " (lost)");
   }
@@ -101,6 +103,25 @@ void Network::Send(int from, Envelope envelope) {
     Launch(from, to, envelope);
   }
   Launch(from, to, std::move(envelope));
+}
+
+bool Network::FallsIntoBlackHole(int from, int to, const Envelope& envelope) {
+  const auto found = black_holes_.find({from, to});
+  if (found == black_holes_.end()) return false;
+  BlackHole& hole = found->second;
+  const auto* heartbeat = std::get_if<consensus::Heartbeat>(&envelope.message);
+  const auto* proposals = std::get_if<consensus::Proposals>(&envelope.message);
+  const bool is_chunk =
+      std::holds_alternative<consensus::SnapshotChunk>(envelope.message);
+  Micros& stalled_until =
+      is_chunk || (heartbeat != nullptr && heartbeat->overtakes)
+          ? hole.chunks_stalled_until
+          : hole.records_stalled_until;
+  if (queue_.now() < stalled_until) return true;
+  const bool is_large =
+      is_chunk || (proposals != nullptr && !proposals->records.empty());
+  if (is_large) stalled_until = queue_.now() + hole.stall;
+  return is_large;
 }
 
 void Network::Launch(int from, int to, Envelope envelope) {
@@ -173,9 +194,15 @@ void Network::IsolateInbound(int member) { SetLinks(member, true, false, 1); }
 
 void Network::IsolateOutbound(int member) { SetLinks(member, false, true, 1); }
 
+void Network::DropRecords(int from, int to, Micros stall) {
+  statistics_.CountFault(FaultKind::kBlackHole);
+  black_holes_[{from, to}] = {.stall = stall};
+}
+
 void Network::HealMember(int member) { SetLinks(member, true, true, 0); }
 
 void Network::HealCuts() {
+  black_holes_.clear();
   for (std::vector<uint8_t>& row : cut_) {
     std::fill(row.begin(), row.end(), uint8_t{0});
   }

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -76,8 +77,12 @@ class Network {
   void IsolateOutbound(int member);
   void Cut(int from, int to) { cut_[from][to] = 1; }
   void Heal(int from, int to) { cut_[from][to] = 0; }
+  // The link carries small messages only, as a path that drops large packets
+  // does. Records or a chunk are lost, and so is all that follows them on their
+  // connection until that breaks, after `stall`.
+  void DropRecords(int from, int to, Micros stall);
   void HealMember(int member);
-  // Heals every cut; the options stay.
+  // Heals every cut, and ends DropRecords(); the options stay.
   void HealCuts();
   bool IsCut(int from, int to) const { return cut_[from][to] != 0; }
   bool HasCuts() const;
@@ -88,6 +93,15 @@ class Network {
     consensus::Envelope envelope;
   };
 
+  struct BlackHole {
+    Micros stall = 0;
+    // A member has two connections to each other one.
+    Micros records_stalled_until = 0;
+    Micros chunks_stalled_until = 0;
+  };
+
+  bool FallsIntoBlackHole(int from, int to,
+                          const consensus::Envelope& envelope);
   void SetLinks(int member, bool inbound, bool outbound, uint8_t cut);
   void Launch(int from, int to, consensus::Envelope envelope);
   void Lose(int from, const consensus::Envelope& envelope, const char* why);
@@ -99,9 +113,10 @@ class Network {
   NetworkOptions options_;
   Filter filter_;
 
-  absl::flat_hash_map<std::string, int> listeners_;  // never iterated
-  std::vector<std::vector<uint8_t>> cut_;            // [from][to]
-  std::vector<std::vector<Micros>> last_due_;        // [from][to]
+  absl::flat_hash_map<std::string, int> listeners_;       // never iterated
+  std::vector<std::vector<uint8_t>> cut_;                 // [from][to]
+  std::vector<std::vector<Micros>> last_due_;             // [from][to]
+  std::map<std::pair<int, int>, BlackHole> black_holes_;  // by from and to
   std::vector<Flight> flights_;
   std::vector<uint64_t> free_slots_;
 };

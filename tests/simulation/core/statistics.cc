@@ -78,6 +78,8 @@ const char* FaultName(FaultKind kind) {
       return "bad network";
     case FaultKind::kBrokenConnection:
       return "broken connection";
+    case FaultKind::kBlackHole:
+      return "link that drops records";
     case FaultKind::kSlowDisk:
       return "slow disk";
     case FaultKind::kFullDisk:

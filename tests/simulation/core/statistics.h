@@ -25,6 +25,7 @@ enum class FaultKind : uint8_t {
   kBridge,
   kBadNetwork,
   kBrokenConnection,
+  kBlackHole,
   kSlowDisk,
   kFullDisk,
   kFsyncError,

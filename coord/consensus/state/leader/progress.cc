@@ -8,6 +8,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/guard.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/limits.h"
@@ -34,6 +35,10 @@ void Progress::Heard(int64_t now_ms, const Limits& limits) {
     proven_since_ms.reset();  // even if no tick fell into the gap
   }
   last_heard_ms = now_ms;
+}
+
+bool Progress::IsLinkStuck() const {
+  return losses.IsStuck(received) && On(Guard::kStuckLinks);
 }
 
 bool Progress::HasBacklog(const LogView& log, uint64_t bytes) const {
@@ -74,6 +79,9 @@ MemberFacts Progress::Facts(const LogView& log) const {
   }
   facts.fsync_ms = fsync_ms;
   facts.disk_hung = disk_hung;
+  facts.awaits_records = (match.IsNone() || losses.IsUnrepaired(received)) &&
+                         On(Guard::kStuckLinks);
+  facts.link_stuck = IsLinkStuck();
   facts.max_tree_bytes = max_tree_bytes;
   facts.is_observer = profile.has_value() && profile->is_observer;
   return facts;

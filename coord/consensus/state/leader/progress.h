@@ -19,6 +19,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/state/leader/link_timer.h"
 #include "coord/consensus/state/leader/old_log_transfer.h"
+#include "coord/consensus/state/leader/record_losses.h"
 #include "coord/consensus/state/leader/transfer_window.h"
 #include "coord/consensus/state/message.h"
 
@@ -83,6 +84,7 @@ struct Progress {
   uint64_t max_tree_bytes = 0;
   int64_t answered_ms = 0;  // when the newest answered heartbeat was sent
   LinkTimer link;
+  RecordLosses losses;
 
   // The longest silence that does not restart the clocks of rules 13 and 14.
   int64_t MaxSilenceMs(const Limits& limits) const {
@@ -96,6 +98,9 @@ struct Progress {
     return state == State::kStreaming ||
            (state == State::kSendingOldLog && old_log.HasAnyInFlight());
   }
+
+  // Whether its link loses the same records again and again.
+  bool IsLinkStuck() const;
 
   // Whether `bytes` of records, or any from the disk, are in flight.
   bool HasBacklog(const LogView& log, uint64_t bytes) const;

@@ -41,7 +41,7 @@ class NetworkFaults : public Actor {
 
   void Cut() {
     cut_until_ = Until();
-    switch (scene_.random().Below(7)) {
+    switch (scene_.random().Below(8)) {
       case 0:
         return Split(/*bridge=*/false);
       case 1:
@@ -54,6 +54,8 @@ class NetworkFaults : public Actor {
         return CutOneWay(/*inbound=*/false);
       case 5:
         return BreakConnections();
+      case 6:
+        return DropRecords();
       default:
         return CutLinks();
     }
@@ -106,6 +108,17 @@ class NetworkFaults : public Actor {
     for (int other = 0; other < scene_.cluster.size(); ++other) {
       if (other == victim || scene_.random().Below(3) == 0) continue;
       scene_.cluster.BreakConnection(other, victim);
+    }
+  }
+
+  // Large packets from and to one member are lost.
+  void DropRecords() {
+    const int victim = AnyMember();
+    const Micros stall = scene_.random().Between(0, 4 * kSecond);
+    for (int other = 0; other < scene_.cluster.size(); ++other) {
+      if (other == victim) continue;
+      scene_.cluster.network().DropRecords(victim, other, stall);
+      scene_.cluster.network().DropRecords(other, victim, stall);
     }
   }
 
