@@ -34,6 +34,7 @@ folder_tests(
     alone = ["recovery_test.cc"],
     deps = [
         ":replica",
+        "//coord/consensus/testing",
         "//coord/replica/testing",
         "//coord/storage/testing",
         "//coord/tree/testing",

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -10,6 +12,23 @@
 
 namespace quorate::replica {
 namespace {
+
+// By then, the others have connected to a member that has restarted.
+constexpr int64_t kReconnectedAfterMs = 10'000;
+
+// Returns the voters that the leader has heard without a gap for that long.
+std::set<MemberId> SteadyFollowers(const consensus::AdmissionFacts& facts) {
+  std::set<MemberId> steady;
+  for (const consensus::MemberFacts& member : facts.members) {
+    if (member.key.id != facts.leader &&
+        facts.configuration->IsVoter(member.key) &&
+        IsInContact(member, facts.configuration->limits(), facts.now_ms) &&
+        facts.now_ms - member.heard_since_ms >= kReconnectedAfterMs) {
+      steady.insert(member.key.id);
+    }
+  }
+  return steady;
+}
 
 // Returns the client address in the line that starts with `key`, or "".
 absl::string_view PublishedAddress(absl::string_view published,
@@ -66,6 +85,21 @@ tree::SizeLimit MemberDirectory::TreeLimit(
     }
   }
   return lowest;
+}
+
+std::set<std::pair<MemberId, MemberId>> MemberDirectory::CutLinks(
+    const consensus::AdmissionFacts& facts) const {
+  const std::set<MemberId> steady = SteadyFollowers(facts);
+  std::set<std::pair<MemberId, MemberId>> links;
+  for (const auto& [id, entry] : members_) {
+    for (const MemberId other : entry.report.unreachable) {
+      // An election needs both directions.
+      if (steady.contains(id) && steady.contains(other)) {
+        links.emplace(std::min(id, other), std::max(id, other));
+      }
+    }
+  }
+  return links;
 }
 
 std::string MemberDirectory::ConfigData(

@@ -1,5 +1,5 @@
-// MemberDirectory: what a leader knows about the members' releases, memory and
-// ZooKeeper ports, and what follows from that.
+// MemberDirectory: what a leader knows about the members' releases, memory,
+// links and ZooKeeper ports, and what follows from that.
 //
 // These are not part of the configuration, because they change with a restart.
 // Members report them to the leader instead (MemberReport). Not thread-safe.
@@ -10,10 +10,13 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "absl/strings/string_view.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/replica/options.h"
 #include "coord/replica/peer_message.h"
@@ -39,6 +42,10 @@ class MemberDirectory {
   // counts until the leader changes, since it will need the tree on its return.
   tree::SizeLimit TreeLimit(
       const consensus::Configuration& configuration) const;
+
+  // See Replica::CutLinks().
+  std::set<std::pair<MemberId, MemberId>> CutLinks(
+      const consensus::AdmissionFacts& facts) const;
 
   // Returns the data of /zookeeper/config, or "" if no member has a ZooKeeper
   // port. A member that has not reported keeps the port that it has in

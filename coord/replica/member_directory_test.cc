@@ -1,8 +1,12 @@
 #include "coord/replica/member_directory.h"
 
+#include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "coord/consensus/testing/test_facts.h"
+#include "coord/consensus/testing/test_members.h"
 #include "coord/tree/format.h"
 #include "gtest/gtest.h"
 
@@ -42,6 +46,30 @@ TEST(MemberDirectoryTest, TheVoterWithTheLeastMemoryLimitsTheTree) {
   }
   EXPECT_EQ(directory.TreeLimit(members).max_bytes, 500U);
   EXPECT_EQ(directory.TreeLimit(members).member, MemberId{2});
+}
+
+TEST(MemberDirectoryTest,
+     ALinkIsCutOnlyBetweenVotersThatTheLeaderHasLongHeard) {
+  using consensus::FactsOf;
+  using Links = std::set<std::pair<MemberId, MemberId>>;
+  const consensus::Configuration voters = consensus::Founded({1, 2, 3});
+  consensus::AdmissionFacts facts =
+      consensus::Healthy(consensus::Made(voters, consensus::Add(voters, {4})));
+  facts.leader = MemberId{1};
+  MemberDirectory directory;
+  directory.Add({3}, {.zookeeper_address = "", .unreachable = {{2}, {4}, {9}}},
+                0);
+  EXPECT_EQ(directory.CutLinks(facts), (Links{{{2}, {3}}}));
+  for (const uint64_t id : {2, 3}) {
+    consensus::AdmissionFacts dead = facts;
+    consensus::Silence(dead, id, 1'000);
+    EXPECT_EQ(directory.CutLinks(dead), Links());
+    consensus::AdmissionFacts restarted = facts;
+    FactsOf(restarted, id).heard_since_ms = facts.now_ms - 9'999;
+    EXPECT_EQ(directory.CutLinks(restarted), Links());
+  }
+  directory.Add({3}, {}, 0);
+  EXPECT_EQ(directory.CutLinks(facts), Links());
 }
 
 }  // namespace

@@ -85,10 +85,11 @@ struct SessionAttached {
 
 // What a member tells its leader about itself; see member_directory.h.
 struct MemberReport {
-  uint32_t newest_format = 0;         // of those that it can read
-  std::string zookeeper_address;      // empty: it publishes none
-  bool hides_zookeeper_port = false;  // it has such a port nevertheless
-  uint64_t max_tree_bytes = 0;        // see Options
+  uint32_t newest_format = 0;              // of those that it can read
+  std::string zookeeper_address;           // empty: it publishes none
+  bool hides_zookeeper_port = false;       // it has such a port nevertheless
+  uint64_t max_tree_bytes = 0;             // see Options
+  std::vector<MemberId> unreachable = {};  // see Replica::SetUnreachable()
 };
 
 // Member to leader, every tick: these sessions were heard from since the last.

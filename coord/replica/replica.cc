@@ -6,6 +6,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -415,8 +416,10 @@ void Replica::Impl::SendReport() {
   if (now_ms_ < report_at_ms_ || core().IsLeader() || !CanAsk()) return;
   report_at_ms_ = now_ms_ + options_.resend_ms;
   const auto& follower = std::get<consensus::Follower>(core().role());
+  MemberReport report = OwnReport(options_);
+  report.unreachable = unreachable_;
   outbox_.SendToPeer(follower.leader, follower.leader_address,
-                     SessionTouches{{}, OwnReport(options_)});
+                     SessionTouches{{}, std::move(report)});
 }
 
 Counters Replica::Impl::CountersNow() const {
@@ -505,6 +508,9 @@ void Replica::MessagesLost(const std::string& address) {
   const auto* follower = std::get_if<consensus::Follower>(&core().role());
   if (follower != nullptr && follower->leader_address == address)
     impl_->forwarder().writes().SendAllAgain();
+}
+void Replica::SetUnreachable(std::vector<MemberId> members) {
+  impl_->SetUnreachable(std::move(members));
 }
 void Replica::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   impl_->Tick(elapsed_ms, wall_ms);
@@ -637,6 +643,12 @@ bool Replica::IsReadOnly() const { return impl_->IsReadOnly(); }
 bool Replica::AllReadLargeZnodes() const {
   const Proposer* proposer = impl_->proposer();
   return proposer != nullptr && proposer->AllReadLargeZnodes();
+}
+std::set<std::pair<MemberId, MemberId>> Replica::CutLinks() const {
+  const Proposer* proposer = impl_->proposer();
+  const auto facts = consensus::AdmissionFactsOf(core());
+  if (proposer == nullptr || !facts.has_value()) return {};
+  return proposer->directory().CutLinks(*facts);
 }
 absl::string_view Replica::Impairment() const { return impl_->Impairment(); }
 absl::Status Replica::stop_reason() const { return impl_->stop_reason(); }

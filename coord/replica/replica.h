@@ -26,7 +26,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -96,6 +98,9 @@ class Replica {
   void PeerReconnected(EnsembleId ensemble, MemberKey peer);
   // Messages to or from `address` may have been lost.
   void MessagesLost(const std::string& address);
+  // The members to which this one has had no connection for some seconds. It
+  // reports them to its leader.
+  void SetUnreachable(std::vector<MemberId> members);
   // `elapsed_ms` of a monotonic clock since the last call; `wall_ms` since
   // 1970, for the times in Stats and for TTLs. About twice every heartbeat.
   void Tick(int64_t elapsed_ms, int64_t wall_ms);
@@ -201,6 +206,10 @@ class Replica {
   bool IsReadOnly() const;
   // It leads, and every member is known to read tree::kLargeZnodesFormat.
   bool AllReadLargeZnodes() const;
+  // On the leader, the pairs of voters that have both reached it for ten
+  // seconds, and of which one cannot connect to the other. The lower id is
+  // first.
+  std::set<std::pair<MemberId, MemberId>> CutLinks() const;
   // Why clients are better off at another member: this one has fallen behind,
   // or its files are missing. Empty if it is well. The text is a constant.
   absl::string_view Impairment() const;

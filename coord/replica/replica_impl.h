@@ -84,6 +84,9 @@ class Replica::Impl final : public MemberView {
   absl::string_view Impairment() const;
   void OnPeer(PeerEnvelope envelope);
   void PeerReconnected(EnsembleId ensemble, MemberKey peer);
+  void SetUnreachable(std::vector<MemberId> members) {
+    unreachable_ = std::move(members);
+  }
   absl::Status TakeSnapshot() { return snapshots_.Take(*state_); }
   void SnapshotFailed(const absl::Status& status) {
     snapshots_.Failed(status, now_ms_);
@@ -205,6 +208,7 @@ class Replica::Impl final : public MemberView {
   DigestLog digests_;
   consensus::Zxid digest_told_;
   int64_t tell_digest_at_ms_ = 0;
+  std::vector<MemberId> unreachable_;
 
   std::deque<consensus::Record> to_apply_;
   uint64_t to_apply_bytes_ = 0;

@@ -95,6 +95,15 @@ TOUR = [
 ]
 
 script_test(
+    name = "cut_link_test",
+    arguments = PROGRAMS,
+    data = [
+        "cluster.sh",
+        "machines.sh",
+    ],
+)
+
+script_test(
     name = "name_server_test",
     arguments = PROGRAMS + BROKERD + ["name_server.py"],
     data = [

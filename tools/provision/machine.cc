@@ -6,6 +6,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/lineage.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/displacement.h"
 
 namespace quorate::tools {
@@ -113,6 +114,9 @@ std::string DescribeTrouble(const Machine& machine) {
       return name +
              " stores no writes, because its disk is hung or full; free some "
              "space, or replace it";
+    case MemberInfo::FITNESS_LINK_STUCK:
+      return absl::StrCat(name, " stores no writes, because ",
+                          consensus::kStuckLinkCause);
     default:
       return name +
              " has not caught up with the leader; check its lag with `quorate "

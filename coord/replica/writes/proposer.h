@@ -101,6 +101,7 @@ class Proposer {
   // Notes a member's report, from which Advance() keeps /zookeeper/config and
   // the data format up to date.
   void OnReport(MemberId member, const MemberReport& report);
+  const MemberDirectory& directory() const { return directory_; }
   bool AllReadLargeZnodes() const { return all_read_large_znodes_; }
   const tree::SizeLimit& tree_limit() const { return tree_limit_; }
 

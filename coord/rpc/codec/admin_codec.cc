@@ -80,6 +80,8 @@ v1::MemberInfo::Fitness EncodeFitness(consensus::Fitness fitness) {
       return v1::MemberInfo::FITNESS_SILENT;
     case consensus::Fitness::kDiskHung:
       return v1::MemberInfo::FITNESS_DISK_HUNG;
+    case consensus::Fitness::kLinkStuck:
+      return v1::MemberInfo::FITNESS_LINK_STUCK;
     case consensus::Fitness::kLagging:
       break;
   }
@@ -148,6 +150,15 @@ void PutPromotion(const replica::Replica& replica, MemberId learner,
   const std::optional<v1::ErrorDetail> why =
       WhyNot(replica.PlanMembership(change));
   if (why) *info.mutable_promotion_refusal() = *why;
+}
+
+template <typename Response>
+void PutCutLinks(const replica::Replica& replica, Response& response) {
+  for (const auto& [lower, higher] : replica.CutLinks()) {
+    v1::CutLink& link = *response.add_cut_links();
+    link.set_lower_id(lower.value);
+    link.set_higher_id(higher.value);
+  }
 }
 
 // Pairs silent voters with learners that the rules would let replace them now.
@@ -315,6 +326,7 @@ v1::MembersResponse DescribeMembers(const replica::Replica& replica) {
     response.add_replaced_ensemble_ids(EncodeEnsembleId(id));
   PutLimits(configuration.limits(), *response.mutable_limits());
   PutReplacements(replica, response);
+  PutCutLinks(replica, response);
   return response;
 }
 
@@ -456,6 +468,7 @@ absl::StatusOr<v1::CanStopResponse> DescribeCanStop(
   const std::optional<consensus::Refusal> refusal =
       consensus::CheckCanStop(member, *facts);
   response.set_safe(!refusal.has_value());
+  if (member == facts->leader) PutCutLinks(replica, response);
   if (refusal) *response.mutable_refusal() = ToErrorDetail(*refusal);
   return response;
 }

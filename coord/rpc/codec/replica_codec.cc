@@ -104,6 +104,8 @@ struct Putter {
       out.set_zookeeper_address(m.report->zookeeper_address);
       out.set_hides_zookeeper_port(m.report->hides_zookeeper_port);
       out.set_max_tree_bytes(m.report->max_tree_bytes);
+      for (const MemberId id : m.report->unreachable)
+        out.add_unreachable(id.value);
     }
     return absl::OkStatus();
   }
@@ -220,9 +222,15 @@ absl::StatusOr<Message> Take(const v1::SessionTouches& m) {
   if (m.zookeeper_address().size() > consensus::kMaxAddressBytes) {
     return MalformedError("a member's ZooKeeper address is too long");
   }
+  if (std::cmp_greater(m.unreachable_size(),
+                       2 * consensus::kMaxVoters + consensus::kMaxLearners)) {
+    return MalformedError("a member reports too many unreachable members");
+  }
   if (m.newest_format() != 0) {
     touches.report = {m.newest_format(), m.zookeeper_address(),
                       m.hides_zookeeper_port(), m.max_tree_bytes()};
+    for (const uint64_t id : m.unreachable())
+      touches.report->unreachable.push_back({id});
   }
   return Message(std::move(touches));
 }

@@ -21,6 +21,7 @@
 #include "coord/rpc/loop.h"
 #include "coord/rpc/peer/peer_link.h"
 #include "coord/runtime/address_book.h"
+#include "coord/runtime/monotonic_clock.h"
 
 namespace quorate::rpc {
 namespace {
@@ -31,6 +32,9 @@ constexpr size_t kMaxLinks = 512;
 // Pieces of snapshots that may wait for the disk.
 constexpr size_t kMaxChunksWaiting = 256;
 constexpr int64_t kFollowMembersMs = 1'000;
+// About ten seconds after a firewall begins to drop packets, because a silent
+// connection takes two seconds or more to break.
+constexpr int64_t kUnreachableAfterMs = 8'000;
 
 // Learners are included: one may be promoted, and then ask for votes, before
 // this member hears of it.
@@ -44,6 +48,15 @@ std::set<std::string> OtherMembers(const consensus::CoreState& self) {
   }
   addresses.erase(self.options().address);
   return addresses;
+}
+
+std::vector<MemberId> MembersAt(const std::set<std::string>& addresses,
+                                const consensus::Configuration& configuration) {
+  std::vector<MemberId> ids;
+  for (const consensus::Member& member : configuration.members()) {
+    if (addresses.contains(member.address)) ids.push_back(member.id);
+  }
+  return ids;
 }
 
 }  // namespace
@@ -175,7 +188,10 @@ void PeerTransport::FollowMembersLater() {
   context_->timer.After(kFollowMembersMs, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (self == nullptr) return;
-    self->context_->inbox.Post([self](replica::Replica& replica) {
+    const std::set<std::string> unreachable = self->FindUnreachable();
+    self->context_->inbox.Post([self, unreachable](replica::Replica& replica) {
+      replica.SetUnreachable(
+          MembersAt(unreachable, replica.core().configuration()));
       self->context_->timer.Run([self, members = OtherMembers(replica.core())] {
         self->FollowMembers(members);
       });
@@ -200,12 +216,29 @@ void PeerTransport::FollowMembers(const std::set<std::string>& members) {
 
 void PeerTransport::RememberOnly(const std::set<std::string>& members) {
   AddressBook& book = AddressBook::Get();
-  for (const std::string& address : std::exchange(members_, members)) {
-    if (!members.contains(address)) book.Forget(address);
-  }
+  std::erase_if(members_, [&](const auto& member) {
+    const bool has_left = !members.contains(member.first);
+    if (has_left) book.Forget(member.first);
+    return has_left;
+  });
   for (const std::string& address : members) {
+    members_.try_emplace(address, MonotonicMs());
     book.LookUp(address, AddressBook::kRefreshMs);
   }
+}
+
+std::set<std::string> PeerTransport::FindUnreachable() {
+  std::set<std::string> unreachable;
+  const int64_t now_ms = MonotonicMs();
+  absl::MutexLock lock(&mutex_);
+  for (auto& [address, connected_ms] : members_) {
+    const auto link = links_.find({address, PeerMethod::kMessages});
+    if (link != links_.end() && link->second->IsConnected())
+      connected_ms = now_ms;
+    if (now_ms - connected_ms >= kUnreachableAfterMs)
+      unreachable.insert(address);
+  }
+  return unreachable;
 }
 
 void PeerTransport::CloseIdle() {

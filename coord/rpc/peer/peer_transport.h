@@ -72,6 +72,9 @@ class PeerTransport : public PeerSink,
       ABSL_LOCKS_EXCLUDED(mutex_);
   void RememberOnly(const std::set<std::string>& members)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // The addresses of the members that have had no connection for some seconds.
+  // Call it every second.
+  std::set<std::string> FindUnreachable() ABSL_LOCKS_EXCLUDED(mutex_);
   void CloseIdle() ABSL_LOCKS_EXCLUDED(mutex_);
   void CountDropped() { context_->counts.peer_dropped.fetch_add(1); }
 
@@ -79,7 +82,8 @@ class PeerTransport : public PeerSink,
   absl::Mutex mutex_;
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<Key, std::shared_ptr<PeerLink>> links_ ABSL_GUARDED_BY(mutex_);
-  std::set<std::string> members_ ABSL_GUARDED_BY(mutex_);
+  // When each other member was last seen connected, by its address.
+  std::map<std::string, int64_t> members_ ABSL_GUARDED_BY(mutex_);
   size_t chunks_waiting_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 

@@ -352,7 +352,8 @@ class Maker {
         for (size_t i = Some(); i > 0; --i) {
           touches.touches.push_back({.session = {I64()}, .attachment = U64()});
         }
-        touches.report = {U32(), Text(), true, uint64_t{1} << 40};
+        touches.report = {
+            U32(), Text(), true, uint64_t{1} << 40, {MemberId{2}, MemberId{7}}};
         return touches;
       }
       default:

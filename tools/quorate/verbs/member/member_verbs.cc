@@ -24,6 +24,7 @@
 #include "tools/provision/report.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
+#include "tools/quorate/verbs/member/membership_check.h"
 #include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -189,15 +190,15 @@ struct CanStopOptions {
   absl::Duration retry_for;
 };
 
-absl::Status AwaitCanStop(Context& context, uint64_t id,
-                          absl::Duration retry_for) {
+absl::StatusOr<coord::v1::CanStopResponse> AwaitCanStop(
+    Context& context, uint64_t id, absl::Duration retry_for) {
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   Progress progress(context.console(), "asking the leader");
   const absl::Time deadline = absl::Now() + retry_for;
   while (true) {
     ASSIGN_OR_RETURN(const coord::v1::CanStopResponse answer,
                      admin->CanStop(id));
-    if (answer.safe()) return absl::OkStatus();
+    if (answer.safe()) return answer;
     if (absl::Now() >= deadline) {
       return PlainRefusal(context.console(), StatusOfRefusal(answer.refusal()));
     }
@@ -208,8 +209,11 @@ absl::Status AwaitCanStop(Context& context, uint64_t id,
 
 absl::Status RunCanStop(Context& context, const CanStopOptions& options) {
   ASSIGN_OR_RETURN(const uint64_t id, IdentifyMember(context, options.member));
-  RETURN_IF_ERROR(
-      WithNewId(context, id, AwaitCanStop(context, id, options.retry_for)));
+  const auto answer = AwaitCanStop(context, id, options.retry_for);
+  if (!answer.ok()) return WithNewId(context, id, answer.status());
+  for (const coord::v1::CutLink& link : answer->cut_links()) {
+    WarnOfCutLink(link, context.console());
+  }
   context.console().Print(
       {{"member", id}, {"safe", true}},
       absl::StrCat("safe: member ", id,

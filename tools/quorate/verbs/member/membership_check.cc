@@ -12,6 +12,7 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
+#include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
@@ -68,6 +69,18 @@ absl::Status CheckSpareVoter(const coord::v1::MembersResponse& all,
                    "list` shows what it waits for"));
 }
 
+void WarnOfBadLinks(const coord::v1::MembersResponse& all,
+                    const Console& console) {
+  for (const coord::v1::CutLink& link : all.cut_links())
+    WarnOfCutLink(link, console);
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    if (member.fitness() != coord::v1::MemberInfo::FITNESS_LINK_STUCK) continue;
+    console.Warn(absl::StrCat("member ", member.id(),
+                              " counts as down, because ",
+                              consensus::kStuckLinkCause));
+  }
+}
+
 // Only the members that call the other ensemble, or are called, know of it.
 absl::Status CheckNoRival(client::AdminClient& probe,
                           const coord::v1::MembersResponse& all) {
@@ -93,6 +106,14 @@ absl::Status CheckNoRival(client::AdminClient& probe,
 
 }  // namespace
 
+void WarnOfCutLink(const coord::v1::CutLink& link, const Console& console) {
+  console.Warn(absl::StrCat(
+      "voters ", link.lower_id(), " and ", link.higher_id(),
+      " reach the leader, but cannot connect to each other, so the election of "
+      "the next leader may fail; check the firewalls and the names between "
+      "them"));
+}
+
 absl::Status CheckMembership(Context& context) {
   ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(kCheckTimeout));
   if (probe->endpoints().size() > 1) {
@@ -102,6 +123,7 @@ absl::Status CheckMembership(Context& context) {
   const absl::StatusOr<coord::v1::MembersResponse> all = admin->Members();
   // A client without a role may use `health`, but may not list the members.
   if (!all.ok()) return absl::OkStatus();
+  WarnOfBadLinks(*all, context.console());
   RETURN_IF_ERROR(CheckNoRival(*probe, *all));
   return CheckSpareVoter(*all, context.console());
 }

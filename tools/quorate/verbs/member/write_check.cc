@@ -68,11 +68,13 @@ absl::Status CheckWritesAreStored(Context& context) {
   // A check changes nothing, and even its refusal goes through the log.
   const absl::Status stored = admin->Write(client::Check{"/"}).status();
   if (stored.ok() || client::IsError(stored, "NoAuth")) return absl::OkStatus();
-  return WithHint(TimeoutError(absl::StrCat(
-                      "a quorum answers, but stores no write, as happens when "
-                      "its disks are full or hung: ",
-                      stored.message())),
-                  kMakeRoom);
+  return WithHint(
+      TimeoutError(absl::StrCat(
+          "a quorum answers, but stores no write, as happens when "
+          "its disks are full or hung, or when the links between the "
+          "members drop large packets (check the MTU): ",
+          stored.message())),
+      kMakeRoom);
 }
 
 }  // namespace quorate::tools

@@ -1,0 +1,49 @@
+#!/bin/bash
+# Two followers that both reach the leader, but not each other, get a warning
+# from `health` and from `can-stop` of the leader. No exit code changes.
+# Usage: cut_link_test.sh QUORATE COORDD
+
+# shellcheck source=tests/end_to_end/machines.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
+use_own_names
+
+export QUORATE_ENDPOINTS=127.0.0.1:7400,127.0.0.2:7400,127.0.0.3:7400
+WARNING="voters 2 and 3 reach the leader, but cannot connect to each other"
+
+# A gap in the contact would only delay the warning.
+start() {
+  start_coordd "m$1" --listen "127.0.0.$1:7400" --advertise "m$1.example:7400" \
+    --await-init --founders 1=m1.example:7400,2=m2.example:7400,3=m3.example:7400 \
+    --limit contact_ms=2000
+  pid[$1]=$!
+}
+expect_no_warning() {
+  [[ "$(quorate "$@" 2>&1)" != *"${WARNING}"* ]] || fail "quorate $* warns"
+}
+
+for id in 1 2 3; do echo "127.0.0.${id} m${id}.example"; done > hosts
+for id in 1 2 3; do start "${id}"; done
+await 0 "" init
+await 0 "" member transfer 1
+expect_no_warning health
+
+echo "for member 3 alone, the name of member 2 leads nowhere"
+sed 's/^127.0.0.2 /127.0.0.9 /' hosts > hosts_of_3
+cat > coordd_of_3 << END
+#!/bin/bash
+exec unshare --mount bash -c 'mount --bind hosts_of_3 /etc/hosts && exec "\$@"' \\
+  - "${QUORATE_COORDD}" "\$@"
+END
+chmod +x coordd_of_3
+stop 3
+QUORATE_COORDD=./coordd_of_3 start 3
+await 0 "warning: ${WARNING}*healthy" health
+await 0 "warning: ${WARNING}*safe: member 1" member can-stop 1
+expect_no_warning member can-stop 2
+
+echo "the warning ends with its cause"
+cat hosts > hosts_of_3
+while [[ "$(quorate health 2>&1)" == *"${WARNING}"* ]]; do sleep 0.1; done
+expect_no_warning member can-stop 1
+
+report
