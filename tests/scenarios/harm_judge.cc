@@ -55,7 +55,7 @@ void HarmJudge::OnApply(int member, const AppliedState& before,
   const auto pending = pending_[member].extract(record.zxid);
   if (pending.empty()) return;
   clients_.writes[pending.mapped()].acknowledged_at = cluster_.now();
-  if (IsOfService(member)) observed_.NoteAcknowledgement();
+  if (IsOfService(member)) observed_.NoteAcknowledgement(cluster_.now());
   acknowledgements_.push_back(
       {pending.mapped(), cluster_.now(), after,
        cluster_.core(member).configurations().Newest().configuration});

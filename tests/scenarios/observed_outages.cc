@@ -21,6 +21,12 @@ void ObservedOutages::NoteAttempt(Micros now) {
   NoteIfLong(*attempts_);
 }
 
+void ObservedOutages::NoteAcknowledgement(Micros now) {
+  NoteLeader(now, has_leader_);
+  leaderless_ = Outage{now, now};
+  attempts_.reset();
+}
+
 void ObservedOutages::NoteIfLong(const Outage& period) {
   if (period.end - period.begin < timeout_) return;
   if (!found_.empty() && found_.back().begin == period.begin) found_.pop_back();

@@ -20,11 +20,12 @@ class ObservedOutages {
   explicit ObservedOutages(Micros timeout) : timeout_(timeout) {}
 
   // Call this whenever a leader may have come or gone. A leader that is gone in
-  // the instant in which it came has served no client.
+  // the instant in which it came does not count.
   void NoteLeader(Micros now, bool has_leader);
   // A client keeps trying if it does not pause for the timeout.
   void NoteAttempt(Micros now);
-  void NoteAcknowledgement() { attempts_.reset(); }
+  // This ends every outage, however briefly its leader lasts.
+  void NoteAcknowledgement(Micros now);
 
   // Merges these outages into `outages`, which are in order and stay so.
   void AddTo(std::vector<Outage>& outages) const;
