@@ -41,12 +41,14 @@ else
   BAZEL_CACHE="${HOME}/quorate-bazel"
 fi
 export HOME
-BAZEL_LINKS="${BAZEL_CACHE}-links"
-# Only the cache can stay in a home whose own path does not suit Bazel.
+# If the home does not suit Bazel, it works elsewhere, with a link to the cache.
 if ! suits_bazel "${HOME}${BAZEL_CACHE}"; then
-  BAZEL_LINKS="${TMPDIR:-/var/tmp}/quorate-$(id -u)"
-  make_private_folder "${BAZEL_LINKS}"
-  BAZEL_STARTUP=("--output_user_root=${BAZEL_LINKS}/bazel")
+  elsewhere="${TMPDIR:-/var/tmp}/quorate-$(id -u)"
+  make_private_folder "${elsewhere}"
+  mkdir -p -- "${BAZEL_CACHE}"
+  ln -sfn -- "${BAZEL_CACHE}" "${elsewhere}/cache"
+  BAZEL_CACHE="${elsewhere}/cache"
+  BAZEL_STARTUP=("--output_user_root=${elsewhere}/bazel")
 fi
 # For whoever needs another place for Bazel's output.
 if [[ -n "${QUORATE_OUTPUT_BASE:-}" ]]; then
@@ -155,7 +157,7 @@ bazel_workspace() {
     return
   fi
   local links entry
-  links="${BAZEL_LINKS}/$(cksum <<< "${QUORATE_ROOT}" | cut -d' ' -f1)"
+  links="${BAZEL_CACHE}-links/$(cksum <<< "${QUORATE_ROOT}" | cut -d' ' -f1)"
   mkdir -p -- "${links}"
   for entry in "${QUORATE_ROOT}"/* "${QUORATE_ROOT}"/.[!.]*; do
     [[ -L "${links}/${entry##*/}" || "${entry##*/}" == out ]] ||
@@ -197,6 +199,7 @@ bazel() {
   shift
   local options=(--experimental_repository_disable_download) jobs
   case "${command}" in
+    aquery | info) options+=("--disk_cache=${BAZEL_CACHE}") ;;
     build | test | run)
       options+=("--disk_cache=${BAZEL_CACHE}")
       jobs=$(compile_jobs)
