@@ -10,6 +10,7 @@
 
 #include "absl/synchronization/notification.h"
 #include "absl/time/time.h"
+#include "coord/runtime/thread_limit.h"
 #include "tools/common/interrupt.h"
 
 namespace quorate::tools {
@@ -22,19 +23,22 @@ class SignalTimer {
  public:
   // `interrupt` must outlive it.
   SignalTimer(const Interrupt& interrupt, absl::Duration delay,
-              std::function<void()> action)
-      : thread_([this, &interrupt, delay, action = std::move(action)] {
-          while (!interrupt.HasCome()) {
-            if (ended_.WaitForNotificationWithTimeout(kPollInterval)) return;
-          }
-          if (!ended_.WaitForNotificationWithTimeout(delay)) action();
-        }) {}
+              std::function<void()> action) {
+    const auto wait = [this, &interrupt, delay, action = std::move(action)] {
+      while (!interrupt.HasCome()) {
+        if (ended_.WaitForNotificationWithTimeout(kPollInterval)) return;
+      }
+      if (!ended_.WaitForNotificationWithTimeout(delay)) action();
+    };
+    // Without the thread, the wait ends only at its own timeout.
+    TryToStartThread([&] { thread_ = std::thread(wait); }).IgnoreError();
+  }
   SignalTimer(const SignalTimer&) = delete;
   SignalTimer& operator=(const SignalTimer&) = delete;
   // Cancels the action, or waits for it if it has begun.
   ~SignalTimer() {
     ended_.Notify();
-    thread_.join();
+    if (thread_.joinable()) thread_.join();
   }
 
  private:
