@@ -25,8 +25,10 @@ namespace quorate::client {
 
 struct AdminOptions {
   std::vector<std::string> endpoints;  // "host:port"
-  int64_t timeout_ms = 10'000;         // of each call, all attempts together
-  Pin pin = {};                        // of Call()s
+  // Of each call, all attempts together. Members() has it again for asking the
+  // leader, and SaveSnapshot() for each part.
+  int64_t timeout_ms = 10'000;
+  Pin pin = {};  // of Call()s
   std::vector<Credential> credentials = {};
   TlsFiles tls = {};
   // A stop request ends the calls in flight, which may still take effect. All

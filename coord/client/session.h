@@ -11,9 +11,10 @@
 // It reconnects by itself, to any endpoint or to members that have taken their
 // place, with exponential back-off and full jitter; sends again what was not
 // answered, which is applied exactly once; and sets its watches again without a
-// gap. It ends only by Close(), or when the ensemble has expired it, or when
-// its own clock says that it must have been (whichever is noticed first); then
-// state() is kExpired and every call answers with SessionExpired.
+// gap. It ends when the ensemble has expired it, or when its own clock says
+// that it must have been (whichever is noticed first); then state() is kExpired
+// and every request fails with SessionExpired. After Close() or Abandon(),
+// state() is kClosed and requests fail with Cancelled.
 //
 // Order: requests take effect in the order of the calls, and are answered in
 // it. (A read that had to be sent again may see writes called after it.)
@@ -112,7 +113,8 @@ class Session {
   // answered. FailedPrecondition: refused by the pin.
   static absl::StatusOr<std::unique_ptr<Session>> Open(SessionOptions options);
   // Closes the session, waiting for at most a second; what is unanswered then
-  // is called back with Cancelled, before it returns. Not in a callback.
+  // is called back with Cancelled, before it returns. In a callback of this
+  // session, it aborts the process.
   virtual ~Session() = default;
 
   // --- Asynchronous ----------------------------------------------------------

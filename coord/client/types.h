@@ -47,7 +47,8 @@ struct AclEntry {
 
   bool operator==(const AclEntry&) const = default;
 };
-using Acl = std::vector<AclEntry>;  // empty in a Create: everyone, everything
+// Empty in a Create: SessionOptions::default_acl, or else everyone, everything.
+using Acl = std::vector<AclEntry>;
 
 enum class CreateMode : int32_t {
   kPersistent = 0,
