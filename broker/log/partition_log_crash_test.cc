@@ -384,7 +384,10 @@ TEST(PartitionLogCrashTest, CheckFindsWhatIsWrong) {
   ASSERT_TRUE(disk.CreateDirectory("d").ok());
   Life life(disk, random);
   ASSERT_TRUE(life.Create());
-  while (life.log().end_offset() < 10) ASSERT_TRUE(life.Step());
+  // A step may empty the log, and ForgeContent() needs a batch.
+  while (life.log().end_offset() - life.log().start_offset() < 10) {
+    ASSERT_TRUE(life.Step());
+  }
   ASSERT_TRUE(life.Reopen());
   EXPECT_EQ(life.Judge(), "");
   const int64_t end = life.log().end_offset();
