@@ -615,10 +615,15 @@ void ProducerCore::AdaptLink(const CallState& call, const absl::Status& status,
   const int64_t prompt_ms =
       std::max<int64_t>(limits_.request_timeout_ms / kWindowFactor, 1);
   const int64_t took_ms = std::max<int64_t>(now_ms - call.sent_ms, 1);
-  if (took_ms > prompt_ms) return;
   const auto bytes = static_cast<int64_t>(call.link_bytes);
-  const auto proven_bytes = static_cast<size_t>(
-      std::min(bytes * prompt_ms / took_ms, bytes * kWindowFactor));
+  // A late answer may be due to distance. Even if it is not, this much arrives
+  // in time, together with the batch by which a window can be exceeded.
+  const int64_t safe_bytes =
+      bytes * limits_.request_timeout_ms * 4 / 5 / took_ms -
+      static_cast<int64_t>(limits_.batch_bytes);
+  const auto proven_bytes = static_cast<size_t>(std::clamp<int64_t>(
+      took_ms > prompt_ms ? safe_bytes : bytes * prompt_ms / took_ms, 0,
+      bytes * kWindowFactor));
   // A small call says nothing about the link's speed.
   if (proven_bytes <= link.window_bytes) return;
   link.window_bytes = proven_bytes;

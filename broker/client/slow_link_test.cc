@@ -37,6 +37,7 @@ struct Load {
   size_t item_bytes = 0;
   int partitions = 1;
   int brokers = 1;
+  int64_t round_trip_ms = 0;  // If it is set, it alone delays a call.
 };
 
 // Calls share the link equally, as the streams of a connection do.
@@ -93,9 +94,17 @@ int Produce(const Load& load, int64_t end_ms) {
     EXPECT_TRUE(core.Send({"t", i % load.partitions, record}, 0, 0).ok());
   }
   SharedLink link;
+  std::deque<std::pair<int64_t, ProduceCall>> distant;  // by when they end
   int acknowledged = 0;
   for (int64_t now = 0; now < end_ms && core.unsettled() > 0; now += kStepMs) {
     link.Step(now);
+    for (; !distant.empty() && distant.front().first <= now;
+         distant.pop_front()) {
+      const ProduceCall& call = distant.front().second;
+      core.OnProduced(call.id, absl::OkStatus(),
+                      std::vector<ProduceAnswer>(call.batches.size()), now,
+                      now);
+    }
     const ProducerOutput output = core.TakeOutput(now, now);
     if (output.refresh_metadata) core.OnImage(ImageFor(load), now);
     for (const ToldDelivery& told : output.deliveries) {
@@ -104,6 +113,10 @@ int Produce(const Load& load, int64_t end_ms) {
     for (const ProduceCall& call : output.calls) {
       size_t bytes = 0;
       for (const auto& batch : call.batches) bytes += batch.bytes->size();
+      if (load.round_trip_ms > 0) {
+        distant.emplace_back(now + load.round_trip_ms, call);
+        continue;
+      }
       link.Start(bytes, now + call.timeout_ms, [&, call](const auto& status) {
         core.OnProduced(call.id, status,
                         std::vector<ProduceAnswer>(call.batches.size()), now,
@@ -219,6 +232,18 @@ int Pipeline(const Load& load, int64_t end_ms) {
     while (const auto frame = core.NextFrame(now)) member.Receive(*frame, now);
   }
   return load.items - static_cast<int>(core.queued());
+}
+
+TEST(DistantLink, DoesNotKeepTheProducersWindowSmall) {
+  for (const int64_t ms : {1'000, 1'400, 1'800}) {
+    EXPECT_EQ(Produce({.items = 800,
+                       .item_bytes = 10'000,
+                       .partitions = 6,
+                       .round_trip_ms = ms},
+                      30'000),
+              800)
+        << ms;
+  }
 }
 
 TEST(SlowLinkTest, AllWorkGetsDone) {
