@@ -104,9 +104,13 @@ std::optional<size_t> EndpointRotation::BalancerAfter(
   const auto balancer =
       std::ranges::find(endpoints_, balancer_, &Endpoint::address);
   if (balancer == endpoints_.end() ||
-      absl::IsDeadlineExceeded(balancer->status) ||
       !absl::IsDeadlineExceeded(failed.status) ||
       !IsIn(named_, failed.address)) {
+    return std::nullopt;
+  }
+  // A silent one gets its last attempt once all others have been tried.
+  if (absl::IsDeadlineExceeded(balancer->status) &&
+      !std::ranges::all_of(endpoints_, &Endpoint::is_tried)) {
     return std::nullopt;
   }
   return static_cast<size_t>(balancer - endpoints_.begin());

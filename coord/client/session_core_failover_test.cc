@@ -33,8 +33,9 @@ struct Failover {
   // An endpoint that the ensemble names is no balancer, so all are tried in
   // turn.
   bool names_given = false;
-  int64_t balancer_notices_ms =
-      0;  // Until then, all addresses that serve refuse.
+  // Until a balancer has noticed the failure, it does this instead of serving.
+  char meanwhile = 'x';
+  int64_t balancer_notices_ms = 0;
 };
 
 // Connects the session, and returns what each address does after the failure.
@@ -68,12 +69,12 @@ std::optional<int64_t> TimeLeftAfter(const Failover& failover) {
   const int64_t serves_ms = harness.now_ms + failover.balancer_notices_ms;
   if (!failover.freezes) harness.BreakConnection();
   while (harness.core.state() != SessionState::kExpired) {
-    const bool is_new = harness.attempt > failed_attempt;
-    if (!is_new || addresses.at(harness.endpoint) == '?') {
+    char does =
+        harness.attempt > failed_attempt ? addresses.at(harness.endpoint) : '?';
+    if (does == '+' && harness.now_ms < serves_ms) does = failover.meanwhile;
+    if (does == '+') return expires_ms - harness.now_ms;
+    if (does == '?') {
       harness.Advance(harness.core.NextTick() - harness.now_ms);
-    } else if (addresses.at(harness.endpoint) == '+' &&
-               harness.now_ms >= serves_ms) {
-      return expires_ms - harness.now_ms;
     } else {
       harness.BreakConnection();
     }
@@ -123,6 +124,21 @@ TEST(SessionFailover, ABalancerIsReachedInTimeWhateverAFirewallHides) {
                                  .fails_after_ms = kBeforePingMs,
                                  .balancer_notices_ms = notices_ms};
       EXPECT_GE(TimeLeftAfter(failover), 1'000) << learnt << " " << notices_ms;
+    }
+  }
+}
+
+// By default, haproxy tries a dead member for 3 s, and gives it up within 6 s.
+TEST(SessionFailover, ABalancerThatWasSilentGetsALastAttempt) {
+  for (const char* learnt : {"???", "?????"}) {
+    for (const int64_t after_ms : {int64_t{0}, kBeforePingMs}) {
+      const Failover failover = {.given = "+",
+                                 .learnt = learnt,
+                                 .fails_after_ms = after_ms,
+                                 .meanwhile = '?',
+                                 .balancer_notices_ms = 4'500};
+      EXPECT_TRUE(TimeLeftAfter(failover).has_value())
+          << learnt << " " << after_ms;
     }
   }
 }
