@@ -89,8 +89,11 @@ absl::StatusOr<std::unique_ptr<Lock>> Lock::AcquirePlace(
         attempt->changed.SignalAll();
       },
       options.on_lost);
-  absl::StatusOr<FencingToken> token = AwaitToken(
-      *attempt, options, deadline.until_ms(), MonotonicIn(answer_ms));
+  // Its znode is created and then the line is read, which are two requests.
+  const int64_t answer_by_ms =
+      MonotonicIn(std::max(answer_ms, 2 * CallDeadline::kMinAnswerMs));
+  absl::StatusOr<FencingToken> token =
+      AwaitToken(*attempt, options, deadline.until_ms(), answer_by_ms);
   if (!token.ok()) {
     place->Leave(nullptr);
     return token.status();
