@@ -360,7 +360,8 @@ std::string FindFalseOption(const CLI::App& verb,
       }
       if (!TakesValue(&verb, name)) continue;
       is_value = i + 1 == word.size();
-      if (!is_value && !absl::ascii_isdigit(word[i + 1])) return word;
+      if (!is_value && !absl::StrContains("0123456789+-=", word[i + 1]))
+        return word;
       break;
     }
   }

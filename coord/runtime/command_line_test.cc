@@ -169,6 +169,7 @@ TEST(CommandLineWordsTest, AValueThatLooksLikeAnOptionNeedsDashes) {
     EXPECT_EQ(CreateWith({"--tag", value, "data"}), "data") << value;
   }
   EXPECT_EQ(CreateWith({"-ev5", "-7"}), "-7");
+  EXPECT_EQ(CreateWith({"-v+3", "data"}), "data");
   EXPECT_EQ(CreateWith({"-ev", "5", "-"}), "-");
   for (const char* word : {"-h", "-eh", "-help", "--help"})
     EXPECT_EQ(CreateWith({"data", word}), "help") << word;
