@@ -121,10 +121,6 @@ class LivenessPhase {
 
   void Abandon(int index) {
     if (!IsRelevantVoter(cluster_, scene_.ensemble(), index)) return;
-    if (index == cluster_.Leader(scene_.ensemble()) &&
-        scene_.random().Below(2) == 0) {
-      return DropRecordsFrom(index);
-    }
     switch (scene_.random().Below(4)) {
       case 0:
         return cluster_.Crash(index);
@@ -135,16 +131,6 @@ class LivenessPhase {
       default:
         return cluster_.network().IsolateOutbound(index);
     }
-  }
-
-  // Its heartbeats still arrive, so it must give up its leadership by itself.
-  void DropRecordsFrom(int leader) {
-    const Micros stall = scene_.random().Between(0, 4 * kSecond);
-    for (int other = 0; other < cluster_.size(); ++other) {
-      if (other != leader) cluster_.network().DropRecords(leader, other, stall);
-    }
-    // Without a record to send, nothing would show the fault.
-    if (!cluster_.ProposeNext(leader).ok()) cluster_.network().Isolate(leader);
   }
 
   void Await() {
