@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "coord/consensus/testing/test_facts.h"
-#include "coord/consensus/testing/test_members.h"
 #include "coord/tree/format.h"
 #include "gtest/gtest.h"
 
@@ -52,12 +51,15 @@ TEST(MemberDirectoryTest,
      ALinkIsCutOnlyBetweenVotersThatTheLeaderHasLongHeard) {
   using consensus::FactsOf;
   using Links = std::set<std::pair<MemberId, MemberId>>;
-  const consensus::Configuration voters = consensus::Founded({1, 2, 3});
-  consensus::AdmissionFacts facts =
-      consensus::Healthy(consensus::Made(voters, consensus::Add(voters, {4})));
+  consensus::AdmissionFacts facts = consensus::Healthy(
+      consensus::Configuration::Found({1, 1},
+                                      {{{1}, {1}, "a:1", true},
+                                       {{2}, {2}, "b:1", true},
+                                       {{3}, {3}, "c:1", true}},
+                                      {.min_voters = 1}));
   facts.leader = MemberId{1};
   MemberDirectory directory;
-  directory.Add({3}, {.zookeeper_address = "", .unreachable = {{2}, {4}, {9}}},
+  directory.Add({3}, {.zookeeper_address = "", .unreachable = {{1}, {2}, {9}}},
                 0);
   EXPECT_EQ(directory.CutLinks(facts), (Links{{{2}, {3}}}));
   for (const uint64_t id : {2, 3}) {
