@@ -225,6 +225,16 @@ expect 0 test long
 lacks calls -Wno-error
 unset QUORATE_CONTAINER
 
+echo "the chart has the alerts, also if Git has stored their link as a text file"
+mkdir -p "${root}"/{out/package,packaging/{helm/quorate,monitoring}}
+ln -s /bin/true "${root}/packaging/make_image.sh"
+echo "groups: []" > "${root}/packaging/monitoring/alerts.yml"
+echo ../../monitoring/alerts.yml > "${root}/packaging/helm/quorate/alerts.yml"
+expect 0 package
+found=$(tar --extract --to-stdout --file="${root}/out/package/quorate-chart.tgz" \
+  quorate/alerts.yml)
+[[ "${found}" == "groups: []" ]] || fail "the chart's alerts are: ${found}"
+
 echo "only the first build announces that it takes long"
 echo 'build_programs() { exit 7; }' >> "${root}/tools/common.sh"
 for script in build demo; do

@@ -21,5 +21,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {{ toJson $metadata }}
-spec: {{ .Files.Get "alerts.yml" | fromYaml | toJson }}
+{{- $alerts := .Files.Get "alerts.yml" | fromYaml }}
+{{- $_ = required "alerts.yml has no rules; install the chart that tools/package builds" $alerts.groups }}
+spec: {{ toJson $alerts }}
 {{- end }}
