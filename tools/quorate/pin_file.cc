@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -54,6 +56,11 @@ std::optional<client::Pin> ParsePin(absl::string_view text) {
 absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
   if (path == "-") return UsageError("a pin file cannot be standard input");
   if (!FileExists(path)) return client::Pin();
+  // Reading a pipe or a terminal could wait for ever.
+  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) {
+    return LocalError(absl::StrCat(
+        path, " is not a regular file; choose another name for the pin file"));
+  }
   const absl::StatusOr<std::string> text = ReadText(path, kMaxBytes);
   if (!text.ok()) return LocalError(text.status().message());
   const std::optional<client::Pin> pin = ParsePin(*text);

@@ -1,5 +1,7 @@
 #include "tools/quorate/pin_file.h"
 
+#include <sys/stat.h>
+
 #include <cstdint>
 #include <string>
 
@@ -52,6 +54,12 @@ TEST_F(PinFileTest, OtherFilesStay) {
   ASSERT_TRUE(WriteFileAtomically(path_, "my diary\n").ok());
   EXPECT_EQ(ExitCodeOf(SavePin(path_, Pin('a', 1))), ExitCode::kLocal);
   EXPECT_EQ(*ReadFile(path_, 100), "my diary\n");
+}
+
+TEST_F(PinFileTest, RefusesAPipeWithoutWaitingForAWriter) {
+  ASSERT_EQ(mkfifo(path_.c_str(), 0600), 0);
+  EXPECT_EQ(ExitCodeOf(LoadPin(path_).status()), ExitCode::kLocal);
+  EXPECT_EQ(ExitCodeOf(SavePin(path_, Pin('a', 1))), ExitCode::kLocal);
 }
 
 TEST_F(PinFileTest, Malformed) {
