@@ -42,9 +42,11 @@ constexpr int64_t kGraceMs = 500;
 constexpr size_t kMaxCallBytes = 4 << 20;
 // Former brokers refuse a call with more.
 constexpr size_t kMaxCallBatches = 4'000;
-// A link's window should cross it within this fraction of the request timeout.
-// One answer opens it to at most this multiple of what was in flight.
+// One answer opens a link's window to at most this multiple of what was in
+// flight. A call may take this multiple of the time that the window needs.
 constexpr int64_t kWindowFactor = 4;
+// The window grows until it needs this many request timeouts to cross the link.
+constexpr int64_t kMaxCrossingTimeouts = 2;
 constexpr int kMaxDoublings = 6;
 constexpr int64_t kMaxRequestTimeoutMs = 300'000;
 
@@ -612,22 +614,22 @@ void ProducerCore::AdaptLink(const CallState& call, const absl::Status& status,
     return;
   }
   if (!status.ok()) return;
-  const int64_t prompt_ms =
-      std::max<int64_t>(limits_.request_timeout_ms / kWindowFactor, 1);
+  // A late answer may be due to distance, and then only a wider window helps.
+  // In case it is due to a slow link, the timeout grows with the window.
   const int64_t took_ms = std::max<int64_t>(now_ms - call.sent_ms, 1);
-  const auto bytes = static_cast<int64_t>(call.link_bytes);
-  // A late answer may be due to distance. Even if it is not, this much arrives
-  // in time, together with the batch by which a window can be exceeded.
-  const int64_t safe_bytes =
-      bytes * limits_.request_timeout_ms * 4 / 5 / took_ms -
-      static_cast<int64_t>(limits_.batch_bytes);
-  const auto proven_bytes = static_cast<size_t>(std::clamp<int64_t>(
-      took_ms > prompt_ms ? safe_bytes : bytes * prompt_ms / took_ms, 0,
-      bytes * kWindowFactor));
+  const int64_t crossing_ms =
+      std::min(took_ms * kWindowFactor,
+               limits_.request_timeout_ms * kMaxCrossingTimeouts);
+  const size_t window_bytes = call.link_bytes * crossing_ms / took_ms;
   // A small call says nothing about the link's speed.
-  if (proven_bytes <= link.window_bytes) return;
-  link.window_bytes = proven_bytes;
+  if (window_bytes <= link.window_bytes) return;
+  link.window_bytes = window_bytes;
+  const int64_t timeout_ms = std::max(crossing_ms, took_ms) * kWindowFactor;
   link.doublings = 0;
+  while (link.doublings < kMaxDoublings &&
+         (limits_.request_timeout_ms << link.doublings) < timeout_ms) {
+    ++link.doublings;
+  }
 }
 
 void ProducerCore::OnProduced(uint64_t call, const absl::Status& status,

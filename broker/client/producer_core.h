@@ -25,9 +25,10 @@
 // another producer id, and such a packet can make it stand in the log twice.
 //
 // SLOW LINKS. Calls share their link, so too many at once would all time out.
-// Each broker has a window of bytes in flight, which grows with prompt answers.
-// A call without an answer resets it, and doubles the timeout of the next ones.
-// Those are abandoned as soon as another broker leads.
+// Each broker has a window of bytes in flight, which grows with its answers. If
+// those are late, the timeout grows too. A call without an answer resets the
+// window, and doubles the timeout. Calls with a longer timeout are abandoned as
+// soon as another broker leads.
 //
 // What was given up may stand in the log all the same, and a replay of its dead
 // letter makes it stand there twice: both have the same message id.
@@ -62,8 +63,8 @@ struct ProducerLimits {
   // From when a message is taken until it is acknowledged or given up; up to a
   // twentieth less for one that shares its batch with an older one.
   int64_t delivery_timeout_ms = 30'000;
-  // Of one attempt; at most 300'000. After an attempt without an answer, a
-  // broker gets longer for as long as it leads.
+  // Of one attempt; at most 300'000. After a late or missing answer, a broker
+  // gets longer for as long as it leads.
   int64_t request_timeout_ms = 5'000;
   // How long a batch waits for more messages, and how large it gets. A message
   // that is larger goes alone.

@@ -37,7 +37,8 @@ struct Load {
   size_t item_bytes = 0;
   int partitions = 1;
   int brokers = 1;
-  int64_t round_trip_ms = 0;  // If it is set, it alone delays a call.
+  int64_t megabits = 1;  // a second
+  int64_t round_trip_ms = 0;
 };
 
 // Calls share the link equally, as the streams of a connection do.
@@ -45,17 +46,25 @@ class SharedLink {
  public:
   using Done = std::function<void(const absl::Status&)>;
 
+  explicit SharedLink(const Load& load = {}) : load_(load) {}
+
   void Start(size_t bytes, int64_t deadline_ms, Done done) {
-    calls_.push_back(
-        {static_cast<int64_t>(bytes), deadline_ms, std::move(done)});
+    calls_.push_back({static_cast<int64_t>(bytes), load_.round_trip_ms,
+                      deadline_ms, std::move(done)});
   }
   void Step(int64_t now_ms) {
-    const auto count = static_cast<int64_t>(calls_.size());
+    const int64_t sending = std::ranges::count_if(
+        calls_, [](const Call& call) { return call.bytes > 0; });
     calls_.remove_if([&](Call& call) {
-      call.bytes -= kBytesPerStep / count;
-      if (call.bytes > 0 && now_ms < call.deadline_ms) return false;
-      call.done(call.bytes > 0 ? absl::DeadlineExceededError("no answer")
-                               : absl::OkStatus());
+      if (call.bytes > 0) {
+        call.bytes -= load_.megabits * kBytesPerStep / sending;
+      } else {
+        call.distance_ms -= kStepMs;
+      }
+      const bool is_answered = call.bytes <= 0 && call.distance_ms <= 0;
+      if (!is_answered && now_ms < call.deadline_ms) return false;
+      call.done(is_answered ? absl::OkStatus()
+                            : absl::DeadlineExceededError("no answer"));
       return true;
     });
   }
@@ -63,9 +72,11 @@ class SharedLink {
  private:
   struct Call {
     int64_t bytes = 0;
+    int64_t distance_ms = 0;
     int64_t deadline_ms = 0;
     Done done;
   };
+  const Load load_;
   std::list<Call> calls_;
 };
 
@@ -93,18 +104,10 @@ int Produce(const Load& load, int64_t end_ms) {
   for (int i = 0; i < load.items; ++i) {
     EXPECT_TRUE(core.Send({"t", i % load.partitions, record}, 0, 0).ok());
   }
-  SharedLink link;
-  std::deque<std::pair<int64_t, ProduceCall>> distant;  // by when they end
+  SharedLink link(load);
   int acknowledged = 0;
   for (int64_t now = 0; now < end_ms && core.unsettled() > 0; now += kStepMs) {
     link.Step(now);
-    for (; !distant.empty() && distant.front().first <= now;
-         distant.pop_front()) {
-      const ProduceCall& call = distant.front().second;
-      core.OnProduced(call.id, absl::OkStatus(),
-                      std::vector<ProduceAnswer>(call.batches.size()), now,
-                      now);
-    }
     const ProducerOutput output = core.TakeOutput(now, now);
     if (output.refresh_metadata) core.OnImage(ImageFor(load), now);
     for (const ToldDelivery& told : output.deliveries) {
@@ -113,10 +116,6 @@ int Produce(const Load& load, int64_t end_ms) {
     for (const ProduceCall& call : output.calls) {
       size_t bytes = 0;
       for (const auto& batch : call.batches) bytes += batch.bytes->size();
-      if (load.round_trip_ms > 0) {
-        distant.emplace_back(now + load.round_trip_ms, call);
-        continue;
-      }
       link.Start(bytes, now + call.timeout_ms, [&, call](const auto& status) {
         core.OnProduced(call.id, status,
                         std::vector<ProduceAnswer>(call.batches.size()), now,
@@ -234,15 +233,26 @@ int Pipeline(const Load& load, int64_t end_ms) {
   return load.items - static_cast<int>(core.queued());
 }
 
-TEST(DistantLink, DoesNotKeepTheProducersWindowSmall) {
-  for (const int64_t ms : {1'000, 1'400, 1'800}) {
-    EXPECT_EQ(Produce({.items = 800,
-                       .item_bytes = 10'000,
-                       .partitions = 6,
-                       .round_trip_ms = ms},
-                      30'000),
-              800)
-        << ms;
+TEST(SlowLinkTest, ABacklogThatFitsTheLinkArrivesAtAnyDistance) {
+  constexpr int64_t kItemBytes = 20'000;
+  for (const int64_t megabits : {1, 2, 4, 1'000}) {
+    for (const int64_t round_trip_ms : {0, 600, 2'000, 4'000}) {
+      // Four round trips open the window. Two thirds of the rest are used.
+      const int64_t sending_ms = (30'000 - 4 * round_trip_ms) * 2 / 3;
+      const int64_t bytes = std::min<int64_t>(
+          megabits * kBytesPerStep * sending_ms / kStepMs, 6'000'000);
+      for (const int brokers : {1, 3}) {
+        const Load load = {.items = static_cast<int>(bytes / kItemBytes),
+                           .item_bytes = kItemBytes,
+                           .partitions = 6,
+                           .brokers = brokers,
+                           .megabits = megabits,
+                           .round_trip_ms = round_trip_ms};
+        EXPECT_EQ(Produce(load, 30'000), load.items)
+            << megabits << " Mbit/s, " << round_trip_ms << " ms, " << brokers
+            << " brokers";
+      }
+    }
   }
 }
 
