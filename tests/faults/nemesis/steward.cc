@@ -124,16 +124,17 @@ void Steward::PromoteTooEarly(client::AdminClient& admin) {
   // On a slow machine, the first newcomer qualifies while the others start.
   const auto refused = voter_changes_.refused;
   while (voter_changes_.refused == refused && absl::Now() < deadline) {
-    // Another fault may have taken the quorum.
+    absl::SleepFor(absl::Milliseconds(20));
     const absl::StatusOr<MembersResponse> all = admin.Members();
-    if (!all.ok() || !all->from_leader()) return;
+    if (!all.ok()) continue;
+    // Another fault may have taken the quorum.
+    if (!all->from_leader()) return;
     NoteVoters(*all);
     ChangeMembershipRequest request;
     for (const coord::v1::MemberInfo& member : all->members()) {
       if (!member.voter()) request.add_promote(member.id());
     }
     if (request.promote_size() > 0) Change(admin, std::move(request));
-    absl::SleepFor(absl::Milliseconds(20));
   }
 }
 
