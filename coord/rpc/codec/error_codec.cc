@@ -93,10 +93,11 @@ std::optional<replica::ErrorKind> ReplicaKind(absl::string_view word) {
   }
 }
 
-consensus::Refusal RefusalIn(const v1::ErrorDetail& detail) {
+consensus::Refusal RefusalIn(const v1::ErrorDetail& detail,
+                             absl::string_view reason) {
   consensus::Refusal refusal;
   refusal.rule = static_cast<consensus::Rule>(detail.rule());
-  refusal.reason = detail.message();
+  refusal.reason = std::string(reason);
   for (const v1::Number& number : detail.numbers()) {
     if (refusal.numbers.size() >= kMaxErrorNumbers) break;
     refusal.numbers.emplace_back(number.name(), number.value());
@@ -174,19 +175,19 @@ v1::ErrorDetail ToErrorDetail(const consensus::Refusal& refusal) {
 }
 
 absl::Status FromErrorDetail(const v1::ErrorDetail& detail) {
-  const absl::Status typed = TypedError(detail);
-  absl::Status refused;
-  // No rule refuses what only came to the wrong place.
-  if (TransportErrorOf(typed).kind.empty() && detail.rule() > 0 &&
-      detail.rule() < consensus::kRuleCount) {
-    refused = replica::RefusalError(RefusalIn(detail));
-  }
-  const bool is_refusal = !refused.ok() && !ReplicaKind(detail.kind());
   // Never without a message, so that it stays the same error when it is passed
   // on.
   absl::string_view message = detail.message();
   if (message.empty()) message = detail.kind();
   if (message.empty()) message = PlainKind(CodeOf(detail));
+  const absl::Status typed = TypedError(detail);
+  absl::Status refused;
+  // No rule refuses what only came to the wrong place.
+  if (TransportErrorOf(typed).kind.empty() && detail.rule() > 0 &&
+      detail.rule() < consensus::kRuleCount) {
+    refused = replica::RefusalError(RefusalIn(detail, message));
+  }
+  const bool is_refusal = !refused.ok() && !ReplicaKind(detail.kind());
   absl::Status status(CodeOf(detail), is_refusal ? refused.message() : message);
   CopyPayloads(typed, status);
   CopyPayloads(refused, status);
