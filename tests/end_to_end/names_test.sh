@@ -7,10 +7,10 @@
 source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
 use_own_names
 
-# names N...: member 1 is at 127.0.0.N, and so on; "all" leads to each.
+# names N...: member 1 is at 127.0.0.N, and so on.
 names() {
   local id=0 host
-  for host; do echo "127.0.0.${host} m$((++id)) all"; done > hosts
+  for host; do echo "127.0.0.${host} m$((++id))"; done > hosts
 }
 # start ID N: at 127.0.0.N.
 start() {
@@ -77,7 +77,10 @@ start 3 14
 serves 14
 await_link up
 
-# One name for all members, of which the first hangs.
+# One name for all members, of which the first hangs. It is added only now,
+# because the resolver of a current gRPC merges lines that share a name.
+with_alias=$(sed 's/$/ all/' hosts)
+echo "${with_alias}" > hosts
 pause "${pid[1]}"
 serves 13
 expect 0 /a create /a --endpoints all:7400
