@@ -19,7 +19,6 @@
 #include "coord/consensus/membership/admission.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
-#include "coord/consensus/membership/rule.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tests/support/test_seed.h"
@@ -38,13 +37,26 @@ using consensus::AdmissionDecision;
 using consensus::Configuration;
 using consensus::Member;
 using consensus::MembershipChange;
-using consensus::Rule;
 
 bool Accepts(const SimEnsemble& sim, MembershipChange change) {
   change.change_id = 1;
   change.expected_version = sim.configuration().version();
   return consensus::DecideAdmission(change, sim.Facts()).outcome ==
          AdmissionDecision::Outcome::kAccepted;
+}
+
+// Lists what a change does to each member.
+void AddMoves(const MembershipChange& change,
+              std::multiset<std::string>& moves) {
+  for (const Member& member : change.add_learners) {
+    moves.insert(absl::StrCat("add ", member.id.value));
+  }
+  for (const MemberId id : change.promote) {
+    moves.insert(absl::StrCat("promote ", id.value));
+  }
+  for (const MemberId id : change.remove) {
+    moves.insert(absl::StrCat("remove ", id.value));
+  }
 }
 
 // Somebody who applies a declaration, and may be killed at any moment: between
@@ -85,8 +97,7 @@ class Operator {
   bool done() const { return done_; }
   const std::string& failed() const { return failed_; }
   const Step& step() const { return step_; }
-  int surprises() const { return surprises_; }
-  int changes() const { return changes_; }
+  const std::multiset<std::string>& moves() const { return moves_; }
 
  private:
   int64_t Make(bool may_be_killed) {
@@ -106,13 +117,8 @@ class Operator {
         sim_.Change(request);
     if (!answer) return 100;
     if (answer->outcome() == v1::ChangeMembershipResponse::OUTCOME_ACCEPTED) {
-      ++changes_;
+      AddMoves(step_.change, moves_);
       return 20;
-    }
-    const auto rule = static_cast<Rule>(answer->refusal().rule());
-    if (rule != Rule::kOneAtATime && rule != Rule::kSettledLeader &&
-        rule != Rule::kExpectedVersion) {
-      ++surprises_;
     }
     return answer->refusal().has_retry_after_ms()
                ? std::clamp<int64_t>(answer->refusal().retry_after_ms(), 10,
@@ -126,8 +132,7 @@ class Operator {
   Step step_;
   bool done_ = false;
   std::string failed_;
-  int surprises_ = 0;
-  int changes_ = 0;
+  std::multiset<std::string> moves_;
 };
 
 // An ensemble, and another one that it can become.
@@ -444,9 +449,14 @@ void WaitsForNothing(const Scenario& scenario, SeededRandom& random) {
   ASSERT_TRUE(active.done())
       << sim.configuration().Describe() << ": " << active.step().refusal.reason;
   CheckArrived(scenario, sim);
-  // The plan was right: as many steps, and as much time, but for what it
-  // cannot know, how long members take to catch up and changes to commit.
-  EXPECT_EQ(active.changes(), static_cast<int>(forecast.steps.size()));
+  // The forecast cannot know how long members take to catch up and changes to
+  // commit. Those times decide whether a promotion and a removal share a step,
+  // so the moves are compared, and not the number of steps.
+  std::multiset<std::string> forecast_moves;
+  for (const ForecastStep& step : forecast.steps) {
+    AddMoves(step.change, forecast_moves);
+  }
+  EXPECT_EQ(active.moves(), forecast_moves);
   const int64_t slack_ms =
       1'000 * (static_cast<int64_t>(forecast.steps.size()) + 1);
   EXPECT_LE(sim.now_ms() - start_ms, forecast.total_ms + slack_ms);
