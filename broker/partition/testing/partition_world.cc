@@ -202,10 +202,11 @@ void PartitionWorld::Apply(Node& node, PartitionState state) {
     return;
   }
   node.is_offline = false;
-  if (node.id == recovering_ && state.IsInSync(node.id))
-    recovering_ = kNoBroker;
   if (mutation_ == Mutation::kNoHold) state.eligible.clear();
   node.replica->Apply({std::move(state), kMinInSync, ""}, node.end(), now_ms_);
+  // A late image may still name the node as in sync from before its loss.
+  if (node.id == recovering_ && node.replica->state().IsInSync(node.id))
+    recovering_ = kNoBroker;
 }
 
 void PartitionWorld::AfterChange(Node& node) {
