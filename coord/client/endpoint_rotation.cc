@@ -77,7 +77,8 @@ void EndpointRotation::Append(std::vector<std::string> addresses) {
   }
 }
 
-int64_t EndpointRotation::Failed(const absl::Status& why) {
+int64_t EndpointRotation::Failed(const absl::Status& why,
+                                 std::optional<int64_t> left_ms) {
   endpoints_[index_].status = why;
   ++endpoints_[index_].failures;
   endpoints_[index_].is_tried = true;
@@ -94,9 +95,15 @@ int64_t EndpointRotation::Failed(const absl::Status& why) {
     if (endpoints_[next].failures < endpoints_[index_].failures) index_ = next;
   }
   // All are tried before the pause grows: one dead member is no reason to wait.
-  const int64_t round = failures_ / static_cast<int64_t>(endpoints_.size());
+  const auto count = static_cast<int64_t>(endpoints_.size());
+  const int64_t round = failures_ / count;
   ++failures_;
-  return FullJitter(min_backoff_ms_, max_backoff_ms_, round, random_);
+  int64_t most_ms = max_backoff_ms_;
+  if (left_ms) {
+    most_ms =
+        std::min(most_ms, std::max(min_backoff_ms_, *left_ms / (count + 1)));
+  }
+  return FullJitter(min_backoff_ms_, most_ms, round, random_);
 }
 
 std::optional<size_t> EndpointRotation::BalancerAfter(

@@ -5,7 +5,8 @@
 // the ensemble has named since, by which it is found again when all that were
 // given have been replaced. Who has failed has to wait until the others have,
 // too. The pause before an attempt is drawn between 0 and a bound ("full
-// jitter") that doubles with every round of failures.
+// jitter") that doubles with every round of failures. The bound shrinks again
+// towards the end of a session, so that a whole round fits into the time left.
 //
 // A given endpoint that has served, and that the ensemble does not name, may be
 // a balancer, with a firewall in front of the members. So after each silent
@@ -53,8 +54,9 @@ class EndpointRotation {
   // The endpoint in use.
   const std::string& current() const { return endpoints_[index_].address; }
   // The endpoint in use has failed: the next one is. Returns the pause before
-  // it may be tried.
-  int64_t Failed(const absl::Status& why);
+  // it may be tried. `left_ms` is the time until the session expires, if any.
+  int64_t Failed(const absl::Status& why,
+                 std::optional<int64_t> left_ms = std::nullopt);
   // The endpoint in use serves.
   void Succeeded();
   // What the ensemble names takes the place of what it has named before. The

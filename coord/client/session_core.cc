@@ -279,15 +279,19 @@ void SessionCore::SetState(SessionState state) {
   output_.notices.push_back(state);
 }
 
+std::optional<int64_t> SessionCore::TimeLeftMs(int64_t now_ms) const {
+  if (session_id_ == 0) return std::nullopt;
+  return alive_since_ms_ + timeout_ms_ - now_ms;
+}
+
 void SessionCore::Connect(int64_t now_ms) {
   phase_ = Phase::kConnecting;
   const int64_t share = timeout_ms_ / static_cast<int64_t>(endpoints_.size());
   const int64_t most = int64_t{timeout_ms_} * 2 / 3;
   give_up_at_ms_ = now_ms + std::min(most, std::max(share, kMinAttemptMs));
-  if (session_id_ != 0) {
-    const int64_t left_ms = alive_since_ms_ + timeout_ms_ - now_ms;
+  if (const std::optional<int64_t> left_ms = TimeLeftMs(now_ms)) {
     give_up_at_ms_ =
-        std::min(give_up_at_ms_, now_ms + left_ms / endpoints_.AttemptsDue());
+        std::min(give_up_at_ms_, now_ms + *left_ms / endpoints_.AttemptsDue());
   }
   output_.connect = {.attempt = ++attempt_, .endpoint = endpoints_.current()};
 }
@@ -298,7 +302,7 @@ void SessionCore::Drop(const absl::Status& why, int64_t now_ms) {
   output_.disconnect = true;
   // One that was ordered and not yet opened never will be.
   output_.connect.reset();
-  connect_at_ms_ = now_ms + endpoints_.Failed(why);
+  connect_at_ms_ = now_ms + endpoints_.Failed(why, TimeLeftMs(now_ms));
   phase_ = Phase::kPausing;
   ++attempt_;  // Nothing more is heard of the old one.
   SetState(SessionState::kConnecting);

@@ -177,6 +177,8 @@ class SessionCore {
   static WatchKey KeyOf(const coord::v1::AddWatch& watch);
   void Complete(uint64_t ticket, absl::StatusOr<Answer> answer);
   void SetState(SessionState state);
+  // The time until the session expires; nothing if there is no session yet.
+  std::optional<int64_t> TimeLeftMs(int64_t now_ms) const;
   void Connect(int64_t now_ms);
   void Drop(const absl::Status& why, int64_t now_ms);
   // Since when the member has kept the live connection waiting.

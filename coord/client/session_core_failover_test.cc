@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "coord/base/seeded_random.h"
 #include "coord/client/session.h"
 #include "coord/client/session_core.h"
 #include "coord/client/testing/core_harness.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/coord.pb.h"
+#include "tests/support/test_seed.h"
 
 namespace quorate::client {
 namespace {
@@ -33,9 +35,10 @@ struct Failover {
   // An endpoint that the ensemble names is no balancer, so all are tried in
   // turn.
   bool names_given = false;
-  // Until a balancer has noticed the failure, it does this instead of serving.
+  // What the serving addresses do at first, and for how long: until a balancer
+  // has noticed the failure, or the members have restarted.
   char meanwhile = 'x';
-  int64_t balancer_notices_ms = 0;
+  int64_t serves_after_ms = 0;
 };
 
 // Connects the session, and returns what each address does after the failure.
@@ -60,13 +63,13 @@ std::map<std::string, char> Connect(const Failover& failover,
 }
 
 // Returns the time that the session has left when it reaches a member again.
-std::optional<int64_t> TimeLeftAfter(const Failover& failover) {
-  CoreHarness harness(HarnessOptions(failover.given.size()));
+std::optional<int64_t> TimeLeftAfter(const Failover& failover, uint64_t seed) {
+  CoreHarness harness(HarnessOptions(failover.given.size()), seed);
   const int64_t expires_ms = harness.now_ms + kSessionMs;
   const std::map<std::string, char> addresses = Connect(failover, harness);
   const uint64_t failed_attempt = harness.attempt;
   harness.Advance(failover.fails_after_ms);
-  const int64_t serves_ms = harness.now_ms + failover.balancer_notices_ms;
+  const int64_t serves_ms = harness.now_ms + failover.serves_after_ms;
   if (!failover.freezes) harness.BreakConnection();
   while (harness.core.state() != SessionState::kExpired) {
     char does =
@@ -95,6 +98,7 @@ std::vector<std::string> AllMixes(size_t longest, const std::string& letters) {
 TEST(SessionFailover, ReturningToABalancerLosesNoSession) {
   // The pauses between attempts are random.
   constexpr int64_t kPausesMs = 100;
+  SeededRandom random(TestSeed());
   int saved = 0;
   for (const std::string& given : AllMixes(3, "+x?")) {
     for (const std::string& learnt :
@@ -103,9 +107,11 @@ TEST(SessionFailover, ReturningToABalancerLosesNoSession) {
       for (Failover failover :
            {Failover{given, learnt, 0}, Failover{given, learnt, kBeforePingMs},
             Failover{given, learnt, 0, /*freezes=*/true}}) {
-        const bool survives = TimeLeftAfter(failover).has_value();
+        const uint64_t seed = random.Next();
+        const bool survives = TimeLeftAfter(failover, seed).has_value();
         failover.names_given = true;
-        const int64_t left_in_turn_ms = TimeLeftAfter(failover).value_or(0);
+        const int64_t left_in_turn_ms =
+            TimeLeftAfter(failover, seed).value_or(0);
         EXPECT_TRUE(survives || left_in_turn_ms < kPausesMs)
             << given << " " << learnt << " after " << failover.fails_after_ms;
         if (survives && left_in_turn_ms == 0) ++saved;
@@ -116,29 +122,48 @@ TEST(SessionFailover, ReturningToABalancerLosesNoSession) {
 }
 
 TEST(SessionFailover, ABalancerIsReachedInTimeWhateverAFirewallHides) {
+  SeededRandom random(TestSeed());
   for (const std::string& learnt : AllMixes(7, "x?")) {
     if (learnt.size() < 3) continue;
     for (const int64_t notices_ms : {0, 500, 2'000}) {
       const Failover failover = {.given = "+",
                                  .learnt = learnt,
                                  .fails_after_ms = kBeforePingMs,
-                                 .balancer_notices_ms = notices_ms};
-      EXPECT_GE(TimeLeftAfter(failover), 1'000) << learnt << " " << notices_ms;
+                                 .serves_after_ms = notices_ms};
+      EXPECT_GE(TimeLeftAfter(failover, random.Next()), 1'000)
+          << learnt << " " << notices_ms;
     }
   }
 }
 
 // By default, haproxy tries a dead member for 3 s, and gives it up within 6 s.
 TEST(SessionFailover, ABalancerThatWasSilentGetsALastAttempt) {
+  SeededRandom random(TestSeed());
   for (const char* learnt : {"???", "?????"}) {
     for (const int64_t after_ms : {int64_t{0}, kBeforePingMs}) {
       const Failover failover = {.given = "+",
                                  .learnt = learnt,
                                  .fails_after_ms = after_ms,
                                  .meanwhile = '?',
-                                 .balancer_notices_ms = 4'500};
-      EXPECT_TRUE(TimeLeftAfter(failover).has_value())
+                                 .serves_after_ms = 4'500};
+      EXPECT_TRUE(TimeLeftAfter(failover, random.Next()).has_value())
           << learnt << " " << after_ms;
+    }
+  }
+}
+
+// All members are down, and some return while the session still has time.
+TEST(SessionFailover, NoSessionExpiresBecauseItPausesTooLong) {
+  SeededRandom random(TestSeed());
+  for (const std::string& given : AllMixes(7, "+x")) {
+    if (given.find('+') == std::string::npos) continue;
+    for (const int64_t spare_ms : {300, 1'000, 3'000}) {
+      const Failover failover = {.given = given,
+                                 .learnt = "",
+                                 .names_given = true,
+                                 .serves_after_ms = kSessionMs - spare_ms};
+      ASSERT_GE(TimeLeftAfter(failover, random.Next()), spare_ms / 3)
+          << given << " " << spare_ms;
     }
   }
 }

@@ -29,8 +29,8 @@ CoreOptions HarnessOptions(size_t endpoints) {
   return options;
 }
 
-CoreHarness::CoreHarness(CoreOptions options)
-    : core(std::move(options), /*seed=*/1, now_ms) {
+CoreHarness::CoreHarness(CoreOptions options, uint64_t seed)
+    : core(std::move(options), seed, now_ms) {
   Pump();
 }
 

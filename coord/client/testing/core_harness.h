@@ -22,7 +22,8 @@ CoreOptions HarnessOptions(size_t endpoints = 3);
 
 class CoreHarness {
  public:
-  explicit CoreHarness(CoreOptions options = HarnessOptions());
+  explicit CoreHarness(CoreOptions options = HarnessOptions(),
+                       uint64_t seed = 1);
 
   // Carries out what the core asks for; after every input.
   void Pump();
