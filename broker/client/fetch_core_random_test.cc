@@ -278,7 +278,7 @@ TEST(FetchCoreTest, ADamagedBatchIsToldAndTriedAgain) {
   core.OnFetched(output.calls[0].id, absl::OkStatus(), {{.batches = damaged}},
                  1);
   EXPECT_TRUE(Is(core.error(), ErrorKind::kDamagedBatch)) << core.error();
-  output = core.TakeOutput(2);
+  output = core.TakeOutput(6);  // after the longest back-off
   ASSERT_EQ(output.calls.size(), 1u);
   EXPECT_EQ(output.calls[0].partitions[0].offset, 0);
   core.OnFetched(output.calls[0].id, absl::OkStatus(), {{.batches = *batch}},

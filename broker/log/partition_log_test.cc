@@ -311,10 +311,15 @@ TEST_F(PartitionLogTest, FindsOffsetsByTime) {
 TEST_F(PartitionLogTest, FullDiskRefusesAndRecovers) {
   ASSERT_TRUE(Append({"a"}).ok());
   ASSERT_TRUE(Sync().ok());
+  const std::string large(5'000, 'x');
+  // Each attempt leaves a random number of sectors behind, perhaps none.
+  disk_.SetCapacity(0);
+  for (int i = 0; i < 20; ++i)
+    EXPECT_TRUE(storage::IsDiskFull(Append({large})));
+  disk_.SetCapacity(UINT64_MAX);
+  // Now there is no room even to overwrite them.
   const uint64_t call = disk_.calls();
   disk_.FailAt(call + 1, call + 4, ENOSPC);
-  const std::string large(5'000, 'x');
-  EXPECT_TRUE(storage::IsDiskFull(Append({large})));
   EXPECT_TRUE(storage::IsDiskFull(Append({large})));
   EXPECT_EQ(log_->end_offset(), 1);
   EXPECT_EQ(Read(0), "0:a");

@@ -376,7 +376,7 @@ TEST_F(WriteAheadLogTest, LargeRecordsAreNotWrittenTwice) {
 
 TEST_F(WriteAheadLogTest, ATornTailIsCutAndItsPlaceUsedAgain) {
   int torn = 0;
-  for (uint32_t i = 1; i <= 40; ++i) {
+  for (uint32_t i = 1; i <= 120; ++i) {
     ASSERT_TRUE(Stage(Zxid(1, i), 1, 2000).ok());
     disk_.CrashAt(disk_.calls() + 2);  // the sync after the write
     const absl::Status status = log_->Sync();

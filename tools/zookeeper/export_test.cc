@@ -49,7 +49,9 @@ tree::StateMachine RandomState(uint64_t seed) {
                                        tree::kContainerOwner,
                                        tree::TtlOwner(9)};
   auto tree = std::make_unique<tree::Tree>();
-  Zxid zxid(7, 0);
+  Zxid zxid(7, 1);
+  // The report warns of TTL znodes, and chance may leave none.
+  tree->Create("/ttl", "", acls[0], tree::TtlOwner(9), zxid, 0);
   for (int step = 0; step < 400; ++step) {
     zxid = zxid.Next();
     std::string path;
