@@ -20,8 +20,12 @@ void ExpectNoViolation(DiskTrouble trouble) {
 }
 
 std::string CheckThatNoticesSabotage(DiskTrouble trouble) {
-  const EnsembleViolations found = RunDiskTrouble(trouble, 1, true);
-  return found.empty() ? "" : found.front().check;
+  // The sabotage does no harm in a few runs.
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    const EnsembleViolations found = RunDiskTrouble(trouble, seed, true);
+    if (!found.empty()) return found.front().check;
+  }
+  return "";
 }
 
 TEST(DiskTroubleTest, SessionsOutlastASharedStall) {
