@@ -86,6 +86,19 @@ bool IsServiceDue(const CommandHistory& history, Micros time) {
   return faults <= 1;
 }
 
+// Whether an outage of most brokers overlapped the fault that lasts at `time`.
+bool RestartedDuringFault(const CommandHistory& history, Micros time) {
+  for (const FaultPeriod& fault : history.faults) {
+    if (fault.from > time || fault.to < time) continue;
+    for (const FaultPeriod& outage : history.faults) {
+      if (!outage.spares_majority && outage.to >= fault.from &&
+          outage.to < time)
+        return true;
+    }
+  }
+  return false;
+}
+
 // Each rule returns what is wrong with a run, or "".
 
 std::string IncompleteRead(const CommandHistory& history,
@@ -142,6 +155,9 @@ std::string NoService(const CommandHistory& history, const CommandRun& run) {
       !IsServiceDue(history, run.started)) {
     return "";
   }
+  const bool writes =
+      run.kind == CommandKind::kProduce || run.kind == CommandKind::kReplay;
+  if (writes && RestartedDuringFault(history, run.started)) return "";
   return absl::StrCat("exited with ", run.exit_code, " after ", took / 1'000,
                       " ms, although most brokers were healthy");
 }

@@ -12,7 +12,8 @@
 //     test had to kill;
 //   - no service: a command did not succeed within kServiceLimit, although the
 //     cluster had had kSettleTime to recover, and at most one broker was
-//     faulty;
+//     faulty. Writes may fail if the brokers restarted during that fault; see
+//     "Brokers that are cut off" in docs/broker.md;
 //   - controllers that keep taking turns during one fault.
 // It does not look at the order of lines, or at duplicates.
 

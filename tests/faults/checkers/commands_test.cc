@@ -152,6 +152,21 @@ TEST_F(CommandsTest, OnlyARecentChangeOrAWorseFaultExcusesAFailure) {
   EXPECT_EQ(Violation(), "no service");
 }
 
+TEST_F(CommandsTest, ARestartExcusesAWriteOnlyDuringTheSameFault) {
+  replay_.expects_service = true;
+  replay_.exit_code = 1;
+  const FaultPeriod cut = {5 * kSecond, 60 * kSecond, true};
+  const FaultPeriod restart = {6 * kSecond, 9 * kSecond, false};
+  history_.faults = {cut, restart};
+  EXPECT_EQ(Violation(), "");
+  history_.faults = {restart};
+  EXPECT_EQ(Violation(), "no service");
+  history_.faults = {cut, {0, 4 * kSecond, false}};
+  EXPECT_EQ(Violation(), "no service");
+  history_.faults = {cut, {50 * kSecond, 55 * kSecond, false}};
+  EXPECT_EQ(Violation(), "no service");
+}
+
 TEST_F(CommandsTest, FindsControllersThatKeepTakingTurns) {
   history_.operations = {{.kind = CommandKind::kShowController,
                           .started = 1 * kSecond,
