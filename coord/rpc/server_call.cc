@@ -71,7 +71,8 @@ void ServerCall::Audit(const grpc::Status& status) {
   if (!parts_->is_audited) return;
   parts_->gate.gatekeeper().Audit(
       absl::StrCat(parts_->method, audited_request_), parts_->remote,
-      status.ok() ? audited_outcome_ : "failed: " + status.error_message());
+      status.ok() ? audited_outcome_ : "failed: " + status.error_message(),
+      audited_change_id_);
 }
 
 void ServerCall::Release() {

@@ -15,6 +15,7 @@
 #include <grpcpp/support/status.h>
 
 #include <atomic>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -63,6 +64,7 @@ class ServerCall {
   // An operator's call is audited when it finishes. These describe its request,
   // and an outcome that its status does not show.
   std::string audited_request_;
+  uint64_t audited_change_id_ = 0;
   std::string audited_outcome_ = "done";
 
   // `parts` are of a call that has arrived; on the loop's thread.

@@ -5,6 +5,7 @@
 
 #include <grpcpp/support/byte_buffer.h>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -64,9 +65,11 @@ class UnaryCall final : public OneRequestCall {
     if (!std::exchange(answered_, true)) Finish(error);
   }
 
-  void AuditRequest(std::string text) ABSL_LOCKS_EXCLUDED(mutex_) {
+  void AuditRequest(std::string text, uint64_t change_id)
+      ABSL_LOCKS_EXCLUDED(mutex_) {
     absl::MutexLock lock(&mutex_);
     audited_request_ = std::move(text);
+    audited_change_id_ = change_id;
   }
 
   void AuditOutcome(std::string text) ABSL_LOCKS_EXCLUDED(mutex_) {

@@ -134,7 +134,16 @@ absl::Status Gatekeeper::Deny(absl::string_view method, const Remote& remote,
 }
 
 void Gatekeeper::Audit(absl::string_view what, const Remote& remote,
-                       absl::string_view verdict) {
+                       absl::string_view verdict, uint64_t change_id) {
+  if (change_id != 0) {
+    return logger_.Log(
+        LogLevel::kInfo, "audit",
+        {{"who", Who(remote)},
+         {"what", ShortName(what)},
+         {"from", remote.address},
+         {"verdict", verdict},
+         {"change_id", absl::StrCat(absl::Hex(change_id, absl::kZeroPad16))}});
+  }
   logger_.Log(LogLevel::kInfo, "audit",
               {{"who", Who(remote)},
                {"what", ShortName(what)},

@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -68,10 +69,12 @@ class Gatekeeper {
   absl::Status Deny(absl::string_view method, const Remote& remote,
                     absl::Status why);
 
-  // Records an operator's action.
+  // Records an operator's action. Only a membership change has a `change_id`.
   void Audit(absl::string_view what, const Remote& remote,
-             absl::string_view verdict);
+             absl::string_view verdict, uint64_t change_id = 0);
 
+  // Records that the port at `address` does not follow requires_tls().
+  void SetOwnTlsPolicy(const std::string& address, bool requires_tls);
   // Those of the listening `addresses` on which other machines are served in
   // plaintext. Empty ones are skipped.
   std::vector<std::string> Exposed(std::vector<std::string> addresses) const;
