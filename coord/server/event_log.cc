@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/zxid.h"
@@ -67,13 +69,21 @@ void EventLog::Write(const std::vector<Event>& events) {
   for (const Event& event : events) WriteOne(event);
 }
 
-void EventLog::WriteJoining(const std::vector<std::string>& asked) {
+void EventLog::WriteJoining(const consensus::Options& options) {
   if (!joining_.Admit(0, clock_())) return;
+  std::set<std::string> asked(options.seeds.begin(), options.seeds.end());
+  if (options.manifest) {
+    for (const auto& entry : options.manifest->founders)
+      asked.insert(entry.address);
+  }
+  asked.erase(options.address);
   logger_.Log(LogLevel::kWarn, "waiting to be admitted",
               {{"asked", absl::StrJoin(asked, ",")},
+               {"rules", consensus::kWhyNewcomersWait},
                {"advice",
-                "one of these must run and belong to the ensemble; if none "
-                "does, correct --join"}});
+                absl::StrCat("one of these must run and belong to the "
+                             "ensemble; if none does, correct ",
+                             options.manifest ? "the addresses" : "--join")}});
 }
 
 void EventLog::WriteOne(const Event& event) {
@@ -96,7 +106,8 @@ void EventLog::WriteOne(const Event& event) {
       return;
     case EventKind::kConfiguration:
       logger_.Log(LogLevel::kInfo, "configuration",
-                  {{"version", event.number}});
+                  {{"version", event.number},
+                   {"members", event.configuration->Describe()}});
       return;
     case EventKind::kConfigurationTakenBack:
       logger_.Log(LogLevel::kWarn, "configuration rolled back",
@@ -195,7 +206,7 @@ void EventLog::WriteRefusal(const Event& event) {
       logger_.Log(LogLevel::kWarn,
                   !event.holds_back ? "waiting for other founders"
                                     : "not founding an ensemble",
-                  {{"why", why}});
+                  {{"why", why}, {"rules", consensus::kWhyNewcomersWait}});
       return;
     case EventKind::kAutoWaits:
       logger_.Log(event.rule == consensus::Rule::kObservedStability

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "coord/consensus/state/options.h"
 #include "coord/consensus/state/output.h"
 #include "coord/runtime/histogram.h"
 #include "coord/runtime/logger.h"
@@ -29,9 +30,9 @@ class EventLog {
 
   void Write(const std::vector<consensus::Event>& events);
 
-  // Of a member that waits to be admitted, and asks these; a line a minute, as
-  // nobody may ever answer.
-  void WriteJoining(const std::vector<std::string>& asked);
+  // Of a member that waits to be admitted, with these options; a line a minute,
+  // as nobody may ever answer.
+  void WriteJoining(const consensus::Options& options);
 
   // Events of this kind so far.
   uint64_t count(consensus::EventKind kind) const {

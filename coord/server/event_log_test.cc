@@ -1,13 +1,16 @@
 #include "coord/server/event_log.h"
 
 #include <cstdint>
+#include <memory>
 #include <sstream>
 #include <string>
 #include <vector>
 
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/consensus/state/options.h"
 #include "coord/consensus/state/output.h"
 #include "coord/runtime/logger.h"
 #include "gtest/gtest.h"
@@ -15,6 +18,7 @@
 namespace quorate::server {
 namespace {
 
+using consensus::Configuration;
 using consensus::Event;
 using consensus::EventKind;
 
@@ -34,7 +38,8 @@ TEST(EventLogTest, EveryKindHasALine) {
                      .rule = consensus::Rule::kIncarnation,
                      .number = 7,
                      .zxid = consensus::Zxid(3, 1),
-                     .reason = "because"}});
+                     .reason = "because",
+                     .configuration = std::make_shared<Configuration>()}});
     EXPECT_EQ(CountLines(out.str()), 1) << kind;
     EXPECT_EQ(log.count(static_cast<EventKind>(kind)), 1u);
   }
@@ -87,12 +92,25 @@ TEST(EventLogTest, WhoWaitsToBeAdmittedSaysSoOnceAMinute) {
   std::ostringstream out;
   Logger logger(LogLevel::kWarn, LogFormat::kText, out);
   EventLog log(logger, [&] { return now_us; });
-  for (; now_us < 120'000'000; now_us += 1'000'000) {
-    log.WriteJoining({"a:7400", "b:7400"});
-  }
+  consensus::Options options;
+  options.seeds = {"a:7400", "b:7400"};
+  for (; now_us < 120'000'000; now_us += 1'000'000) log.WriteJoining(options);
   EXPECT_EQ(CountLines(out.str()), 2) << out.str();
   EXPECT_NE(out.str().find("asked=\"a:7400,b:7400\""), std::string::npos)
       << out.str();
+}
+
+TEST(EventLogTest, AListedNewcomerNamesItsListAndBothRules) {
+  std::ostringstream out;
+  Logger logger(LogLevel::kWarn, LogFormat::kText, out);
+  consensus::Options options;
+  options.address = "b:7400";
+  options.manifest.emplace().founders = {{{1}, "a:7400"}, {{2}, "b:7400"}};
+  EventLog(logger, [] { return int64_t{0}; }).WriteJoining(options);
+  const std::string line = out.str();
+  EXPECT_NE(line.find("asked=\"a:7400\""), std::string::npos) << line;
+  EXPECT_NE(line.find(consensus::kWhyNewcomersWait), std::string::npos) << line;
+  EXPECT_EQ(line.find("--join"), std::string::npos) << line;
 }
 
 }  // namespace

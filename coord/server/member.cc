@@ -458,7 +458,7 @@ void Member::StartThreads() {
         founding_ = std::move(agreed);
         End(ReadyToImport(), {.is_ready_to_import = true});
       }
-      page_.history().Add(events, replica.core());
+      page_.history().Add(events);
       gatekeeper_.SetMemberHosts(MemberHosts(replica.core(), plan_.options));
       FollowLimits(replica.core());
       BlockZooKeeperOnce(replica.core());
@@ -491,7 +491,7 @@ void Member::StartThreads() {
                 "the process was paused, or the machine is overloaded",
                 {{"ms", ms}});
   };
-  outlets.joining = [this] { events_.WriteJoining(plan_.options.seeds); };
+  outlets.joining = [this] { events_.WriteJoining(plan_.options); };
   outlets.stopped = [this](const absl::Status& why) {
     replica_->Post([this, why](replica::Replica& replica) {
       OnStopped(replica.core(), why);

@@ -1,7 +1,7 @@
 // The membership rules by number and name, and the shape of a refusal.
 //
-// The statements of the rules are in docs/concepts.md. Refusals, counters,
-// traces and mutation tables all use these numbers.
+// The statements of the rules are in docs/reference/rules.md. Refusals,
+// counters, traces and mutation tables all use these numbers.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_RULE_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_RULE_H_
@@ -47,6 +47,12 @@ inline constexpr int kRuleCount = 24;  // rules 1 to 23, and kNone
 
 // "seasoned majority" for rule 14; "none" for kNone.
 absl::string_view RuleName(Rule rule);
+
+// Why empty members that are a majority of their own list elect no leader.
+inline constexpr char kWhyNewcomersWait[] =
+    "an empty member cannot vote until it belongs to an ensemble (rule 2), and "
+    "a new ensemble needs every member on the list, not just a majority "
+    "(rule 3)";
 
 // Why something was refused, in a form that programs and people both can use.
 struct Refusal {

@@ -99,6 +99,8 @@ struct Event {
   bool is_final = false;
   // With kFoundingWaits: this founder itself holds back.
   bool holds_back = false;
+  // With kConfiguration and kConfigurationTakenBack: the one now in force.
+  ConfigurationPtr configuration = nullptr;
 };
 // Without the reason.
 std::string Describe(const Event& event);

@@ -26,8 +26,7 @@ std::string Refusal(const consensus::Event& event) {
 }
 
 // Returns a kind and a text, which is empty for an event that is not shown.
-std::pair<const char*, std::string> Describe(const consensus::Event& event,
-                                             const consensus::CoreState& core) {
+std::pair<const char*, std::string> InWords(const consensus::Event& event) {
   const std::string peer = absl::StrCat("member ", event.peer.value);
   switch (event.kind) {
     case EventKind::kBecameLeader:
@@ -40,8 +39,7 @@ std::pair<const char*, std::string> Describe(const consensus::Event& event,
     case EventKind::kTransfer:
       return {"election", "Handing leadership over to " + peer};
     case EventKind::kConfiguration:
-      if (event.number != core.configuration().version()) return {};
-      return {"change", "Configuration " + core.configuration().Describe()};
+      return {"change", "Configuration " + event.configuration->Describe()};
     case EventKind::kConfigurationTakenBack:
       return {"change",
               absl::StrCat("Rolled back to configuration v", event.number)};
@@ -59,10 +57,9 @@ std::pair<const char*, std::string> Describe(const consensus::Event& event,
 
 }  // namespace
 
-void History::Add(const std::vector<consensus::Event>& events,
-                  const consensus::CoreState& core) {
+void History::Add(const std::vector<consensus::Event>& events) {
   for (const consensus::Event& event : events) {
-    auto [kind, text] = Describe(event, core);
+    auto [kind, text] = InWords(event);
     if (text.empty()) continue;
     if (!entries_.empty() && entries_.front().text == text) {
       ++entries_.front().count;

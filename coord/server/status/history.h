@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "coord/consensus/state/core_state.h"
 #include "coord/consensus/state/output.h"
 #include "coord/runtime/json.h"
 
@@ -17,8 +16,7 @@ namespace quorate::server {
 
 class History {
  public:
-  void Add(const std::vector<consensus::Event>& events,
-           const consensus::CoreState& core);
+  void Add(const std::vector<consensus::Event>& events);
   // Newest first.
   Json ToJson() const;
 
