@@ -17,14 +17,23 @@ start() {
     --limit contact_ms=2000
   pid[$1]=$!
 }
+# A command that fails before it asks the leader would not warn either.
 expect_no_warning() {
-  [[ "$(quorate "$@" 2>&1)" != *"${WARNING}"* ]] || fail "quorate $* warns"
+  local output end=$((SECONDS + 120))
+  until output=$(quorate "$@" 2>&1); do
+    ((SECONDS < end)) || { fail "quorate $* fails: ${output}" && return; }
+    sleep 0.1
+  done
+  [[ "${output}" != *"${WARNING}"* ]] || fail "quorate $* warns"
 }
 
 for id in 1 2 3; do echo "127.0.0.${id} m${id}.example"; done > hosts
 for id in 1 2 3; do start "${id}"; done
 await 0 "" init
 await 0 "" member transfer 1
+# The leader names only followers that it has heard for ten seconds, and shows
+# no sign of that unless it warns.
+sleep 12
 expect_no_warning health
 
 echo "for member 3 alone, the name of member 2 leads nowhere"
