@@ -152,7 +152,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
-              summary: The log of a needs more than 200 ms to sync.
+              summary: The log of a often needs more than 130 ms to sync.
               description: Give it a faster disk, or one of its own.
 
   - interval: 1m
@@ -193,6 +193,21 @@ tests:
       - {alertname: QuorateCertificateExpiring, eval_time: 0m}
       - alertname: QuorateCertificateExpiring
         eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The certificate of a has less than 14 days left.
+              description: Renew it.
+
+  # Certificates last three hours. Both are renewed after two, and only b's after four.
+  - interval: 5m
+    input_series:
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate",instance="a"}', values: 10800x23 18000x47}
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate",instance="b"}', values: 10800x23 18000x23 25200x23}
+    alert_rule_test:
+      - {alertname: QuorateCertificateExpiring, eval_time: 235m}
+      - alertname: QuorateCertificateExpiring
+        eval_time: 270m
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:

@@ -17,7 +17,7 @@ from pathlib import Path
 
 QUORATE, COORDD, BROKERD = (Path(path).absolute() for path in sys.argv[1:])
 HERE = Path(__file__).parent
-ALERTS = dict(re.findall(r"- alert: (\w+)\n +expr: (.+)\n",
+ALERTS = dict(re.findall(r"- alert: (\w+)\n +expr: (.+(?:\n {10}.+)*)\n",
                          (HERE / "alerts.yml").read_text()))
 DASHBOARD = json.loads((HERE / "dashboard.json").read_text())
 PANELS = [
@@ -28,7 +28,7 @@ OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 def selectors(expression):
     """Returns the metrics that an expression names, with their matchers."""
-    syntax = r"(\w+ by|on) \(.*?\)|\w+\(|\[\w+\]|\b(and|or|unless)\b"
+    syntax = r"(\w+ by|on) \(.*?\)|\w+\(|\[[\w:]+\]|\b(and|or|unless)\b"
     bare = re.sub(syntax, " ", expression)
     return re.findall(r"\b[a-zA-Z_]\w*(?:\{.*?\})?", bare)
 
