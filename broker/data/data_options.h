@@ -55,6 +55,9 @@ struct DataOptions {
   // The disk is full: again every second, as long as it is; then once that it
   // is not. May be empty; as above.
   std::function<void(bool is_full)> on_disk_full = {};
+  // Every fetch from this leader has failed for `replica_lag_ms`. Called again
+  // once a minute while that lasts. May be empty; on any thread.
+  std::function<void(BrokerId, const absl::Status&)> on_fetch_failing = {};
 };
 
 // Of one replica, for status pages and tests.

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/data/data_options.h"
 #include "broker/data/disk_room.h"
@@ -36,8 +37,9 @@ class SlowLeader final : public FetchClient {
   using Done = std::function<void(absl::StatusOr<FetchReply>)>;
 
   std::function<void()> Fetch(const std::string&, const FetchQuery& query,
-                              int64_t, Done done) override {
+                              int64_t timeout_ms, Done done) override {
     const std::scoped_lock lock(mutex_);
+    timeout_ms_ = timeout_ms;
     queries_.push_back(query);
     done_ = std::move(done);
     changed_.notify_all();
@@ -66,8 +68,20 @@ class SlowLeader final : public FetchClient {
     }
     done(std::move(reply));
   }
+  // Fails the last fetch.
+  void Fail() {
+    Done done;
+    {
+      const std::scoped_lock lock(mutex_);
+      done = std::move(done_);
+    }
+    done(absl::UnavailableError("no route"));
+  }
+  // Returns the timeout of the last fetch.
+  int64_t timeout_ms() const { return timeout_ms_; }
 
  private:
+  std::atomic<int64_t> timeout_ms_ = 0;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<FetchQuery> queries_;
@@ -147,6 +161,51 @@ TEST_F(FetcherTest, NewPartitionsWaitForRecordsThatCome) {
   EXPECT_FALSE(leader_.IsGivenUp(1));
   leader_.Answer();
   EXPECT_EQ(leader_.Await(2), 2u);
+}
+
+// A fetch that times out stores nothing, and the next one is just as large.
+TEST_F(FetcherTest, AFullFetchHasTimeToCrossASlowLink) {
+  constexpr int64_t kBitsPerMs = 300;
+  Fetcher fetcher(options_, 2, broker_epoch_, room_);
+  fetcher.Follow("host:2", {NewReplica(0)});
+  leader_.Await(1);
+  EXPECT_GE(leader_.timeout_ms() * kBitsPerMs, options_.fetch_bytes * 8);
+}
+
+TEST_F(FetcherTest, ReportsEachSeriesOfFailuresOnce) {
+  std::atomic<int> reports = 0;
+  options_.replica_lag_ms = 0;
+  options_.fetch_backoff_ms = 1;
+  options_.on_fetch_failing = [&](BrokerId leader, const absl::Status& why) {
+    EXPECT_EQ(leader, 2);
+    EXPECT_EQ(why.message(), "no route");
+    ++reports;
+  };
+  Fetcher fetcher(options_, 2, broker_epoch_, room_);
+  fetcher.Follow("host:2", {NewReplica(0)});
+  for (size_t number = 1; number <= 3; ++number) {
+    leader_.Await(number);
+    leader_.Fail();
+  }
+  leader_.Await(4);
+  EXPECT_EQ(reports, 1);
+  leader_.Answer();
+  leader_.Await(5);
+  leader_.Fail();
+  leader_.Await(6);
+  EXPECT_EQ(reports, 2);
+}
+
+TEST_F(FetcherTest, DoesNotReportAShortFailure) {
+  std::atomic<int> reports = 0;
+  options_.replica_lag_ms = 600'000;
+  options_.on_fetch_failing = [&](BrokerId, const absl::Status&) { ++reports; };
+  Fetcher fetcher(options_, 2, broker_epoch_, room_);
+  fetcher.Follow("host:2", {NewReplica(0)});
+  leader_.Await(1);
+  leader_.Fail();
+  leader_.Await(2);
+  EXPECT_EQ(reports, 0);
 }
 
 TEST_F(FetcherTest, OutOfSyncItWaitsUntilTheDiskHasRoom) {
