@@ -21,10 +21,10 @@ void AddTlsFlags(Verb& verb, TlsFiles& files) {
               "read again when they change.")
       .Option(
           "--tls-roles", &files.roles, "RULES",
-          "Roles for certificates whose common name has none, such as "
+          "Roles for certificates that would otherwise be clients, such as "
           "'member=DNS:*.q.example;operator=CN:alice'. Names are CN, DNS, IP "
-          "or URI. member=host accepts the hosts of members' addresses, "
-          "and member=any every certificate of the CA.");
+          "or URI. member=host accepts the hosts of members' addresses, but "
+          "never client:NAME. member=any accepts every certificate of the CA.");
 }
 
 absl::StatusOr<std::shared_ptr<TlsSource>> OpenServerTls(const TlsFiles& files,

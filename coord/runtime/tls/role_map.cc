@@ -82,7 +82,13 @@ absl::StatusOr<RoleMap> RoleMap::Parse(absl::string_view text) {
 Principal RoleMap::Apply(Principal holder,
                          absl::Span<const std::string> member_hosts) const {
   if (holder.role != Role::kClient) return holder;
+  // An application may run on a member's host, and have its name.
+  const bool calls_itself_client =
+      std::ranges::any_of(holder.names, [](const std::string& name) {
+        return absl::StartsWith(name, "CN:client:");
+      });
   for (const Rule& rule : rules_) {
+    if (rule.pattern == kHost && calls_itself_client) continue;
     const auto matches = [&](const std::string& name) {
       if (rule.pattern != kHost) return MatchesPattern(name, rule.pattern);
       return std::ranges::any_of(member_hosts, [&](const std::string& host) {

@@ -41,6 +41,16 @@ TEST(RoleMapTest, AHostCountsOnlyByItsRuleAndOnlyIfAMemberIsThere) {
   EXPECT_EQ(Holder("", "DNS:a.example").role, Role::kClient);
 }
 
+TEST(RoleMapTest, AHostMakesNoMemberOfACertificateThatCallsItselfAClient) {
+  const auto role = [](const char* rules) {
+    Principal holder = Principal::Named("client:billing", "");
+    holder.names = {"CN:client:billing", "DNS:a.example"};
+    return RoleMap::Parse(rules).value().Apply(holder, {"a.example"}).role;
+  };
+  EXPECT_EQ(role("member=host"), Role::kClient);
+  EXPECT_EQ(role("member=host;operator=CN:client:billing"), Role::kOperator);
+}
+
 TEST(RoleMapTest, NamesAMalformedRule) {
   for (const char* rule :
        {"member", "members=CN:a", "operator:1=CN:a", "member:x=CN:a",
