@@ -206,7 +206,8 @@ void Connection::ReadHandshake(absl::string_view frame) {
   ++context_.stats.handshakes;
   has_read_only_ = handshake->has_read_only;
   replica::Hello& hello = handshake->hello;
-  if (hello.session.IsNone()) {
+  opens_session_ = hello.session.IsNone();
+  if (opens_session_) {
     hello.password =
         context_.derives_passwords ? std::string(replica::kDerivedTag) : "";
     while (hello.password.size() < replica::kPasswordBytes) {
@@ -265,7 +266,7 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
   } else if (form.opcode == Opcode::kSasl) {
     login = login_.Sasl(in, form);
   } else if (form.opcode != Opcode::kPing &&
-             form.opcode != Opcode::kCloseSession) {
+             !(form.opcode == Opcode::kCloseSession && opens_session_)) {
     if (const absl::Status missing = login_.CheckRequired(); !missing.ok()) {
       form.error = kSessionClosedRequireAuth;
       Drain(missing);

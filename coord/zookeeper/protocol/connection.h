@@ -187,6 +187,7 @@ class Connection {
   size_t arrived_bytes_ = 0;  // of the frame that has reserved memory
   // When the client last sent a part of that frame, or took bytes.
   int64_t progress_ms_ = 0;
+  bool opens_session_ = false;  // instead of resuming one
   bool has_read_only_ = false;
   bool is_read_only_ = false;
   std::string address_;

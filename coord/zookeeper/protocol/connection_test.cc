@@ -68,6 +68,34 @@ TEST(LoginTest, ARequiredLoginComesBeforeAnyRequest) {
   EXPECT_EQ(client.connection.state(), State::kClosed);
 }
 
+TEST(LoginTest, WithoutTheRequiredLoginAClientClosesOnlyASessionThatItOpened) {
+  const std::string close = Frame(1, Opcode::kCloseSession).Bytes();
+  const std::string login =
+      Frame(-4, Opcode::kAuth).Int(0).String("digest").String("a:b").Bytes();
+  for (const bool resumes : {false, true}) {
+    for (const bool logs_in : {false, true}) {
+      TestConnection client;
+      client.context.login.required_schemes = {"digest"};
+      replica::Harness& harness = client.harness();
+      const replica::ConnectionId holder = harness.Open(1);
+      client.Send(resumes ? Frame()
+                                .Int(0)
+                                .Long(0)
+                                .Int(30'000)
+                                .Long(harness.SessionOf(holder).value)
+                                .String(harness.PasswordOf(holder))
+                                .Bytes()
+                          : HandshakeFrame().Bytes());
+      if (logs_in) client.Send(login);
+      const bool is_refused = resumes && !logs_in;
+      EXPECT_EQ(Answers(client.Send(close)).at(0).error,
+                is_refused ? kSessionClosedRequireAuth : 0);
+      const tree::SessionId session = {client.connection.stats().session};
+      EXPECT_EQ(harness.member(1).state().sessions().Has(session), is_refused);
+    }
+  }
+}
+
 TEST(LoginTest, ARefusedSaslLoginCarriesANullToken) {
   TestConnection client;
   client.Send(HandshakeFrame().Bytes());
