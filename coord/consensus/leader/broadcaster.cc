@@ -74,14 +74,14 @@ void Broadcaster::Send(Progress& peer, Proposals proposals) {
 }
 
 void Broadcaster::SendHeartbeats() {
-  leader_.heartbeat_at_ms = state_.now_ms() + state_.options().heartbeat_ms;
+  leader_.heartbeat_at_ms = state_.now_ms() + state_.HeartbeatIntervalMs();
   const Standing standing = StandingOf(state_);
   for (auto& [id, peer] : leader_.peers) {
     if (peer.state == Progress::State::kShunned) {
       Synchroniser(state_).NotifyShunned(peer);
       continue;
     }
-    const int64_t due_ms = state_.options().heartbeat_ms +
+    const int64_t due_ms = state_.HeartbeatIntervalMs() +
                            peer.last_heard_ms.value_or(peer.heard_since_ms);
     Heartbeat heartbeat = {
         .epoch = state_.epoch(),

@@ -49,6 +49,8 @@ std::string DescribeFounders(const Manifest& manifest);
 // missing, too long or used twice, or bad limits.
 absl::Status ValidateManifest(const Manifest& manifest);
 
+inline constexpr int64_t kDefaultHeartbeatMs = 100;
+
 struct Options {
   std::string address;  // where this member's peers reach it
 
@@ -84,7 +86,7 @@ struct Options {
 
   // Times in milliseconds. election_ms is the shortest election timeout
   // (election_timeout.h), and at least three times heartbeat_ms.
-  int64_t heartbeat_ms = 100;
+  int64_t heartbeat_ms = kDefaultHeartbeatMs;
   int64_t election_ms = 500;
   // A leader whose own disk has not finished a write for this long hands over,
   // if the others are a quorum without it.

@@ -64,7 +64,7 @@ void SessionKeeper::CloseIfCutOff() {
   }
   const int64_t cut_off_ms = member_.now_ms() - contact_ms_;
   // A shorter silence is normal.
-  if (cut_off_ms <= kSilentHeartbeats * options_.core.heartbeat_ms) return;
+  if (cut_off_ms <= kSilentHeartbeats * core.HeartbeatIntervalMs()) return;
   for (const ConnectionId id : connections_.All()) {
     Connection& connection = *connections_.Find(id);
     if (connection.is_call || connection.read_only ||

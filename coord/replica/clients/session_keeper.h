@@ -16,8 +16,7 @@ class SessionKeeper {
  public:
   // The parts and `queues` must outlive this.
   SessionKeeper(const ClientParts& parts, RequestQueues& queues)
-      : options_(parts.options),
-        member_(parts.member),
+      : member_(parts.member),
         connections_(parts.connections),
         outbox_(parts.outbox),
         queues_(queues) {}
@@ -29,7 +28,6 @@ class SessionKeeper {
   void CloseReadOnly();
 
  private:
-  const Options& options_;
   MemberView& member_;
   Connections& connections_;
   Outbox& outbox_;
