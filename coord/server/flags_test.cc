@@ -90,6 +90,16 @@ TEST(FlagsTest, TheBudgetsFollowTheMemory) {
   EXPECT_EQ(large.snapshot_log_bytes, 64u << 20);
 }
 
+TEST(FlagsTest, TheRetainedLogStaysWithinTheLogsBudget) {
+  const auto retained = [](const std::string& flag) {
+    return Parse({"--dir=d", "--memory-bytes=256MiB", flag})
+        .settings.value()
+        .replica.core.retained_log_bytes;
+  };
+  EXPECT_EQ(retained("--retained-log-bytes=1GiB"), 24u << 20);
+  EXPECT_EQ(retained("--retained-log-bytes=20MiB"), 20u << 20);
+}
+
 TEST(FlagsTest, TheLimitsOnWatches) {
   const ParsedFlags read =
       Parse({"--dir=d", "--max-watch-bytes=2097152", "--max-watches=7"});

@@ -18,8 +18,9 @@ struct MemoryBudget {
   uint64_t grpc_spare = 0;
   uint64_t unread_replies = 0;
   uint64_t connection_backlog = 0;
-  // For each of these: the uncommitted log, the queue to another member, and
-  // the log between two snapshots, which a member holds while it starts.
+  // For each of these: the uncommitted log, the retained log, the queue to
+  // another member, and the log between two snapshots, which a member holds
+  // while it starts.
   uint64_t log = 0;
 };
 

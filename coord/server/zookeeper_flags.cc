@@ -132,10 +132,12 @@ ZooKeeperFlags::ZooKeeperFlags(ServerFlags& line) {
               "user:password per line. It is read again when it changes.")
       .Option(kSuperUsers, &super_users_, "IDS",
               "Identities that bypass all ACLs on both ports, like superUser: "
-              "'sasl:admin;x509:CN=admin'. Give them to every member.")
+              "'sasl:admin;x509:CN=admin;digest:USER:HASH'. A password in "
+              "place of HASH never matches. Give them to every member.")
       .Option(kRequireLogin, &required_, "SCHEME,...",
               "Close clients that have not logged in by each of these (sasl, "
-              "x509, digest), like sessionRequireClientSASLAuth.")
+              "x509, digest), like sessionRequireClientSASLAuth. Any user and "
+              "password pass as digest; only ACLs check them.")
       .Option(kTls, Choice{&tls_, {"off", "on", "mutual"}}, "MODE",
               "What the ZooKeeper port demands: off (nothing), on (TLS) or "
               "mutual (TLS and a certificate). The default is mutual while the "
@@ -188,7 +190,8 @@ void ZooKeeperFlags::AddSecurityFlags(ServerFlags& line) {
             /*negatable=*/true)
       .Option("--zookeeper-words", &words_, "WORD,...",
               "The four-letter words to answer, like 4lw.commands.whitelist. "
-              "The default is *, for all.")
+              "Unlike there, srvr and isro are not implied. The default is *, "
+              "for all.")
       .Needs(kTlsCert, kListen)
       .Needs(kTlsCert, "--zookeeper-tls-key")
       .Needs("--zookeeper-tls-key", kTlsCert)
