@@ -71,6 +71,7 @@ test(
     data = [":coordd"],
     deps = [
         ":server",
+        "//coord/runtime/tls/testing",
         "//coord/server/testing",
         "@com_github_yhirose_cpp_httplib//:httplib",
     ],

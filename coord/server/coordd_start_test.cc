@@ -13,6 +13,9 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
+#include "coord/runtime/tls/testing/test_authority.h"
 #include "coord/server/testing/coordd_process.h"
 #include "gtest/gtest.h"
 
@@ -104,6 +107,19 @@ TEST(CoorddStartTest, WhomNobodyAdmitsSaysWhomItAsks) {
       << coordd.Stderr();
 }
 
+// Ticks write this message, and they also keep sessions alive.
+TEST(CoorddStartTest, ASlowHeartbeatDoesNotSlowTheTicks) {
+  const absl::Time started = absl::Now();
+  CoorddProcess coordd(
+      kCoorddProgram,
+      {"--dir", FreshDirectory(), "--listen",
+       absl::StrCat("127.0.0.1:", FreePort()), "--join",
+       absl::StrCat("127.0.0.1:", FreePort()), "--segment-bytes=4194304",
+       "--heartbeat-ms=60000", "--election-ms=180000"});
+  EXPECT_TRUE(coordd.WaitFor("waiting to be admitted")) << coordd.Stderr();
+  EXPECT_LT(absl::Now() - started, absl::Seconds(30));  // half a heartbeat
+}
+
 class CoorddUsedTest : public testing::Test {
  protected:
   void SetUp() override {
@@ -130,6 +146,21 @@ TEST_F(CoorddUsedTest, ALockedDirectory) {
 
 TEST_F(CoorddUsedTest, APortThatIsTaken) {
   ExpectEnd(Single(FreshDirectory(), port_), 4, absl::StrCat(port_));
+  End();
+}
+
+TEST_F(CoorddUsedTest, ATakenZooKeeperPortIsBlamedOnItsOwnFlag) {
+  const TestAuthority authority;
+  const TlsFiles files = authority.Issue("web");
+  const auto flags = [&](int plain, int secure) {
+    return With(Single(FreshDirectory(), FreePort()),
+                {absl::StrCat("--zookeeper-listen=127.0.0.1:", plain),
+                 absl::StrCat("--zookeeper-secure-listen=127.0.0.1:", secure),
+                 "--zookeeper-tls-cert", files.cert, "--zookeeper-tls-key",
+                 files.key, "--zookeeper-tls-ca", files.ca});
+  };
+  ExpectEnd(flags(port_, FreePort()), 4, "--zookeeper-listen: cannot");
+  ExpectEnd(flags(FreePort(), port_), 4, "--zookeeper-secure-listen: cannot");
   End();
 }
 

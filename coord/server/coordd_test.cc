@@ -20,6 +20,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/runtime/tls/testing/test_authority.h"
 #include "coord/server/testing/test_server.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.grpc.pb.h"
@@ -296,6 +297,53 @@ TEST_F(OneMemberTest, ConnectionsLeaveDescriptorsForFiles) {
   while (!IsClosed(connections.front())) ASSERT_NE(errno, EAGAIN);
   for (const int connection : connections) close(connection);
   EXPECT_TRUE(member_.Create("/a", "still served").ok());
+}
+
+class ZooKeeperPortTlsTest : public testing::Test {
+ protected:
+  void Start(std::vector<std::string> flags) {
+    const TlsFiles own = authority_.Issue("member:1", absl::Hours(2));
+    flags.insert(flags.end(), {"--founders", member_.AsFounder(), "--tls-cert",
+                               own.cert, "--tls-key", own.key, "--tls-ca",
+                               own.ca, "--zookeeper-listen", address_});
+    member_.Start(flags);
+    ASSERT_TRUE(member_.WaitUntilReady()) << member_.process().Stderr();
+  }
+  bool IsWarnedOf() const {
+    return absl::StrContains(member_.process().Stderr(),
+                             "addresses=\"" + address_);
+  }
+
+  const TestAuthority authority_;
+  const std::string address_ = absl::StrCat("0.0.0.0:", FreePort());
+  TestMember member_{1};
+};
+
+TEST_F(ZooKeeperPortTlsTest, APlaintextPortIsWarnedOfThoughTlsIsRequired) {
+  Start({"--zookeeper-tls=off"});
+  EXPECT_TRUE(IsWarnedOf()) << member_.process().Stderr();
+}
+
+TEST_F(ZooKeeperPortTlsTest, ATlsPortIsNotListedThoughTlsIsOptional) {
+  Start({"--limit=require_tls=0", "--zookeeper-tls=on"});
+  EXPECT_EQ(member_.Status().plaintext_addresses_size(), 0);
+  EXPECT_FALSE(IsWarnedOf()) << member_.process().Stderr();
+}
+
+TEST_F(ZooKeeperPortTlsTest, TheMetricHasTheEarlierExpiry) {
+  const TlsFiles web = authority_.Issue("web", absl::Hours(1));
+  Start({"--limit=require_tls=0", "--zookeeper-tls-cert", web.cert,
+         "--zookeeper-tls-key", web.key, "--zookeeper-tls-ca", web.ca});
+  const auto minutes_left = [&] {
+    return (member_.Metric("quorate_tls_certificate_expiry_timestamp_seconds") -
+            absl::ToUnixSeconds(absl::Now())) /
+           60;
+  };
+  EXPECT_GT(minutes_left(), 50);
+  EXPECT_LE(minutes_left(), 60);
+  authority_.Issue("web", absl::Hours(3));
+  EXPECT_TRUE(Eventually([&] { return minutes_left() > 60; }));
+  EXPECT_LE(minutes_left(), 120);
 }
 
 class ThreeMembersTest : public testing::Test {

@@ -118,6 +118,11 @@ Member::Member(const Settings& settings, Logger& logger)
   // Until the configuration is loaded.
   gatekeeper_.RequireTls(gatekeeper_.has_tls());
   GuardStatusPage(settings, gatekeeper_);
+  if (const auto& port = settings.zookeeper;
+      port && port->tls != zookeeper::TlsMode::kAsEnsemble) {
+    gatekeeper_.SetOwnTlsPolicy(port->address.ToString(),
+                                port->tls != zookeeper::TlsMode::kOff);
+  }
 }
 
 Member::~Member() { Stop(); }
@@ -138,8 +143,10 @@ Member::Failure Member::Start(
     return {ExitCode::kUsage, std::string(s.message())};
   const consensus::Limits limits = (*replica)->core().configuration().limits();
   const MemberId first_id = consensus::ProfileOf((*replica)->core()).first_id;
+  // Ticks also keep sessions alive, so a slow heartbeat must not slow them.
   const int64_t tick_ms =
-      std::max<int64_t>(settings_.replica.core.heartbeat_ms / 2, 1);
+      std::clamp<int64_t>(settings_.replica.core.heartbeat_ms / 2, 1,
+                          consensus::kDefaultHeartbeatMs / 2);
   replica_ = absl::make_unique<ReplicaThread>(
       *std::move(replica), tick_ms, settings_.replica.core.election_ms,
       timings_);
@@ -149,8 +156,7 @@ Member::Failure Member::Start(
     return {ExitCode::kCannotListen, absl::StrCat("--listen: ", s.message())};
   }
   if (absl::Status s = StartZooKeeperPort(limits); !s.ok()) {
-    return {ExitCode::kCannotListen,
-            absl::StrCat("--zookeeper-listen: ", s.message())};
+    return {ExitCode::kCannotListen, std::string(s.message())};
   }
   if (absl::Status s = StartZooKeeperHttp(); !s.ok()) {
     return {ExitCode::kCannotListen,
@@ -362,7 +368,8 @@ void Member::FollowLimits(const consensus::CoreState& core) {
   if (!gatekeeper_.RequireTls(RequiresTls(core, gatekeeper_.has_tls()))) return;
   logger_.Log(LogLevel::kInfo, "require_tls has changed",
               {{"required", gatekeeper_.requires_tls()}});
-  if (!gatekeeper_.requires_tls()) return gatekeeper_.WarnIfExposed(Ports());
+  gatekeeper_.WarnIfExposed(Ports());
+  if (!gatekeeper_.requires_tls()) return;
   server_->EndPlaintextCalls();
   if (zookeeper_ != nullptr) zookeeper_->EndPlaintextConnections();
 }

@@ -384,7 +384,8 @@ std::string RenderMetrics(const MetricsInput& input) {
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
   if (input.certificate_expiry) {
     page.Gauge("quorate_tls_certificate_expiry_timestamp_seconds",
-               "When the TLS certificate or its CA expires, in Unix time.",
+               "When the first of the member's TLS certificates or their CAs "
+               "expires, in Unix time.",
                *input.certificate_expiry);
   }
   if (input.disk_free_bytes) {

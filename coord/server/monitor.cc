@@ -1,5 +1,6 @@
 #include "coord/server/monitor.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -132,6 +133,11 @@ HttpAnswer Monitor::Metrics() {
       input.replica = AskForFacts(*host_, kPatience);
       input.server = server_->stats();
       if (zookeeper_ != nullptr) input.zookeeper = zookeeper_->stats();
+    }
+    if (const auto shown = zookeeper_ ? zookeeper_->Credentials() : nullptr) {
+      const int64_t expiry = absl::ToUnixSeconds(shown->expiry());
+      input.certificate_expiry =
+          std::min(expiry, input.certificate_expiry.value_or(expiry));
     }
   }
   if (const absl::StatusOr<uint64_t> free = files_.FreeBytes(directory_);

@@ -66,6 +66,14 @@ absl::Time BuildTime() {
   return absl::FromTimeT(program.st_mtime);
 }
 
+absl::StatusOr<std::unique_ptr<Listener>> OpenListener(
+    absl::string_view flag, const server::HostPort& address) {
+  absl::StatusOr<std::unique_ptr<Listener>> listener = Listener::Open(address);
+  if (listener.ok()) return listener;
+  return absl::UnavailableError(
+      absl::StrCat(flag, ": ", listener.status().message()));
+}
+
 class AsioPort final : public Port, private ClientSocket::Owner {
  public:
   AsioPort(const PortOptions& options, LoginOptions login,
@@ -95,7 +103,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     context.random_bits = &server::RandomBits;
     context.on_reconfig = std::bind_front(&AsioPort::LogReconfig, this);
     idle_timeout = std::chrono::milliseconds(options.idle_timeout_ms);
-    if (Credentials() != nullptr) {
+    if (AsioPort::Credentials() != nullptr) {
       handshakes_.emplace(static_cast<int>(std::clamp(
           std::thread::hardware_concurrency(), 1U, kMaxHandshakeThreads)));
     }
@@ -171,7 +179,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
       };
     };
     listener.Start(accept(false),
-                   Credentials() != nullptr ? accept(true) : nullptr);
+                   AsioPort::Credentials() != nullptr ? accept(true) : nullptr);
   }
 
   void Run() {
@@ -290,8 +298,7 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     return false;
   }
 
-  // Returns null without TLS. Thread-safe.
-  std::shared_ptr<const TlsCredentials> Credentials() const {
+  std::shared_ptr<const TlsCredentials> Credentials() const override {
     return watcher_ ? watcher_->source().current() : gatekeeper_.credentials();
   }
 
@@ -508,10 +515,11 @@ absl::StatusOr<std::unique_ptr<Port>> Port::Start(const PortOptions& options,
   }
   std::unique_ptr<Listener> secure_listener;
   if (options.secure_address) {
-    ASSIGN_OR_RETURN(secure_listener, Listener::Open(*options.secure_address));
+    ASSIGN_OR_RETURN(secure_listener, OpenListener("--zookeeper-secure-listen",
+                                                   *options.secure_address));
   }
   ASSIGN_OR_RETURN(std::unique_ptr<Listener> listener,
-                   Listener::Open(options.address));
+                   OpenListener("--zookeeper-listen", options.address));
   return std::make_unique<AsioPort>(
       options, std::move(login), std::move(listener),
       std::move(secure_listener), host, gatekeeper, logger);

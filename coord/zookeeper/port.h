@@ -87,6 +87,8 @@ class Port : public rpc::DeliverySink {
   }
 
   virtual int port() const = 0;
+  // Returns the certificate that the port shows, or null without TLS.
+  virtual std::shared_ptr<const TlsCredentials> Credentials() const = 0;
   // Returns nullopt if the port's thread does not answer in time.
   virtual std::optional<Stats> stats() = 0;
   // Returns what the four-letter word would report, or nullopt in the same

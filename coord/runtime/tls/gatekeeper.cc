@@ -151,12 +151,21 @@ void Gatekeeper::Audit(absl::string_view what, const Remote& remote,
                {"verdict", verdict}});
 }
 
+void Gatekeeper::SetOwnTlsPolicy(const std::string& address,
+                                 bool requires_tls) {
+  const std::scoped_lock lock(mutex_);
+  port_requires_tls_[address] = requires_tls;
+}
+
 std::vector<std::string> Gatekeeper::Exposed(
     std::vector<std::string> addresses) const {
+  const std::scoped_lock lock(mutex_);
   std::erase_if(addresses, [this](const std::string& address) {
     const absl::StatusOr<server::HostPort> parsed =
         server::ParseHostPort(address);
-    return requires_tls_ || !parsed.ok() || parsed->IsLoopback();
+    if (!parsed.ok() || parsed->IsLoopback()) return true;
+    const auto own = port_requires_tls_.find(address);
+    return own == port_requires_tls_.end() ? requires_tls() : own->second;
   });
   return addresses;
 }

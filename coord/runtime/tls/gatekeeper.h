@@ -86,8 +86,9 @@ class Gatekeeper {
   server::Logger& logger_;
   std::optional<CertificateWatcher> watcher_;
   std::atomic<bool> requires_tls_ = false;
-  std::mutex mutex_;
-  std::vector<std::string> reserved_;  // guarded by mutex_
+  mutable std::mutex mutex_;
+  std::map<std::string, bool> port_requires_tls_;  // guarded by mutex_
+  std::vector<std::string> reserved_;              // guarded by mutex_
   std::shared_ptr<const std::vector<std::string>> member_hosts_ =
       std::make_shared<std::vector<std::string>>();       // guarded by mutex_
   server::RateLimiter denials_{/*period_us=*/1'000'000};  // guarded by mutex_

@@ -47,6 +47,16 @@ TEST_F(GatekeeperTest, AdmitsPlaintextUntilTlsIsRequired) {
   EXPECT_THAT(gatekeeper->Exposed({"0.0.0.0:2"}), ElementsAre());
 }
 
+TEST_F(GatekeeperTest, JudgesAPortWithItsOwnPolicyByThatPolicy) {
+  gatekeeper->SetOwnTlsPolicy("a:1", /*requires_tls=*/true);
+  gatekeeper->SetOwnTlsPolicy("a:2", /*requires_tls=*/false);
+  gatekeeper->SetOwnTlsPolicy("127.0.0.1:2", /*requires_tls=*/false);
+  const std::vector<std::string> ports = {"a:1", "a:2", "127.0.0.1:2", "a:3"};
+  EXPECT_THAT(gatekeeper->Exposed(ports), ElementsAre("a:2", "a:3"));
+  gatekeeper->RequireTls(true);
+  EXPECT_THAT(gatekeeper->Exposed(ports), ElementsAre("a:2"));
+}
+
 TEST_F(GatekeeperTest, AReservedMethodIsClosedToPlaintextAndToClients) {
   constexpr char kCall[] = "/quorate.coord.v1.Coord/Call";
   gatekeeper->Reserve(kCall);
