@@ -51,6 +51,10 @@ struct AdmissionCase {
 // down because of its disk or its link.
 std::string DescribeImpairedVoters(const AdmissionFacts& facts);
 
+// Returns `first` with the longer of both waits, and names the other's reason
+// if that sets the wait. REQUIRES: waiting ends both refusals.
+Refusal WithLongerWait(Refusal first, const Refusal& other);
+
 std::optional<Refusal> CheckNoResurrection(const AdmissionCase& c);    // 5
 std::optional<Refusal> CheckOneAtATime(const AdmissionCase& c);        // 7
 std::optional<Refusal> CheckSettledLeader(const AdmissionCase& c);     // 8

@@ -15,6 +15,7 @@
 #include "coord/consensus/membership/rule.h"
 #include "coord/consensus/testing/test_facts.h"
 #include "coord/consensus/testing/test_members.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
 namespace quorate::consensus {
@@ -239,6 +240,17 @@ TEST(AdmissionTest, Rule14PromotesOneByOne) {
   ExpectRefusedForGood(Replace(c, {7, 8}, {1, 2}), Healthy(c),
                        Rule::kSeasonedMajority);
   ExpectAccepted(Replace(c, {7}, {1}), Healthy(c));
+}
+
+TEST_F(AdmissionOfThreeTest, Rule14SaysWhatSeveralPromotionsWouldRisk) {
+  EXPECT_THAT(RefusalOf(Replace(c, {7, 8, 9}, {1}), facts).reason,
+              testing::HasSubstr(
+                  "need 3 of 5 voters, and only 2 would not be new, so all "
+                  "writes would stop if the newcomers failed together"));
+  EXPECT_THAT(RefusalOf(Promote(c, {7, 8}), facts).reason,
+              testing::HasSubstr(
+                  "need 3 of 5 voters, and only 3 would not be new, so all "
+                  "writes would stop if the newcomers and 1 more failed"));
 }
 
 TEST_F(AdmissionOfThreeTest, Rule14KeepsADistanceBetweenPromotions) {
@@ -501,6 +513,20 @@ TEST_F(AdmissionOfThreeTest, RetryIsWhenTheLastOfTheRulesAgrees) {
   // One that will never agree by itself makes waiting useless.
   Silence(facts, 2, 1'000);
   ExpectRefusedForGood(Promote(c, {7}), facts, Rule::kSeasonedMajority);
+}
+
+TEST_F(AdmissionOfThreeTest, ARefusalNamesWhatSetsItsWait) {
+  const auto reason = [&] { return RefusalOf(Promote(c, {7}), facts).reason; };
+  FactsOf(facts, 7).proven_since_ms = kTestNowMs - 8'200;
+  facts.last_promotion_ms = kTestNowMs - 3'000;
+  EXPECT_EQ(reason(), "learner 7 has been healthy for 8.2 s, and needs 10 s");
+  facts.last_promotion_ms = kTestNowMs - 400;
+  EXPECT_THAT(reason(),
+              testing::EndsWith("needs 10 s; rule 14 sets a longer wait, "
+                                "because the last promotion was 0.4 s ago, and "
+                                "the next promotion must wait 4 s after it"));
+  VoterFor(facts, 3, 4'000);
+  EXPECT_THAT(reason(), testing::HasSubstr("because the change needs 3 of 4"));
 }
 
 // "Ask again later" would be the wrong word as long as another rule refuses

@@ -105,9 +105,10 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
         absl::StrCat(names, " catching up", effect, "; retry soon");
     refusal.retry_after_ms = limits.contact_ms;
   } else {
+    const std::string impaired = DescribeImpairedVoters(facts);
     refusal.reason =
-        absl::StrCat(names, " down", effect, DescribeImpairedVoters(facts),
-                     "; first restart the ",
+        absl::StrCat(names, " down", effect, impaired, "; first ",
+                     impaired.empty() ? "restart" : "repair", " the ",
                      is_one ? "voter that is down" : "voters that are down");
   }
   return refusal;
