@@ -66,7 +66,8 @@ limit promotion_distance_ms=3600000
 await 4 "rule 14 (seasoned majority)*must wait 3600 s*or pass --retry-for" \
   member promote 105
 limit promotion_distance_ms=1000
-expect 0 "{1 2 3 4}" member promote 4 --retry-for 120s
+expect 0 "joint: v* needed 2 of the old {1 2 3} and 3 of the new {1 2 3 4}?done: v* {1 2 3 4}" \
+  member promote 4 --retry-for 120s
 
 # --- 11, and sending again -----------------------------------------------------
 version() {
@@ -109,7 +110,7 @@ expect 4 "rule 17 (careful removal)" member limits --set min_voters=5
 quorate cluster add > /dev/null # member 5
 expect 2 "is already a voter" member replace 3 --by 4
 expect 2 "there is no member 9" member replace 9 --by 5
-expect 0 "{1 2 4 5}" member replace 3 --by "$(address_of 5)" --retry-for 120s
+expect 0 "3 of the old {1 2 3 4} and 3 of the new {1 2 4 5}?done: v* {1 2 4 5}" member replace 3 --by "$(address_of 5)" --retry-for 120s
 expect 0 "was made already" member replace 3 --by 5
 limit min_voters=1
 

@@ -36,6 +36,19 @@ std::optional<Retry> RetryAfterRefusal(const absl::Status& failure);
 coord::v1::ChangeMembershipResponse AlreadyMade(
     const coord::v1::MembersResponse& members);
 
+using JointStep = std::optional<coord::v1::PastConfiguration>;
+
+// Returns the committed joint configuration in which the members of `request`
+// gained or lost their votes, if the history has it. An id gains its vote once
+// and loses it once, so no other change can be mistaken for this one.
+JointStep FindJointStep(const coord::v1::MembersResponse& members,
+                        const coord::v1::ChangeMembershipRequest& request);
+
+struct ChangeResult {
+  coord::v1::ChangeMembershipResponse response;
+  JointStep joint = {};
+};
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_PROVISION_OUTCOME_H_

@@ -21,6 +21,7 @@
 #include "tools/provision/declaration.h"
 #include "tools/provision/ensemble.h"
 #include "tools/provision/forecast.h"
+#include "tools/provision/outcome.h"
 
 namespace quorate::tools {
 
@@ -48,7 +49,8 @@ class ProvisionListener {
   // A change is sent. `left_ms`: the estimate from now on, if there is one.
   virtual void OnChange(const std::string& what,
                         std::optional<int64_t> left_ms) = 0;
-  // It is done.
+  // It is done. These two are called in this order.
+  virtual void OnJointStep(const JointStep& /*joint*/) {}
   virtual void OnDone(const std::string& what,
                       const coord::v1::MembersResponse& members) = 0;
   // Called again and again.

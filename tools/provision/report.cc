@@ -6,6 +6,7 @@
 #include <optional>
 #include <ostream>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
@@ -16,6 +17,7 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/majority.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/provision/forecast.h"
@@ -58,10 +60,11 @@ void ProvisionReport::OnDone(const std::string& what,
                              const coord::v1::MembersResponse& members) {
   Quiet();
   ++changes_;
+  Json json = {{"step", what},
+               {"version", members.configuration_version()},
+               {"configuration", members.configuration()}};
+  ReportJointStep(console_, joint_, json);
   if (console_.json) {
-    Json json = {{"step", what},
-                 {"version", members.configuration_version()},
-                 {"configuration", members.configuration()}};
     if (left_ms_) json["left_ms"] = *left_ms_;
     console_.Print(json);
     return;
@@ -98,6 +101,20 @@ void ProvisionReport::Finish(const coord::v1::MembersResponse& members) {
                  << " in " << FormatAge(took_ms);
   }
   console_.out << std::endl;
+}
+
+void ReportJointStep(const Console& console, const JointStep& joint,
+                     Json& json) {
+  if (!joint) return;
+  const std::vector<uint64_t> voters(joint->voters().begin(),
+                                     joint->voters().end());
+  const std::vector<uint64_t> old_voters(joint->outgoing_voters().begin(),
+                                         joint->outgoing_voters().end());
+  json["joint"] = {{"version", joint->version()},
+                   {"voters", voters},
+                   {"outgoing_voters", old_voters}};
+  console.Remark(absl::StrCat("joint: v", joint->version(), " needed ",
+                              DescribeQuorum(voters, old_voters)));
 }
 
 absl::Status PlainRefusal(const Console& console, const absl::Status& status,

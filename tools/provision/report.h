@@ -15,9 +15,11 @@
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
 #include "absl/time/time.h"
+#include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/provision/forecast.h"
+#include "tools/provision/outcome.h"
 #include "tools/provision/provisioner.h"
 
 namespace quorate::tools {
@@ -29,6 +31,7 @@ class ProvisionReport : public ProvisionListener {
 
   void OnChange(const std::string& what,
                 std::optional<int64_t> left_ms) override;
+  void OnJointStep(const JointStep& joint) override { joint_ = joint; }
   void OnDone(const std::string& what,
               const coord::v1::MembersResponse& members) override;
   void OnWait(const Standstill& standstill) override;
@@ -47,8 +50,14 @@ class ProvisionReport : public ProvisionListener {
   const absl::Time started_;
   int changes_ = 0;
   std::optional<int64_t> left_ms_;  // as last estimated
+  JointStep joint_;                 // of the change that is done next
   std::unique_ptr<Progress> progress_;
 };
+
+// Prints the line "joint: ..." to standard error, or with --json adds the key
+// "joint" to `json`. Does nothing without a joint step.
+void ReportJointStep(const Console& console, const JointStep& joint,
+                     Json& json);
 
 // Reduces a refusal under rules 12 to 16 to its sentence, which has the figures
 // that matter. `alternative` follows the time of the earliest retry. Returns
