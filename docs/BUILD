@@ -17,6 +17,9 @@ exports_files(
     visibility = ["//tests:__subpackages__"],
 )
 
+# `quorate help` prints this page.
+exports_files(["reference/rules.md"])
+
 filegroup(
     name = "manual",
     srcs = glob([

@@ -38,6 +38,13 @@ overview+="  delete, del, rm *Broker commands:*  process *  version *Options:"
 [[ "$(quorate --help)" != *"  container "* ]] || fail "the help shows container"
 expect 0 "${overview}" --help
 expect 0 "${overview}" help
+expect 2 'unknown command "promotte"' help promotte
+expect 2 'unknown command "promotte"; did you mean promote' help member promotte
+expect 0 "Usage: quorate cluster up" help cluster start
+expect 0 "Usage: quorate member promote" help member promote
+expect 0 "Rule 1: *Rule 23: " help rules
+expect 0 "Rule 14: *It prevents *promotion_distance_ms*lessons/rule_14.txt" help rule 14
+expect 2 "expected a rule from 1 to 23" help rule 24
 
 release=$("${QUORATE_COORDD}" --version)
 expect 0 "quorate ${release#coordd }" --version

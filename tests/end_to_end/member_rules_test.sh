@@ -34,7 +34,8 @@ await 4 "rule 13 (observed stability): learner 4 has been healthy for * s, and n
   member plan --promote 4
 await 0 "4        refused by rule 13 (observed stability)  in" member list
 expect 4 '"rule":13*"proven_for_ms":*"retry_after_ms":*"change_id":' member promote 4 --json
-equal 1 "$(quorate member promote 4 2>&1 | sed -n '/Refused/,$p' | wc --lines)" "lines of a refusal"
+equal "  hint:    quorate help rule 13 explains this rule" \
+  "$(quorate member promote 4 2>&1 | sed '0,/Refused/d')" "what follows a refusal"
 limit stabilisation_ms=1000
 await 0 "ACCEPTED: it would lead to v" member plan --promote 4
 await 0 '"promotable":true' member list --json

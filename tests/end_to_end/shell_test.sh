@@ -48,6 +48,7 @@ script 2 "unknown escape" "set /a \"\\q\""
 script 2 "unknown option --endpoints" "get /a --endpoints 127.0.0.1:1"
 script 0 '"data":"1"' "get /a --json"
 script 0 "Usage:" "help" "help get"
+script 0 "Rule 14: " "quorate help rule 14"
 script 0 "watching /" "watch / --for 1ms"
 script 2 "the shell is reading standard input" "set /a -"
 

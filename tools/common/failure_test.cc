@@ -80,7 +80,8 @@ TEST(FailureTest, ARefusalHasRuleNumbersAndTime) {
   EXPECT_EQ(Printed(Answered("Refused", 14), false),
             "quorate: Refused: rule 14 (seasoned majority): wait a while\n"
             "  number:  needed = 2\n"
-            "  retry:   in 1.5 s at the earliest\n");
+            "  retry:   in 1.5 s at the earliest\n"
+            "  hint:    quorate help rule 14 explains this rule\n");
 }
 
 TEST(FailureTest, AChangeThatWasSentIsNamed) {

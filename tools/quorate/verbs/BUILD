@@ -1,5 +1,12 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+genrule(
+    name = "embed_rules",
+    srcs = ["//docs:reference/rules.md"],
+    outs = ["rules.md.inc"],
+    cmd = """(printf 'R"page('; cat $<; echo ')page"') > $@""",
+)
+
 folder_library(
     name = "verbs",
     apart = [
@@ -27,6 +34,7 @@ folder_library(
     ],
     grpc = True,
     level = 1,
+    textual_hdrs = ["rules.md.inc"],
     deps = [
         "//broker/adopt",
         "//broker/client",

@@ -11,18 +11,33 @@
 #include "coord/version/version.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/overview.h"
+#include "tools/quorate/verbs/rule_help.h"
+#include "tools/quorate/verbs/usage_hints.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 
 void AddHelpVerbs(CommandLine& line, Context& context) {
   auto command = std::make_shared<std::vector<std::string>>();
-  line.AddVerb("help", "list the commands, or explain one")
-      .OptionalPositional("COMMAND", command.get(), "the command to explain")
+  line.AddVerb("help",
+               "list the commands, or explain a command or a membership rule")
+      .OptionalPositional("COMMAND", command.get(),
+                          "the command to explain; or rules, or rule N")
       .Example("quorate help member add")
+      .Example("quorate help rules")
+      .Example("quorate help rule 14")
       .Does([command, &line, &context] {
-        command->emplace_back("--help");
-        RETURN_IF_ERROR(line.Parse(std::vector(*command)).status());
+        std::vector<std::string> words = *command;
+        if (!words.empty() && (words[0] == "rule" || words[0] == "rules")) {
+          return PrintRuleHelp(context.console(),
+                               {words.begin() + 1, words.end()});
+        }
+        // With --help, the parser would skip an unknown word. This runs
+        // nothing.
+        const absl::Status known = line.Parse(words).status();
+        if (!UnknownWordIn(known).empty()) return WithUsageHint(known);
+        words.emplace_back("--help");
+        RETURN_IF_ERROR(line.Parse(words).status());
         context.console().out << GroupCommands(line.help());
         return absl::OkStatus();
       });
