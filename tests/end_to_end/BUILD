@@ -61,6 +61,7 @@ TOUR = [
         "member_rules": [],
         "move": BROKERD,
         "names": [],
+        "newcomers": [],
         "partition": PARTITION,
         "playbook": [":steady_writer"],
         "produce_consume": BROKERD,

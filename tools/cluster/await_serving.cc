@@ -70,6 +70,9 @@ class Look {
         return absl::UnavailableError(
             absl::StrCat("member ", id, " is ", status->waits_for()));
       }
+      if (what_ == WaitFor::kAdmitted && status->role() == "founding") {
+        return absl::UnavailableError("waiting for the new members");
+      }
       if (what_ == WaitFor::kServing && !status->serving()) {
         return absl::UnavailableError(
             absl::StrCat("member ", id, " has the role ", status->role(),

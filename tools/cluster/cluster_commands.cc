@@ -38,6 +38,8 @@
 #include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/provision/contact.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools {
 namespace {
@@ -46,7 +48,6 @@ constexpr int64_t kStatusTimeoutMs = 1000;
 // Without --timeout.
 constexpr absl::Duration kLeaderPatience = absl::Seconds(10);
 constexpr absl::Duration kControllerPatience = absl::Seconds(15);
-constexpr absl::Duration kAdmissionTimeout = absl::Seconds(60);
 constexpr absl::Duration kSettlePatience = absl::Seconds(5);
 
 struct Seen {
@@ -114,10 +115,12 @@ std::string RoleText(const SeenBroker& seen, int32_t id,
   return absl::StrCat(role, seen.unsafe ? ", UNSAFE" : "");
 }
 
-// Opens the cluster and finds the node, then does `act`, and says so.
+// Opens the cluster and finds the node, then does `act`, and says so. With
+// --json it returns the result instead, which the caller prints.
 template <typename Act>
-absl::Status WithNode(const ClusterContext& context, const std::string& word,
-                      const char* done, Act act) {
+absl::StatusOr<Json> WithNode(const ClusterContext& context,
+                              const std::string& word, const char* done,
+                              Act act) {
   if (word == "leader" || word == "controller") {
     RETURN_IF_ERROR(CheckClusterRuns(context.directory,
                                      /*or_brokers=*/word == "controller"));
@@ -127,15 +130,20 @@ absl::Status WithNode(const ClusterContext& context, const std::string& word,
   ASSIGN_OR_RETURN(const ClusterNode node,
                    FindNode(context, cluster.file(), word));
   RETURN_IF_ERROR(act(cluster, node));
-  context.console.Print(
-      {{node.is_broker ? "broker" : "member", node.id}, {"done", done}},
-      absl::StrCat(NameOf(node), " ", done));
-  return absl::OkStatus();
+  if (!context.console.json)
+    context.console.out << NameOf(node) << " " << done << std::endl;
+  return Json{{node.is_broker ? "broker" : "member", node.id}, {"done", done}};
 }
 
-absl::Status Signal(const ClusterContext& context, const std::string& word,
-                    const char* done,
-                    absl::Status (*signal)(const NamedProcess&)) {
+absl::Status PrintIfJson(const Console& console,
+                         const absl::StatusOr<Json>& result) {
+  if (result.ok() && console.json) console.Print(*result);
+  return result.status();
+}
+
+absl::StatusOr<Json> Signal(const ClusterContext& context,
+                            const std::string& word, const char* done,
+                            absl::Status (*signal)(const NamedProcess&)) {
   return WithNode(context, word, done,
                   [signal](LocalCluster& cluster, const ClusterNode& node) {
                     ASSIGN_OR_RETURN(const NamedProcess process,
@@ -201,6 +209,32 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
 }
 
 namespace {
+
+// Loads the cluster for display. A stopped member counts as retired if its own
+// data or the leader says that it was removed.
+absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context) {
+  ASSIGN_OR_RETURN(ClusterFile cluster, LoadCluster(context.directory));
+  EnsembleContact::Options running = {
+      .endpoints = {}, .timeout_ms = kStatusTimeoutMs, .tls = cluster.tls};
+  std::vector<ClusterMember*> stopped;
+  for (ClusterMember& member : cluster.members) {
+    const ProcessState state = StateOf(member.process);
+    if (state == ProcessState::kRunning)
+      running.endpoints.push_back(member.address);
+    if (state != ProcessState::kGone) continue;
+    member.retired |= member.knows_removal;
+    if (!member.retired) stopped.push_back(&member);
+  }
+  if (stopped.empty() || running.endpoints.empty()) return cluster;
+  const auto members = EnsembleContact(std::move(running)).Look();
+  if (!members.ok()) return cluster;
+  const std::vector<Machine> machines = MachinesOf(*members);
+  for (ClusterMember* member : stopped) {
+    member->retired = FindMachine(machines, member->id) == nullptr &&
+                      WasRemoved(*members, cluster.IdInEnsemble(member->id));
+  }
+  return cluster;
+}
 
 Json StatusJson(const ClusterMember& member, const Seen& seen) {
   const bool gone = seen.state == ProcessState::kGone;
@@ -310,7 +344,7 @@ absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
 }  // namespace
 
 absl::Status RunClusterStatus(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadWithRemovals(context));
   std::vector<Seen> seen;
   std::vector<SeenBroker> brokers;
   {
@@ -342,7 +376,7 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
 }
 
 absl::Status RunConnectString(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadWithRemovals(context));
   const std::string hosts = cluster.ConnectString();
   if (hosts.empty()) {
     return LocalError(absl::StrCat(
@@ -415,7 +449,8 @@ namespace {
 
 // Waits until somebody has taken over from a leader or controller that was
 // killed, and says who; not if too few run for an election.
-void AwaitSuccessor(const ClusterContext& context, const std::string& word) {
+void AwaitSuccessor(const ClusterContext& context, const std::string& word,
+                    Json& result) {
   const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
   if (!cluster.ok()) return;
   const auto run = [](const auto& node) {
@@ -432,6 +467,7 @@ void AwaitSuccessor(const ClusterContext& context, const std::string& word) {
   }
   const absl::StatusOr<ClusterNode> successor =
       FindNode(context, *cluster, word);
+  result["successor"] = successor.ok() ? Json(successor->id) : Json(nullptr);
   context.console.Remark(
       successor.ok() ? absl::StrCat(NameOf(*successor), " is ", word, " now")
                      : std::string(successor.status().message()));
@@ -462,50 +498,34 @@ absl::StatusOr<std::string> FindPaused(const ClusterContext& context,
 }  // namespace
 
 absl::Status RunKill(const ClusterContext& context, const std::string& word) {
-  RETURN_IF_ERROR(Signal(context, word, "killed", KillProcess));
-  if (word == "leader" || word == "controller") AwaitSuccessor(context, word);
-  return absl::OkStatus();
+  ASSIGN_OR_RETURN(Json result, Signal(context, word, "killed", KillProcess));
+  if (word == "leader" || word == "controller")
+    AwaitSuccessor(context, word, result);
+  return PrintIfJson(context.console, result);
 }
 
 absl::Status RunPause(const ClusterContext& context, const std::string& word) {
-  return Signal(context, word, "paused", PauseProcess);
+  return PrintIfJson(context.console,
+                     Signal(context, word, "paused", PauseProcess));
 }
 
 absl::Status RunResume(const ClusterContext& context, const std::string& word) {
   ASSIGN_OR_RETURN(const std::string paused, FindPaused(context, word));
-  return Signal(context, paused, "resumed", ResumeProcess);
+  return PrintIfJson(context.console,
+                     Signal(context, paused, "resumed", ResumeProcess));
 }
 
 absl::Status RunRestart(const ClusterContext& context,
                         const std::string& word) {
-  return WithNode(context, word, "started",
-                  [&context](LocalCluster& cluster,
-                             const ClusterNode& node) -> absl::Status {
-                    if (node.is_broker) {
-                      const int32_t id = static_cast<int32_t>(node.id);
-                      const absl::Status stopped = cluster.StopBrokers({id});
-                      if (!stopped.ok()) return stopped;
-                      return StartBrokerAndWait(context, cluster, id);
-                    }
-                    return RestartMember(context, cluster, node.id);
-                  });
-}
-
-absl::Status RunAdd(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
-  ASSIGN_OR_RETURN(const uint64_t id, cluster.Add());
-  RETURN_IF_ERROR(StartMember(context.console, cluster, id, WaitFor::kAdmitted,
-                              context.timeout.value_or(kAdmissionTimeout)));
-  const std::string& address = cluster.file().members.back().address;
-  const std::string zookeeper =
-      cluster.file().members.back().ZooKeeperAddress();
-  context.console.Print(
-      {{"member", id}, {"address", address}, {"zookeeper", zookeeper}},
-      absl::StrCat("member ", id, " runs at ", address,
-                   " and was admitted as a learner; to "
-                   "promote it: quorate member promote ",
-                   id, " --retry-for 1m"));
-  return absl::OkStatus();
+  const auto restart = [&context](LocalCluster& cluster,
+                                  const ClusterNode& node) {
+    if (!node.is_broker) return RestartMember(context, cluster, node.id);
+    const auto id = static_cast<int32_t>(node.id);
+    RETURN_IF_ERROR(cluster.StopBrokers({id}));
+    return StartBrokerAndWait(context, cluster, id);
+  };
+  return PrintIfJson(context.console,
+                     WithNode(context, word, "started", restart));
 }
 
 }  // namespace quorate::tools

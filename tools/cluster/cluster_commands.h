@@ -26,8 +26,6 @@ absl::Status RunPause(const ClusterContext& context, const std::string& word);
 absl::Status RunResume(const ClusterContext& context, const std::string& word);
 absl::Status RunRestart(const ClusterContext& context, const std::string& word);
 
-absl::Status RunAdd(const ClusterContext& context);
-
 // What `word` means: "2" a member, which may be retired, "broker-2" a broker,
 // "leader", "controller", for whom it waits, and says so. Usage: there is none.
 // Timeout: nobody leads, or is controller, within --timeout.

@@ -137,6 +137,7 @@ std::vector<MemberData> ReadData(const std::string& directory,
         consensus::IsKnownAs(*decoded, {member.id})) {
       member.successor_id = found.value;
     }
+    member.knows_removal = decoded.ok() && decoded->removed;
     all.push_back(
         {&member, *state, !storage::IsSameFile(state->directory, *here)});
   }

@@ -50,6 +50,8 @@ struct ClusterMember {
   // The id that it has taken after losing its data; 0 if it has taken none.
   // It is read from the data directory, and not saved.
   uint64_t successor_id = 0;
+  // Its data directory records its removal. This is not saved either.
+  bool knows_removal = false;
 
   // Returns `zookeeper` if the member opens that port, otherwise "".
   std::string ZooKeeperAddress() const {

@@ -65,8 +65,9 @@ class LocalCluster {
       const std::string& directory,
       storage::Copies copies = storage::Copies::kRefused);
 
-  // Starts a member that does not run. What its directory holds is kept.
-  absl::Status Start(uint64_t id);
+  // Starts a member that does not run. What its directory holds is kept. With
+  // `lists_all`, this one start names all members as founders.
+  absl::Status Start(uint64_t id, bool lists_all = false);
   // Asks members to stop, resuming paused ones, and kills those that have not
   // stopped after a while. None of them runs afterwards, or an error says
   // which.
@@ -146,7 +147,8 @@ class LocalCluster {
         lock_(std::move(lock)),
         file_(std::move(file)) {}
 
-  std::vector<std::string> ArgumentsOf(const ClusterMember& member) const;
+  std::vector<std::string> ArgumentsOf(const ClusterMember& member,
+                                       bool lists_all) const;
   // Decides whether the member opens a ZooKeeper port at its next start, and
   // chooses one if it has none yet.
   absl::Status PrepareZooKeeperPort(ClusterMember& member);
