@@ -72,12 +72,14 @@ class PageTest(unittest.TestCase):
     def check_layout(self):
         pictures = Path(os.environ.get("TEST_UNDECLARED_OUTPUTS_DIR",
                                        self.directory))
-        for width in 1280, 400:
+        for width in 1280, 390:
             for scheme in "light", "dark":
                 self.page.screenshot(pictures / f"{width}-{scheme}.png",
                                      width, scheme)
                 self.assertEqual(self.page.evaluate(
                     "document.documentElement.scrollWidth"), width)
+                self.assertEqual(self.page.evaluate(
+                    "place.scrollWidth - place.clientWidth"), 0)
 
     def test_follows_the_ensemble(self):
         page = self.page
@@ -94,6 +96,8 @@ class PageTest(unittest.TestCase):
         watched = "2" if first == "1" else "1"
         page.open(self.url_of(watched))
         page.await_text("self", f"member {watched} at")
+        page.await_text("events", "Refused membership changes are listed on "
+                        f"the page of the leader, member {first}")
         self.check_znodes()
         self.quorate("cluster", "kill", first)
         page.await_text("verdict", "no failure to spare")
@@ -104,8 +108,7 @@ class PageTest(unittest.TestCase):
         watched = self.leader()
         page.open(self.url_of(watched) + "#path=/broker")
         page.await_text("self", f"member {watched} at")
-        for _ in range(4):
-            self.quorate("cluster", "add")
+        self.quorate("cluster", "add", "--count", "4")
         self.quorate("member", "promote", "4", "5", "6", "7", check=False)
         page.await_text("newcomers", "Member 7", "Rule 13", "s to go")
         page.await_text("events", "Refused a membership change by rule",

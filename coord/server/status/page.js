@@ -115,14 +115,14 @@ function stateOf(member, limits, peer) {
 }
 
 // A page on another machine's loopback address cannot be linked.
-function linkToPage(member, address = '') {
+function linkToPage(member, address = '', text = member.id) {
   const split = (text) => text.match(/^([\w.-]+|\[[\da-f:.]+]):(\d+)$/i)?.slice(1) ?? [];
   const isLoopback = (host) => /^(127\.|localhost$|\[::1])/.test(host);
   const [machine] = split(member.address);
   const [host, port] = split(address);
-  if (!host || isLoopback(host) && !isLoopback(machine)) return member.id;
+  if (!host || isLoopback(host) && !isLoopback(machine)) return text;
   const isAny = host === '0.0.0.0' || host === '[::]';
-  return el('a', {href: `//${isAny ? machine : host}:${port}/`}, member.id);
+  return el('a', {href: `//${isAny ? machine : host}:${port}/`}, text);
 }
 
 function showMembers({status, membership, peers}) {
@@ -227,8 +227,11 @@ function showPlots(counters) {
   show('plots', ...PLOTS.map(plot));
 }
 
-function showEvents(events) {
-  show('events', el('ul', {}, ...events.map((event) => el('li', {},
+function showEvents({status, membership, peers, events}) {
+  const leader = membership.members.find(({id}) => id === membership.leader_id && id !== status.member_id);
+  const pointer = leader && el('p', {class: 'quiet'}, 'Refused membership changes are listed on the page of the leader, ',
+    linkToPage(leader, peers[leader.id]?.status?.metrics_address, `member ${leader.id}`), '.');
+  show('events', ...leader ? [pointer] : [], el('ul', {}, ...events.map((event) => el('li', {},
     el('time', {class: 'quiet'}, clock(event.time_ms)),
     el('span', {class: event.kind}, event.text + (event.count > 1 ? ` (${event.count} times)` : ''))))));
 }
@@ -332,7 +335,7 @@ async function refresh() {
   showMembers(answer);
   showNewcomers(membership);
   showPlots(answer.counters);
-  showEvents(answer.events);
+  showEvents(answer);
   await Promise.all([showConnectString(), showBrokers(), showZnodes()]);
 }
 
