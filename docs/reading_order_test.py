@@ -28,7 +28,8 @@ def defines(source: str, name: str) -> bool:
 
 class ReadingOrderTest(unittest.TestCase):
     def test_each_file_defines_its_names(self) -> None:
-        names = names_in(reading_order())
+        page = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
+        names = names_in(page.split("## Read the service")[0])
         self.assertIn(("coord/consensus/election/election.cc", "WouldVote"),
                       names)
         for file, name in names:
