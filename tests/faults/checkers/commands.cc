@@ -86,12 +86,13 @@ bool IsServiceDue(const CommandHistory& history, Micros time) {
   return faults <= 1;
 }
 
-// Whether an outage of most brokers overlapped the fault that lasts at `time`.
-bool RestartedDuringFault(const CommandHistory& history, Micros time) {
-  for (const FaultPeriod& fault : history.faults) {
-    if (fault.from > time || fault.to < time) continue;
+// Whether all brokers restarted during a cut between them that lasts at `time`.
+// The election after the restart can make the cut-off broker the controller.
+bool RestartedDuringCut(const CommandHistory& history, Micros time) {
+  for (const FaultPeriod& cut : history.faults) {
+    if (!cut.isolates_broker || cut.from > time || cut.to < time) continue;
     for (const FaultPeriod& outage : history.faults) {
-      if (!outage.spares_majority && outage.to >= fault.from &&
+      if (outage.restarts_all_brokers && outage.to >= cut.from &&
           outage.to < time)
         return true;
     }
@@ -157,7 +158,7 @@ std::string NoService(const CommandHistory& history, const CommandRun& run) {
   }
   const bool writes =
       run.kind == CommandKind::kProduce || run.kind == CommandKind::kReplay;
-  if (writes && RestartedDuringFault(history, run.started)) return "";
+  if (writes && RestartedDuringCut(history, run.started)) return "";
   return absl::StrCat("exited with ", run.exit_code, " after ", took / 1'000,
                       " ms, although most brokers were healthy");
 }

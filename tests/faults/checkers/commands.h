@@ -12,8 +12,9 @@
 //     test had to kill;
 //   - no service: a command did not succeed within kServiceLimit, although the
 //     cluster had had kSettleTime to recover, and at most one broker was
-//     faulty. Writes may fail if the brokers restarted during that fault; see
-//     "Brokers that are cut off" in docs/broker.md;
+//     faulty. Writes may fail if that broker is cut from the others, and all
+//     restarted during the cut; see "Brokers that are cut off" in
+//     docs/broker.md;
 //   - controllers that keep taking turns during one fault.
 // It does not look at the order of lines, or at duplicates.
 
@@ -69,6 +70,9 @@ struct FaultPeriod {
   Micros to = 0;
   // It affects one broker only, and the others are a majority.
   bool spares_majority = false;
+  // It cuts one broker from the other brokers, but not from the ensemble.
+  bool isolates_broker = false;
+  bool restarts_all_brokers = false;
 };
 
 struct CommandHistory {

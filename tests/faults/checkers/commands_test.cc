@@ -152,18 +152,44 @@ TEST_F(CommandsTest, OnlyARecentChangeOrAWorseFaultExcusesAFailure) {
   EXPECT_EQ(Violation(), "no service");
 }
 
-TEST_F(CommandsTest, ARestartExcusesAWriteOnlyDuringTheSameFault) {
+constexpr FaultPeriod kBrokerCut = {.from = 5 * kSecond,
+                                    .to = 60 * kSecond,
+                                    .spares_majority = true,
+                                    .isolates_broker = true};
+
+FaultPeriod RestartOfAll(Micros from, Micros to) {
+  return {.from = from, .to = to, .restarts_all_brokers = true};
+}
+
+TEST_F(CommandsTest, ARestartExcusesAWriteOnlyDuringTheSameCut) {
   replay_.expects_service = true;
   replay_.exit_code = 1;
-  const FaultPeriod cut = {5 * kSecond, 60 * kSecond, true};
-  const FaultPeriod restart = {6 * kSecond, 9 * kSecond, false};
-  history_.faults = {cut, restart};
+  const FaultPeriod restart = RestartOfAll(6 * kSecond, 9 * kSecond);
+  history_.faults = {kBrokerCut, restart};
   EXPECT_EQ(Violation(), "");
   history_.faults = {restart};
   EXPECT_EQ(Violation(), "no service");
-  history_.faults = {cut, {0, 4 * kSecond, false}};
+  history_.faults = {kBrokerCut, RestartOfAll(0, 4 * kSecond)};
   EXPECT_EQ(Violation(), "no service");
-  history_.faults = {cut, {50 * kSecond, 55 * kSecond, false}};
+  history_.faults = {kBrokerCut, RestartOfAll(50 * kSecond, 55 * kSecond)};
+  EXPECT_EQ(Violation(), "no service");
+}
+
+TEST_F(CommandsTest, NoOtherPairOfFaultsExcusesAWrite) {
+  replay_.expects_service = true;
+  replay_.exit_code = 1;
+  const FaultPeriod members_death = {.from = 6 * kSecond, .to = 9 * kSecond};
+  history_.faults = {kBrokerCut, members_death};
+  EXPECT_EQ(Violation(), "no service");
+  const FaultPeriod frozen_broker = {
+      .from = 5 * kSecond, .to = 60 * kSecond, .spares_majority = true};
+  history_.faults = {frozen_broker, RestartOfAll(6 * kSecond, 9 * kSecond)};
+  EXPECT_EQ(Violation(), "no service");
+}
+
+TEST_F(CommandsTest, ARestartDuringACutExcusesNoRead) {
+  reader_.exit_code = 3;
+  history_.faults = {kBrokerCut, RestartOfAll(6 * kSecond, 9 * kSecond)};
   EXPECT_EQ(Violation(), "no service");
 }
 

@@ -99,7 +99,8 @@ FIELDS(AcknowledgedWrite, call, ensemble, zxid)
 // The lines are in the files of each command.
 FIELDS(CommandRun, number, arguments, started, signalled, ended, exit_code,
        last_error)
-FIELDS(FaultPeriod, from, to, spares_majority)
+FIELDS(FaultPeriod, from, to, spares_majority, isolates_broker,
+       restarts_all_brokers)
 
 namespace {
 

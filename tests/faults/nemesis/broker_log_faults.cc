@@ -134,7 +134,8 @@ absl::StatusOr<Begun> HarmLast(Stage& stage, SeededRandom& random) {
     return what.status();
   }
   return Begun{.what = *what,
-               .end = [&stage, nodes] { return stage.Start(nodes); }};
+               .end = [&stage, nodes] { return stage.Start(nodes); },
+               .restarts_all_brokers = true};
 }
 
 FaultKind Of(const char* name, int64_t min_ms, int64_t max_ms) {

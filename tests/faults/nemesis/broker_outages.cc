@@ -64,7 +64,8 @@ absl::StatusOr<Begun> CutBroker(Stage& stage, bool is_controller,
   return Begun{.what = absl::StrCat(BrokerTitle(victim, is_controller),
                                     " is cut from ", others_name),
                .end = [set_links] { return set_links(false); },
-               .spares_majority = CanLoseOneBroker(stage)};
+               .spares_majority = CanLoseOneBroker(stage),
+               .isolates_broker = others == stage.site.Brokers()};
 }
 
 absl::StatusOr<Begun> CutController(Stage& stage, SeededRandom& random) {
@@ -96,7 +97,8 @@ absl::StatusOr<Begun> KillAllBrokers(Stage& stage, SeededRandom& /*random*/) {
   const std::vector<Node> victims = stage.Mortals(stage.Brokers());
   for (const Node victim : victims) RETURN_IF_ERROR(stage.site.Kill(victim));
   return Begun{.what = "all brokers are killed",
-               .end = [&stage, victims] { return stage.Start(victims); }};
+               .end = [&stage, victims] { return stage.Start(victims); },
+               .restarts_all_brokers = true};
 }
 
 Fault Outage(const char* name, Lane lane, int64_t length_ms, const char* what,

@@ -36,6 +36,9 @@ struct Begun {
   std::function<absl::Status()> again = nullptr;
   // It affects one broker only, and the others are a majority that must serve.
   bool spares_majority = false;
+  // It cuts one broker from the other brokers, but not from the ensemble.
+  bool isolates_broker = false;
+  bool restarts_all_brokers = false;
 };
 
 struct Fault {

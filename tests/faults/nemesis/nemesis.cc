@@ -111,6 +111,8 @@ bool Nemesis::BeginOne(const ScheduledFault& scheduled) {
   absl::StatusOr<Begun> begun = fault.begin(stage_, random);
   record.struck = begun.ok();
   record.spares_majority = begun.ok() && begun->spares_majority;
+  record.isolates_broker = begun.ok() && begun->isolates_broker;
+  record.restarts_all_brokers = begun.ok() && begun->restarts_all_brokers;
   record.what =
       begun.ok() ? begun->what : std::string(begun.status().message());
   record.end = Now();

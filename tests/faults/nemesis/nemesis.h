@@ -31,7 +31,10 @@ struct FaultRecord {
   bool struck = false;
   Micros begin = 0;
   Micros end = 0;
-  bool spares_majority = false;  // see Begun
+  // See Begun.
+  bool spares_majority = false;
+  bool isolates_broker = false;
+  bool restarts_all_brokers = false;
 };
 
 class Nemesis {

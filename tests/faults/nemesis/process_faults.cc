@@ -94,10 +94,12 @@ absl::StatusOr<Begun> Blackout(Stage& stage, SeededRandom& random) {
   const std::vector<Node> brokers = stage.Mortals(stage.Brokers());
   const bool all = random.Below(2) == 0;
   if (all) victims.insert(victims.end(), brokers.begin(), brokers.end());
-  return CutPower(
+  absl::StatusOr<Begun> begun = CutPower(
       stage, victims,
       all ? "all members and brokers lose power" : "all members lose power",
       random);
+  if (begun.ok()) begun->restarts_all_brokers = all;
+  return begun;
 }
 
 FaultKind Of(const char* name, int64_t min_ms, int64_t max_ms) {

@@ -182,7 +182,8 @@ class Round {
     std::vector<FaultPeriod> periods;
     for (const FaultRecord& record : nemesis_.records()) {
       if (!record.struck) continue;
-      periods.push_back({record.begin, record.end, record.spares_majority});
+      periods.push_back({record.begin, record.end, record.spares_majority,
+                         record.isolates_broker, record.restarts_all_brokers});
     }
     return periods;
   }
