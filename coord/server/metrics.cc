@@ -384,8 +384,7 @@ std::string RenderMetrics(const MetricsInput& input) {
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
   if (input.certificate_expiry) {
     page.Gauge("quorate_tls_certificate_expiry_timestamp_seconds",
-               "When the first of the member's TLS certificates or their CAs "
-               "expires, in Unix time.",
+               "The earliest expiry of a TLS certificate or CA, in Unix time.",
                *input.certificate_expiry);
   }
   if (input.disk_free_bytes) {
