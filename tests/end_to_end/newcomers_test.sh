@@ -14,7 +14,8 @@ for limit in stabilisation_ms=1000 promotion_distance_ms=1000 contact_ms=2000 \
 done
 cluster_up "${QUORATE_DIR}" --members 1 "${flags[@]}" > /dev/null
 log_of() { echo "${QUORATE_DIR}/member-$1/log"; }
-rules="(rule 2), and a new ensemble needs every member on the list"
+ports() { quorate cluster connect-string | tr , '\n' | wc --lines; }
+rules="rule 2), and a new ensemble needs every member on the list"
 
 echo "too many newcomers are refused before any starts"
 expect 4 "rule 16 (bounded joining): there would be 5 learners" cluster add --count 5 --list-all
@@ -35,6 +36,8 @@ expect 0 '"members":?{"member":4,*"leader_id":1,"same_leader":true,*learners {2 
   cluster add --list-all --json
 await_text "$(log_of 4)" "admitted to the ensemble"
 ! grep --quiet -e 'correct --join' -e 'asked=""' "$(log_of 4)" || fail "wrong advice in $(log_of 4)"
+await 0 '"role":"learner"' status --json --endpoints "$(address_of 4)"
+equal 2 "$(ports)" "ports without those of the listed learners 2 and 4"
 
 echo "each change of voters shows its own joint step"
 expect 0 '"step":"promote 2",*"joint":{"version":*,"voters":?1,2?,"outgoing_voters":?1?}' \
@@ -52,7 +55,6 @@ killed=$(quorate cluster kill leader --json)
 old=$(json_field member <<< "${killed}")
 [[ "$(json_field successor <<< "${killed}")" == [1-4] && "${killed}" != *"\"successor\":${old}"* ]] ||
   fail "kill printed: ${killed}"
-ports() { quorate cluster connect-string | tr , '\n' | wc --lines; }
 equal 4 "$(ports)" "ports with a stopped member"
 expect 0 '"joint":{"version":*"outgoing_voters":?1,2,3,4?}' member remove "${old}" --retry-for 2m --json
 expect 0 "permanently removed: ${old}" cluster status

@@ -39,8 +39,9 @@ blocks() {
   sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" -- "$2"
 }
 
+# A busy machine may elect another leader at any time.
 normalise() {
-  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g'
+  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/'
 }
 
 # shows LINE OUTPUT: whether the README's line occurs in the output.

@@ -376,7 +376,17 @@ absl::Status RunClusterStatus(const ClusterContext& context) {
 }
 
 absl::Status RunConnectString(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadWithRemovals(context));
+  ASSIGN_OR_RETURN(ClusterFile cluster, LoadWithRemovals(context));
+  // A single command of zkCli.sh fails at a member that takes no clients yet.
+  if (std::ranges::any_of(cluster.members, &ClusterMember::lists_all)) {
+    const std::vector<Seen> seen = Look(cluster);
+    for (size_t i = 0; i < seen.size(); ++i) {
+      if (cluster.members[i].lists_all && seen[i].status.ok() &&
+          seen[i].status->role() == "learner") {
+        cluster.members[i].zookeeper_open = false;
+      }
+    }
+  }
   const std::string hosts = cluster.ConnectString();
   if (hosts.empty()) {
     return LocalError(absl::StrCat(

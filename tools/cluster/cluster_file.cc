@@ -54,6 +54,7 @@ Json MemberJson(const ClusterMember& member) {
   json["retired"] = member.retired;
   json["zookeeper"] = member.zookeeper;
   json["zookeeper_open"] = member.zookeeper_open;
+  if (member.lists_all) json["lists_all"] = true;
   return json;
 }
 
@@ -89,6 +90,8 @@ ClusterMember MemberOf(const Json& json) {
     member.zookeeper = json.at("zookeeper").get<std::string>();
     member.zookeeper_open = json.at("zookeeper_open").get<bool>();
   }
+  member.lists_all =
+      json.contains("lists_all") && json["lists_all"].get<bool>();
   return member;
 }
 

@@ -47,6 +47,9 @@ struct ClusterMember {
   std::string zookeeper = {};
   // False if the member was last started with a coordd that lacks this port.
   bool zookeeper_open = false;
+  // It was last started with all members as founders, and so takes no ZooKeeper
+  // clients until it votes. Saved only if true.
+  bool lists_all = false;
   // The id that it has taken after losing its data; 0 if it has taken none.
   // It is read from the data directory, and not saved.
   uint64_t successor_id = 0;

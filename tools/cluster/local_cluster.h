@@ -147,8 +147,7 @@ class LocalCluster {
         lock_(std::move(lock)),
         file_(std::move(file)) {}
 
-  std::vector<std::string> ArgumentsOf(const ClusterMember& member,
-                                       bool lists_all) const;
+  std::vector<std::string> ArgumentsOf(const ClusterMember& member) const;
   // Decides whether the member opens a ZooKeeper port at its next start, and
   // chooses one if it has none yet.
   absl::Status PrepareZooKeeperPort(ClusterMember& member);
