@@ -13,9 +13,7 @@ void EnterEnsemble(CoreState& state, EnsembleId ensemble) {
 Refusal WasRemovedRefusal(const Configuration& configuration, MemberId id) {
   return {Rule::kOrderlyExit,
           absl::StrCat("member ", ToString(id), " was removed by version ",
-                       configuration.version(),
-                       " of the configuration; stop it, and join with an "
-                       "empty disk under a new id"),
+                       configuration.version(), " of the configuration"),
           {},
           {}};
 }

@@ -87,11 +87,9 @@ void StartRole(CoreState& state) {
   HardState& stored = state.mutable_hard_state();
   if (state.IsUnsafe()) return StartUnsafely(state);
   if (stored.removed) {
-    return StopAtStart(
-        state, Rule::kOrderlyExit,
-        absl::StrCat("member ", ToString(stored.member),
-                     " was removed from the ensemble; to come back, "
-                     "join with an empty disk under a new id"));
+    return StopAtStart(state, Rule::kOrderlyExit,
+                       absl::StrCat("member ", ToString(stored.member),
+                                    " was removed from the ensemble"));
   }
   if (!stored.refusal.empty()) return state.Stop(StoredRefusal(stored));
   if (Founder::MintedInVain(state)) {
