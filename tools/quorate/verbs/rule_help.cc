@@ -43,6 +43,10 @@ absl::Status PrintRuleHelp(const Console& console,
                               : absl::StrReplaceAll(parts[0] + "\n" + parts[1],
                                                     {{"\n", "\n  "}}));
   }
+  console.Remark(wanted == 0
+                     ? "\nquorate help rule N explains one of them."
+                     : "\nquorate member limits shows the limits' values. "
+                       "The lessons need the source tree.");
   return absl::OkStatus();
 }
 
