@@ -50,8 +50,10 @@ grep --quiet '"observed":true' "${SCRATCH}/report/outage.json" ||
   fail "the facts do not say that everything was observed"
 grep --quiet 'Every claim was observed' \
   "${SCRATCH}/report/outage.html" || fail "the report does not say so"
-! grep --quiet --extended-regexp 'https?:|<script' \
-  "${SCRATCH}/report/outage.html" || fail "the report needs something else"
+# A browser loads nothing for the link to GitHub's report.
+equal '"https://github.blog/2020-11-04-github-availability-report-october-2020/"' \
+  "$(grep --extended-regexp 'https?:|<script' "${SCRATCH}/report/outage.html")" \
+  "the report's lines with an address or a script"
 for file in outage.html outage.json; do
   equal 644 "$(stat --format=%a "${SCRATCH}/report/${file}")" "mode of ${file}"
 done

@@ -59,12 +59,16 @@ constexpr char kIntroduction[] = R"(
 ZooKeeper hosts were added too quickly. They formed a majority of their own and
 elected a second leader. A Kafka broker connected to this empty ensemble and
 became a second controller. Clients got conflicting metadata, and about 10% of
-writes failed.</p></div>
+writes failed. See <a href=
+"https://github.blog/2020-11-04-github-availability-report-october-2020/"
+>GitHub's own report</a>.</p></div>
 <div><p><b>What Quorate is.</b> Quorate is a coordination service like
 ZooKeeper, with a message broker on top, that refuses unsafe membership changes.
 This report comes from real processes on one machine. It replays the outage with
 the membership rules off, recovers, and repeats the mistake with the rules
-on.</p></div></div>
+on. Its share of failed writes does not reproduce GitHub's 10%, but follows from
+the staging: one of six producers knows only the misled broker, and the drill
+chooses how long the split lasts.</p></div></div>
 )";
 
 std::string Pair(const std::string& left, const std::string& right) {

@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
 #include "tools/common/text.h"
 #include "tools/common/time_chart.h"
@@ -108,8 +109,20 @@ TEST(Chart, ColoursLanesByEnsemble) {
   EXPECT_FALSE(absl::StrContains(ActChart(facts.acts[2], 600), "\"second"));
 }
 
-TEST(HtmlReport, NeedsNothingElse) {
+constexpr char kLinkToGitHub[] =
+    "<a href=\n\"https://github.blog/"
+    "2020-11-04-github-availability-report-october-2020/\"";
+
+TEST(HtmlReport, LinksItsSourceAndDoesNotClaimItsShareOfFailures) {
   const std::string page = HtmlReport(SampleFacts());
+  EXPECT_TRUE(absl::StrContains(page, kLinkToGitHub));
+  EXPECT_TRUE(absl::StrContains(page, "does not reproduce GitHub's 10%"));
+}
+
+TEST(HtmlReport, NeedsNothingElse) {
+  // A browser loads nothing for a link.
+  const std::string page =
+      absl::StrReplaceAll(HtmlReport(SampleFacts()), {{kLinkToGitHub, ""}});
   for (const char* const outside :
        {"http:", "https:", "<script", "<link", "<img", "url(", "@import"}) {
     EXPECT_FALSE(absl::StrContains(page, outside)) << outside;
