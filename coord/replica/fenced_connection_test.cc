@@ -75,6 +75,17 @@ struct FencedTest : testing::Test {
   int other = 0;
 };
 
+TEST(StandaloneTest, RaisesTheFormatAlthoughItPublishesNoMembers) {
+  Options options = WithZooKeeperPort();
+  options.appears_standalone = true;
+  Harness harness(1, options);
+  harness.Elect();
+  harness.Advance(200);
+  EXPECT_EQ(harness.member(1).state().format(), tree::kZooKeeperFormat);
+  EXPECT_EQ(harness.member(1).state().tree().Find("/zookeeper/config")->data(),
+            "");
+}
+
 TEST_F(FencedTest, AnOldWriteNeitherAnswersNorFollowsANewOne) {
   Start();
   const ConnectionId resumed = AbandonAWriteAndChangeLeader(true);
