@@ -300,5 +300,34 @@ TEST_F(ConfigureTest, PutsNoStatusPageOnAGuardedOrSharedAdminPort) {
   EXPECT_THAT(Start(environment), HasSubstr("\nmetrics = "));
 }
 
+TEST_F(ConfigureTest, DerivesPasswordsOnlyForImportedData) {
+  const auto derives = HasSubstr("zookeeper-derived-passwords = \"true\"");
+  const auto draws = ::testing::AllOf(HasMemberIn("/data"), Not(derives));
+  for (Environment environment : std::initializer_list<Environment>{
+           {{"ZOO_MY_ID", "1"}},
+           {{"ZOO_MY_ID", "2"}, {"ZOO_SERVERS", "a:1:2,b:1:2"}},
+           {{"ZOO_MY_ID", "2"},
+            {"ZOO_SERVERS", "server.1=a:1:2;3 server.2=b:1:2:observer;3"}},
+           {{"ZOO_MY_ID", "1"}, {"COORDD_JOIN", "a:1"}},
+           {{"ZOO_ENABLE_AUTH", "yes"},
+            {"ZOO_SERVER_USERS", "a"},
+            {"ZOO_SERVER_PASSWORDS", "x"}}}) {
+    SCOPED_TRACE(::testing::PrintToString(environment));
+    Mount({"/data"});
+    EXPECT_THAT(Start(environment), draws);
+    // Release 0.12.0 wrote the setting into every volume.
+    Put("/data/coordd/state", "");
+    Put("/data/coordd.conf", "zookeeper-derived-passwords = \"true\"\n");
+    EXPECT_THAT(Start(environment), draws);
+    environment["COORDD_FROM_ZOOKEEPER"] = "/elsewhere";
+    EXPECT_THAT(Start(environment), derives);
+    environment.erase("COORDD_FROM_ZOOKEEPER");
+    // A restart after an import finds these files.
+    Put("/data/version-2/snapshot.1", "");
+    Put("/data/coordd.imported", "");
+    EXPECT_THAT(Start(environment), derives);
+  }
+}
+
 }  // namespace
 }  // namespace quorate::tools::image

@@ -121,6 +121,7 @@ absl::Status ConvertFiles(const Account& owner, Plan& plan) {
   }
   Settings settings(std::move(file), known.value_or(Properties()));
   RETURN_IF_ERROR(ConvertSettings(settings, owner, plan));
+  DerivePasswords(plan);
   if (!known) ReportUnknownJvmFlags(plan);
   return absl::OkStatus();
 }

@@ -190,6 +190,10 @@ void AllowWords(absl::string_view source, absl::string_view words, Plan& plan) {
   plan.Set(source, kFlag, absl::StrJoin(all, ","));
 }
 
+void DerivePasswords(Plan& plan) {
+  plan.Set("the way back", "zookeeper-derived-passwords", "true");
+}
+
 absl::Status ConvertTuning(Settings& settings, Plan& plan) {
   RETURN_IF_ERROR(ConvertSessions(settings, plan));
   ConvertSize(settings, plan);
@@ -198,7 +202,6 @@ absl::Status ConvertTuning(Settings& settings, Plan& plan) {
   if (has_read_only_mode)
     plan.Set("readonlymode.enabled", "zookeeper-read-only", "true");
   ConvertWords(settings, has_read_only_mode, plan);
-  plan.Set("the way back", "zookeeper-derived-passwords", "true");
   RETURN_IF_ERROR(ConvertMonitoring(settings, plan));
   for (const Risk& risk : kRisks) {
     const Settings::Value value = settings.TakeProperty(risk.key);
