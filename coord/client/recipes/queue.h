@@ -36,8 +36,8 @@ class Queue {
   absl::StatusOr<std::optional<std::string>> TryTake();
   // The first item, as soon as there is one. DeadlineExceeded: there was none
   // in time, or no answer; an item taken all the same comes with the next call.
-  // SessionExpired: the session is over. The timeout works as
-  // LockOptions::timeout_ms does.
+  // SessionExpired: the session is over. The timeout bounds only the wait for
+  // an item. As in TryTake(), each request gets the session's call_timeout_ms.
   absl::StatusOr<std::string> Take(int64_t timeout_ms);
 
  private:

@@ -1,5 +1,6 @@
 // Two rules of the coordination client, each for all calls to which it applies:
-// an answer is true when it is given, and a timeout bounds the whole call.
+// an answer is true when it is given, and a timeout bounds the waiting
+// without losing data.
 
 #include <atomic>
 #include <chrono>
@@ -139,7 +140,7 @@ TEST_F(TrueAnswers, NoCallbackOutlastsItsGroupWatcher) {
   EXPECT_FALSE(has_outlasted);
 }
 
-// --- A timeout bounds the whole call -----------------------------------------
+// --- A timeout bounds the waiting --------------------------------------------
 
 // What one call works with. No call needs to wait for another client.
 struct Stage {
@@ -159,6 +160,8 @@ struct TimedCall {
   const char* name;
   absl::Status (*run)(const Stage& stage);
   bool refuses_zero = false;
+  // Its write hands data to the caller, so it must wait for the answer.
+  bool outlasts_silence = false;
 };
 
 constexpr TimedCall kTimedCalls[] = {
@@ -209,7 +212,8 @@ constexpr TimedCall kTimedCalls[] = {
        EXPECT_TRUE(queue.Put("item").ok());
        on.ready();
        return queue.Take(on.timeout_ms).status();
-     }},
+     },
+     /*refuses_zero=*/false, /*outlasts_silence=*/true},
     {"Session",
      [](const Stage& on) -> absl::Status {
        SessionOptions options = on.options;
@@ -242,8 +246,8 @@ class TimeoutTest : public testing::Test {
   };
   struct Running {
     std::string name;
-    int64_t timeout_ms = 0;
     bool is_refused = false;
+    bool outlasts_silence = false;
     std::future<Outcome> outcome;
   };
 
@@ -253,8 +257,9 @@ class TimeoutTest : public testing::Test {
     for (const TimedCall& call : kTimedCalls) {
       for (const int64_t timeout_ms : {int64_t{0}, int64_t{500}, INT64_MAX}) {
         calls_.push_back(
-            {absl::StrCat(call.name, " with ", timeout_ms), timeout_ms,
+            {absl::StrCat(call.name, " with ", timeout_ms),
              call.refuses_zero && timeout_ms == 0,
+             call.outlasts_silence || timeout_ms == INT64_MAX,
              std::async(std::launch::async, &TimeoutTest::Make, this, call,
                         timeout_ms, absl::StrCat("/", calls_.size()))});
       }
@@ -289,26 +294,28 @@ TEST_F(TimeoutTest, AHealthyEnsembleGetsTimeToAnswer) {
     const Outcome outcome = call.outcome.get();
     if (call.is_refused) {
       EXPECT_TRUE(absl::IsInvalidArgument(outcome.status)) << call.name;
-    } else if (call.timeout_ms == INT64_MAX || outcome.took_ms < 400) {
+    } else if (call.outlasts_silence || outcome.took_ms < 400) {
       // Only a machine that has stalled may make a short call fail.
       EXPECT_EQ(outcome.status, absl::OkStatus()) << call.name;
     }
   }
 }
 
-TEST_F(TimeoutTest, ASilentEnsembleHoldsUpOnlyEndlessCalls) {
+TEST_F(TimeoutTest, ASilentEnsembleHoldsUpOnlyEndlessCallsAndTakers) {
   ensemble_.Pause(0);
   start_.Notify();
   const auto limit = std::chrono::steady_clock::now() + seconds(10);
   for (const Running& call : calls_) {
-    if (call.timeout_ms == INT64_MAX) continue;
+    if (call.outlasts_silence) continue;
     EXPECT_EQ(call.outcome.wait_until(limit), std::future_status::ready)
         << call.name;
   }
+  // The silence lasts until any request with a deadline has been given up.
+  std::this_thread::sleep_until(limit - seconds(9));
   ensemble_.Resume(0);
   for (Running& call : calls_) {
     const absl::Status status = call.outcome.get().status;
-    EXPECT_EQ(status.ok(), call.timeout_ms == INT64_MAX)
+    EXPECT_EQ(status.ok(), call.outlasts_silence)
         << call.name << ": " << status;
   }
 }
