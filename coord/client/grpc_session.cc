@@ -25,6 +25,7 @@
 #include "coord/client/stream.h"
 #include "coord/client/types.h"
 #include "coord/runtime/address_book.h"
+#include "coord/runtime/grpc/callback_threads.h"
 #include "coord/runtime/thread_limit.h"
 
 namespace quorate::client {
@@ -60,8 +61,9 @@ void SetDefault(const Acl& acl, Write& write) {
 class GrpcSession final : public Session {
  public:
   GrpcSession(std::shared_ptr<SessionDriver> driver,
-              const SessionOptions& options)
+              const SessionOptions& options, std::shared_ptr<void> threads)
       : Session(options.call_timeout_ms),
+        threads_(std::move(threads)),
         driver_(std::move(driver)),
         default_acl_(options.default_acl) {}
 
@@ -170,6 +172,7 @@ class GrpcSession final : public Session {
         "no answer within ", waited_ms, " ms, ", consequence, "; ", Trouble()));
   }
 
+  const std::shared_ptr<void> threads_;
   const std::shared_ptr<SessionDriver> driver_;
   const Acl default_acl_;
 };
@@ -214,12 +217,15 @@ absl::StatusOr<std::unique_ptr<Session>> Session::Open(SessionOptions options) {
       },
       &AddressBook::Get());
   absl::Status opened = TryToStartThread([&] { driver->Start(); });
+  // Otherwise gRPC ends all its threads between two connections, and the system
+  // may refuse it new ones. They must end with the session, to allow a fork.
+  const auto threads = opened.ok() ? broker::HoldCallbackThreads() : nullptr;
   if (opened.ok()) opened = driver->WaitUntilOpen();
   if (!opened.ok()) {
     driver->Stop();
     return opened;
   }
-  return std::make_unique<GrpcSession>(std::move(driver), options);
+  return std::make_unique<GrpcSession>(std::move(driver), options, threads);
 }
 
 }  // namespace quorate::client

@@ -11,7 +11,6 @@
 #include "coord/base/check.h"
 #include "coord/client/channel.h"
 #include "coord/client/monotonic_wait.h"
-#include "coord/runtime/grpc/callback_threads.h"
 #include "coord/runtime/resolve.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -159,9 +158,6 @@ class GrpcStream final
 std::shared_ptr<Stream> Stream::Open(const std::string& endpoint,
                                      std::shared_ptr<StreamListener> listener,
                                      const TlsCredentials* tls) {
-  // Otherwise gRPC ends all its threads between two connections of a session,
-  // and the system may refuse it new ones.
-  broker::KeepCallbackThreads();
   auto stream =
       std::make_shared<GrpcStream>(endpoint, std::move(listener), tls);
   stream->Start(stream);

@@ -1,5 +1,8 @@
 #include "coord/runtime/grpc/callback_threads.h"
 
+#include <memory>
+
+#include "absl/synchronization/notification.h"
 #include "grpcpp/client_context.h"
 #include "grpcpp/create_channel.h"
 #include "grpcpp/generic/generic_stub.h"
@@ -13,6 +16,13 @@ namespace {
 // A channel that uses the threads once it has made a call. Without credentials
 // it leads nowhere: the call fails at once.
 struct Anchor {
+  Anchor() {
+    stub.UnaryCall(&context, "/nowhere", {}, &request, &response,
+                   [this](const grpc::Status&) { ended.Notify(); });
+  }
+  ~Anchor() { ended.WaitForNotification(); }
+
+  absl::Notification ended;
   grpc::GenericStub stub =
       grpc::GenericStub(grpc::CreateChannel("nowhere", /*creds=*/nullptr));
   grpc::ClientContext context;
@@ -23,13 +33,12 @@ struct Anchor {
 
 }  // namespace
 
+std::shared_ptr<void> HoldCallbackThreads() {
+  return std::make_shared<Anchor>();
+}
+
 void KeepCallbackThreads() {
-  static const Anchor* const kept = [] {
-    auto* anchor = new Anchor();  // for ever
-    anchor->stub.UnaryCall(&anchor->context, "/nowhere", {}, &anchor->request,
-                           &anchor->response, [](const grpc::Status&) {});
-    return anchor;
-  }();
+  static const auto* const kept = new Anchor();  // for ever
   (void)kept;
 }
 

@@ -8,7 +8,12 @@
 #ifndef QUORATE_COORD_RUNTIME_GRPC_CALLBACK_THREADS_H_
 #define QUORATE_COORD_RUNTIME_GRPC_CALLBACK_THREADS_H_
 
+#include <memory>
+
 namespace quorate::broker {
+
+// Keeps these threads while the result exists. Do not drop it in a callback.
+std::shared_ptr<void> HoldCallbackThreads();
 
 // Keeps these threads from now on until the process ends. Call it before a
 // channel is made; thread-safe, and cheap from the second call on.

@@ -16,6 +16,7 @@ folder_library(
 
 folder_tests(
     size = "large",
+    separate = ["fork_test.cc"],
     shard_count = 4,
     deps = [
         ":client",
