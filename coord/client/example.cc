@@ -3,6 +3,8 @@
 //
 //   bazel run //coord/client:example -- HOST:PORT,... [SESSION_TIMEOUT_MS]
 
+#include <unistd.h>
+
 #include <chrono>
 #include <csignal>
 #include <iostream>
@@ -83,6 +85,14 @@ absl::Status Work(Session& session) {
   return absl::OkStatus();
 }
 
+// Returns whether a new session may do better. Aborted means that the
+// candidate's znode was deleted.
+bool IsTemporary(const absl::Status& error) {
+  return absl::IsUnavailable(error) || absl::IsDeadlineExceeded(error) ||
+         absl::IsAborted(error) || IsError(error, "SessionExpired") ||
+         IsError(error, "Overloaded");
+}
+
 // Opens one session after the other.
 absl::Status Run(SessionOptions options) {
   const auto given_endpoints = options.endpoints;
@@ -98,11 +108,8 @@ absl::Status Run(SessionOptions options) {
       for (const std::string& voter : (*session)->voters()) {
         options.endpoints.push_back(voter);
       }
-    } else if (!absl::IsUnavailable(ended) &&
-               !absl::IsDeadlineExceeded(ended)) {
-      return ended;
     }
-    if (ended.ok()) break;
+    if (!IsTemporary(ended)) return ended;
     std::cout << "starting over: " << ended.message() << "\n";
     std::this_thread::sleep_for(std::chrono::milliseconds(250));
   }
@@ -119,8 +126,14 @@ int main(int argc, char** argv) {
     std::cerr << "usage: example [HOST:PORT,... [SESSION_TIMEOUT_MS]]\n";
     return 2;
   }
+  // While the ensemble is down, a blocking call waits for call_timeout_ms. So a
+  // clean stop gets two seconds; after that, the session is left to expire.
+  std::signal(SIGALRM, [](int) { _exit(0); });
   for (const int signal : {SIGINT, SIGTERM}) {
-    std::signal(signal, [](int) { quorate::client::is_stopping = 1; });
+    std::signal(signal, [](int) {
+      quorate::client::is_stopping = 1;
+      alarm(2);
+    });
   }
   std::cout << std::unitbuf;
   const absl::Status status = quorate::client::Run(std::move(options));

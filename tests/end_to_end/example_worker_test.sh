@@ -83,7 +83,16 @@ clear_output
 kill -KILL "${member}"
 reap "${member}" || true
 for name in a b c; do await_text "${name}.out" "starting over"; done
+# SIGTERM does not wait for the 30 s of a worker's attempt to connect, which
+# begins a quarter of a second after that line.
+sleep 1
+began=${SECONDS}
+kill -TERM "${workers[c]}"
+await_exit "${workers[c]}"
+equal 0 "${exit_code}" "exit code after SIGTERM in an outage"
+((SECONDS - began < 15)) || fail "SIGTERM took $((SECONDS - began)) s"
 start_member first
+start_worker c
 await_new_leader
 all_follow fifth
 
@@ -98,5 +107,11 @@ for name in a b; do
   await_exit "${workers[${name}]}"
   equal 1 "${exit_code}" "exit code of ${name} beside another ensemble"
 done
+
+# A permanent error ends a worker.
+await 0 "" acl set / world:anyone:r
+start_worker a
+await_exit "${workers[a]}"
+equal 1 "${exit_code}" "exit code without permission"
 
 report
