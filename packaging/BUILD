@@ -106,6 +106,7 @@ sh_test(
     srcs = ["//tests/style:python_test.sh"],
     args = ["$(rootpath portable_test.py)"],
     data = [
+        "etc/coordd.conf",
         "image/coordd.conf",
         "image/nc",
         "image/quorate-environment",

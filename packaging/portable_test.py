@@ -4,7 +4,9 @@ import contextlib
 import json
 import logging
 import os
+import queue
 import signal
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -43,6 +45,22 @@ def connected(**options):
     finally:
         client.stop()
         client.close()
+
+
+@contextlib.contextmanager
+def running(*commands):
+    """Runs containers, and stops them with SIGTERM."""
+    with contextlib.ExitStack() as stack:
+        servers = []
+        for command in commands:
+            servers.append(stack.enter_context(subprocess.Popen(command)))
+            stack.callback(servers[-1].kill)
+        yield
+        for server in servers:
+            child = Path(f"/proc/{server.pid}/task/{server.pid}/children")
+            os.kill(int(child.read_text()), signal.SIGTERM)
+            if server.wait(30) != 0:
+                raise AssertionError(f"{server.args} failed")
 
 
 class ImageTest(unittest.TestCase):
@@ -157,13 +175,82 @@ class ImageTest(unittest.TestCase):
     @contextlib.contextmanager
     def serving(self, *options):
         """Runs the image's command, and yields an anonymous client."""
-        server = subprocess.Popen(self.container(*options, *self.config["Cmd"]))
-        self.addCleanup(server.kill)
-        with connected() as client:
+        with running(self.container(*options, *self.config["Cmd"])), \
+                connected() as client:
             yield client
-        child = Path(f"/proc/{server.pid}/task/{server.pid}/children")
-        os.kill(int(child.read_text()), signal.SIGTERM)
-        self.assertEqual(server.wait(30), 0)
+
+    @contextlib.contextmanager
+    def local_cluster(self, *options):
+        """Runs the archive's local cluster, and yields a client."""
+        cluster = [self.root / "opt/quorate/bin/quorate", "--dir",
+                   Path(tempfile.mkdtemp(dir=self.folder)) / "demo", "cluster"]
+        try:
+            run(*cluster, "up", "--coordd-flag=--segment-bytes=4194304",
+                *options)
+            hosts = run(*cluster, "connect-string").strip()
+            with connected(hosts=hosts) as client:
+                yield client
+        finally:
+            run(*cluster, "down")
+
+    def check_what_applications_need(self, client):
+        client.create("/null", None)
+        self.assertIsNone(client.get("/null")[0])
+        events = queue.Queue()
+        client.get_children("/null", events.put)
+        multi = client.transaction()
+        multi.check("/null", 0)
+        multi.create("/null/mine", ephemeral=True)
+        self.assertEqual(multi.commit(), [True, "/null/mine"])
+        self.assertEqual(events.get(timeout=60).type, "CHILD")
+
+        states = queue.Queue()
+        client.add_listener(states.put)
+        # kazoo has no public way to break its connection.
+        client._connection._socket.shutdown(socket.SHUT_RDWR)
+        self.assertEqual([states.get(timeout=60) for _ in range(2)],
+                         ["SUSPENDED", "CONNECTED"])
+        self.assertEqual(client.exists("/null/mine").ephemeralOwner,
+                         client.client_id[0])
+
+    def test_every_way_to_start_serves_what_applications_need(self):
+        @contextlib.contextmanager
+        def containers(*commands):
+            with running(*(self.container(*words) for words in commands)), \
+                    connected() as client:
+                yield client
+
+        image = self.config["Cmd"]
+        servers = "ZOO_SERVERS=" + " ".join(
+            f"server.{n}=127.0.0.1:288{n}:388{n};218{n}" for n in (1, 2, 3))
+        # The backup comes from an ensemble without a ZooKeeper port.
+        backup = self.folder / "backup.snap"
+        with running(self.container(
+                "coordd", "--dir=/data/coordd", "--listen=127.0.0.1:7400",
+                "--founders=1=127.0.0.1:7400")):
+            run(self.root / "opt/quorate/bin/quorate", "snapshot", "save",
+                backup, "--endpoints=127.0.0.1:7400", "--timeout=1m")
+        moved = self.released_volumes(RELEASES[-1], "moved")
+        run(*self.container(*moved, "quorate-go-back"))
+        ways = {
+            "a local cluster of one": self.local_cluster("--members=1"),
+            "a local cluster of three": self.local_cluster("--members=3"),
+            "the package's file": containers([
+                "--ro-bind", Path("packaging/etc/coordd.conf").resolve(),
+                "/data/conf", "coordd", "--config=/data/conf",
+                "--dir=/data/coordd"]),
+            "the image without variables": self.serving(),
+            "the image as a single server": self.serving("env", "ZOO_MY_ID=1"),
+            "the image as an ensemble": containers(*(
+                ["env", f"ZOO_MY_ID={n}", servers, *image] for n in (1, 2, 3))),
+            "a single server of release 0.12.0": self.serving(
+                *self.released_volumes("0.12.0", "confluent")),
+            "an import": self.serving(*moved),
+            "a restore": self.local_cluster("--from-snapshot", backup),
+        }
+        for name, way in ways.items():
+            with self.subTest(name), way as client:
+                self.check_what_applications_need(client)
 
     def test_bitnamis_login_protects_the_root(self):
         login = {"mechanism": "DIGEST-MD5", "username": "b", "password": "y"}
