@@ -31,8 +31,8 @@ class LeaderView {
   // quorum.
   int64_t QuorumSilenceMs() const;
   bool HoldsQuorum() const;
-  // A voter's link is stuck, and the voters that records do reach are no
-  // quorum.
+  // A voter's link is stuck, the voters that records do reach are no quorum,
+  // and those that answer could elect another leader.
   bool LacksQuorumForRecords() const;
   // When the newest heartbeat that a quorum has answered was sent.
   int64_t QuorumAnsweredMs() const;

@@ -1,4 +1,4 @@
-// Links that carry heartbeats but no records. Each test also runs with the mend
+// Links that carry heartbeats but no records. Most tests also run with the mend
 // switched off, and must then see the harm.
 
 #include <cstdint>
@@ -123,6 +123,57 @@ TEST_P(StuckLinkTest, ALearnerThatHasNeverReceivedARecordIsRefused) {
     cluster.RunFor(500 * kMillisecond);
     return WouldReplace(cluster, leader, (leader + 1) % 3, learner);
   });
+}
+
+// A fit follower is neither stuck nor dead.
+void PlayFollowers(int voters, int stuck, int dead, Micros stall) {
+  SCOPED_TRACE(testing::Message() << voters << " voters, " << stuck
+                                  << " stuck, " << dead << " dead");
+  Cluster cluster({.seed = 7});
+  cluster.AddFounders(voters, {});
+  ASSERT_TRUE(
+      cluster.RunUntil([&] { return cluster.Leader() >= 0; }, 10 * kSecond));
+  cluster.RunFor(2 * kSecond);
+  const int leader = cluster.Leader();
+  const consensus::Zxid before = cluster.core(leader).commit();
+  for (int i = 1; i <= stuck; ++i)
+    cluster.network().DropRecords(leader, (leader + i) % voters, stall);
+  for (int i = 1; i <= dead; ++i) cluster.Crash((leader + stuck + i) % voters);
+  // Reads would wait for a record that was offered to a follower as it died.
+  cluster.RunFor(3 * kSecond);
+  cluster.Propose(leader, MakeBytes(std::string(300'000, 'x'))).IgnoreError();
+
+  const int quorum = voters / 2 + 1;
+  const int answering = voters - 1 - dead;
+  const bool has_quorum = answering + 1 >= quorum;
+  const bool can_commit = answering - stuck + 1 >= quorum;
+  const bool is_replaceable = answering >= quorum;
+  const bool stays = has_quorum && (can_commit || !is_replaceable);
+  EXPECT_EQ(!cluster.RunUntil([&] { return cluster.Leader() != leader; },
+                              15 * kSecond),
+            stays);
+  if (stays) {
+    const auto read = cluster.Read(leader);
+    ASSERT_TRUE(read.ok());
+    cluster.RunFor(stall + kSecond);
+    EXPECT_TRUE(cluster.ReadResult(leader, *read).value_or(ReadAnswer()).ok);
+  }
+  const auto has_committed = [&] {
+    const int now = cluster.Leader();
+    return now >= 0 && cluster.core(now).commit() > before;
+  };
+  EXPECT_EQ(cluster.RunUntil(has_committed, 5 * kSecond),
+            can_commit || is_replaceable);
+  EXPECT_TRUE(cluster.violations().empty());
+}
+
+TEST_P(StuckLinkTest, ALeaderGivesWayOnlyIfTheOthersCanReplaceIt) {
+  for (const int voters : {3, 5}) {
+    for (int stuck = 0; stuck < voters; ++stuck) {
+      for (int dead = 0; stuck + dead < voters; ++dead)
+        PlayFollowers(voters, stuck, dead, GetParam());
+    }
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Stalls, StuckLinkTest,
