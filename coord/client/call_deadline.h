@@ -7,9 +7,6 @@
 // - Requests are still sent during the first kMinSendingMs, so that a timeout
 //   of 0 gets whatever is available without waiting for other clients.
 //
-// Never use it around a write that hands data to the caller and cannot be
-// undone, such as the deletion of a queue's item.
-//
 // Create it on the stack. If there are several, the outermost one applies.
 
 #ifndef QUORATE_COORD_CLIENT_CALL_DEADLINE_H_

@@ -121,7 +121,7 @@ absl::Status ConvertFiles(const Account& owner, Plan& plan) {
   }
   Settings settings(std::move(file), known.value_or(Properties()));
   RETURN_IF_ERROR(ConvertSettings(settings, owner, plan));
-  DerivePasswords(plan);
+  plan.Set("the way back", "zookeeper-derived-passwords", "true");
   if (!known) ReportUnknownJvmFlags(plan);
   return absl::OkStatus();
 }

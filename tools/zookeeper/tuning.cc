@@ -190,10 +190,6 @@ void AllowWords(absl::string_view source, absl::string_view words, Plan& plan) {
   plan.Set(source, kFlag, absl::StrJoin(all, ","));
 }
 
-void DerivePasswords(Plan& plan) {
-  plan.Set("the way back", "zookeeper-derived-passwords", "true");
-}
-
 absl::Status ConvertTuning(Settings& settings, Plan& plan) {
   RETURN_IF_ERROR(ConvertSessions(settings, plan));
   ConvertSize(settings, plan);

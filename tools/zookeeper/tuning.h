@@ -18,10 +18,6 @@ absl::Status ConvertTuning(Settings& settings, Plan& plan);
 // report.
 void AllowWords(absl::string_view source, absl::string_view words, Plan& plan);
 
-// Lets sessions survive the way back to ZooKeeper. Use it only with imported
-// data: new ensembles repeat each other's session ids, and so these passwords.
-void DerivePasswords(Plan& plan);
-
 }  // namespace quorate::tools::zk
 
 #endif  // QUORATE_TOOLS_ZOOKEEPER_TUNING_H_
