@@ -172,10 +172,8 @@ void MarkRules(Scene& scene, const ActFacts& act) {
   if (Judge(Claim::kNewcomersWait, record).met) {
     scene.Mark(
         "rule 2 (no self-start) and rule 3 (unanimous bootstrap): empty "
-        "members "
-        "cannot vote, and a new ensemble needs all of its founders, so the "
-        "four "
-        "elect no leader and join as learners",
+        "members cannot vote, and a new ensemble needs all of its founders, so "
+        "the four elect no leader and join as learners",
         FirstSeen(act, kOldMembers + 1, {"learner"}));
   }
   std::map<uint32_t, const Ask*> refused;
