@@ -26,6 +26,7 @@ expect 0 '"done":"killed"' cluster kill 1 --json
 expect 3 "are a majority*wait and have no leader*${rules}" \
   cluster add --count 2 --list-all --timeout 2s
 await_text "$(log_of 2)" "${rules}"
+equal 1 "$(ports)" "ports while the newcomers wait"
 # A newcomer that has not been admitted yet can restart with --join.
 expect 0 "started" cluster restart 3
 expect 0 "serving at" cluster up
@@ -61,11 +62,11 @@ expect 0 "permanently removed: ${old}" cluster status
 equal 3 "$(ports)" "ports after the removal"
 
 echo "a removed learner has no joint step, and its own data shows the removal"
-quorate cluster add > /dev/null
+expect 0 "started {5} with empty disks and a list of all 4 members" cluster add --list-all
 pid=$(pid_of 5)
 result=$(quorate member remove 5 --retry-for 2m 2>&1)
 [[ "${result}" == *done:* && "${result}" != *joint* ]] || fail "remove printed: ${result}"
 await_end "${pid}"
 quorate cluster down > /dev/null
-expect 0 "permanently removed: 5" cluster status
+expect 0 "permanently removed: ${old}, 5" cluster status
 report

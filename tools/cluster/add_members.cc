@@ -11,6 +11,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
 #include "tools/cluster/await_serving.h"
+#include "tools/cluster/cluster_commands.h"
 #include "tools/common/failure.h"
 #include "tools/provision/contact.h"
 #include "tools/provision/machine.h"
@@ -68,6 +69,10 @@ absl::Status RunAdd(const ClusterContext& context, int64_t count) {
 absl::Status RunAddListed(const ClusterContext& context, int64_t count) {
   ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
   const ClusterFile& file = cluster.file();
+  ASSIGN_OR_RETURN(ClusterFile known, LoadWithRemovals(context));
+  for (const uint64_t id : cluster.Ids()) {
+    if (known.Find(id)->retired) RETURN_IF_ERROR(cluster.Retire(id));
+  }
   const int64_t listed = std::ssize(file.Present()) + count;
   if (listed > int64_t{consensus::kMaxVoters}) {
     return UsageError(absl::StrCat("a list has at most ", consensus::kMaxVoters,

@@ -208,12 +208,9 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                    "\" in this cluster; it has ", absl::StrJoin(words, ", ")));
 }
 
-namespace {
-
-// Loads the cluster for display. A stopped member counts as retired if its own
-// data or the leader says that it was removed.
 absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context) {
   ASSIGN_OR_RETURN(ClusterFile cluster, LoadCluster(context.directory));
+  if (std::ranges::count(cluster.flags, "--rejoin") > 0) return cluster;
   EnsembleContact::Options running = {
       .endpoints = {}, .timeout_ms = kStatusTimeoutMs, .tls = cluster.tls};
   std::vector<ClusterMember*> stopped;
@@ -235,6 +232,8 @@ absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context) {
   }
   return cluster;
 }
+
+namespace {
 
 Json StatusJson(const ClusterMember& member, const Seen& seen) {
   const bool gone = seen.state == ProcessState::kGone;
@@ -381,8 +380,10 @@ absl::Status RunConnectString(const ClusterContext& context) {
   if (std::ranges::any_of(cluster.members, &ClusterMember::lists_all)) {
     const std::vector<Seen> seen = Look(cluster);
     for (size_t i = 0; i < seen.size(); ++i) {
-      if (cluster.members[i].lists_all && seen[i].status.ok() &&
-          seen[i].status->role() == "learner") {
+      const std::string role =
+          seen[i].status.ok() ? seen[i].status->role() : "";
+      if (cluster.members[i].lists_all &&
+          (role == "founding" || role == "joining" || role == "learner")) {
         cluster.members[i].zookeeper_open = false;
       }
     }
