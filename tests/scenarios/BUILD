@@ -5,7 +5,7 @@ load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "program"
 folder_library(
     name = "scenarios",
     testonly = True,
-    exclude = ["scenario_main.cc"],
+    exclude = ["player/scenario_main.cc"],
     level = 0,
     deps = [
         "//coord/base",
@@ -20,7 +20,7 @@ folder_library(
 program(
     name = "scenario_main",
     testonly = True,
-    srcs = ["scenario_main.cc"],
+    srcs = ["player/scenario_main.cc"],
     level = 0,
     deps = [
         ":scenarios",
@@ -33,7 +33,7 @@ folder_tests(
         "README.md",
         "//docs:testing.md",
     ],
-    optimised = ["harm_judge_random_test.cc"],
+    optimised = ["player/harm_judge_random_test.cc"],
     deps = [
         ":scenarios",
         "//tests/support",

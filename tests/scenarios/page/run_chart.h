@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "tests/scenarios/narration.h"
-#include "tests/scenarios/recording.h"
+#include "tests/scenarios/player/narration.h"
+#include "tests/scenarios/player/recording.h"
 #include "tests/simulation/common/event_queue.h"
 
 namespace quorate::scenarios {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/scenarios/runner.h"
+#include "tests/scenarios/player/runner.h"
 
 namespace quorate::scenarios {
 

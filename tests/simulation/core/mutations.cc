@@ -27,7 +27,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
-#include "tests/scenarios/runner.h"
+#include "tests/scenarios/player/runner.h"
 #include "tests/simulation/common/command_line.h"
 #include "tests/simulation/common/trial.h"
 #include "tests/simulation/core/guard_names.h"
