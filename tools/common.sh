@@ -1,7 +1,11 @@
 # Sourced by the scripts of this folder: where things are, and how Bazel runs.
+# What runs before a script enters its container must work on a Mac, which has
+# Bash 3 and none of GNU's tools.
 # shellcheck shell=bash
 
 set -euo pipefail
+# Bash carries on after Ctrl-C if the running program catches it, as Bazel does.
+trap 'exit 130' INT
 
 # Every script answers --help with its first comment, before it does anything.
 for argument in "$@"; do
@@ -11,8 +15,28 @@ for argument in "$@"; do
   fi
 done
 
+CALLER_FOLDER=$(pwd -P)
 QUORATE_ROOT=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd -- "${QUORATE_ROOT}"
+
+# Prints a path of the caller as an absolute one. It removes "." and "..", as
+# Docker does in a mount point. The path need not exist.
+absolute() {
+  local path="" part parts
+  [[ "$1" == /* ]] || path=${CALLER_FOLDER%/}
+  IFS=/ read -ra parts <<< "./$1"
+  for part in "${parts[@]}"; do
+    case "${part}" in
+      "" | .) ;;
+      ..)
+        [[ ! -L "${path}" ]] || path=$(cd -- "${path}" && pwd -P)
+        path=${path%/*}
+        ;;
+      *) path+="/${part}" ;;
+    esac
+  done
+  printf '%s\n' "${path:-/}"
+}
 
 # Whether Bazel can work below the path: it fails on a space, and on a character
 # outside ASCII.
@@ -110,6 +134,25 @@ setup_natively() {
   return 1
 }
 
+# The absolute paths that a script's container must see.
+inputs=()
+output_folders=()
+
+# run_in_container TASKS ARGUMENT...: starts this script again in a container.
+run_in_container() {
+  local path flags=(--tasks "$1")
+  # The engine would create a missing path as a folder that belongs to root.
+  for path in ${inputs[@]+"${inputs[@]}"}; do
+    [[ ! -f "${path}" && ! -d "${path}" ]] || flags+=(--share "${path}")
+  done
+  for path in ${output_folders[@]+"${output_folders[@]}"}; do
+    mkdir -p -- "${path}"
+    flags+=(--share "${path}")
+  done
+  shift
+  exec tools/container "${flags[@]}" "tools/${0##*/}" "$@"
+}
+
 # Prints the commit of this checkout, or nothing if it is no git clone.
 source_commit() {
   [[ ! -e .git ]] || git describe --always --dirty --abbrev=12 --exclude='*'
@@ -132,8 +175,9 @@ build_programs() {
     shift
   done
   (($# == 0)) || shift
-  lenient_bazel build "$@" -- "${programs[@]}"
+  # After the build, this call would have to wait for any build that has queued.
   bin=$(bazel info "$@" bazel-bin)
+  lenient_bazel build "$@" -- "${programs[@]}"
   mkdir -p out/bin
   for program in "${programs[@]}"; do
     built="${program#//}"

@@ -10,7 +10,7 @@ mkdir -- "${root}" "${scratch}/bin"
 cp --recursive --dereference tools .devcontainer .gitattributes "${root}"
 cd -- "${scratch}"
 export HOME=${scratch} PATH=${scratch}/bin:${PATH} CALLS=${scratch}/calls
-unset QUORATE_CONTAINER XDG_CACHE_HOME
+unset QUORATE_CONTAINER QUORATE_IN_CONTAINER XDG_CACHE_HOME
 
 # ENGINE names the engine that works. It has no image yet.
 cat > bin/mock << 'END'
@@ -20,7 +20,7 @@ case "${0##*/} $1" in
   "dpkg-query "*) ;;
   "${ENGINE:-} --version") echo "${ENGINE} version 1" ;;
   "${ENGINE:-} info") echo "${ENGINE_INFO:-}" ;;
-  "${ENGINE:-} build") ;;
+  "${ENGINE:-} build") [[ "$2" != --help ]] || echo "${BUILD_HELP:-}" ;;
   "${ENGINE:-} run") exit 6 ;;
   *" info") echo "permission denied" >&2 && exit 1 ;;
   *) exit 1 ;;
@@ -86,7 +86,47 @@ expect 6 test
 has calls "TASKS=core"
 lacks calls unconfined
 
-echo "so does the build, and only a shell shares this machine's network"
+echo "so do scenarios and faults, with few programs on the host"
+mkdir few notes
+for name in cat cksum cut dirname id mkdir sort uname; do
+  ln -s "$(command -v "${name}")" few
+done
+ln -s ../bin/mock few/podman
+enters() { PATH=${scratch}/few QUORATE_CONTAINER=podman expect 6 "$@"; }
+shares() { has calls "--volume ${scratch}/$1:${scratch}/$1 "; }
+enters scenario --why
+has calls "tools/scenario --why"
+enters scenario --without 14 --html=pages/a.html "my input" -- -missing
+has calls "--without 14 --html ${scratch}/pages/a.html ${scratch}/my input -- ${scratch}/-missing"
+shares pages
+shares "my input"
+lacks calls "--volume ${scratch}/-missing"
+enters faults
+enters faults --html=charts/a.html --dir data --programs notes --seed 1
+has calls "--html ${scratch}/charts/a.html --dir ${scratch}/data --programs ${scratch}/notes --seed 1"
+for name in charts data notes; do shares "${name}"; done
+expect 1 faults --namespaces
+has output "privileges that the container lacks"
+
+echo "no mount point has dots, or occurs twice"
+ln -s "${root}/tools" link
+for path in "./my checkout/." "${root}/new/..//" link/..; do
+  enters demo --out "${path}" --input "notes/../my input"
+  has calls "--input ${scratch}/my input --out ${root}"
+  [[ "$(grep --only-matching -e --volume calls | wc -l)" == 3 ]] || fail "mounts for ${path}"
+done
+enters container --share ./notes true
+shares notes
+enters demo --input -
+has calls "tools/demo --input - "
+
+echo "only a builder that knows --load gets it"
+expect 6 demo
+lacks calls --load
+BUILD_HELP="  --load" expect 6 demo
+has calls " --load tools"
+
+echo "the build moves into a container too, and only a shell shares this machine's network"
 expect 6 build --config=quick
 has calls "tools/build --config=quick"
 lacks calls "--network host"
@@ -245,6 +285,34 @@ mkdir -p .cache/quorate-bazel/cas
 QUORATE_CONTAINER=no expect 7 demo
 lacks output "The build cache is empty"
 
+echo "in a container, the fault tests keep their logs in the checkout"
+echo 'build_programs() { :; }' >> "${root}/tools/common.sh"
+mkdir -p "${root}/out/bin"
+ln -s "$(command -v printenv)" "${root}/out/bin/faults"
+TMPDIR="" QUORATE_CONTAINER=no QUORATE_IN_CONTAINER=1 expect 0 faults TMPDIR
+has output "${root}/out"
+
+echo "Ctrl-C ends a script, although the running program catches it"
+cat > bin/interrupted << 'END'
+#!/bin/bash
+echo interrupted >> "${CALLS}"
+trap 'exit 8' INT
+kill -INT 0
+END
+chmod +x bin/interrupted
+# The script gets a process group of its own, as in a terminal.
+ends_at_ctrl_c() {
+  local code=0
+  : > calls
+  setsid --wait env --default-signal=INT "${root}/tools/$1" "${@:2}" &> output || code=$?
+  [[ "${code} $(sed -n '/^interrupted/,$p' calls)" == "130 interrupted" ]] ||
+    fail "$1 went on after Ctrl-C, and ended with ${code}"
+}
+echo 'bazel() { interrupted; }' >> "${root}/tools/common.sh"
+QUORATE_CONTAINER=no ends_at_ctrl_c test
+cp bin/interrupted "${root}/tools/setup"
+for script in build demo faults scenario; do ENGINE="" ends_at_ctrl_c "${script}" --why; done
+
 echo "without Debian's Bazel, a launcher gets its own version"
 sed --in-place "s|^DEBIAN_BAZEL=.*|DEBIAN_BAZEL=${scratch}/bin/bazel-4|" \
   "${root}/tools/bazel"
@@ -257,3 +325,40 @@ ln -s mock bin/bazel-4
 BAZEL_REAL=bazel-9 expect 1 bazel build //...
 has calls "bazel-4 "
 lacks calls bazel-9
+
+echo "in containers, Bazel's commands take turns"
+expect 6 container true
+has calls "--env QUORATE_IN_CONTAINER=1 "
+rm bin/bazel-4
+mkfifo finish server
+cat > bin/bazel-4 << 'END'
+#!/bin/bash
+echo "$*" >> "${CALLS}"
+case "$*" in
+  *first) read -r < finish ;;
+  *second) read -r -t 60 <> server & ;;
+  *outer) "${HOME}/my checkout/tools/bazel" inner ;;
+  *inner) exit 3 ;;
+esac
+END
+chmod +x bin/bazel-4
+bazel_inside() { QUORATE_IN_CONTAINER=1 timeout 30 "${root}/tools/bazel" "$@"; }
+await() {
+  local deadline=$((SECONDS + 20))
+  until grep --quiet "$2" "$1" || ((SECONDS > deadline)); do sleep 0.05; done
+  has "$1" "$2"
+}
+: > calls
+bazel_inside first &
+await calls first
+bazel_inside second &> output &
+await output "waiting for it"
+lacks calls second
+echo > finish
+wait
+has calls second
+
+echo "neither an idle server nor an outer Bazel makes a command wait"
+QUORATE_IN_CONTAINER=1 expect 3 bazel outer
+lacks output waiting
+echo > server
