@@ -199,6 +199,19 @@ tests:
               summary: The certificate of a has less than 14 days left.
               description: Renew it.
 
+  # The certificate is renewed after three hours, but its CA expires only an hour after the old one.
+  - interval: 5m
+    input_series:
+      - {series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate",instance="a"}', values: 1213200x35 1216800x24}
+    alert_rule_test:
+      - alertname: QuorateCertificateExpiring
+        eval_time: 240m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The certificate of a has less than 14 days left.
+              description: Renew it.
+
   # Certificates last three hours. Both are renewed after two, and only b's after four.
   - interval: 5m
     input_series:
