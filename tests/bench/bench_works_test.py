@@ -177,6 +177,7 @@ class RunTest(unittest.TestCase):
             system.load.return_value = rate_of(rate)
             system.pids.return_value = {}
             system.cpu_seconds.return_value = 0
+            system.version.return_value = "version %d" % rate
             made = mock.Mock(protocol="zookeeper", return_value=system)
             made.name = system.name = name
             return made
@@ -194,6 +195,9 @@ class RunTest(unittest.TestCase):
         for each in kinds:
             each.return_value.start.assert_called_once()
             each.return_value.remove.assert_called_once()
+        with mock.patch("subprocess.getoutput", return_value="Model name: Z80"):
+            self.assertRegex(run.facts(), r"quorate-zk: version 900\.\n"
+                             r"zookeeper: version 300\.\n\d+ cores of Z80,")
 
 
 class WarmUpTest(unittest.TestCase):

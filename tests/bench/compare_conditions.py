@@ -7,7 +7,7 @@ import os
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from compare_systems import MEMBERS, Failed, ZooKeeper
+from compare_systems import MEMBERS, Failed, ZooKeeper, first_line
 
 HOST = "127.0.0.1"
 
@@ -76,6 +76,9 @@ class DistantQuorate(DistantZooKeeper):
 
     def configure(self, member: int) -> None:
         """It has only flags."""
+
+    def version(self) -> str:
+        return first_line(self.program, "--version")
 
     def server_argv(self, member: int) -> list[str]:
         def address(other: int) -> str:

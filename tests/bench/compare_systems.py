@@ -64,6 +64,13 @@ def missing_program(binaries, *programs):
     return None
 
 
+def first_line(*command: str) -> str:
+    """Returns the first line that a command prints, or "unknown"."""
+    done = subprocess.run(command, capture_output=True, text=True)
+    lines = done.stdout.splitlines()
+    return lines[0] if lines and done.returncode == 0 else "unknown"
+
+
 def post(port, path):
     request = urllib.request.Request("http://127.0.0.1:%d%s" % (port, path),
                                      data=b"{}")
@@ -94,6 +101,10 @@ class System:
     def __init__(self, binaries: str, scratch: str | None) -> None:
         self.binaries = binaries
         self.directory = tempfile.mkdtemp(prefix=self.name + "-", dir=scratch)
+
+    def version(self) -> str | None:
+        """What the server's program reports; None if it has no version."""
+        return None
 
     def pids(self):
         raise NotImplementedError
@@ -165,6 +176,9 @@ class Quorate(System):
 
     def coordd(self) -> str:
         return os.path.join(self.binaries, "coordd")
+
+    def version(self) -> str:
+        return first_line(self.coordd(), "--version")
 
     def start(self) -> None:
         # A local cluster has no limit on the connections from one address.
@@ -347,12 +361,21 @@ class ZooKeeper(Peer):
                 other, *self.peer_ports(member, other)))
         configure_zookeeper(Path(self.home(member)), member, settings)
 
-    def argv(self, member: int) -> list[str]:
+    def class_path(self) -> str:
         # The jars of another release go first; Debian's supply its libraries.
         jars = [os.environ.get("ZOOKEEPER_JARS", ""), self.JAR, self.LOGGER]
+        return ":".join(filter(None, jars))
+
+    def version(self) -> str:
+        return "%s on %s" % (
+            first_line("java", "-cp", self.class_path(),
+                       "org.apache.zookeeper.version.VersionInfoMain"),
+            first_line("java", "--version"))
+
+    def argv(self, member: int) -> list[str]:
         return ["java", "-Xmx2g", "-Dzookeeper.jmx.log4j.disable=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp",
-                ":".join(filter(None, jars)),
+                self.class_path(),
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 self.home(member) + "/zoo.cfg"]
 
@@ -369,6 +392,9 @@ class Etcd(Peer):
         if shutil.which("etcd"):
             return missing_program(binaries, "peer_load")
         return "apt-get install etcd-server"
+
+    def version(self) -> str:
+        return first_line("etcd", "--version")
 
     def argv(self, member):
         clients, peers = ("http://127.0.0.1:%d" % port
