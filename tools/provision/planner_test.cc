@@ -351,5 +351,21 @@ TEST(DescribeChange, NamesEveryPart) {
   EXPECT_EQ(DescribeChange(change), "add 5 (h:5) as a learner, promote 4");
 }
 
+TEST_F(PlannerTest, RemovesLaggingVotersBeforeAFitOne) {
+  Found(5);
+  std::vector<uint64_t> others = {1, 2, 3, 4, 5};
+  std::erase(others, leader());
+  coord::v1::MembersResponse members = *sim_->Members();
+  for (coord::v1::MemberInfo& member : *members.mutable_members()) {
+    if (member.id() == others[1] || member.id() == others[2])
+      member.set_fitness(coord::v1::MemberInfo::FITNESS_LAGGING);
+  }
+  const EnsembleView view = *ViewOf(members);
+  const Step step = NextStep(TargetOf(Declare({leader(), others[0]})),
+                             view.facts, view.leader);
+  EXPECT_EQ(step.kind, Step::Kind::kChange);
+  EXPECT_EQ(DescribeChange(step.change), absl::StrCat("remove ", others[2]));
+}
+
 }  // namespace
 }  // namespace quorate::tools

@@ -102,6 +102,9 @@ consensus::MemberFacts MemberFactsOf(const v1::MemberInfo& info,
   facts.fsync_ms = info.fsync_ms();
   facts.disk_hung = info.fitness() == v1::MemberInfo::FITNESS_DISK_HUNG;
   facts.link_stuck = info.fitness() == v1::MemberInfo::FITNESS_LINK_STUCK;
+  // A voter that has lost records is unfit however small its lag is.
+  facts.awaits_records =
+      info.voter() && info.fitness() == v1::MemberInfo::FITNESS_LAGGING;
   if (info.has_voter_for_ms()) facts.voter_since_ms = Ago(info.voter_for_ms());
   if (info.has_proven_for_ms()) {
     facts.proven_since_ms = Ago(info.proven_for_ms());

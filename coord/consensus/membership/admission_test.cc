@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/membership/can_stop.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
@@ -633,6 +634,30 @@ TEST(AdmissionMemoryTest, ALearnerMustHoldTheTree) {
   facts.tree_bytes = 5'000;
   FactsOf(facts, 2).max_tree_bytes = 4'999;  // The limit would not fall.
   ExpectAccepted(promotion, facts);
+}
+
+TEST(AdmissionOfRemovals, NamesTheVoterThatWritesWouldWaitFor) {
+  const Configuration three = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(three);
+  MemberFacts& lagging = FactsOf(facts, 3);
+  lagging.lag_records = 900;
+  lagging.lag_bytes = 5'000;
+  const Refusal refusal = RefusalOf(Remove(three, {2}), facts);
+  EXPECT_EQ(refusal.rule, Rule::kLiveQuorum);
+  EXPECT_THAT(
+      refusal.reason,
+      testing::EndsWith("voter 3 is behind by 900 records (5000 bytes)"));
+  EXPECT_EQ(refusal.retry_after_ms, three.limits().contact_ms);
+  ExpectAccepted(Remove(three, {7}), facts);
+  ExpectAccepted(Replace(three, {7}, {2}), facts);
+
+  // A distant voter under load has many records in flight.
+  lagging.inflight_records = 900;
+  ExpectAccepted(Remove(three, {2}), facts);
+
+  lagging.lag_bytes += kUnknownLagBytes;
+  EXPECT_THAT(RefusalOf(Remove(three, {2}), facts).reason,
+              testing::EndsWith("than the leader has in memory"));
 }
 
 }  // namespace

@@ -101,8 +101,7 @@ Refusal NoQuorum(MemberId id, const AdmissionFacts& facts,
       absl::StrCat(is_one ? "voter " : "voters ", absl::StrJoin(unfit, ", "),
                    is_one ? " is" : " are");
   if (only_lags) {
-    refusal.reason =
-        absl::StrCat(names, " catching up", effect, "; retry soon");
+    refusal.reason = absl::StrCat(names, " catching up", effect);
     refusal.retry_after_ms = limits.contact_ms;
   } else {
     const std::string impaired = DescribeImpairedVoters(facts);
