@@ -20,6 +20,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/check.h"
+#include "coord/runtime/json.h"
 #include "coord/runtime/tls/testing/test_authority.h"
 #include "coord/server/testing/test_server.h"
 #include "gtest/gtest.h"
@@ -242,6 +243,10 @@ TEST_F(OneMemberTest, TellsOfItselfOverHttp) {
   ASSERT_TRUE(member_.Create("/a", "hello").ok());
   EXPECT_EQ(member_.Http("/livez").first, 200);
   EXPECT_EQ(member_.Http("/none").first, 404);
+  const Json status =
+      Json::Parse(member_.Http("/api/status").second).value().at("status");
+  EXPECT_NE(status.at("version").get<std::string>(), "");
+  EXPECT_NE(status.at("uptime_ms").get<std::string>(), "0");
   EXPECT_EQ(member_.Http("/api/znode").first, 400);
   EXPECT_TRUE(absl::StrContains(member_.Http("/api/znode?path=/a").second,
                                 "aGVsbG8="));  // "hello" in base64

@@ -33,6 +33,7 @@ folder_library(
         "//coord/runtime/http",
         "//coord/runtime/tls",
         "//coord/tree",
+        "//coord/version",
         "//proto/coord/v1:admin_grpc",
         "//proto/coord/v1:admin_proto",
         "@com_github_grpc_grpc//:grpc++",

@@ -4,6 +4,7 @@
 #ifndef QUORATE_COORD_SERVER_STATUS_PAGE_H_
 #define QUORATE_COORD_SERVER_STATUS_PAGE_H_
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,6 +17,7 @@
 #include "coord/host/timings.h"
 #include "coord/runtime/grpc/peer_channel.h"
 #include "coord/runtime/http/server.h"
+#include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/tls/gatekeeper.h"
 #include "coord/server/status/history.h"
 
@@ -46,6 +48,7 @@ class StatusPage {
   const Post post_;
   const Timings& timings_;
   const Gatekeeper& gatekeeper_;
+  const int64_t started_ms_ = MonotonicMs();
   History history_;
   std::mutex mutex_;
   Channels channels_;  // guarded by mutex_
