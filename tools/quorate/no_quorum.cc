@@ -49,7 +49,8 @@ std::string DescribeNoQuorum(client::AdminClient& admin) {
   const bool is_one = reached.size() == 1;
   return absl::StrCat(
       "no quorum: ", is_one ? "member " : "members ",
-      absl::StrJoin(reached, " and "),
+      absl::StrJoin(reached.begin(), reached.end() - 1, ", "),
+      is_one ? "" : " and ", reached.back(),
       is_one ? " answers, but has no leader" : " answer, but have no leader",
       silent == 0   ? ""
       : silent == 1 ? "; one other does not answer"
