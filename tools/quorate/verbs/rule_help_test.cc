@@ -32,7 +32,8 @@ TEST(RuleHelpTest, ThePageHasEachRuleUnderItsNumberAndName) {
     const std::string text = RuleHelp({absl::StrCat(rule)});
     EXPECT_THAT(text, testing::StartsWith(heading));
     EXPECT_THAT(text, HasSubstr("\nIt prevents "));
-    EXPECT_THAT(text, HasSubstr("\n- Lesson: `tools/scenario "));
+    // The other scenarios are tests, which do harm on purpose.
+    EXPECT_THAT(text, testing::Not(HasSubstr("tests/scenarios/rule_")));
     EXPECT_THAT(RuleHelp({}), HasSubstr(heading));
   }
 }
