@@ -1,6 +1,7 @@
 #!/bin/bash
 # Two followers that both reach the leader, but not each other, get a warning
-# from `health` and from `can-stop` of the leader. No exit code changes.
+# from `health`, from `can-stop` of the leader, and from the commands that remove
+# another voter. No exit code changes.
 # Usage: cut_link_test.sh QUORATE COORDD
 
 # shellcheck source=tests/end_to_end/machines.sh
@@ -14,7 +15,7 @@ WARNING="voters 2 and 3 reach the leader, but cannot connect to each other"
 start() {
   start_coordd "m$1" --listen "127.0.0.$1:7400" --advertise "m$1.example:7400" \
     --await-init --founders 1=m1.example:7400,2=m2.example:7400,3=m3.example:7400 \
-    --limit contact_ms=2000
+    --limit contact_ms=2000 --limit stabilisation_ms=1000 --limit promotion_distance_ms=1000
   pid[$1]=$!
 }
 # A command that fails before it asks the leader would not warn either.
@@ -31,6 +32,10 @@ for id in 1 2 3; do echo "127.0.0.${id} m${id}.example"; done > hosts
 for id in 1 2 3; do start "${id}"; done
 await 0 "" init
 await 0 "" member transfer 1
+quorate cluster export > three.json
+for id in 4 5 6; do
+  start_coordd "m${id}" --id "${id}" --listen "127.0.0.${id}:7400" --join 127.0.0.1:7400
+done
 # The leader names only followers that it has heard for ten seconds, and shows
 # no sign of that unless it warns.
 sleep 12
@@ -49,6 +54,16 @@ QUORATE_COORDD=./coordd_of_3 start 3
 await 0 "warning: ${WARNING}*healthy" health
 await 0 "warning: ${WARNING}*safe: member 1" member can-stop 1
 expect_no_warning member can-stop 2
+await 0 "warning: ${WARNING}*ACCEPTED" member plan --remove 1
+expect_no_warning member plan --remove 2
+expect_no_warning member plan --remove 4
+
+echo "every command that removes a voter warns"
+for id in 4 5; do expect_no_warning member promote "${id}"; done
+expect 0 "warning: ${WARNING}*done" member replace 5 --by 6
+expect 0 "warning: ${WARNING}*done" member remove 6 --retry-for 60s
+expect 0 "warning: ${WARNING}*remove 4" cluster apply three.json --dry-run
+expect 0 "warning: ${WARNING}*as declared" cluster apply three.json
 
 echo "the warning ends with its cause"
 cat hosts > hosts_of_3

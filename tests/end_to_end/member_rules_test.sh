@@ -83,6 +83,16 @@ expect 0 '"state":"REFUSED","refusal":{"kind":"Refused"' \
 expect 0 "change 000000000000005e)" member remove 105 \
   --expect-version "$(version)" --change-id 5e --retry-for 60s
 expect 0 "was made already" member remove 105 --change-id 5e
+expect 0 "was made already" member remove 105 --change-id 5e --no-wait
+free_address
+for command in "remove 2" "remove 2 --no-wait" "remove 105 2" "promote 9" \
+  "update 2 ${address}" "add ${address} --timeout 3s" "limits --set min_voters=2"; do
+  read -ra words <<< "${command}"
+  expect 2 "names another change" member "${words[@]}" --change-id 5e --retry-for 10m
+done
+for outcome in "done" "was made already"; do
+  expect 0 "${outcome}" member limits --set max_learners=5 --change-id 6e --retry-for 60s
+done
 expect 0 "DONE: configuration v" member change-state 5e
 expect 0 "UNKNOWN" member change-state 5f
 
@@ -110,6 +120,7 @@ expect 4 "rule 17 (careful removal)*number:  min_voters = 4" member remove 3
 expect 4 "rule 17 (careful removal)" member limits --set min_voters=5
 quorate cluster add > /dev/null # member 5
 expect 2 "is already a voter" member replace 3 --by 4
+expect 2 "names another change" member replace 3 --by 5 --change-id 5e --no-wait
 expect 2 "there is no member 9" member replace 9 --by 5
 expect 0 "3 of the old {1 2 3 4} and 3 of the new {1 2 4 5}?done: v* {1 2 4 5}" member replace 3 --by "$(address_of 5)" --retry-for 120s
 expect 0 "was made already" member replace 3 --by 5

@@ -41,8 +41,20 @@ member m3 "${at[5]}"
 await_text "${log}" "quorate member update 3 ${at[5]}"
 expect 2 "can reach" member update 3 0.0.0.0:7400
 await 4 "is in use by member 2" member update 3 "${at[2]}"
-expect 0 "done" member update 3 "${at[5]}" --retry-for 60s
+expect 0 "done" member update 3 "${at[5]}" --retry-for 60s --change-id 3a
+expect 0 "was made already" member update 3 "${at[5]}" --change-id 3a
 await 0 "value" get /kept --endpoints "${at[5]}"
+
+# --- The leader at a mistyped address ------------------------------------------
+await 0 "" member transfer 1
+warning="warning: leader 1 advertises ${at[1]}, but is listed at ${at[3]}"
+expect 0 "${warning}*done" member update 1 "${at[3]}" --retry-for 60s
+await 0 "${warning}*healthy" health
+# Another name of the same port stands for a proxy.
+for listed in "localhost:${at[1]##*:}" "${at[1]}"; do
+  said=$(quorate member update 1 "${listed}" --retry-for 60s 2>&1) || fail "${said}"
+  [[ "${said}" != *warning* ]] || fail "a working address gets a warning: ${said}"
+done
 
 # --- A member's directory ------------------------------------------------------
 expect 5 "another process" data move "${SCRATCH}/m3" "${SCRATCH}/new"

@@ -22,6 +22,7 @@
 #include "tools/common/text.h"
 #include "tools/kubernetes/convergence.h"
 #include "tools/kubernetes/reporter.h"
+#include "tools/provision/machine.h"
 
 namespace quorate::tools::kubernetes {
 namespace {
@@ -58,8 +59,12 @@ absl::StatusOr<std::string> Converge(Release& release,
       request.set_change_id(server::RandomBits());
       ASSIGN_OR_RETURN(answer, admin.ChangeMembership(request));
     }
-    if (!answer.has_refusal())
-      return absl::StrCat(description, ": ", answer.configuration());
+    if (!answer.has_refusal()) {
+      absl::StrAppend(&description, ": ", answer.configuration());
+      for (const std::string& text : WarningsOfRemoval(members, request))
+        absl::StrAppend(&description, "; warning: ", text);
+      return description;
+    }
     const coord::v1::ErrorDetail& refusal = answer.refusal();
     obstacles.push_back(absl::StrCat(
         "waiting to ", description, ": ",

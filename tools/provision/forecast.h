@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "coord/base/ids.h"
@@ -32,6 +33,7 @@ struct Forecast {
   int64_t total_ms = 0;
   // Where the steps end, if not at the target: what is in the way then.
   std::optional<Step> blocked;
+  std::vector<std::string> warnings;  // set by PlanProvision()
 };
 
 Forecast PlayAhead(const TargetMembers& target, consensus::AdmissionFacts facts,

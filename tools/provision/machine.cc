@@ -1,6 +1,7 @@
 #include "tools/provision/machine.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/algorithm/container.h"
@@ -122,6 +123,31 @@ std::string DescribeTrouble(const Machine& machine) {
              " has not caught up with the leader; check its lag with `quorate "
              "member list`";
   }
+}
+
+std::string DescribeCutLink(const coord::v1::CutLink& link) {
+  return absl::StrCat(
+      "voters ", link.lower_id(), " and ", link.higher_id(),
+      " reach the leader, but cannot connect to each other, so the election of "
+      "the next leader may fail; check the firewalls and the names between "
+      "them");
+}
+
+std::vector<std::string> WarningsOfRemoval(
+    const MembersResponse& members,
+    const coord::v1::ChangeMembershipRequest& request) {
+  std::set<uint64_t> leaving;
+  for (const uint64_t id : request.remove()) {
+    const MemberInfo* member = FindMember(members, id);
+    if (member != nullptr && member->voter()) leaving.insert(id);
+  }
+  std::vector<std::string> warnings;
+  for (const coord::v1::CutLink& link : members.cut_links()) {
+    if (!leaving.empty() && !leaving.contains(link.lower_id()) &&
+        !leaving.contains(link.higher_id()))
+      warnings.push_back(DescribeCutLink(link));
+  }
+  return warnings;
 }
 
 const Machine* FindMachine(const std::vector<Machine>& machines, uint64_t id) {

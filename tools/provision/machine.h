@@ -43,6 +43,12 @@ std::vector<Machine> MachinesOf(
 // Names the machine, its trouble and the remedy. Returns "" if it is fit.
 std::string DescribeTrouble(const Machine& machine);
 
+std::string DescribeCutLink(const coord::v1::CutLink& link);
+// If `request` removes a voter, describes the cut links between the others.
+std::vector<std::string> WarningsOfRemoval(
+    const coord::v1::MembersResponse& members,
+    const coord::v1::ChangeMembershipRequest& request);
+
 // Returns the machine that has or has had `id`, or nullptr if there is not
 // exactly one.
 const Machine* FindMachine(const std::vector<Machine>& machines, uint64_t id);

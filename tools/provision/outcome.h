@@ -44,6 +44,11 @@ using JointStep = std::optional<coord::v1::PastConfiguration>;
 JointStep FindJointStep(const coord::v1::MembersResponse& members,
                         const coord::v1::ChangeMembershipRequest& request);
 
+// Whether the newest configuration has all that `request` asks for. A newcomer
+// without an id is looked up by its address.
+bool HasResultOf(const coord::v1::MembersResponse& members,
+                 const coord::v1::ChangeMembershipRequest& request);
+
 struct ChangeResult {
   coord::v1::ChangeMembershipResponse response;
   JointStep joint = {};

@@ -55,7 +55,7 @@ class ProvisionListener {
                       const coord::v1::MembersResponse& members) = 0;
   // Called again and again.
   virtual void OnWait(const Standstill& standstill) = 0;
-  // Called at the end, for each thing that is left to the operator.
+  // Called for each thing that is left to the operator.
   virtual void OnWarning(const std::string& /*text*/) {}
 };
 

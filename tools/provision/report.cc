@@ -128,8 +128,8 @@ absl::Status PlainRefusal(const Console& console, const absl::Status& status,
   }
   std::string message(status.message());
   // The other refusals name their next step themselves.
-  if (info->retry_after_ms &&
-      (rule == Rule::kObservedStability || rule == Rule::kSeasonedMajority)) {
+  if (info->retry_after_ms && rule >= Rule::kObservedStability &&
+      rule <= Rule::kLiveQuorum) {
     absl::StrAppend(&message, "; retry ", FormatRetry(*info->retry_after_ms),
                     alternative);
   }
@@ -137,6 +137,7 @@ absl::Status PlainRefusal(const Console& console, const absl::Status& status,
 }
 
 void PrintForecast(const Console& console, const Forecast& forecast) {
+  for (const std::string& warning : forecast.warnings) console.Warn(warning);
   const std::string end =
       forecast.blocked ? forecast.blocked->refusal.reason : "";
   if (console.json) {

@@ -21,10 +21,10 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/report.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/membership_change.h"
-#include "tools/quorate/verbs/member/membership_check.h"
 #include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -211,9 +211,8 @@ absl::Status RunCanStop(Context& context, const CanStopOptions& options) {
   ASSIGN_OR_RETURN(const uint64_t id, IdentifyMember(context, options.member));
   const auto answer = AwaitCanStop(context, id, options.retry_for);
   if (!answer.ok()) return WithNewId(context, id, answer.status());
-  for (const coord::v1::CutLink& link : answer->cut_links()) {
-    WarnOfCutLink(link, context.console());
-  }
+  for (const coord::v1::CutLink& link : answer->cut_links())
+    context.console().Warn(DescribeCutLink(link));
   context.console().Print(
       {{"member", id}, {"safe", true}},
       absl::StrCat("safe: member ", id,

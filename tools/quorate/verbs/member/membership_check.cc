@@ -8,17 +8,20 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/consensus/membership/admission.h"
+#include "coord/consensus/membership/displacement.h"
 #include "coord/consensus/membership/quorum.h"
 #include "coord/consensus/membership/rule.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/console.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
+#include "tools/provision/machine.h"
 #include "tools/provision/view.h"
 #include "tools/quorate/verbs/member/statuses.h"
 
@@ -72,7 +75,7 @@ absl::Status CheckSpareVoter(const coord::v1::MembersResponse& all,
 void WarnOfBadLinks(const coord::v1::MembersResponse& all,
                     const Console& console) {
   for (const coord::v1::CutLink& link : all.cut_links())
-    WarnOfCutLink(link, console);
+    console.Warn(DescribeCutLink(link));
   for (const coord::v1::MemberInfo& member : all.members()) {
     if (member.fitness() != coord::v1::MemberInfo::FITNESS_LINK_STUCK) continue;
     console.Warn(absl::StrCat("member ", member.id(),
@@ -106,12 +109,29 @@ absl::Status CheckNoRival(client::AdminClient& probe,
 
 }  // namespace
 
-void WarnOfCutLink(const coord::v1::CutLink& link, const Console& console) {
-  console.Warn(absl::StrCat(
-      "voters ", link.lower_id(), " and ", link.higher_id(),
-      " reach the leader, but cannot connect to each other, so the election of "
-      "the next leader may fail; check the firewalls and the names between "
-      "them"));
+void WarnOfLeaderAddress(Context& context,
+                         const coord::v1::MembersResponse& all,
+                         const coord::v1::AddressUpdate& update) {
+  const uint64_t id = all.leader_id();
+  const coord::v1::MemberInfo* leader = FindMember(all, id);
+  const auto probe = context.NewAdmin(kCheckTimeout);
+  if (leader == nullptr || !probe.ok()) return;
+  const auto ask = [&](const std::string& at) { return (*probe)->Status(at); };
+  const auto is_leader = [&](const StatusAnswer& answer) {
+    return answer.ok() && answer->member_id() == id &&
+           answer->incarnation() == leader->incarnation();
+  };
+  const std::string listed(consensus::WithoutAlias(
+      update.id() == id ? update.address() : leader->address()));
+  if (is_leader(ask(listed))) return;
+  for (const auto& answer : AskInParallel(AddressesToAsk(**probe, all), ask)) {
+    if (!is_leader(answer) || answer->address() == listed) continue;
+    return context.console().Warn(absl::StrFormat(
+        "leader %d advertises %s, but is listed at %s and did not answer "
+        "there, so the next election may fail; restart it at the listed "
+        "address, or run `quorate member update %d %s`",
+        id, answer->address(), listed, id, answer->address()));
+  }
 }
 
 absl::Status CheckMembership(Context& context) {
@@ -124,6 +144,7 @@ absl::Status CheckMembership(Context& context) {
   // A client without a role may use `health`, but may not list the members.
   if (!all.ok()) return absl::OkStatus();
   WarnOfBadLinks(*all, context.console());
+  WarnOfLeaderAddress(context, *all, /*update=*/{});
   RETURN_IF_ERROR(CheckNoRival(*probe, *all));
   return CheckSpareVoter(*all, context.console());
 }

@@ -5,7 +5,6 @@
 
 #include "absl/status/status.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/common/console.h"
 #include "tools/quorate/context.h"
 
 namespace quorate::tools {
@@ -13,11 +12,14 @@ namespace quorate::tools {
 // Fails if the endpoints belong to two ensembles. Also fails while a machine
 // that has lost its disk does not vote yet, if one more loss would end the
 // quorum. If a voter is down for another reason, that is only a warning, and so
-// is a bad link.
+// is a bad link or a doubtful address of the leader.
 absl::Status CheckMembership(Context& context);
 
-// Warns that the two voters cannot connect to each other.
-void WarnOfCutLink(const coord::v1::CutLink& link, const Console& console);
+// Warns if `update` leaves the leader listed at an address that it does not
+// advertise, and at which it does not answer.
+void WarnOfLeaderAddress(Context& context,
+                         const coord::v1::MembersResponse& all,
+                         const coord::v1::AddressUpdate& update);
 
 }  // namespace quorate::tools
 
