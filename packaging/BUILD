@@ -87,7 +87,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
-        "//tests/compatibility:released/0.12.0/headers.txt",
+        "//tests/compatibility:released/0.13.0/headers.txt",
     ],
 )
 
@@ -127,5 +127,6 @@ sh_test(
         "//tests/compatibility:released/0.10.0/volumes.tar.xz",
         "//tests/compatibility:released/0.11.0/volumes.tar.xz",
         "//tests/compatibility:released/0.12.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.13.0/volumes.tar.xz",
     ],
 )
