@@ -10,11 +10,9 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
-#include "coord/base/bytes.h"
 #include "coord/base/ids.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/log/log_view.h"
-#include "coord/consensus/log/record.h"
 #include "coord/consensus/state/core_state.h"
 #include "tests/scenarios/player/arguments.h"
 #include "tests/scenarios/player/commands.h"
@@ -25,9 +23,6 @@
 namespace quorate::scenarios {
 namespace {
 
-using consensus::CoreState;
-using consensus::LogView;
-using consensus::Record;
 using simulation::Cluster;
 
 absl::Status Unmet(const std::string& why) {
@@ -80,18 +75,6 @@ absl::Status ExpectEpoch(Stage& stage, Arguments& arguments) {
   return Unmet(DescribeStatus(stage, member));
 }
 
-bool HasApplied(const Cluster& cluster, int member, const std::string& text) {
-  const CoreState& core = cluster.core(member);
-  const LogView& log = core.log();
-  for (const Record* record = log.After(log.base()); record != nullptr;
-       record = log.After(record->zxid)) {
-    if (record->zxid > core.applied()) return false;
-    if (record->payload != nullptr && *record->payload == text) return true;
-  }
-  return false;
-}
-
-// The text must still be in the log, above its base.
 absl::Status ExpectApplied(Stage& stage, Arguments& arguments, bool wanted) {
   const std::string text = arguments.Word("a text");
   if (!stage.proposed_texts.contains(text))
@@ -102,7 +85,7 @@ absl::Status ExpectApplied(Stage& stage, Arguments& arguments, bool wanted) {
   for (int member : members) {
     if (!stage.cluster().IsUp(member))
       return Unmet(DescribeStatus(stage, member));
-    if (HasApplied(stage.cluster(), member, text) == wanted) continue;
+    if (stage.HasApplied(member, text) == wanted) continue;
     return Unmet(absl::StrCat(stage.Name(member), " has ",
                               wanted ? "not applied " : "applied ", text));
   }

@@ -27,14 +27,14 @@ Recorder::Recorder(Recording& run, simulation::Cluster& cluster,
   if (!run_.without.empty()) cluster_.DropChecks();
 }
 
-void Recorder::OnMemberAdded(int member, const std::string& name) {
+void Recorder::OnMemberAdded(const std::string& name) {
   run_.timeline.names.push_back(name);
-  cluster_.member(member).ObserveApplying(
-      [this, member](const simulation::AppliedState& before,
-                     const consensus::Record& record) {
-        judge_.OnApply(member, before, record);
-        next_sample_ = 0;
-      });
+}
+
+void Recorder::OnApply(int member, const simulation::AppliedState& before,
+                       const consensus::Record& record) {
+  judge_.OnApply(member, before, record);
+  next_sample_ = 0;
 }
 
 void Recorder::OnRefusal(const consensus::Refusal& refusal) {

@@ -25,7 +25,9 @@ class Recorder {
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
 
-  void OnMemberAdded(int member, const std::string& name);
+  void OnMemberAdded(const std::string& name);
+  void OnApply(int member, const simulation::AppliedState& before,
+               const consensus::Record& record);
   // A request of the script was refused.
   void OnRefusal(const consensus::Refusal& refusal);
   // The member did not start, because its disk is damaged.

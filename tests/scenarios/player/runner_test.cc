@@ -105,6 +105,20 @@ TEST(Runner, ReadsKindsOfMessagesInAnySpelling) {
   }
 }
 
+TEST(Runner, FindsWritesInsideSnapshots) {
+  const auto play = [](const std::string& expectation) {
+    return Shown(
+        "# A test.\nsettings snapshot_records=5 retained_log_bytes=0\n"
+        "ensemble 3\nisolate 3\nwrite 1 early\npropose 1 x times 12\nrun 1s\n"
+        "expect not-applied early at 3\nmend-network\nrun 2s\n" +
+        expectation + "\nheal-and-converge\n----\n");
+  };
+  EXPECT_THAT(play("expect applied early at 1 2 3"),
+              testing::EndsWith("passed"));
+  EXPECT_THAT(play("expect not-applied early at 3"),
+              HasSubstr("not so: 3 has applied early"));
+}
+
 TEST(Runner, RefusesWhatWouldMatchNothing) {
   const std::pair<const char*, const char*> mistakes[] = {
       {"drop hartbeat", "the kinds are PreVote, "},

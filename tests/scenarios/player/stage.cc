@@ -103,8 +103,27 @@ absl::StatusOr<int> Stage::Add(const std::string& name, MemberSpec spec) {
   if (!spec.manifest) joiners.emplace(spec.id, spec.address);
   ApplyStaticList(spec);
   const int index = cluster().Add(std::move(spec));
-  if (recorder_ != nullptr) recorder_->OnMemberAdded(index, name);
+  if (recorder_ != nullptr) recorder_->OnMemberAdded(name);
+  cluster().member(index).ObserveApplying(
+      [this, index](const simulation::AppliedState& before,
+                    const consensus::Record& record) {
+        simulation::AppliedState after = before;
+        after.Apply(record);
+        applied_.try_emplace(after.hash,
+                             AppliedRecord{before.hash, record.payload});
+        if (recorder_ != nullptr) recorder_->OnApply(index, before, record);
+      });
   return index;
+}
+
+bool Stage::HasApplied(int index, const std::string& text) {
+  for (auto record = applied_.find(cluster().member(index).applied().hash);
+       record != applied_.end();
+       record = applied_.find(record->second.hash_before)) {
+    const Bytes& payload = record->second.payload;
+    if (payload != nullptr && *payload == text) return true;
+  }
+  return false;
 }
 
 void Stage::SetSeeds(const std::vector<std::string>& names,

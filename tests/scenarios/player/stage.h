@@ -19,6 +19,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/bytes.h"
 #include "coord/base/ids.h"
 #include "coord/consensus/membership/client_pin.h"
 #include "coord/consensus/membership/limits.h"
@@ -72,6 +73,9 @@ class Stage {
   void ApplyStaticList(simulation::MemberSpec& spec);
   // Who leads for the operator: the leader of the highest epoch; -1: nobody.
   int Leader() { return cluster().Leader(); }
+  // Whether the member's state includes a write of `text`, which may have
+  // reached it in a snapshot.
+  bool HasApplied(int index, const std::string& text);
 
   // --- Messages kept from arriving
   // ----------------------------------------------
@@ -139,6 +143,11 @@ class Stage {
   std::multiset<std::string> stored_output;
 
  private:
+  struct AppliedRecord {
+    uint64_t hash_before = 0;
+    Bytes payload;
+  };
+
   bool Keeps(int from, int to, const consensus::Envelope& envelope);
   void LearnIncarnations();
   bool HasStaticLists() const {
@@ -153,6 +162,8 @@ class Stage {
   std::optional<consensus::Refusal> last_refusal_;
   std::vector<std::string> names_;  // by index
   std::map<std::string, std::string> addresses_;
+  // What any member has applied, by the hash of the resulting state.
+  std::map<uint64_t, AppliedRecord> applied_;
   std::vector<MessageRule> rules_;
   std::set<int> idle_rules_;
   int only_candidate_ = -1;
