@@ -56,12 +56,13 @@ ol .quiet { white-space: nowrap; }
 constexpr char kIntroduction[] = R"(
 <h1>A split brain, and the rules that prevent it</h1>
 <div class="pair"><div><p><b>What happened at GitHub.</b> On 9 October 2020, new
-ZooKeeper hosts were added too quickly. They formed a majority of their own and
-elected a second leader. A Kafka broker connected to this empty ensemble and
+ZooKeeper hosts were added too quickly. They elected a second leader, and so
+formed a second ensemble. A Kafka broker connected to that ensemble and
 became a second controller. Clients got conflicting metadata, and about 10% of
 writes failed. See <a href=
 "https://github.blog/2020-11-04-github-availability-report-october-2020/"
->GitHub's own report</a>.</p></div>
+>GitHub's own report</a>. It gives no server lists or numbers of hosts, so those
+below are our reconstruction of a likely cause.</p></div>
 <div><p><b>What Quorate is.</b> Quorate is a coordination service like
 ZooKeeper, with a message broker on top, that refuses unsafe membership changes.
 This report comes from real processes on one machine. It replays the outage with
@@ -335,7 +336,8 @@ std::string LessonsSection(const OutageFacts& facts) {
                                         Escape(lesson.evidence)));
   }
   if (items.empty()) return "";
-  return Element("h2", "What the incident teaches") + Element("ol", items);
+  return Element("h2", "The lessons that we draw from the incident") +
+         Element("ol", items);
 }
 
 }  // namespace

@@ -138,7 +138,7 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
                     .input_digest = input->digest,
                     .when = FormatTime(absl::ToUnixMillis(absl::Now()))};
   timeline.Introduce(
-      "GitHub's outage of October 2020, on real processes",
+      "GitHub's outage of October 2020, reconstructed on real processes",
       absl::StrCat("Three members elect a leader, and three brokers elect a "
                    "controller through them. Producers send the ",
                    input->lines.size(), " lines of ", input->path,

@@ -117,6 +117,7 @@ TEST(HtmlReport, LinksItsSourceAndDoesNotClaimItsShareOfFailures) {
   const std::string page = HtmlReport(SampleFacts());
   EXPECT_TRUE(absl::StrContains(page, kLinkToGitHub));
   EXPECT_TRUE(absl::StrContains(page, "does not reproduce GitHub's 10%"));
+  EXPECT_TRUE(absl::StrContains(page, "our reconstruction of a likely cause"));
 }
 
 TEST(HtmlReport, NeedsNothingElse) {
