@@ -81,7 +81,9 @@ expect 1 "NoGroup" group describe billing
 
 # The controller is killed: another one is elected, and the topic is there.
 old=$(controller)
-expect 0 "broker-${old} killed*is controller now" cluster kill controller
+epoch=$(quorate get /broker/controller_epoch)
+expect 0 "broker-${old} killed*broker-[!${old}] is controller now, in controller epoch $((epoch + 1))" \
+  cluster kill controller
 expect 0 "stopped" cluster status
 await 0 '"controller":true' broker list --json
 for ((tries = 0; tries < 600; ++tries)); do
@@ -134,6 +136,15 @@ equal 1 "$(quorate topic list --json | wc -l)" "topics after a restart"
 # One more.
 expect 0 "broker-4" cluster up --brokers 4
 expect 0 "broker-4 killed" cluster kill broker-4
+
+# Without a quorum, no controller is in office, and none can be elected.
+for id in 1 2; do expect 0 "paused" cluster pause "${id}"; done
+await 0 "broker, out of date" cluster status
+equal 0 "$(quorate cluster status --json | grep --count '"controller":true')" "controllers"
+expect 0 '"done":"killed"}' cluster kill controller --json
+expect 3 "not ready yet" cluster up --wait 1s
+await 0 "broker-4 *not ready" cluster status
+for id in 1 2; do expect 0 "resumed" cluster resume "${id}"; done
 quorate cluster down > /dev/null
 
 # The members serve though a broker cannot start.
@@ -144,10 +155,13 @@ expect 5 "broker-1 has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
 cp "${SCRATCH}/owner" "${owner}"
 old=$(ensemble_id)
-quorate cluster down > /dev/null
+expect 0 "brokers at" cluster up
+for id in 1 2 3; do expect 0 "killed" cluster kill "${id}"; done
 
 # After a rescue no broker can, until it has adopted the new ensemble.
 quorate rescue --member 3 --confirm "${old}" > /dev/null
+equal 4 "$(quorate cluster status | grep --count "in another ensemble")" "brokers left behind"
+for id in 1 2 3 4; do expect 0 "killed" cluster kill "broker-${id}"; done
 expect 5 "has exited*the members are serving" cluster up
 expect 0 "" get / --timeout 5s
 expect 0 "broker 1, 2, 3, 4 can now" broker adopt "${dir}"/broker-*/data

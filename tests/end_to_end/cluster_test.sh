@@ -47,6 +47,22 @@ signal.pause()' "${address##*:}" > "${SCRATCH}/taken" &
 quorate create /data > /dev/null
 write 1 50
 
+# A shell in another container sees the files and ports, but not the processes.
+elsewhere() { unshare --map-root-user --pid --fork --mount-proc "${QUORATE}" "$@"; }
+before=$(< "${dir}/cluster.json")
+for command in status up down "kill 1" "kill leader" "pause 1" "resume 1" \
+  "restart 1" add "add --list-all" "partition 1" heal "grow 5" "shrink 1" \
+  "replace 1" rolling-restart "logs leader"; do
+  code=0
+  # shellcheck disable=SC2086 # It is split into words on purpose.
+  said=$(elsewhere cluster ${command} 2>&1) || code=$?
+  [[ "${code} ${said}" == "5 "*"this shell cannot see"* ]] ||
+    fail "cluster ${command} in another container: exit code ${code}: ${said}"
+done
+equal "${before}" "$(< "${dir}/cluster.json")" "cluster.json"
+equal v1 "$(elsewhere get /data/1)" "a read from another container"
+equal "$(quorate cluster connect-string)" "$(elsewhere cluster connect-string)" "ports"
+
 # A crash of the leader.
 expect 0 "is leader now" cluster kill leader
 equal 1 "$(quorate status --json | grep --count '"role":"leader"')" "leaders"

@@ -33,7 +33,7 @@ expect 0 "serving at" cluster up
 await 0 "{1} learners {2 3}" member list
 
 echo "beside a leader, they are admitted"
-expect 0 '"members":?{"member":4,*"leader_id":1,"same_leader":true,*learners {2 3 4}' \
+expect 0 '"members":?{"member":4,*learners {2 3 4}' \
   cluster add --list-all --json
 await_text "$(log_of 4)" "admitted to the ensemble"
 ! grep --quiet -e 'correct --join' -e 'asked=""' "$(log_of 4)" || fail "wrong advice in $(log_of 4)"
@@ -69,4 +69,31 @@ result=$(quorate member remove 5 --retry-for 2m 2>&1)
 await_end "${pid}"
 quorate cluster down > /dev/null
 expect 0 "permanently removed: ${old}, 5" cluster status
+
+echo "the leader stays, although two other voters could replace it"
+export QUORATE_DIR="${SCRATCH}/three"
+cluster_up "${QUORATE_DIR}" --members 3 --coordd-flag --limit=max_learners=3 > /dev/null
+leader=$(quorate member list --json | json_field leader_id)
+expect 0 "\"leader_id\":${leader},\"same_leader\":true" cluster add --count 3 --list-all --json
+
+echo "running learners make no quorum, and up does not print their ports"
+expect 0 "killed" cluster kill "$((leader % 3 + 1))"
+expect 0 '"done":"killed"}' cluster kill leader --json
+equal 3 "$(ports)" "ports of the voters"
+hosts=$(quorate cluster connect-string)
+expect 0 "clients connect to ${hosts}?serving at" cluster up
+
+echo "stopped learners do not prevent an election"
+for id in 4 5 6; do expect 0 "killed" cluster kill "${id}"; done
+expect 0 "is leader now" cluster kill leader
+
+echo "no command waits for a newcomer that rule 16 holds back"
+quorate cluster down > /dev/null
+expect 3 "wait and have no leader" cluster add --list-all --timeout 1s
+for _ in "with the others" "alone"; do
+  expect 0 "killed" cluster kill 7
+  expect 0 "warning: member 7 waits*rule 16*serving at" cluster up
+done
+equal 6 "$(ports)" "ports without that of member 7"
+expect 0 '"settled":true' cluster heal --json
 report

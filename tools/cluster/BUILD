@@ -34,6 +34,7 @@ folder_library(
         "//coord/replica",
         "//coord/runtime",
         "//coord/runtime:file_system",
+        "//coord/runtime:hex",
         "//coord/runtime/tls",
         "//coord/storage",
         "//coord/tree",

@@ -11,7 +11,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/membership/rule.h"
 #include "tools/cluster/await_serving.h"
-#include "tools/cluster/cluster_commands.h"
+#include "tools/cluster/cluster_status.h"
 #include "tools/common/failure.h"
 #include "tools/provision/contact.h"
 #include "tools/provision/machine.h"

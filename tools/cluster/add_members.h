@@ -13,8 +13,8 @@ namespace quorate::tools {
 // Starts `count` members in turn, and waits until each is admitted.
 absl::Status RunAdd(const ClusterContext& context, int64_t count);
 
-// Makes GitHub's mistake: starts `count` members at once, each with all members
-// as its list of founders, and reports what follows. Fails with NoLeader or
+// Stages a likely cause of GitHub's outage: starts `count` members at once,
+// each with all members as its list of founders. Fails with NoLeader or
 // Timeout if they are not admitted; they then keep waiting.
 absl::Status RunAddListed(const ClusterContext& context, int64_t count);
 

@@ -1,5 +1,6 @@
 #include "tools/cluster/await_serving.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -19,6 +20,7 @@
 #include "coord/storage/hard_state_file.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/cluster_status.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
@@ -54,6 +56,7 @@ class Look {
       RETURN_IF_ERROR(Connect());
     }
     if (!cluster_.file().founded) OrderFounding();
+    bool any_serves = false;
     for (const uint64_t id : ids_) {
       const std::string address = AddressOf(id);
       const absl::StatusOr<coord::v1::StatusResponse> status =
@@ -73,13 +76,18 @@ class Look {
       if (what_ == WaitFor::kAdmitted && status->role() == "founding") {
         return absl::UnavailableError("waiting for the new members");
       }
+      any_serves |= status->serving();
       if (what_ == WaitFor::kServing && !status->serving()) {
+        if (cluster_.file().founded && status->ensemble_id().empty() &&
+            std::ranges::count(FindHeldBack(cluster_.file()), id) > 0) {
+          continue;
+        }
         return absl::UnavailableError(
             absl::StrCat("member ", id, " has the role ", status->role(),
                          " and does not serve yet"));
       }
     }
-    if (what_ != WaitFor::kServing) return absl::OkStatus();
+    if (what_ != WaitFor::kServing || !any_serves) return absl::OkStatus();
     // Not a read of a znode, which an ACL may forbid.
     return admin_->Read(client::Sync{}, client::Consistency::kLinearizable)
         .status();

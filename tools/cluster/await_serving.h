@@ -29,7 +29,7 @@ absl::StatusOr<LocalCluster> OpenCluster(
 
 enum class WaitFor {
   kServing,   // each of them serves, and the ensemble answers a read; but see
-              // EndOfWaitForQuorum()
+              // EndOfWaitForQuorum() and FindHeldBack()
   kAnswers,   // each of them answers, whatever it is
   kAdmitted,  // each of them belongs to the ensemble
 };

@@ -1,12 +1,10 @@
 #include "tools/cluster/cluster_brokers.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -22,7 +20,9 @@
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
+#include "coord/runtime/hex.h"
 #include "tools/cluster/await_serving.h"
+#include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/local_cluster.h"
@@ -41,14 +41,21 @@ constexpr int kPortAttempts = 5;
 constexpr int64_t kCallTimeoutMs = 1'000;
 constexpr absl::Duration kPause = absl::Milliseconds(50);
 constexpr absl::Duration kStartPatience = absl::Seconds(60);
+constexpr absl::Duration kControllerPatience = absl::Seconds(15);
+
+// The id of the members' ensemble, or "" if they have none or several.
+std::string OwnEnsemble(const std::string& directory,
+                        const ClusterFile& cluster) {
+  const auto all = EnsemblesOf(directory, cluster);
+  return all.size() == 1 ? HexToBytes(ToString(all.begin()->first)) : "";
+}
 
 absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
-    const ClusterFile& cluster) {
-  // A local cluster knows which brokers are its own, and its members may be
-  // unsafe on purpose.
+    const ClusterFile& cluster, const std::string& pin) {
   return broker::Admin::Create({.bootstrap = cluster.BrokerAddresses(),
                                 .client_id = "quorate cluster",
-                                .unsafe_no_ensemble_pin = true,
+                                .ensemble_id = pin,
+                                .unsafe_no_ensemble_pin = pin.empty(),
                                 .tls = cluster.tls},
                                kCallTimeoutMs);
 }
@@ -113,7 +120,8 @@ absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
                    const std::vector<int32_t>& ids, absl::Time deadline,
                    const Interrupt* interrupt,
                    std::optional<EndedMember>* ended) {
-  ASSIGN_OR_RETURN(const auto admin, AdminOf(cluster.file()));
+  const std::string pin = OwnEnsemble(cluster.directory(), cluster.file());
+  ASSIGN_OR_RETURN(const auto admin, AdminOf(cluster.file(), pin));
   const auto check_alive = [&] {
     *ended = cluster.FindEndedBroker(ids);
     if (!*ended) return absl::OkStatus();
@@ -162,6 +170,16 @@ absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
     RETURN_IF_ERROR(
         cluster.ChooseOtherBrokerPorts(static_cast<int32_t>(ended->id)));
   }
+}
+
+broker::ControllerToken NewestController(const std::vector<SeenBroker>& all) {
+  broker::ControllerToken newest;
+  for (const SeenBroker& seen : all) {
+    if (seen.image.ok() &&
+        seen.image->controller.controller_epoch > newest.controller_epoch)
+      newest = seen.image->controller;
+  }
+  return newest;
 }
 
 }  // namespace
@@ -248,12 +266,13 @@ absl::Status StartBrokerAndWait(const ClusterContext& context,
                        /*interrupt=*/nullptr);
 }
 
-std::vector<SeenBroker> LookAtBrokers(const ClusterFile& cluster) {
+std::vector<SeenBroker> LookAtBrokers(const std::string& directory,
+                                      const ClusterFile& cluster) {
   if (cluster.brokers.empty()) return {};
-  const absl::StatusOr<std::unique_ptr<broker::Admin>> admin = AdminOf(cluster);
-  return AskInParallel(cluster.brokers, [&](const ClusterBroker& broker) {
-    SeenBroker seen;
-    seen.state = StateOf(broker.process);
+  const std::string pin = OwnEnsemble(directory, cluster);
+  const auto admin = AdminOf(cluster, pin);
+  auto all = AskInParallel(cluster.brokers, [&](const ClusterBroker& broker) {
+    SeenBroker seen{.broker = broker, .state = StateOf(broker.process)};
     if (seen.state != ProcessState::kRunning || !admin.ok()) return seen;
     if (!Listens(broker.address)) {
       seen.image = absl::UnavailableError("it is not listening yet");
@@ -262,31 +281,35 @@ std::vector<SeenBroker> LookAtBrokers(const ClusterFile& cluster) {
     } else {
       seen.unsafe = view->unsafe;
       seen.image = std::move(view->image);
+      seen.is_out_of_date = view->lost_ensemble && seen.IsController();
+      // An unsafe broker answers whatever the pin is.
+      if (!pin.empty() && view->ensemble_id != pin) {
+        seen.image = KindError(absl::StatusCode::kFailedPrecondition,
+                               "WrongEnsemble", "it is in another ensemble");
+      }
     }
     return seen;
   });
+  // A broker that is cut off has not heard of the later elections.
+  const auto epoch = NewestController(all).controller_epoch;
+  for (SeenBroker& seen : all) {
+    if (seen.image.ok() && seen.image->controller.controller_epoch < epoch)
+      seen.is_out_of_date = true;
+  }
+  return all;
 }
 
-absl::StatusOr<int32_t> FindController(const ClusterFile& cluster,
-                                       absl::Duration patience) {
+absl::StatusOr<broker::ControllerToken> FindController(
+    const ClusterContext& context, const ClusterFile& cluster, bool in_office) {
+  const Progress progress(context.console, "looking for the controller");
+  const absl::Duration patience = context.timeout.value_or(kControllerPatience);
   const absl::Time deadline = absl::Now() + patience;
   while (true) {
-    const std::vector<SeenBroker> seen = LookAtBrokers(cluster);
-    const broker::ClusterImage* newest = nullptr;
-    const auto rank = [](const broker::ClusterImage& image) {
-      return std::make_tuple(image.controller.controller_epoch, image.version);
-    };
-    for (const SeenBroker& broker : seen) {
-      if (!broker.image.ok()) continue;
-      if (newest == nullptr || rank(*broker.image) > rank(*newest)) {
-        newest = &*broker.image;
-      }
-    }
-    if (newest != nullptr) {
-      const int32_t id = newest->controller.broker_id;
-      for (size_t i = 0; i < seen.size(); ++i) {
-        if (cluster.brokers[i].id == id && seen[i].image.ok()) return id;
-      }
+    const auto all = LookAtBrokers(context.directory, cluster);
+    broker::ControllerToken newest = NewestController(all);
+    for (const SeenBroker& seen : all) {
+      if (seen.broker.id != newest.broker_id) continue;
+      if (in_office ? seen.IsController() : seen.image.ok()) return newest;
     }
     if (absl::Now() >= deadline) {
       return TimeoutError(absl::StrCat("no controller was found after ",

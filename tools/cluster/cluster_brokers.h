@@ -52,18 +52,27 @@ absl::Status StartBrokerAndWait(const ClusterContext& context,
 
 // What processes and brokers say, in the order of the file.
 struct SeenBroker {
+  ClusterBroker broker;
   ProcessState state = ProcessState::kGone;
-  // Of a broker that runs: the image that it has, or why it does not answer.
+  // Of a broker that runs: the image that it has, or why it gave none.
   absl::StatusOr<broker::ClusterImage> image =
       absl::UnavailableError("stopped");
   bool unsafe = false;  // it runs without its pin
-};
-std::vector<SeenBroker> LookAtBrokers(const ClusterFile& cluster);
+  // It has missed an election, or names itself but has lost the ensemble.
+  bool is_out_of_date = false;
 
-// The controller, as the newest image of all says, if it runs. Timeout: none is
-// known within `patience`.
-absl::StatusOr<int32_t> FindController(const ClusterFile& cluster,
-                                       absl::Duration patience);
+  bool IsController() const {
+    return image.ok() && image->controller.broker_id == broker.id &&
+           !is_out_of_date;
+  }
+};
+std::vector<SeenBroker> LookAtBrokers(const std::string& directory,
+                                      const ClusterFile& cluster);
+
+// Waits until the broker that was elected last answers, and with `in_office`
+// until it is also connected to the ensemble as controller. Fails with Timeout.
+absl::StatusOr<broker::ControllerToken> FindController(
+    const ClusterContext& context, const ClusterFile& cluster, bool in_office);
 
 }  // namespace quorate::tools
 

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <ostream>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -18,13 +16,11 @@
 #include "absl/time/time.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
-#include "coord/client/admin.h"
 #include "coord/runtime/json.h"
-#include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_brokers.h"
-#include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/cluster_status.h"
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
@@ -35,85 +31,14 @@
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
-#include "tools/common/parallel.h"
-#include "tools/common/table.h"
 #include "tools/common/text.h"
-#include "tools/provision/contact.h"
-#include "tools/provision/machine.h"
 
 namespace quorate::tools {
 namespace {
 
-constexpr int64_t kStatusTimeoutMs = 1000;
 // Without --timeout.
 constexpr absl::Duration kLeaderPatience = absl::Seconds(10);
-constexpr absl::Duration kControllerPatience = absl::Seconds(15);
 constexpr absl::Duration kSettlePatience = absl::Seconds(5);
-
-struct Seen {
-  ProcessState state = ProcessState::kGone;
-  // Of a member that runs: what it says, or why it does not.
-  absl::StatusOr<coord::v1::StatusResponse> status =
-      absl::UnavailableError("stopped");
-};
-
-// What processes and members say, in the order of the file.
-std::vector<Seen> Look(const ClusterFile& cluster) {
-  client::AdminOptions options;
-  for (const ClusterMember& member : cluster.members) {
-    options.endpoints.push_back(member.address);
-  }
-  options.timeout_ms = kStatusTimeoutMs;
-  options.tls = cluster.tls;
-  const absl::StatusOr<std::unique_ptr<client::AdminClient>> admin =
-      client::AdminClient::Create(std::move(options));
-  return AskInParallel(cluster.members, [&](const ClusterMember& member) {
-    Seen seen{.state = StateOf(member.process)};
-    if (seen.state == ProcessState::kRunning && admin.ok()) {
-      seen.status = (*admin)->Status(member.address);
-    }
-    return seen;
-  });
-}
-
-const char* NameOf(ProcessState state) {
-  switch (state) {
-    case ProcessState::kGone:
-      return "stopped";
-    case ProcessState::kRunning:
-      return "running";
-    case ProcessState::kPaused:
-      return "paused";
-  }
-  return "";
-}
-
-std::string RoleText(const Seen& seen) {
-  if (seen.state != ProcessState::kRunning) return "";
-  if (!seen.status.ok()) return "does not answer";
-  return absl::StrCat(seen.status->role(),
-                      seen.status->serving() ? "" : ", not serving",
-                      seen.status->unsafe() ? ", UNSAFE" : "");
-}
-
-// A broker that is cut off has not heard of the later elections.
-bool IsOutOfDate(const broker::ClusterImage& image,
-                 const std::vector<SeenBroker>& all) {
-  return std::ranges::any_of(all, [&](const SeenBroker& other) {
-    return other.image.ok() && other.image->controller.controller_epoch >
-                                   image.controller.controller_epoch;
-  });
-}
-
-std::string RoleText(const SeenBroker& seen, int32_t id,
-                     const std::vector<SeenBroker>& all) {
-  if (seen.state != ProcessState::kRunning) return "";
-  if (!seen.image.ok()) return "does not answer";
-  const char* role =
-      seen.image->controller.broker_id == id ? "controller" : "broker";
-  if (IsOutOfDate(*seen.image, all)) role = "broker, out of date";
-  return absl::StrCat(role, seen.unsafe ? ", UNSAFE" : "");
-}
 
 // Opens the cluster and finds the node, then does `act`, and says so. With
 // --json it returns the result instead, which the caller prints.
@@ -156,11 +81,8 @@ absl::StatusOr<ClusterNode> FindLeader(const ClusterFile& cluster,
                                        absl::Duration patience) {
   const absl::Time deadline = absl::Now() + patience;
   while (true) {
-    const std::vector<Seen> seen = Look(cluster);
-    for (size_t i = 0; i < seen.size(); ++i) {
-      if (seen[i].status.ok() && seen[i].status->role() == "leader") {
-        return ClusterNode{.id = cluster.members[i].id};
-      }
+    for (const SeenMember& seen : LookAtMembers(cluster)) {
+      if (seen.Leads()) return ClusterNode{.id = seen.member.id};
     }
     if (absl::Now() >= deadline) {
       return TimeoutError(absl::StrCat(
@@ -176,16 +98,16 @@ absl::StatusOr<ClusterNode> FindLeader(const ClusterFile& cluster,
 absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                                      const ClusterFile& cluster,
                                      const std::string& word) {
-  const Progress progress(context.console,
-                          absl::StrCat("looking for the ", word));
+  if (word == "leader" || word == "controller")
+    RETURN_IF_ERROR(CheckServersVisible(context.directory, cluster));
   if (word == "leader") {
+    const Progress progress(context.console, "looking for the leader");
     return FindLeader(cluster, context.timeout.value_or(kLeaderPatience));
   }
   if (word == "controller" && !cluster.brokers.empty()) {
-    ASSIGN_OR_RETURN(
-        const int32_t id,
-        FindController(cluster, context.timeout.value_or(kControllerPatience)));
-    return ClusterNode{.is_broker = true, .id = static_cast<uint64_t>(id)};
+    ASSIGN_OR_RETURN(const broker::ControllerToken last,
+                     FindController(context, cluster, /*in_office=*/false));
+    return BrokerNode(last.broker_id);
   }
   uint64_t id = 0;
   std::vector<std::string> words;
@@ -197,10 +119,7 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
   words.push_back("leader");
   for (const ClusterBroker& broker : cluster.brokers) {
     words.push_back(BrokerName(broker.id));
-    if (word == words.back()) {
-      return ClusterNode{.is_broker = true,
-                         .id = static_cast<uint64_t>(broker.id)};
-    }
+    if (word == words.back()) return BrokerNode(broker.id);
   }
   if (!cluster.brokers.empty()) words.push_back("controller");
   return UsageError(
@@ -208,115 +127,7 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
                    "\" in this cluster; it has ", absl::StrJoin(words, ", ")));
 }
 
-absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(ClusterFile cluster, LoadCluster(context.directory));
-  if (std::ranges::count(cluster.flags, "--rejoin") > 0) return cluster;
-  EnsembleContact::Options running = {
-      .endpoints = {}, .timeout_ms = kStatusTimeoutMs, .tls = cluster.tls};
-  std::vector<ClusterMember*> stopped;
-  for (ClusterMember& member : cluster.members) {
-    const ProcessState state = StateOf(member.process);
-    if (state == ProcessState::kRunning)
-      running.endpoints.push_back(member.address);
-    if (state != ProcessState::kGone) continue;
-    member.retired |= member.knows_removal;
-    if (!member.retired) stopped.push_back(&member);
-  }
-  if (stopped.empty() || running.endpoints.empty()) return cluster;
-  const auto members = EnsembleContact(std::move(running)).Look();
-  if (!members.ok()) return cluster;
-  const std::vector<Machine> machines = MachinesOf(*members);
-  for (ClusterMember* member : stopped) {
-    member->retired = FindMachine(machines, member->id) == nullptr &&
-                      WasRemoved(*members, cluster.IdInEnsemble(member->id));
-  }
-  return cluster;
-}
-
 namespace {
-
-Json StatusJson(const ClusterMember& member, const Seen& seen) {
-  const bool gone = seen.state == ProcessState::kGone;
-  Json json = {{"id", member.id},
-               {"process", NameOf(seen.state)},
-               {"pid", gone ? 0 : member.process.pid},
-               {"address", member.address},
-               {"metrics", member.metrics},
-               {"answers", seen.status.ok()},
-               {"retired", member.retired},
-               {"zookeeper", member.ZooKeeperAddress()}};
-  if (seen.status.ok()) {
-    json["role"] = seen.status->role();
-    json["serving"] = seen.status->serving();
-    json["unsafe"] = seen.status->unsafe();
-  }
-  return json;
-}
-
-Json StatusJson(const ClusterBroker& broker, const SeenBroker& seen,
-                const std::vector<SeenBroker>& all) {
-  const bool gone = seen.state == ProcessState::kGone;
-  Json json = {{"broker", broker.id},
-               {"process", NameOf(seen.state)},
-               {"pid", gone ? 0 : broker.process.pid},
-               {"address", broker.address},
-               {"metrics", broker.metrics},
-               {"answers", seen.image.ok()}};
-  if (seen.image.ok()) {
-    json["controller"] = seen.image->controller.broker_id == broker.id &&
-                         !IsOutOfDate(*seen.image, all);
-    json["unsafe"] = seen.unsafe;
-  }
-  return json;
-}
-
-void PrintStatus(const Console& console, const ClusterFile& cluster,
-                 const std::vector<Seen>& seen,
-                 const std::vector<SeenBroker>& brokers) {
-  Table table(
-      {"MEMBER", "PROCESS", "PID", "ROLE", "ADDRESS", "METRICS", "ZOOKEEPER"});
-  std::vector<uint64_t> retired;
-  const auto add =
-      [&table](const std::string& name, ProcessState state, int pid,
-               const std::string& role, const std::string& address,
-               const std::string& metrics, const std::string& zookeeper) {
-        const bool gone = state == ProcessState::kGone;
-        table.Add({name, NameOf(state), gone ? "" : absl::StrCat(pid), role,
-                   address, metrics, zookeeper});
-      };
-  for (size_t i = 0; i < seen.size(); ++i) {
-    const ClusterMember& member = cluster.members[i];
-    if (member.retired) {
-      retired.push_back(member.id);
-      continue;
-    }
-    add(absl::StrCat(member.id), seen[i].state, member.process.pid,
-        RoleText(seen[i]), member.address, member.metrics,
-        member.ZooKeeperAddress());
-    if (seen[i].state != ProcessState::kRunning || !seen[i].status.ok()) {
-      table.PaintLast(Colour::kYellow);
-    } else if (seen[i].status->role() == "leader") {
-      table.PaintLast(Colour::kGreen);
-    }
-  }
-  for (size_t i = 0; i < brokers.size(); ++i) {
-    const ClusterBroker& broker = cluster.brokers[i];
-    const std::string role = RoleText(brokers[i], broker.id, brokers);
-    add(BrokerName(broker.id), brokers[i].state, broker.process.pid, role,
-        broker.address, broker.metrics, "");
-    if (brokers[i].state != ProcessState::kRunning || !brokers[i].image.ok()) {
-      table.PaintLast(Colour::kYellow);
-    } else if (brokers[i].image->controller.broker_id == broker.id) {
-      table.PaintLast(Colour::kGreen);
-    }
-  }
-  table.Print(console);
-  if (!retired.empty()) {
-    console.out << "\npermanently removed: " << absl::StrJoin(retired, ", ")
-                << "\n";
-  }
-  console.out << std::flush;
-}
 
 // Returns once the member serves, or a moment later: that it does not serve yet
 // is no error, as others may have to be started first. Local: it has ended, as
@@ -341,64 +152,6 @@ absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
 }
 
 }  // namespace
-
-absl::Status RunClusterStatus(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadWithRemovals(context));
-  std::vector<Seen> seen;
-  std::vector<SeenBroker> brokers;
-  {
-    const Progress progress(context.console, "waiting for the members");
-    seen = Look(cluster);
-    brokers = LookAtBrokers(cluster);
-  }
-  const Console& console = context.console;
-  if (console.json) {
-    for (size_t i = 0; i < seen.size(); ++i) {
-      console.out << Dump(StatusJson(cluster.members[i], seen[i])) << "\n";
-    }
-    for (size_t i = 0; i < brokers.size(); ++i) {
-      console.out << Dump(StatusJson(cluster.brokers[i], brokers[i], brokers))
-                  << "\n";
-    }
-    console.out << std::flush;
-  } else {
-    PrintStatus(console, cluster, seen, brokers);
-  }
-  if (const Sides sides = ReadSides(context.directory, cluster);
-      !sides.empty()) {
-    console.Warn(absl::StrCat("the cluster is partitioned into ",
-                              DescribeSides(sides),
-                              "; quorate cluster heal restores the links"));
-  }
-  const std::string split = DescribeSplit(context.directory, cluster);
-  return split.empty() ? absl::OkStatus() : LocalError(split);
-}
-
-absl::Status RunConnectString(const ClusterContext& context) {
-  ASSIGN_OR_RETURN(ClusterFile cluster, LoadWithRemovals(context));
-  // A single command of zkCli.sh fails at a member that takes no clients yet.
-  if (std::ranges::any_of(cluster.members, &ClusterMember::lists_all)) {
-    const std::vector<Seen> seen = Look(cluster);
-    for (size_t i = 0; i < seen.size(); ++i) {
-      const std::string role =
-          seen[i].status.ok() ? seen[i].status->role() : "";
-      if (cluster.members[i].lists_all &&
-          (role == "founding" || role == "joining" || role == "learner")) {
-        cluster.members[i].zookeeper_open = false;
-      }
-    }
-  }
-  const std::string hosts = cluster.ConnectString();
-  if (hosts.empty()) {
-    return LocalError(absl::StrCat(
-        "no member has a ZooKeeper port, because an earlier release started "
-        "them; restart them with the current coordd: quorate cluster "
-        "rolling-restart --dir ",
-        context.directory));
-  }
-  context.console.Print({{"connect_string", hosts}}, hosts);
-  return absl::OkStatus();
-}
 
 absl::Status RunDown(const ClusterContext& context) {
   ASSIGN_OR_RETURN(const int orphans, KillOrphans(context.directory));
@@ -458,30 +211,33 @@ absl::Status RunDown(const ClusterContext& context) {
 
 namespace {
 
-// Waits until somebody has taken over from a leader or controller that was
-// killed, and says who; not if too few run for an election.
-void AwaitSuccessor(const ClusterContext& context, const std::string& word,
-                    Json& result) {
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
-  if (!cluster.ok()) return;
-  const auto run = [](const auto& node) {
-    return StateOf(node.process) == ProcessState::kRunning;
+// Waits for the successor of a killed leader or controller, and names it,
+// unless too few voters or brokers run for an election.
+absl::Status AwaitSuccessor(const ClusterContext& context,
+                            const std::string& word, Json& result) {
+  ASSIGN_OR_RETURN(const ClusterFile cluster, LoadCluster(context.directory));
+  const auto runs = [](const ClusterBroker& broker) {
+    return StateOf(broker.process) == ProcessState::kRunning;
   };
-  const std::vector<const ClusterMember*> members = cluster->Present();
-  const auto running = std::count_if(
-      members.begin(), members.end(),
-      [&run](const ClusterMember* member) { return run(*member); });
-  if (2 * running <= static_cast<int64_t>(members.size())) return;
-  if (word == "controller" &&
-      std::none_of(cluster->brokers.begin(), cluster->brokers.end(), run)) {
-    return;
+  if ((word == "controller" && std::ranges::none_of(cluster.brokers, runs)) ||
+      !HasQuorum(cluster, LookAtMembers(cluster)).value_or(true)) {
+    return absl::OkStatus();
   }
-  const absl::StatusOr<ClusterNode> successor =
-      FindNode(context, *cluster, word);
-  result["successor"] = successor.ok() ? Json(successor->id) : Json(nullptr);
-  context.console.Remark(
-      successor.ok() ? absl::StrCat(NameOf(*successor), " is ", word, " now")
-                     : std::string(successor.status().message()));
+  result["successor"] = nullptr;
+  if (word == "leader") {
+    ASSIGN_OR_RETURN(const ClusterNode next, FindNode(context, cluster, word));
+    result["successor"] = next.id;
+    context.console.Remark(NameOf(next) + " is leader now");
+    return absl::OkStatus();
+  }
+  ASSIGN_OR_RETURN(const broker::ControllerToken next,
+                   FindController(context, cluster, /*in_office=*/true));
+  result["successor"] = next.broker_id;
+  result["controller_epoch"] = next.controller_epoch;
+  context.console.Remark(absl::StrCat(
+      BrokerName(next.broker_id), " is controller now, in controller epoch ",
+      next.controller_epoch));
+  return absl::OkStatus();
 }
 
 // A paused leader or controller answers nothing and has soon been replaced, so
@@ -510,8 +266,10 @@ absl::StatusOr<std::string> FindPaused(const ClusterContext& context,
 
 absl::Status RunKill(const ClusterContext& context, const std::string& word) {
   ASSIGN_OR_RETURN(Json result, Signal(context, word, "killed", KillProcess));
-  if (word == "leader" || word == "controller")
-    AwaitSuccessor(context, word, result);
+  if (word == "leader" || word == "controller") {
+    const absl::Status found = AwaitSuccessor(context, word, result);
+    if (!found.ok()) context.console.Remark(found.message());
+  }
   return PrintIfJson(context.console, result);
 }
 

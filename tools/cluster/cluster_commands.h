@@ -15,13 +15,6 @@
 
 namespace quorate::tools {
 
-// Like LoadCluster(), but a stopped member also counts as retired if its data
-// or the leader says that it was removed, unless --rejoin will bring it back.
-absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context);
-
-absl::Status RunClusterStatus(const ClusterContext& context);
-// Prints the members' ZooKeeper ports. Local: no member has one.
-absl::Status RunConnectString(const ClusterContext& context);
 absl::Status RunDown(const ClusterContext& context);
 
 // `word`: as FindNode().

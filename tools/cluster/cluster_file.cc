@@ -214,10 +214,12 @@ std::vector<std::string> ClusterFile::BrokerAddresses() const {
   return result;
 }
 
-std::string ClusterFile::ConnectString() const {
+std::string ClusterFile::ConnectString(
+    const std::vector<uint64_t>& left_out) const {
   std::vector<std::string> addresses;
   for (const ClusterMember* one : Present()) {
-    if (one->zookeeper_open) addresses.push_back(one->zookeeper);
+    if (one->zookeeper_open && std::ranges::count(left_out, one->id) == 0)
+      addresses.push_back(one->zookeeper);
   }
   return absl::StrJoin(addresses, ",");
 }

@@ -101,7 +101,7 @@ struct ClusterFile {
   std::vector<std::string> MemberAddresses() const;
   std::vector<std::string> BrokerAddresses() const;
   // The members' open ZooKeeper ports as "HOST:PORT,..."; empty if none is.
-  std::string ConnectString() const;
+  std::string ConnectString(const std::vector<uint64_t>& left_out = {}) const;
 
   bool operator==(const ClusterFile&) const = default;
 };

@@ -25,6 +25,7 @@
 #include "tools/cluster/cluster_brokers.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/cluster_status.h"
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
@@ -222,7 +223,7 @@ void Print(const Console& console, const LocalCluster& cluster) {
     console.out << "certificates are in " << TlsDirectory(cluster.directory())
                 << "\n";
   console.out << "status page at " << page << "\n";
-  if (const std::string hosts = file.ConnectString(); !hosts.empty()) {
+  if (const std::string hosts = UsableConnectString(file); !hosts.empty()) {
     console.out << "ZooKeeper clients connect to " << hosts << "\n";
   }
   console.out << "serving at " << absl::StrJoin(file.MemberAddresses(), ",")
@@ -400,6 +401,12 @@ absl::Status UpAgain(const ClusterContext& context,
   const Interrupt interrupt;
   status = BringMembersUp(context, cluster, stopped, deadline, interrupt);
   if (!status.ok()) return status;
+  for (const uint64_t id : FindHeldBack(cluster.file())) {
+    context.console.Warn(
+        absl::StrCat("member ", id,
+                     " waits to be admitted, because there are too many "
+                     "learners (rule 16); promote or remove one of them"));
+  }
   status = FinishUp(context, cluster, brokerd, options, deadline, interrupt);
   if (status.ok() || KindOf(status) != "Local") return status;
   // The ensemble has data and clients of its own, whatever a broker lacks; and

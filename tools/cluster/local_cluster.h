@@ -48,6 +48,7 @@ struct ClusterNode {
   bool is_broker = false;
   uint64_t id = 0;
 };
+ClusterNode BrokerNode(int32_t id);
 // "member 2", "broker-2".
 std::string NameOf(const ClusterNode& node);
 
@@ -60,7 +61,8 @@ class LocalCluster {
       const std::string& directory, uint64_t size, uint16_t base_port,
       const std::string& coordd, const std::vector<std::string>& flags,
       bool tls = false);
-  // The cluster that `directory` holds. Errors as LoadCluster().
+  // The cluster that `directory` holds. Errors as LoadCluster() and
+  // CheckServersVisible().
   static absl::StatusOr<LocalCluster> Open(
       const std::string& directory,
       storage::Copies copies = storage::Copies::kRefused);

@@ -11,9 +11,44 @@
 #include "coord/base/status_macros.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/process_control.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/failure.h"
 
 namespace quorate::tools {
 namespace {
+
+namespace fs = std::filesystem;
+
+// Returns what can be read of `folder`, which may vanish meanwhile.
+std::vector<fs::path> EntriesOf(const fs::path& folder) {
+  std::vector<fs::path> entries;
+  std::error_code error;
+  for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    entries.push_back(entry->path());
+  }
+  return entries;
+}
+
+absl::Status CheckVisible(const Process& process, const std::string& home) {
+  std::error_code error;
+  const fs::path lock = fs::canonical(home + "/data/lock", error);
+  if (StateOf(process) != ProcessState::kGone || !LockFile::IsHeld(lock))
+    return absl::OkStatus();
+  // A host sees the processes of its containers, but under other ids.
+  const fs::path own_ids = fs::read_symlink("/proc/self/ns/pid", error);
+  for (const fs::path& entry : EntriesOf("/proc")) {
+    if (fs::read_symlink(entry / "ns/pid", error) != own_ids) continue;
+    for (const fs::path& file : EntriesOf(entry / "fd")) {
+      if (fs::read_symlink(file, error) == lock) return absl::OkStatus();
+    }
+  }
+  if (!LockFile::IsHeld(lock)) return absl::OkStatus();  // It has just exited.
+  return LocalError(home +
+                    "/data is locked by a process that this shell cannot see, "
+                    "probably in another container; run this command in the "
+                    "shell that started the cluster");
+}
 
 // `entry` is a process's folder in /proc.
 bool IsOrphanOf(const std::filesystem::path& cluster,
@@ -45,13 +80,12 @@ std::vector<Process> FindOrphans(const std::string& directory) {
       std::filesystem::absolute(directory, error), error);
   std::vector<Process> orphans;
   if (error) return orphans;
-  for (std::filesystem::directory_iterator entry("/proc", error), end;
-       !error && entry != end; entry.increment(error)) {
+  for (const fs::path& entry : EntriesOf("/proc")) {
     int pid = 0;
-    if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
+    if (!absl::SimpleAtoi(entry.filename().string(), &pid)) continue;
     // Identify it first, so that a process that reuses the pid is never hit.
     Process process = ProcessWithPid(pid);
-    if (!IsOrphanOf(cluster, entry->path()) ||
+    if (!IsOrphanOf(cluster, entry) ||
         StateOf(process) == ProcessState::kGone) {
       continue;
     }
@@ -67,6 +101,18 @@ absl::StatusOr<int> KillOrphans(const std::string& directory) {
         KillProcess({"process " + std::to_string(process.pid), &process}));
   }
   return static_cast<int>(orphans.size());
+}
+
+absl::Status CheckServersVisible(const std::string& directory,
+                                 const ClusterFile& cluster) {
+  absl::Status status;
+  for (const ClusterMember& one : cluster.members)
+    status.Update(
+        CheckVisible(one.process, MemberDirectory(directory, one.id)));
+  for (const ClusterBroker& one : cluster.brokers)
+    status.Update(
+        CheckVisible(one.process, BrokerDirectory(directory, one.id)));
+  return status;
 }
 
 }  // namespace quorate::tools

@@ -1,5 +1,5 @@
-// Stops the servers of a local cluster whose directory was deleted while they
-// ran. The file that listed them is gone, so they are looked up in /proc.
+// Finds the servers of a local cluster that its file does not lead to, because
+// the directory was deleted, or because they run in another container.
 
 #ifndef QUORATE_TOOLS_CLUSTER_ORPHANS_H_
 #define QUORATE_TOOLS_CLUSTER_ORPHANS_H_
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/cluster/cluster_file.h"
 #include "tools/cluster/process.h"
 
 namespace quorate::tools {
@@ -18,6 +19,11 @@ std::vector<Process> FindOrphans(const std::string& directory);
 
 // Kills them. Returns their number, or a Local error if one cannot be killed.
 absl::StatusOr<int> KillOrphans(const std::string& directory);
+
+// Fails with Local if a server's data is locked by a process that this one
+// cannot see. A server that was started by hand in this container is no error.
+absl::Status CheckServersVisible(const std::string& directory,
+                                 const ClusterFile& cluster);
 
 }  // namespace quorate::tools
 

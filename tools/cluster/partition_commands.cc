@@ -1,7 +1,6 @@
 #include "tools/cluster/partition_commands.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -18,13 +17,12 @@
 #include "absl/time/time.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
-#include "coord/client/admin.h"
 #include "coord/runtime/json.h"
-#include "proto/coord/v1/admin.pb.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_brokers.h"
 #include "tools/cluster/cluster_commands.h"
 #include "tools/cluster/cluster_file.h"
+#include "tools/cluster/cluster_status.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
@@ -37,7 +35,6 @@ namespace {
 constexpr absl::Duration kNoticeTimeout = absl::Seconds(20);
 // A broker is missed only when its session has expired.
 constexpr absl::Duration kBrokerNoticeTimeout = absl::Seconds(40);
-constexpr int64_t kSidePollTimeoutMs = 1'000;
 
 // Turns "{1 2} and {3}", as DescribeSides() prints it, into "1,2" and "3".
 std::vector<std::string> WithoutBraces(const std::vector<std::string>& words) {
@@ -93,44 +90,24 @@ struct SideState {
   int32_t controller = 0;  // 0: its brokers do not agree on one of them
 };
 
-bool AreMajority(const coord::v1::MembersResponse& all,
-                 const std::set<uint64_t>& ids) {
-  int lead = 0;
-  int outgoing_lead = 0;
-  for (const coord::v1::MemberInfo& member : all.members()) {
-    const int vote = ids.contains(member.id()) ? 1 : -1;
-    if (member.voter()) lead += vote;
-    if (member.outgoing_voter()) outgoing_lead += vote;
-  }
-  return lead > 0 && (!all.joint() || outgoing_lead > 0);
-}
-
 SideState PollMembers(const ClusterFile& cluster,
                       const std::vector<uint64_t>& side) {
-  client::AdminOptions options{
-      .endpoints = {}, .timeout_ms = kSidePollTimeoutMs, .tls = cluster.tls};
-  std::vector<const ClusterMember*> running;
+  std::vector<SeenMember> seen = LookAtMembers(cluster);
+  std::erase_if(seen, [&](const SeenMember& one) {
+    return std::ranges::count(side, one.member.id) == 0 || !one.Runs() ||
+           one.WaitsToJoin();
+  });
   std::set<uint64_t> ids;
-  for (const ClusterMember* member : cluster.Present()) {
-    if (std::ranges::count(side, member->id) == 0 ||
-        StateOf(member->process) != ProcessState::kRunning) {
-      continue;
-    }
-    running.push_back(member);
-    ids.insert(cluster.IdInEnsemble(member->id));
-    options.endpoints.push_back(member->address);
-  }
-  const auto admin = client::AdminClient::Create(std::move(options));
-  if (!admin.ok()) return {};  // No member of this side runs.
-  const auto all = (*admin)->Members();
-  SideState state{.has_majority = all.ok() && AreMajority(*all, ids),
-                  .is_settled = all.ok()};
-  for (const ClusterMember* member : running) {
-    const auto status = (*admin)->Status(member->address);
-    const bool serves = status.ok() && status->serving();
-    if (serves && status->role() == "leader") state.leader = member->id;
+  for (const SeenMember& one : seen)
+    ids.insert(cluster.IdInEnsemble(one.member.id));
+  const absl::StatusOr<bool> quorum = HasQuorum(cluster, seen);
+  SideState state{.has_majority = quorum.value_or(false),
+                  .is_settled = quorum.ok()};
+  for (const SeenMember& one : seen) {
+    const bool serves = one.status.ok() && one.status->serving();
+    if (serves && one.Leads()) state.leader = one.member.id;
     if (serves != state.has_majority ||
-        (serves && !ids.contains(status->leader_id()))) {
+        (serves && !ids.contains(one.status->leader_id()))) {
       state.is_settled = false;
     }
   }
@@ -139,20 +116,19 @@ SideState PollMembers(const ClusterFile& cluster,
 
 // Sets the controller once the side's running brokers agree on one of them, and
 // list exactly each other as registered.
-void PollBrokers(const ClusterFile& cluster, const std::vector<int32_t>& side,
-                 SideState& state) {
-  const std::vector<SeenBroker> seen = LookAtBrokers(cluster);
+void PollBrokers(const std::vector<SeenBroker>& seen,
+                 const std::vector<int32_t>& side, SideState& state) {
   std::set<int32_t> running;
   std::set<int32_t> controllers;
   std::set<std::set<int32_t>> registered;
-  for (size_t i = 0; i < seen.size(); ++i) {
-    if (std::ranges::count(side, cluster.brokers[i].id) == 0 ||
-        seen[i].state != ProcessState::kRunning) {
+  for (const SeenBroker& one : seen) {
+    if (std::ranges::count(side, one.broker.id) == 0 ||
+        one.state != ProcessState::kRunning) {
       continue;
     }
-    running.insert(cluster.brokers[i].id);
-    const auto image = seen[i].image.value_or(broker::ClusterImage());
-    controllers.insert(image.controller.broker_id);
+    running.insert(one.broker.id);
+    const auto image = one.image.value_or(broker::ClusterImage());
+    controllers.insert(one.is_out_of_date ? 0 : image.controller.broker_id);
     std::set<int32_t> ids;
     for (const auto& [id, info] : image.brokers) ids.insert(id);
     registered.insert(std::move(ids));
@@ -166,10 +142,11 @@ void PollBrokers(const ClusterFile& cluster, const std::vector<int32_t>& side,
   }
 }
 
-SideState PollSide(const ClusterFile& cluster, const Side& side) {
-  SideState state = PollMembers(cluster, side.members);
+SideState PollSide(const LocalCluster& cluster, const Side& side) {
+  SideState state = PollMembers(cluster.file(), side.members);
   if (state.has_majority && !side.brokers.empty()) {
-    PollBrokers(cluster, side.brokers, state);
+    PollBrokers(LookAtBrokers(cluster.directory(), cluster.file()),
+                side.brokers, state);
   }
   return state;
 }
@@ -193,7 +170,7 @@ bool HasBrokers(const Sides& sides) {
       sides, [](const Side& side) { return !side.brokers.empty(); });
 }
 
-void ReportSides(const ClusterContext& context, const ClusterFile& cluster,
+void ReportSides(const ClusterContext& context, const LocalCluster& cluster,
                  const Sides& sides) {
   const absl::Time deadline =
       absl::Now() + context.timeout.value_or(HasBrokers(sides)
@@ -228,7 +205,7 @@ absl::Status RunPartition(const ClusterContext& context,
   ASSIGN_OR_RETURN(const LocalCluster cluster, OpenFounded(context));
   ASSIGN_OR_RETURN(const Sides sides, ParseSides(context, cluster, words));
   RETURN_IF_ERROR(SetSides(cluster.directory(), cluster.file(), sides));
-  ReportSides(context, cluster.file(), sides);
+  ReportSides(context, cluster, sides);
   return absl::OkStatus();
 }
 
@@ -240,7 +217,7 @@ absl::Status RunHeal(const ClusterContext& context) {
     all.brokers = cluster.BrokerIds();
   }
   RETURN_IF_ERROR(SetSides(cluster.directory(), cluster.file(), {}));
-  ReportSides(context, cluster.file(), {all});
+  ReportSides(context, cluster, {all});
   return absl::OkStatus();
 }
 
