@@ -31,6 +31,7 @@ PUBLIC_HEADERS = [
     "broker/client/producer.h",
     "broker/client/producer_core.h",
     "broker/client/producer_driver.h",
+    "broker/client/shared_pin.h",
     "broker/client/topic_partition.h",
     "broker/dlq/cut_letter.h",
     "broker/dlq/headers_codec.h",

@@ -10,6 +10,7 @@ test_suite(
         "//tests/end_to_end:member_identity_rules_test",
         "//tests/end_to_end:member_rules_test",
         "//tests/end_to_end:readme_test",
+        "//tests/end_to_end:three_links_test",
         "//tests/end_to_end:tour_test",
         "//tests/faults:incident_test",
         "//tests/scenarios:lessons_test",

@@ -34,6 +34,13 @@ inline absl::Status CallStatus(const grpc::Status& status) {
   return absl::UnavailableError(ours.message());
 }
 
+// A broker of another ensemble may have taken the address of a leader. The call
+// is then retried with new metadata, which fails if all brokers are strays.
+inline absl::Status PassOverStray(const absl::Status& status) {
+  if (!Is(status, ErrorKind::kWrongEnsemble)) return status;
+  return BrokerError(ErrorKind::kNotReady, status.message());
+}
+
 }  // namespace quorate::broker
 
 #endif  // QUORATE_BROKER_CLIENT_CALL_STATUS_H_

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <stop_token>
 #include <string>
 #include <vector>
 
+#include "broker/client/shared_pin.h"
 #include "coord/runtime/tls/files.h"
 
 namespace quorate::broker {
@@ -19,8 +21,9 @@ struct ClientOptions {
   std::vector<std::string> bootstrap = {};
   // Who asks, for the brokers' logs. At most 200 bytes.
   std::string client_id = "quorate";
-  // The ensemble to which the brokers must belong, 16 bytes (rule 22). Empty:
-  // that of the first broker that answers.
+  // The ensemble to which the brokers must belong, 16 bytes (rule 22). If it
+  // is empty, the client pins the ensemble of the brokers that answer, and
+  // fails with WrongEnsemble while they belong to different ones.
   std::string ensemble_id = {};
   // Of one call to one broker, whatever the deadline of the whole: a broker
   // that is paused must leave time for another. 1 to 600,000.
@@ -39,6 +42,8 @@ struct ClientOptions {
   // For Admin. A stop request ends the calls in flight, which may still take
   // effect. All later calls fail with Cancelled, and are not sent.
   std::stop_token stop = {};
+  // Clients without an `ensemble_id` that share this pin use the same ensemble.
+  std::shared_ptr<SharedPin> shared_pin = {};
 };
 
 }  // namespace quorate::broker

@@ -248,18 +248,35 @@ bool Cluster::ConfirmLeaders(const std::vector<TopicPartition>& partitions,
   return answer.ok() && answer->is_confirmed;
 }
 
+absl::Status Cluster::PinEnsemble(MetadataCalls& calls) {
+  SharedPin own;
+  SharedPin& pin = options_.shared_pin ? *options_.shared_pin : own;
+  ASSIGN_OR_RETURN(std::string id, pin.Get());
+  if (id.empty()) {
+    ASSIGN_OR_RETURN(const std::vector<std::string> addresses, Addresses());
+    ASSIGN_OR_RETURN(id, calls.FindEnsemble(addresses));
+    pin.Offer(id);
+    ASSIGN_OR_RETURN(id, pin.Get());  // Another client may have been faster.
+  }
+  const std::lock_guard<std::mutex> lock(mutex_);
+  view_.Pin(id);
+  return absl::OkStatus();
+}
+
 absl::StatusOr<MetadataAnswer> Cluster::SurveyKnown(
     int64_t deadline_ms, const std::vector<TopicPartition>& partitions) {
   // Without its pin, a client asks one broker at a time and believes it.
   const bool believes_all = options_.unsafe_no_ensemble_pin;
   MetadataRound round(partitions);
   MetadataCalls calls(*this, deadline_ms);
+  const auto lacks_pin = [&] { return !believes_all && ensemble_id().empty(); };
+  if (lacks_pin()) RETURN_IF_ERROR(PinEnsemble(calls));
   std::optional<int64_t> until_ms;
   for (;;) {
     // The previous answer may have named further brokers.
     ASSIGN_OR_RETURN(const std::vector<std::string> addresses, Addresses());
     for (const std::string& address : addresses) {
-      if (calls.Start(address) && believes_all) break;
+      if (lacks_pin() || (calls.Start(address) && believes_all)) break;
     }
     std::optional<MetadataCalls::Result> result = calls.Next(until_ms);
     if (!result) break;
@@ -308,6 +325,7 @@ absl::StatusOr<MetadataAnswer> Cluster::AskAny(int64_t deadline_ms) {
 absl::Status Cluster::CallAny(int64_t deadline_ms, const BrokerCall& call) {
   std::set<std::string> asked;
   const Targets next = [&]() -> absl::StatusOr<std::vector<std::string>> {
+    if (image() == nullptr) RETURN_IF_ERROR(Survey(deadline_ms).status());
     ASSIGN_OR_RETURN(std::vector<std::string> all, Addresses());
     const std::lock_guard<std::mutex> lock(mutex_);
     // A silent broker would take the whole call timeout.
@@ -413,6 +431,7 @@ absl::Status Cluster::CallUntil(int64_t deadline_ms, const Targets& targets,
       status =
           CallAndFollow((*addresses)[i], deadline_ms, call, call_timeout_ms);
       if (!Is(status, ErrorKind::kWrongEnsemble)) break;
+      status = PassOverStray(status);
     }
     if (status.ok() || absl::IsCancelled(status)) return status;
     // That the time is over says less than what had been found before.

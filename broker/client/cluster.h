@@ -53,6 +53,8 @@ struct MetadataAnswer {
   bool is_confirmed = false;
 };
 
+class MetadataCalls;
+
 class Cluster {
  public:
   // InvalidArgument: no bootstrap address, one that is no "host:port", or an
@@ -75,7 +77,8 @@ class Cluster {
 
   // Asks all brokers at once, until the controller has answered, and returns
   // the newest image. If no broker has one, it returns a broker's error, or
-  // Unavailable. WrongEnsemble: every broker belongs to another ensemble.
+  // Unavailable. WrongEnsemble: every broker belongs to another ensemble, or
+  // none is pinned yet and the brokers belong to different ones.
   absl::StatusOr<std::shared_ptr<const ClusterImage>> Refresh(
       int64_t deadline_ms);
   // The same, again and again with back-off until the deadline.
@@ -131,6 +134,9 @@ class Cluster {
   // another ensemble.
   using Targets = std::function<absl::StatusOr<std::vector<std::string>>()>;
 
+  // Takes over the shared pin, or else pins the one ensemble that answers
+  // `calls`, if any does.
+  absl::Status PinEnsemble(MetadataCalls& calls);
   // Asks the brokers for metadata, once. With `partitions`, their replicas can
   // also confirm the result.
   absl::StatusOr<MetadataAnswer> SurveyKnown(

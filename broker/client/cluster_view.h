@@ -42,6 +42,10 @@ class ClusterView {
   // Who has shown the image runs without its pin.
   bool unsafe() const { return unsafe_; }
 
+  // Pins this ensemble, unless one is pinned already.
+  void Pin(const std::string& id) {
+    if (ensemble_id_.empty()) ensemble_id_ = id;
+  }
   // Replaces the addresses that it was given.
   void SetBootstrap(std::vector<std::string> bootstrap);
 

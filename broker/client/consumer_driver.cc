@@ -209,7 +209,8 @@ void ConsumerDriver::StartCall(const FetchCall& order) {
   }
   call->stub->async()->Fetch(&call->context, &call->request, &call->response,
                              [this, call](const grpc::Status& status) {
-                               OnAnswered(call, CallStatus(status));
+                               OnAnswered(call,
+                                          PassOverStray(CallStatus(status)));
                              });
 }
 

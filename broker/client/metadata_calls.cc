@@ -1,7 +1,9 @@
 #include "broker/client/metadata_calls.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -13,9 +15,11 @@
 #include "absl/status/statusor.h"
 #include "broker/client/clock.h"
 #include "broker/client/cluster.h"
+#include "broker/error/broker_error.h"
 #include "broker/error/error_wire.h"
 #include "broker/image/cluster_image.h"
 #include "broker/image/image_codec.h"
+#include "coord/client/ensemble_census.h"
 #include "coord/runtime/thread_limit.h"
 #include "grpcpp/channel.h"
 #include "grpcpp/client_context.h"
@@ -33,6 +37,10 @@ BrokerCall MetadataCall(const Cluster& cluster, MetadataAnswer& answer) {
     cluster.FillHeader(*request.mutable_header());
     grpc::Status status =
         v1::Broker::NewStub(channel)->Metadata(&context, request, &response);
+    for (const auto& [key, id] : context.GetServerTrailingMetadata()) {
+      if (key == kEnsembleTrailer)
+        answer.ensemble_id.assign(id.data(), id.size());
+    }
     if (!status.ok()) return status;
     absl::StatusOr<ClusterImage> image = FromProto(response.image());
     if (!image.ok()) return ToGrpc(image.status());
@@ -77,10 +85,11 @@ void MetadataCalls::Ask(const std::string& address) {
         return called;
       });
   const std::scoped_lock lock(mutex_);
+  const std::string ensemble_id = answer.ensemble_id;
   if (status.ok()) {
-    results_.push_back({address, std::move(answer)});
+    results_.push_back({address, std::move(answer), ensemble_id});
   } else {
-    results_.push_back({address, status});
+    results_.push_back({address, status, ensemble_id});
   }
   ended_.notify_one();
 }
@@ -101,6 +110,40 @@ std::optional<MetadataCalls::Result> MetadataCalls::Next(
   Result result = std::move(results_.front());
   results_.pop_front();
   return result;
+}
+
+absl::StatusOr<std::string> MetadataCalls::FindEnsemble(
+    const std::vector<std::string>& addresses) {
+  client::EnsembleCensus census(addresses);
+  std::vector<Result> seen;
+  std::optional<int64_t> until_ms;
+  std::string found;
+  while (!census.awaited().empty()) {
+    for (const std::string& address : census.awaited()) Start(address);
+    std::optional<Result> next = Next(until_ms);
+    if (!next) break;
+    const Result& result = seen.emplace_back(*std::move(next));
+    census.Add(result.address, result.ensemble_id);
+    if (!result.answer.ok() || result.ensemble_id.size() != 16) continue;
+    for (const auto& [id, broker] : result.answer->image.brokers) {
+      census.Skip(broker.address);
+    }
+    found = result.ensemble_id;
+    // A short deadline must leave time for the request itself.
+    const int64_t now_ms = MonotonicMs();
+    until_ms = until_ms.value_or(
+        now_ms + std::min(client::kCensusWaitMs, (deadline_ms_ - now_ms) / 2));
+  }
+  if (census.ensembles().size() > 1) {
+    return BrokerError(ErrorKind::kWrongEnsemble,
+                       "the brokers belong to " +
+                           client::DescribeEnsembles(census.ensembles()) +
+                           kHowToPin);
+  }
+  const std::scoped_lock lock(mutex_);
+  taken_ -= seen.size();
+  std::ranges::move(seen, std::inserter(results_, results_.begin()));
+  return found;
 }
 
 }  // namespace quorate::broker

@@ -31,6 +31,7 @@ class MetadataCalls {
   struct Result {
     std::string address;
     absl::StatusOr<MetadataAnswer> answer;
+    std::string ensemble_id = {};  // also of a broker that is not ready
   };
 
   // `cluster` must outlive it.
@@ -46,6 +47,12 @@ class MetadataCalls {
   // Waits for the next call to end. Returns nothing if all have ended, or once
   // `until_ms` has passed.
   std::optional<Result> Next(std::optional<int64_t> until_ms);
+  // Asks `addresses`, and returns their ensemble's id, or "" if none has an
+  // image. After the first image, it waits at most a second, and only for
+  // addresses that no image lists. WrongEnsemble: there are several ensembles.
+  // Call it before Next(), which then returns the same answers.
+  absl::StatusOr<std::string> FindEnsemble(
+      const std::vector<std::string>& addresses);
 
  private:
   void Ask(const std::string& address);

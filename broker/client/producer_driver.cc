@@ -280,7 +280,8 @@ void ProducerDriver::StartCall(const ProduceCall& order) {
   }
   call->stub->async()->Produce(&call->context, &call->request, &call->response,
                                [this, call](const grpc::Status& status) {
-                                 OnAnswered(call, CallStatus(status));
+                                 OnAnswered(call,
+                                            PassOverStray(CallStatus(status)));
                                });
 }
 

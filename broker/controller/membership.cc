@@ -140,7 +140,9 @@ std::unique_ptr<client::Session> BrokerMembership::OpenSession() {
           absl::StrCat(
               session.status().message(),
               client::IsError(session.status(), "Pinned")
-                  ? ". After a rescue or restore, run quorate broker adopt"
+                  ? ". A broker stays with the ensemble that it was formatted "
+                    "for (rule 22), so check --endpoints. After a rescue or "
+                    "restore, run quorate broker adopt"
                   : "")));
       return nullptr;
     }

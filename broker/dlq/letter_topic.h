@@ -40,7 +40,9 @@ struct TopicLetter {
 class LetterTopic {
  public:
   LetterTopic(ClientOptions client, std::string topic)
-      : client_(std::move(client)), topic_(std::move(topic)) {}
+      : client_(std::move(client)), topic_(std::move(topic)) {
+    if (!client_.shared_pin) client_.shared_pin = std::make_shared<SharedPin>();
+  }
 
   // Tells the letters that are there now and wait, or also those that are done,
   // in the order of each partition, until `each` says false. DataLoss: a record
@@ -103,7 +105,7 @@ class LetterTopic {
   absl::Status Pass(uint64_t topic_id,
                     const std::map<TopicPartition, int64_t>& offsets);
 
-  const ClientOptions client_;
+  ClientOptions client_;
   const std::string topic_;
 };
 

@@ -10,6 +10,9 @@
 
 namespace quorate::broker {
 
+// A broker without an image names its ensemble in this trailer of Metadata.
+inline constexpr char kEnsembleTrailer[] = "quorate-ensemble-bin";
+
 // REQUIRES: not OK. A message longer than 512 bytes is cut.
 coord::v1::ErrorDetail ToWire(const absl::Status& status);
 absl::Status FromWire(const coord::v1::ErrorDetail& detail);

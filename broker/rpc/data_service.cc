@@ -98,6 +98,8 @@ class DataService final : public CheckedService<v1::Broker> {
     response->set_lost_ensemble(!is_up_to_date_());
     const std::shared_ptr<const ClusterImage> image = data_.image();
     if (image == nullptr) {
+      if (!pin_.is_unsafe)
+        context->AddTrailingMetadata(kEnsembleTrailer, pin_.ensemble_id);
       return Finish(context,
                     BrokerError(ErrorKind::kNotReady,
                                 absl::StrCat("the broker is not serving yet: ",

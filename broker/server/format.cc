@@ -11,6 +11,8 @@
 #include "broker/controller/bootstrap.h"
 #include "broker/server/directory.h"
 #include "broker/server/settings.h"
+#include "coord/client/admin.h"
+#include "coord/client/ensemble_census.h"
 #include "coord/client/session.h"
 #include "coord/runtime/exit_code.h"
 #include "coord/runtime/file_system.h"
@@ -34,12 +36,25 @@ Ended Format(const Settings& settings) {
             absl::StrCat("--endpoints: no member of the ensemble answers: ",
                          session.status().message())};
   }
+  const std::string ensemble_id = (*session)->pin().ensemble_id;
+  client::Ensembles ensembles =
+      client::AskForEnsembles({.endpoints = settings.endpoints,
+                               .timeout_ms = client::kCensusWaitMs,
+                               .tls = settings.tls},
+                              client::ListedMembers::kAwait);
+  ensembles.insert({ensemble_id, {(*session)->endpoint()}});
+  if (ensembles.size() > 1) {
+    return {ExitCode::kStopped,
+            absl::StrCat(
+                "--endpoints belong to ", client::DescribeEnsembles(ensembles),
+                ". A broker never chooses between them (rule 22), so nothing "
+                "was written. List only the members of the right one")};
+  }
   if (settings.bootstrap) {
     if (absl::Status s = MakeZnodes(**session); !s.ok()) {
       return {ExitCode::kStopped, absl::StrCat("--bootstrap: ", s.message())};
     }
   }
-  const std::string ensemble_id = (*session)->pin().ensemble_id;
   const std::unique_ptr<storage::FileSystem> files =
       storage::MakePosixFileSystem();
   if (absl::Status s =

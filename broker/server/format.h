@@ -16,7 +16,8 @@ struct Ended {
 };
 
 // Learns the ensemble's id, makes the znodes if it is told to, and formats the
-// directory. Prints what it did to stdout.
+// directory. Prints what it did to stdout. It writes nothing if the endpoints
+// belong to different ensembles.
 Ended Format(const Settings& settings);
 
 }  // namespace quorate::broker

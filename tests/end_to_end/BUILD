@@ -72,6 +72,7 @@ TOUR = [
         "shell": [],
         "snapshot": [],
         "subtree": [],
+        "three_links": BROKERD,
         "tls": BROKERD + [":steady_writer"],
         "tls_migration": BROKERD + [":steady_writer"],
         "undo": [],

@@ -42,17 +42,6 @@
 namespace quorate::tools {
 namespace {
 
-// The bytes of the ensemble that the members' data are of. While they are down
-// another cluster may have their addresses. "": none yet, or several.
-std::string EnsembleIn(const std::string& directory) {
-  if (directory.empty()) return "";
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  if (!cluster.ok()) return "";
-  const auto ensembles = EnsemblesOf(directory, *cluster);
-  if (ensembles.size() != 1) return "";
-  return HexToBytes(ToString(ensembles.begin()->first));
-}
-
 // True if the request has reached no member, so that it can be sent again.
 bool ReachedNoMember(const absl::Status& status) {
   return absl::IsUnavailable(status) && !client::ErrorInfoOf(status);
@@ -107,6 +96,15 @@ absl::Status SayMore(const absl::Status& status, const std::string& more) {
 }
 
 }  // namespace
+
+std::string EnsembleIn(const std::string& directory) {
+  if (directory.empty()) return "";
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
+  if (!cluster.ok()) return "";
+  const auto ensembles = EnsemblesOf(directory, *cluster);
+  if (ensembles.size() != 1) return "";
+  return HexToBytes(ToString(ensembles.begin()->first));
+}
 
 absl::Duration Context::timeout(absl::Duration otherwise) const {
   return std::max(options_.timeout.value_or(otherwise), absl::Milliseconds(1));
@@ -216,14 +214,20 @@ absl::StatusOr<client::AdminClient*> Context::Admin() {
 
 absl::StatusOr<std::unique_ptr<client::AdminClient>> Context::NewAdmin(
     absl::Duration patience) {
+  ASSIGN_OR_RETURN(client::AdminOptions options, NewAdminOptions(patience));
+  return client::AdminClient::Create(std::move(options));
+}
+
+absl::StatusOr<client::AdminOptions> Context::NewAdminOptions(
+    absl::Duration limit) {
   ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
-  return client::AdminClient::Create(
-      {.endpoints = std::move(options.endpoints),
-       .timeout_ms = absl::ToInt64Milliseconds(std::min(patience, timeout())),
-       .pin = std::move(options.pin),
-       .credentials = std::move(options.credentials),
-       .tls = std::move(options.tls),
-       .stop = CancellationToken()});
+  return client::AdminOptions{
+      .endpoints = std::move(options.endpoints),
+      .timeout_ms = absl::ToInt64Milliseconds(std::min(limit, timeout())),
+      .pin = std::move(options.pin),
+      .credentials = std::move(options.credentials),
+      .tls = std::move(options.tls),
+      .stop = CancellationToken()};
 }
 
 absl::StatusOr<client::SessionOptions> Context::NewSessionOptions() {

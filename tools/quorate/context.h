@@ -22,6 +22,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "broker/client/shared_pin.h"
 #include "coord/client/admin.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
@@ -42,7 +43,14 @@ struct GlobalOptions : Destination {
   std::vector<std::string> auth;                  // "digest:user:password"
   std::string auth_file;  // its credential is added to `auth` at the start
   std::string program;    // as it was called; coordd may stand beside it
+  // Shared by the broker clients of one command.
+  std::shared_ptr<broker::SharedPin> broker_pin =
+      std::make_shared<broker::SharedPin>();
 };
+
+// The id of the ensemble in a local cluster's data, or "" for none or several.
+// While its servers are down, another cluster may have their addresses.
+std::string EnsembleIn(const std::string& directory);
 
 class Context {
  public:
@@ -86,6 +94,7 @@ class Context {
   // Another one, which waits no longer than `patience` for an answer.
   absl::StatusOr<std::unique_ptr<client::AdminClient>> NewAdmin(
       absl::Duration patience);
+  absl::StatusOr<client::AdminOptions> NewAdminOptions(absl::Duration limit);
   // The session; opened on the first call, and anew if it has expired. Lives as
   // long as the context. If the command is cancelled while the session does not
   // answer, the session is abandoned, because it would resend its writes.

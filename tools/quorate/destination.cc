@@ -78,6 +78,13 @@ std::string Destination::ClusterOfMembers() const {
   return directory_variable.value_or("");
 }
 
+std::string Destination::ClusterOfBrokers(const Addresses& flag) const {
+  const bool has_list =
+      !flag.empty() ||
+      (endpoints.empty() && !brokers_variable.value_or("").empty());
+  return directory.empty() && has_list ? "" : Directory().value_or("");
+}
+
 // An empty variable was meant to name something, so the default is not used.
 bool Destination::UsesDefault() const {
   return endpoints.empty() && directory.empty() && !endpoints_variable &&

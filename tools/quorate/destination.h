@@ -34,6 +34,8 @@ struct Destination {
 
   // The local cluster that Members() takes its addresses from, or "".
   std::string ClusterOfMembers() const;
+  // The local cluster to which the brokers of Brokers(flag) must belong, or "".
+  std::string ClusterOfBrokers(const std::vector<std::string>& flag) const;
   bool UsesDefault() const;
 
   // These return Usage if nothing is named, a list is malformed, or --endpoints

@@ -21,6 +21,7 @@
 #include "broker/image/rules.h"
 #include "broker/image/znodes.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/ensemble_census.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
@@ -44,13 +45,11 @@ constexpr absl::Duration kControllerPatience = absl::Seconds(30);
 // For each request of a search for brokers that is repeated if it fails.
 constexpr absl::Duration kSearchTimeout = absl::Seconds(2);
 
-// It uses a context of its own, and so may run on any thread.
-absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
-    const Context& context, absl::Duration timeout) {
-  constexpr auto kLocal = client::Consistency::kLocal;
-  Context ensemble(context.console(), /*shell=*/false);
-  ensemble.options() = context.options();
-  ASSIGN_OR_RETURN(const auto admin, ensemble.NewAdmin(timeout));
+constexpr auto kLocal = client::Consistency::kLocal;
+
+absl::StatusOr<std::vector<std::string>> ReadRegistrations(
+    const client::AdminOptions& options) {
+  ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
   ASSIGN_OR_RETURN(
       const client::ReadResult ids,
       admin->Read(client::GetChildren{broker::kBrokersPath}, kLocal));
@@ -67,6 +66,62 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   return addresses;
 }
 
+// Returns the ensembles of the members; with a pin, only that one.
+absl::StatusOr<client::Ensembles> FindEnsembles(
+    const client::AdminOptions& options) {
+  client::AdminOptions census = options;
+  census.timeout_ms = std::min(client::kCensusWaitMs, options.timeout_ms / 2);
+  auto found = client::AskForEnsembles(census, client::ListedMembers::kSkip);
+  const std::string& pinned = options.pin.ensemble_id;
+  if (!pinned.empty()) return client::Ensembles{{pinned, found[pinned]}};
+  if (!found.empty()) return found;
+  // A read waits for slow or starting members, or reports why none answers.
+  ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
+  RETURN_IF_ERROR(
+      admin->Read(client::Exists{broker::kBrokersPath}, kLocal).status());
+  found = client::AskForEnsembles(census, client::ListedMembers::kSkip);
+  found.try_emplace(admin->pin().ensemble_id);
+  return found;
+}
+
+// It uses a context of its own, and so may run on any thread.
+absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
+    const Context& context, absl::Duration timeout, Accept accept) {
+  Context own(context.console(), /*shell=*/false);
+  own.options() = context.options();
+  ASSIGN_OR_RETURN(client::AdminOptions options, own.NewAdminOptions(timeout));
+  broker::SharedPin& pin = *context.options().broker_pin;
+  pin.Offer(options.pin.ensemble_id);
+  options.pin.ensemble_id = pin.Get().value_or("");
+  ASSIGN_OR_RETURN(const client::Ensembles ensembles, FindEnsembles(options));
+  if (ensembles.size() > 1 && accept == Accept::kOneEnsemble) {
+    const absl::Status split = broker::BrokerError(
+        broker::ErrorKind::kWrongEnsemble,
+        "the members belong to " + client::DescribeEnsembles(ensembles) +
+            broker::kHowToPin);
+    pin.Offer(split);
+    return split;
+  }
+  std::vector<std::string> brokers;
+  absl::Status failure;
+  for (const auto& [id, members] : ensembles) {
+    // Its own members come first, because a stray one would end the read.
+    client::AdminOptions one = options;
+    one.pin.ensemble_id = id;
+    for (const std::string& member : members) {
+      std::erase(one.endpoints, member);
+      one.endpoints.insert(one.endpoints.begin(), member);
+    }
+    const auto found = ReadRegistrations(one);
+    failure.Update(found.status());
+    if (!found.ok() || found->empty()) continue;
+    brokers.insert(brokers.end(), found->begin(), found->end());
+    if (accept == Accept::kOneEnsemble) pin.Offer(id);
+  }
+  if (brokers.empty()) RETURN_IF_ERROR(failure);
+  return brokers;
+}
+
 // Fails if these are the brokers of a stopped local cluster.
 absl::Status CheckLocalBrokers(const Context& context,
                                const std::vector<std::string>& brokers) {
@@ -78,10 +133,10 @@ absl::Status CheckLocalBrokers(const Context& context,
 }
 
 // Repeats the lookup for a running client, on any thread.
-std::vector<std::string> SearchBrokers(const Context& context) {
+std::vector<std::string> SearchBrokers(const Context& context, Accept accept) {
   auto brokers = context.options().Brokers({});
   if (brokers.ok() && brokers->empty()) {
-    brokers = RegisteredBrokers(context, kSearchTimeout);
+    brokers = RegisteredBrokers(context, kSearchTimeout, accept);
   }
   return brokers.value_or(std::vector<std::string>());
 }
@@ -110,7 +165,7 @@ void AddNamedBrokerCommand(Verb& group, Context& context,
 
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists,
-    IfNoBroker if_none) {
+    IfNoBroker if_none, Accept accept) {
   const bool keeps_searching = if_none == IfNoBroker::kKeepSearching;
   auto brokers = context.options().Brokers(lists);
   if (brokers.ok() && lists.empty())
@@ -122,7 +177,8 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     brokers =
         WithProgress(context.console(), "asking the ensemble for brokers", [&] {
           return RegisteredBrokers(
-              context, keeps_searching ? kSearchTimeout : context.timeout());
+              context, keeps_searching ? kSearchTimeout : context.timeout(),
+              accept);
         });
   }
   if (brokers.ok() && !brokers->empty()) return brokers;
@@ -144,7 +200,7 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
 
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
-    IfNoBroker if_none) {
+    IfNoBroker if_none, Accept accept) {
   broker::ClientOptions options;
   options.client_id = "quorate";
   options.tls = context.options().Tls();
@@ -155,16 +211,22 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     ASSIGN_OR_RETURN(client::Pin pin, LoadPin(context.options().pin_file));
     options.ensemble_id = std::move(pin.ensemble_id);
   }
-  if (lists.empty()) {
-    options.find_brokers = [&context] { return SearchBrokers(context); };
+  if (options.ensemble_id.empty() && accept == Accept::kOneEnsemble) {
+    options.ensemble_id = EnsembleIn(context.options().ClusterOfBrokers(lists));
+    options.shared_pin = context.options().broker_pin;
   }
-  auto found = BrokerEndpoints(context, lists, if_none);
+  if (lists.empty()) {
+    options.find_brokers = [&context, accept] {
+      return SearchBrokers(context, accept);
+    };
+  }
+  auto found = BrokerEndpoints(context, lists, if_none, accept);
   if (found.ok()) {
     options.bootstrap = *std::move(found);
   } else if (if_none == IfNoBroker::kFail ||
              ExitCodeOf(found.status()) == ExitCode::kUsage) {
     return found.status();
-  } else {
+  } else if (!broker::Is(found.status(), broker::ErrorKind::kWrongEnsemble)) {
     context.console().Warn(absl::StrCat("no broker was found (",
                                         found.status().message(),
                                         "); the search goes on, and messages "
@@ -186,8 +248,11 @@ absl::StatusOr<LetterQueue> ParseLetterQueue(const Context& context,
   if (at != std::string::npos) brokers = {text.substr(at + 1)};
   ASSIGN_OR_RETURN(broker::ClientOptions client,
                    BrokerClientOptions(context, brokers));
-  // The pin file is about the other cluster.
-  if (at != std::string::npos) client.ensemble_id.clear();
+  // The command's pin is about the other cluster.
+  if (at != std::string::npos) {
+    client.ensemble_id.clear();
+    client.shared_pin = std::make_shared<broker::SharedPin>();
+  }
   return LetterQueue{topic, std::move(client)};
 }
 

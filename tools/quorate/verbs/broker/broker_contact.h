@@ -35,17 +35,23 @@ enum class IfNoBroker {
   kKeepSearching,  // Only a usage error ends the command; others are warnings.
 };
 
-// Those of Destination::Brokers(), or else those that the ensemble knows.
+// Whether a client stays with one ensemble, or hears all but for --pin-file.
+enum class Accept { kOneEnsemble, kAnyEnsemble };
+
+// Those of Destination::Brokers(), or else those that the ensemble knows, which
+// is then pinned. WrongEnsemble: the members belong to different ensembles.
 absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     const Context& context, const std::vector<std::string>& lists,
-    IfNoBroker if_none = IfNoBroker::kFail);
+    IfNoBroker if_none = IfNoBroker::kFail,
+    Accept accept = Accept::kOneEnsemble);
 
-// With these endpoints, the ensemble of --pin-file if there is one, and
+// With these endpoints, the pin that all clients of the command share, and
 // --timeout for each call. Errors as above, and Local. The client repeats the
 // lookup whenever no broker answers, so `context` must outlive it.
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
-    IfNoBroker if_none = IfNoBroker::kFail);
+    IfNoBroker if_none = IfNoBroker::kFail,
+    Accept accept = Accept::kOneEnsemble);
 
 // A queue of dead letters that is a topic: "TOPIC@HOST:PORT,...", or "TOPIC" of
 // the cluster that the other verbs ask.

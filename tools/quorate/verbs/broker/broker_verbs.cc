@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <ostream>
 #include <set>
 #include <string>
@@ -15,9 +16,12 @@
 #include "broker/client/client_options.h"
 #include "broker/image/cluster_image.h"
 #include "coord/base/status_macros.h"
+#include "coord/client/ensemble_census.h"
+#include "coord/client/error.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
+#include "tools/common/failure.h"
 #include "tools/common/parallel.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
@@ -121,25 +125,59 @@ void Ask(broker::Admin& admin, const std::set<std::string>& addresses,
   }
 }
 
+// Whether the controller that `view` names holds that office. It does not if it
+// has lost the ensemble or has a successor. If it is silent, that is unknown.
+std::optional<bool> IsInOffice(const broker::MetadataView& view,
+                               const Views& views) {
+  const broker::ControllerToken& named = view.image.controller;
+  std::optional<bool> in_office;
+  for (const auto& [address, other] : views) {
+    if (!other.ok() || other->ensemble_id != view.ensemble_id) continue;
+    const broker::ControllerToken& token = other->image.controller;
+    if (token.controller_epoch > named.controller_epoch) return false;
+    if (other->broker_id == named.broker_id && token == named)
+      in_office = !other->lost_ensemble;
+  }
+  return in_office;
+}
+
+// Returns "" if all brokers belong to one ensemble.
+std::string DescribeStrays(const Views& views) {
+  client::Ensembles ensembles;
+  for (const auto& [address, view] : views) {
+    if (view.ok()) ensembles[view->ensemble_id].insert(address);
+    if (KindOf(view.status()) != "WrongEnsemble") continue;
+    return absl::StrCat("different ensembles: ", address, ": ",
+                        view.status().message());
+  }
+  return ensembles.size() > 1 ? client::DescribeEnsembles(ensembles) : "";
+}
+
 void PrintViews(const Console& console, const Views& views) {
-  Table table({"ASKED", "BROKER", "CONTROLLER", "EPOCH", "IMAGE", "ENSEMBLE"});
+  Table table({"ASKED", "BROKER", "CONTROLLER", "EPOCH", "IMAGE", "ENSEMBLE",
+               "IN OFFICE"});
+  const std::string split = DescribeStrays(views);
   std::set<std::string> opinions;
   bool unsafe = false;
   bool is_current = false;
   for (const auto& [address, view] : views) {
     Json json = {{"asked", address}, {"answers", view.ok()}};
+    if (!split.empty()) json["different_ensembles"] = true;
     if (!view.ok()) {
-      table.Add({address, "does not answer", "", "", "", ""}, json);
+      const auto error = client::ErrorInfoOf(view.status());
+      if (error) json["refusal"] = error->kind;
+      table.Add({address, error ? "answers " + error->kind : "does not answer",
+                 "", "", "", "", ""},
+                json);
       table.PaintLast(Colour::kYellow);
       continue;
     }
     const broker::ControllerToken& token = view->image.controller;
     const std::string ensemble = FormatId(view->ensemble_id);
-    opinions.insert(absl::StrCat(token.broker_id, " ", token.controller_epoch,
-                                 " ", ensemble));
+    opinions.insert(absl::StrCat(token.broker_id, " ", token.controller_epoch));
     unsafe = unsafe || view->unsafe;
-    is_current = is_current ||
-                 (token.broker_id == view->broker_id && !view->lost_ensemble);
+    const std::optional<bool> in_office = IsInOffice(*view, views);
+    is_current = is_current || in_office == true;
     json["broker"] = view->broker_id;
     json["controller"] = token.broker_id;
     json["controller_epoch"] = token.controller_epoch;
@@ -147,12 +185,15 @@ void PrintViews(const Console& console, const Views& views) {
     json["image_version"] = view->image.version;
     json["ensemble_id"] = ensemble;
     json["unsafe"] = view->unsafe;
+    json["in_office"] = in_office ? Json(*in_office) : Json();
     table.Add(
         {address, absl::StrCat(view->broker_id), absl::StrCat(token.broker_id),
          absl::StrCat(token.controller_epoch),
-         absl::StrCat(view->image.version), ensemble},
+         absl::StrCat(view->image.version), ensemble,
+         in_office ? (*in_office ? "yes" : "no") : "unknown"},
         json);
-    if (token.broker_id == view->broker_id) table.PaintLast(Colour::kGreen);
+    if (token.broker_id == view->broker_id && in_office == true)
+      table.PaintLast(Colour::kGreen);
   }
   table.Print(console);
   if (!is_current) {
@@ -160,8 +201,12 @@ void PrintViews(const Console& console, const Views& views) {
         "no controller with a connection to the ensemble has answered, so "
         "these answers may be stale; check quorate status");
   }
+  if (!split.empty()) {
+    console.Warn("the brokers belong to " + split +
+                 ". No election ends this; stop the brokers of the wrong one");
+  }
   if (console.json) return;
-  if (opinions.size() > 1) {
+  if (split.empty() && opinions.size() > 1) {
     console.out << "\n"
                 << console.Paint(Colour::kYellow,
                                  "the brokers do not agree: one was recently "
@@ -174,8 +219,10 @@ void PrintViews(const Console& console, const Views& views) {
 }
 
 absl::Status RunShow(Context& context) {
-  ASSIGN_OR_RETURN(broker::ClientOptions options,
-                   BrokerClientOptions(context, context.options().brokers));
+  ASSIGN_OR_RETURN(
+      broker::ClientOptions options,
+      BrokerClientOptions(context, context.options().brokers, IfNoBroker::kFail,
+                          Accept::kAnyEnsemble));
   // It is to show what each of them says, also one that has strayed.
   options.unsafe_no_ensemble_pin = options.ensemble_id.empty();
   const std::set<std::string> given(options.bootstrap.begin(),

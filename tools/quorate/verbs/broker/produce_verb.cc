@@ -89,7 +89,11 @@ class Tally {
     if (delivery.outcome == broker::DeliveryOutcome::kFailed) {
       Fail(line, delivery.cause);
     } else if (delivery.outcome == broker::DeliveryOutcome::kDeadLettered) {
-      ++dead_causes_[KindOf(delivery.cause)];
+      const std::string kind = KindOf(delivery.cause);
+      // A replay would fail in the same way until the user acts.
+      if (++dead_causes_[kind] == 1 && kind == "WrongEnsemble") {
+        console_.Warn(delivery.cause.message());
+      }
     }
   }
   void OnRefused(int64_t line, const absl::Status& why) {
@@ -272,10 +276,12 @@ absl::StatusOr<std::unique_ptr<broker::Producer>> NewProducer(
     std::shared_ptr<broker::DeadLetterQueue> queue,
     std::shared_ptr<broker::SpoolDlq>& spool) {
   const bool has_queue = queue != nullptr || !options.dlq.empty();
-  ASSIGN_OR_RETURN(broker::ClientOptions client,
-                   BrokerClientOptions(context, context.options().brokers,
-                                       has_queue ? IfNoBroker::kKeepSearching
-                                                 : IfNoBroker::kFail));
+  ASSIGN_OR_RETURN(
+      broker::ClientOptions client,
+      BrokerClientOptions(
+          context, context.options().brokers,
+          has_queue ? IfNoBroker::kKeepSearching : IfNoBroker::kFail,
+          options.unsafe_no_pin ? Accept::kAnyEnsemble : Accept::kOneEnsemble));
   broker::ProducerOptions producer =
       NewProducerOptions(std::move(client), options.delivery_timeout);
   producer.client.unsafe_no_ensemble_pin = options.unsafe_no_pin;

@@ -1,0 +1,127 @@
+#!/bin/bash
+# Plays the outage's three links (docs/concepts.md). It shows what stops each,
+# and then lets it happen, so that the next defence is tested alone.
+# Usage: three_links_test.sh QUORATE COORDD BROKERD
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
+export QUORATE_BROKERD="${PWD}/$3"
+unset QUORATE_BROKERS
+cd "${SCRATCH}"
+
+# expect_brokerd CODE TEXT FLAG...
+expect_brokerd() {
+  QUORATE=timeout expect "$1" "$2" 60 "${QUORATE_BROKERD}" "${@:3}"
+}
+broker_address() {
+  quorate cluster status --dir real --json | grep "\"broker\":$1," | json_field address
+}
+# start_broker DIRECTORY ADDRESS ENDPOINTS
+start_broker() {
+  "${QUORATE_BROKERD}" --dir "$1" --listen "$2" --endpoints "$3" 2> "$1.log" &
+  started_pids+=($!)
+}
+
+cluster_up real --members 1 --brokers 2 --brokerd-flag --session-timeout-ms=4000 > /dev/null
+real=$(address_in real 1 | sed -n 1p)
+real_id=$(QUORATE_DIR=real ensemble_id)
+brokers=$(broker_address 1),$(broker_address 2)
+stray=$(broker_address 2)
+expect 0 created topic create t --dir real --min-insync 1
+expect 0 "" ls / --endpoints "${real}" --pin-file pin
+
+# --- Link 1: a second ensemble forms -------------------------------------------
+# Newcomers that list an old member serve its data, although they outnumber it.
+expect 0 "" cluster add --count 2 --list-all --dir real
+await 0 broker ls / --endpoints "$(address_in real 3)"
+# One that lists no old member waits for an operator.
+free_address
+second=${address}
+members=${second},${real}
+start_coordd second --id 9 --listen "${second}" --founders "9=${second}" --await-init
+second_pid=$!
+await 0 founding status --endpoints "${second}"
+expect 3 "" create /split --endpoints "${second}" --timeout 2s
+
+# Neither it, nor a dead or silent address, is taken for a second ensemble.
+for state in waiting frozen; do
+  [[ "${state}" != frozen ]] || pause "${second_pid}"
+  expect_brokerd 0 "${real_id}" --format --dir "${state}" --id 5 \
+    --endpoints "127.0.0.1:1,${members}"
+  expect 0 '"t"' topic list --json --endpoints "127.0.0.1:1,${members}"
+done
+kill -CONT "${second_pid}"
+
+# The operator makes the mistake anyway.
+expect 0 "" init --endpoints "${second}"
+await 0 "" put /split "" --endpoints "${second}"
+second_id=$(QUORATE_ENDPOINTS=${second} ensemble_id)
+# both REAL STRAY: the pattern of a message that names these two addresses.
+both() {
+  printf 'different ensembles: '
+  printf '%s at *%s\n' "${real_id}" "$1" "${second_id}" "$2" | LC_ALL=C sort | tr '\n' '*'
+}
+
+# --- Link 2: a broker becomes its controller -----------------------------------
+quorate cluster kill broker-2 --dir real > /dev/null
+expect_brokerd 5 "rule 22" --dir real/broker-2/data --listen "${stray}" --endpoints "${second}"
+expect_brokerd 5 "$(both "${real}" "${second}")" --format --bootstrap --dir stray --id 2 \
+  --endpoints "${members}"
+[[ ! -e stray ]] || fail "the refused broker has a directory"
+expect 1 NoNode stat /broker --endpoints "${second}"
+
+# The operator formats it for the second ensemble alone.
+expect_brokerd 0 "${second_id}" --format --bootstrap --dir stray --id 2 --endpoints "${second}"
+start_broker stray "${stray}" "${second}"
+await 0 created topic create t --brokers "${stray}"
+
+# --- Link 3: clients believe that broker ---------------------------------------
+# send CODE TEXT LINE FLAG...
+send() {
+  echo "$3" > line
+  expect "$1" "$2" produce t --file line "${@:4}"
+}
+send 0 "1 of 1" 1 --dir real
+QUORATE_DIR=real send 0 "1 of 1" 2
+send 0 "1 of 1" 3 --dir real --brokers "${brokers}"
+send 0 "1 of 1" 4 --endpoints "${real}"
+send 0 "1 of 1" 5 --endpoints "${members}" --pin-file pin
+send 0 "1 of 1" 6 --brokers "${brokers}" --pin-file pin
+
+await 0 "not registered" broker list --dir real
+send 1 "$(both "${brokers%,*}" "${stray}")--pin-file" 7 --brokers "${brokers}" --dlq dead.db
+send 1 "$(both "${real}" "${second}")--pin-file" 8 --endpoints "${members}" --dlq dead.db
+for list in "--brokers=${brokers}" "--endpoints=${members}"; do
+  expect 4 WrongEnsemble consume t --until-end "${list}"
+  expect 4 WrongEnsemble process t --group g --db g.db --until-end "${list}"
+  expect 4 WrongEnsemble topic delete t "${list}"
+  expect 4 WrongEnsemble dlq list --queue t "${list}"
+  expect 0 "$(both "${brokers%,*}" "${stray}")" controller show "${list}"
+done
+expect 0 '"different_ensembles":true' controller show --dir real --json
+expect 0 "different ensembles" controller show --dir real --pin-file pin
+expect 1 WrongEnsemble dlq replay --spool dead.db --brokers "${brokers}"
+expect 0 "2 sent again" dlq replay --spool dead.db --dir real
+
+# A dead letter topic may be in another cluster, and so may a shell's next line.
+expect 0 created topic create dead --brokers "${stray}"
+expect 1 DeadLettered produce missing --file line --dir real \
+  --delivery-timeout 1s --dlq-topic "dead@${stray}"
+printf 'topic list --brokers %s\n' "${brokers%,*}" "${stray}" > script
+INPUT=script expect 0 dead --endpoints "${real}"
+
+# The stray one is not believed just because the right broker is still starting.
+free_address
+start_broker waiting "${address}" 127.0.0.1:1
+await 0 NotReady controller show --brokers "${address},${stray}"
+send 1 WrongEnsemble 9 --brokers "${address},${stray}"
+
+equal "$(seq 8)" "$(quorate consume t --until-end --dir real)" "the real topic"
+equal "" "$(quorate consume t --until-end --brokers "${stray}" 2>&1)" "the stray topic"
+
+# A controller that has lost its ensemble is not shown in office.
+expect 0 '"in_office":true' controller show --brokers "${stray}" --json
+kill -KILL "${second_pid}"
+await 0 '"in_office":false' controller show --brokers "${stray}" --json
+
+report
