@@ -24,7 +24,9 @@ cd "${scratch}"
 export QUORATE_HISTORY="${scratch}/history"
 
 finish() {
-  out/bin/quorate cluster down --dir demo > /dev/null 2>&1 || true
+  for cluster in demo second; do
+    out/bin/quorate cluster down --dir "${cluster}" > /dev/null 2>&1 || true
+  done
   rm -rf -- "${scratch}"
 }
 trap finish EXIT
@@ -67,6 +69,7 @@ check() {
   case "$*" in
     *'quorate: Refused'*) expected_status=4 ;;
     *'quorate: NoLeader'*) expected_status=3 ;;
+    *'brokerd: '*) expected_status=5 ;;
     *'quorate: '*) expected_status=1 ;;
   esac
   ((status == expected_status)) ||
