@@ -64,12 +64,11 @@ class LinksTest(unittest.TestCase):
         self.assertIn(ROOT / "coord/consensus/PROTOCOL.md", pages(ROOT))
         self.assertEqual(broken_links(ROOT), [])
 
-    def test_each_rule_names_a_lesson_that_exists(self) -> None:
+    def test_the_rules_offer_exactly_the_lessons(self) -> None:
         page = (ROOT / "docs/reference/rules.md").read_text(encoding="utf-8")
         lessons = re.findall(r"- Lesson: .* (\S+)`", page)
-        self.assertEqual(len(lessons), page.count("\n## Rule "))
-        self.assertEqual(
-            [path for path in lessons if not (ROOT / path).is_file()], [])
+        self.assertCountEqual([ROOT / path for path in lessons],
+                              ROOT.glob("tests/scenarios/lessons/*.txt"))
 
     def test_finds_exactly_the_broken_links(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
