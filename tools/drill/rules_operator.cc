@@ -83,7 +83,7 @@ class GrowthTimeline final : public ProvisionListener {
   // Soon followed by either of the others.
   void OnChange(const std::string&, std::optional<int64_t>) override {}
 
-  void OnDone(const std::string& what,
+  void OnDone(const std::string& what, const JointStep& /*joint*/,
               const coord::v1::MembersResponse& members) override {
     asks_.push_back({.what = what, .at_ms = timeline_.NowMs()});
     timeline_.Say(absl::StrCat("done: ", what, "; ", members.configuration()));

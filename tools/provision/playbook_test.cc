@@ -63,7 +63,8 @@ struct Site final : ProvisionListener {
   }
 
   void OnChange(const std::string&, std::optional<int64_t>) override {}
-  void OnDone(const std::string&, const coord::v1::MembersResponse&) override {}
+  void OnDone(const std::string&, const JointStep&,
+              const coord::v1::MembersResponse&) override {}
   void OnWait(const Standstill&) override {}
   void OnWarning(const std::string& text) override { warnings += text; }
 

@@ -49,9 +49,8 @@ class ProvisionListener {
   // A change is sent. `left_ms`: the estimate from now on, if there is one.
   virtual void OnChange(const std::string& what,
                         std::optional<int64_t> left_ms) = 0;
-  // It is done. These two are called in this order.
-  virtual void OnJointStep(const JointStep& /*joint*/) {}
-  virtual void OnDone(const std::string& what,
+  // It is done.
+  virtual void OnDone(const std::string& what, const JointStep& joint,
                       const coord::v1::MembersResponse& members) = 0;
   // Called again and again.
   virtual void OnWait(const Standstill& standstill) = 0;

@@ -56,14 +56,14 @@ void ProvisionReport::OnChange(const std::string& what,
   Show(what, left_ms);
 }
 
-void ProvisionReport::OnDone(const std::string& what,
+void ProvisionReport::OnDone(const std::string& what, const JointStep& joint,
                              const coord::v1::MembersResponse& members) {
   Quiet();
   ++changes_;
   Json json = {{"step", what},
                {"version", members.configuration_version()},
                {"configuration", members.configuration()}};
-  ReportJointStep(console_, joint_, json);
+  ReportJointStep(console_, joint, json);
   if (console_.json) {
     if (left_ms_) json["left_ms"] = *left_ms_;
     console_.Print(json);

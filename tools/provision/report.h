@@ -31,8 +31,7 @@ class ProvisionReport : public ProvisionListener {
 
   void OnChange(const std::string& what,
                 std::optional<int64_t> left_ms) override;
-  void OnJointStep(const JointStep& joint) override { joint_ = joint; }
-  void OnDone(const std::string& what,
+  void OnDone(const std::string& what, const JointStep& joint,
               const coord::v1::MembersResponse& members) override;
   void OnWait(const Standstill& standstill) override;
   void OnWarning(const std::string& text) override;
@@ -50,7 +49,6 @@ class ProvisionReport : public ProvisionListener {
   const absl::Time started_;
   int changes_ = 0;
   std::optional<int64_t> left_ms_;  // as last estimated
-  JointStep joint_;                 // of the change that is done next
   std::unique_ptr<Progress> progress_;
 };
 
