@@ -20,7 +20,6 @@
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
-#include "coord/runtime/hex.h"
 #include "tools/cluster/await_serving.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
@@ -42,13 +41,6 @@ constexpr int64_t kCallTimeoutMs = 1'000;
 constexpr absl::Duration kPause = absl::Milliseconds(50);
 constexpr absl::Duration kStartPatience = absl::Seconds(60);
 constexpr absl::Duration kControllerPatience = absl::Seconds(15);
-
-// The id of the members' ensemble, or "" if they have none or several.
-std::string OwnEnsemble(const std::string& directory,
-                        const ClusterFile& cluster) {
-  const auto all = EnsemblesOf(directory, cluster);
-  return all.size() == 1 ? HexToBytes(ToString(all.begin()->first)) : "";
-}
 
 absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
     const ClusterFile& cluster, const std::string& pin) {
@@ -120,7 +112,7 @@ absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
                    const std::vector<int32_t>& ids, absl::Time deadline,
                    const Interrupt* interrupt,
                    std::optional<EndedMember>* ended) {
-  const std::string pin = OwnEnsemble(cluster.directory(), cluster.file());
+  const std::string pin = EnsembleIn(cluster.directory());
   ASSIGN_OR_RETURN(const auto admin, AdminOf(cluster.file(), pin));
   const auto check_alive = [&] {
     *ended = cluster.FindEndedBroker(ids);
@@ -269,7 +261,7 @@ absl::Status StartBrokerAndWait(const ClusterContext& context,
 std::vector<SeenBroker> LookAtBrokers(const std::string& directory,
                                       const ClusterFile& cluster) {
   if (cluster.brokers.empty()) return {};
-  const std::string pin = OwnEnsemble(directory, cluster);
+  const std::string pin = EnsembleIn(directory);
   const auto admin = AdminOf(cluster, pin);
   auto all = AskInParallel(cluster.brokers, [&](const ClusterBroker& broker) {
     SeenBroker seen{.broker = broker, .state = StateOf(broker.process)};

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "coord/base/ids.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/hex.h"
 #include "coord/runtime/posix_file_system.h"
 #include "coord/storage/hard_state_file.h"
 #include "tools/cluster/cluster_file.h"
@@ -29,6 +30,13 @@ std::map<EnsembleId, std::vector<uint64_t>> EnsemblesOf(
     ensembles[slot->state.ensemble].push_back(member->id);
   }
   return ensembles;
+}
+
+std::string EnsembleIn(const std::string& directory) {
+  if (directory.empty()) return "";
+  const auto all =
+      EnsemblesOf(directory, LoadCluster(directory).value_or(ClusterFile()));
+  return all.size() == 1 ? HexToBytes(ToString(all.begin()->first)) : "";
 }
 
 std::string DescribeSplit(const std::string& directory,

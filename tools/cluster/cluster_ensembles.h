@@ -21,6 +21,10 @@ namespace quorate::tools {
 std::map<EnsembleId, std::vector<uint64_t>> EnsemblesOf(
     const std::string& directory, const ClusterFile& cluster);
 
+// The id of the ensemble in a local cluster's data, or "" for none or several.
+// While its servers are down, another cluster may have their addresses.
+std::string EnsembleIn(const std::string& directory);
+
 // Empty: it is one ensemble, as far as can be read; else each with its members,
 // and what to do.
 std::string DescribeSplit(const std::string& directory,

@@ -18,13 +18,11 @@
 #include "absl/synchronization/notification.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
-#include "coord/base/ids.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
-#include "coord/runtime/hex.h"
 #include "coord/runtime/thread_limit.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
@@ -96,15 +94,6 @@ absl::Status SayMore(const absl::Status& status, const std::string& more) {
 }
 
 }  // namespace
-
-std::string EnsembleIn(const std::string& directory) {
-  if (directory.empty()) return "";
-  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
-  if (!cluster.ok()) return "";
-  const auto ensembles = EnsemblesOf(directory, *cluster);
-  if (ensembles.size() != 1) return "";
-  return HexToBytes(ToString(ensembles.begin()->first));
-}
 
 absl::Duration Context::timeout(absl::Duration otherwise) const {
   return std::max(options_.timeout.value_or(otherwise), absl::Milliseconds(1));

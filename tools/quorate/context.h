@@ -48,10 +48,6 @@ struct GlobalOptions : Destination {
       std::make_shared<broker::SharedPin>();
 };
 
-// The id of the ensemble in a local cluster's data, or "" for none or several.
-// While its servers are down, another cluster may have their addresses.
-std::string EnsembleIn(const std::string& directory);
-
 class Context {
  public:
   // `console` must outlive it. With `shell` the verbs share a session.

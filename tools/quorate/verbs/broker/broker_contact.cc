@@ -25,6 +25,7 @@
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/runtime/command_line.h"
+#include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/common/cancellation.h"
