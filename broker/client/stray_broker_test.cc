@@ -72,8 +72,10 @@ TEST_F(StrayBrokerTest, AProducerWritesOnlyOnceTheStraysAreGone) {
   EXPECT_EQ(real_.Calls(Call::kInitProducer), 0);
   EXPECT_EQ(strays_.Calls(Call::kInitProducer), 0);
   KillStrays();
+  // One lookup that has heard the strays may still be in flight.
+  const bool was_refused = Is(Send(*producer).cause, ErrorKind::kWrongEnsemble);
   EXPECT_EQ(Send(*producer).outcome, DeliveryOutcome::kAcknowledged);
-  EXPECT_EQ(real_.Log({"t", 0}).size(), 1u);
+  EXPECT_EQ(real_.Log({"t", 0}).size(), was_refused ? 1u : 2u);
 }
 
 TEST_F(StrayBrokerTest, ConsumersReadOnlyOnceTheStraysAreGone) {
