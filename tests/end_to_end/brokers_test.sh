@@ -144,6 +144,7 @@ equal 0 "$(quorate cluster status --json | grep --count '"controller":true')" "c
 expect 0 '"done":"killed"}' cluster kill controller --json
 expect 3 "not ready yet" cluster up --wait 1s
 await 0 "broker-4 *not ready" cluster status
+equal false "$(quorate cluster status --json | grep '"broker":4' | json_field answers)" "answers"
 for id in 1 2; do expect 0 "resumed" cluster resume "${id}"; done
 quorate cluster down > /dev/null
 

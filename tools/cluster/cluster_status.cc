@@ -108,13 +108,15 @@ Json StatusJson(const SeenMember& seen) {
 Json StatusJson(const SeenBroker& seen) {
   const ClusterBroker& broker = seen.broker;
   const bool gone = seen.state == ProcessState::kGone;
+  const bool has_image =
+      seen.image.ok() || KindOf(seen.image.status()) == "WrongEnsemble";
   Json json = {{"broker", broker.id},
                {"process", StateName(seen.state)},
                {"pid", gone ? 0 : broker.process.pid},
                {"address", broker.address},
                {"metrics", broker.metrics},
-               {"answers", HasReplied(seen)}};
-  if (seen.image.ok() || seen.unsafe) {
+               {"answers", has_image}};
+  if (has_image) {
     json["controller"] = seen.IsController();
     json["unsafe"] = seen.unsafe;
   }
