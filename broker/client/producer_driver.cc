@@ -310,7 +310,12 @@ void ProducerDriver::Ask() {
     lock.unlock();
     absl::StatusOr<std::shared_ptr<const ClusterImage>> image =
         absl::UnavailableError("not asked");
-    if (refresh) image = cluster_->Refresh(MonotonicMs() + timeout_ms);
+    // The first lookup can spend half of its time on silent addresses.
+    const int64_t lookup_ms =
+        cluster_->image()
+            ? timeout_ms
+            : std::min(timeout_ms, options_.limits.delivery_timeout_ms);
+    if (refresh) image = cluster_->Refresh(MonotonicMs() + lookup_ms);
     v1::InitProducerResponse response;
     absl::Status inited;
     if (init_producer) {

@@ -121,6 +121,9 @@ TEST_F(StrayBrokerTest, ASilentAddressLeavesTimeForTheRequest) {
   });
   both_.call_timeout_ms = 600'000;
   EXPECT_TRUE(Admin::Create(both_).value()->CreateTopic("u", 1, {}).ok());
+  const auto hurried = Producer::Create(
+      {.client = both_, .limits = {.delivery_timeout_ms = 1'000}});
+  EXPECT_GT(Send(*hurried.value()).attempts, 0);
   thaw_.Notify();
 }
 
