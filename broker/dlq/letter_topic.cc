@@ -41,9 +41,7 @@ constexpr int64_t kRebalanceMs = 300'000;
 
 absl::Status Error(absl::StatusCode code, const char* kind,
                    const std::string& message) {
-  client::ErrorInfo info;
-  info.kind = kind;
-  return client::MakeError(code, message, info);
+  return client::MakeError(code, message, {.kind = kind});
 }
 
 std::string NameOf(const TopicPartition& partition, int64_t offset) {

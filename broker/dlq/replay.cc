@@ -30,17 +30,14 @@ namespace quorate::broker {
 namespace {
 
 absl::Status NotLocked(const SpoolDlq& spool, const absl::Status& why) {
-  client::ErrorInfo info;
   if (storage::StorageErrorOf(why).kind != storage::StorageErrorKind::kLocked) {
-    info.kind = "LocalFile";
-    return client::MakeError(why.code(), why.message(), info);
+    return client::MakeError(why.code(), why.message(), {.kind = "LocalFile"});
   }
-  info.kind = "ReplayRunning";
   return client::MakeError(absl::StatusCode::kUnavailable,
                            absl::StrCat("another replay of ", spool.path(),
                                         " is running; nothing was sent by this "
                                         "one"),
-                           info);
+                           {.kind = "ReplayRunning"});
 }
 
 // The lock file stays, so it gets the spool's owner and mode. Otherwise a

@@ -75,23 +75,19 @@ constexpr char kColumns[] =
     "done_partition, done_offset";
 
 absl::Status NoLetter(const std::string& path, int64_t id) {
-  client::ErrorInfo info;
-  info.kind = "NoLetter";
   return client::MakeError(absl::StatusCode::kNotFound,
                            absl::StrCat(path, " has no dead letter ", id),
-                           info);
+                           {.kind = "NoLetter"});
 }
 
 absl::Status DamagedLetter(const std::string& path, int64_t id,
                            const absl::Status& why) {
-  client::ErrorInfo info;
-  info.kind = "Damaged";
   return client::MakeError(
       absl::StatusCode::kDataLoss,
       absl::StrCat(path, ": dead letter ", id,
                    " is damaged: ", std::string(why.message()),
                    "; drop it to continue with the others"),
-      info);
+      {.kind = "Damaged"});
 }
 
 absl::StatusOr<SpooledLetter> LetterOf(const Sqlite::Statement& row) {
@@ -227,15 +223,13 @@ absl::Status SpoolDlq::MakeRoom() {
     const absl::Status status = statement->Run();
     if (!status.ok()) return status;
     if (db_->Changes() > 0) continue;
-    client::ErrorInfo info;
-    info.kind = "SpoolFull";
     return client::MakeError(
         absl::StatusCode::kResourceExhausted,
         absl::StrCat("the spool ", path_,
                      " is full: with these dead letters it would hold ", *bytes,
                      " bytes, and the limit is ", options_.max_bytes,
                      "; replay or drop the dead letters in it"),
-        info);
+        {.kind = "SpoolFull"});
   }
 }
 

@@ -34,9 +34,7 @@ constexpr int kBusyPauseMs = 10;
 
 absl::Status Error(absl::StatusCode code, const char* kind,
                    absl::string_view message) {
-  client::ErrorInfo info;
-  info.kind = kind;
-  return client::MakeError(code, message, info);
+  return client::MakeError(code, message, {.kind = kind});
 }
 
 // SQLite would let everybody read it. Its side files take over this mode. If

@@ -102,10 +102,9 @@ absl::string_view NameOf(ErrorKind kind) { return RowOf(kind).name; }
 absl::Status BrokerError(ErrorKind kind, absl::string_view message,
                          absl::string_view address) {
   const Row& row = RowOf(kind);
-  client::ErrorInfo info;
-  info.kind = std::string(row.name);
-  info.leader_address = std::string(address);
-  return client::MakeError(row.code, message, info);
+  return client::MakeError(
+      row.code, message,
+      {.kind = std::string(row.name), .leader_address = std::string(address)});
 }
 
 bool Is(const absl::Status& status, ErrorKind kind) {

@@ -268,17 +268,13 @@ absl::StatusOr<v1::Reply> GrpcAdminClient::Call(v1::CallRequest& request,
 absl::Status GrpcAdminClient::Observe(const v1::CallResponse& response) {
   absl::MutexLock lock(&mutex_);
   if (!pin_.ensemble_id.empty() && pin_.ensemble_id != response.ensemble_id()) {
-    ErrorInfo info;
-    info.kind = "Pinned";
-    info.rule = 22;
-    info.rule_name = "clients remember";
     return MakeError(
         absl::StatusCode::kFailedPrecondition,
         absl::StrCat("this client belongs to ensemble ",
                      absl::BytesToHexString(pin_.ensemble_id),
                      ", and the answer came from ",
                      absl::BytesToHexString(response.ensemble_id())),
-        info);
+        {.kind = "Pinned", .rule = 22, .rule_name = "clients remember"});
   }
   pin_.ensemble_id = response.ensemble_id();
   pin_.highest_zxid =

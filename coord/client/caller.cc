@@ -115,14 +115,12 @@ absl::Status AtEndpoint(absl::string_view endpoint, const absl::Status& why) {
 }  // namespace
 
 absl::Status UnknownOutcomeError(absl::string_view why) {
-  ErrorInfo info;
-  info.kind = "UnknownOutcome";
   return MakeError(
       absl::StatusCode::kUnavailable,
       absl::StrCat("the write may or may not have been applied, as its answer "
                    "was lost (",
                    why, "); check the current state before you retry"),
-      info);
+      {.kind = "UnknownOutcome"});
 }
 
 // What one pass over the endpoints has found.
@@ -249,10 +247,8 @@ absl::Status Caller::CallOne(const std::string& endpoint, absl::Time deadline,
   const std::string why = absl::StrCat(endpoint, ": ", status.message());
   if (absl::StrContains(why, "message larger than max")) {
     // gRPC has refused it, and would again.
-    ErrorInfo info;
-    info.kind = "BadArguments";
-    info.zookeeper_code = -8;
-    return MakeError(absl::StatusCode::kInvalidArgument, why, info);
+    return MakeError(absl::StatusCode::kInvalidArgument, why,
+                     {.kind = "BadArguments", .zookeeper_code = -8});
   }
   if (kind == CallKind::kOnce) return UnknownOutcomeError(why);
   return AtEndpoint(endpoint, status);

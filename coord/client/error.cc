@@ -12,6 +12,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/types/optional.h"
 #include "coord/base/check.h"
+#include "coord/client/error_detail.h"
 #include "proto/coord/v1/error.pb.h"
 
 namespace quorate::client {
@@ -58,19 +59,7 @@ std::optional<ErrorInfo> ErrorInfoOf(const absl::Status& status) {
   if (!payload || !detail.ParseFromString(std::string(*payload))) {
     return std::nullopt;
   }
-  ErrorInfo info;
-  info.kind = detail.kind();
-  info.zookeeper_code = detail.zookeeper_code();
-  info.path = detail.path();
-  info.rule = detail.rule();
-  info.rule_name = detail.rule_name();
-  for (const coord::v1::Number& number : detail.numbers()) {
-    info.numbers.emplace_back(number.name(), number.value());
-  }
-  if (detail.has_retry_after_ms()) {
-    info.retry_after_ms = detail.retry_after_ms();
-  }
-  info.leader_address = detail.leader_address();
+  ErrorInfo info = ErrorInfoOfDetail(detail);
   const absl::optional<absl::Cord> op_codes = status.GetPayload(kOpCodesType);
   if (op_codes) {
     const std::string text(*op_codes);

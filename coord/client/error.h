@@ -16,16 +16,16 @@ namespace quorate::client {
 
 // As proto/coord/v1/error.proto; see there for every field.
 struct ErrorInfo {
-  std::string kind;
+  std::string kind = {};
   int32_t zookeeper_code = 0;
-  std::string path;
+  std::string path = {};
   uint32_t rule = 0;
-  std::string rule_name;
-  std::vector<std::pair<std::string, int64_t>> numbers;
-  std::optional<int64_t> retry_after_ms;
-  std::string leader_address;
+  std::string rule_name = {};
+  std::vector<std::pair<std::string, int64_t>> numbers = {};
+  std::optional<int64_t> retry_after_ms = {};
+  std::string leader_address = {};
   // Of a multi that failed: ZooKeeper's code of each op.
-  std::vector<int32_t> op_codes;
+  std::vector<int32_t> op_codes = {};
 };
 
 // What `status` carries; nothing if it carries nothing, such as a failed

@@ -8,9 +8,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/string_view.h"
+#include "coord/client/error.h"
 #include "proto/coord/v1/error.pb.h"
 
 namespace quorate::client {
+
+ErrorInfo ErrorInfoOfDetail(const coord::v1::ErrorDetail& detail);
 
 // The error that `detail` describes; a code that is none, or OK, becomes
 // Unknown. `op_codes`: see ErrorInfo.

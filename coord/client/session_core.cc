@@ -94,12 +94,11 @@ absl::Status Broken(absl::string_view what) {
 
 absl::Status Pinned(absl::string_view message,
                     std::optional<int64_t> retry_after_ms) {
-  ErrorInfo info;
-  info.kind = "Pinned";
-  info.rule = 22;
-  info.rule_name = "clients remember";
-  info.retry_after_ms = retry_after_ms;
-  return MakeError(absl::StatusCode::kFailedPrecondition, message, info);
+  return MakeError(absl::StatusCode::kFailedPrecondition, message,
+                   {.kind = "Pinned",
+                    .rule = 22,
+                    .rule_name = "clients remember",
+                    .retry_after_ms = retry_after_ms});
 }
 
 // The member cannot serve, and will not soon.
@@ -111,16 +110,13 @@ bool IsUseless(const absl::Status& status) {
 }  // namespace
 
 absl::Status SessionExpiredError(int64_t session_id) {
-  ErrorInfo info;
-  info.kind = "SessionExpired";
-  info.zookeeper_code = -112;
   return MakeError(
       absl::StatusCode::kFailedPrecondition,
       absl::StrCat("session 0x", absl::Hex(static_cast<uint64_t>(session_id)),
                    " has expired, and its ephemerals are gone or will be; "
                    "open a new session. A write that was not answered may "
                    "have been applied"),
-      info);
+      {.kind = "SessionExpired", .zookeeper_code = -112});
 }
 
 SessionCore::SessionCore(CoreOptions options, uint64_t seed, int64_t now_ms)

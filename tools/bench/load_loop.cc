@@ -140,11 +140,10 @@ void LoadLoop::AnsweredInPreparation(absl::string_view error) {
     ++prepared_;
     return;
   }
-  client::ErrorInfo info;
-  info.kind = std::string(error);
   preparation_ = client::MakeError(
       absl::StatusCode::kFailedPrecondition,
-      absl::StrCat("preparing the znodes failed with ", error), info);
+      absl::StrCat("preparing the znodes failed with ", error),
+      {.kind = std::string(error)});
 }
 
 // --- The run -----------------------------------------------------------------

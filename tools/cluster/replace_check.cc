@@ -122,12 +122,9 @@ absl::Status CheckMayReplace(const consensus::Configuration& old,
 }
 
 absl::Status ReplacementRefused(absl::string_view message) {
-  client::ErrorInfo info;
-  info.kind = "Refused";
-  info.rule = 23;
-  info.rule_name = "rescue mints";
-  return client::MakeError(absl::StatusCode::kFailedPrecondition, message,
-                           info);
+  return client::MakeError(
+      absl::StatusCode::kFailedPrecondition, message,
+      {.kind = "Refused", .rule = 23, .rule_name = "rescue mints"});
 }
 
 }  // namespace quorate::tools

@@ -187,12 +187,11 @@ const consensus::MemberFacts& FactsOf(const consensus::AdmissionFacts& facts,
 }
 
 absl::Status RuleError(consensus::Rule rule, absl::string_view message) {
-  client::ErrorInfo info;
-  info.kind = "Refused";
-  info.rule = static_cast<uint32_t>(rule);
-  info.rule_name = std::string(consensus::RuleName(rule));
-  return client::MakeError(absl::StatusCode::kFailedPrecondition, message,
-                           info);
+  return client::MakeError(
+      absl::StatusCode::kFailedPrecondition, message,
+      {.kind = "Refused",
+       .rule = static_cast<uint32_t>(rule),
+       .rule_name = std::string(consensus::RuleName(rule))});
 }
 
 }  // namespace quorate::tools

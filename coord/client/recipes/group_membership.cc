@@ -21,17 +21,6 @@
 #include "coord/client/types.h"
 
 namespace quorate::client {
-namespace {
-
-absl::Status SessionOver() {
-  ErrorInfo info;
-  info.kind = "SessionExpired";
-  info.zookeeper_code = -112;
-  return MakeError(absl::StatusCode::kFailedPrecondition, "the session is over",
-                   info);
-}
-
-}  // namespace
 
 // --- GroupMembership ---------------------------------------------------------
 
@@ -64,14 +53,10 @@ absl::Status GroupMembership::SetData(std::string data) {
                        quorate::client::SetData{path_, std::move(data)}))
           .status();
   if (!IsGone(set)) return set;
-  ErrorInfo info;
-  info.kind = "NoNode";
-  info.path = path_;
-  info.zookeeper_code = -101;
   return MakeError(
       absl::StatusCode::kNotFound,
       absl::StrCat(path_, " was deleted, and may be another member's by now"),
-      info);
+      {.kind = "NoNode", .zookeeper_code = -101, .path = path_});
 }
 
 absl::Status GroupMembership::Leave() {
@@ -117,7 +102,10 @@ class GroupWatcher::Impl : public std::enable_shared_from_this<Impl> {
     if (!watch.ok()) return watch.status();
     const uint64_t handler = session_.AddStateHandler([weak](SessionState now) {
       if (now != SessionState::kExpired && now != SessionState::kClosed) return;
-      if (const auto alive = weak.lock()) alive->End(SessionOver());
+      if (const auto alive = weak.lock())
+        alive->End(MakeError(
+            absl::StatusCode::kFailedPrecondition, "the session is over",
+            {.kind = "SessionExpired", .zookeeper_code = -112}));
     });
     {
       absl::MutexLock lock(&mutex_);

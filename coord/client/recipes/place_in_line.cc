@@ -79,12 +79,10 @@ std::shared_ptr<PlaceInLine> PlaceInLine::Enter(
   const uint64_t handler = session.AddStateHandler([weak](SessionState state) {
     if (!HasEnded(state)) return;
     if (const std::shared_ptr<PlaceInLine> alive = weak.lock()) {
-      ErrorInfo info;
-      info.kind = "SessionExpired";
-      info.zookeeper_code = -112;
-      alive->Fail(MakeError(
-          absl::StatusCode::kFailedPrecondition,
-          "the session has ended, so its place in the queue is lost", info));
+      alive->Fail(
+          MakeError(absl::StatusCode::kFailedPrecondition,
+                    "the session has ended, so its place in the queue is lost",
+                    {.kind = "SessionExpired", .zookeeper_code = -112}));
     }
   });
   bool over = false;

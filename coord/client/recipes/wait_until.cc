@@ -27,14 +27,6 @@ struct News {
   bool over ABSL_GUARDED_BY(mutex) = false;
 };
 
-absl::Status SessionOver() {
-  ErrorInfo info;
-  info.kind = "SessionExpired";
-  info.zookeeper_code = -112;
-  return MakeError(absl::StatusCode::kFailedPrecondition,
-                   "the session ended during the wait", info);
-}
-
 }  // namespace
 
 absl::Status WaitUntil(Session& session, const std::string& path,
@@ -76,7 +68,10 @@ absl::Status WaitUntil(Session& session, const std::string& path,
       }
       news->told.WaitFor(&news->mutex, left_ms);
     }
-    if (news->over) return SessionOver();
+    if (news->over)
+      return MakeError(absl::StatusCode::kFailedPrecondition,
+                       "the session ended during the wait",
+                       {.kind = "SessionExpired", .zookeeper_code = -112});
   }
 }
 

@@ -5,6 +5,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "coord/client/error.h"
+#include "coord/client/error_detail.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/common/text.h"
@@ -12,17 +13,8 @@
 namespace quorate::tools {
 
 absl::Status StatusOfRefusal(const coord::v1::ErrorDetail& refusal) {
-  client::ErrorInfo info;
-  info.kind = refusal.kind().empty() ? "Refused" : refusal.kind();
-  info.rule = refusal.rule();
-  info.rule_name = refusal.rule_name();
-  for (const coord::v1::Number& number : refusal.numbers()) {
-    info.numbers.emplace_back(number.name(), number.value());
-  }
-  if (refusal.has_retry_after_ms()) {
-    info.retry_after_ms = refusal.retry_after_ms();
-  }
-  info.leader_address = refusal.leader_address();
+  client::ErrorInfo info = client::ErrorInfoOfDetail(refusal);
+  if (info.kind.empty()) info.kind = "Refused";
   const absl::StatusCode code =
       refusal.code() == 0 ? absl::StatusCode::kFailedPrecondition
                           : static_cast<absl::StatusCode>(refusal.code());

@@ -61,11 +61,9 @@ absl::Status SayNoQuota(Context& context, const std::string& path,
                         const absl::Status& status) {
   if (status.ok() || KindOf(status) != "NoNode") return status;
   RETURN_IF_ERROR(CheckExists(context, path));
-  client::ErrorInfo info;
-  info.kind = "NoQuota";
-  info.path = path;
   return client::MakeError(absl::StatusCode::kNotFound,
-                           absl::StrCat("no quota on ", path), info);
+                           absl::StrCat("no quota on ", path),
+                           {.kind = "NoQuota", .path = path});
 }
 
 // NoNode: there is none.
