@@ -46,10 +46,6 @@ absl::StatusOr<coord::v1::MembersResponse> AskMembership(
   return admin->Members();
 }
 
-bool IsLearner(const coord::v1::MemberInfo& member) {
-  return !member.voter() && !member.outgoing_voter();
-}
-
 const char* StateName(ProcessState state) {
   switch (state) {
     case ProcessState::kGone:

@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -40,17 +39,9 @@ using coord::v1::MembersResponse;
 
 constexpr absl::Duration kPause = absl::Milliseconds(100);
 
-// Nothing: it does not belong to the ensemble.
-std::optional<MemberInfo> Find(const MembersResponse& members, uint64_t id) {
-  for (const MemberInfo& member : members.members()) {
-    if (member.id() == id) return member;
-  }
-  return std::nullopt;
-}
-
 bool Votes(const MembersResponse& members, uint64_t id) {
-  const std::optional<MemberInfo> member = Find(members, id);
-  return member && (member->voter() || member->outgoing_voter());
+  const MemberInfo* member = FindMember(members, id);
+  return member && !IsLearner(*member);
 }
 
 bool Runs(const ClusterFile& file, uint64_t id) {
@@ -140,7 +131,7 @@ class RollingRestart {
     Progress progress(context_.console, absl::StrCat("member ", next));
     const uint64_t own = file.IdInEnsemble(next);
     if (own == members.leader_id()) return HandOver(own, deadline, progress);
-    return Restart(next, Find(members, own), deadline, progress);
+    return Restart(next, FindMember(members, own), deadline, progress);
   }
 
   // So that the next look finds another leader.
@@ -177,7 +168,7 @@ class RollingRestart {
                          : client::StatusOf(answer.refusal());
   }
 
-  absl::Status Restart(uint64_t id, const std::optional<MemberInfo>& member,
+  absl::Status Restart(uint64_t id, const MemberInfo* member,
                        absl::Time deadline, Progress& progress) {
     ASSIGN_OR_RETURN(const ClusterFile file, LoadCluster(context_.directory));
     if (member && Runs(file, id)) {
@@ -186,7 +177,7 @@ class RollingRestart {
       RETURN_IF_ERROR(AwaitSafe(member->id(), deadline));
     }
     progress.Update(absl::StrCat("restarting member ", id));
-    const bool serves = member.has_value();
+    const bool serves = member != nullptr;
     {
       ASSIGN_OR_RETURN(LocalCluster cluster,
                        LocalCluster::Open(context_.directory));
@@ -228,7 +219,7 @@ class RollingRestart {
     while (true) {
       const absl::StatusOr<MembersResponse> members = ensemble_->Look();
       if (members.ok()) {
-        const std::optional<MemberInfo> member = Find(*members, id);
+        const MemberInfo* member = FindMember(*members, id);
         const coord::v1::MembershipLimits& limits = members->limits();
         if (member && member->known() && member->has_last_heard_ms() &&
             member->last_heard_ms() <= limits.contact_ms() &&

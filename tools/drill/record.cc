@@ -9,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "tools/common/majority.h"
 
@@ -89,13 +90,9 @@ std::string Describe(const Refusal& refusal) {
   }
   absl::StrAppend(&text, ": ", refusal.message);
   if (!refusal.numbers.empty()) {
-    absl::StrAppend(&text, " [");
-    const char* gap = "";
-    for (const auto& [name, value] : refusal.numbers) {
-      absl::StrAppend(&text, gap, name, "=", value);
-      gap = " ";
-    }
-    absl::StrAppend(&text, "]");
+    absl::StrAppend(
+        &text, " [",
+        absl::StrJoin(refusal.numbers, " ", absl::PairFormatter("=")), "]");
   }
   if (refusal.retry_after_ms) {
     absl::StrAppendFormat(&text, ", retry in %.1f s",

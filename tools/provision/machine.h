@@ -55,6 +55,10 @@ const Machine* FindMachine(const std::vector<Machine>& machines, uint64_t id);
 const Machine* FindMachineAt(const std::vector<Machine>& machines,
                              const std::string& address);
 
+inline bool IsLearner(const coord::v1::MemberInfo& member) {
+  return !member.voter() && !member.outgoing_voter();
+}
+
 // Returns nullptr if `id` is not a member.
 const coord::v1::MemberInfo* FindMember(
     const coord::v1::MembersResponse& members, uint64_t id);

@@ -176,16 +176,6 @@ absl::StatusOr<EnsembleView> ViewOf(const v1::MembersResponse& members,
   return view;
 }
 
-const consensus::MemberFacts& FactsOf(const consensus::AdmissionFacts& facts,
-                                      MemberId id) {
-  const auto found = std::find_if(facts.members.begin(), facts.members.end(),
-                                  [id](const consensus::MemberFacts& member) {
-                                    return member.key.id == id;
-                                  });
-  QUORATE_CHECK(found != facts.members.end());
-  return *found;
-}
-
 absl::Status RuleError(consensus::Rule rule, absl::string_view message) {
   return client::MakeError(
       absl::StatusCode::kFailedPrecondition, message,

@@ -46,10 +46,6 @@ absl::StatusOr<EnsembleView> ViewOf(
     const coord::v1::MembersResponse& members,
     int64_t heard_within_ms = std::numeric_limits<int64_t>::max());
 
-// What is known of a member. REQUIRES: it belongs to the configuration.
-const consensus::MemberFacts& FactsOf(const consensus::AdmissionFacts& facts,
-                                      MemberId id);
-
 // An error that names the rule, and so ends with the exit code for refusals.
 absl::Status RuleError(consensus::Rule rule, absl::string_view message);
 

@@ -89,6 +89,9 @@ struct AdmissionFacts {
   uint64_t tree_bytes = 0;  // the memory that the tree takes now
 };
 
+// REQUIRES: the member belongs to the configuration.
+const MemberFacts& FactsOf(const AdmissionFacts& facts, MemberId id);
+
 struct AdmissionDecision {
   enum class Outcome {
     kAccepted,     // `next` is the configuration to append

@@ -20,14 +20,6 @@
 namespace quorate::consensus {
 namespace {
 
-const MemberFacts& FactsOf(const AdmissionFacts& facts, MemberId id) {
-  const auto found = std::find_if(
-      facts.members.begin(), facts.members.end(),
-      [&](const MemberFacts& member) { return member.key.id == id; });
-  QUORATE_CHECK(found != facts.members.end());
-  return *found;
-}
-
 bool KeepsUp(const MemberFacts& member, const Limits& limits) {
   return !member.awaits_records &&
          member.OverdueRecords() <= limits.max_lag_records &&

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 
 namespace quorate::consensus {
@@ -47,13 +48,9 @@ std::string Describe(const Refusal& refusal) {
       absl::StrCat("rule ", static_cast<int>(refusal.rule), " (",
                    RuleName(refusal.rule), "): ", refusal.reason);
   if (!refusal.numbers.empty()) {
-    absl::StrAppend(&text, " [");
-    const char* gap = "";
-    for (const auto& [name, value] : refusal.numbers) {
-      absl::StrAppend(&text, gap, name, "=", value);
-      gap = " ";
-    }
-    absl::StrAppend(&text, "]");
+    absl::StrAppend(
+        &text, " [",
+        absl::StrJoin(refusal.numbers, " ", absl::PairFormatter("=")), "]");
   }
   if (refusal.retry_after_ms.has_value()) {
     absl::StrAppend(&text, " retry in ", *refusal.retry_after_ms, " ms");

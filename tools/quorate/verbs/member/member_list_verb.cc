@@ -18,6 +18,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/table.h"
 #include "tools/common/text.h"
+#include "tools/provision/machine.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/member/refusal.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -27,10 +28,6 @@ namespace {
 
 using coord::v1::MemberInfo;
 using coord::v1::MembersResponse;
-
-bool IsLearner(const MemberInfo& member) {
-  return !member.voter() && !member.outgoing_voter();
-}
 
 std::string RoleOf(const MembersResponse& all, const MemberInfo& member) {
   std::string role = member.voter() ? "voter" : "learner";
