@@ -15,6 +15,7 @@
 #include <cstdio>
 #include <memory>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -311,6 +312,17 @@ int64_t FilesHeld() { return files_held.load(std::memory_order_relaxed); }
 
 std::unique_ptr<FileSystem> MakePosixFileSystem() {
   return std::make_unique<PosixFileSystem>();
+}
+
+std::vector<std::filesystem::path> EntriesOf(
+    const std::filesystem::path& directory) {
+  std::vector<std::filesystem::path> paths;
+  std::error_code error;
+  for (std::filesystem::directory_iterator next(directory, error), end;
+       next != end; next.increment(error)) {
+    paths.push_back(next->path());
+  }
+  return paths;
 }
 
 }  // namespace quorate::storage

@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "coord/runtime/logger.h"
+#include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/server/settings.h"
 #include "coord/storage/history.h"
@@ -34,22 +35,10 @@ std::string ReplaceCommands(const Settings& settings) {
       "directory and --rejoin --join HOST:PORT,...");
 }
 
-// Leaves out what cannot be read.
-std::vector<std::filesystem::path> EntriesOf(
-    const std::filesystem::path& directory) {
-  std::vector<std::filesystem::path> paths;
-  std::error_code error;
-  for (std::filesystem::directory_iterator next(directory, error), end;
-       next != end; next.increment(error)) {
-    paths.push_back(next->path());
-  }
-  return paths;
-}
-
 uint64_t BytesOfFiles(const std::filesystem::path& directory,
                       bool (*counts)(absl::string_view name)) {
   uint64_t bytes = 0;
-  for (const std::filesystem::path& path : EntriesOf(directory)) {
+  for (const std::filesystem::path& path : storage::EntriesOf(directory)) {
     std::error_code error;
     const uint64_t size = std::filesystem::file_size(path, error);
     if (!error && counts(path.filename().string())) bytes += size;
@@ -69,7 +58,8 @@ void PruneRemovedData(const std::string& newest, Logger& logger) {
   namespace fs = std::filesystem;
   std::error_code error;
   std::set<std::pair<fs::file_time_type, fs::path>> older;
-  for (const fs::path& path : EntriesOf(fs::path(newest).parent_path())) {
+  for (const fs::path& path :
+       storage::EntriesOf(fs::path(newest).parent_path())) {
     if (absl::StartsWith(path.filename().string(), storage::kRemovedPrefix) &&
         fs::is_directory(path, error) &&
         path.filename() != fs::path(newest).filename()) {

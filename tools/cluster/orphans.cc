@@ -9,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/posix_file_system.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/process_control.h"
 #include "tools/common/atomic_file.h"
@@ -19,17 +20,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Returns what can be read of `folder`, which may vanish meanwhile.
-std::vector<fs::path> EntriesOf(const fs::path& folder) {
-  std::vector<fs::path> entries;
-  std::error_code error;
-  for (fs::directory_iterator entry(folder, error), end; !error && entry != end;
-       entry.increment(error)) {
-    entries.push_back(entry->path());
-  }
-  return entries;
-}
-
 absl::Status CheckVisible(const Process& process, const std::string& home) {
   std::error_code error;
   const fs::path lock = fs::canonical(home + "/data/lock", error);
@@ -37,9 +27,9 @@ absl::Status CheckVisible(const Process& process, const std::string& home) {
     return absl::OkStatus();
   // A host sees the processes of its containers, but under other ids.
   const fs::path own_ids = fs::read_symlink("/proc/self/ns/pid", error);
-  for (const fs::path& entry : EntriesOf("/proc")) {
+  for (const fs::path& entry : storage::EntriesOf("/proc")) {
     if (fs::read_symlink(entry / "ns/pid", error) != own_ids) continue;
-    for (const fs::path& file : EntriesOf(entry / "fd")) {
+    for (const fs::path& file : storage::EntriesOf(entry / "fd")) {
       if (fs::read_symlink(file, error) == lock) return absl::OkStatus();
     }
   }
@@ -80,7 +70,7 @@ std::vector<Process> FindOrphans(const std::string& directory) {
       std::filesystem::absolute(directory, error), error);
   std::vector<Process> orphans;
   if (error) return orphans;
-  for (const fs::path& entry : EntriesOf("/proc")) {
+  for (const fs::path& entry : storage::EntriesOf("/proc")) {
     int pid = 0;
     if (!absl::SimpleAtoi(entry.filename().string(), &pid)) continue;
     // Identify it first, so that a process that reuses the pid is never hit.

@@ -37,6 +37,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
+#include "coord/runtime/posix_file_system.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
@@ -294,13 +295,10 @@ absl::StatusOr<Process> StartDetached(const StartOptions& options) {
 namespace {
 
 bool StandsStill(int pid) {
-  std::error_code error;  // if it has ended
-  std::filesystem::directory_iterator thread(
-      absl::StrCat("/proc/", pid, "/task"), error);
-  for (; !error && thread != std::filesystem::directory_iterator();
-       thread.increment(error)) {
+  for (const auto& thread :
+       storage::EntriesOf(absl::StrCat("/proc/", pid, "/task"))) {
     const absl::StatusOr<std::string> text =
-        ReadFile(thread->path() / "stat", kMaxProcBytes);
+        ReadFile(thread / "stat", kMaxProcBytes);
     const std::optional<ProcStat> stat =
         text.ok() ? ParseProcStat(*text) : std::nullopt;
     if (stat.has_value() && !absl::StrContains("TtZX", stat->state)) {

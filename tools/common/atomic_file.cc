@@ -9,7 +9,9 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstdio>
+#include <filesystem>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
@@ -165,6 +167,13 @@ absl::Status SyncDirectory(const std::string& directory) {
   const int error = errno;
   close(fd);
   if (result != 0) return SystemError(absl::StrCat("sync ", directory), error);
+  return absl::OkStatus();
+}
+
+absl::Status MakeDirectories(const std::string& path) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (error) return SystemError("cannot create " + path, error.value());
   return absl::OkStatus();
 }
 

@@ -32,6 +32,9 @@ absl::Status WriteFileAtomically(const std::string& path,
 // something to write only after long work. Changes nothing. Local: why not.
 absl::Status CheckCanWrite(const std::string& path);
 
+// Creates a directory and its parents. Returns a Local error on failure.
+absl::Status MakeDirectories(const std::string& path);
+
 // Makes the names in `directory` durable. Local: it failed.
 absl::Status SyncDirectory(const std::string& directory);
 

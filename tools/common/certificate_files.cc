@@ -4,9 +4,7 @@
 
 #include <cerrno>
 #include <cstddef>
-#include <filesystem>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -52,9 +50,7 @@ absl::Status InitAuthority(const std::string& directory,
     return LocalError(absl::StrCat(
         files.cert, " exists; to make another CA, choose another directory"));
   }
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (error) return SystemError("cannot create " + directory, error.value());
+  RETURN_IF_ERROR(MakeDirectories(directory));
   // Two CAs that are trusted side by side need different names.
   ASSIGN_OR_RETURN(
       const CertificateAndKey authority,

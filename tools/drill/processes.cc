@@ -13,8 +13,8 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "tools/cluster/process.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
-#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {

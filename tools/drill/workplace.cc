@@ -10,19 +10,12 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
 namespace quorate::tools {
 
 namespace fs = std::filesystem;
-
-absl::Status MakeDirectories(const std::string& path) {
-  std::error_code error;
-  fs::create_directories(path, error);
-  if (!error) return absl::OkStatus();
-  return LocalError(
-      absl::StrCat("cannot create ", path, ": ", error.message()));
-}
 
 Workplace::~Workplace() {
   std::error_code error;

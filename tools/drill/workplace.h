@@ -12,9 +12,6 @@
 
 namespace quorate::tools {
 
-// Creates a directory and its parents. Returns a Local error on failure.
-absl::Status MakeDirectories(const std::string& path);
-
 class Workplace {
  public:
   Workplace() = default;

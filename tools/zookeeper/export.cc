@@ -38,7 +38,7 @@ using zookeeper::importer::ProgressCallback;
 
 constexpr size_t kDefaultJuteMaxBuffer = 0xfffff;
 
-absl::Status MakeDirectories(const std::string& path) {
+absl::Status MakeDurableDirectories(const std::string& path) {
   std::filesystem::path made;
   for (const auto& part : std::filesystem::path(path)) {
     made /= part;
@@ -133,7 +133,7 @@ absl::StatusOr<ExportReport> ExportToZooKeeper(
       "if zoo.cfg has a dataLogDir, move the version-2 there away too, because "
       "its logs belong to the old data");
 
-  RETURN_IF_ERROR(MakeDirectories(parent));
+  RETURN_IF_ERROR(MakeDurableDirectories(parent));
   std::string partial = target + ".XXXXXX";
   if (mkdtemp(partial.data()) == nullptr)
     return SystemError(absl::StrCat("cannot write to ", parent), errno);

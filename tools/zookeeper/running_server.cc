@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "coord/runtime/listener.h"
+#include "coord/runtime/posix_file_system.h"
 #include "tools/common/atomic_file.h"
 #include "tools/zookeeper/settings.h"
 
@@ -135,9 +136,7 @@ std::optional<Properties> FindJvmFlags(const std::string& data_directory,
   std::set<std::string> pids;
   std::optional<Properties> flags;
   std::error_code error;
-  for (fs::directory_iterator next(proc, error), end; next != end;
-       next.increment(error)) {
-    const fs::path& process = next->path();
+  for (const fs::path& process : storage::EntriesOf(proc)) {
     const Words words = ReadWords(process / "cmdline").value_or(Words());
     const auto main_class = std::ranges::find_if(words, IsMainClass);
     // A shell or sudo may have the same words, but not as its own arguments.

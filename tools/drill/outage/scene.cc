@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
+#include "tools/common/atomic_file.h"
 #include "tools/drill/coordd_stage.h"
 #include "tools/drill/outage/broker_stage.h"
 #include "tools/drill/outage/effects.h"
@@ -27,7 +28,6 @@
 #include "tools/drill/runner.h"
 #include "tools/drill/schedule.h"
 #include "tools/drill/stage.h"
-#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {

@@ -29,7 +29,6 @@
 #include "tools/drill/split_brain/zookeeper_client.h"
 #include "tools/drill/split_brain/zookeeper_status.h"
 #include "tools/drill/stage.h"
-#include "tools/drill/workplace.h"
 
 namespace quorate::tools {
 namespace {

@@ -13,7 +13,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -23,6 +22,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "coord/runtime/posix_file_system.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
 
@@ -82,11 +82,9 @@ Descendant ReadProcess(pid_t pid) {
 // Maps the pid of each process to its children.
 std::map<pid_t, std::vector<Descendant>> ReadProcessTree() {
   std::map<pid_t, std::vector<Descendant>> children;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry("/proc", error), end;
-       entry != end; entry.increment(error)) {
+  for (const auto& entry : storage::EntriesOf("/proc")) {
     pid_t pid = 0;
-    if (!absl::SimpleAtoi(entry->path().filename().string(), &pid)) continue;
+    if (!absl::SimpleAtoi(entry.filename().string(), &pid)) continue;
     const Descendant process = ReadProcess(pid);
     children[process.parent].push_back(process);
   }
