@@ -23,6 +23,14 @@
 
 namespace quorate::broker {
 
+// Answers a call at once.
+inline grpc::ServerUnaryReactor* Finish(grpc::CallbackServerContext* context,
+                                        const absl::Status& status) {
+  grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
+  reactor->Finish(ToGrpc(status));
+  return reactor;
+}
+
 template <typename Request>
 struct CheckedRequest {
   Request request;  // empty unless `size` is OK
@@ -56,9 +64,7 @@ class CheckedService : public Generated::CallbackService {
       if (status.ok())
         return (static_cast<Service*>(this)->*method)(
             context, &checked->request, response);
-      grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-      reactor->Finish(ToGrpc(status));
-      return reactor;
+      return Finish(context, status);
     };
     const google::protobuf::ServiceDescriptor& service =
         *Request::descriptor()->file()->pool()->FindServiceByName(

@@ -50,12 +50,9 @@ class ControlService final : public CheckedService<v1::Control> {
       grpc::CallbackServerContext* context,
       const v1::ApplyImageRequest* request,
       v1::ApplyImageResponse* response) override {
-    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     absl::StatusOr<ClusterImage> image = FromProto(request->image());
-    if (!image.ok()) {
-      call->Finish(ToGrpc(image.status()));
-      return call;
-    }
+    if (!image.ok()) return Finish(context, image.status());
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     receiver_.Receive(std::make_shared<const ClusterImage>(*std::move(image)),
                       [this, call, response,
                        takes_reports = request->image().takes_reports()](
@@ -78,12 +75,10 @@ class ControlService final : public CheckedService<v1::Control> {
   grpc::ServerUnaryReactor* AlterIsr(grpc::CallbackServerContext* context,
                                      const v1::AlterIsrRequest* request,
                                      v1::AlterIsrResponse* response) override {
-    grpc::ServerUnaryReactor* call = context->DefaultReactor();
-    if (absl::Status s = pin_.CheckBroker(request->ensemble_id()); !s.ok()) {
-      call->Finish(ToGrpc(s));
-      return call;
-    }
+    if (absl::Status s = pin_.CheckBroker(request->ensemble_id()); !s.ok())
+      return Finish(context, s);
     const int32_t partition = request->partition();
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     const auto reply = [call, response, partition](
                            const absl::StatusOr<PartitionState>& state) {
       if (state.ok()) {
@@ -112,11 +107,9 @@ class ControlService final : public CheckedService<v1::Control> {
   grpc::ServerUnaryReactor* Resign(grpc::CallbackServerContext* context,
                                    const v1::ResignRequest* request,
                                    v1::ResignResponse* response) override {
+    if (absl::Status s = pin_.CheckBroker(request->ensemble_id()); !s.ok())
+      return Finish(context, s);
     grpc::ServerUnaryReactor* call = context->DefaultReactor();
-    if (absl::Status s = pin_.CheckBroker(request->ensemble_id()); !s.ok()) {
-      call->Finish(ToGrpc(s));
-      return call;
-    }
     const auto reply = [call, response](const absl::StatusOr<int32_t>& left) {
       if (left.ok()) response->set_remaining(*left);
       call->Finish(ToGrpc(left.status()));

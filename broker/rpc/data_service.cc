@@ -36,13 +36,6 @@ using grpc::ServerUnaryReactor;
 // refused: those of consumers, or those of followers.
 constexpr int64_t kMaxUnsentBytes = 256 << 20;
 
-ServerUnaryReactor* Finish(CallbackServerContext* context,
-                           const absl::Status& status) {
-  ServerUnaryReactor* reactor = context->DefaultReactor();
-  reactor->Finish(ToGrpc(status));
-  return reactor;
-}
-
 OffsetKind KindOf(v1::OffsetAt at) {
   return at == v1::OFFSET_EARLIEST ? OffsetKind::kEarliest
          : at == v1::OFFSET_LATEST ? OffsetKind::kLatest

@@ -54,13 +54,10 @@ class TopicsService final : public CheckedService<v1::Topics> {
       grpc::CallbackServerContext* context,
       const v1::CreateTopicRequest* request,
       v1::CreateTopicResponse* response) override {
-    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     absl::Status status = pin_.Check(request->header());
     if (status.ok()) status = CheckCreate(*request);
-    if (!status.ok()) {
-      call->Finish(ToGrpc(status));
-      return call;
-    }
+    if (!status.ok()) return Finish(context, status);
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     const auto reply = [call, response, name = request->name()](
                            const absl::StatusOr<TopicState>& topic) {
       if (topic.ok()) *response->mutable_topic() = ToProto(name, *topic);
@@ -77,13 +74,10 @@ class TopicsService final : public CheckedService<v1::Topics> {
   grpc::ServerUnaryReactor* DeleteTopic(grpc::CallbackServerContext* context,
                                         const v1::DeleteTopicRequest* request,
                                         v1::DeleteTopicResponse*) override {
-    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     absl::Status status = pin_.Check(request->header());
     if (status.ok()) status = CheckTopicName(request->name());
-    if (!status.ok()) {
-      call->Finish(ToGrpc(status));
-      return call;
-    }
+    if (!status.ok()) return Finish(context, status);
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     const auto reply = [call](const absl::StatusOr<bool>& done) {
       call->Finish(ToGrpc(done.status()));
     };
@@ -97,11 +91,9 @@ class TopicsService final : public CheckedService<v1::Topics> {
       grpc::CallbackServerContext* context,
       const v1::ElectPreferredRequest* request,
       v1::ElectPreferredResponse* response) override {
+    if (absl::Status s = pin_.Check(request->header()); !s.ok())
+      return Finish(context, s);
     grpc::ServerUnaryReactor* call = context->DefaultReactor();
-    if (absl::Status s = pin_.Check(request->header()); !s.ok()) {
-      call->Finish(ToGrpc(s));
-      return call;
-    }
     const auto reply = [call, response](const absl::StatusOr<int32_t>& moved) {
       if (moved.ok()) response->set_moved(*moved);
       call->Finish(ToGrpc(moved.status()));
@@ -114,17 +106,14 @@ class TopicsService final : public CheckedService<v1::Topics> {
   grpc::ServerUnaryReactor* Reassign(grpc::CallbackServerContext* context,
                                      const v1::ReassignRequest* request,
                                      v1::ReassignResponse*) override {
-    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     absl::Status status = pin_.Check(request->header());
     if (status.ok()) status = CheckTopicName(request->name());
-    if (!status.ok()) {
-      call->Finish(ToGrpc(status));
-      return call;
-    }
+    if (!status.ok()) return Finish(context, status);
     Reassignment wanted;
     for (const v1::PartitionReplicas& one : request->partitions()) {
       wanted[one.partition()] = {one.replicas().begin(), one.replicas().end()};
     }
+    grpc::ServerUnaryReactor* call = context->DefaultReactor();
     const auto reply = [call](const absl::StatusOr<bool>& done) {
       call->Finish(ToGrpc(done.status()));
     };
