@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -25,9 +26,6 @@ namespace {
 
 using Ids = std::vector<BrokerId>;
 
-bool Has(const Ids& ids, BrokerId id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
 template <typename Keep>
 Ids Filter(Ids ids, const Keep& keep) {
   std::erase_if(ids, [&](BrokerId id) { return !keep(id); });
@@ -108,7 +106,7 @@ class Partition {
         std::cmp_less(isr.size(), topic_.config.min_insync_replicas);
     for (const BrokerId id : next.replicas) {
       const std::optional<std::string> directory = DirectoryOf(id);
-      if (Has(isr, id)) {
+      if (absl::c_linear_search(isr, id)) {
         next.isr.push_back(id);
         next.isr_directories.push_back(cluster_.image.brokers.at(id).directory);
       } else if (is_small && directory && !IsLost(id)) {
@@ -155,7 +153,8 @@ class Partition {
     const Ids staying =
         Filter(able, [this](BrokerId id) { return !Resigns(cluster_, id); });
     const Ids& best = staying.empty() ? able : staying;
-    return Has(best, state_.leader) ? state_.leader : best.front();
+    return absl::c_linear_search(best, state_.leader) ? state_.leader
+                                                      : best.front();
   }
 
   size_t MinInSync() const {
@@ -176,7 +175,8 @@ class Partition {
     const bool are_enough = able.size() >= MinInSync();
     // A silent leader may still serve its clients, and the fault may be the
     // controller's own. It is replaced only if the others can take writes.
-    if (Has(live, state_.leader) && !Has(able, state_.leader) &&
+    if (absl::c_linear_search(live, state_.leader) &&
+        !absl::c_linear_search(able, state_.leader) &&
         !RegisteredAgain(state_.leader) &&
         !(cluster_.unreachable.contains(state_.leader) && CanTakeOver(able))) {
       if ((able.empty() && MayHaveCrashed(state_.leader)) ||
@@ -191,8 +191,9 @@ class Partition {
     if (factor > 0 && state_.replicas.size() > factor) {
       Ids wanted = state_.replicas;
       wanted.resize(factor);
-      if (Filter(wanted, [&](BrokerId id) { return Has(able, id); }) ==
-          wanted) {
+      if (Filter(wanted, [&](BrokerId id) {
+            return absl::c_linear_search(able, id);
+          }) == wanted) {
         return Next(wanted, ChooseLeader(wanted), wanted);
       }
     }
@@ -340,7 +341,7 @@ absl::Status CheckNewcomers(const ClusterState& cluster,
   const Ids live = partition.Live(partition.state().isr);
   for (size_t i = 0; i < request.isr.size(); ++i) {
     const BrokerId id = request.isr[i];
-    if (Has(live, id)) continue;
+    if (absl::c_linear_search(live, id)) continue;
     if (cluster.unreachable.contains(id) || partition.IsReportedLost(id)) {
       return BrokerError(ErrorKind::kStaleBroker,
                          absl::StrCat("broker ", id,
@@ -385,7 +386,8 @@ std::vector<PartitionChange> PlanPreferred(const ClusterState& cluster) {
         const PartitionState& state = partition.state();
         const BrokerId preferred = state.replicas.front();
         if (state.leader == preferred || Resigns(cluster, preferred) ||
-            !Has(partition.Serving(partition.Trusted()), preferred)) {
+            !absl::c_linear_search(partition.Serving(partition.Trusted()),
+                                   preferred)) {
           return std::nullopt;
         }
         return partition.Next(state.replicas, preferred, partition.Trusted());
@@ -430,7 +432,7 @@ absl::StatusOr<std::vector<PartitionChange>> PlanReassignment(
       if (!state.IsReplica(id)) ++added[id];
     }
     for (const BrokerId id : state.replicas) {
-      if (!Has(replicas, id)) next.replicas.push_back(id);
+      if (!absl::c_linear_search(replicas, id)) next.replicas.push_back(id);
     }
     if (next.replicas == state.replicas) continue;
     // The ISR keeps its members, but follows the order of the replicas.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -16,13 +17,6 @@
 #include "coord/base/seeded_random.h"
 
 namespace quorate::client {
-namespace {
-
-bool IsIn(const std::vector<std::string>& list, const std::string& address) {
-  return std::find(list.begin(), list.end(), address) != list.end();
-}
-
-}  // namespace
 
 absl::Status CheckEndpoint(absl::string_view endpoint) {
   const size_t colon = endpoint.rfind(':');
@@ -112,7 +106,7 @@ std::optional<size_t> EndpointRotation::BalancerAfter(
       std::ranges::find(endpoints_, balancer_, &Endpoint::address);
   if (balancer == endpoints_.end() ||
       !absl::IsDeadlineExceeded(failed.status) ||
-      !IsIn(named_, failed.address)) {
+      !absl::c_linear_search(named_, failed.address)) {
     return std::nullopt;
   }
   // A silent one gets its last attempt once all others have been tried.
@@ -142,14 +136,16 @@ void EndpointRotation::Succeeded() {
 void EndpointRotation::Learn(const std::vector<std::string>& named) {
   if (!CheckEndpoints(named).ok()) return;
   named_ = named;
-  const bool is_direct = !IsIn(given_, current()) || IsIn(named, current());
+  const bool is_direct = !absl::c_linear_search(given_, current()) ||
+                         absl::c_linear_search(named, current());
   balancer_ = is_direct ? "" : current();
   has_returned_ = false;
   std::vector<std::string> added = named;
   std::vector<Endpoint> kept;
   for (size_t i = 0; i < endpoints_.size(); ++i) {
     const std::string& address = endpoints_[i].address;
-    if (i != index_ && !IsIn(given_, address) && !IsIn(named, address)) {
+    if (i != index_ && !absl::c_linear_search(given_, address) &&
+        !absl::c_linear_search(named, address)) {
       continue;
     }
     added.erase(std::remove(added.begin(), added.end(), address), added.end());

@@ -38,10 +38,6 @@ namespace v1 = coord::v1;
 // While more than this waits to be told, the connection is not read.
 constexpr size_t kMaxTold = 100'000;
 
-uint64_t RandomBits(std::random_device& random) {
-  return uint64_t{random()} << 32 | random();
-}
-
 std::string RandomPassword() {
   std::random_device random;
   std::string password;
@@ -69,7 +65,7 @@ CoreOptions CoreOptionsOf(const SessionOptions& options) {
 
 uint64_t NewSeed() {
   std::random_device random;
-  return RandomBits(random);
+  return uint64_t{random()} << 32 | random();
 }
 
 // Only a session with a pin notices that an address leads to another ensemble.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -14,13 +15,6 @@
 #include "tools/common/majority.h"
 
 namespace quorate::tools {
-namespace {
-
-bool Contains(const std::vector<uint64_t>& ids, uint64_t id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
-
-}  // namespace
 
 std::vector<uint64_t> LeadersOf(const Round& round) {
   std::vector<uint64_t> leaders;
@@ -35,9 +29,10 @@ std::optional<Split> SplitOf(const Round& round) {
   for (const Attempt& one : round.writes) {
     for (const Attempt& other : round.writes) {
       if (one.member < other.member && one.acked && other.acked &&
-          Contains(leaders, one.member) && Contains(leaders, other.member) &&
-          Contains(one.missed_by, other.member) &&
-          Contains(other.missed_by, one.member)) {
+          absl::c_linear_search(leaders, one.member) &&
+          absl::c_linear_search(leaders, other.member) &&
+          absl::c_linear_search(one.missed_by, other.member) &&
+          absl::c_linear_search(other.missed_by, one.member)) {
         return Split{one.member, other.member};
       }
     }

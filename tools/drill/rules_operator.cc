@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,7 +17,9 @@
 #include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
+#include "coord/client/error_detail.h"
 #include "coord/consensus/membership/rule.h"
+#include "coord/runtime/random_bits.h"
 #include "proto/coord/v1/admin.pb.h"
 #include "proto/coord/v1/error.pb.h"
 #include "tools/drill/patience.h"
@@ -38,17 +39,8 @@ using coord::v1::ChangeMembershipResponse;
 constexpr int64_t kStabilisationMs = 1'000;
 constexpr int64_t kCallTimeoutMs = 10'000;
 
-uint64_t DrawChangeId() {
-  std::random_device random;
-  uint64_t id = 0;
-  while (id == 0) id = uint64_t{random()} << 32 | random();
-  return id;
-}
-
 Refusal ToRefusal(const coord::v1::ErrorDetail& detail) {
-  Refusal refusal;
-  refusal.rule = detail.rule();
-  refusal.rule_name = detail.rule_name();
+  const client::ErrorInfo info = client::ErrorInfoOfDetail(detail);
   // What the message says of rule and numbers has fields of its own.
   absl::string_view message = detail.message();
   absl::ConsumePrefix(&message, absl::StrCat("rule ", detail.rule(), " (",
@@ -56,14 +48,11 @@ Refusal ToRefusal(const coord::v1::ErrorDetail& detail) {
   if (detail.numbers_size() > 0) {
     message = message.substr(0, message.find(" ["));
   }
-  refusal.message = std::string(message);
-  for (const coord::v1::Number& number : detail.numbers()) {
-    refusal.numbers.emplace_back(number.name(), number.value());
-  }
-  if (detail.has_retry_after_ms()) {
-    refusal.retry_after_ms = detail.retry_after_ms();
-  }
-  return refusal;
+  return {.rule = info.rule,
+          .rule_name = info.rule_name,
+          .message = std::string(message),
+          .numbers = info.numbers,
+          .retry_after_ms = info.retry_after_ms};
 }
 
 Refusal ToRefusal(const consensus::Refusal& refused) {
@@ -184,7 +173,7 @@ absl::StatusOr<std::optional<Refusal>> RulesOperator::Promote(
   const absl::StatusOr<std::unique_ptr<client::AdminClient>> client = Client();
   if (!client.ok()) return client.status();
   ChangeMembershipRequest request;
-  request.set_change_id(DrawChangeId());
+  request.set_change_id(server::RandomBits());
   request.set_dry_run(dry_run);
   for (const uint64_t id : ids) request.add_promote(id);
   const absl::StatusOr<ChangeMembershipResponse> response =

@@ -72,10 +72,6 @@ ConfigurationPtr NewestConfiguration(const DurableState& state) {
   return state.snapshot.has_value() ? state.snapshot->configuration : nullptr;
 }
 
-Zxid LastZxid(const DurableState& state) {
-  return state.log.empty() ? state.log_base : state.log.back().zxid;
-}
-
 absl::StatusOr<DurableState> RescueMember(DurableState stopped,
                                           EnsembleId fresh,
                                           const std::optional<Drill>& drill) {

@@ -62,8 +62,6 @@ bool FinishRescue(DurableState& state);
 
 // The newest configuration in the state; nullptr: it holds none.
 ConfigurationPtr NewestConfiguration(const DurableState& state);
-// Its last record; none: it is empty.
-Zxid LastZxid(const DurableState& state);
 
 }  // namespace quorate::consensus
 

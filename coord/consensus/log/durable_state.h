@@ -80,6 +80,10 @@ struct DurableState {
   std::vector<Record> log;
 };
 
+inline Zxid LastZxid(const DurableState& state) {
+  return state.log.empty() ? state.log_base : state.log.back().zxid;
+}
+
 }  // namespace quorate::consensus
 
 #endif  // QUORATE_COORD_CONSENSUS_LOG_DURABLE_STATE_H_

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
@@ -26,10 +27,6 @@ namespace {
 absl::Status Nonsense(absl::string_view what) {
   return absl::InvalidArgumentError(
       absl::StrCat("bad membership change: ", what));
-}
-
-bool Contains(const std::vector<MemberId>& ids, MemberId id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
 }
 
 bool NamesAnIdTwice(const MembershipChange& change) {
@@ -221,9 +218,9 @@ absl::Status Configuration::CheckSense(const MembershipChange& change) const {
     status = ValidateLimits(*change.limits);
     if (!status.ok()) return Nonsense(status.message());
   }
-  const auto leaving =
-      std::count_if(voters_.begin(), voters_.end(),
-                    [&](MemberId id) { return Contains(change.remove, id); });
+  const auto leaving = std::count_if(
+      voters_.begin(), voters_.end(),
+      [&](MemberId id) { return absl::c_linear_search(change.remove, id); });
   const size_t resulting =
       voters_.size() + change.promote.size() - static_cast<size_t>(leaving);
   if (resulting == 0) return Nonsense("it would leave no voter");
@@ -283,12 +280,12 @@ absl::StatusOr<Configuration> Configuration::Enter(
   if (change.limits.has_value()) next.limits = *change.limits;
   DropMembers(next, [&](const Member& member) {
     return (member.IsLearner() || one_step) &&
-           Contains(change.remove, member.id);
+           absl::c_linear_search(change.remove, member.id);
   });
   for (Member& member : next.members) {
     if (joint) member.outgoing_voter = member.voter;
-    if (Contains(change.promote, member.id)) member.voter = true;
-    if (Contains(change.remove, member.id)) member.voter = false;
+    if (absl::c_linear_search(change.promote, member.id)) member.voter = true;
+    if (absl::c_linear_search(change.remove, member.id)) member.voter = false;
     if (change.update.has_value() && change.update->id == member.id) {
       member.address = change.update->address;
       member.displaced = false;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "coord/replica/clients/replies.h"
 #include "coord/replica/error.h"
@@ -23,18 +24,12 @@ constexpr uint64_t kRequestWork = 512;
 // Most that the client of one connection can have proved.
 constexpr size_t kMaxIdentities = 64;
 
-bool Contains(const tree::Identities& identities,
-              const tree::Identity& identity) {
-  return std::find(identities.begin(), identities.end(), identity) !=
-         identities.end();
-}
-
 // Writes are sent with what was proved when they came; reads in front of this
 // one do not profit from it yet.
 void TakeInIdentity(Connection& connection, QueuedRequest& queued,
                     const tree::Identity& identity) {
   tree::Identities& newest = connection.newest_identities;
-  if (Contains(newest, identity)) return;
+  if (absl::c_linear_search(newest, identity)) return;
   if (connection.is_call || newest.size() >= kMaxIdentities) {
     queued.Answer(Failed(Error(ErrorKind::kBadRequest,
                                absl::StrCat("a session's connection can have ",
@@ -275,7 +270,7 @@ std::optional<Reply> RequestQueues::Execute(Connection& connection,
   }
   const auto* add = std::get_if<AddIdentity>(&request.body);
   if (add == nullptr) return AnswerPing(connection, now);
-  if (!Contains(connection.identities, add->identity)) {
+  if (!absl::c_linear_search(connection.identities, add->identity)) {
     connection.identities.Add(add->identity);
   }
   return Applied(member_.state());

@@ -16,24 +16,15 @@ namespace {
 // What each request costs beside its strings.
 constexpr size_t kRequestBytes = 256;
 
-size_t BytesOf(const tree::Acl& acl) {
-  size_t bytes = 0;
-  for (const tree::AclEntry& entry : acl) {
-    bytes +=
-        sizeof(entry) + entry.identity.scheme.size() + entry.identity.id.size();
-  }
-  return bytes;
-}
-
 struct BodySizer {
   size_t operator()(const tree::CreateRequest& create) const {
-    return create.path.size() + create.data.size() + BytesOf(create.acl);
+    return create.path.size() + create.data.size() + AclBytes(create.acl);
   }
   size_t operator()(const tree::SetDataRequest& set) const {
     return set.path.size() + set.data.size();
   }
   size_t operator()(const tree::SetAclRequest& set) const {
-    return set.path.size() + BytesOf(set.acl);
+    return set.path.size() + AclBytes(set.acl);
   }
   size_t operator()(const tree::MultiRequest& multi) const {
     size_t bytes = 0;
@@ -104,6 +95,15 @@ size_t SizeOf(const ForwardedRequest& request) {
   size_t bytes = kRequestBytes + std::visit(BodySizer(), request.body);
   for (const tree::Identity& identity : request.identities) {
     bytes += identity.scheme.size() + identity.id.size();
+  }
+  return bytes;
+}
+
+size_t AclBytes(const tree::Acl& acl) {
+  size_t bytes = 0;
+  for (const tree::AclEntry& entry : acl) {
+    bytes +=
+        sizeof(entry) + entry.identity.scheme.size() + entry.identity.id.size();
   }
   return bytes;
 }

@@ -8,10 +8,12 @@
 
 #include "coord/replica/client_message.h"
 #include "coord/replica/peer_message.h"
+#include "coord/tree/acl.h"
 
 namespace quorate::replica {
 
 // In bytes.
+size_t AclBytes(const tree::Acl& acl);
 size_t SizeOf(const ClientRequest& request);
 size_t SizeOf(const ForwardedRequest& request);
 

@@ -16,6 +16,7 @@
 #include "coord/consensus/membership/limits.h"
 #include "coord/consensus/state/message.h"
 #include "coord/replica/peer_message.h"
+#include "coord/replica/writes/request_size.h"
 #include "coord/rpc/codec/consensus_codec.h"
 #include "coord/rpc/codec/error.h"
 #include "coord/rpc/codec/ids_codec.h"
@@ -111,24 +112,15 @@ absl::StatusOr<AnyEnvelope> TakeEnvelope(const BatchSender& sender,
 // --- Sizes
 // --------------------------------------------------------------------
 
-size_t AclBytes(const tree::Acl& acl) {
-  size_t bytes = 0;
-  for (const tree::AclEntry& entry : acl) {
-    bytes +=
-        sizeof(entry) + entry.identity.scheme.size() + entry.identity.id.size();
-  }
-  return bytes;
-}
-
 struct BodySize {
   size_t operator()(const tree::CreateRequest& r) const {
-    return r.path.size() + r.data.size() + AclBytes(r.acl);
+    return r.path.size() + r.data.size() + replica::AclBytes(r.acl);
   }
   size_t operator()(const tree::SetDataRequest& r) const {
     return r.path.size() + r.data.size();
   }
   size_t operator()(const tree::SetAclRequest& r) const {
-    return r.path.size() + AclBytes(r.acl);
+    return r.path.size() + replica::AclBytes(r.acl);
   }
   size_t operator()(const tree::MultiRequest& r) const {
     size_t bytes = 0;
