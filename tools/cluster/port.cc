@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <random>
 #include <string>
-#include <utility>
 
 #include "absl/status/statusor.h"
 #include "absl/strings/numbers.h"
@@ -25,15 +24,20 @@ constexpr int kFirstPort = 15000;
 constexpr int kLastPort = 31999;
 constexpr int kAttempts = 1000;
 
+sockaddr_in LoopbackAddress(uint16_t port) {
+  sockaddr_in address = {};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  return address;
+}
+
 // A socket that has the port, or -1 with errno.
 int Bind(uint16_t port, bool reuse) {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return -1;
   const int on = reuse ? 1 : 0;
-  sockaddr_in address = {};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  const sockaddr_in address = LoopbackAddress(port);
   if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) != 0 ||
       bind(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) !=
           0) {
@@ -47,20 +51,6 @@ int Bind(uint16_t port, bool reuse) {
 
 }  // namespace
 
-HeldPort::HeldPort(HeldPort&& other) noexcept
-    : fd_(std::exchange(other.fd_, -1)), port_(other.port_) {}
-
-HeldPort& HeldPort::operator=(HeldPort&& other) noexcept {
-  std::swap(fd_, other.fd_);
-  std::swap(port_, other.port_);
-  return *this;
-}
-
-void HeldPort::Release() {
-  if (fd_ >= 0) close(fd_);
-  fd_ = -1;
-}
-
 absl::StatusOr<HeldPort> HeldPort::AnyFree() {
   std::random_device random;
   std::uniform_int_distribution<int> distribution(kFirstPort, kLastPort);
@@ -68,8 +58,8 @@ absl::StatusOr<HeldPort> HeldPort::AnyFree() {
   for (int i = 0; i < kAttempts; ++i) {
     HeldPort held;
     held.port_ = static_cast<uint16_t>(distribution(random));
-    held.fd_ = Bind(held.port_, false);
-    if (held.fd_ >= 0) return held;
+    held.fd_ = Fd(Bind(held.port_, false));
+    if (held.fd_.get() >= 0) return held;
     error = errno;
     if (error != EADDRINUSE && error != EACCES) break;
   }
@@ -80,11 +70,16 @@ absl::StatusOr<HeldPort> HeldPort::Hold(uint16_t port) {
   HeldPort held;
   held.port_ = port;
   // Connections of a former listener that are not quite over do not count.
-  held.fd_ = Bind(port, true);
-  if (held.fd_ < 0) {
+  held.fd_ = Fd(Bind(port, true));
+  if (held.fd_.get() < 0) {
     return SystemError(absl::StrCat("port ", port, " of 127.0.0.1"), errno);
   }
   return held;
+}
+
+bool ConnectToLoopback(int fd, uint16_t port) {
+  const sockaddr_in to = LoopbackAddress(port);
+  return connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof(to)) == 0;
 }
 
 bool Listens(const std::string& address) {
@@ -93,16 +88,8 @@ bool Listens(const std::string& address) {
   if (!absl::SimpleAtoi(absl::string_view(address).substr(colon + 1), &port)) {
     return false;
   }
-  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) return false;
-  sockaddr_in to = {};
-  to.sin_family = AF_INET;
-  to.sin_port = htons(static_cast<uint16_t>(port));
-  to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const bool connected =
-      connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof(to)) == 0;
-  close(fd);
-  return connected;
+  const Fd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  return ConnectToLoopback(fd.get(), static_cast<uint16_t>(port));
 }
 
 }  // namespace quorate::tools

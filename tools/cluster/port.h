@@ -5,26 +5,21 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
 
 #include "absl/status/statusor.h"
+#include "tools/common/fd.h"
 
 namespace quorate::tools {
 
 // A port that nobody else can listen on as long as this lives. Movable.
 class HeldPort {
  public:
-  HeldPort() = default;
-  HeldPort(HeldPort&& other) noexcept;
-  HeldPort& operator=(HeldPort&& other) noexcept;
-  ~HeldPort() { Release(); }
-
   uint16_t port() const { return port_; }
   // Lets go, so that who it was held for can listen. Somebody else may be
   // quicker: that one then finds it taken.
-  void Release();
+  void Release() { fd_.Close(); }
   // A socket that has the port, to listen on; this holds it no more.
-  int TakeSocket() { return std::exchange(fd_, -1); }
+  int TakeSocket() { return fd_.Release(); }
 
   // Some port that is free. It is none of those that the system gives to
   // outgoing connections, so that a member that was stopped finds it free
@@ -35,9 +30,11 @@ class HeldPort {
   static absl::StatusOr<HeldPort> Hold(uint16_t port);
 
  private:
-  int fd_ = -1;
+  Fd fd_;
   uint16_t port_ = 0;
 };
+
+bool ConnectToLoopback(int fd, uint16_t port);
 
 // Whether somebody listens at "127.0.0.1:port": a look that costs nothing, so
 // that no connection of gRPC fails first and then waits.

@@ -40,6 +40,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
+#include "tools/common/fd.h"
 
 namespace quorate::tools {
 namespace {
@@ -142,23 +143,6 @@ int AwaitStart(int result_fd) {
   } while (got < 0 && errno == EINTR);
   return got == sizeof(error) ? error : 0;
 }
-
-// A descriptor that closes itself.
-class Fd {
- public:
-  explicit Fd(int fd) : fd_(fd) {}
-  Fd(const Fd&) = delete;
-  Fd& operator=(const Fd&) = delete;
-  ~Fd() { Close(); }
-  int get() const { return fd_; }
-  void Close() {
-    if (fd_ >= 0) close(fd_);
-    fd_ = -1;
-  }
-
- private:
-  int fd_;
-};
 
 absl::StatusOr<Process> Release(const StartOptions& options, pid_t child,
                                 Fd& go, Fd& result) {

@@ -12,7 +12,6 @@
 #include <filesystem>
 #include <string>
 #include <system_error>
-#include <utility>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
@@ -183,34 +182,21 @@ std::string DirectoryOf(const std::string& path) {
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-LockFile::LockFile(LockFile&& other) noexcept
-    : fd_(std::exchange(other.fd_, -1)) {}
-
-LockFile& LockFile::operator=(LockFile&& other) noexcept {
-  std::swap(fd_, other.fd_);
-  return *this;
-}
-
-LockFile::~LockFile() {
-  if (fd_ >= 0) close(fd_);
-}
-
 bool LockFile::IsHeld(const std::string& path) {
-  LockFile probe;
-  probe.fd_ = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  return probe.fd_ >= 0 && flock(probe.fd_, LOCK_SH | LOCK_NB) != 0;
+  const Fd probe(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return probe.get() >= 0 && flock(probe.get(), LOCK_SH | LOCK_NB) != 0;
 }
 
 absl::StatusOr<LockFile> LockFile::Lock(const std::string& path) {
   LockFile lock;
-  lock.fd_ = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+  lock.fd_ = Fd(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   // A disk that fails is often made read-only; what runs can still be stopped.
-  if (lock.fd_ < 0 && errno == EROFS) {
-    lock.fd_ = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (lock.fd_.get() < 0 && errno == EROFS) {
+    lock.fd_ = Fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   }
-  if (lock.fd_ < 0)
+  if (lock.fd_.get() < 0)
     return SystemError(absl::StrCat("cannot open ", path), errno);
-  while (flock(lock.fd_, LOCK_EX) != 0) {
+  while (flock(lock.fd_.get(), LOCK_EX) != 0) {
     if (errno != EINTR) return SystemError(absl::StrCat("lock ", path), errno);
   }
   return lock;

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "tools/common/fd.h"
 
 namespace quorate::tools {
 
@@ -44,18 +45,13 @@ std::string DirectoryOf(const std::string& path);
 // Held as long as it lives, by one process at a time. Movable.
 class LockFile {
  public:
-  LockFile() = default;
-  LockFile(LockFile&& other) noexcept;
-  LockFile& operator=(LockFile&& other) noexcept;
-  ~LockFile();
-
   // Makes the file if need be and waits for whoever holds it. Local: it cannot
   // be made.
   static absl::StatusOr<LockFile> Lock(const std::string& path);
   static bool IsHeld(const std::string& path);
 
  private:
-  int fd_ = -1;
+  Fd fd_;
 };
 
 }  // namespace quorate::tools

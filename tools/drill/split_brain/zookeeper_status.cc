@@ -1,7 +1,5 @@
 #include "tools/drill/split_brain/zookeeper_status.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -15,6 +13,7 @@
 #include "absl/strings/string_view.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
+#include "tools/cluster/port.h"
 #include "tools/drill/record.h"
 
 namespace quorate::tools {
@@ -54,13 +53,7 @@ View AskZooKeeper(uint64_t id, uint16_t port, absl::Duration timeout) {
   const timeval patience = absl::ToTimeval(timeout);
   setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
   setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-  sockaddr_in address = {};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  if (connect(fd, reinterpret_cast<const sockaddr*>(&address),
-              sizeof(address)) != 0 ||
-      send(fd, "srvr", 4, MSG_NOSIGNAL) != 4) {
+  if (!ConnectToLoopback(fd, port) || send(fd, "srvr", 4, MSG_NOSIGNAL) != 4) {
     return {.id = id};
   }
   std::string answer;
