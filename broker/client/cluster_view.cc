@@ -50,8 +50,7 @@ absl::StatusOr<bool> ClusterView::Offer(
   QUORATE_CHECK(image != nullptr);
   if (!believes_all_) {
     if (ensemble_id.size() != kEnsembleIdBytes) {
-      return BrokerError(
-          ErrorKind::kBadRequest,
+      return BadRequest(
           absl::StrCat(address, " names no ensemble: expected an id of ",
                        kEnsembleIdBytes, " bytes, found ", ensemble_id.size()));
     }
@@ -126,10 +125,9 @@ absl::StatusOr<std::string> LeaderAddress(const ClusterImage& image,
   }
   const PartitionState* state = image.Find(topic, partition);
   if (state == nullptr) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("topic ", topic, " has partitions 0 to ",
-                     it->second.partitions.size() - 1, ", not ", partition));
+    return BadRequest(absl::StrCat("topic ", topic, " has partitions 0 to ",
+                                   it->second.partitions.size() - 1, ", not ",
+                                   partition));
   }
   std::string address = AddressOf(image, state->leader);
   if (address.empty()) {

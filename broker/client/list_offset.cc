@@ -51,8 +51,7 @@ BrokerCall OffsetCall(const Cluster& cluster, const TopicPartition& partition,
     if (!called.ok()) return called;
     if (response.results_size() != 1) {
       return ToGrpc(
-          BrokerError(ErrorKind::kBadRequest,
-                      "expected exactly one offset in the broker's reply"));
+          BadRequest("expected exactly one offset in the broker's reply"));
     }
     const v1::ListOffsetsResult& result = response.results(0);
     if (result.has_error()) return ToGrpc(FromWire(result.error()));

@@ -96,10 +96,9 @@ void ProducerCore::Wake(int64_t at_ms) {
 absl::StatusOr<uint64_t> ProducerCore::Send(Message&& message, int64_t now_ms,
                                             int64_t wall_ms) {
   if (message.topic.empty() || message.topic.size() > kMaxTopicBytes) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("a topic's name has 1 to ", kMaxTopicBytes,
-                     " bytes, this one has ", message.topic.size()));
+    return BadRequest(absl::StrCat("a topic's name has 1 to ", kMaxTopicBytes,
+                                   " bytes, this one has ",
+                                   message.topic.size()));
   }
   Record& record = message.record;
   if (record.timestamp_ms == 0) record.timestamp_ms = wall_ms;
@@ -195,10 +194,8 @@ void ProducerCore::Place(const std::string& name, Topic& topic, Pending pending,
     const int32_t wanted = pending.partition.value_or(0);
     GiveUpPending(
         {name, wanted}, std::move(pending), nullptr, -1,
-        BrokerError(
-            ErrorKind::kBadRequest,
-            absl::StrCat("topic ", name, " has ", count,
-                         " partitions; there is no partition ", wanted)),
+        BadRequest(absl::StrCat("topic ", name, " has ", count,
+                                " partitions; there is no partition ", wanted)),
         now_ms, wall_ms);
     return;
   }

@@ -169,8 +169,7 @@ absl::Status ClusterStore::ReplyFor(const absl::Status& status) const {
   if (writer_.is_deposed()) return NotControllerError();
   // Clients must not retry, because each attempt makes the controller reload.
   if (info->kind == "NoAuth") {
-    return BrokerError(
-        ErrorKind::kBadRequest,
+    return BadRequest(
         absl::StrCat("an ACL forbids the controller to make this change; check "
                      "that ACL and the brokers' --auth-file: ",
                      status.message()));

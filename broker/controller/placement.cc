@@ -141,8 +141,7 @@ absl::Status CheckCapacity(const ClusterState& cluster,
     const int64_t limit = MaxReplicas(cluster, id);
     const int64_t total = load.Total(id) + count;
     if (limit == 0 || total <= limit) continue;
-    return BrokerError(
-        ErrorKind::kBadRequest,
+    return BadRequest(
         absl::StrCat("broker ", id, " would hold ", total,
                      " replicas, but its limit on open files allows ", limit,
                      "; use fewer partitions, or raise the limit (ulimit -n, "

@@ -250,29 +250,26 @@ std::vector<PartitionChange> PlanEach(const ClusterState& cluster,
 absl::Status CheckMove(const ClusterState& cluster, const TopicState& topic,
                        int32_t number, const Ids& wanted) {
   if (number < 0 || std::cmp_greater_equal(number, topic.partitions.size())) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("the topic has partitions 0 to ",
-                     topic.partitions.size() - 1, ", not ", number));
+    return BadRequest(absl::StrCat("the topic has partitions 0 to ",
+                                   topic.partitions.size() - 1, ", not ",
+                                   number));
   }
   const int32_t factor = topic.config.replication_factor;
   if (std::cmp_not_equal(wanted.size(), factor) ||
       std::set(wanted.begin(), wanted.end()).size() != wanted.size()) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat(
-            "expected ", factor,
-            " different brokers, the topic's replication factor; found ",
-            absl::StrJoin(wanted, ",")));
+    return BadRequest(absl::StrCat(
+        "expected ", factor,
+        " different brokers, the topic's replication factor; found ",
+        absl::StrJoin(wanted, ",")));
   }
   const PartitionState& state = topic.partitions[static_cast<size_t>(number)];
   Ids involved =
       Filter(wanted, [&](BrokerId id) { return !state.IsReplica(id); });
   if (state.replicas.size() + involved.size() >
       size_t{2} * kMaxReplicationFactor) {
-    return BrokerError(ErrorKind::kBadRequest,
-                       "the partition has too many replicas; wait for its "
-                       "previous move to finish");
+    return BadRequest(
+        "the partition has too many replicas; wait for its "
+        "previous move to finish");
   }
   if (state.leader != kNoBroker) involved.push_back(state.leader);
   for (const BrokerId id : involved) {
@@ -285,8 +282,7 @@ absl::Status CheckMove(const ClusterState& cluster, const TopicState& topic,
                      " is not registered, or does not answer the controller"));
   }
   if (!IsModern(cluster, state.leader)) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
+    return BadRequest(
         absl::StrCat("broker ", state.leader, " leads partition ", number,
                      " and is too old to move replicas; upgrade it first"));
   }
@@ -325,14 +321,12 @@ absl::StatusOr<std::vector<BrokerId>> InOrder(const PartitionState& state,
       std::count(ordered.begin(), ordered.end(), request.broker) == 1) {
     return ordered;
   }
-  return BrokerError(
-      ErrorKind::kBadRequest,
-      absl::StrCat("expected some of the replicas [",
-                   absl::StrJoin(state.replicas, ","),
-                   "], the leader among them, each with its broker epoch; "
-                   "found [",
-                   absl::StrJoin(request.isr, ","), "] and ",
-                   request.isr_broker_epochs.size(), " broker epochs"));
+  return BadRequest(absl::StrCat(
+      "expected some of the replicas [", absl::StrJoin(state.replicas, ","),
+      "], the leader among them, each with its broker epoch; "
+      "found [",
+      absl::StrJoin(request.isr, ","), "] and ",
+      request.isr_broker_epochs.size(), " broker epochs"));
 }
 
 absl::Status CheckNewcomers(const ClusterState& cluster,

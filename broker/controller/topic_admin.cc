@@ -53,11 +53,9 @@ absl::StatusOr<TopicState> TopicAdmin::Place(const NewTopic& topic) const {
     partitions += written.size();
   }
   if (partitions > kMaxPartitions) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("a cluster has at most ", kMaxPartitions,
-                     " partitions; with this topic it would have ",
-                     partitions));
+    return BadRequest(absl::StrCat(
+        "a cluster has at most ", kMaxPartitions,
+        " partitions; with this topic it would have ", partitions));
   }
   TopicState made = {
       .config = WithDefaults(topic.config, store_.image().brokers.size())};
@@ -118,8 +116,7 @@ void TopicAdmin::MakeTopic(const std::string& name, TopicState placed,
                            const Done<TopicState>& done) {
   const absl::Status written = store_.AddTopic(name, std::move(placed));
   if (client::IsError(written, "BadArguments")) {
-    return done(BrokerError(
-        ErrorKind::kBadRequest,
+    return done(BadRequest(
         absl::StrCat("the topic's replicas do not fit into one request to the "
                      "ensemble; create the topic with fewer partitions: ",
                      written.message())));

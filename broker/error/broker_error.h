@@ -50,6 +50,10 @@ absl::string_view NameOf(ErrorKind kind);
 absl::Status BrokerError(ErrorKind kind, absl::string_view message,
                          absl::string_view address = "");
 
+inline absl::Status BadRequest(absl::string_view message) {
+  return BrokerError(ErrorKind::kBadRequest, message);
+}
+
 // True if `status` is of this kind.
 bool Is(const absl::Status& status, ErrorKind kind);
 

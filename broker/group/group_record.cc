@@ -95,11 +95,9 @@ absl::Status CheckGroupName(absl::string_view name) {
   for (const char c : name.substr(0, 100)) {
     shown += absl::ascii_isprint(static_cast<unsigned char>(c)) ? c : '?';
   }
-  return BrokerError(
-      ErrorKind::kBadRequest,
-      absl::StrCat("a group's name is 1 to ", kMaxGroupNameBytes,
-                   " of letters, digits, '.', '_' and '-'; found \"", shown,
-                   "\""));
+  return BadRequest(absl::StrCat(
+      "a group's name is 1 to ", kMaxGroupNameBytes,
+      " of letters, digits, '.', '_' and '-'; found \"", shown, "\""));
 }
 
 }  // namespace quorate::broker

@@ -187,10 +187,9 @@ absl::Status GroupState::CheckCommit(int64_t now_ms,
   for (const OffsetCommit& commit : arguments.offsets) {
     if (!std::binary_search(member.partitions.begin(), member.partitions.end(),
                             GroupPartition{commit.topic, commit.partition})) {
-      return BrokerError(
-          ErrorKind::kBadRequest,
-          absl::StrCat("partition ", commit.partition, " of \"", commit.topic,
-                       "\" is not assigned to this member"));
+      return BadRequest(absl::StrCat("partition ", commit.partition, " of \"",
+                                     commit.topic,
+                                     "\" is not assigned to this member"));
     }
   }
   return absl::OkStatus();

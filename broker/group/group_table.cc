@@ -25,21 +25,18 @@
 namespace quorate::broker {
 namespace {
 
-absl::Status Bad(absl::string_view message) {
-  return BrokerError(ErrorKind::kBadRequest, message);
-}
-
 absl::Status CheckTimeout(absl::string_view name, int64_t value_ms) {
   if (value_ms >= kMinGroupTimeoutMs && value_ms <= kMaxGroupTimeoutMs) {
     return absl::OkStatus();
   }
-  return Bad(absl::StrCat(name, " is ", kMinGroupTimeoutMs, " to ",
-                          kMaxGroupTimeoutMs, " ms; found ", value_ms));
+  return BadRequest(absl::StrCat(name, " is ", kMinGroupTimeoutMs, " to ",
+                                 kMaxGroupTimeoutMs, " ms; found ", value_ms));
 }
 
 absl::Status CheckSize(absl::string_view name, size_t size, size_t limit) {
   if (size <= limit) return absl::OkStatus();
-  return Bad(absl::StrCat("at most ", limit, " ", name, "; found ", size));
+  return BadRequest(
+      absl::StrCat("at most ", limit, " ", name, "; found ", size));
 }
 
 absl::Status CheckJoin(const JoinArguments& arguments) {
@@ -54,13 +51,13 @@ absl::Status CheckJoin(const JoinArguments& arguments) {
   status.Update(
       CheckTimeout("rebalance_timeout_ms", arguments.rebalance_timeout_ms));
   if (arguments.topics.empty()) {
-    status.Update(
-        Bad("a member must subscribe to at least one topic; found none"));
+    status.Update(BadRequest(
+        "a member must subscribe to at least one topic; found none"));
   }
   for (const std::string& topic : arguments.topics) {
     // A topic's name is made as a group's; it need not exist yet.
     if (!CheckGroupName(topic).ok()) {
-      status.Update(Bad("one of the topic names is invalid"));
+      status.Update(BadRequest("one of the topic names is invalid"));
     }
   }
   return status;
@@ -72,19 +69,19 @@ absl::Status CheckCommit(const CommitArguments& arguments) {
   status.Update(
       CheckSize("offsets", arguments.offsets.size(), kMaxOffsetsPerCommit));
   if (arguments.member_id.empty() != (arguments.generation == -1)) {
-    status.Update(
-        Bad("a commit must have both a member id and a generation, or neither "
-            "(generation -1)"));
+    status.Update(BadRequest(
+        "a commit must have both a member id and a generation, or neither "
+        "(generation -1)"));
   }
   std::set<std::pair<absl::string_view, int32_t>> seen;
   for (const OffsetCommit& commit : arguments.offsets) {
     if (commit.offset < 0) {
-      status.Update(Bad(
+      status.Update(BadRequest(
           absl::StrCat("an offset must be at least 0; found ", commit.offset)));
     }
     if (!seen.emplace(commit.topic, commit.partition).second) {
-      status.Update(Bad(absl::StrCat("partition ", commit.partition,
-                                     " appears twice in one commit")));
+      status.Update(BadRequest(absl::StrCat("partition ", commit.partition,
+                                            " appears twice in one commit")));
     }
   }
   return status;

@@ -19,18 +19,14 @@ namespace {
 
 constexpr size_t kEnsembleIdBytes = 16;
 
-absl::Status Bad(absl::string_view what) {
-  return BrokerError(ErrorKind::kBadRequest, what);
-}
-
 absl::Status Within(absl::string_view where, const absl::Status& status) {
-  return Bad(absl::StrCat(where, ": ", status.message()));
+  return BadRequest(absl::StrCat(where, ": ", status.message()));
 }
 
 absl::StatusOr<BrokerInfo> FromProto(const v1::BrokerImage& broker) {
   if (broker.id() <= 0 || broker.address().empty() ||
       broker.broker_epoch() == 0) {
-    return Bad(absl::StrCat(
+    return BadRequest(absl::StrCat(
         "broker ", broker.id(),
         ": expected an id above 0, an address and a broker epoch; found '",
         broker.address().substr(0, 100), "' and ", broker.broker_epoch()));
@@ -111,7 +107,7 @@ TopicConfig FromProto(const v1::TopicConfig& config) {
 absl::StatusOr<ControllerToken> FromProto(const v1::ControllerToken& token) {
   if (token.ensemble_id().size() != kEnsembleIdBytes || token.czxid() == 0 ||
       token.controller_epoch() <= 0 || token.broker_id() <= 0) {
-    return Bad(absl::StrCat(
+    return BadRequest(absl::StrCat(
         "controller: expected an ensemble id of 16 bytes, and epoch, czxid and "
         "broker id above 0; found ",
         token.ensemble_id().size(), " bytes, ", token.controller_epoch(), ", ",
@@ -141,7 +137,7 @@ absl::StatusOr<TopicState> FromProto(const v1::TopicImage& topic) {
       absl::StrCat("topic '", topic.name().substr(0, 100), "'");
   if (absl::Status s = CheckTopicName(topic.name()); !s.ok()) return s;
   if (topic.topic_id() == 0) {
-    return Bad(absl::StrCat(where, ": expected a topic id"));
+    return BadRequest(absl::StrCat(where, ": expected a topic id"));
   }
   TopicState state = {.topic_id = topic.topic_id(),
                       .config = FromProto(topic.config())};
@@ -150,15 +146,16 @@ absl::StatusOr<TopicState> FromProto(const v1::TopicImage& topic) {
   }
   if (topic.partitions().empty() ||
       topic.partitions_size() > kMaxPartitionsOfTopic) {
-    return Bad(absl::StrCat(where, ": expected 1 to ", kMaxPartitionsOfTopic,
-                            " partitions; found ", topic.partitions_size()));
+    return BadRequest(absl::StrCat(where, ": expected 1 to ",
+                                   kMaxPartitionsOfTopic, " partitions; found ",
+                                   topic.partitions_size()));
   }
   for (const v1::PartitionImage& partition : topic.partitions()) {
     const std::string place =
         absl::StrCat(where, ", partition ", partition.partition());
     if (static_cast<size_t>(partition.partition()) != state.partitions.size()) {
-      return Bad(absl::StrCat(place, ": expected partition ",
-                              state.partitions.size(), " there"));
+      return BadRequest(absl::StrCat(place, ": expected partition ",
+                                     state.partitions.size(), " there"));
     }
     absl::StatusOr<PartitionState> parsed = FromProto(partition);
     if (!parsed.ok()) return Within(place, parsed.status());
@@ -170,7 +167,8 @@ absl::StatusOr<TopicState> FromProto(const v1::TopicImage& topic) {
 absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
   absl::StatusOr<ControllerToken> controller = FromProto(proto.controller());
   if (!controller.ok()) return controller.status();
-  if (proto.version() == 0) return Bad("version: expected a number above 0");
+  if (proto.version() == 0)
+    return BadRequest("version: expected a number above 0");
   ClusterImage image = {.controller = *std::move(controller),
                         .version = proto.version(),
                         .takes_reports = proto.takes_reports()};
@@ -178,7 +176,7 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
     absl::StatusOr<BrokerInfo> parsed = FromProto(broker);
     if (!parsed.ok()) return parsed.status();
     if (!image.brokers.emplace(parsed->id, *parsed).second) {
-      return Bad(absl::StrCat("broker ", parsed->id, " appears twice"));
+      return BadRequest(absl::StrCat("broker ", parsed->id, " appears twice"));
     }
   }
   size_t partitions = 0;
@@ -187,12 +185,13 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
     if (!parsed.ok()) return parsed.status();
     partitions += parsed->partitions.size();
     if (!image.topics.emplace(topic.name(), *std::move(parsed)).second) {
-      return Bad(absl::StrCat("topic '", topic.name(), "' appears twice"));
+      return BadRequest(
+          absl::StrCat("topic '", topic.name(), "' appears twice"));
     }
   }
   if (partitions > kMaxPartitions) {
-    return Bad(absl::StrCat("expected at most ", kMaxPartitions,
-                            " partitions; found ", partitions));
+    return BadRequest(absl::StrCat("expected at most ", kMaxPartitions,
+                                   " partitions; found ", partitions));
   }
   return image;
 }

@@ -18,18 +18,14 @@
 namespace quorate::broker {
 namespace {
 
-absl::Status Bad(absl::string_view what) {
-  return BrokerError(ErrorKind::kBadRequest, what);
-}
-
 absl::Status CheckRange(absl::string_view name, int64_t value, int64_t low,
                         int64_t high) {
   if (value >= low && value <= high) return absl::OkStatus();
   if (high == std::numeric_limits<int64_t>::max()) {
-    return Bad(
+    return BadRequest(
         absl::StrCat(name, ": expected at least ", low, "; found ", value));
   }
-  return Bad(
+  return BadRequest(
       absl::StrCat(name, ": expected ", low, " to ", high, "; found ", value));
 }
 
@@ -48,7 +44,7 @@ absl::Status CheckTopicName(absl::string_view name) {
                c == '_' || c == '-';
       });
   if (fits) return absl::OkStatus();
-  return Bad(absl::StrCat(
+  return BadRequest(absl::StrCat(
       "the name of a topic is 1 to ", kMaxTopicNameBytes,
       " letters, digits, '.', '_' or '-', and neither '.' nor '..'; found '",
       absl::CHexEscape(name.substr(0, 100)), "'"));
@@ -74,32 +70,33 @@ absl::Status CheckConfig(const TopicConfig& config) {
 
 absl::Status CheckPartition(const PartitionState& state) {
   if (!AreDistinctIds(state.replicas)) {
-    return Bad(absl::StrCat("replicas: expected distinct ids above 0; found [",
-                            absl::StrJoin(state.replicas, ","), "]"));
+    return BadRequest(
+        absl::StrCat("replicas: expected distinct ids above 0; found [",
+                     absl::StrJoin(state.replicas, ","), "]"));
   }
   std::vector<BrokerId> in_order;
   for (const BrokerId id : state.replicas) {
     if (state.IsInSync(id)) in_order.push_back(id);
   }
   if (state.isr.empty() || state.isr != in_order) {
-    return Bad(absl::StrCat("isr: expected some of the replicas [",
-                            absl::StrJoin(state.replicas, ","),
-                            "], in their order; found [",
-                            absl::StrJoin(state.isr, ","), "]"));
+    return BadRequest(absl::StrCat("isr: expected some of the replicas [",
+                                   absl::StrJoin(state.replicas, ","),
+                                   "], in their order; found [",
+                                   absl::StrJoin(state.isr, ","), "]"));
   }
   if (state.leader != kNoBroker && !state.IsInSync(state.leader)) {
-    return Bad(
+    return BadRequest(
         absl::StrCat("leader: expected -1 or one of the in-sync "
                      "replicas; found ",
                      state.leader));
   }
   for (const BrokerId id : state.eligible) {
     if (state.IsReplica(id) && !state.IsInSync(id)) continue;
-    return Bad(absl::StrCat(
+    return BadRequest(absl::StrCat(
         "eligible: expected replicas that are not in sync; found ", id));
   }
   if (state.leader_epoch < 0 || state.version < 0) {
-    return Bad(
+    return BadRequest(
         absl::StrCat("leader_epoch and version: expected 0 or more; "
                      "found ",
                      state.leader_epoch, " and ", state.version));

@@ -191,9 +191,8 @@ PartitionReplica::OnFollowerFetch(const FollowerFetch& fetch,
   if (!leads.ok()) return leads;
   const auto found = followers_.find(fetch.replica_id);
   if (found == followers_.end()) {
-    return BrokerError(ErrorKind::kBadRequest,
-                       absl::StrCat("broker ", fetch.replica_id,
-                                    " is not a follower of this partition"));
+    return BadRequest(absl::StrCat("broker ", fetch.replica_id,
+                                   " is not a follower of this partition"));
   }
   Follower& follower = found->second;
   if (fetch.broker_epoch < follower.broker_epoch) {

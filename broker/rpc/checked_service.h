@@ -58,9 +58,8 @@ class CheckedService : public Generated::CallbackService {
                                        const CheckedRequest<Request>* checked,
                                        Response* response) {
       const absl::Status status =
-          checked->size.ok()
-              ? gate_.Admit(path, *context, checked->request)
-              : BrokerError(ErrorKind::kBadRequest, checked->size.message());
+          checked->size.ok() ? gate_.Admit(path, *context, checked->request)
+                             : BadRequest(checked->size.message());
       if (status.ok())
         return (static_cast<Service*>(this)->*method)(
             context, &checked->request, response);

@@ -24,10 +24,6 @@ namespace {
 constexpr uint32_t kMaxProduceWaitMs = 300'000;
 constexpr uint32_t kMaxFetchWaitMs = 60'000;
 
-absl::Status BadRequest(absl::string_view message) {
-  return BrokerError(ErrorKind::kBadRequest, message);
-}
-
 absl::Status CheckCount(int count) {
   if (count <= kMaxPartitionsOfRequest) return absl::OkStatus();
   return BadRequest(absl::StrCat(count, " partitions in one request, at most ",

@@ -167,10 +167,9 @@ class DataService final : public CheckedService<v1::Broker> {
                                   v1::ListOffsetsResponse* response) override {
     absl::Status checked = pin_.Check(request->header());
     if (checked.ok() && request->partitions_size() > kMaxPartitionsOfRequest) {
-      checked = BrokerError(ErrorKind::kBadRequest,
-                            absl::StrCat(request->partitions_size(),
-                                         " partitions in one request, at most ",
-                                         kMaxPartitionsOfRequest));
+      checked = BadRequest(absl::StrCat(request->partitions_size(),
+                                        " partitions in one request, at most ",
+                                        kMaxPartitionsOfRequest));
     }
     if (!checked.ok()) return Finish(context, checked);
     for (const v1::ListOffsetsPartition& part : request->partitions()) {
@@ -193,8 +192,7 @@ class DataService final : public CheckedService<v1::Broker> {
     absl::Status good = CheckPartition(part.topic(), part.partition());
     if (!good.ok()) return good;
     if (!v1::OffsetAt_IsValid(part.at())) {
-      return BrokerError(ErrorKind::kBadRequest,
-                         absl::StrCat("offset at ", part.at(), " is unknown"));
+      return BadRequest(absl::StrCat("offset at ", part.at(), " is unknown"));
     }
     return data_.ListOffset({part.topic(), part.partition()}, part.topic_id(),
                             KindOf(part.at()), part.timestamp_ms());

@@ -18,10 +18,9 @@ constexpr size_t kMaxClientIdBytes = 200;
 
 absl::Status EnsemblePin::Check(const v1::RequestHeader& header) const {
   if (header.client_id().size() > kMaxClientIdBytes) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("client_id: expected at most ", kMaxClientIdBytes,
-                     " bytes; found ", header.client_id().size()));
+    return BadRequest(absl::StrCat("client_id: expected at most ",
+                                   kMaxClientIdBytes, " bytes; found ",
+                                   header.client_id().size()));
   }
   if (header.ensemble_id().empty()) return absl::OkStatus();
   return CheckBroker(header.ensemble_id());

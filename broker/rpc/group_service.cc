@@ -239,10 +239,9 @@ class GroupService final : public CheckedService<v1::Group> {
                          "one you have pinned");
     }
     if (header.client_id().size() > kMaxClientIdBytes) {
-      return BrokerError(
-          ErrorKind::kBadRequest,
-          absl::StrCat("a client id has at most ", kMaxClientIdBytes,
-                       " bytes; found ", header.client_id().size()));
+      return BadRequest(absl::StrCat("a client id has at most ",
+                                     kMaxClientIdBytes, " bytes; found ",
+                                     header.client_id().size()));
     }
     return absl::OkStatus();
   }

@@ -32,10 +32,9 @@ absl::Status CheckCreate(const v1::CreateTopicRequest& request) {
   if (absl::Status s = CheckTopicName(request.name()); !s.ok()) return s;
   if (request.partitions() < 1 ||
       request.partitions() > kMaxPartitionsOfTopic) {
-    return BrokerError(
-        ErrorKind::kBadRequest,
-        absl::StrCat("partitions: expected 1 to ", kMaxPartitionsOfTopic,
-                     "; found ", request.partitions()));
+    return BadRequest(absl::StrCat("partitions: expected 1 to ",
+                                   kMaxPartitionsOfTopic, "; found ",
+                                   request.partitions()));
   }
   // As far as it is given; the controller checks the whole.
   return CheckConfig(
