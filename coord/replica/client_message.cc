@@ -3,7 +3,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <utility>
 #include <variant>
 #include <vector>
 
@@ -84,19 +83,6 @@ size_t SizeOf(const ServerMessage& message) {
     return base + TextBytes(voters->addresses);
   }
   return base;
-}
-
-void Unshare(Reply& reply) {
-  const auto shared = std::exchange(reply.shared, nullptr);
-  if (shared == nullptr) return;
-  if (shared->is_data()) {
-    reply.result = tree::DataAnswer{shared->bytes, shared->stat};
-    return;
-  }
-  tree::ChildrenAnswer children = {{}, shared->stat};
-  shared->ForEachName(
-      [&](absl::string_view name) { children.names.emplace_back(name); });
-  reply.result = std::move(children);
 }
 
 }  // namespace quorate::replica

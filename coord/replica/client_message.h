@@ -256,9 +256,6 @@ size_t SizeOf(const ServerMessage& message);
 // A front end need not report less than this to Replica::Sent().
 inline constexpr size_t kReportBytes = 32 << 10;
 
-// Turns a shared answer into an ordinary `result`, for code that inspects it.
-void Unshare(Reply& reply);
-
 struct Delivery {
   ConnectionId connection;
   ServerMessage message;

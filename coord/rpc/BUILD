@@ -63,6 +63,7 @@ folder_tests(
     grpc = True,
     deps = [
         ":rpc",
+        "//coord/replica/testing:unshare",
         "//coord/rpc/codec/testing",
     ],
 )

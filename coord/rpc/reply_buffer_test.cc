@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "coord/replica/testing/unshare.h"
 #include "coord/rpc/byte_buffer.h"
 #include "coord/tree/tree.h"
 #include "gtest/gtest.h"

@@ -23,6 +23,7 @@
 #include "coord/replica/output.h"
 #include "coord/replica/peer_message.h"
 #include "coord/replica/replica.h"
+#include "coord/replica/testing/unshare.h"
 #include "coord/tree/acl.h"
 
 namespace quorate::replica {

@@ -11,6 +11,7 @@ folder_library(
         "//coord/host",
         "//coord/offline",
         "//coord/replica",
+        "//coord/replica/testing:unshare",
         "//coord/runtime",
         "//coord/runtime:file_system",
         "//coord/start",

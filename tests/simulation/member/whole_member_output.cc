@@ -13,6 +13,7 @@
 #include "coord/consensus/state/output.h"
 #include "coord/replica/output.h"
 #include "coord/replica/replica.h"
+#include "coord/replica/testing/unshare.h"
 #include "coord/storage/snapshot_reader.h"
 #include "tests/simulation/common/trace.h"
 #include "tests/simulation/member/whole_member.h"
