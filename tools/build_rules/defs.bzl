@@ -132,7 +132,7 @@ def folder_library(name, exclude = [], aliases = [], **kwargs):
             visibility = ["//visibility:public"],
         )
 
-def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
+def folder_tests(optimised = [], separate = [], exclude = [], apart = [], **kwargs):
     """The target `test`, made of all of a folder's *_test.cc files.
 
     Args:
@@ -142,6 +142,7 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
       separate: tests that cannot share a process with the others. Each is a
         target of its own. For tests that only take long, set shard_count.
       exclude: tests that the BUILD file declares itself.
+      apart: as for test(), but only for the target `test`.
       **kwargs: as for test(); they apply to all of these targets.
     """
     kwargs.setdefault("size", "medium")
@@ -157,7 +158,7 @@ def folder_tests(optimised = [], separate = [], exclude = [], **kwargs):
     others = optimised + separate + exclude
     srcs = native.glob(["**/*_test.cc"], exclude = others, allow_empty = True)
     if srcs:
-        test(name = "test", srcs = srcs, tags = tags, **kwargs)
+        test(name = "test", srcs = srcs, apart = apart, tags = tags, **kwargs)
 
 def script_test(name, arguments, data = [], size = "large", **kwargs):
     """Runs NAME.sh with the paths of the labels in `arguments`."""
