@@ -6,6 +6,7 @@ folder_library(
     deps = [
         "//coord/base",
         "//tools/cluster",
+        "//tools/cluster:process",
         "//tools/common",
         "//tools/drill",
         "@org_apache_zookeeper//:zookeeper_mt",
