@@ -32,6 +32,7 @@ folder_library(
 folder_tests(
     size = "large",
     alone = ["recovery_test.cc"],
+    shard_count = 4,  # Under ASan it takes minutes, and starts last.
     deps = [
         ":replica",
         "//coord/consensus/testing",
