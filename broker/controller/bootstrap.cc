@@ -120,10 +120,10 @@ absl::Status MissingZnodeError(absl::string_view path,
       " in ensemble ", absl::BytesToHexString(session.pin().ensemble_id),
       ", asked at ", session.endpoint(),
       ". If this cluster is new, create them: brokerd --format --bootstrap. If "
-      "it is not, they were deleted, and cannot be recreated safely: epochs "
-      "would restart and no longer fence old leaders. Start a new cluster with "
-      "empty directories; see docs/broker.md for how to protect the "
-      "znodes"));
+      "it is not, they were deleted, and cannot be recreated safely. Keep the "
+      "brokers' directories, which still hold the records. Save the state from "
+      "before the deletion with `quorate snapshot from-log`, restore it, and "
+      "run `quorate broker adopt`; see docs/recovery.md"));
 }
 
 }  // namespace quorate::broker

@@ -216,10 +216,17 @@ absl::Status ClusterStore::RemoveTopic(const std::string& name,
   ops.push_back(client::Delete{TopicPath(name)});
   ops.push_back(client::SetData{kTopicsPath, std::move(freed_names)});
   RETURN_IF_ERROR(Write(std::move(ops)).status());
+  cluster_.image.deleted_topics[name] = topic.topic_id;
   cluster_.image.topics.erase(name);
   cluster_.written.erase(name);
   changed_ = true;
   return absl::OkStatus();
+}
+
+void ClusterStore::ForgetDeletionsExcept(const FreedNames& pending) {
+  std::erase_if(cluster_.image.deleted_topics, [&](const auto& topic) {
+    return pending.Since(topic.first) == 0;
+  });
 }
 
 absl::Status ClusterStore::SetIsolated(bool is_isolated) {

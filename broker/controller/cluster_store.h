@@ -20,6 +20,7 @@
 #include "absl/status/statusor.h"
 #include "broker/controller/cluster_reader.h"
 #include "broker/controller/fenced_writer.h"
+#include "broker/controller/freed_names.h"
 #include "broker/controller/planner.h"
 #include "broker/image/cluster_image.h"
 #include "coord/client/types.h"
@@ -63,6 +64,8 @@ class ClusterStore {
   absl::Status AddTopic(const std::string& name, TopicState topic);
   // `freed_names` becomes the data of /broker/topics in the same write.
   absl::Status RemoveTopic(const std::string& name, std::string freed_names);
+  // Later images no longer name the other deleted topics.
+  void ForgetDeletionsExcept(const FreedNames& pending);
   // Creates or deletes /broker/isolated_controller. Load() deletes it.
   absl::Status SetIsolated(bool is_isolated);
   bool is_isolated() const { return is_isolated_; }

@@ -39,7 +39,10 @@ class TopicAdmin {
   // Reads the names of deleted topics. Call it whenever the store has loaded.
   absl::Status Load(client::Session& session);
   // Frees the names whose deletion all brokers have applied.
-  void ReleaseNames() { freed_.Forget(publisher_.ObeyedByAll()); }
+  void ReleaseNames() {
+    freed_.Forget(publisher_.ObeyedByAll());
+    store_.ForgetDeletionsExcept(freed_);
+  }
 
   // Also fails with NotReady if a broker may still lead a former topic of that
   // name.

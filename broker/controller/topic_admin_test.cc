@@ -23,5 +23,21 @@ TEST(TopicAdminTest, WaitsForAStartingBrokerAndThenForTheLeader) {
   EXPECT_TRUE(is_created);
 }
 
+TEST(TopicAdminTest, ImagesNameADeletedTopicUntilAllBrokersHaveAppliedOne) {
+  TestOffice office;
+  ASSERT_TRUE(office.store.Load());
+  TopicAdmin topics(office.store, office.publisher, office.logger);
+  topics.Create({"t", 1, {}}, [](const auto&) {});
+  office.Acknowledge();
+  office.Acknowledge();
+  const uint64_t topic_id = office.store.image().topics.at("t").topic_id;
+  topics.Delete("t", 0, [](const auto&) {});
+  topics.ReleaseNames();
+  EXPECT_EQ(office.store.image().deleted_topics.at("t"), topic_id);
+  office.Acknowledge();
+  topics.ReleaseNames();
+  EXPECT_TRUE(office.store.image().deleted_topics.empty());
+}
+
 }  // namespace
 }  // namespace quorate::broker

@@ -15,6 +15,7 @@
 #include "broker/data/requests.h"
 #include "broker/image/cluster_image.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/logger.h"
 
 namespace quorate::broker {
 
@@ -27,6 +28,9 @@ struct DataOptions {
   storage::FileSystem* file_system = nullptr;
   IsrClient* isr = nullptr;
   FetchClient* fetch = nullptr;
+  // Not owned, and may be null. It gets the lines about logs that are set
+  // aside.
+  server::Logger* logger = nullptr;
 
   // A follower that has not caught up for so long leaves the in-sync set.
   int64_t replica_lag_ms = 10'000;

@@ -27,6 +27,7 @@
 #include "broker/data/produce_call.h"
 #include "broker/data/replica.h"
 #include "broker/data/requests.h"
+#include "broker/data/set_aside_logs.h"
 #include "broker/data/sync_thread.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/broker_report.h"
@@ -47,6 +48,8 @@ namespace {
 constexpr int kTaskThreads = 2;
 constexpr int kOpeningThreads = 8;
 constexpr int64_t kLookAtDiskMs = 1'000;
+// Writers must not use up SetAsideLogs::kReserveBytes within this time.
+constexpr int64_t kPruneMs = 100;
 
 absl::Status Stopping() {
   return BrokerError(ErrorKind::kStopping, "the broker is stopping");
@@ -68,6 +71,13 @@ bool IsOlder(const ClusterImage& image, const ClusterImage& than) {
 // whose id cannot be read that is not known.
 bool IsOfAnother(const Replica& replica, const TopicState& topic) {
   return replica.topic_id() != 0 && replica.topic_id() != topic.topic_id;
+}
+
+// The name alone proves nothing: the log may be of another topic of that name.
+bool WasDeleted(const Replica& replica, const ClusterImage& image) {
+  const auto deleted = image.deleted_topics.find(replica.of().topic);
+  return deleted != image.deleted_topics.end() &&
+         deleted->second == replica.topic_id();
 }
 
 // Whether broker `self` may discard this replica's damaged log and copy the
@@ -122,20 +132,22 @@ class DataPlaneImpl final : public DataPlane {
   std::vector<ReplicaInfo> Replicas() const override;
   BrokerReport Report() const override;
   Traffic traffic() const override { return owner_->traffic.Read(); }
+  uint64_t set_aside_bytes() const override { return set_aside_.size_bytes(); }
   void Stop() override;
 
  private:
   using ReplicaPointer = std::shared_ptr<Replica>;
   using ReplicaMap = std::map<PartitionId, ReplicaPointer>;
   using FetchSet = std::set<std::shared_ptr<ServedFetch>>;
+  enum class Disposal { kErase, kSetAside };
 
   // nullptr: `*why` tells.
   ReplicaPointer Find(const PartitionId& of, absl::Status* why) const;
   std::vector<ReplicaPointer> All() const;
   absl::Status CheckFollower(const FetchQuery& query) const;
   void Forget(const ClusterImage& image);
-  void Delete(const ReplicaPointer& replica);
-  void RemoveFiles(const ReplicaPointer& replica);
+  void Delete(const ReplicaPointer& replica, Disposal disposal);
+  void RemoveFiles(const ReplicaPointer& replica, Disposal disposal);
   std::vector<PartitionId> Missing(const ClusterImage& image) const;
   absl::Status MakeAll(const std::vector<PartitionId>& missing,
                        const ClusterImage& image);
@@ -146,6 +158,7 @@ class DataPlaneImpl final : public DataPlane {
   absl::Status ChangeFetchers(const ClusterImage& image);
   void LookAtIsrs();
   void LookAtDisk();
+  void PruneSetAsideLogs();
   void KeepHouse();
   void EndFetches();
 
@@ -156,6 +169,8 @@ class DataPlaneImpl final : public DataPlane {
   std::atomic<size_t> waiting_produces_{0};
   DiskRoom disk_;
   bool is_disk_full_ = false;  // LookAtDisk()'s
+  std::atomic<bool> disk_stays_full_ = false;
+  SetAsideLogs set_aside_;  // changed only by the thread of removals_
 
   std::mutex apply_mutex_;  // one image after the other
   std::map<BrokerId, std::unique_ptr<Fetcher>> fetchers_;  // by apply_mutex_
@@ -178,7 +193,9 @@ class DataPlaneImpl final : public DataPlane {
 };
 
 DataPlaneImpl::DataPlaneImpl(DataOptions options)
-    : options_(std::move(options)) {
+    : options_(std::move(options)),
+      set_aside_(*options_.file_system, LogDirectory(options_.directory),
+                 options_.logger) {
   owner_->id = options_.id;
   owner_->replica_lag_ms = options_.replica_lag_ms;
   owner_->directory = LogDirectory(options_.directory);
@@ -190,6 +207,8 @@ DataPlaneImpl::DataPlaneImpl(DataOptions options)
 }
 
 absl::Status DataPlaneImpl::OpenAll() {
+  RETURN_IF_ERROR(options_.file_system->CreateDirectory(owner_->directory));
+  set_aside_.Refresh();
   ASSIGN_OR_RETURN(listed_,
                    ReadLogList(*options_.file_system, options_.directory));
   const std::vector<std::pair<std::string, uint64_t>> logs(listed_.begin(),
@@ -215,6 +234,7 @@ absl::Status DataPlaneImpl::OpenAll() {
 void DataPlaneImpl::Begin() {
   LookAtIsrs();
   LookAtDisk();
+  removals_.Run([this] { PruneSetAsideLogs(); });
   tasks_.After(options_.housekeeping_ms, [this] { KeepHouse(); });
 }
 
@@ -296,22 +316,22 @@ absl::Status DataPlaneImpl::WriteFailed(const PartitionId& of,
   return why;
 }
 
-// Deletes replicas that are not in the image, or that are to be copied again.
+// Removes replicas that are not in the image, or that are to be copied again.
 void DataPlaneImpl::Forget(const ClusterImage& image) {
-  std::vector<ReplicaPointer> gone;
   for (const ReplicaPointer& replica : All()) {
     const PartitionState* state =
         image.Find(replica->of().topic, replica->of().partition);
     if (state == nullptr || !state->IsReplica(options_.id) ||
-        IsOfAnother(*replica, image.topics.at(replica->of().topic)) ||
-        MayCopyAgain(*replica, image, options_.id)) {
-      gone.push_back(replica);
+        IsOfAnother(*replica, image.topics.at(replica->of().topic))) {
+      Delete(replica, WasDeleted(*replica, image) ? Disposal::kErase
+                                                  : Disposal::kSetAside);
+    } else if (MayCopyAgain(*replica, image, options_.id)) {
+      Delete(replica, Disposal::kErase);
     }
   }
-  for (const ReplicaPointer& replica : gone) Delete(replica);
 }
 
-void DataPlaneImpl::Delete(const ReplicaPointer& replica) {
+void DataPlaneImpl::Delete(const ReplicaPointer& replica, Disposal disposal) {
   {
     const std::scoped_lock lock(mutex_);
     replicas_.erase(replica->of());
@@ -319,13 +339,18 @@ void DataPlaneImpl::Delete(const ReplicaPointer& replica) {
   }
   replica->Retire(BrokerError(ErrorKind::kNoTopic,
                               "the partition is not on this broker any more"));
-  removals_.Run([this, replica] { RemoveFiles(replica); });
+  removals_.Run([this, replica, disposal] { RemoveFiles(replica, disposal); });
 }
 
-void DataPlaneImpl::RemoveFiles(const ReplicaPointer& replica) {
-  const absl::Status removed = PartitionLog::Remove(
-      *options_.file_system, owner_->directory,
-      LogName(replica->of().topic, replica->of().partition));
+void DataPlaneImpl::RemoveFiles(const ReplicaPointer& replica,
+                                Disposal disposal) {
+  const PartitionId& of = replica->of();
+  const absl::Status removed =
+      disposal == Disposal::kErase
+          ? PartitionLog::Remove(*options_.file_system, owner_->directory,
+                                 LogName(of.topic, of.partition))
+          : set_aside_.Add(of.topic, of.partition,
+                           absl::ToUnixMillis(absl::Now()));
   if (!removed.ok() && !storage::IsExhausted(removed) && options_.on_failed) {
     options_.on_failed(replica->of(), removed);
   }
@@ -610,6 +635,8 @@ void DataPlaneImpl::LookAtIsrs() {
 void DataPlaneImpl::LookAtDisk() {
   const bool was_full = std::exchange(
       is_disk_full_, disk_.Look(*options_.file_system, owner_->directory));
+  // Under a quota, a disk refuses writes although it reports free space.
+  disk_stays_full_ = was_full && is_disk_full_;
   if ((was_full || is_disk_full_) && options_.on_disk_full) {
     options_.on_disk_full(is_disk_full_);
   }
@@ -617,7 +644,14 @@ void DataPlaneImpl::LookAtDisk() {
                [this] { LookAtDisk(); });
 }
 
+void DataPlaneImpl::PruneSetAsideLogs() {
+  const bool has_deleted = set_aside_.DeleteOneIfDue(
+      absl::ToUnixMillis(absl::Now()), disk_stays_full_.exchange(false));
+  removals_.After(has_deleted ? 0 : kPruneMs, [this] { PruneSetAsideLogs(); });
+}
+
 void DataPlaneImpl::KeepHouse() {
+  removals_.Run([this] { set_aside_.Refresh(); });
   // What a full disk, or a lack of descriptors, has refused to remove. If an
   // image is being applied, that sees to it.
   if (const std::unique_lock lock(apply_mutex_, std::try_to_lock);

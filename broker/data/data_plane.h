@@ -42,8 +42,9 @@ class DataPlane {
   // The cluster is so now. Whoever calls has checked the controller's token.
   // Blocks for the files that are to be made, once all roles have changed;
   // calls are made one after the other. An image older than the newest one
-  // changes nothing. A replica that the image does not have is deleted; its
-  // data goes later, and until then a new one of the same name is not made:
+  // changes nothing. A replica that the image does not have stops. Its log is
+  // later erased if the image names the topic as deleted, and otherwise set
+  // aside. Until then a new one of the same name is not made:
   // NotReady. So it is if there are more files to make than it has time for.
   // After an error, which may be of some replicas alone, the same image is to
   // come again, or a newer one.
@@ -73,6 +74,7 @@ class DataPlane {
   // For the controller, as of the newest image.
   virtual BrokerReport Report() const = 0;
   virtual Traffic traffic() const = 0;
+  virtual uint64_t set_aside_bytes() const = 0;
 
   // Answers all that waits with Stopping, ends the threads, makes logs and high
   // watermarks durable. Later requests are answered with Stopping. May be

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <future>
 #include <memory>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -22,6 +23,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "broker/record/record_batch.h"
+#include "coord/runtime/posix_file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "gtest/gtest.h"
 
@@ -390,6 +392,35 @@ TEST_F(DataPlaneDiskTest, NobodyElseWaitsForTheFilesOfTheOld) {
   latch.set_value();
   while (!plane_->ApplyImage(next).ok()) std::this_thread::yield();
   EXPECT_EQ(Produce("t").base_offset, 0);
+}
+
+TEST_F(DataPlaneDiskTest, OnlyTheLogOfADeletedTopicIsErased) {
+  Start();
+  for (const char* topic : {"deleted", "lost", "moved", "namesake", "other"}) {
+    CreateTopic(topic);
+    ASSERT_TRUE(Produce(topic).status.ok());
+  }
+  ClusterImage image = *plane_->image();
+  ++image.version;
+  image.deleted_topics = {{"deleted", image.topics["deleted"].topic_id},
+                          {"namesake", image.topics["namesake"].topic_id + 1}};
+  for (const char* topic : {"deleted", "lost", "namesake"}) {
+    image.topics.erase(topic);
+  }
+  image.topics["moved"].partitions[0] = {.replicas = {2}, .isr = {2}};
+  image.topics["other"].topic_id += 100;
+  // It succeeds once the last of these logs has made way.
+  const auto next = std::make_shared<const ClusterImage>(image);
+  while (!plane_->ApplyImage(next).ok()) std::this_thread::yield();
+  std::set<std::string> kept;
+  for (const auto& path : storage::EntriesOf(directory_ + "/data/set-aside")) {
+    kept.insert(path.stem().string());
+  }
+  EXPECT_EQ(kept, (std::set<std::string>{"lost-0", "moved-0", "namesake-0",
+                                         "other-0"}));
+  EXPECT_TRUE(std::filesystem::is_empty(directory_ + "/data/deleted-0"));
+  EXPECT_EQ(plane_->set_aside_bytes(),
+            4 * EncodeBatch({}, {{.value = "a"}})->size());
 }
 
 }  // namespace

@@ -98,6 +98,8 @@ struct ClusterImage {
   // The controller reads BrokerReports and tracks eligible replicas. Older
   // controllers do neither.
   bool takes_reports = false;
+  // The ids of the topics that this controller has recently deleted, by name.
+  std::map<std::string, uint64_t> deleted_topics = {};
 
   // nullptr: there is none.
   const PartitionState* Find(const std::string& topic,

@@ -95,6 +95,11 @@ v1::ClusterImage ToProto(const ClusterImage& image) {
   for (const auto& [name, topic] : image.topics) {
     *proto.add_topics() = ToProto(name, topic);
   }
+  for (const auto& [name, topic_id] : image.deleted_topics) {
+    v1::DeletedTopic& added = *proto.add_deleted_topics();
+    added.set_name(name);
+    added.set_topic_id(topic_id);
+  }
   return proto;
 }
 
@@ -192,6 +197,9 @@ absl::StatusOr<ClusterImage> FromProto(const v1::ClusterImage& proto) {
   if (partitions > kMaxPartitions) {
     return BadRequest(absl::StrCat("expected at most ", kMaxPartitions,
                                    " partitions; found ", partitions));
+  }
+  for (const v1::DeletedTopic& topic : proto.deleted_topics()) {
+    image.deleted_topics[topic.name()] = topic.topic_id();
   }
   return image;
 }

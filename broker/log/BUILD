@@ -6,6 +6,7 @@ folder_library(
     deps = [
         "//broker/record",
         "//coord/base",
+        "//coord/runtime",
         "//coord/runtime:file_system",
     ],
 )

@@ -12,6 +12,7 @@
 #include "absl/strings/string_view.h"
 #include "coord/base/byte_codec.h"
 #include "coord/base/checksum.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 
@@ -117,6 +118,15 @@ absl::StatusOr<std::unique_ptr<CheckpointFile>> CheckpointFile::Open(
   if (!value.ok()) return value.status();
   return absl::WrapUnique(
       new CheckpointFile(*std::move(file), *std::move(syncer), *value));
+}
+
+absl::StatusOr<Checkpoint> CheckpointFile::Read(FileSystem& files,
+                                                absl::string_view path) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<File> file,
+                   files.Open(path, OpenMode::kRead));
+  ASSIGN_OR_RETURN(const std::string sector,
+                   storage::ReadExactly(*file, path, 0, storage::kSectorBytes));
+  return Decode(sector, path);
 }
 
 absl::Status CheckpointFile::Write(const Checkpoint& checkpoint) {

@@ -19,6 +19,8 @@
 
 namespace quorate::broker {
 
+inline constexpr char kCheckpointSuffix[] = ".checkpoint";
+
 struct Checkpoint {
   uint64_t topic_id = 0;
   int64_t high_watermark = 0;
@@ -40,6 +42,9 @@ class CheckpointFile {
   // kDamaged: it is none; kVersion: of a newer program.
   static absl::StatusOr<std::unique_ptr<CheckpointFile>> Open(
       storage::FileSystem& files, absl::string_view path);
+  // Fails like Open(), but needs no write access.
+  static absl::StatusOr<Checkpoint> Read(storage::FileSystem& files,
+                                         absl::string_view path);
 
   const Checkpoint& value() const { return value_; }
   // Not durable before a sync; a crash leaves this one or an older one.

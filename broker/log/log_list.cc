@@ -75,11 +75,11 @@ absl::StatusOr<LogList> ReadLogList(storage::FileSystem& files,
       logs[words[0]] = topic_id;
     }
   }
-  const std::string directory = LogDirectory(broker_directory);
-  RETURN_IF_ERROR(files.CreateDirectory(directory));
-  ASSIGN_OR_RETURN(const std::vector<std::string> names,
-                   PartitionLog::List(files, directory));
-  for (const std::string& name : names) logs.try_emplace(name, 0);
+  const absl::StatusOr<std::vector<std::string>> names =
+      PartitionLog::List(files, LogDirectory(broker_directory));
+  if (absl::IsNotFound(names.status())) return logs;
+  RETURN_IF_ERROR(names.status());
+  for (const std::string& name : *names) logs.try_emplace(name, 0);
   return logs;
 }
 

@@ -70,23 +70,7 @@ using storage::File;
 using storage::FileSystem;
 using storage::OpenMode;
 
-constexpr absl::string_view kSuffix = ".checkpoint";
-
-// Base offsets of the segments in `directory`, rising. Other files are not ours
-// to judge.
-absl::StatusOr<std::vector<int64_t>> SegmentsIn(FileSystem& files,
-                                                const std::string& directory) {
-  const absl::StatusOr<std::vector<std::string>> names = files.List(directory);
-  if (!names.ok()) return names.status();
-  std::vector<int64_t> bases;
-  for (const std::string& name : *names) {
-    if (const std::optional<int64_t> base = ParseSegmentName(name)) {
-      bases.push_back(*base);
-    }
-  }
-  std::sort(bases.begin(), bases.end());
-  return bases;
-}
+constexpr absl::string_view kSuffix = kCheckpointSuffix;
 
 // What left the log in an earlier life. It does no harm if it stays.
 void RemoveDropped(FileSystem& files, const std::string& directory) {

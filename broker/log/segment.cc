@@ -6,6 +6,7 @@
 #include <limits>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -144,6 +145,20 @@ std::optional<int64_t> ParseSegmentName(absl::string_view name) {
     return std::nullopt;
   }
   return offset;
+}
+
+absl::StatusOr<std::vector<int64_t>> SegmentsIn(storage::FileSystem& files,
+                                                const std::string& directory) {
+  const absl::StatusOr<std::vector<std::string>> names = files.List(directory);
+  if (!names.ok()) return names.status();
+  std::vector<int64_t> bases;
+  for (const std::string& name : *names) {
+    if (const std::optional<int64_t> base = ParseSegmentName(name)) {
+      bases.push_back(*base);
+    }
+  }
+  std::sort(bases.begin(), bases.end());
+  return bases;
 }
 
 std::string DroppedName(absl::string_view segment_path) {

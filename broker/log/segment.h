@@ -48,6 +48,9 @@ struct Segment {
 std::string SegmentName(int64_t base_offset);  // "00000000000000000000.log"
 // Nothing: not the name of a segment.
 std::optional<int64_t> ParseSegmentName(absl::string_view name);
+// The base offsets of the segments in `directory`, rising. Ignores other files.
+absl::StatusOr<std::vector<int64_t>> SegmentsIn(storage::FileSystem& files,
+                                                const std::string& directory);
 // What a segment's file is called once it has left the log, until it is
 // removed: "00000000000000000000.old".
 std::string DroppedName(absl::string_view segment_path);

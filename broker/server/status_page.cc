@@ -59,6 +59,9 @@ void AddData(const StatusFacts& facts, Page& page) {
       "quorate_broker_replicas_offline",
       "Number of the broker's replicas whose logs are damaged or missing.",
       facts.offline_replicas);
+  page.Gauge("quorate_broker_set_aside_bytes",
+             "Size of the logs that the broker has set aside, in bytes.",
+             facts.set_aside_bytes);
   page.Counter("quorate_broker_records_in_total",
                "Number of records appended for producers.",
                facts.traffic.records_in);

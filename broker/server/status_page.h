@@ -26,6 +26,7 @@ struct StatusFacts {
   uint64_t wrong_ensemble = 0;
   std::shared_ptr<const ClusterImage> image = {};  // nullptr: none yet
   uint64_t offline_replicas = 0;
+  uint64_t set_aside_bytes = 0;
   Traffic traffic = {};
   int64_t certificate_expiry = 0;  // in Unix time; 0 without TLS
 };

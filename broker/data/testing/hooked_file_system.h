@@ -24,6 +24,8 @@ class HookedFileSystem final : public storage::FileSystem {
   using Hook = std::function<absl::Status(absl::string_view path)>;
   Hook before_open = [](absl::string_view) { return absl::OkStatus(); };
   Hook before_remove = [](absl::string_view) { return absl::OkStatus(); };
+  // If set, it replaces what the real disk reports.
+  std::function<uint64_t()> free_bytes;
 
   absl::StatusOr<std::unique_ptr<storage::File>> Open(
       absl::string_view path, storage::OpenMode mode) override {
@@ -53,6 +55,7 @@ class HookedFileSystem final : public storage::FileSystem {
     return real_->DirectoryIdentity(path);
   }
   absl::StatusOr<uint64_t> FreeBytes(absl::string_view path) override {
+    if (free_bytes) return free_bytes();
     return real_->FreeBytes(path);
   }
   absl::StatusOr<std::unique_ptr<storage::FileLock>> Lock(

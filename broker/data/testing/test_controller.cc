@@ -91,6 +91,7 @@ void TestController::CreateTopic(const std::string& name, int32_t partitions,
 
 void TestController::DeleteTopic(const std::string& name) {
   const std::scoped_lock lock(mutex_);
+  image_.deleted_topics[name] = image_.topics.at(name).topic_id;
   image_.topics.erase(name);
   PushLocked();
 }

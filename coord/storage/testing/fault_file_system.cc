@@ -225,6 +225,15 @@ void FaultFileSystem::KeepSome(Node& node, CrashLoss loss) {
 }
 
 void FaultFileSystem::Apply(const PendingName& change, Names* names) {
+  if (change.node == nullptr && !change.added.empty()) {
+    // The files of a renamed directory move at once.
+    for (const auto& [path, node] : Names(*names)) {
+      if (DirectoryOf(path) != change.removed) continue;
+      (*names)[change.added + path.substr(change.removed.size())] = node;
+      names->erase(path);
+    }
+    return;
+  }
   if (!change.removed.empty()) names->erase(change.removed);
   if (!change.added.empty()) (*names)[change.added] = change.node;
 }
@@ -315,7 +324,12 @@ absl::Status FaultFileSystem::Rename(absl::string_view from,
   const Turn turn = Take("rename", from, /*can_be_full=*/true);
   if (turn.fate == Fate::kFail) return turn.status;
   const NodePointer node = Find(from);
-  if (node == nullptr) return SystemError("rename", from, ENOENT);
+  if (node == nullptr) {
+    if (!directories_.contains(from))
+      return SystemError("rename", from, ENOENT);
+    // Both names remain as directories; a crash decides which has the files.
+    directories_[std::string(to)] = MakeNode()->identity;
+  }
   ChangeName({std::string(from), std::string(to), node});
   return turn.status;
 }

@@ -1,0 +1,144 @@
+#include "broker/data/set_aside_logs.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstddef>
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "broker/log/log_list.h"
+#include "broker/log/partition_log.h"
+#include "coord/base/status_macros.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/runtime/storage_error.h"
+
+namespace quorate::broker {
+namespace {
+
+constexpr char kDeletedMessage[] = "deleted a log that was set aside";
+constexpr char kSpaceIsNeeded[] = "the disk is running out of space";
+
+bool IsRealFolder(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return is_directory(symlink_status(path, ignored));
+}
+
+absl::Status DeleteFolder(storage::FileSystem& files,
+                          const std::string& folder) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(folder));
+  for (const std::string& name : names) {
+    RETURN_IF_ERROR(files.Remove(storage::JoinPath(folder, name)));
+  }
+  if (::rmdir(folder.c_str()) == 0) return absl::OkStatus();
+  return storage::SystemError("rmdir", folder, errno);
+}
+
+}  // namespace
+
+void SetAsideLogs::Refresh() {
+  std::map<Key, Entry> found;
+  uint64_t total_bytes = 0;
+  for (const auto& path : storage::EntriesOf(SetAsideDirectory(directory_))) {
+    const std::string name = path.filename();
+    const size_t dot = name.rfind('.');
+    const auto of = ParseLogName(name.substr(0, dot));
+    Key key = {0, path};
+    if (dot == std::string::npos || !of || !IsRealFolder(path) ||
+        !absl::SimpleAtoi(name.substr(dot + 1), &key.first)) {
+      continue;
+    }
+    if (entries_.contains(key)) {
+      found.insert(entries_.extract(key));
+    } else {
+      // An interrupted deletion leaves a folder that is no longer a log.
+      const StoredLog log =
+          FindSetAsideLog(files_, key.second)
+              .value_or(StoredLog{of->first, of->second, key.second});
+      const absl::StatusOr<LogExtent> extent = MeasureLog(files_, log);
+      if (!extent.ok()) continue;
+      found[key] = {log, *extent};
+    }
+    total_bytes += found[key].extent.size_bytes;
+  }
+  entries_ = std::move(found);
+  size_bytes_ = total_bytes;
+}
+
+absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
+                               int64_t now_ms) {
+  const std::string name = LogName(topic, partition);
+  const StoredLog log = LogInDirectory(directory_, topic, partition);
+  ASSIGN_OR_RETURN(const LogExtent extent, MeasureLog(files_, log));
+  if (extent.size_bytes == 0) {
+    return PartitionLog::Remove(files_, directory_, name);
+  }
+  const std::string prefix =
+      storage::JoinPath(SetAsideDirectory(directory_), name + ".");
+  while (IsRealFolder(absl::StrCat(prefix, now_ms))) ++now_ms;
+  const std::string folder = absl::StrCat(prefix, now_ms);
+  while (true) {
+    absl::Status moved = MoveLogAside(files_, directory_, log, folder);
+    // The move may also fail after it has renamed the folder.
+    if (IsRealFolder(folder)) {
+      const Entry entry = {{topic, partition, folder}, extent};
+      entries_[{now_ms, folder}] = entry;
+      size_bytes_ += extent.size_bytes;
+      Report("set a log aside", entry,
+             "the controller no longer lists it for this broker");
+      return moved;
+    }
+    if (!storage::IsDiskFull(moved)) return moved;
+    if (entries_.empty()) break;
+    DeleteOldest(kSpaceIsNeeded);
+  }
+  // Otherwise, moving replicas away could never free a full disk.
+  Report("deleting a log that cannot be set aside", {log, extent},
+         "the disk is full");
+  return PartitionLog::Remove(files_, directory_, name);
+}
+
+bool SetAsideLogs::DeleteOneIfDue(int64_t now_ms, bool disk_refuses_writes) {
+  if (entries_.empty()) return false;
+  const bool has_expired = entries_.begin()->first.first <= now_ms - kKeepMs;
+  if (!has_expired && !disk_refuses_writes && !IsShortOfSpace()) return false;
+  DeleteOldest(has_expired ? "it was kept for three days" : kSpaceIsNeeded);
+  return true;
+}
+
+bool SetAsideLogs::IsShortOfSpace() const {
+  const absl::StatusOr<uint64_t> free_bytes = files_.FreeBytes(directory_);
+  if (!free_bytes.ok() || *free_bytes >= kReserveBytes) return false;
+  std::error_code error;
+  const uint64_t capacity = std::filesystem::space(directory_, error).capacity;
+  return !error && *free_bytes < capacity / 10;
+}
+
+// After an error, the next Refresh() finds the folder again.
+void SetAsideLogs::DeleteOldest(absl::string_view why) {
+  const Entry entry = entries_.begin()->second;
+  entries_.erase(entries_.begin());
+  const absl::Status deleted = DeleteFolder(files_, entry.log.folder);
+  size_bytes_ -= entry.extent.size_bytes;
+  if (deleted.ok()) return Report(kDeletedMessage, entry, why);
+  Report("cannot delete a log that was set aside", entry, deleted.message());
+}
+
+void SetAsideLogs::Report(absl::string_view message, const Entry& entry,
+                          absl::string_view why) const {
+  if (logger_ == nullptr) return;
+  logger_->Log(server::LogLevel::kWarn, message,
+               {{"topic", entry.log.topic},
+                {"partition", entry.log.partition},
+                {"start_offset", entry.extent.start_offset},
+                {"end_offset", entry.extent.end_offset},
+                {"bytes", entry.extent.size_bytes},
+                {"folder", entry.log.folder},
+                {"why", why}});
+}
+
+}  // namespace quorate::broker

@@ -1,0 +1,152 @@
+#include "broker/log/stored_log.h"
+
+#include <cerrno>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/strings/string_view.h"
+#include "broker/log/partition_log.h"
+#include "broker/log/segment.h"
+#include "broker/record/record_batch.h"
+#include "coord/storage/testing/fault_file_system.h"
+#include "gtest/gtest.h"
+
+namespace quorate::broker {
+namespace {
+
+using storage::CrashLoss;
+
+constexpr char kAside[] = "d/set-aside/t-0.1";
+
+// A durable log with the records a to f, two in each segment.
+struct DiskWithLog {
+  explicit DiskWithLog(uint64_t seed = 1) : disk(seed) {
+    EXPECT_TRUE(disk.CreateDirectory("d").ok());
+    const auto open = PartitionLog::Create(disk, "d", "t-0", 7).value();
+    open->SetSegmentBytes(200);
+    for (const char* value : {"a", "b", "c", "d", "e", "f"}) {
+      std::string batch = *EncodeBatch({}, {{.value = value}});
+      EXPECT_TRUE(open->AppendAsLeader(&batch, 1).ok());
+    }
+    const auto point = open->BeginSync();
+    open->FinishSync(*point, point->file->SyncData());
+    EXPECT_TRUE(open->BeginCheckpoint()->SyncData().ok());
+  }
+
+  // The records' values, and "!" if reading then fails.
+  std::string Read(const StoredLog& from) {
+    std::string values;
+    const absl::Status read = ReadStoredLog(
+        disk, from, [&](const BatchHeader&, absl::string_view batch) {
+          values += DecodeBatch(batch)->front().value;
+          return absl::OkStatus();
+        });
+    return read.ok() ? values : values + "!";
+  }
+  std::string ReadAside() {
+    const auto found = FindSetAsideLog(disk, kAside);
+    return found.ok() ? Read(*found) : "nothing";
+  }
+  absl::Status Move() { return MoveLogAside(disk, "d", log, kAside); }
+  bool Opens() {
+    return PartitionLog::Open(disk, "d", "t-0", [](const auto&) {}).ok();
+  }
+
+  void ExpectInterruptedMoveLostNothing() {
+    if (ReadAside() == "nothing") {
+      EXPECT_TRUE(Opens());
+      EXPECT_EQ(Read(log), "abcdef");
+      EXPECT_TRUE(Move().ok());
+    }
+    EXPECT_EQ(ReadAside(), "abcdef");
+    EXPECT_FALSE(Opens()) << "what is left must not pass for an empty log";
+  }
+
+  storage::FaultFileSystem disk;
+  const StoredLog log = LogInDirectory("d", "t", 0);
+};
+
+uint64_t CallsOfAMove() {
+  DiskWithLog it;
+  const uint64_t before = it.disk.calls();
+  EXPECT_TRUE(it.Move().ok());
+  return it.disk.calls() - before;
+}
+
+std::string SegmentAt(int64_t offset) { return "d/t-0/" + SegmentName(offset); }
+
+TEST(StoredLogTest, ACrashAtAnyCallOfAMoveLosesNoRecord) {
+  for (uint64_t call = CallsOfAMove(); call > 0; --call) {
+    for (const CrashLoss loss : {CrashLoss::kNothing, CrashLoss::kEverything,
+                                 CrashLoss::kPrefix, CrashLoss::kAnySectors}) {
+      for (uint64_t seed = 1; seed <= 8; ++seed) {
+        SCOPED_TRACE(testing::Message() << "call " << call << " seed " << seed);
+        DiskWithLog it(seed);
+        it.disk.CrashAt(it.disk.calls() + call);
+        EXPECT_FALSE(it.Move().ok());
+        it.disk.Crash(loss);
+        it.ExpectInterruptedMoveLostNothing();
+      }
+    }
+  }
+}
+
+TEST(StoredLogTest, ARefusalOfAnyCallOfAMoveLosesNoRecord) {
+  for (uint64_t call = CallsOfAMove(); call > 0; --call) {
+    for (const int error : {ENOSPC, EMFILE}) {
+      SCOPED_TRACE(testing::Message() << "call " << call << " error " << error);
+      DiskWithLog it;
+      it.disk.FailAt(it.disk.calls() + call, it.disk.calls() + call, error);
+      it.Move().IgnoreError();
+      it.ExpectInterruptedMoveLostNothing();
+    }
+  }
+}
+
+TEST(StoredLogTest, AFinishedMoveIsDurableAndFreesTheName) {
+  DiskWithLog it;
+  ASSERT_TRUE(it.Move().ok());
+  it.disk.Crash(CrashLoss::kEverything);
+  EXPECT_TRUE(PartitionLog::List(it.disk, "d")->empty());
+  EXPECT_TRUE(PartitionLog::Create(it.disk, "d", "t-0", 8).ok());
+  EXPECT_EQ(it.ReadAside(), "abcdef");
+}
+
+TEST(StoredLogTest, ALogWithoutItsCheckpointIsKeptButNotCalledWhole) {
+  DiskWithLog it;
+  ASSERT_TRUE(it.disk.Remove(it.log.checkpoint_path).ok());
+  ASSERT_TRUE(it.Move().ok());
+  EXPECT_EQ(it.ReadAside(), "abcdef!");
+}
+
+TEST(StoredLogTest, ReadingStopsAtDamage) {
+  DiskWithLog it;
+  it.disk.FlipBit(SegmentAt(4), 150, 0);
+  EXPECT_EQ(it.Read(it.log), "abcde!");
+  it.disk.FlipBit(SegmentAt(2), 150, 0);
+  EXPECT_EQ(it.Read(it.log), "abc!");
+}
+
+TEST(StoredLogTest, ReadingNoticesAnyMissingSegment) {
+  const auto without = [](int64_t offset) {
+    DiskWithLog it;
+    EXPECT_TRUE(it.disk.Remove(SegmentAt(offset)).ok());
+    return it.Read(it.log);
+  };
+  EXPECT_EQ(without(0), "cdef!");
+  EXPECT_EQ(without(2), "ab!");
+  EXPECT_EQ(without(4), "abcd!");
+}
+
+TEST(StoredLogTest, ReadingLeavesATornTailAlone) {
+  DiskWithLog it;
+  const std::string torn = it.disk.Content(SegmentAt(4)) + "torn";
+  it.disk.SetContent(SegmentAt(4), torn);
+  EXPECT_EQ(it.Read(it.log), "abcdef");
+  EXPECT_EQ(it.disk.Content(SegmentAt(4)), torn);
+}
+
+}  // namespace
+}  // namespace quorate::broker
