@@ -200,12 +200,26 @@ absl::Status CheckNoneRuns(client::Session& session,
   return absl::OkStatus();
 }
 
-// Seals the ledger, unless it returns brokers whose inventories are missing.
-absl::StatusOr<std::set<BrokerId>> SealIfComplete(client::Session& session,
-                                                  Ledger& ledger,
-                                                  std::set<BrokerId> awaited) {
+// A lone broker is elected once for each of its registrations. Registrations
+// expire after a restore, but their parent's cversion still counts them.
+absl::StatusOr<bool> HasSeenOnlyOneBroker(client::Session& session) {
+  ASSIGN_OR_RETURN(const client::Data ids, session.GetData(kBrokersPath));
+  ASSIGN_OR_RETURN(const client::Data epoch,
+                   session.GetData(kControllerEpochPath));
+  ASSIGN_OR_RETURN(const int64_t elections,
+                   ParseCounter(kControllerEpochPath, epoch.data));
+  const int64_t registrations =
+      (int64_t{ids.stat.cversion} + ids.stat.num_children) / 2;
+  return registrations > 0 && registrations == elections;
+}
+
+// Returns whether the ledger is sealed. If it is not, `result` says why.
+absl::StatusOr<bool> SealIfComplete(client::Session& session, Ledger& ledger,
+                                    std::set<BrokerId> awaited,
+                                    AdoptionResult& result) {
   ASSIGN_OR_RETURN(const bool is_sealed, ledger.IsSealed());
-  if (is_sealed) return std::set<BrokerId>();
+  if (is_sealed) return true;
+  ASSIGN_OR_RETURN(const Inventories inventories, ledger.ReadInventories());
   if (awaited.empty()) {
     ASSIGN_OR_RETURN(const ClusterState cluster, ReadTopics(session));
     for (const auto& [name, topic] : cluster.image.topics) {
@@ -213,14 +227,17 @@ absl::StatusOr<std::set<BrokerId>> SealIfComplete(client::Session& session,
         awaited.insert(state.replicas.begin(), state.replicas.end());
       }
     }
+    ASSIGN_OR_RETURN(const bool was_alone, HasSeenOnlyOneBroker(session));
+    result.needs_brokers = (awaited.size() < 2 && !was_alone) ||
+                           HasUnlistedLogs(cluster.image.topics, inventories);
+    if (result.needs_brokers) return false;
   }
-  ASSIGN_OR_RETURN(const Inventories inventories, ledger.ReadInventories());
   for (const auto& [id, inventory] : inventories) awaited.erase(id);
-  if (awaited.empty()) {
-    RETURN_IF_ERROR(CheckNoneRuns(session, inventories));
-    RETURN_IF_ERROR(ledger.Seal());
-  }
-  return awaited;
+  result.awaited = std::move(awaited);
+  if (!result.awaited.empty()) return false;
+  RETURN_IF_ERROR(CheckNoneRuns(session, inventories));
+  RETURN_IF_ERROR(ledger.Seal());
+  return true;
 }
 
 absl::Status Decide(client::Session& session, Ledger& ledger,
@@ -257,8 +274,8 @@ absl::Status Finish(storage::FileSystem& files, Ledger& ledger,
         ": the topics were reconciled without the present logs of broker ",
         directory.owner().id,
         "; move the directory away and format an empty one, and the broker "
-        "will "
-        "copy its data from the other replicas"));
+        "will copy its data from the other replicas. Records that only it has "
+        "can be saved with `quorate broker salvage`"));
   }
   LogList list;
   for (const auto& [name, log] : found.logs) {
@@ -308,9 +325,9 @@ absl::StatusOr<AdoptionResult> Adopt(storage::FileSystem& files,
       RETURN_IF_ERROR(
           ledger.Store(adopter.directory->owner().id, adopter.inventory));
     }
-    ASSIGN_OR_RETURN(result.awaited,
-                     SealIfComplete(session, ledger, request.brokers));
-    if (!result.awaited.empty()) return result;
+    ASSIGN_OR_RETURN(const bool is_sealed,
+                     SealIfComplete(session, ledger, request.brokers, result));
+    if (!is_sealed) return result;
     RETURN_IF_ERROR(Decide(session, ledger, result));
   }
   for (const Adopter& adopter : adopters) {

@@ -34,6 +34,9 @@ struct AdoptionResult {
   std::vector<BrokerId> adopted = {};
   // If not empty, nothing was adopted: these brokers' inventories are missing.
   std::set<BrokerId> awaited = {};
+  // Nothing was adopted, because the stored topics may not name all brokers
+  // that have records. The request must list them.
+  bool needs_brokers = false;
   std::vector<std::string> warnings = {};
 };
 

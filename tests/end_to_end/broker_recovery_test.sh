@@ -28,6 +28,7 @@ stop_broker() {
 
 cluster_up "${QUORATE_DIR}" --members 1 --brokers 3 \
   --brokerd-flag --session-timeout-ms=4000 > /dev/null
+expect 0 "" snapshot save "${SCRATCH}/before-topics"
 expect 0 "" topic create orders
 expect 0 "" topic create again
 send orders 1 100
@@ -69,6 +70,8 @@ send later 1 50
 expect 0 "" topic delete again
 expect 0 "" topic create again
 send again 1 3
+"${QUORATE_BROKERD}" --format --id 5 --dir "${SCRATCH}/without-logs" \
+  --endpoints "$(address_in "${QUORATE_DIR}" 1)" > /dev/null
 quorate cluster down > /dev/null
 
 # --- The backup is restored ----------------------------------------------------
@@ -79,10 +82,18 @@ cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
 expect 5 "was not rescued or restored" broker adopt "${brokers}/broker-1/data"
 quorate cluster down > /dev/null
 
+# Nothing shows this broker that the others have newer topics.
+export QUORATE_DIR="${SCRATCH}/early"
+cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/before-topics" > /dev/null
+expect 1 "cannot tell which brokers" broker adopt "${SCRATCH}/without-logs"
+quorate cluster down > /dev/null
+
 export QUORATE_DIR="${SCRATCH}/restored"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/backup" > /dev/null
+expect 1 "cannot tell which brokers*--ids" broker adopt \
+  "${brokers}"/broker-{1,2,3}/data
 adopt=(broker adopt --ids "1,2,3,4")
-expect 1 "broker 2, 3, 4 are still missing" "${adopt[@]}" \
+expect 1 "broker 4 are still missing" "${adopt[@]}" \
   "${brokers}/broker-1/data"
 expect 0 "topic later is newer*broker 2, 3, 4 can now" "${adopt[@]}" \
   "${brokers}"/broker-{2,3,4}/data

@@ -51,6 +51,14 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
                ? result.status()
                : LocalError(result.status().message());
   }
+  if (result->needs_brokers) {
+    return WithHint(
+        KindError(
+            absl::StatusCode::kAborted, "NotEnoughBrokers",
+            "the logs were recorded, but the ensemble's data may be older "
+            "than the topics, so it cannot tell which brokers have records"),
+        "list all present brokers, on any machine, as in --ids 1,2,3");
+  }
   if (!result->awaited.empty()) {
     return WithHint(
         KindError(absl::StatusCode::kAborted, "NotEnoughBrokers",
@@ -81,7 +89,8 @@ void AddAdoptVerb(Verb& group, Context& context) {
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
               "all brokers that will be attached, on any machine (default: "
-              "every broker that holds a replica according to the ensemble)")
+              "every broker that holds a replica according to the ensemble; if "
+              "that may be outdated, the command asks for this option)")
       .Example(
           "quorate broker adopt /var/lib/brokerd --endpoints 10.0.0.1:7400")
       .Does([options, &context] { return Run(context, *options); });
