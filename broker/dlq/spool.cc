@@ -19,6 +19,8 @@
 #include "broker/dlq/headers_codec.h"
 #include "broker/dlq/sqlite.h"
 #include "broker/record/record_batch.h"
+#include "coord/base/checksum.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 
 namespace quorate::broker {
@@ -135,7 +137,9 @@ constexpr char kPutLetter[] =
     " AND (message_id = ?19 OR topic <> ?2)) THEN ?19 ELSE ?1 END,"
     " ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17,"
     " ?18)"
-    " ON CONFLICT (message_id, consumer_group) DO UPDATE SET"
+    " ON CONFLICT (message_id, consumer_group) DO ";
+constexpr char kWaitAgain[] =
+    "UPDATE SET"
     " cause = ?8, message = ?9, attempts = attempts + ?10, last_ms = ?12,"
     " producer_id = ?13, producer_epoch = ?14, sequence = ?15,"
     " puts = puts + 1, done_ms = 0, done_partition = -1, done_offset = -1";
@@ -169,6 +173,13 @@ absl::Status PutOne(Sqlite::Statement& statement, const DeadLetter& letter) {
     statement.BindNull(5);
   }
   return statement.Run();
+}
+
+// Leaves out the timestamp, which a replay changes.
+uint64_t ContentChecksum(const Record& record) {
+  const uint64_t key = record.key ? storage::Checksum(*record.key, 0) : 0;
+  return storage::Checksum(EncodeHeaders(record.headers),
+                           storage::Checksum(record.value, key));
 }
 
 // Parameters 1 to 6 of a condition on a filter.
@@ -241,7 +252,7 @@ absl::Status SpoolDlq::Put(const std::vector<DeadLetter>& letters) {
   }
   const std::lock_guard<std::mutex> lock(mutex_);
   const absl::Status put = db_->Transaction([&]() -> absl::Status {
-    auto statement = db_->Prepare(kPutLetter);
+    auto statement = db_->Prepare(absl::StrCat(kPutLetter, kWaitAgain));
     if (!statement.ok()) return statement.status();
     for (const DeadLetter& letter : letters) {
       const absl::Status status = PutOne(*statement, letter);
@@ -252,6 +263,28 @@ absl::Status SpoolDlq::Put(const std::vector<DeadLetter>& letters) {
   // The letters are durable even if this fails.
   if (put.ok()) db_->Checkpoint().IgnoreError();
   return put;
+}
+
+absl::StatusOr<int64_t> SpoolDlq::PutOnce(std::vector<DeadLetter> letters) {
+  // Different records can share an id, as those of a dead letter topic do. This
+  // changes only the row's key; readers take the id from the header.
+  for (DeadLetter& letter : letters) {
+    absl::StrAppend(&letter.message_id, " ",
+                    absl::Hex(ContentChecksum(letter.record)));
+  }
+  int64_t added = 0;
+  const std::lock_guard<std::mutex> lock(mutex_);
+  const absl::Status put = db_->Transaction([&]() -> absl::Status {
+    auto statement = db_->Prepare(absl::StrCat(kPutLetter, "NOTHING"));
+    if (!statement.ok()) return statement.status();
+    for (const DeadLetter& letter : letters) {
+      RETURN_IF_ERROR(PutOne(*statement, letter));
+      added += db_->Changes();
+    }
+    return MakeRoom();
+  });
+  RETURN_IF_ERROR(put);
+  return added;
 }
 
 absl::Status SpoolDlq::Checkpoint() {

@@ -75,6 +75,25 @@ TEST_F(SpoolTest, IsNeverInMemory) {
   }
 }
 
+TEST_F(SpoolTest, PutOnceLeavesAReplayedLetterDone) {
+  const std::unique_ptr<SpoolDlq> spool = Open();
+  EXPECT_EQ(spool->PutOnce({Letter("a"), Letter("a")}).value(), 1);
+  EXPECT_EQ(spool->Get(1)->letter, Letter("a"));
+  ASSERT_TRUE(spool->MarkDone({{.id = 1}}, 5).ok());
+  EXPECT_EQ(spool->PutOnce({Letter("a")}).value(), 0);
+  EXPECT_EQ(spool->Stats()->waiting, 0);
+}
+
+TEST_F(SpoolTest, PutOnceKeepsDifferentRecordsThatShareAnId) {
+  const std::unique_ptr<SpoolDlq> spool = Open();
+  std::vector<DeadLetter> letters(4, Letter("a"));
+  letters[1].topic = "other";
+  letters[2].record.value = "other";
+  letters[3].record.headers.push_back({"group", "other"});
+  EXPECT_EQ(spool->PutOnce(letters).value(), 4);
+  EXPECT_EQ(spool->PutOnce(letters).value(), 0);
+}
+
 TEST_F(SpoolTest, IsClosedToOtherUsers) {
   const std::unique_ptr<SpoolDlq> spool = Open();
   ASSERT_TRUE(spool->Put({Letter("a")}).ok());

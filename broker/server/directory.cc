@@ -31,7 +31,6 @@ namespace quorate::broker {
 namespace {
 
 constexpr char kPinFile[] = "pin";
-constexpr char kLockFile[] = "lock";
 constexpr absl::string_view kPinBegin = "quorate-pin";
 constexpr int kFormat = 1;
 constexpr size_t kHexDigits = 32;

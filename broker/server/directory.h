@@ -49,6 +49,8 @@ absl::StatusOr<Owner> ReadOriginalOwner(storage::FileSystem& files,
 inline constexpr char kOwnerFile[] = "broker.json";
 std::string FormatOwnerFile(const Owner& owner, storage::FileIdentity place);
 
+inline constexpr char kLockFile[] = "lock";
+
 class Directory {
  public:
   // Locks it. NotFound: it was never formatted. Unavailable: another process

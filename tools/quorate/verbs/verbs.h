@@ -42,6 +42,7 @@ void AddDlqVerbs(CommandLine& line, Context& context);
 void AddGroupVerbs(CommandLine& line, Context& context);
 void AddBrokerVerbs(CommandLine& line, Context& context);
 void AddAdoptVerb(Verb& group, Context& context);
+void AddSalvageVerb(Verb& group, Context& context);
 void AddReassignVerb(Verb& group, Context& context);
 void AddBenchVerb(CommandLine& line, Context& context);
 void AddDrillVerb(CommandLine& line, Context& context);
