@@ -35,7 +35,7 @@ inline absl::Status CallStatus(const grpc::Status& status) {
 }
 
 // A broker of another ensemble may have taken the address of a leader. The call
-// is then retried with new metadata, which fails if all brokers are strays.
+// is then retried with new metadata, which fails if only strays answer.
 inline absl::Status PassOverStray(const absl::Status& status) {
   if (!Is(status, ErrorKind::kWrongEnsemble)) return status;
   return BrokerError(ErrorKind::kNotReady, status.message());

@@ -65,6 +65,13 @@ bool IsAnothers(const std::string& address, const MetadataAnswer& answer) {
   });
 }
 
+bool ListsBrokerAt(const ClusterImage* image, const std::string& address) {
+  return image != nullptr &&
+         std::ranges::any_of(image->brokers, [&](const auto& broker) {
+           return broker.second.address == address;
+         });
+}
+
 absl::Status Cancelled() {
   return absl::CancelledError("the client was closed");
 }
@@ -271,6 +278,9 @@ absl::StatusOr<MetadataAnswer> Cluster::SurveyKnown(
   MetadataCalls calls(*this, deadline_ms);
   const auto lacks_pin = [&] { return !believes_all && ensemble_id().empty(); };
   if (lacks_pin()) RETURN_IF_ERROR(PinEnsemble(calls));
+  // Just before a deadline, healthy brokers may seem silent too.
+  const bool has_time = deadline_ms - MonotonicMs() >=
+                        std::min(kStragglerMs, options_.call_timeout_ms / 2);
   std::optional<int64_t> until_ms;
   for (;;) {
     // The previous answer may have named further brokers.
@@ -282,6 +292,11 @@ absl::StatusOr<MetadataAnswer> Cluster::SurveyKnown(
     if (!result) break;
     const absl::Status status = Learn(result->address, result->answer);
     if (absl::IsCancelled(status)) return status;
+    if (has_time && Is(status, ErrorKind::kWrongEnsemble) &&
+        ListsBrokerAt(image().get(), result->address)) {
+      round.AddReplacedBroker(status);
+      continue;
+    }
     if (!status.ok()) {
       round.AddFailure(status);
       continue;

@@ -77,7 +77,8 @@ class Cluster {
 
   // Asks all brokers at once, until the controller has answered, and returns
   // the newest image. If no broker has one, it returns a broker's error, or
-  // Unavailable. WrongEnsemble: every broker belongs to another ensemble, or
+  // Unavailable. WrongEnsemble: every broker belongs to another ensemble; or
+  // one that the image lists does, and none of the pinned ensemble answers; or
   // none is pinned yet and the brokers belong to different ones.
   absl::StatusOr<std::shared_ptr<const ClusterImage>> Refresh(
       int64_t deadline_ms);

@@ -125,9 +125,6 @@ absl::StatusOr<std::string> MetadataCalls::FindEnsemble(
     const Result& result = seen.emplace_back(*std::move(next));
     census.Add(result.address, result.ensemble_id);
     if (!result.answer.ok() || result.ensemble_id.size() != 16) continue;
-    for (const auto& [id, broker] : result.answer->image.brokers) {
-      census.Skip(broker.address);
-    }
     found = result.ensemble_id;
     // A short deadline must leave time for the request itself.
     const int64_t now_ms = MonotonicMs();

@@ -48,8 +48,8 @@ class MetadataCalls {
   // `until_ms` has passed.
   std::optional<Result> Next(std::optional<int64_t> until_ms);
   // Asks `addresses`, and returns their ensemble's id, or "" if none has an
-  // image. After the first image, it waits at most a second, and only for
-  // addresses that no image lists. WrongEnsemble: there are several ensembles.
+  // image. After the first image, it waits at most a second for the other
+  // addresses. WrongEnsemble: there are several ensembles.
   // Call it before Next(), which then returns the same answers.
   absl::StatusOr<std::string> FindEnsemble(
       const std::vector<std::string>& addresses);

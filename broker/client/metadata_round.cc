@@ -36,6 +36,11 @@ void MetadataRound::AddFailure(const absl::Status& status) {
   }
 }
 
+void MetadataRound::AddReplacedBroker(const absl::Status& status) {
+  AddFailure(status);
+  replaced_ = status;
+}
+
 // A controller with a live session is the only one.
 bool MetadataRound::ControllerConfirms(const ClusterImage& newest) const {
   const auto found = answers_.find(newest.controller.broker_id);
@@ -94,6 +99,7 @@ absl::StatusOr<MetadataAnswer> MetadataRound::Result(
 }
 
 absl::Status MetadataRound::Failure() const {
+  if (!replaced_.ok() && IsFromStranger(refusal_)) return replaced_;
   // If only strangers have answered, the silent brokers may be the right ones.
   if (!refusal_.ok() && (silences_.empty() || !IsFromStranger(refusal_))) {
     return refusal_;

@@ -33,6 +33,9 @@ class MetadataRound {
 
   void Add(MetadataAnswer answer);
   void AddFailure(const absl::Status& status);
+  // Records a WrongEnsemble from an address that `newest` lists. The round then
+  // fails with it, unless a broker of the client's own ensemble answers.
+  void AddReplacedBroker(const absl::Status& status);
 
   // Whether further answers could add nothing.
   bool IsComplete(const ClusterImage& newest) const;
@@ -50,8 +53,9 @@ class MetadataRound {
 
   std::vector<TopicPartition> partitions_;
   std::map<BrokerId, MetadataAnswer> answers_;
-  absl::Status refusal_;  // of a broker that answered with an error
-  std::string silences_;  // the messages of the other failures
+  absl::Status refusal_;   // of a broker that answered with an error
+  absl::Status replaced_;  // of AddReplacedBroker()
+  std::string silences_;   // the messages of the other failures
 };
 
 }  // namespace quorate::broker

@@ -82,5 +82,16 @@ TEST_F(MetadataRoundTest, AStrangerDoesNotSpeakForSilentBrokers) {
   EXPECT_TRUE(absl::IsUnavailable(of_cluster_.Result(nullptr).status()));
 }
 
+TEST_F(MetadataRoundTest, AReplacedBrokerSpeaksOnlyForSilentBrokers) {
+  of_cluster_.AddFailure(absl::DeadlineExceededError("silent"));
+  of_cluster_.AddReplacedBroker(BrokerError(ErrorKind::kWrongEnsemble, "new"));
+  EXPECT_TRUE(
+      Is(of_cluster_.Result(&image_).status(), ErrorKind::kWrongEnsemble));
+  of_cluster_.AddFailure(BrokerError(ErrorKind::kNotReady, "starting"));
+  EXPECT_TRUE(Is(of_cluster_.Result(&image_).status(), ErrorKind::kNotReady));
+  of_cluster_.Add(From(1));
+  EXPECT_TRUE(of_cluster_.Result(&image_).ok());
+}
+
 }  // namespace
 }  // namespace quorate::broker

@@ -4,6 +4,7 @@
 #ifndef QUORATE_BROKER_CLIENT_SHARED_PIN_H_
 #define QUORATE_BROKER_CLIENT_SHARED_PIN_H_
 
+#include <functional>
 #include <mutex>
 #include <string>
 #include <utility>
@@ -21,6 +22,16 @@ inline constexpr char kHowToPin[] =
 
 class SharedPin {
  public:
+  // Stores an ensemble's id. Returns it, or the one that was stored before.
+  using Store = std::function<std::string(const std::string& id)>;
+
+  // `store` is called once, on the thread that pins an ensemble, before any
+  // client uses the pin. It must not call this object.
+  void SetStore(Store store) {
+    const std::scoped_lock lock(mutex_);
+    store_ = std::move(store);
+  }
+
   // Returns the ensemble's id. Until there is one, it returns the last offer.
   absl::StatusOr<std::string> Get() const {
     const std::scoped_lock lock(mutex_);
@@ -31,12 +42,15 @@ class SharedPin {
   // may offer an error, with which the clients then fail, or "" to withdraw it.
   void Offer(absl::StatusOr<std::string> found) {
     const std::scoped_lock lock(mutex_);
-    if (id_.value_or("").empty()) id_ = std::move(found);
+    if (!id_.value_or("").empty()) return;
+    id_ = std::move(found);
+    if (store_ && id_.ok() && !id_->empty()) id_ = store_(*id_);
   }
 
  private:
   mutable std::mutex mutex_;
   absl::StatusOr<std::string> id_ = std::string();
+  Store store_;
 };
 
 }  // namespace quorate::broker

@@ -11,6 +11,8 @@
 #include "absl/synchronization/notification.h"
 #include "absl/time/clock.h"
 #include "broker/client/admin.h"
+#include "broker/client/clock.h"
+#include "broker/client/cluster.h"
 #include "broker/client/consumer.h"
 #include "broker/client/producer.h"
 #include "broker/client/shared_pin.h"
@@ -146,6 +148,43 @@ TEST_F(StrayBrokerTest, AStrayAtTheLeadersAddressIsWaitedOut) {
   const auto consumer = Consumer::Create({.client = both_}).value();
   ASSERT_TRUE(consumer->Assign({{{"t", 0}, 0}}).ok());
   EXPECT_TRUE(Read(*consumer).ok());
+}
+
+TEST_F(StrayBrokerTest, AConsumerEndsIfItsOnlyLiveBrokerHasAnotherEnsemble) {
+  const ClientOptions client = {.bootstrap = strays_.Addresses()};
+  Send(*Producer::Create({.client = client}).value());
+  const auto consumer = Consumer::Create({.client = client}).value();
+  ASSERT_TRUE(consumer->Assign({{{"t", 0}, 0}}).ok());
+  ASSERT_TRUE(Read(*consumer).ok());
+  strays_.Kill(2);
+  strays_.SetFaultHook([](Call, BrokerId) {
+    return FakeCluster::Fault{
+        .before = BrokerError(ErrorKind::kWrongEnsemble, "adopted")};
+  });
+  EXPECT_TRUE(Is(Read(*consumer), ErrorKind::kWrongEnsemble));
+}
+
+TEST_F(StrayBrokerTest, AnOutageBesideAStrayIsWorthARetry) {
+  both_.ensemble_id = kReal;
+  const auto cluster = Cluster::Create(both_).value();
+  ASSERT_TRUE(cluster->RefreshUntil(MonotonicMs() + 60'000).ok());
+  real_.Kill(1);
+  EXPECT_TRUE(
+      absl::IsUnavailable(cluster->Refresh(MonotonicMs() + 60'000).status()));
+}
+
+TEST_F(StrayBrokerTest, APinThatWasStoredMeanwhileWins) {
+  const auto pin = std::make_shared<SharedPin>();
+  std::vector<std::string> offered;
+  pin->SetStore([&](const std::string& id) {
+    offered.push_back(id);
+    return kReal;
+  });
+  const auto admin =
+      Admin::Create({.bootstrap = strays_.Addresses(), .shared_pin = pin})
+          .value();
+  EXPECT_TRUE(Is(admin->DeleteTopic("t"), ErrorKind::kWrongEnsemble));
+  EXPECT_EQ(offered, std::vector<std::string>{kStray});
 }
 
 }  // namespace

@@ -40,8 +40,7 @@ Ended Format(const Settings& settings) {
   client::Ensembles ensembles =
       client::AskForEnsembles({.endpoints = settings.endpoints,
                                .timeout_ms = client::kCensusWaitMs,
-                               .tls = settings.tls},
-                              client::ListedMembers::kAwait);
+                               .tls = settings.tls});
   ensembles.insert({ensemble_id, {(*session)->endpoint()}});
   if (ensembles.size() > 1) {
     return {ExitCode::kStopped,

@@ -17,11 +17,11 @@
 namespace quorate::client {
 namespace {
 
-struct MembersCall {
+struct CensusCall {
   std::string address;
   std::unique_ptr<coord::v1::Admin::Stub> stub;
   grpc::ClientContext context;
-  coord::v1::MembersResponse response;
+  coord::v1::StatusResponse response;
   grpc::Status status;
 };
 
@@ -37,19 +37,15 @@ std::string DescribeEnsembles(const Ensembles& ensembles) {
 
 void EnsembleCensus::Add(const std::string& address,
                          const std::string& ensemble_id) {
-  Skip(address);
+  settled_.insert(address);
+  awaited_.erase(address);
   if (!ensemble_id.empty()) ensembles_[ensemble_id].insert(address);
   for (const auto& one : EachServerAmong(AddressBook::Get().Known(address))) {
     if (!settled_.contains(one)) awaited_.insert(one);
   }
 }
 
-void EnsembleCensus::Skip(const std::string& address) {
-  settled_.insert(address);
-  awaited_.erase(address);
-}
-
-Ensembles AskForEnsembles(const AdminOptions& options, ListedMembers listed) {
+Ensembles AskForEnsembles(const AdminOptions& options) {
   const auto source = TlsSource::Open(options.tls);
   if (!source.ok()) return {};
   const auto tls = *source ? (*source)->Refreshed() : nullptr;
@@ -57,29 +53,32 @@ Ensembles AskForEnsembles(const AdminOptions& options, ListedMembers listed) {
   gpr_timespec until = gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC), wait);
   EnsembleCensus census(options.endpoints);
   grpc::CompletionQueue queue;
-  std::map<std::string, MembersCall> calls;
+  std::map<std::string, CensusCall> calls;
   void* tag = nullptr;
   bool ok = false;
-  while (!census.awaited().empty() &&
-         !census.ensembles().contains(options.pin.ensemble_id)) {
+  while (!census.awaited().empty()) {
     for (const std::string& address : census.awaited()) {
-      MembersCall& call = calls[address];
+      CensusCall& call = calls[address];
       if (call.stub != nullptr) continue;
       call.address = address;
       call.stub = coord::v1::Admin::NewStub(NewChannel(
           address, WithoutRetries(), tls.get(), ChannelKind::kSlowClient));
-      call.stub->AsyncMembers(&call.context, {}, &queue)
+      call.stub->AsyncStatus(&call.context, {}, &queue)
           ->Finish(&call.response, &call.status, &call);
     }
     if (queue.AsyncNext(&tag, &ok, until) != grpc::CompletionQueue::GOT_EVENT)
       break;
-    const MembersCall& call = *static_cast<MembersCall*>(tag);
-    const std::string& id = call.response.ensemble_id();
+    const CensusCall& call = *static_cast<CensusCall*>(tag);
+    const std::string id =
+        call.response.has_stopped() ? "" : call.response.ensemble_id();
     if (!id.empty() && census.ensembles().empty())
       until = gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC), wait);
     census.Add(call.address, id);
-    if (id.empty() || listed == ListedMembers::kAwait) continue;
-    for (const auto& one : call.response.members()) census.Skip(one.address());
+    // A member without a leader may be cut off, and have old data.
+    if (!id.empty() && id == options.pin.ensemble_id &&
+        call.response.leader_id() != 0) {
+      break;
+    }
   }
   for (auto& [address, call] : calls) call.context.TryCancel();
   queue.Shutdown();

@@ -32,8 +32,6 @@ class EnsembleCensus {
   // Records the end of a call. `ensemble_id` is empty if the server named none.
   // If `address` is a name for several servers, each of them is now awaited.
   void Add(const std::string& address, const std::string& ensemble_id);
-  // Stops waiting for a server, because an ensemble lists it as its own.
-  void Skip(const std::string& address);
 
   const std::set<std::string>& awaited() const { return awaited_; }
   const Ensembles& ensembles() const { return ensembles_; }
@@ -44,13 +42,11 @@ class EnsembleCensus {
   Ensembles ensembles_;
 };
 
-// Whether to wait for the members that an answering member lists.
-enum class ListedMembers { kSkip, kAwait };
-
 // Asks all endpoints at once. It waits `options.timeout_ms` for the first
-// ensemble, and as long again for the other endpoints, but ends as soon as the
-// pinned ensemble answers. Endpoints that fail are left out. Blocks.
-Ensembles AskForEnsembles(const AdminOptions& options, ListedMembers listed);
+// ensemble, and as long again for the other endpoints, but ends as soon as a
+// member of the pinned ensemble answers that knows a leader. Endpoints that
+// fail and members that have stopped are left out. Blocks.
+Ensembles AskForEnsembles(const AdminOptions& options);
 
 }  // namespace quorate::client
 

@@ -88,4 +88,21 @@ absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   return WriteFileAtomically(path, FormatPin(raised));
 }
 
+std::string SaveFirstPin(const Console& console, const std::string& path,
+                         const std::string& ensemble_id) {
+  // An existing file is not even locked, because its place may be read-only.
+  const absl::Status saved = FileExists(path)
+                                 ? absl::OkStatus()
+                                 : SavePin(path, {.ensemble_id = ensemble_id});
+  const absl::StatusOr<client::Pin> stored = LoadPin(path);
+  if (stored.ok() && !stored->ensemble_id.empty()) return stored->ensemble_id;
+  if (!saved.ok()) {
+    console.Warn(
+        absl::StrCat("the pin file was not written, so later commands may use "
+                     "another ensemble: ",
+                     saved.message()));
+  }
+  return ensemble_id;
+}
+
 }  // namespace quorate::tools

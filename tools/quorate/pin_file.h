@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "coord/client/session.h"
+#include "tools/common/console.h"
 
 namespace quorate::tools {
 
@@ -28,6 +29,12 @@ absl::StatusOr<client::Pin> LoadPin(const std::string& path);
 // Nothing happens if `pin` has met no ensemble. Pinned: the file names another
 // ensemble by now. Local: it cannot be written.
 absl::Status SavePin(const std::string& path, const client::Pin& pin);
+
+// For a client of the brokers, which sees no zxid. Creates the file if there is
+// none, and warns if that fails. Returns the ensemble to use: `ensemble_id`,
+// unless the file names another one.
+std::string SaveFirstPin(const Console& console, const std::string& path,
+                         const std::string& ensemble_id);
 
 }  // namespace quorate::tools
 

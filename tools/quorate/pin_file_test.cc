@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <cstdint>
+#include <sstream>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -48,6 +49,23 @@ TEST_F(PinFileTest, NeverChangesTheEnsemble) {
   ASSERT_TRUE(SavePin(path_, Pin('a', 1)).ok());
   EXPECT_EQ(ExitCodeOf(SavePin(path_, Pin('b', 2))), ExitCode::kRefused);
   EXPECT_EQ(*LoadPin(path_), Pin('a', 1));
+}
+
+TEST_F(PinFileTest, AFirstPinIsWrittenOnlyWhereThereIsNone) {
+  std::ostringstream said;
+  const Console console{.out = said, .err = said};
+  const std::string id = Pin('a', 0).ensemble_id;
+  EXPECT_EQ(SaveFirstPin(console, path_ + ".new", id), id);
+  EXPECT_EQ(*LoadPin(path_ + ".new"), Pin('a', 0));
+
+  ASSERT_TRUE(WriteFileAtomically(path_, FormatPin(Pin('b', 7))).ok());
+  EXPECT_EQ(SaveFirstPin(console, path_, id), Pin('b', 7).ensemble_id);
+  EXPECT_EQ(*LoadPin(path_), Pin('b', 7));
+  EXPECT_FALSE(FileExists(path_ + ".lock"));
+  EXPECT_EQ(said.str(), "");
+
+  EXPECT_EQ(SaveFirstPin(console, path_ + ".missing/pin", id), id);
+  EXPECT_TRUE(said.str().starts_with("warning: ")) << said.str();
 }
 
 TEST_F(PinFileTest, OtherFilesStay) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -48,8 +49,17 @@ constexpr absl::Duration kSearchTimeout = absl::Seconds(2);
 
 constexpr auto kLocal = client::Consistency::kLocal;
 
+// Asks `members` first, because a member of another ensemble would end the
+// read. Otherwise the endpoints keep their order.
 absl::StatusOr<std::vector<std::string>> ReadRegistrations(
-    const client::AdminOptions& options) {
+    client::AdminOptions options, const std::set<std::string>& members) {
+  for (const std::string& member : members) {
+    if (std::ranges::count(options.endpoints, member) == 0)
+      options.endpoints.push_back(member);
+  }
+  std::ranges::stable_partition(options.endpoints, [&](const std::string& at) {
+    return members.contains(at);
+  });
   ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
   ASSIGN_OR_RETURN(
       const client::ReadResult ids,
@@ -72,7 +82,7 @@ absl::StatusOr<client::Ensembles> FindEnsembles(
     const client::AdminOptions& options) {
   client::AdminOptions census = options;
   census.timeout_ms = std::min(client::kCensusWaitMs, options.timeout_ms / 2);
-  auto found = client::AskForEnsembles(census, client::ListedMembers::kSkip);
+  auto found = client::AskForEnsembles(census);
   const std::string& pinned = options.pin.ensemble_id;
   if (!pinned.empty()) return client::Ensembles{{pinned, found[pinned]}};
   if (!found.empty()) return found;
@@ -80,7 +90,7 @@ absl::StatusOr<client::Ensembles> FindEnsembles(
   ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
   RETURN_IF_ERROR(
       admin->Read(client::Exists{broker::kBrokersPath}, kLocal).status());
-  found = client::AskForEnsembles(census, client::ListedMembers::kSkip);
+  found = client::AskForEnsembles(census);
   found.try_emplace(admin->pin().ensemble_id);
   return found;
 }
@@ -106,14 +116,8 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   std::vector<std::string> brokers;
   absl::Status failure;
   for (const auto& [id, members] : ensembles) {
-    // Its own members come first, because a stray one would end the read.
-    client::AdminOptions one = options;
-    one.pin.ensemble_id = id;
-    for (const std::string& member : members) {
-      std::erase(one.endpoints, member);
-      one.endpoints.insert(one.endpoints.begin(), member);
-    }
-    const auto found = ReadRegistrations(one);
+    options.pin.ensemble_id = id;
+    const auto found = ReadRegistrations(options, members);
     failure.Update(found.status());
     if (!found.ok() || found->empty()) continue;
     brokers.insert(brokers.end(), found->begin(), found->end());
@@ -140,6 +144,25 @@ std::vector<std::string> SearchBrokers(const Context& context, Accept accept) {
     brokers = RegisteredBrokers(context, kSearchTimeout, accept);
   }
   return brokers.value_or(std::vector<std::string>());
+}
+
+// Pins the ensemble of --dir, or else the first that the command's clients
+// find. The file is written at once, because a consumer may run until it is
+// killed.
+void PinFirstEnsemble(const Context& context,
+                      const std::vector<std::string>& lists,
+                      broker::ClientOptions& options) {
+  options.ensemble_id = EnsembleIn(context.options().ClusterOfBrokers(lists));
+  options.shared_pin = context.options().broker_pin;
+  if (context.options().pin_file.empty()) return;
+  const auto store = [&context](const std::string& id) {
+    return SaveFirstPin(context.console(), context.options().pin_file, id);
+  };
+  if (options.ensemble_id.empty()) {
+    options.shared_pin->SetStore(store);
+  } else {
+    options.ensemble_id = store(options.ensemble_id);
+  }
 }
 
 }  // namespace
@@ -199,6 +222,12 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
                    "or --dir DIR"));
 }
 
+absl::StatusOr<std::vector<std::string>> BrokersOfPinnedEnsemble(
+    const client::AdminOptions& options) {
+  ASSIGN_OR_RETURN(client::Ensembles ensembles, FindEnsembles(options));
+  return ReadRegistrations(options, ensembles[options.pin.ensemble_id]);
+}
+
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none, Accept accept) {
@@ -213,8 +242,7 @@ absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     options.ensemble_id = std::move(pin.ensemble_id);
   }
   if (options.ensemble_id.empty() && accept == Accept::kOneEnsemble) {
-    options.ensemble_id = EnsembleIn(context.options().ClusterOfBrokers(lists));
-    options.shared_pin = context.options().broker_pin;
+    PinFirstEnsemble(context, lists, options);
   }
   if (lists.empty()) {
     options.find_brokers = [&context, accept] {

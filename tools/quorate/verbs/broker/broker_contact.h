@@ -45,9 +45,15 @@ absl::StatusOr<std::vector<std::string>> BrokerEndpoints(
     IfNoBroker if_none = IfNoBroker::kFail,
     Accept accept = Accept::kOneEnsemble);
 
+// Returns the addresses of the brokers that are registered with the ensemble
+// that `options` pin. NoNode: it has never had brokers.
+absl::StatusOr<std::vector<std::string>> BrokersOfPinnedEnsemble(
+    const client::AdminOptions& options);
+
 // With these endpoints, the pin that all clients of the command share, and
 // --timeout for each call. Errors as above, and Local. The client repeats the
-// lookup whenever no broker answers, so `context` must outlive it.
+// lookup whenever no broker answers, so `context` must outlive it. A missing
+// --pin-file is written as soon as the ensemble is known.
 absl::StatusOr<broker::ClientOptions> BrokerClientOptions(
     const Context& context, const std::vector<std::string>& lists,
     IfNoBroker if_none = IfNoBroker::kFail,
