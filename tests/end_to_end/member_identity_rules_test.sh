@@ -63,6 +63,16 @@ expect 4 "rule 1 (ensemble id)*belongs to ensemble" \
 equal "${before}" "$(version)" "configuration version of the other ensemble"
 expect 3 "is founding its own ensemble" member add "${address}"
 
+# A change can be repeated under a host name while its newcomer is down.
+free_address
+start_coordd named --id 77 --listen "${address}" --join 127.0.0.1:1
+add=(member add --change-id a1 --dir "${other}")
+await 0 "learners {77}" "${add[@]}" "localhost:${address##*:}"
+kill -KILL "${started_pids[-1]}"
+await_exit "${started_pids[-1]}"
+expect 0 "was made already" "${add[@]}" "localhost:${address##*:}"
+expect 2 "names another change" "${add[@]}" localhost:1
+
 # --- 4: a wiped disk is another member -----------------------------------------
 quorate cluster kill 4 > /dev/null
 rm -r "${dir}/member-4/data"
