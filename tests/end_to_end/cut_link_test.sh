@@ -57,6 +57,9 @@ expect_no_warning member can-stop 2
 await 0 "warning: ${WARNING}*ACCEPTED" member plan --remove 1
 expect_no_warning member plan --remove 2
 expect_no_warning member plan --remove 4
+await 0 "warning: this leaves only two voters*ACCEPTED" member plan --remove 2
+[[ "$(quorate member plan --remove 2 --promote 4 2>&1)" != *"leaves only"* ]] ||
+  fail "a replacement is taken for a reduction"
 
 echo "every command that removes a voter warns"
 for id in 4 5; do expect_no_warning member promote "${id}"; done

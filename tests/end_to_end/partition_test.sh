@@ -111,6 +111,6 @@ export QUORATE_DIR="${SCRATCH}/shrinking"
 cluster_up "${QUORATE_DIR}" --members 3 \
   --coordd-flag --limit=stabilisation_ms=1000 > /dev/null
 expect 0 "" cluster partition 1
-expect 0 "{2 3}" cluster shrink 2
+expect 0 "survives no failure*{2 3}" cluster shrink 2
 
 report

@@ -133,7 +133,7 @@ std::string DescribeCutLink(const coord::v1::CutLink& link) {
       "them");
 }
 
-std::vector<std::string> WarningsOfRemoval(
+std::vector<std::string> WarningsOfCutLinks(
     const MembersResponse& members,
     const coord::v1::ChangeMembershipRequest& request) {
   std::set<uint64_t> leaving;
@@ -146,6 +146,25 @@ std::vector<std::string> WarningsOfRemoval(
     if (!leaving.empty() && !leaving.contains(link.lower_id()) &&
         !leaving.contains(link.higher_id()))
       warnings.push_back(DescribeCutLink(link));
+  }
+  return warnings;
+}
+
+std::vector<std::string> WarningsOfRemoval(
+    const MembersResponse& members,
+    const coord::v1::ChangeMembershipRequest& request) {
+  std::vector<std::string> warnings = WarningsOfCutLinks(members, request);
+  std::set<uint64_t> voters;
+  for (const MemberInfo& member : members.members()) {
+    if (member.voter()) voters.insert(member.id());
+  }
+  const size_t before = voters.size();
+  voters.insert(request.promote().begin(), request.promote().end());
+  for (const uint64_t id : request.remove()) voters.erase(id);
+  if (voters.size() < before && voters.size() < 3) {
+    warnings.push_back(absl::StrCat(
+        "this leaves only ", voters.size() == 1 ? "one voter" : "two voters",
+        ", so the ensemble survives no failure of a voter until it has three"));
   }
   return warnings;
 }

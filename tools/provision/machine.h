@@ -45,6 +45,10 @@ std::string DescribeTrouble(const Machine& machine);
 
 std::string DescribeCutLink(const coord::v1::CutLink& link);
 // If `request` removes a voter, describes the cut links between the others.
+std::vector<std::string> WarningsOfCutLinks(
+    const coord::v1::MembersResponse& members,
+    const coord::v1::ChangeMembershipRequest& request);
+// The same, and a warning if `request` reduces the voters to fewer than three.
 std::vector<std::string> WarningsOfRemoval(
     const coord::v1::MembersResponse& members,
     const coord::v1::ChangeMembershipRequest& request);
