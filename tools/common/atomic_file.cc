@@ -184,7 +184,8 @@ std::string DirectoryOf(const std::string& path) {
 
 bool LockFile::IsHeld(const std::string& path) {
   const Fd probe(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  return probe.get() >= 0 && flock(probe.get(), LOCK_SH | LOCK_NB) != 0;
+  return probe.get() >= 0 && flock(probe.get(), LOCK_SH | LOCK_NB) != 0 &&
+         errno == EWOULDBLOCK;
 }
 
 absl::StatusOr<LockFile> LockFile::Lock(const std::string& path) {
@@ -193,6 +194,7 @@ absl::StatusOr<LockFile> LockFile::Lock(const std::string& path) {
   // A disk that fails is often made read-only; what runs can still be stopped.
   if (lock.fd_.get() < 0 && errno == EROFS) {
     lock.fd_ = Fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (lock.fd_.get() < 0 && errno == ENOENT) errno = EROFS;
   }
   if (lock.fd_.get() < 0)
     return SystemError(absl::StrCat("cannot open ", path), errno);
