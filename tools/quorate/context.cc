@@ -267,8 +267,8 @@ absl::Status Context::OpenSession() {
   ASSIGN_OR_RETURN(client::SessionOptions options, NewSessionOptions());
   if (state == State::kExpired) {
     console_.Remark(
-        "the session has expired and its ephemeral znodes were deleted; "
-        "opening a new session");
+        "the session has expired, and the ensemble will delete any ephemeral "
+        "znodes that it still has; opening a new session");
   }
   const Progress progress(
       console_,
@@ -342,7 +342,7 @@ absl::Status Context::AddLikelyCause(const absl::Status& status) const {
   }
   if (ExitCodeOf(status) != ExitCode::kUnreachable) return status;
   const absl::StatusOr<client::Pin> pin = LoadPin(options_.pin_file);
-  if (!pin.ok() || pin->ensemble_id.empty()) return status;
+  if (!pin.ok() || pin->highest_zxid == 0) return status;
   return SayMore(
       status, absl::StrCat("; members refuse to answer until they reach zxid ",
                            FormatZxid(pin->highest_zxid),

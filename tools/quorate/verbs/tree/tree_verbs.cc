@@ -90,7 +90,8 @@ absl::Status HoldSession(Context& context, client::Session& session,
     if (interrupt.Wait(absl::Milliseconds(200))) return absl::OkStatus();
   }
   return absl::AbortedError(
-      "the session has expired and its ephemeral znodes were deleted");
+      "the session has expired, and the ensemble will delete any ephemeral "
+      "znodes that it still has");
 }
 
 struct CreateOptions {
