@@ -43,7 +43,8 @@ std::string StopAdvice(const absl::Status& why, const AdviceFacts& facts) {
       facts.peers.empty() ? "HOST:PORT,..." : absl::StrJoin(facts.peers, ",");
   if (facts.stop_cause == consensus::StopCause::kGaveWay) {
     return "to join another ensemble that serves, and set this data aside: "
-           "quorate member resume --rejoin; "
+           "quorate member resume --rejoin (if this member knows no address of "
+           "it, first restart it with --join); "
            "to serve this data again, end the other ensemble with quorate "
            "retire, then: "
            "quorate member resume";

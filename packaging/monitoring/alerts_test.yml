@@ -283,7 +283,7 @@ tests:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
               summary: Several brokers of quorate act as the controller.
-              description: Run quorate controller show, and check that all brokers use one ensemble.
+              description: Run quorate controller show. If it names two ensembles, see "A second ensemble has formed" in docs/recovery.md.
 
   - interval: 1m
     input_series:

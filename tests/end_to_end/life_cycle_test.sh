@@ -66,7 +66,7 @@ expect 4 "different ensembles" health --timeout 1m
 
 echo "a rejoin keeps the data while no ensemble serves"
 expect 0 "members 2 have stopped" retire "$(id_of_ensemble 2)" --endpoints "${at[2]}"
-expect 4 "keeps its data" member resume --rejoin --timeout 2m
+expect 4 "keeps its data*--join" member resume --rejoin --timeout 2m
 for i in 1 2 3; do await 0 "stopped: " status --endpoints "${at[i]}"; done
 expect 0 "${at[3]} runs as member 3" member resume --timeout 2m \
   --endpoints "${at[1]},${at[3]}"

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Plays the outage's three links (docs/concepts.md). It shows what stops each,
-# and then lets it happen, so that the next defence is tested alone.
+# and then lets it happen, so that the next defence is tested alone. It ends
+# with the recovery of docs/recovery.md.
 # Usage: three_links_test.sh QUORATE COORDD BROKERD
 
 # shellcheck source=tests/end_to_end/cluster.sh
@@ -73,6 +74,7 @@ expect 1 NoNode stat /broker --endpoints "${second}"
 # The operator formats it for the second ensemble alone.
 expect_brokerd 0 "${second_id}" --format --bootstrap --dir stray --id 2 --endpoints "${second}"
 start_broker stray "${stray}" "${second}"
+stray_pid=$!
 await 0 created topic create t --brokers "${stray}"
 
 # --- Link 3: clients believe that broker ---------------------------------------
@@ -119,9 +121,33 @@ send 1 WrongEnsemble 9 --brokers "${address},${stray}"
 equal "$(seq 8)" "$(quorate consume t --until-end --dir real)" "the real topic"
 equal "" "$(quorate consume t --until-end --brokers "${stray}" 2>&1)" "the stray topic"
 
-# A controller that has lost its ensemble is not shown in office.
+# A client that knows only the stray broker believes it, and pins its ensemble.
+send 0 "1 of 1" 9 --brokers "${stray}" --pin-file stray.pin
+expect 4 WrongEnsemble topic list --brokers "${brokers%,*}" --pin-file stray.pin
+
+# --- The recovery --------------------------------------------------------------
+for command in status health; do
+  await 4 "${real_id} at ${real} ?serving, members: 3,*docs/recovery.md" \
+    "${command}" --endpoints "${members}"
+done
 expect 0 '"in_office":true' controller show --brokers "${stray}" --json
-kill -KILL "${second_pid}"
+expect 0 "stop its brokers*${stray}*broker salvage*--rejoin --endpoints ${second}" \
+  retire "${second_id}" --endpoints "${members}"
+# Its member no longer counts, and its controller is not shown in office.
+expect 0 '"t"' topic list --json --endpoints "${members}"
 await 0 '"in_office":false' controller show --brokers "${stray}" --json
+
+kill -KILL "${stray_pid}" "${second_pid}"
+await_exit "${stray_pid}"
+await_exit "${second_pid}"
+start_coordd second --id 9 --listen "${second}" --join "${real}"
+await 0 stopped status --endpoints "${second}"
+expect 0 "127.0.0.1:1 did not answer*runs as member" member resume --rejoin \
+  --endpoints "${second},127.0.0.1:1" --timeout 2m
+await 0 healthy health --endpoints "${members}"
+
+expect 0 "" broker salvage stray --dlq salvaged.db
+expect 0 "1 sent again" dlq replay --spool salvaged.db --topic t --dir real
+equal "$(seq 9)" "$(quorate consume t --until-end --dir real)" "the recovered topic"
 
 report

@@ -26,7 +26,9 @@
 #include "tools/common/table.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/pin_file.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -141,6 +143,14 @@ std::optional<bool> IsInOffice(const broker::MetadataView& view,
   return in_office;
 }
 
+// Only the controller's own row says "yes", or there would seem to be several.
+std::string InOfficeCell(const broker::MetadataView& view,
+                         std::optional<bool> in_office) {
+  if (!in_office) return "unknown";
+  if (!*in_office) return "no";
+  return view.broker_id == view.image.controller.broker_id ? "yes" : "";
+}
+
 // Returns "" if all brokers belong to one ensemble.
 std::string DescribeStrays(const Views& views) {
   client::Ensembles ensembles;
@@ -190,7 +200,7 @@ void PrintViews(const Console& console, const Views& views) {
         {address, absl::StrCat(view->broker_id), absl::StrCat(token.broker_id),
          absl::StrCat(token.controller_epoch),
          absl::StrCat(view->image.version), ensemble,
-         in_office ? (*in_office ? "yes" : "no") : "unknown"},
+         InOfficeCell(*view, in_office)},
         json);
     if (token.broker_id == view->broker_id && in_office == true)
       table.PaintLast(Colour::kGreen);
@@ -203,7 +213,7 @@ void PrintViews(const Console& console, const Views& views) {
   }
   if (!split.empty()) {
     console.Warn("the brokers belong to " + split +
-                 ". No election ends this; stop the brokers of the wrong one");
+                 ". No election ends this; " + kSeeSecondEnsemble);
   }
   if (console.json) return;
   if (split.empty() && opinions.size() > 1) {
@@ -216,6 +226,18 @@ void PrintViews(const Console& console, const Views& views) {
   if (unsafe) {
     console.out << "\n" << console.Paint(Colour::kRed, kUnpinned) << "\n";
   }
+}
+
+// Writes a missing --pin-file, if all brokers that answer name one ensemble.
+void PinIfUnanimous(const Context& context, const Views& views) {
+  std::set<std::string> ids;
+  for (const auto& [address, view] : views) {
+    if (view.ok()) ids.insert(view->ensemble_id);
+    // A broker that refuses may belong to another ensemble.
+    if (client::ErrorInfoOf(view.status())) return;
+  }
+  if (ids.size() == 1 && !context.options().pin_file.empty())
+    SaveFirstPin(context.console(), context.options().pin_file, *ids.begin());
 }
 
 absl::Status RunShow(Context& context) {
@@ -249,6 +271,7 @@ absl::Status RunShow(Context& context) {
     answered = answered || view.ok();
   }
   if (!answered) return failure;
+  PinIfUnanimous(context, views);
   PrintViews(context.console(), views);
   context.console().out << std::flush;
   return absl::OkStatus();
@@ -263,6 +286,7 @@ void AddBrokerVerbs(CommandLine& line, Context& context) {
       .Example("quorate broker list")
       .Does([&context] { return RunList(context); });
   AddAdoptVerb(broker, context);
+  AddSalvageVerb(broker, context);
   Verb controller = line.AddVerb(
       "controller",
       "inspect the controller, the broker that assigns partitions");

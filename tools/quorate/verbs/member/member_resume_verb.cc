@@ -49,6 +49,17 @@ absl::StatusOr<coord::v1::StatusResponse> AwaitResumed(
                                    " has not come back in time; see its log"));
 }
 
+std::string WhyNotRejoined(const std::string& endpoint) {
+  return absl::StrCat(
+      "the member at ", endpoint,
+      " stays stopped and keeps its data, because no ensemble that it could "
+      "join serves at the addresses that it knows. Restart the stopped members "
+      "with --join HOST:PORT in place of --founders, naming a member of the "
+      "ensemble that you keep, and repeat this command. If that ensemble has "
+      "stopped too, first resume it, with only its own members in --endpoints "
+      "and without --rejoin");
+}
+
 absl::Status RunResume(Context& context, bool rejoin) {
   const Console& console = context.console();
   const absl::Time ordered = absl::Now();
@@ -63,8 +74,13 @@ absl::Status RunResume(Context& context, bool rejoin) {
   request.set_rejoin(rejoin);
   std::vector<std::string> resumed;
   for (size_t i = 0; i < before.size(); ++i) {
-    if (!before[i].ok() || !before[i]->has_stopped()) continue;
     const std::string& endpoint = admin->endpoints()[i];
+    if (!before[i].ok()) {
+      console.Warn(endpoint +
+                   " did not answer; if it is to be resumed, repeat this "
+                   "command once it has started");
+    }
+    if (!before[i].ok() || !before[i]->has_stopped()) continue;
     ASSIGN_OR_RETURN(const auto answer, admin->Resume(endpoint, request));
     if (answer.was_stopped()) resumed.push_back(endpoint);
   }
@@ -79,11 +95,7 @@ absl::Status RunResume(Context& context, bool rejoin) {
       return RuleError(
           static_cast<consensus::Rule>(status.stopped().rule()),
           rejoin
-              ? absl::StrCat("the member at ", endpoint,
-                             " stays stopped and keeps its data, because no "
-                             "ensemble serves that it could join; first run "
-                             "quorate member resume on the members whose "
-                             "data you want")
+              ? WhyNotRejoined(endpoint)
               : absl::StrCat("the member at ", endpoint,
                              " has stopped again: ", status.stopped().message(),
                              "; stop the other side first, or pass --rejoin"));
@@ -113,7 +125,8 @@ void AddMemberResumeVerb(Verb& group, Context& context) {
       .Flag("--rejoin", rejoin.get(),
             "set their data aside in removed-*, and let them join the other "
             "side as learners under new ids. They do so only if that side "
-            "serves")
+            "serves at an address that they know; otherwise restart them with "
+            "--join first")
       .Example("quorate member resume")
       .Example("quorate member resume --rejoin --endpoints a.example:7400")
       .Does([rejoin, &context] { return RunResume(context, *rejoin); });

@@ -1,7 +1,9 @@
 #include "tools/quorate/verbs/member/membership_check.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -84,12 +86,60 @@ void WarnOfBadLinks(const coord::v1::MembersResponse& all,
   }
 }
 
+// Returns "" if there is no leader.
+std::string ListedLeaderAddress(const coord::v1::MembersResponse& all,
+                                const coord::v1::AddressUpdate& update) {
+  const coord::v1::MemberInfo* leader = FindMember(all, all.leader_id());
+  if (leader == nullptr) return "";
+  return std::string(consensus::WithoutAlias(
+      update.id() == leader->id() ? update.address() : leader->address()));
+}
+
+using StatusByAddress = std::map<std::string, StatusAnswer>;
+
+// One round serves all checks, so that silent addresses cost only one timeout.
+StatusByAddress AskEveryAddress(client::AdminClient& probe,
+                                const coord::v1::MembersResponse& all,
+                                const std::string& leader_address) {
+  std::vector<std::string> addresses = AddressesToAsk(probe, all);
+  if (!leader_address.empty() &&
+      std::ranges::count(addresses, leader_address) == 0) {
+    addresses.push_back(leader_address);
+  }
+  const std::vector<StatusAnswer> answers = AskInParallel(
+      addresses, [&](const std::string& at) { return probe.Status(at); });
+  StatusByAddress statuses;
+  for (size_t i = 0; i < addresses.size(); ++i)
+    statuses.emplace(addresses[i], answers[i]);
+  return statuses;
+}
+
+void WarnUnlessLeaderIsAt(const std::string& listed,
+                          const coord::v1::MembersResponse& all,
+                          const StatusByAddress& statuses,
+                          const Console& console) {
+  const uint64_t id = all.leader_id();
+  const coord::v1::MemberInfo* leader = FindMember(all, id);
+  if (leader == nullptr || listed.empty()) return;
+  const auto is_leader = [&](const StatusAnswer& answer) {
+    return answer.ok() && answer->member_id() == id &&
+           answer->incarnation() == leader->incarnation();
+  };
+  if (is_leader(statuses.at(listed))) return;
+  for (const auto& [address, answer] : statuses) {
+    if (!is_leader(answer) || answer->address() == listed) continue;
+    return console.Warn(absl::StrFormat(
+        "leader %d advertises %s, but is listed at %s and did not answer "
+        "there, so the next election may fail; restart it at the listed "
+        "address, or run `quorate member update %d %s`",
+        id, answer->address(), listed, id, answer->address()));
+  }
+}
+
 // Only the members that call the other ensemble, or are called, know of it.
-absl::Status CheckNoRival(client::AdminClient& probe,
-                          const coord::v1::MembersResponse& all) {
-  const auto ask = [&](const std::string& at) { return probe.Status(at); };
-  for (const StatusAnswer& answer :
-       AskInParallel(AddressesToAsk(probe, all), ask)) {
+absl::Status CheckNoRival(const coord::v1::MembersResponse& all,
+                          const StatusByAddress& statuses) {
+  for (const auto& [address, answer] : statuses) {
     if (!answer.ok() || answer->ensemble_id() != all.ensemble_id() ||
         answer->rival_ensemble_id().empty() || answer->has_stopped()) {
       continue;
@@ -97,12 +147,13 @@ absl::Status CheckNoRival(client::AdminClient& probe,
     return RuleError(
         consensus::Rule::kUnanimousBootstrap,
         absl::StrCat(
-            "not healthy: this ensemble, ", FormatId(all.ensemble_id()),
-            ", has met the related ensemble ",
+            "not healthy: this ensemble, ", FormatId(all.ensemble_id()), " at ",
+            address, ", has met the related ensemble ",
             FormatId(answer->rival_ensemble_id()), " at ",
             answer->rival_address(),
             "; look at the data of both, and stop the one that you give "
-            "up with `quorate retire ENSEMBLE_ID --endpoints ADDRESS`"));
+            "up with `quorate retire ENSEMBLE_ID --endpoints ADDRESS`; ",
+            kSeeSecondEnsemble));
   }
   return absl::OkStatus();
 }
@@ -112,40 +163,27 @@ absl::Status CheckNoRival(client::AdminClient& probe,
 void WarnOfLeaderAddress(Context& context,
                          const coord::v1::MembersResponse& all,
                          const coord::v1::AddressUpdate& update) {
-  const uint64_t id = all.leader_id();
-  const coord::v1::MemberInfo* leader = FindMember(all, id);
   const auto probe = context.NewAdmin(kCheckTimeout);
-  if (leader == nullptr || !probe.ok()) return;
-  const auto ask = [&](const std::string& at) { return (*probe)->Status(at); };
-  const auto is_leader = [&](const StatusAnswer& answer) {
-    return answer.ok() && answer->member_id() == id &&
-           answer->incarnation() == leader->incarnation();
-  };
-  const std::string listed(consensus::WithoutAlias(
-      update.id() == id ? update.address() : leader->address()));
-  if (is_leader(ask(listed))) return;
-  for (const auto& answer : AskInParallel(AddressesToAsk(**probe, all), ask)) {
-    if (!is_leader(answer) || answer->address() == listed) continue;
-    return context.console().Warn(absl::StrFormat(
-        "leader %d advertises %s, but is listed at %s and did not answer "
-        "there, so the next election may fail; restart it at the listed "
-        "address, or run `quorate member update %d %s`",
-        id, answer->address(), listed, id, answer->address()));
-  }
+  if (!probe.ok()) return;
+  const std::string listed = ListedLeaderAddress(all, update);
+  WarnUnlessLeaderIsAt(listed, all, AskEveryAddress(**probe, all, listed),
+                       context.console());
 }
 
 absl::Status CheckMembership(Context& context) {
   ASSIGN_OR_RETURN(const auto probe, context.NewAdmin(kCheckTimeout));
   if (probe->endpoints().size() > 1) {
-    RETURN_IF_ERROR(CheckOneEnsemble(AskEveryEndpoint(*probe)));
+    RETURN_IF_ERROR(CheckOneEnsemble(*probe, AskEveryEndpoint(*probe)));
   }
   ASSIGN_OR_RETURN(client::AdminClient * admin, context.Admin());
   const absl::StatusOr<coord::v1::MembersResponse> all = admin->Members();
   // A client without a role may use `health`, but may not list the members.
   if (!all.ok()) return absl::OkStatus();
   WarnOfBadLinks(*all, context.console());
-  WarnOfLeaderAddress(context, *all, /*update=*/{});
-  RETURN_IF_ERROR(CheckNoRival(*probe, *all));
+  const std::string listed = ListedLeaderAddress(*all, /*update=*/{});
+  const StatusByAddress statuses = AskEveryAddress(*probe, *all, listed);
+  WarnUnlessLeaderIsAt(listed, *all, statuses, context.console());
+  RETURN_IF_ERROR(CheckNoRival(*all, statuses));
   return CheckSpareVoter(*all, context.console());
 }
 

@@ -25,6 +25,7 @@
 #include "tools/common/text.h"
 #include "tools/provision/view.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -78,6 +79,50 @@ bool BlocksEveryQuorum(const coord::v1::MembersResponse& all,
          (!all.joint() || blocks(&coord::v1::MemberInfo::outgoing_voter));
 }
 
+using BrokersToStop = absl::StatusOr<std::vector<std::string>>;
+
+BrokersToStop FindBrokersToStop(Context& context,
+                                const std::string& ensemble_id,
+                                const std::vector<std::string>& addresses) {
+  ASSIGN_OR_RETURN(client::AdminOptions options,
+                   context.NewAdminOptions(kRetireCallTimeout));
+  options.endpoints = addresses;
+  options.pin = {.ensemble_id = ensemble_id};
+  BrokersToStop brokers = BrokersOfPinnedEnsemble(options);
+  if (KindOf(brokers.status()) == "NoNode") brokers.emplace();
+  return brokers;
+}
+
+// `members` are the addresses of those that have stopped.
+std::string AdviceAfterRetiring(const std::vector<std::string>& members,
+                                const BrokersToStop& brokers) {
+  std::string advice;
+  if (!brokers.ok()) {
+    advice =
+        "its brokers could not be listed; stop any that it has, because they "
+        "go on acknowledging messages\n";
+  } else if (!brokers->empty()) {
+    advice = absl::StrCat(
+        "stop its brokers now, because they go on acknowledging messages: ",
+        Printable(absl::StrJoin(*brokers, ","), 4'000), "\n");
+  }
+  if (!advice.empty()) {
+    advice +=
+        "to save each stopped broker's messages: quorate broker salvage "
+        "DATA_DIR --dlq FILE\n";
+  }
+  const std::string endpoints = absl::StrJoin(members, ",");
+  return absl::StrCat(
+      advice,
+      "to let the members join another ensemble: unless their flags name one "
+      "of its members, restart them with --join HOST:PORT in place of "
+      "--founders; then run quorate member resume --rejoin --endpoints ",
+      endpoints,
+      "\nto undo this, so that the retired ensemble serves again: quorate "
+      "member resume --endpoints ",
+      endpoints, "\nfor all steps, ", kSeeSecondEnsemble);
+}
+
 absl::Status RunRetire(Context& context, const std::string& id) {
   if (id.size() < kShortestIdPrefix ||
       !std::ranges::all_of(id, absl::ascii_isxdigit)) {
@@ -90,6 +135,9 @@ absl::Status RunRetire(Context& context, const std::string& id) {
   ASSIGN_OR_RETURN(const auto all,
                    FindEnsemble(*admin, absl::AsciiStrToLower(id)));
   const std::vector<std::string> addresses = AddressesToAsk(*admin, all);
+  // A stopped member answers no read.
+  const BrokersToStop brokers =
+      FindBrokersToStop(context, all.ensemble_id(), addresses);
   coord::v1::RetireRequest request;
   request.set_ensemble_id(all.ensemble_id());
   const auto answers = AskInParallel(addresses, [&](const std::string& at) {
@@ -97,16 +145,21 @@ absl::Status RunRetire(Context& context, const std::string& id) {
     return retired.ok() ? admin->Status(at) : StatusAnswer(retired);
   });
   std::vector<uint64_t> stopped;
+  std::vector<std::string> stopped_at;
   std::vector<uint64_t> missed;
   absl::Status failure;
   for (const coord::v1::MemberInfo& member : all.members()) {
-    const bool is_stopped =
-        std::ranges::any_of(answers, [&](const StatusAnswer& answer) {
+    const auto found =
+        std::ranges::find_if(answers, [&](const StatusAnswer& answer) {
           return answer.ok() && answer->member_id() == member.id() &&
                  answer->role() == "stopped";
         });
-    (is_stopped ? stopped : missed).push_back(member.id());
-    if (is_stopped) continue;
+    if (found != answers.end()) {
+      stopped.push_back(member.id());
+      stopped_at.push_back(addresses[found - answers.begin()]);
+      continue;
+    }
+    missed.push_back(member.id());
     const auto at = std::ranges::find(addresses, member.address());
     failure.Update(answers[at - addresses.begin()].status());
   }
@@ -126,13 +179,12 @@ absl::Status RunRetire(Context& context, const std::string& id) {
   context.console().Print(
       {{"ensemble_id", FormatId(all.ensemble_id())},
        {"stopped", stopped},
-       {"not_reached", missed}},
+       {"not_reached", missed},
+       {"brokers", brokers.ok() ? Json(*brokers) : Json()}},
       absl::StrCat("retired ensemble ", FormatId(all.ensemble_id()),
                    ": members ", absl::StrJoin(stopped, ", "),
-                   " have stopped, and keep their data\nto let them join "
-                   "another ensemble, once that serves: quorate member resume "
-                   "--rejoin\nto undo "
-                   "this: quorate member resume"));
+                   " have stopped, and keep their data\n",
+                   AdviceAfterRetiring(stopped_at, brokers)));
   return absl::OkStatus();
 }
 
@@ -143,7 +195,8 @@ void AddRetireVerb(CommandLine& line, Context& context) {
   line.AddVerb("retire",
                "stop all members of an ensemble that you give up, such as one "
                "side of a conflict. They keep their data, and stay stopped "
-               "until `member resume`")
+               "until `member resume`. It lists the ensemble's brokers, which "
+               "you must stop yourself")
       .Positional("ENSEMBLE_ID", id.get(),
                   "at least the first 8 characters of its id. One of its "
                   "members must be among the endpoints")

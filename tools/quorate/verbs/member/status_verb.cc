@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -160,9 +161,12 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
   }
   table.Print(console);
   if (console.json) return;
-  const std::vector<std::string> ensembles = EnsemblesOf(answers);
-  if (!ensembles.empty()) {
-    console.out << "\nensemble " << absl::StrJoin(ensembles, " and ") << "\n";
+  const client::Ensembles ensembles = EnsemblesOf(endpoints, answers);
+  if (!ensembles.empty()) console.out << "\n";
+  for (const auto& [id, at] : ensembles) {
+    console.out << "ensemble " << FormatId(id);
+    if (ensembles.size() > 1) console.out << " at " << absl::StrJoin(at, ",");
+    console.out << "\n";
   }
   if (ensembles.size() > 1) {
     console.out << console.Paint(
@@ -197,14 +201,13 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
 }
 
 absl::Status Run(Context& context) {
-  std::vector<std::string> endpoints;
+  std::unique_ptr<client::AdminClient> admin;
   std::vector<StatusAnswer> answers;
   context.AwaitStart(absl::Now() + context.timeout());
   {
     const Progress progress(context.console(), "waiting for the members");
     for (const absl::Duration patience : {kPatience, context.timeout()}) {
-      ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(patience));
-      endpoints = admin->endpoints();
+      ASSIGN_OR_RETURN(admin, context.NewAdmin(patience));
       answers = AskEveryEndpoint(*admin);
       RETURN_IF_ERROR(CheckNotCancelled());
       if (AnyAnswers(answers)) break;
@@ -213,12 +216,13 @@ absl::Status Run(Context& context) {
       }
     }
   }
-  PrintAll(context.console(), endpoints, answers);
-  if (AnyAnswers(answers)) return CheckOneEnsemble(answers);
+  PrintAll(context.console(), admin->endpoints(), answers);
+  if (AnyAnswers(answers)) return CheckOneEnsemble(*admin, answers);
   return WithHint(
       AsListOfAddresses(TimeoutError(absl::StrCat(
           "no member answered: ", answers.front().status().message()))),
-      "start the members, or pass their addresses with --endpoints");
+      "start the members, or pass their addresses with --endpoints, or a local "
+      "cluster with --dir");
 }
 
 }  // namespace

@@ -1,17 +1,56 @@
 #include "tools/quorate/verbs/member/statuses.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "tools/common/failure.h"
 #include "tools/common/parallel.h"
 #include "tools/common/text.h"
 #include "tools/provision/view.h"
 
 namespace quorate::tools {
+namespace {
+
+// Returns what helps a person to tell the ensemble `id` from another one.
+// REQUIRES: one of the `answers` names it.
+std::string FactsOfEnsemble(client::AdminClient& admin,
+                            const std::vector<StatusAnswer>& answers,
+                            const std::string& id) {
+  std::vector<size_t> own;
+  bool serves = false;
+  bool runs = false;
+  int64_t uptime_ms = 0;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    if (!answers[i].ok() || answers[i]->ensemble_id() != id) continue;
+    own.push_back(i);
+    serves = serves || answers[i]->serving();
+    runs = runs || !answers[i]->has_stopped();
+    uptime_ms = std::max(uptime_ms, answers[i]->uptime_ms());
+  }
+  // A stopped member does not replay its log, so its counts would mislead.
+  if (!runs) return "stopped";
+  const size_t newest = std::ranges::max(
+      own, {}, [&](size_t i) { return answers[i]->applied_zxid(); });
+  const coord::v1::StatusResponse& status = *answers[newest];
+  std::string facts = serves ? "serving" : "not serving";
+  const auto all = admin.MembersAt(admin.endpoints()[newest]);
+  if (all.ok() && all->ensemble_id() == id)
+    absl::StrAppend(&facts, ", members: ", all->members_size());
+  absl::StrAppend(&facts, ", znodes: ", status.znodes(),
+                  ", sessions: ", status.sessions(),
+                  ", longest uptime: ", FormatAge(uptime_ms));
+  if (!status.parent_ensemble_id().empty())
+    absl::StrAppend(&facts, ", made by a rescue or restore");
+  return facts;
+}
+
+}  // namespace
 
 std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin) {
   return AskInParallel(
@@ -29,26 +68,29 @@ std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
   return addresses;
 }
 
-std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers) {
-  std::vector<std::string> ids;
-  for (const StatusAnswer& answer : answers) {
-    if (!answer.ok() || answer->ensemble_id().empty()) continue;
-    ids.push_back(FormatId(answer->ensemble_id()));
+client::Ensembles EnsemblesOf(const std::vector<std::string>& endpoints,
+                              const std::vector<StatusAnswer>& answers) {
+  client::Ensembles ensembles;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    if (!answers[i].ok() || answers[i]->ensemble_id().empty()) continue;
+    ensembles[answers[i]->ensemble_id()].insert(endpoints[i]);
   }
-  std::sort(ids.begin(), ids.end());
-  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-  return ids;
+  return ensembles;
 }
 
-absl::Status CheckOneEnsemble(const std::vector<StatusAnswer>& answers) {
-  const std::vector<std::string> ids = EnsemblesOf(answers);
-  if (ids.size() <= 1) return absl::OkStatus();
-  return RuleError(
-      consensus::Rule::kEnsembleId,
-      absl::StrCat("these endpoints belong to different ensembles: ",
-                   absl::StrJoin(ids, " and "),
-                   "; correct the endpoints, or stop the members of the "
-                   "ensemble that must not serve"));
+absl::Status CheckOneEnsemble(client::AdminClient& admin,
+                              const std::vector<StatusAnswer>& answers) {
+  const client::Ensembles ensembles = EnsemblesOf(admin.endpoints(), answers);
+  if (ensembles.size() <= 1) return absl::OkStatus();
+  std::string message = "these endpoints belong to different ensembles:";
+  for (const auto& [id, endpoints] : ensembles) {
+    absl::StrAppend(&message, "\n  ", FormatId(id), " at ",
+                    absl::StrJoin(endpoints, ","), " (",
+                    FactsOfEnsemble(admin, answers, id), ")");
+  }
+  return WithHint(
+      RuleError(consensus::Rule::kEnsembleId, message),
+      absl::StrCat("correct the endpoints, or ", kSeeSecondEnsemble));
 }
 
 }  // namespace quorate::tools

@@ -9,9 +9,13 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "coord/client/admin.h"
+#include "coord/client/ensemble_census.h"
 #include "proto/coord/v1/admin.pb.h"
 
 namespace quorate::tools {
+
+inline constexpr char kSeeSecondEnsemble[] =
+    "see \"A second ensemble has formed\" in docs/recovery.md";
 
 using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 
@@ -23,11 +27,14 @@ std::vector<StatusAnswer> AskEveryEndpoint(client::AdminClient& admin);
 std::vector<std::string> AddressesToAsk(const client::AdminClient& admin,
                                         const coord::v1::MembersResponse& all);
 
-// Returns the ids of the ensembles that have answered, sorted.
-std::vector<std::string> EnsemblesOf(const std::vector<StatusAnswer>& answers);
+// Groups `endpoints` by the ensembles that their `answers` name.
+client::Ensembles EnsemblesOf(const std::vector<std::string>& endpoints,
+                              const std::vector<StatusAnswer>& answers);
 
-// Refuses, under rule 1, if more than one ensemble has answered.
-absl::Status CheckOneEnsemble(const std::vector<StatusAnswer>& answers);
+// Refuses, under rule 1, if the answers of AskEveryEndpoint() name more than
+// one ensemble. The error describes each, and prefers none.
+absl::Status CheckOneEnsemble(client::AdminClient& admin,
+                              const std::vector<StatusAnswer>& answers);
 
 }  // namespace quorate::tools
 
