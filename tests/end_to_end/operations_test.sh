@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs the sh blocks of a manual page in one shell, as a reader would, and
 # checks that every command that its text mentions exists.
-# Usage: operations_test.sh PAGE QUORATE COORDD
+# Usage: operations_test.sh PAGE QUORATE COORDD [BROKERD]
 
 set -euo pipefail
 # The usual limit in a terminal. Bazel gives its tests a higher one.
@@ -9,6 +9,10 @@ ulimit -Sn 1024
 page=$(realpath -- "$1")
 quorate=$(realpath -- "$2")
 coordd=$(realpath -- "$3")
+if (($# > 3)); then
+  QUORATE_BROKERD=$(realpath -- "$4")
+  export QUORATE_BROKERD
+fi
 
 scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/operations.XXXXXX")
 cd "${scratch}"
