@@ -69,6 +69,7 @@ TOUR = [
         "reprovision": [],
         "rescue": [],
         "resize": [":steady_writer"],
+        "set_aside": BROKERD,
         "shell": [],
         "snapshot": [],
         "subtree": [],
@@ -123,8 +124,8 @@ sh_test(
     name = "recovery_test",
     size = "large",
     srcs = ["operations_test.sh"],
-    args = ["$(rootpath %s)" % label for label in ["//docs:recovery.md"] + PROGRAMS],
-    data = ["//docs:recovery.md"] + PROGRAMS,
+    args = ["$(rootpath %s)" % label for label in ["//docs:recovery.md"] + PROGRAMS + BROKERD],
+    data = ["//docs:recovery.md"] + PROGRAMS + BROKERD,
 )
 
 script_test(

@@ -24,7 +24,7 @@ for verb in "" create get set delete stat sync ls multi watch acl "acl get" \
   "cluster connect-string" "snapshot from-zookeeper" bench put deleteall \
   "zookeeper rehearse" "zookeeper convert" "zookeeper go-back" \
   "zookeeper block" \
-  "cluster partition" "cluster heal" "member history" process \
+  "cluster partition" "cluster heal" "member history" process "broker salvage" \
   export import undo lock elect health help version; do
   # The words of a verb are arguments of their own.
   # shellcheck disable=SC2086
