@@ -6,9 +6,11 @@ folder_library(
     deps = [
         "//broker/client",
         "//broker/dlq",
+        "//broker/error",
         "//broker/record",
         "//coord/base",
         "//coord/client",
+        "@com_github_cyan4973_xxhash//:xxhash",
     ],
 )
 

@@ -21,7 +21,9 @@
 #include "broker/client/topic_partition.h"
 #include "broker/dlq/cut_letter.h"
 #include "broker/dlq/sqlite.h"
+#include "broker/processor/topic_sources.h"
 #include "broker/record/record_batch.h"
+#include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 
 namespace quorate::broker {
@@ -142,8 +144,10 @@ absl::StatusOr<std::unique_ptr<IdempotentProcessor>> IdempotentProcessor::Open(
         (*db)->Transaction([&] { return (*db)->Execute(options.create); });
     if (!created.ok()) return created;
   }
-  return std::unique_ptr<IdempotentProcessor>(new IdempotentProcessor(
+  std::unique_ptr<IdempotentProcessor> processor(new IdempotentProcessor(
       std::move(options), std::move(handler), *std::move(db)));
+  RETURN_IF_ERROR(processor->sources_->Load());
+  return processor;
 }
 
 IdempotentProcessor::IdempotentProcessor(ProcessorOptions options,
@@ -151,7 +155,13 @@ IdempotentProcessor::IdempotentProcessor(ProcessorOptions options,
                                          std::unique_ptr<Sqlite> db)
     : options_(std::move(options)),
       handler_(std::move(handler)),
-      db_(std::move(db)) {}
+      db_(std::move(db)),
+      sources_(std::make_shared<TopicSources>(*db_, options_.group)) {}
+
+uint64_t IdempotentProcessor::KeyOf(uint64_t topic_id,
+                                    const TopicPartition& partition) const {
+  return sources_->KeyOf(partition.topic, topic_id);
+}
 
 absl::Status IdempotentProcessor::Hook(ProcessorStep step) const {
   return options_.fault_hook ? options_.fault_hook(step) : absl::OkStatus();
@@ -318,7 +328,7 @@ absl::StatusOr<IdempotentProcessor::Verdict> IdempotentProcessor::Judge(
       "SELECT 1 FROM quorate_seen WHERE consumer_group = ?1"
       " AND message_id IN (?2, ?3) AND topic = ?4");
   if (!statement.ok()) return statement.status();
-  const std::string id = IdOf(topic_id, record);
+  const std::string id = IdOf(KeyOf(topic_id, record.partition), record);
   const std::string topic = TopicOf(record);
   statement->Bind(1, options_.group)
       .Bind(2, id)
@@ -335,10 +345,16 @@ absl::StatusOr<std::optional<int64_t>> IdempotentProcessor::Position(
       "SELECT next_offset FROM quorate_positions WHERE consumer_group = ?1"
       " AND topic = ?2 AND topic_id = ?3 AND partition = ?4");
   if (!statement.ok()) return statement.status();
-  BindPartition(*statement, options_.group, topic_id, partition);
+  BindPartition(*statement, options_.group, KeyOf(topic_id, partition),
+                partition);
   const absl::StatusOr<bool> row = statement->Step();
   if (!row.ok()) return row.status();
   return *row ? std::optional<int64_t>(statement->Int(0)) : std::nullopt;
+}
+
+absl::Status IdempotentProcessor::ResumeAfter(uint64_t topic_id,
+                                              const ConsumedRecord& record) {
+  return db_->Transaction([&] { return SetPosition(topic_id, record); });
 }
 
 absl::Status IdempotentProcessor::SetPosition(uint64_t topic_id,
@@ -347,15 +363,18 @@ absl::Status IdempotentProcessor::SetPosition(uint64_t topic_id,
       "INSERT INTO quorate_positions VALUES (?1, ?2, ?3, ?4, ?5)"
       " ON CONFLICT DO UPDATE SET next_offset = MAX(next_offset, ?5)");
   if (!statement.ok()) return statement.status();
-  BindPartition(*statement, options_.group, topic_id, record.partition)
+  BindPartition(*statement, options_.group, KeyOf(topic_id, record.partition),
+                record.partition)
       .Bind(5, record.offset + 1);
   absl::Status status = statement->Run();
   if (!status.ok()) return status;
+  RETURN_IF_ERROR(sources_->SaveFingerprint(topic_id, record));
   auto gone = db_->Prepare(
       "DELETE FROM quorate_attempts WHERE consumer_group = ?1 AND topic = ?2"
       " AND topic_id = ?3 AND partition = ?4 AND log_offset <= ?5");
   if (!gone.ok()) return gone.status();
-  BindPartition(*gone, options_.group, topic_id, record.partition)
+  BindPartition(*gone, options_.group, KeyOf(topic_id, record.partition),
+                record.partition)
       .Bind(5, record.offset);
   return gone->Run();
 }
@@ -369,7 +388,7 @@ absl::Status IdempotentProcessor::Remember(uint64_t topic_id,
       " WHERE consumer_group = ?1 AND message_id = ?2) THEN ?9 ELSE ?2 END,"
       " ?3, ?4, ?5, ?6, ?7, ?8)");
   if (!statement.ok()) return statement.status();
-  const std::string id = IdOf(topic_id, record);
+  const std::string id = IdOf(KeyOf(topic_id, record.partition), record);
   const std::string topic = TopicOf(record);
   statement->Bind(1, options_.group)
       .Bind(2, id)
@@ -407,7 +426,8 @@ absl::StatusOr<IdempotentProcessor::Attempt> IdempotentProcessor::LastAttempt(
       " AND topic = ?2 AND topic_id = ?3 AND partition = ?4"
       " AND log_offset = ?5");
   if (!statement.ok()) return statement.status();
-  BindPartition(*statement, options_.group, topic_id, record.partition)
+  BindPartition(*statement, options_.group, KeyOf(topic_id, record.partition),
+                record.partition)
       .Bind(5, record.offset);
   const absl::StatusOr<bool> row = statement->Step();
   if (!row.ok()) return row.status();
@@ -425,7 +445,8 @@ absl::Status IdempotentProcessor::Count(uint64_t topic_id,
       "INSERT INTO quorate_attempts VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
       " ON CONFLICT DO UPDATE SET attempts = ?6, error = ?7");
   if (!statement.ok()) return statement.status();
-  BindPartition(*statement, options_.group, topic_id, record.partition)
+  BindPartition(*statement, options_.group, KeyOf(topic_id, record.partition),
+                record.partition)
       .Bind(5, record.offset)
       .Bind(6, int64_t{attempts})
       .Bind(7, error);
@@ -438,7 +459,7 @@ absl::Status IdempotentProcessor::Bury(uint64_t topic_id,
                                        const absl::Status& why) {
   if (options_.dead_letters == nullptr) return why;
   DeadLetter letter = {
-      .message_id = IdOf(topic_id, record),
+      .message_id = IdOf(KeyOf(topic_id, record.partition), record),
       .topic = record.partition.topic,
       .partition = record.partition.partition,
       .record = record.record,
@@ -465,7 +486,7 @@ absl::Status IdempotentProcessor::Bury(uint64_t topic_id,
   if (status.ok()) status = Hook(ProcessorStep::kBuried);
   if (status.ok()) {
     // Not remembered: a replay of the letter is to be processed.
-    status = db_->Transaction([&] { return SetPosition(topic_id, record); });
+    status = ResumeAfter(topic_id, record);
   }
   if (!status.ok()) return status;
   ++stats_.dead_lettered;

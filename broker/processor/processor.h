@@ -8,6 +8,8 @@
 //
 // The position in the database is the truth; offsets that are committed at the
 // broker are only a hint for people. All members of a group use one database.
+// RunProcessor() keeps the positions of different clusters apart, although
+// their topics may have the same id.
 //
 // A record whose handler fails is tried again, a bounded number of times that
 // survives crashes, those of the handler too; then it becomes a dead letter,
@@ -77,6 +79,8 @@ struct ProcessorStats {
   int64_t failures = 0;  // of the handler
 };
 
+class TopicSources;
+
 class IdempotentProcessor {
  public:
   // Makes the effect of one record: statements on `db`, and nothing else, as
@@ -107,6 +111,11 @@ class IdempotentProcessor {
   absl::StatusOr<std::optional<int64_t>> Position(
       uint64_t topic_id, const TopicPartition& partition);
 
+  // Moves the position past `record`, without processing anything.
+  absl::Status ResumeAfter(uint64_t topic_id, const ConsumedRecord& record);
+
+  // For Quorate's own use: which cluster's topic an id stands for.
+  TopicSources& sources() { return *sources_; }
   const ProcessorStats& stats() const { return stats_; }
   // For reading what the handler has written.
   Sqlite& db() { return *db_; }
@@ -123,6 +132,7 @@ class IdempotentProcessor {
   IdempotentProcessor(ProcessorOptions options, Handler handler,
                       std::unique_ptr<Sqlite> db);
 
+  uint64_t KeyOf(uint64_t topic_id, const TopicPartition& partition) const;
   absl::Status Hook(ProcessorStep step) const;
   bool IsProven(const TopicPartition& partition) const;
   absl::Status ProcessSome(uint64_t topic_id,
@@ -150,6 +160,7 @@ class IdempotentProcessor {
   const ProcessorOptions options_;
   const Handler handler_;
   const std::unique_ptr<Sqlite> db_;
+  const std::shared_ptr<TopicSources> sources_;
   ProcessorStats stats_;
   // How many were processed alone since the start. If the last run was ended by
   // a record that crashes the handler, it is among the first kBatch, and its

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -13,11 +14,14 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/client/clock.h"
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
+#include "broker/error/broker_error.h"
 #include "broker/processor/processor.h"
+#include "broker/processor/topic_sources.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 
@@ -26,11 +30,20 @@ namespace {
 
 constexpr int64_t kPollMs = 200;
 
+// The group's consumer gets over retention and a deleted topic by itself.
+bool IsTemporary(const absl::Status& status) {
+  return IsWorthRetry(status) || client::IsError(status, "Busy") ||
+         Is(status, ErrorKind::kOffsetOutOfRange) ||
+         Is(status, ErrorKind::kNoTopic);
+}
+
 class Runner {
  public:
   Runner(IdempotentProcessor& processor, RunOptions options)
       : processor_(processor), options_(std::move(options)) {
     options_.consumer.group = processor.group();
+    std::shared_ptr<SharedPin>& pin = options_.consumer.client.shared_pin;
+    if (pin == nullptr) pin = std::make_shared<SharedPin>();
     // A hint; at the end it may be ahead of what was processed. The database
     // decides.
     options_.consumer.auto_commit = true;
@@ -65,28 +78,105 @@ class Runner {
   // processed at all, whatever was committed.
   void OnAssigned(const std::vector<TopicPartition>& partitions) {
     assigned_ = absl::OkStatus();
+    without_position_.clear();
     for (const TopicPartition& partition : partitions) {
-      const absl::StatusOr<uint64_t> id = consumer_->TopicId(partition.topic);
-      if (!id.ok()) {
-        assigned_ = id.status();
-        return;
-      }
-      topic_ids_[partition.topic] = *id;
-      const absl::StatusOr<std::optional<int64_t>> position =
-          processor_.Position(*id, partition);
-      if (!position.ok()) {
-        assigned_ = position.status();
-        return;
-      }
-      assigned_ = position->has_value()
-                      ? consumer_->Seek(partition, **position)
-                      : consumer_->SeekTo(partition, OffsetAt::kEarliest);
+      do {
+        assigned_ = SeekToPosition(partition);
+      } while (client::IsError(assigned_, "Busy") && !ShouldStop());
       if (!assigned_.ok()) return;
     }
   }
 
+  absl::Status SeekToPosition(const TopicPartition& partition) {
+    ASSIGN_OR_RETURN(const uint64_t id, consumer_->TopicId(partition.topic));
+    topic_ids_[partition.topic] = id;
+    const ClientOptions& client = options_.consumer.client;
+    const std::string ensemble_id = client.ensemble_id.empty()
+                                        ? client.shared_pin->Get().value_or("")
+                                        : client.ensemble_id;
+    // It is empty only with unsafe_no_ensemble_pin.
+    if (!ensemble_id.empty()) {
+      RETURN_IF_ERROR(
+          processor_.sources().Select(ensemble_id, partition.topic, id));
+    }
+    ASSIGN_OR_RETURN(const auto position, processor_.Position(id, partition));
+    if (position) return consumer_->Seek(partition, *position);
+    without_position_.insert(partition);
+    return consumer_->SeekTo(partition, OffsetAt::kEarliest);
+  }
+
+  // Reads the last record that the log has before `offset`.
+  absl::StatusOr<ConsumedRecord> ReadBefore(const TopicPartition& partition,
+                                            int64_t offset) {
+    ASSIGN_OR_RETURN(const int64_t end,
+                     consumer_->Offset(partition, OffsetAt::kLatest));
+    const ClientOptions& client = options_.consumer.client;
+    ASSIGN_OR_RETURN(const auto reader, Consumer::Create({.client = client}));
+    RETURN_IF_ERROR(reader->Assign({{partition, std::min(offset, end) - 1}}));
+    const int64_t deadline_ms = MonotonicMs() + client.call_timeout_ms;
+    while (!ShouldStop() &&
+           (MonotonicMs() < deadline_ms || reader->Obstacle().ok())) {
+      ASSIGN_OR_RETURN(auto records, reader->Poll(kPollMs));
+      if (!records.empty()) return std::move(records.front());
+    }
+    return absl::UnavailableError("the partition's leader has not answered");
+  }
+
+  // Returns where to start in a partition that has no position, and whose log
+  // begins at `first`. A position from another ensemble counts if the log is
+  // the same, as it is after an adoption.
+  absl::StatusOr<int64_t> FindStart(const TopicPartition& partition,
+                                    int64_t first) {
+    TopicSources& sources = processor_.sources();
+    const uint64_t id = topic_ids_[partition.topic];
+    ASSIGN_OR_RETURN(const auto foreign,
+                     sources.ForeignPositions(id, partition));
+    bool is_other_log = false;
+    for (const ForeignPosition& position : foreign) {
+      if (position.next_offset <= first) break;
+      ASSIGN_OR_RETURN(const ConsumedRecord last,
+                       ReadBefore(partition, position.next_offset));
+      ASSIGN_OR_RETURN(const bool is_same, sources.IsSameLog(position, last));
+      if (is_same) {
+        RETURN_IF_ERROR(processor_.ResumeAfter(id, last));
+        return last.offset + 1;
+      }
+      is_other_log = true;
+    }
+    ASSIGN_OR_RETURN(const auto unread, sources.FirstUnread(id, partition));
+    if (is_other_log && options_.on_other_log) options_.on_other_log(partition);
+    const int64_t missing = is_other_log ? 0 : unread.value_or(first);
+    if (missing < first && options_.consumer.on_reset)
+      options_.consumer.on_reset({partition, missing, first});
+    return first;
+  }
+
+  // Finds the start of each partition when its first records arrive, so that
+  // one without a leader delays no other. If it seeks, it drops those records.
+  absl::Status StartPartitions(std::vector<ConsumedRecord>& records) {
+    std::map<TopicPartition, int64_t> firsts;
+    for (const ConsumedRecord& record : records) {
+      if (without_position_.contains(record.partition))
+        firsts.try_emplace(record.partition, record.offset);
+    }
+    for (const auto& [partition, first] : firsts) {
+      const absl::StatusOr<int64_t> start = FindStart(partition, first);
+      if (start.ok()) {
+        without_position_.erase(partition);
+        if (*start == first) continue;
+      } else if (!IsTemporary(start.status())) {
+        return start.status();
+      }
+      RETURN_IF_ERROR(consumer_->Seek(partition, start.value_or(first)));
+      const auto dropped =
+          std::ranges::remove(records, partition, &ConsumedRecord::partition);
+      records.erase(dropped.begin(), dropped.end());
+    }
+    return absl::OkStatus();
+  }
+
   absl::Status Step() {
-    const absl::StatusOr<std::vector<ConsumedRecord>> records =
+    absl::StatusOr<std::vector<ConsumedRecord>> records =
         consumer_->Poll(kPollMs);
     if (!assigned_.ok()) return assigned_;
     if (!records.ok()) return records.status();
@@ -94,6 +184,7 @@ class Runner {
       RETURN_IF_ERROR(options_.after_poll(*consumer_, !records->empty()));
     }
     if (records->empty()) return absl::OkStatus();
+    RETURN_IF_ERROR(StartPartitions(*records));
     // Records of one topic at a time; those of a partition stay in order.
     std::map<std::string, std::vector<ConsumedRecord>> by_topic;
     for (const ConsumedRecord& record : *records) {
@@ -138,6 +229,7 @@ class Runner {
   RunOptions options_;
   std::unique_ptr<Consumer> consumer_;
   std::map<std::string, uint64_t> topic_ids_;
+  std::set<TopicPartition> without_position_;  // until FindStart() succeeds
   absl::Status assigned_;
   bool is_stopping_ = false;
 };

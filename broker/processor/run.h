@@ -24,6 +24,10 @@ struct RunOptions {
   // Called after each poll, with whether it returned records. An error ends the
   // run. May be empty.
   std::function<absl::Status(const Consumer&, bool)> after_poll = {};
+  // Called if the database's position is from another cluster's log. The
+  // partition is then read from its start, and only message ids prevent
+  // duplicates. May be empty.
+  std::function<void(const TopicPartition&)> on_other_log = {};
 };
 
 // OK: it was told to stop. Otherwise an error that does not go by itself, of

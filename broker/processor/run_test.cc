@@ -16,8 +16,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/client/clock.h"
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
+#include "broker/client/message_id.h"
 #include "broker/client/producer.h"
 #include "broker/client/testing/fake_cluster.h"
 #include "broker/dlq/replay.h"
@@ -361,6 +363,140 @@ TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
   processor_ =
       IdempotentProcessor::Open({.path = moved, .group = "g"}, nullptr).value();
   EXPECT_EQ(EffectList(), std::vector<std::string>{"a"});
+}
+
+// Each run opens the database again, as a new process does. The fake clusters
+// give the same ids to their topics and producers, so equal records stand for a
+// log that was adopted.
+class TwoClustersTest : public testing::Test {
+ protected:
+  // Each letter of `values` is a record's value and its message id.
+  static void Fill(FakeCluster& cluster, const std::string& values,
+                   int64_t timestamp_ms = 5) {
+    if (!cluster.Image().topics.contains("t")) cluster.AddTopic("t", 1);
+    const auto producer =
+        *Producer::Create({.client = {.bootstrap = cluster.Addresses()}});
+    for (const char letter : values) {
+      const std::string value(1, letter);
+      const Record record = {.timestamp_ms = timestamp_ms,
+                             .value = value,
+                             .headers = {{kMessageIdHeader, value}}};
+      ASSERT_TRUE(producer->SendAndWait({.topic = "t", .record = record}).ok());
+    }
+  }
+  // Reads to the end. Returns the processed values, with the reports between.
+  std::string Read(FakeCluster& cluster) {
+    std::string events;
+    const auto processor =
+        *IdempotentProcessor::Open({.path = path_, .group = "g"},
+                                   [&](const ConsumedRecord& record, Sqlite&) {
+                                     events += record.record.value;
+                                     return absl::OkStatus();
+                                   });
+    const uint64_t id = cluster.Image().topics.at("t").topic_id;
+    const int64_t end = std::ssize(cluster.Log({"t", 0}));
+    bool is_assigned = false;
+    RunOptions options;
+    options.consumer.client.bootstrap = cluster.Addresses();
+    options.consumer.topics = {"t"};
+    options.consumer.on_assigned = [&](const auto&) { is_assigned = true; };
+    options.consumer.on_reset = [&](const PositionReset& reset) {
+      events += "(lost " + std::to_string(reset.next - reset.missing) + ")";
+    };
+    options.on_other_log = [&](const auto&) { events += "(other)"; };
+    options.should_stop = [&] {
+      return is_assigned &&
+             processor->Position(id, {"t", 0})->value_or(0) >= end;
+    };
+    EXPECT_EQ(RunProcessor(*processor, options), absl::OkStatus());
+    return events;
+  }
+  void Execute(const std::string& sql) {
+    const auto processor =
+        *IdempotentProcessor::Open({.path = path_, .group = "g"}, nullptr);
+    EXPECT_EQ(processor->db().Execute(sql), absl::OkStatus());
+  }
+  void ForgetIds() { Execute("DELETE FROM quorate_seen"); }
+
+  const std::string path_ = Path(".db");
+  FakeCluster first_{1};
+  FakeCluster second_{1, "ensemble-id-0002"};
+};
+
+TEST_F(TwoClustersTest, EachClusterHasItsOwnPositions) {
+  Fill(first_, "ab");
+  Fill(second_, "xayz");
+  EXPECT_EQ(Read(first_), "ab");
+  EXPECT_EQ(Read(second_), "(other)xyz");
+  ForgetIds();
+  Fill(first_, "c");
+  EXPECT_EQ(Read(first_), "c");
+  EXPECT_EQ(Read(second_), "");
+}
+
+TEST_F(TwoClustersTest, AShorterLogOfAnotherClusterIsReadFromItsStart) {
+  Fill(first_, "abc");
+  Fill(second_, "x");
+  EXPECT_EQ(Read(first_), "abc");
+  ForgetIds();
+  EXPECT_EQ(Read(second_), "(other)x");
+}
+
+TEST_F(TwoClustersTest, AReplayedMessageAtItsOldOffsetProvesNothing) {
+  Fill(first_, "ab");
+  Fill(second_, "xb", /*timestamp_ms=*/6);
+  EXPECT_EQ(Read(first_), "ab");
+  EXPECT_EQ(Read(second_), "(other)x");
+}
+
+TEST_F(TwoClustersTest, AnAdoptedLogKeepsItsPositionEvenUnderANewTopicId) {
+  Fill(first_, "ab");
+  EXPECT_EQ(Read(first_), "ab");
+  ForgetIds();
+  Fill(second_, "abc");
+  EXPECT_EQ(Read(second_), "c");
+  ForgetIds();
+  FakeCluster third(1, "ensemble-id-0003");
+  third.AddTopic("takes-the-id", 1);
+  Fill(third, "abcd");
+  EXPECT_EQ(Read(third), "d");
+}
+
+TEST_F(TwoClustersTest, AnAdoptedLogThatLostItsTailIsReadFromItsEnd) {
+  Fill(first_, "abcd");
+  EXPECT_EQ(Read(first_), "abcd");
+  Execute("DELETE FROM quorate_seen WHERE message_id = 'a'");
+  Fill(second_, "ab");
+  EXPECT_EQ(Read(second_), "");
+  Fill(second_, "x");
+  EXPECT_EQ(Read(second_), "x");
+}
+
+TEST_F(TwoClustersTest, AnOlderDatabaseKeepsItsPositions) {
+  Fill(first_, "ab");
+  EXPECT_EQ(Read(first_), "ab");
+  Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
+  EXPECT_EQ(Read(first_), "");
+  Fill(second_, "xyz");
+  EXPECT_EQ(Read(second_), "(other)xyz");
+  ForgetIds();
+  FakeCluster adopted(1, "ensemble-id-0003");
+  Fill(adopted, "abc");
+  EXPECT_EQ(Read(adopted), "c");
+  FakeCluster rebuilt(1, "ensemble-id-0004");
+  Fill(rebuilt, "uvw", WallMs() + 1);
+  EXPECT_EQ(Read(rebuilt), "(other)uvw");
+}
+
+TEST_F(TwoClustersTest, ExpiredRecordsAreReportedWithoutAnOwnPosition) {
+  Fill(first_, "");
+  EXPECT_EQ(Read(first_), "");
+  Fill(first_, "abc");
+  first_.SetLogStart({"t", 0}, 2);
+  EXPECT_EQ(Read(first_), "(lost 2)c");
+  Fill(second_, "abcde");
+  second_.SetLogStart({"t", 0}, 4);
+  EXPECT_EQ(Read(second_), "(lost 1)e");
 }
 
 }  // namespace

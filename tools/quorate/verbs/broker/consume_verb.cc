@@ -27,7 +27,6 @@
 #include "broker/client/fetch_core.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
-#include "broker/error/broker_error.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -124,9 +123,7 @@ absl::Status CheckSameTopic(Context& context, broker::Consumer& consumer,
     ASSIGN_OR_RETURN(const uint64_t assigned, consumer.TopicId(topic));
     if (assigned == topic_id) return absl::OkStatus();
   }
-  return broker::BrokerError(
-      broker::ErrorKind::kNoTopic,
-      absl::StrCat("topic ", topic, " was deleted before its end was read"));
+  return DeletedBeforeEnd(topic);
 }
 
 bool IsAtEnd(const broker::Consumer& consumer,

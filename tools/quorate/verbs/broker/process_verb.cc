@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,6 +24,7 @@
 #include "broker/error/broker_error.h"
 #include "broker/processor/processor.h"
 #include "broker/processor/run.h"
+#include "broker/processor/topic_sources.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "tools/common/console.h"
@@ -109,9 +109,15 @@ absl::StatusOr<Backlog> FindBacklog(const broker::ClientOptions& client,
     }
     if (log.start < log.end) {
       backlog.ends[partition] = log.end;
-    } else if (position && *position < log.start) {
-      backlog.expired.push_back({partition, *position, log.start});
+      continue;
     }
+    std::optional<int64_t> unread = position;
+    if (!unread) {
+      ASSIGN_OR_RETURN(
+          unread, processor.sources().FirstUnread(topic.topic_id, partition));
+    }
+    if (unread && *unread < log.start)
+      backlog.expired.push_back({partition, *unread, log.start});
   }
   return backlog;
 }
@@ -125,7 +131,25 @@ bool HasReached(broker::IdempotentProcessor& processor,
   return true;
 }
 
-absl::Status ProcessBacklog(Context& context,
+// Fails only if the controller confirms that the topic is gone.
+absl::Status CheckNotDeleted(broker::Admin& admin, const std::string& topic,
+                             uint64_t topic_id) {
+  const absl::StatusOr<broker::MetadataView> view = admin.Metadata();
+  if (!view.ok() || !view->is_confirmed) return absl::OkStatus();
+  const auto found = FindTopic(*view, topic);
+  if (found.ok() && found->topic_id == topic_id) return absl::OkStatus();
+  return DeletedBeforeEnd(topic);
+}
+
+void WarnOfOtherLog(const Console& console,
+                    const broker::TopicPartition& partition) {
+  console.Warn(absl::StrCat(
+      "the database's position in ", ToString(partition),
+      " is from another cluster, and does not match this log; reading from the "
+      "start, and skipping the messages whose ids the database knows"));
+}
+
+absl::Status ProcessBacklog(Context& context, broker::Admin& admin,
                             const broker::ClientOptions& client,
                             const ProcessArguments& arguments,
                             broker::IdempotentProcessor& processor,
@@ -144,7 +168,18 @@ absl::Status ProcessBacklog(Context& context,
   ObstacleWatch watch(context.console(),
                       context.timeout(absl::InfiniteDuration()),
                       arguments.topic, arguments.group);
-  run.after_poll = std::bind_front(&ObstacleWatch::Check, &watch);
+  run.on_other_log = [&](const broker::TopicPartition& partition) {
+    WarnOfOtherLog(context.console(), partition);
+  };
+  // The deletion of a topic makes its groups rebalance.
+  bool may_be_deleted = false;
+  run.consumer.on_revoked = [&](const auto&, bool) { may_be_deleted = true; };
+  run.after_poll = [&](const broker::Consumer& consumer, bool has_records) {
+    if (std::exchange(may_be_deleted, false) && arguments.until_end)
+      RETURN_IF_ERROR(
+          CheckNotDeleted(admin, arguments.topic, backlog.topic_id));
+    return watch.Check(consumer, has_records);
+  };
   const broker::ProcessorStats& stats = processor.stats();
   const Interrupt interrupt;
   const absl::Duration timeout = context.timeout(absl::Minutes(1));
@@ -165,6 +200,7 @@ absl::Status ProcessBacklog(Context& context,
     return absl::OkStatus();
   }
   if (interrupt.HasCome()) return InterruptedBeforeEnd(arguments.topic);
+  RETURN_IF_ERROR(CheckNotDeleted(admin, arguments.topic, backlog.topic_id));
   return TimeoutError(absl::StrCat("no message arrived for ",
                                    absl::FormatDuration(timeout),
                                    ", although the topic has more"));
@@ -176,7 +212,7 @@ absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
                                    "waiting for the brokers");
   ASSIGN_OR_RETURN(const broker::MetadataView view,
                    NewestView(context.console(), *admin));
-  RETURN_IF_ERROR(FindTopic(view, arguments.topic).status());
+  ASSIGN_OR_RETURN(const auto topic, FindTopic(view, arguments.topic));
   ASSIGN_OR_RETURN(const broker::ClientOptions client,
                    BrokerClientOptions(context, context.options().brokers));
   ASSIGN_OR_RETURN(const auto processor, broker::IdempotentProcessor::Open(
@@ -184,12 +220,14 @@ absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
                                               .create = kMessagesTable,
                                               .group = arguments.group},
                                              StoreMessage));
+  RETURN_IF_ERROR(processor->sources().Select(view.ensemble_id, arguments.topic,
+                                              topic.topic_id));
   ASSIGN_OR_RETURN(
       const Backlog backlog,
       FindBacklog(client, *admin, *processor, arguments, view.image));
   progress.reset();
   absl::Status status =
-      ProcessBacklog(context, client, arguments, *processor, backlog);
+      ProcessBacklog(context, *admin, client, arguments, *processor, backlog);
   const broker::ProcessorStats& stats = processor->stats();
   context.console().Print(
       {{"processed", stats.processed}, {"duplicates", stats.duplicates}},

@@ -9,6 +9,7 @@
 #include "absl/time/clock.h"
 #include "broker/client/consumer.h"
 #include "broker/client/fetch_core.h"
+#include "broker/error/broker_error.h"
 #include "coord/runtime/json.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -34,6 +35,12 @@ absl::Status InterruptedBeforeEnd(const std::string& topic) {
   return KindError(
       absl::StatusCode::kAborted, "Interrupted",
       absl::StrCat("a signal came before the end of topic ", topic));
+}
+
+absl::Status DeletedBeforeEnd(const std::string& topic) {
+  return broker::BrokerError(
+      broker::ErrorKind::kNoTopic,
+      absl::StrCat("topic ", topic, " was deleted before its end was read"));
 }
 
 absl::Status ObstacleWatch::Check(const broker::Consumer& consumer,

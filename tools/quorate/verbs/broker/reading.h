@@ -21,6 +21,9 @@ void SayReset(const Console& console, const broker::PositionReset& reset);
 // The error of a reader with --until-end that a signal has stopped.
 absl::Status InterruptedBeforeEnd(const std::string& topic);
 
+// The error of a reader with --until-end whose topic has been deleted.
+absl::Status DeletedBeforeEnd(const std::string& topic);
+
 // Says what a consumer is waiting for, and limits that wait.
 class ObstacleWatch {
  public:
