@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -124,7 +125,11 @@ TEST(ReplayTest, OneAtATime) {
   cluster.AddTopic("t", 1);
   const auto producer = NewProducer(cluster);
   // Another process, while this one is between two pages.
-  const auto other = SpoolDlq::Open(spool->path());
+  const std::string link = spool->path() + ".link";
+  std::filesystem::remove(link);
+  std::filesystem::create_symlink(std::filesystem::absolute(spool->path()),
+                                  link);
+  const auto other = SpoolDlq::Open(link);
   ASSERT_TRUE(other.ok()) << other.status();
   int refused = 0;
   const auto result = Replay(

@@ -49,13 +49,15 @@ std::string NameOf(const TopicPartition& partition, int64_t offset) {
                       partition.topic);
 }
 
-absl::StatusOr<DeadLetter> LetterOf(const ConsumedRecord& record) {
+absl::StatusOr<DeadLetter> LetterOf(const ConsumedRecord& record,
+                                    bool is_done = false) {
   absl::StatusOr<DeadLetter> letter = LetterOfRecord(record.record);
   if (letter.ok()) return letter;
-  return Error(absl::StatusCode::kDataLoss, "NoDeadLetter",
-               absl::StrCat(NameOf(record.partition, record.offset), ": ",
-                            std::string(letter.status().message()),
-                            "; drop it to skip it"));
+  return Error(
+      absl::StatusCode::kDataLoss, "NoDeadLetter",
+      absl::StrCat(NameOf(record.partition, record.offset), ": ",
+                   std::string(letter.status().message()),
+                   is_done ? "; it was dropped" : "; drop it to skip it"));
 }
 
 // OK: the topic is still that of this id, as far as is known. Where another one
@@ -193,6 +195,17 @@ std::map<TopicPartition, int64_t> PassedBy(const Page& page,
   return passed;
 }
 
+// Commits the assigned partitions of `expired`, and removes them from it. If
+// the commit fails, the next replay merely reports their loss again.
+void PassExpired(Consumer& consumer,
+                 std::map<TopicPartition, int64_t>& expired) {
+  std::map<TopicPartition, int64_t> assigned;
+  for (const TopicPartition& partition : consumer.Assignment()) {
+    assigned.insert(expired.extract(partition));
+  }
+  if (!assigned.empty()) consumer.Commit(assigned).IgnoreError();
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<Consumer>> LetterTopic::NewConsumer(
@@ -207,6 +220,9 @@ absl::StatusOr<std::unique_ptr<Consumer>> LetterTopic::NewConsumer(
     options.rebalance_timeout_ms = kRebalanceMs;
     // Retention may have taken letters that waited, or a disk may be lost.
     options.fetch.out_of_range = OffsetReset::kEarliest;
+    options.on_reset = [this](const PositionReset& reset) {
+      if (on_expired_ && reset.missing < reset.next) on_expired_(reset);
+    };
   }
   return Consumer::Create(std::move(options));
 }
@@ -220,6 +236,7 @@ absl::StatusOr<LetterTopic::Extent> LetterTopic::FindExtent(
   const auto committed = consumer.Committed();
   if (!committed.ok()) return committed.status();
   Spans spans;
+  std::map<TopicPartition, int64_t> expired;
   for (const auto& [partition, end] : consumer.Ends(topic_, *count)) {
     if (!end.ok()) return end.status();
     absl::StatusOr<int64_t> start =
@@ -227,13 +244,15 @@ absl::StatusOr<LetterTopic::Extent> LetterTopic::FindExtent(
     if (!start.ok()) return start.status();
     start = std::min(*start, *end);  // Retention may have passed that end.
     const auto first = committed->find(partition);
-    spans[partition] = {.start = *start,
-                        .first = first == committed->end()
-                                     ? *start
-                                     : std::max(*start, first->second),
-                        .end = *end};
+    const int64_t next = first == committed->end() ? 0 : first->second;
+    if (next < *start) {
+      expired[partition] = *start;
+      if (on_expired_) on_expired_({partition, next, *start});
+    }
+    spans[partition] = {
+        .start = *start, .first = std::max(*start, next), .end = *end};
   }
-  return Extent{*id, std::move(spans)};
+  return Extent{*id, std::move(spans), std::move(expired)};
 }
 
 absl::StatusOr<LetterTopic::Extent> LetterTopic::FindExtent() {
@@ -280,7 +299,9 @@ absl::Status LetterTopic::Read(
     for (const ConsumedRecord& record : *records) {
       const Span& span = found->spans.at(record.partition);
       if (record.offset >= span.end) continue;
+      if (record.offset + 1 == span.end) left.erase(record.partition);
       absl::StatusOr<DeadLetter> letter = LetterOf(record);
+      if (!letter.ok() && record.offset < span.first) continue;  // dropped
       if (!letter.ok()) return letter.status();
       if (!each({.partition = record.partition.partition,
                  .offset = record.offset,
@@ -288,7 +309,6 @@ absl::Status LetterTopic::Read(
                  .letter = *std::move(letter)})) {
         return absl::OkStatus();
       }
-      if (record.offset + 1 == span.end) left.erase(record.partition);
     }
   }
   return absl::OkStatus();
@@ -323,7 +343,8 @@ absl::StatusOr<TopicLetter> LetterTopic::Get(int32_t partition,
     absl::Status same = CheckSame(**consumer, topic_, found->topic_id);
     if (!same.ok()) return same;
     if (records->empty()) continue;
-    absl::StatusOr<DeadLetter> letter = LetterOf(records->front());
+    absl::StatusOr<DeadLetter> letter =
+        LetterOf(records->front(), offset < span->first);
     if (!letter.ok()) return letter.status();
     return TopicLetter{.partition = partition,
                        .offset = offset,
@@ -365,6 +386,7 @@ absl::StatusOr<ReplayResult> LetterTopic::Replay(Producer& producer,
            });
   };
   ReplayResult result;
+  std::map<TopicPartition, int64_t> expired = found->expired;
   int64_t left = options.filter.limit;
   BoundedPoller poller(**consumer, client_);
   while (left > 0 && !is_at_end()) {
@@ -376,6 +398,7 @@ absl::StatusOr<ReplayResult> LetterTopic::Replay(Producer& producer,
     // What waited is gone.
     if (!CheckSame(**consumer, topic_, found->topic_id).ok()) break;
     if (!records.ok()) return records.status();
+    PassExpired(**consumer, expired);
     Page page = PageOf(*records, found->spans, left);
     if (!page.letters.empty()) {
       const int64_t before = result.done;
@@ -405,7 +428,7 @@ absl::Status LetterTopic::Pass(
 absl::StatusOr<int64_t> LetterTopic::DropAll() {
   const absl::StatusOr<Extent> found = FindExtent();
   if (!found.ok()) return found.status();
-  std::map<TopicPartition, int64_t> ends;
+  std::map<TopicPartition, int64_t> ends = found->expired;
   int64_t count = 0;
   for (const auto& [partition, span] : found->spans) {
     if (span.first >= span.end) continue;
@@ -413,7 +436,7 @@ absl::StatusOr<int64_t> LetterTopic::DropAll() {
     count += span.end - span.first;
   }
   absl::Status passed =
-      count == 0 ? absl::OkStatus() : Pass(found->topic_id, ends);
+      ends.empty() ? absl::OkStatus() : Pass(found->topic_id, ends);
   if (!passed.ok()) return passed;
   return count;
 }

@@ -44,9 +44,16 @@ class LetterTopic {
     if (!client_.shared_pin) client_.shared_pin = std::make_shared<SharedPin>();
   }
 
+  // Every call reports to `report` the waiting dead letters that retention has
+  // deleted, possibly twice, until a replay or a drop has passed over them.
+  void OnExpired(std::function<void(const PositionReset&)> report) {
+    on_expired_ = std::move(report);
+  }
+
   // Tells the letters that are there now and wait, or also those that are done,
   // in the order of each partition, until `each` says false. DataLoss: a record
-  // is no letter. NoTopic: there is none, or it is made again meanwhile.
+  // that waits is no letter. NoTopic: there is none, or it is made again
+  // meanwhile.
   absl::Status Read(bool with_done,
                     const std::function<bool(const TopicLetter&)>& each);
   struct Counts {
@@ -91,6 +98,8 @@ class LetterTopic {
     // Known first: if it is made again meanwhile, that shows.
     uint64_t topic_id = 0;
     Spans spans;
+    // The starts of the logs that have lost waiting dead letters.
+    std::map<TopicPartition, int64_t> expired;
   };
 
   std::string Group() const;
@@ -107,6 +116,7 @@ class LetterTopic {
 
   ClientOptions client_;
   const std::string topic_;
+  std::function<void(const PositionReset&)> on_expired_;
 };
 
 }  // namespace quorate::broker

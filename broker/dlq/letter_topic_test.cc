@@ -360,6 +360,33 @@ TEST_F(LetterTopicTest, ARecordThatIsNoLetterIsPassedOverByHand) {
   ASSERT_TRUE(Letters().Drop(0, 1).ok());
   EXPECT_EQ(Replay()->done, 1);
   EXPECT_EQ(Values(), (std::vector<std::string>{"0", "2"}));
+  std::string listed;
+  const absl::Status read = Letters().Read(true, [&](const TopicLetter& one) {
+    listed += one.letter.record.value;
+    return true;
+  });
+  EXPECT_TRUE(read.ok()) << read;
+  EXPECT_EQ(listed, "02");
+}
+
+TEST_F(LetterTopicTest, ReportsExpiredLettersUntilTheyArePassedOver) {
+  Fill(10);
+  main_.AddTopic("t", 1);
+  LetterTopic letters = Letters();
+  std::string lost;
+  letters.OnExpired([&](const PositionReset& gap) {
+    lost = absl::StrCat(gap.missing, "-", gap.next);
+  });
+  spare_.SetLogStart({"dead", 0}, 1);
+  EXPECT_EQ(letters.Count()->waiting, 9);
+  EXPECT_EQ(lost, "0-1");
+  EXPECT_EQ(Replay({.filter = {.limit = 2}})->done, 2);
+  spare_.SetLogStart({"dead", 0}, 10);
+  EXPECT_EQ(letters.Replay(*NewProducer(), *Queue(), {})->done, 0);
+  EXPECT_EQ(lost, "3-10");
+  lost.clear();
+  EXPECT_EQ(letters.Count()->waiting, 0);
+  EXPECT_EQ(lost, "");
 }
 
 }  // namespace

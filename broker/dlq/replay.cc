@@ -7,7 +7,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <string>
+#include <system_error>
 #include <tuple>
 #include <vector>
 
@@ -40,6 +42,13 @@ absl::Status NotLocked(const SpoolDlq& spool, const absl::Status& why) {
                            {.kind = "ReplayRunning"});
 }
 
+// It follows symbolic links, so that all names of a spool share one lock.
+std::string LockPathOf(const SpoolDlq& spool) {
+  std::error_code error;
+  const std::string real = std::filesystem::canonical(spool.path(), error);
+  return absl::StrCat(error ? spool.path() : real, "-replay");
+}
+
 // The lock file stays, so it gets the spool's owner and mode. Otherwise a
 // replay by root would lock the owner out. If this fails, locking reports why.
 void CreateLockFile(const std::string& path, const SpoolDlq& spool) {
@@ -64,7 +73,7 @@ bool IsUnanswered(const Delivery& delivery) {
 
 absl::StatusOr<ReplayResult> Replay(SpoolDlq& spool, Producer& producer,
                                     const ReplayOptions& options) {
-  const std::string lock_path = absl::StrCat(spool.path(), "-replay");
+  const std::string lock_path = LockPathOf(spool);
   CreateLockFile(lock_path, spool);
   // The system takes it from a process that dies.
   const auto files = storage::MakePosixFileSystem();

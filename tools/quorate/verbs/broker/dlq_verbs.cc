@@ -17,6 +17,7 @@
 #include "broker/client/dead_letter_queue.h"
 #include "broker/client/producer.h"
 #include "broker/dlq/replay.h"
+#include "broker/error/broker_error.h"
 #include "broker/record/record_batch.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
@@ -58,7 +59,7 @@ absl::StatusOr<std::unique_ptr<LetterStore>> Open(const Context& context,
   if (!options.spool.empty()) return OpenSpoolStore(options.spool);
   ASSIGN_OR_RETURN(const LetterQueue queue,
                    ParseLetterQueue(context, options.queue));
-  return MakeTopicStore(queue.client, queue.topic);
+  return MakeTopicStore(context.console(), queue.client, queue.topic);
 }
 
 std::string StateOf(const StoredLetter& stored) {
@@ -245,7 +246,15 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
       absl::StrCat(result->done, " sent again, ", result->failed, " failed",
                    (result->stopped ? ", interrupted" : ""), "; ",
                    counts.waiting, " waiting"));
-  return ReplayVerdict(*result, options.filter, counts.waiting);
+  absl::Status verdict = ReplayVerdict(*result, options.filter, counts.waiting);
+  if (options.to_topic.empty() &&
+      broker::Is(result->first_failure, broker::ErrorKind::kBadRequest)) {
+    return WithHint(verdict,
+                    "if the topic lacks a dead letter's partition, pass --to "
+                    "TOPIC, which chooses the partitions again. That sends all "
+                    "replayed dead letters to this one topic");
+  }
+  return verdict;
 }
 
 absl::Status RunDrop(Context& context, const DlqOptions& options) {
@@ -269,7 +278,7 @@ absl::Status RunDrop(Context& context, const DlqOptions& options) {
 }
 
 void AddStore(Verb& verb, DlqOptions& options) {
-  verb.Option("--spool", &options.spool, "FILE",
+  verb.Option("--spool,--dlq", &options.spool, "FILE",
               "use the dead letters in this spool file");
   verb.Option(
       "--queue", &options.queue, "TOPIC@HOST:PORT,...",

@@ -18,6 +18,7 @@
 #include "broker/client/producer.h"
 #include "broker/dlq/replay.h"
 #include "broker/dlq/spool.h"
+#include "tools/common/console.h"
 
 namespace quorate::tools {
 
@@ -63,7 +64,9 @@ class LetterStore {
 absl::StatusOr<std::unique_ptr<LetterStore>> OpenSpoolStore(
     const std::string& path);
 // The topic `topic` of dead letters, of the cluster of `client`.
-std::unique_ptr<LetterStore> MakeTopicStore(const broker::ClientOptions& client,
+// It reports expired dead letters to `console`, which must outlive it.
+std::unique_ptr<LetterStore> MakeTopicStore(const Console& console,
+                                            const broker::ClientOptions& client,
                                             const std::string& topic);
 
 }  // namespace quorate::tools

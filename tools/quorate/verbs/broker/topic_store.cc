@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,6 +21,7 @@
 #include "coord/base/status_macros.h"
 #include "tools/common/failure.h"
 #include "tools/quorate/verbs/broker/letter_store.h"
+#include "tools/quorate/verbs/broker/reading.h"
 
 namespace quorate::tools {
 namespace {
@@ -47,10 +49,27 @@ StoredLetter Stored(broker::TopicLetter letter) {
           .done = letter.done};
 }
 
+void SayExpiredLetters(const Console& console,
+                       const broker::PositionReset& gap) {
+  if (console.json) return SayReset(console, gap);
+  const int64_t count = gap.next - gap.missing;
+  console.Warn(absl::StrCat(
+      "retention deleted ", count,
+      count == 1 ? " waiting dead letter" : " waiting dead letters", " of ",
+      ToString(gap.partition), ", from offset ", gap.missing, " to ",
+      gap.next - 1));
+}
+
 class TopicStore final : public LetterStore {
  public:
-  TopicStore(const broker::ClientOptions& client, const std::string& topic)
-      : client_(client), topic_(topic), letters_(client, topic) {}
+  TopicStore(const Console& console, const broker::ClientOptions& client,
+             const std::string& topic)
+      : client_(client), topic_(topic), letters_(client, topic) {
+    letters_.OnExpired([this, &console](const broker::PositionReset& gap) {
+      if (reported_.emplace(gap.partition.partition, gap.next).second)
+        SayExpiredLetters(console, gap);
+    });
+  }
 
   absl::Status List(
       const LetterFilter& filter,
@@ -109,13 +128,15 @@ class TopicStore final : public LetterStore {
   const broker::ClientOptions client_;
   const std::string topic_;
   broker::LetterTopic letters_;
+  std::set<std::pair<int32_t, int64_t>> reported_;  // the ends of gaps
 };
 
 }  // namespace
 
-std::unique_ptr<LetterStore> MakeTopicStore(const broker::ClientOptions& client,
+std::unique_ptr<LetterStore> MakeTopicStore(const Console& console,
+                                            const broker::ClientOptions& client,
                                             const std::string& topic) {
-  return std::make_unique<TopicStore>(client, topic);
+  return std::make_unique<TopicStore>(console, client, topic);
 }
 
 }  // namespace quorate::tools
