@@ -182,6 +182,24 @@ while os.read(9, 64): time.sleep(0.02)' &
   grep --quiet NoTopic "${SCRATCH}/doomed" || fail "$(< "${SCRATCH}/doomed")"
 done
 
+# Nor has a processor. It cannot finish, because a consumer has the partition.
+expect 0 "" produce doomed --file "${SCRATCH}/three"
+"${QUORATE}" consume doomed --group idle > /dev/null 2>&1 &
+reading=$!
+started_pids+=("${reading}")
+await 0 '"partitions":1}' group describe idle --json
+"${QUORATE}" process doomed --group idle --db "${SCRATCH}/idle.db" --until-end \
+  > "${SCRATCH}/doomed" 2>&1 &
+started_pids+=($!)
+await 0 'stable*"partitions":0}' group describe idle --json
+expect 0 "" topic delete doomed
+await_exit "${started_pids[-1]}"
+equal 1 "${exit_code}" "exit code of a processor whose topic was deleted"
+await_text "${SCRATCH}/doomed" "was deleted before its end was read"
+kill -INT "${reading}" 2> /dev/null || true # It may have ended with NoTopic.
+await_exit "${reading}"
+((exit_code <= 1)) || fail "exit code ${exit_code} of the consumer"
+
 # Retention passes what a group has committed: it goes on, and says so.
 expect 0 "" topic create short --retention-bytes 1 --segment-bytes 65536
 head -n 10 "${SCRATCH}/input" > "${SCRATCH}/ten"
@@ -230,6 +248,32 @@ many_lines() {
 }
 expect 1 "12000 messages are dead letters" produce t --partition 9 \
   --file <(many_lines) --dlq "${SCRATCH}/many.spool"
+expect 1 "no partition 9*--to TOPIC" dlq replay --dlq "${SCRATCH}/many.spool" \
+  --limit 1
+
+# Neither undo nor import restores or alters a topic.
+quorate export /broker > "${SCRATCH}/broker.json" 2> /dev/null
+quorate export /broker/topics/cut > "${SCRATCH}/cut.json"
+expect 0 "0 created, 0 changed" import "${SCRATCH}/cut.json"
+refusal="nothing was changed*snapshot from-log*broker adopt"
+expect 1 "${refusal}" import "${SCRATCH}/cut.json" --to /broker/topics/short \
+  --overwrite
+expect 0 "" topic delete cut
+expect 1 "${refusal}" import "${SCRATCH}/broker.json"
+expect 1 "${refusal}" undo /broker/topics/cut "${QUORATE_DIR}/member-1/data"
+expect 1 "NoNode" get /broker/topics/cut
+expect 0 "2 created" undo /broker/topics/cut "${QUORATE_DIR}/member-1/data" \
+  --to /copy
+# An ensemble without /broker takes them, also after an interrupted import.
+cluster_up "${SCRATCH}/bare" --members 1 > /dev/null
+bare=(--dir "${SCRATCH}/bare")
+expect 0 "new, empty topics" import "${SCRATCH}/broker.json" "${bare[@]}"
+expect 0 "" deleteall /broker/topics/wide "${bare[@]}"
+expect 0 "new, empty topics" import "${SCRATCH}/broker.json" "${bare[@]}"
+expect 0 "" deleteall /broker/controller_epoch "${bare[@]}"
+expect 0 "1 created" undo /broker/controller_epoch \
+  "${SCRATCH}/bare/member-1/data" "${bare[@]}"
+expect 0 "" cluster down "${bare[@]}"
 
 # A queue's name may be too long for the name of its group.
 long=$(printf 'd%.0s' {1..200})

@@ -141,4 +141,10 @@ kill -KILL $! 2> /dev/null || true
 wait $! 2> /dev/null || true
 expect 0 "restored /big" undo /big "${data}" --timeout 1m
 quorate export /big --timeout 1m | cmp - big.json || fail "/big differs"
+
+# An application's own /broker is ordinary data.
+printf 'create /broker\ncreate /broker/topics\ncreate /broker/topics/a b\n' |
+  quorate > /dev/null
+quorate deleteall /broker
+expect 0 "3 created" undo /broker "${data}"
 report

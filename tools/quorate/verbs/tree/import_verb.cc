@@ -45,6 +45,7 @@ absl::Status Run(Context& context, const ImportOptions& options) {
   const std::string root = subtree.front().path;
   SubtreeImport job(context, std::move(subtree));
   RETURN_IF_ERROR(job.Plan());
+  RETURN_IF_ERROR(job.topics().CheckImport(context));
   RETURN_IF_ERROR(job.Apply(options.overwrite));
   context.console().Print(
       {{"path", root},

@@ -126,6 +126,7 @@ void SubtreeImport::PlanMissing(size_t index, const client::Create& znode,
     return;
   }
   created_.Add(znode.path);
+  topics_.NoteCreation(znode);
   own.counts_children = znode.restoration && znode.restoration->sequence != 0;
   if (NeedsLogin(index, znode))
     acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
@@ -157,6 +158,7 @@ void SubtreeImport::PlanExisting(size_t index, const client::Create& znode,
   const bool other_acl =
       !is_done && !is_unfinished && !znode.acl.empty() && acl != znode.acl;
   if (other_data || other_acl) changed_.Add(znode.path);
+  topics_.NoteExisting(znode, data, other_data || is_behind);
   if (other_acl || is_unfinished)
     acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
   if (other_data) {

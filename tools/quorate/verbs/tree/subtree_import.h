@@ -21,6 +21,7 @@
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/tree/import_login.h"
 #include "tools/quorate/verbs/tree/subtree_json.h"
+#include "tools/quorate/verbs/tree/topic_guard.h"
 
 namespace quorate::tools {
 
@@ -74,6 +75,7 @@ class SubtreeImport {
   // How many of those are missing, but stay away because they are done.
   size_t left_out() const { return left_out_; }
   bool has_writes() const { return !steps_.empty(); }
+  const TopicGuard& topics() const { return topics_; }
 
   // Makes the planned writes. Without `overwrite`, fails with NodeExists before
   // the first if any znode would be changed.
@@ -122,6 +124,7 @@ class SubtreeImport {
   std::map<size_t, std::string> kept_data_;
   PathCount created_;
   PathCount changed_;
+  TopicGuard topics_;
   size_t left_out_ = 0;
   std::vector<Level> levels_;  // the root first
 };

@@ -1,0 +1,43 @@
+// TopicGuard: keeps import and undo from restoring or altering the brokers'
+// topics. A topic's id is its znode's czxid, so a restored topic is a new,
+// empty one, and an altered list of replicas takes the logs from their brokers.
+//
+// It recognises those znodes by their data, because an application may have a
+// /broker of its own. Not thread-safe.
+
+#ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_TOPIC_GUARD_H_
+#define QUORATE_TOOLS_QUORATE_VERBS_TREE_TOPIC_GUARD_H_
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "coord/client/types.h"
+#include "tools/quorate/context.h"
+
+namespace quorate::tools {
+
+class TopicGuard {
+ public:
+  // Call one of these for each znode of the plan.
+  void NoteCreation(const client::Create& znode);
+  void NoteExisting(const client::Create& znode, const client::Data& found,
+                    bool is_written);
+
+  // Both fail with the kind "BrokerTopics". An import into an ensemble without
+  // /broker only warns.
+  absl::Status CheckUndo() const;
+  absl::Status CheckImport(Context& context) const;
+
+ private:
+  absl::Status Refuse(const char* alternative) const;
+
+  // The first znode of a topic that would be created, and altered.
+  std::string created_;
+  std::string altered_;
+  // An earlier run has created /broker, and no controller was elected since.
+  bool resumes_import_ = false;
+};
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_QUORATE_VERBS_TREE_TOPIC_GUARD_H_
