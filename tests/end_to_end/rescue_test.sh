@@ -10,7 +10,8 @@ source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
 dir="${SCRATCH}/ensemble"
 # What is behind a snapshot goes at once, so that newcomers need the snapshot,
 # which is older than the rescue.
-cluster_up "${dir}" --members 3 --coordd-flag --retained-log-bytes=0 > /dev/null
+cluster_up "${dir}" --members 3 --coordd-flag --retained-log-bytes=0 \
+  --coordd-flag --limit=min_voters=3 > /dev/null
 export QUORATE_DIR="${dir}"
 old=$(ensemble_id)
 pin="${SCRATCH}/pin"
@@ -25,6 +26,9 @@ for id in 1 2 3; do
   expect 0 "v10" get /data/10 --endpoints "$(address_in "${dir}" "${id}")"
 done
 survivor=$(address_in "${dir}" 3)
+quorate snapshot save "${SCRATCH}/limits.snap" > /dev/null
+expect 0 "min_voters was lowered from 3 to 1" snapshot restore --drill \
+  "${SCRATCH}/limits.snap" "${SCRATCH}/practice" --address 127.0.0.1:1
 
 # --- Refused as long as it would do harm ---------------------------------------
 data="${dir}/member-3/data"
@@ -34,8 +38,8 @@ expect 5 "the member is running" rescue "${data}" --confirm "${old}"
 quorate cluster kill 3 > /dev/null
 expect 4 "not rescued: ensemble ${old}" rescue "${data}" --confirm "${old}"
 expect 0 "started" cluster restart 3
-quorate cluster kill 1 > /dev/null
-quorate cluster kill 2 > /dev/null
+equal "member 1 killed" "$(quorate cluster kill 1 2>&1)" "a kill that is survived"
+expect 0 "too few voters are running for a quorum" cluster kill 2
 expect 3 "" get /data/1 --timeout 2s
 await 0 "no member is serving*quorate rescue --help" status --timeout 2s
 await 0 "no leader answered*quorate rescue --help" member list --timeout 2s
@@ -67,8 +71,9 @@ done
 # The warning comes before the confirmation, and names the last surviving write.
 expect 2 "Writes after zxid ${last} WILL BE LOST*NEVER START THE OTHER OLD \
 MEMBERS AGAIN: members 1, 2*After the rescue*not rescued" rescue --member 3
-output=$(quorate rescue --member 3 --confirm "${old:0:8}")
+output=$(quorate rescue --member 3 --confirm "${old:0:8}" 2>&1)
 for text in "is now the only voter of ensemble" "which names ${old}" \
+  "min_voters was lowered from 3 to 1" \
   "quorate cluster up --dir" "quorate member promote 4"; do
   [[ "${output}" == *"${text}"* ]] || fail "expected ${text} in: ${output}"
 done

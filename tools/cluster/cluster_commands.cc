@@ -240,6 +240,15 @@ absl::Status AwaitSuccessor(const ClusterContext& context,
   return absl::OkStatus();
 }
 
+void RemarkIfNoQuorum(const ClusterContext& context) {
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(context.directory);
+  if (!cluster.ok()) return;
+  if (HasQuorum(*cluster, LookAtMembers(*cluster)).value_or(true)) return;
+  context.console.Remark(
+      "too few voters are running for a quorum, so the ensemble cannot serve; "
+      "start one with quorate cluster restart ID");
+}
+
 // A paused leader or controller answers nothing and has soon been replaced, so
 // for `resume` these words mean the member or broker that is paused.
 absl::StatusOr<std::string> FindPaused(const ClusterContext& context,
@@ -270,6 +279,8 @@ absl::Status RunKill(const ClusterContext& context, const std::string& word) {
     const absl::Status found = AwaitSuccessor(context, word, result);
     if (!found.ok()) context.console.Remark(found.message());
   }
+  if (result.contains("member") && !context.console.json)
+    RemarkIfNoQuorum(context);
   return PrintIfJson(context.console, result);
 }
 

@@ -48,6 +48,15 @@ replica::RestorePlan PlanFor(const RestoreOrder& order,
 
 }  // namespace
 
+void WarnIfMinVotersLowered(const Console& console, uint32_t before) {
+  if (before <= 1) return;
+  console.Warn(
+      absl::StrCat("min_voters was lowered from ", before,
+                   " to 1, because the new ensemble has one voter. Once it has "
+                   "grown, run: quorate member limits --set min_voters=",
+                   before));
+}
+
 EnsembleId DrawEnsembleId() {
   return {.high = server::RandomBits(), .low = server::RandomBits()};
 }
@@ -75,15 +84,17 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
                     "it with an empty directory, and it heals by itself. To "
                     "practise a restore, pass --drill"}));
   }
-  Progress progress(console, "restoring");
+  std::optional<Progress> progress(std::in_place, console, "restoring");
   const absl::Status status = replica::RestoreMember(
       *files, order.directory, plan,
       [&](size_t max_bytes) { return (*reader)->Read(max_bytes); },
       [&](uint64_t done, uint64_t all) {
-        progress.Update(absl::StrCat("restoring: ", FormatBytes(done), " of ",
-                                     FormatBytes(all)));
+        progress->Update(absl::StrCat("restoring: ", FormatBytes(done), " of ",
+                                      FormatBytes(all)));
       });
+  progress.reset();
   if (!status.ok()) return AsLocal(status);
+  WarnIfMinVotersLowered(console, plan.limits.min_voters);
   return Restored{.ensemble = plan.ensemble,
                   .parent = plan.parent,
                   .zxid = plan.zxid,

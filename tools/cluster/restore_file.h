@@ -45,6 +45,9 @@ absl::StatusOr<Restored> RestoreFile(const Console& console,
 // used.
 absl::StatusOr<EnsembleId> FoundWithEmptyTree(const RestoreOrder& order);
 
+// A restore or rescue sets min_voters to 1. Warns if it was higher `before`.
+void WarnIfMinVotersLowered(const Console& console, uint32_t before);
+
 // A random id for a new ensemble.
 EnsembleId DrawEnsembleId();
 

@@ -216,7 +216,9 @@ absl::Status Volume::Rescue(FoundingRecord record) {
         ", so it becomes an unrelated copy, and its original may go on "
         "serving"));
   }
+  const uint32_t min_voters = old.limits().min_voters;
   RETURN_IF_ERROR(AsLocal((*member)->Rescue(fresh, drill)));
+  WarnIfMinVotersLowered(console_, min_voters);
   console_.Remark("rescued as ensemble " + ToString(fresh));
   record.replaced.push_back(std::exchange(record.ensemble, ToString(fresh)));
   return release_.WriteRecord(record);

@@ -201,6 +201,7 @@ absl::Status DoRescue(Context& context, const Place& place,
   const std::string& address =
       options.address.empty() ? findings.Self()->address : options.address;
   const Console& console = context.console();
+  WarnIfMinVotersLowered(console, findings.configuration->limits().min_voters);
   if (console.json) {
     Json json = FindingsJson(place.directory, findings);
     json["rescued"] = true;
