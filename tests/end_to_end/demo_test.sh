@@ -60,10 +60,12 @@ done
 [[ "$(grep --only-matching --max-count=1 ': refused[^:]*' \
   "${SCRATCH}/report/outage.html")" == *'refused by rule'* ]] ||
   fail "the first refusal is not a rule's"
-story='*Act 1*a partition leader, restarts*Act 2*it skipped [1-9]*'
+grep --quiet 'waits from ten seconds to one' "${SCRATCH}/report/outage.html" ||
+  fail "the report does not say that the waits are shortened"
+story='*shortens*Act 1*a partition leader, restarts*Act 2*it skipped [1-9]*'
 story+='Act 3*rule 2 (*rule 14 (*a partition leader, restarts*'
 story+='2 of the old {1 2 3} and 3 of the new {1 2 3 ?}*Conclusion*'
-story+='Lesson 4*to 7 voters*'
+story+='Lesson 4*to 7 voters*docs/tour.md'
 # shellcheck disable=SC2053 # It is a pattern.
 [[ "$(< "${SCRATCH}/out")" == ${story} ]] ||
   fail "the story is incomplete: $(< "${SCRATCH}/out")"

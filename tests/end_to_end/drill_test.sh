@@ -82,6 +82,7 @@ equal '' "$(find "${SCRATCH}" -maxdepth 1 -name 'quorate-drill.*')" \
 
 echo "interrupted"
 start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/kept" --keep
+await_text "${SCRATCH}/out" "waits from ten seconds to one"
 kill -TERM "${drill}"
 code=0
 reap "${drill}" || code=$?

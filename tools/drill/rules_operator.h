@@ -17,6 +17,10 @@ namespace quorate::tools {
 // busy machine: "NAME=VALUE", for coordd's --limit.
 std::vector<std::string> DrillLimits();
 
+// What every drill and report says about those limits.
+inline constexpr char kShortenedWaits[] =
+    "The drill shortens the rules' waits from ten seconds to one.";
+
 // Asks whichever of the members leads; `addresses` are theirs, of 1 to 7 in
 // this order. `patience` and `timeline` must outlive it.
 std::unique_ptr<Operator> MakeRulesOperator(std::vector<std::string> addresses,

@@ -100,7 +100,8 @@ absl::StatusOr<int> Outage(const Production& production, Scene& scene,
   if (Judge(OutageClaim::kConflictingMetadata, act).met) {
     const WriteSums sums = SumUp(act.writes);
     scene.Mark(absl::StrCat(
-        "clients get conflicting metadata; ", sums.failed_at_first(),
+        "the controllers give clients conflicting metadata, so ",
+        sums.failed_at_first(),
         " writes have failed so far, and a retry saved ", sums.by_retry));
   }
   RETURN_IF_ERROR(scene.FinishWrites());
@@ -239,10 +240,12 @@ absl::Status PlayUnsafeActs(const Production& production,
   acts.push_back(
       {.number = 1,
        .title = "the outage, without the rules",
-       .story = "Each member trusts the list it was started with "
-                "(--unsafe-static-membership), each broker trusts any ensemble "
-                "(--unsafe-no-ensemble-pin), and clients trust any broker. "
-                "Four empty members are added at once."});
+       .story =
+           "Each member trusts the list it was started with "
+           "(--unsafe-static-membership), each broker trusts any ensemble "
+           "(--unsafe-no-ensemble-pin), and clients trust any broker. "
+           "Four empty members are added at once. Epochs cannot stop a second "
+           "controller, because a second ensemble counts its own."});
   acts.push_back(
       {.number = 2,
        .title = "the recovery",

@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "absl/strings/substitute.h"
 #include "tools/common/majority.h"
 #include "tools/common/markup.h"
 #include "tools/common/page.h"
@@ -20,6 +21,7 @@
 #include "tools/drill/outage/facts.h"
 #include "tools/drill/outage/lessons.h"
 #include "tools/drill/record.h"
+#include "tools/drill/rules_operator.h"
 
 namespace quorate::tools {
 namespace {
@@ -69,7 +71,7 @@ This report comes from real processes on one machine. It replays the outage with
 the membership rules off, recovers, and repeats the mistake with the rules
 on. Its share of failed writes does not reproduce GitHub's 10%, but follows from
 the staging: one of six producers knows only the misled broker, and the drill
-chooses how long the split lasts.</p></div></div>
+chooses how long the split lasts. <b>$0</b></p></div></div>
 )";
 
 std::string Pair(const std::string& left, const std::string& right) {
@@ -343,7 +345,8 @@ std::string LessonsSection(const OutageFacts& facts) {
 }  // namespace
 
 std::string HtmlReport(const OutageFacts& facts) {
-  std::string body = kIntroduction + VerdictOf(facts);
+  std::string body =
+      absl::Substitute(kIntroduction, kShortenedWaits) + VerdictOf(facts);
   const std::vector<ActFacts>& acts = facts.acts;
   if (acts.size() == 3) body += Comparison(acts[0], acts[2]);
   for (const ActFacts& act : acts) body += ActSection(act);

@@ -31,6 +31,7 @@
 #include "tools/drill/outage/report.h"
 #include "tools/drill/outage/scene.h"
 #include "tools/drill/patience.h"
+#include "tools/drill/rules_operator.h"
 #include "tools/drill/timeline.h"
 #include "tools/drill/workplace.h"
 
@@ -73,10 +74,10 @@ absl::Status WriteReport(const Console& console, const std::string& out,
   status.Update(
       WriteWorldReadable(json, absl::StrCat(Dump(FactsJson(facts)), "\n")));
   if (status.ok() && !console.json) {
-    console.out
-        << "\nreport: " << html << "\ndata:   " << json
-        << "\nnext:   `tools/scenario --why` draws lessons about the rules"
-        << std::endl;
+    console.out << "\nreport: " << html << "\ndata:   " << json
+                << "\nnext:   break a cluster yourself in the ten-minute tour, "
+                   "docs/tour.md"
+                << std::endl;
   }
   return status;
 }
@@ -142,7 +143,8 @@ absl::Status RunOutageDrill(const Console& console, const std::string& program,
       absl::StrCat("Three members elect a leader, and three brokers elect a "
                    "controller through them. Producers send the ",
                    input->lines.size(), " lines of ", input->path,
-                   ", and a consumer must process each exactly once."));
+                   ", and a consumer must process each exactly once. ",
+                   kShortenedWaits));
   if (options.verbose && !console.json) {
     console.out << "input: " << input->path << ", " << input->lines.size()
                 << " lines; seed " << facts.seed << "; directories in "

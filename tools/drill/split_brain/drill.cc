@@ -21,6 +21,7 @@
 #include "tools/drill/coordd_stage.h"
 #include "tools/drill/finding.h"
 #include "tools/drill/patience.h"
+#include "tools/drill/rules_operator.h"
 #include "tools/drill/runner.h"
 #include "tools/drill/schedule.h"
 #include "tools/drill/split_brain/report.h"
@@ -150,7 +151,8 @@ absl::Status RunSplitBrainDrill(const Console& console,
   outcome.zookeeper_version = shared->zookeeper.version;
   if (!console.json) {
     console.out << "seed " << outcome.seed << "; directories in "
-                << workplace.path() << std::endl;
+                << workplace.path() << "\n"
+                << kShortenedWaits << std::endl;
   }
   for (const Schedule& schedule : *schedules) {
     absl::StatusOr<ScheduleOutcome> done =
