@@ -79,12 +79,12 @@ class LivenessPhase {
       std::swap(intact[left - 1], intact[scene_.random().Below(left)]);
     }
     // The fewer members are healed, the harder the test.
-    std::ranges::stable_partition(
-        intact, [&](int index) { return core_.contains(index); });
-    std::ranges::stable_partition(
-        intact, [&](int index) { return index != scene_.lost; });
+    std::stable_partition(intact.begin(), intact.end(),
+                          [&](int index) { return core_.contains(index); });
+    std::stable_partition(intact.begin(), intact.end(),
+                          [&](int index) { return index != scene_.lost; });
     // A displaced voter and the newcomer at its address cannot both run.
-    std::ranges::stable_partition(intact, [&](int index) {
+    std::stable_partition(intact.begin(), intact.end(), [&](int index) {
       const MemberId id =
           cluster_.member(index).disk().durable().hard_state.member;
       return !configuration.Find(id)->displaced;

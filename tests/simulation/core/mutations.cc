@@ -81,8 +81,9 @@ Trial ScenarioTrial(Guard guard, const std::vector<ScenarioFile>& files) {
     consensus::SwitchOff(guard);
     const std::string known = KnownScenario(guard);
     std::vector<ScenarioFile> ordered = files;
-    std::ranges::stable_partition(
-        ordered, [&](const ScenarioFile& file) { return file.name == known; });
+    std::stable_partition(
+        ordered.begin(), ordered.end(),
+        [&](const ScenarioFile& file) { return file.name == known; });
     if (known == kAnyStory) PlayStories(progress);
     for (const ScenarioFile& file : ordered) {
       progress.BeginStep();

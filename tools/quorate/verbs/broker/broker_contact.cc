@@ -57,9 +57,9 @@ absl::StatusOr<std::vector<std::string>> ReadRegistrations(
     if (std::ranges::count(options.endpoints, member) == 0)
       options.endpoints.push_back(member);
   }
-  std::ranges::stable_partition(options.endpoints, [&](const std::string& at) {
-    return members.contains(at);
-  });
+  std::stable_partition(
+      options.endpoints.begin(), options.endpoints.end(),
+      [&](const std::string& at) { return members.contains(at); });
   ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
   ASSIGN_OR_RETURN(
       const client::ReadResult ids,
