@@ -122,6 +122,21 @@ class Runner {
     return absl::UnavailableError("the partition's leader has not answered");
   }
 
+  // `last` is the record before `position`, in a log that begins at `first`.
+  absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
+                                 const ConsumedRecord& last, int64_t first) {
+    TopicSources& sources = processor_.sources();
+    if (position.fingerprint) return sources.IsSameLog(position, last);
+    // A duplicate or a dead letter leaves no id, but an earlier record may
+    // have.
+    ASSIGN_OR_RETURN(const int64_t offset, sources.LastRememberedOffset(last));
+    if (offset < first || offset == last.offset)
+      return sources.IsSameLog(position, last);
+    ASSIGN_OR_RETURN(const ConsumedRecord earlier,
+                     ReadBefore(last.partition, offset + 1));
+    return sources.IsSameLog(position, earlier);
+  }
+
   // Returns where to start in a partition that has no position, and whose log
   // begins at `first`. A position from another ensemble counts if the log is
   // the same, as it is after an adoption.
@@ -136,7 +151,7 @@ class Runner {
       if (position.next_offset <= first) break;
       ASSIGN_OR_RETURN(const ConsumedRecord last,
                        ReadBefore(partition, position.next_offset));
-      ASSIGN_OR_RETURN(const bool is_same, sources.IsSameLog(position, last));
+      ASSIGN_OR_RETURN(const bool is_same, IsSameLog(position, last, first));
       if (is_same) {
         RETURN_IF_ERROR(processor_.ResumeAfter(id, last));
         return last.offset + 1;
@@ -168,9 +183,10 @@ class Runner {
         return start.status();
       }
       RETURN_IF_ERROR(consumer_->Seek(partition, start.value_or(first)));
-      const auto dropped =
-          std::ranges::remove(records, partition, &ConsumedRecord::partition);
-      records.erase(dropped.begin(), dropped.end());
+      std::erase_if(records,
+                    [&sought = partition](const ConsumedRecord& record) {
+                      return record.partition == sought;
+                    });
     }
     return absl::OkStatus();
   }

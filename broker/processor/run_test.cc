@@ -488,6 +488,15 @@ TEST_F(TwoClustersTest, AnOlderDatabaseKeepsItsPositions) {
   EXPECT_EQ(Read(rebuilt), "(other)uvw");
 }
 
+TEST_F(TwoClustersTest, AnOlderPositionAfterADuplicateIsCheckedToo) {
+  Fill(first_, "abb");
+  EXPECT_EQ(Read(first_), "ab");
+  Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
+  EXPECT_EQ(Read(first_), "");
+  Fill(second_, "wxyz");
+  EXPECT_EQ(Read(second_), "(other)wxyz");
+}
+
 TEST_F(TwoClustersTest, ExpiredRecordsAreReportedWithoutAnOwnPosition) {
   Fill(first_, "");
   EXPECT_EQ(Read(first_), "");

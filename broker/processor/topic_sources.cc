@@ -198,6 +198,21 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
          record.record.timestamp_ms <= position.selected_ms;
 }
 
+absl::StatusOr<int64_t> TopicSources::LastRememberedOffset(
+    const ConsumedRecord& record) {
+  ASSIGN_OR_RETURN(
+      auto row,
+      db_.Prepare("SELECT IFNULL(MAX(log_offset), -1) FROM quorate_seen"
+                  " WHERE consumer_group = ?1 AND topic = ?2"
+                  " AND partition = ?3 AND log_offset <= ?4"));
+  row.Bind(1, group_)
+      .Bind(2, record.partition.topic)
+      .Bind(3, int64_t{record.partition.partition})
+      .Bind(4, record.offset);
+  RETURN_IF_ERROR(row.Step().status());
+  return row.Int(0);
+}
+
 absl::StatusOr<std::optional<int64_t>> TopicSources::FirstUnread(
     uint64_t topic_id, const TopicPartition& partition) {
   ASSIGN_OR_RETURN(const auto foreign, ForeignPositions(topic_id, partition));

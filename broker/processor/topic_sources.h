@@ -57,9 +57,11 @@ class TopicSources {
   absl::StatusOr<std::vector<ForeignPosition>> ForeignPositions(
       uint64_t topic_id, const TopicPartition& partition);
   // Whether `record` is of the log in which `position` was reached. Pass the
-  // last record that the log has before that position.
+  // last record that the log has before that position, or a remembered one.
   absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
                                  const ConsumedRecord& record);
+  // The highest offset up to that of `record` whose id is remembered, or -1.
+  absl::StatusOr<int64_t> LastRememberedOffset(const ConsumedRecord& record);
   // For a partition without a position: the first offset that the group has not
   // read. Returns nothing if the group is new to the topic.
   absl::StatusOr<std::optional<int64_t>> FirstUnread(
