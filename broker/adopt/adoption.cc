@@ -24,12 +24,14 @@
 #include "broker/image/znodes.h"
 #include "broker/log/log_list.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/stored_log.h"
 #include "broker/server/directory.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/session.h"
 #include "coord/client/types.h"
 #include "coord/runtime/file_system.h"
+#include "coord/runtime/posix_file_system.h"
 
 namespace quorate::broker {
 namespace {
@@ -228,7 +230,8 @@ absl::StatusOr<bool> SealIfComplete(client::Session& session, Ledger& ledger,
       }
     }
     ASSIGN_OR_RETURN(const bool was_alone, HasSeenOnlyOneBroker(session));
-    result.needs_brokers = (awaited.size() < 2 && !was_alone) ||
+    result.needs_brokers = awaited.empty() ||
+                           (awaited.size() == 1 && !was_alone) ||
                            HasUnlistedLogs(cluster.image.topics, inventories);
     if (result.needs_brokers) return false;
   }
@@ -290,6 +293,17 @@ absl::Status Finish(storage::FileSystem& files, Ledger& ledger,
   return directory.SetEnsemble(ensemble_id);
 }
 
+// They may be the only copies of a topic that the restore has brought back.
+void WarnOfSetAsideLogs(const std::string& path, AdoptionResult& result) {
+  const std::string folder = SetAsideDirectory(LogDirectory(path));
+  if (storage::EntriesOf(folder).empty()) return;
+  result.warnings.push_back(absl::StrCat(
+      "the logs in ", folder,
+      " are not adopted, and are deleted within three days; if a topic lacks "
+      "their records, save them with `quorate broker salvage FOLDER --dlq "
+      "FILE`"));
+}
+
 }  // namespace
 
 absl::StatusOr<AdoptionResult> Adopt(storage::FileSystem& files,
@@ -300,6 +314,7 @@ absl::StatusOr<AdoptionResult> Adopt(storage::FileSystem& files,
   std::vector<Adopter> adopters;
   for (const std::string& path : request.directories) {
     ASSIGN_OR_RETURN(auto directory, Directory::Open(files, path));
+    WarnOfSetAsideLogs(path, result);
     const Owner& owner = directory->owner();
     if (owner.ensemble_id == ensemble_id) {
       result.adopted.push_back(owner.id);

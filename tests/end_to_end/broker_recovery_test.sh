@@ -97,7 +97,9 @@ expect 1 "broker 4 are still missing" "${adopt[@]}" \
   "${brokers}/broker-1/data"
 expect 0 "topic later is newer*broker 2, 3, 4 can now" "${adopt[@]}" \
   "${brokers}"/broker-{2,3,4}/data
-expect 0 "broker 1 can now" "${adopt[@]}" "${brokers}/broker-1/data"
+mkdir --parents "${brokers}/broker-1/data/data/set-aside/gone-0.1"
+expect 0 "set-aside are not adopted*broker 1 can now" "${adopt[@]}" \
+  "${brokers}/broker-1/data"
 
 ensemble=$(quorate status --json | json_field endpoint | head --lines=1)
 QUORATE_BROKERS=""

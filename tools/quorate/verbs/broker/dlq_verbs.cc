@@ -252,7 +252,8 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
     return WithHint(verdict,
                     "if the topic lacks a dead letter's partition, pass --to "
                     "TOPIC, which chooses the partitions again. That sends all "
-                    "replayed dead letters to this one topic");
+                    "replayed dead letters to this one topic, so filter a "
+                    "spool with --topic TOPIC");
   }
   return verdict;
 }

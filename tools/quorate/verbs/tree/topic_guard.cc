@@ -14,7 +14,8 @@ namespace quorate::tools {
 namespace {
 
 constexpr char kHowToKeepRecords[] =
-    "To get topics back with their records, stop the brokers and keep their "
+    "To get topics back with their records, stop the members, and only "
+    "then the brokers. Keep their "
     "directories. Then run `quorate snapshot from-log` with --before, `quorate "
     "snapshot restore` and `quorate broker adopt`; see docs/recovery.md. "
     "Records that `topic delete` has erased do not return";
