@@ -78,7 +78,7 @@ folder_tests(
         "life_cycle/lost_disk_test.cc",
         "state/static_membership_test.cc",
         "state/leader/progress_test.cc",
-    ]],
+    ] + glob(["promises/*_test.cc"])],
     exclude = [
         "guards_test.cc",
         "membership/admission_stream_test.cc",

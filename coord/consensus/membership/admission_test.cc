@@ -660,5 +660,20 @@ TEST(AdmissionOfRemovals, NamesTheVoterThatWritesWouldWaitFor) {
               testing::EndsWith("than the leader has in memory"));
 }
 
+TEST(AdmissionPromise, AnUnfitVoterCanBeRemovedWithoutAFitMajority) {
+  const Configuration c = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(c);
+  for (uint64_t id : {2, 3})
+    FactsOf(facts, id).lag_records = c.limits().max_lag_records + 1;
+  ExpectAccepted(Remove(c, {3}), facts);
+  EXPECT_EQ(RefusalOf(Remove(c, {1}), facts).rule, Rule::kLiveQuorum);
+}
+
+TEST(AdmissionPromise, ANewcomersAnswerDoesNotReplaceAVoters) {
+  const Configuration c = Ensemble({1, 2, 3});
+  EXPECT_TRUE(CheckAnswers(Promote(c, {7}), Healthy(c),
+                           [](MemberId id) { return id.value != 3; }));
+}
+
 }  // namespace
 }  // namespace quorate::consensus

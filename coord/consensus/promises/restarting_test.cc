@@ -1,0 +1,107 @@
+// What a member finds again after a restart (PROTOCOL.md, section 2, and rules
+// 4, 6, 18 and 21).
+
+#include <string>
+
+#include "coord/consensus/testing/test_roles.h"
+#include "gtest/gtest.h"
+
+namespace quorate::consensus {
+namespace {
+
+Rule StoppedBy(const TestDriver& member) {
+  const Refusal* reason = member.state().stop_reason();
+  return reason == nullptr ? Rule::kNone : reason->rule;
+}
+
+std::string StoredCommit(const TestDriver& member) {
+  return ToString(member.disk().hard_state.committed);
+}
+
+TEST(RestartPromise, ALogWithAGapStopsTheMember) {
+  DurableState disk = DiskWith(Founders(3));
+  disk.log.push_back(RecordAt(1, 3));
+  EXPECT_EQ(StoppedBy({OptionsOf(1), disk}), Rule::kBadStorage);
+}
+
+TEST(RestartPromise, ALogThatLacksTheCommitPointStopsTheMember) {
+  DurableState disk = DiskWith(Founders(3));
+  disk.hard_state.committed = Zxid(1, 2);
+  EXPECT_EQ(StoppedBy({OptionsOf(1), disk}), Rule::kBadStorage);
+}
+
+TEST(RestartPromise, ALogThatDoesNotContinueTheSnapshotStopsTheMember) {
+  DurableState disk = StartedFromSnapshot().disk();
+  disk.log_base = disk.hard_state.committed = Zxid(1, 5);
+  EXPECT_EQ(StoppedBy({OptionsOf(1), disk}), Rule::kBadStorage);
+}
+
+TEST(RestartPromise, TheCommitPointIsStoredOncePerTimeoutIfItHasMoved) {
+  TestDriver leader = AsLeader();
+  leader.Tick(100);
+  leader.Propose();
+  Elapse(leader, 400, {2});
+  EXPECT_EQ(StoredCommit(leader), "2:0");
+  Elapse(leader, 100, {2});
+  EXPECT_EQ(StoredCommit(leader), "2:1");
+  EXPECT_FALSE(Elapse(leader, 1000, {2}).has_written);
+}
+
+TEST(RestartPromise, TheStoredCommitPointNeverPassesTheSyncedLog) {
+  TestDriver member = AsFollower();
+  member.StallDisk();
+  member.Receive(2, Proposals{2, Zxid(2, 1), Zxid(2, 2), {RecordAt(2, 2)}});
+  member.Tick(100);
+  member.Sync();
+  EXPECT_EQ(StoredCommit(member), "2:1");
+}
+
+TEST(RestartPromise, NothingIsWrittenAfterTheStorageHasFailed) {
+  TestDriver member = AsFollower();
+  member.core().StorageFailed("test");
+  member.core().StoreCommit();
+  EXPECT_FALSE(member.Tick(5000).has_written);
+}
+
+TEST(RestartPromise, EpochsAreRecoveredFromTheSnapshotAndTheLogTogether) {
+  const TestDriver before = AsFollower();
+  DurableState disk = before.disk();
+  disk.snapshot = before.state().DescribeSnapshot(Zxid(1, 1));
+  // A snapshot of an older format has no epochs.
+  for (const EpochHistory& stored : {disk.snapshot->epochs, EpochHistory()}) {
+    disk.snapshot->epochs = stored;
+    const Effects effects = TestDriver(OptionsOf(1), disk).Tick(1000);
+    EXPECT_TRUE(effects.Sent<PreVote>().value().epochs ==
+                before.state().epochs());
+  }
+}
+
+TEST(RestartPromise, AFinalRefusalOutlastsARestart) {
+  for (Rule rule : {Rule::kOrderlyExit, Rule::kIncarnation}) {
+    TestDriver member = AsFollower();
+    member.Receive(2, Refused{{rule, "test", {}, {}}, Zxid()});
+    member.Restart();
+    EXPECT_EQ(StoppedBy(member), rule);
+  }
+}
+
+TEST(RestartPromise, AListInTheFlagsDoesNotChangeTheMembership) {
+  Options options = OptionsOf(1);
+  options.manifest = ManifestOf(1);
+  const Effects effects = Started(options).Tick(1000);
+  EXPECT_TRUE(effects.Sent<PreVote>(3));
+  EXPECT_EQ(effects.appended, "");
+}
+
+TEST(RestartPromise, AMovedMemberCampaignsOnlyIfItsListedAddressReachesIt) {
+  Options options = OptionsOf(1);
+  options.address = "moved:1";
+  TestDriver member = Started(options);
+  const Envelope call_to_itself = member.Tick(100).messages.at(0);
+  EXPECT_FALSE(Elapse(member, 3000).Sent<PreVote>());
+  member.Receive(call_to_itself);
+  EXPECT_TRUE(member.Tick(1000).Sent<PreVote>());
+}
+
+}  // namespace
+}  // namespace quorate::consensus
