@@ -69,6 +69,29 @@ TEST_F(FenceTest, RefusesOtherEnsembles) {
   EXPECT_EQ(fence->newest().controller_epoch, 0);
 }
 
+// After an adoption, the stored token is one of the former ensemble.
+TEST_F(FenceTest, ANewEnsembleMayBeginWithALowerEpoch) {
+  ASSERT_TRUE(Open()->Admit(Token(9)).ok());
+  const auto fence = Fence::Open(files_, {"d", kOther}).value();
+  EXPECT_TRUE(fence->Admit(Token(1, 1, 0, kOther)).ok());
+  EXPECT_TRUE(Is(fence->Admit(Token(10)), ErrorKind::kWrongEnsemble));
+}
+
+TEST_F(FenceTest, ACheckRefusesOlderTokensButRemembersNone) {
+  const std::unique_ptr<Fence> fence = Open();
+  EXPECT_TRUE(fence->Check(Token(3)).ok());
+  EXPECT_TRUE(fence->Admit(Token(2)).ok());
+  EXPECT_TRUE(Is(fence->Check(Token(1)), ErrorKind::kStaleController));
+}
+
+TEST_F(FenceTest, AFailingDiskNeitherHidesNorBlocksTheKnownController) {
+  const std::unique_ptr<Fence> fence = Open();
+  ASSERT_TRUE(fence->Admit(Token(1)).ok());
+  files_.FailAt(files_.calls() + 1, files_.calls() + 100, EIO);
+  EXPECT_TRUE(fence->Admit(Token(1)).ok());
+  EXPECT_FALSE(Fence::Open(files_, {"d", kOwn}).ok());
+}
+
 // The outage: whoever came last is obeyed.
 TEST_F(FenceTest, UnsafeObeysAnyEnsemble) {
   const std::unique_ptr<Fence> fence = Open(/*any_ensemble=*/true);

@@ -17,7 +17,7 @@
 
 namespace quorate::broker {
 
-class OvertakenSession final : public client::Session {
+class OvertakenSession : public client::Session {
  public:
   OvertakenSession(client::Session& session, std::function<void()> before_write)
       : Session(/*call_timeout_ms=*/30'000),
