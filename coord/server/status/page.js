@@ -126,7 +126,8 @@ function linkToPage(member, address = '', text = member.id) {
 }
 
 function showMembers({status, membership, peers}) {
-  const head = ['Member', 'Address', 'Role', 'State', 'Lag (txns)', 'Fsync'];
+  const head = ['Member', 'Address', 'Role', 'State', 'Lag (txns)',
+    'Slowest fsync'];
   const rows = membership.members.map((member) => {
     const isSelf = member.id === status.member_id;
     const peer = isSelf ? {status} : peers[member.id] ?? {};
