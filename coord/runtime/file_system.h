@@ -99,7 +99,8 @@ class FileSystem {
 
   virtual absl::StatusOr<std::unique_ptr<File>> Open(absl::string_view path,
                                                      OpenMode mode) = 0;
-  // Replaces `to` if it is there. Both are in one directory.
+  // Replaces `to` if it is there. A file stays in its directory. A directory
+  // may move to another parent, and then both parents need a sync.
   virtual absl::Status Rename(absl::string_view from, absl::string_view to) = 0;
   virtual absl::Status Remove(absl::string_view path) = 0;
   // Makes one directory and makes its name durable; OK if it is there already.

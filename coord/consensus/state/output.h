@@ -1,6 +1,6 @@
 // Output: what the core wants done, and the contract of whoever does it.
 //
-//   PERSIST, THEN SEND, THEN APPLY
+// The driver persists, sends and applies, and need not wait between them.
 //
 // The driver takes outputs with Core::TakeOutput() and works through each:
 //
