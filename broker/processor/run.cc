@@ -17,6 +17,7 @@
 #include "broker/client/clock.h"
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
+#include "broker/client/message_id.h"
 #include "broker/client/offset_at.h"
 #include "broker/client/topic_partition.h"
 #include "broker/error/broker_error.h"
@@ -126,10 +127,11 @@ class Runner {
   absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
                                  const ConsumedRecord& last, int64_t first) {
     TopicSources& sources = processor_.sources();
-    if (position.fingerprint) return sources.IsSameLog(position, last);
-    // A duplicate or a dead letter leaves no id, but an earlier record may
-    // have.
-    ASSIGN_OR_RETURN(const int64_t offset, sources.LastRememberedOffset(last));
+    if (position.fingerprint || MessageIdOf(last.record).empty())
+      return sources.IsSameLog(position, last);
+    // A duplicate or a dead letter leaves no id, unlike an earlier record.
+    ASSIGN_OR_RETURN(const int64_t offset,
+                     sources.LastRememberedOffset(position, last));
     if (offset < first || offset == last.offset)
       return sources.IsSameLog(position, last);
     ASSIGN_OR_RETURN(const ConsumedRecord earlier,

@@ -416,6 +416,10 @@ class TwoClustersTest : public testing::Test {
         *IdempotentProcessor::Open({.path = path_, .group = "g"}, nullptr);
     EXPECT_EQ(processor->db().Execute(sql), absl::OkStatus());
   }
+  // Leaves the database as release 0.14.0 writes it.
+  void DropNewTables() {
+    Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
+  }
   void ForgetIds() { Execute("DELETE FROM quorate_seen"); }
 
   const std::string path_ = Path(".db");
@@ -475,7 +479,7 @@ TEST_F(TwoClustersTest, AnAdoptedLogThatLostItsTailIsReadFromItsEnd) {
 TEST_F(TwoClustersTest, AnOlderDatabaseKeepsItsPositions) {
   Fill(first_, "ab");
   EXPECT_EQ(Read(first_), "ab");
-  Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
+  DropNewTables();
   EXPECT_EQ(Read(first_), "");
   Fill(second_, "xyz");
   EXPECT_EQ(Read(second_), "(other)xyz");
@@ -491,10 +495,46 @@ TEST_F(TwoClustersTest, AnOlderDatabaseKeepsItsPositions) {
 TEST_F(TwoClustersTest, AnOlderPositionAfterADuplicateIsCheckedToo) {
   Fill(first_, "abb");
   EXPECT_EQ(Read(first_), "ab");
-  Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
+  DropNewTables();
   EXPECT_EQ(Read(first_), "");
   Fill(second_, "wxyz");
   EXPECT_EQ(Read(second_), "(other)wxyz");
+}
+
+TEST_F(TwoClustersTest, LaterIdsDoNotConfirmAnOlderPosition) {
+  Fill(first_, "abcd");
+  EXPECT_EQ(Read(first_), "abcd");
+  DropNewTables();
+  EXPECT_EQ(Read(first_), "");
+  ForgetIds();
+  const int64_t later_ms = WallMs() + 1;
+  Fill(second_, "wx", later_ms);
+  EXPECT_EQ(Read(second_), "(other)wx");
+  FakeCluster adopted(1, "ensemble-id-0003");
+  Fill(adopted, "wxyz", later_ms);
+  EXPECT_EQ(Read(adopted), "yz");
+}
+
+TEST_F(TwoClustersTest, NoClusterInheritsTheOlderPositionOfADeletedTopic) {
+  Fill(first_, "ab");
+  EXPECT_EQ(Read(first_), "ab");
+  DropNewTables();
+  FakeCluster recreated(1);
+  recreated.AddTopic("takes-the-id", 1);
+  Fill(recreated, "c");
+  EXPECT_EQ(Read(recreated), "c");
+  Fill(second_, "xyz");
+  EXPECT_EQ(Read(second_), "(other)xyz");
+}
+
+TEST_F(TwoClustersTest, AnOlderPositionSurvivesAProducersFastClock) {
+  Fill(first_, "ab");
+  EXPECT_EQ(Read(first_), "ab");
+  DropNewTables();
+  Execute("UPDATE quorate_seen SET seen_ms = 1");
+  EXPECT_EQ(Read(first_), "");
+  Fill(second_, "abc");
+  EXPECT_EQ(Read(second_), "c");
 }
 
 TEST_F(TwoClustersTest, ExpiredRecordsAreReportedWithoutAnOwnPosition) {

@@ -44,6 +44,11 @@ int64_t FingerprintOf(const ConsumedRecord& consumed) {
   return static_cast<int64_t>(StableHash(record.value, StableHash(origin, 0)));
 }
 
+// Ids that were remembered after an older release's position are of other logs.
+int64_t LatestEvidenceMs(const ForeignPosition& position) {
+  return position.fingerprint ? INT64_MAX : position.selected_ms;
+}
+
 }  // namespace
 
 absl::Status TopicSources::Load() {
@@ -101,7 +106,7 @@ absl::Status TopicSources::AddKey(const std::string& ensemble_id,
           "INSERT OR IGNORE INTO quorate_sources"
           " VALUES (NULL, ?1, ?2, ?3, ?4, CASE WHEN EXISTS"
           " (SELECT 1 FROM quorate_sources WHERE consumer_group = ?1"
-          " AND topic = ?2 AND topic_id = ?3) THEN ?5 ELSE ?3 END, ?6)"));
+          " AND topic = ?2 AND ensemble_id != ?4) THEN ?5 ELSE ?3 END, ?6)"));
   return insert.Bind(1, group_)
       .Bind(2, topic.first)
       .Bind(3, static_cast<int64_t>(topic.second))
@@ -175,13 +180,16 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
   if (is_adjacent && position.fingerprint)
     return *position.fingerprint == FingerprintOf(record);
   // The remembered ids show what was at this offset. A replayed copy of that
-  // message differs in its producer, or is newer than its processing.
+  // message differs in its producer, or is newer than its processing. Comparing
+  // with the time of the upgrade too allows for a producer's fast clock.
   ASSIGN_OR_RETURN(
       auto seen,
-      db_.Prepare("SELECT COUNT(*), MAX(message_id = ?5 AND producer_id = ?6"
-                  " AND sequence = ?7 AND seen_ms >= ?8) FROM quorate_seen"
-                  " WHERE consumer_group = ?1 AND topic = ?2"
-                  " AND partition = ?3 AND log_offset = ?4"));
+      db_.Prepare(
+          "SELECT COUNT(*), MAX(message_id = ?5 AND producer_id = ?6"
+          " AND sequence = ?7 AND MAX(seen_ms, ?9) >= ?8)"
+          " FROM quorate_seen"
+          " WHERE consumer_group = ?1 AND topic = ?2"
+          " AND partition = ?3 AND log_offset = ?4 AND seen_ms <= ?10"));
   seen.Bind(1, group_)
       .Bind(2, record.partition.topic)
       .Bind(3, int64_t{record.partition.partition})
@@ -189,9 +197,12 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
       .Bind(5, MessageIdOf(record.record))
       .Bind(6, static_cast<int64_t>(record.producer_id))
       .Bind(7, int64_t{record.sequence})
-      .Bind(8, record.record.timestamp_ms);
+      .Bind(8, record.record.timestamp_ms)
+      .Bind(9, position.selected_ms)
+      .Bind(10, LatestEvidenceMs(position));
   RETURN_IF_ERROR(seen.Step().status());
-  if (seen.Int(0) > 0) return seen.Int(1) != 0;
+  if (seen.Int(0) > 0 && !MessageIdOf(record.record).empty())
+    return seen.Int(1) != 0;
   // An older release's position stays valid, unless the record was written
   // after the upgrade, as in a cluster that was rebuilt since.
   return is_adjacent && position.has_same_topic_id &&
@@ -199,16 +210,18 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
 }
 
 absl::StatusOr<int64_t> TopicSources::LastRememberedOffset(
-    const ConsumedRecord& record) {
+    const ForeignPosition& position, const ConsumedRecord& record) {
   ASSIGN_OR_RETURN(
       auto row,
-      db_.Prepare("SELECT IFNULL(MAX(log_offset), -1) FROM quorate_seen"
-                  " WHERE consumer_group = ?1 AND topic = ?2"
-                  " AND partition = ?3 AND log_offset <= ?4"));
+      db_.Prepare(
+          "SELECT IFNULL(MAX(log_offset), -1) FROM quorate_seen"
+          " WHERE consumer_group = ?1 AND topic = ?2"
+          " AND partition = ?3 AND log_offset <= ?4 AND seen_ms <= ?5"));
   row.Bind(1, group_)
       .Bind(2, record.partition.topic)
       .Bind(3, int64_t{record.partition.partition})
-      .Bind(4, record.offset);
+      .Bind(4, record.offset)
+      .Bind(5, LatestEvidenceMs(position));
   RETURN_IF_ERROR(row.Step().status());
   return row.Int(0);
 }

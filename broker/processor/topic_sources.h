@@ -61,7 +61,8 @@ class TopicSources {
   absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
                                  const ConsumedRecord& record);
   // The highest offset up to that of `record` whose id is remembered, or -1.
-  absl::StatusOr<int64_t> LastRememberedOffset(const ConsumedRecord& record);
+  absl::StatusOr<int64_t> LastRememberedOffset(const ForeignPosition& position,
+                                               const ConsumedRecord& record);
   // For a partition without a position: the first offset that the group has not
   // read. Returns nothing if the group is new to the topic.
   absl::StatusOr<std::optional<int64_t>> FirstUnread(
