@@ -202,17 +202,11 @@ absl::Status CheckNoneRuns(client::Session& session,
   return absl::OkStatus();
 }
 
-// A lone broker is elected once for each of its registrations. Registrations
-// expire after a restore, but their parent's cversion still counts them.
-absl::StatusOr<bool> HasSeenOnlyOneBroker(client::Session& session) {
+// Registrations expire after a restore, but their parent's cversion still
+// counts each creation and deletion.
+absl::StatusOr<bool> HasSeenOneRegistration(client::Session& session) {
   ASSIGN_OR_RETURN(const client::Data ids, session.GetData(kBrokersPath));
-  ASSIGN_OR_RETURN(const client::Data epoch,
-                   session.GetData(kControllerEpochPath));
-  ASSIGN_OR_RETURN(const int64_t elections,
-                   ParseCounter(kControllerEpochPath, epoch.data));
-  const int64_t registrations =
-      (int64_t{ids.stat.cversion} + ids.stat.num_children) / 2;
-  return registrations > 0 && registrations == elections;
+  return (int64_t{ids.stat.cversion} + ids.stat.num_children) / 2 == 1;
 }
 
 // Returns whether the ledger is sealed. If it is not, `result` says why.
@@ -229,7 +223,7 @@ absl::StatusOr<bool> SealIfComplete(client::Session& session, Ledger& ledger,
         awaited.insert(state.replicas.begin(), state.replicas.end());
       }
     }
-    ASSIGN_OR_RETURN(const bool was_alone, HasSeenOnlyOneBroker(session));
+    ASSIGN_OR_RETURN(const bool was_alone, HasSeenOneRegistration(session));
     result.needs_brokers = awaited.empty() ||
                            (awaited.size() == 1 && !was_alone) ||
                            HasUnlistedLogs(cluster.image.topics, inventories);
