@@ -28,8 +28,8 @@ absl::StatusOr<std::vector<int64_t>> SegmentsIfAny(storage::FileSystem& files,
   return bases;
 }
 
-// The copy's name tells the topic and the partition, so an empty file stands in
-// for a lost checkpoint.
+// The copy's name identifies the topic and the partition, so an empty file is
+// created if the checkpoint is lost.
 absl::Status CopyCheckpointIntoFolder(storage::FileSystem& files,
                                       const StoredLog& log) {
   const absl::StatusOr<Checkpoint> checkpoint =

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <limits>
+#include <map>
 #include <memory>
 #include <string>
 #include <system_error>
@@ -159,13 +160,19 @@ absl::Status RunSalvage(const Console& console, const SalvageOptions& options) {
     if (!found.ok()) return LocalError(found.message());
     RETURN_IF_ERROR(CheckSpoolIsOutside(options.spool, path));
   }
+  // The replica that reaches furthest back must come first, to keep the order.
+  std::multimap<int64_t, broker::StoredLog> by_start;
+  for (const broker::StoredLog& log : sources.logs) {
+    const auto extent = broker::MeasureLog(*files, log);
+    by_start.emplace(extent.ok() ? extent->start_offset : 0, log);
+  }
   // At a limit, the spool would forget replayed letters, and take them again.
   const broker::SpoolOptions unlimited = {
       .max_bytes = std::numeric_limits<int64_t>::max()};
   ASSIGN_OR_RETURN(const auto spool,
                    broker::SpoolDlq::Open(options.spool, unlimited));
   int64_t damaged = 0;
-  for (const broker::StoredLog& log : sources.logs) {
+  for (const auto& [start_offset, log] : by_start) {
     ASSIGN_OR_RETURN(const broker::SalvagedLog result,
                      SalvageWithProgress(console, *files, log, *spool));
     PrintSalvagedLog(console, log, result);
@@ -202,7 +209,9 @@ void AddSalvageVerb(Verb& group, Context& context) {
                   "a stopped broker's data directory, or the folder of a log "
                   "that was set aside")
       .Option("--dlq,--spool", &options->spool, "FILE",
-              "the spool of dead letters; it is created if it is missing")
+              "the spool of dead letters; it is created if it is missing. Keep "
+              "it off the disk of a running broker, which deletes the logs "
+              "that it has set aside when space runs short")
       .Require("--dlq")
       .Example("quorate broker salvage /var/lib/brokerd --dlq salvaged.db")
       .Example(

@@ -109,7 +109,9 @@ std::string AdviceAfterRetiring(const std::vector<std::string>& members,
   if (!advice.empty()) {
     advice +=
         "to save each stopped broker's messages: quorate broker salvage "
-        "DATA_DIR --dlq FILE\n";
+        "DATA_DIR --dlq FILE\nif the ensemble that you keep was rescued or "
+        "restored from this one, and has no brokers yet, run quorate broker "
+        "adopt instead\n";
   }
   const std::string endpoints = absl::StrJoin(members, ",");
   return absl::StrCat(
