@@ -108,10 +108,11 @@ std::string AdviceAfterRetiring(const std::vector<std::string>& members,
   }
   if (!advice.empty()) {
     advice +=
-        "to save each stopped broker's messages: quorate broker salvage "
-        "DATA_DIR --dlq FILE\nif the ensemble that you keep was rescued or "
-        "restored from this one, and has no brokers yet, run quorate broker "
-        "adopt instead\n";
+        "if the ensemble that you keep was rescued or restored from this one, "
+        "and no broker has adopted it yet, stop its brokers too, and run: "
+        "quorate broker adopt DATA_DIR --endpoints ITS_MEMBERS\n"
+        "otherwise, save each stopped broker's messages: quorate broker "
+        "salvage DATA_DIR --dlq FILE\n";
   }
   const std::string endpoints = absl::StrJoin(members, ",");
   return absl::StrCat(
