@@ -119,4 +119,27 @@ holds orders 300
 send later 51 60
 holds later 60
 holds again 3
+
+# --- Only a broker that was alone may adopt without --ids -----------------------
+unset QUORATE_BROKERS
+export QUORATE_DIR="${SCRATCH}/small"
+first="${QUORATE_DIR}/broker-1/data"
+cluster_up "${QUORATE_DIR}" --members 1 --brokers 1 > /dev/null
+expect 0 "" topic create orders
+send orders 1 5
+expect 0 "" snapshot save "${SCRATCH}/one-broker"
+expect 0 "broker-2" cluster up --brokers 2
+stop_broker 1
+await 0 '"data":"2"' get /broker/controller_epoch --json
+expect 0 "" snapshot save "${SCRATCH}/two-brokers"
+quorate cluster down > /dev/null
+
+# In both backups, the topic names only broker 1.
+export QUORATE_DIR="${SCRATCH}/restored-two"
+cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/two-brokers" > /dev/null
+expect 1 "cannot tell which brokers" broker adopt "${first}"
+quorate cluster down > /dev/null
+export QUORATE_DIR="${SCRATCH}/restored-one"
+cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/one-broker" > /dev/null
+expect 0 "broker 1 can now" broker adopt "${first}"
 report

@@ -98,4 +98,22 @@ expect 5 "filler-0: [1-9]* to 32999 were NOT saved*orders-0: 5 read, 0 added" \
   broker salvage "${data}" --dlq "${spool}"
 expect 2 "outside of" broker salvage "${data}" --dlq "${data}/salvaged.db"
 expect 5 "expected a broker's directory" broker salvage "${disk}" --dlq "${spool}"
+
+# --- Salvage keeps the order if one replica has lost its start ------------------
+expect 0 "" deleteall /broker --endpoints "${ensemble}"
+data="${SCRATCH}/longer"
+spool="${SCRATCH}/ordered.db"
+start_broker
+expect 0 "" topic create numbers --segment-bytes 1048576
+send_megabytes numbers 3
+stop_broker
+cp --recursive "${data}" "${SCRATCH}/shorter"
+rm "${SCRATCH}"/shorter/data/numbers-0/00000000000000000000.*
+expect 5 "shorter/*offsets 0 to * are missing" \
+  broker salvage "${SCRATCH}/shorter" "${data}" --dlq "${spool}"
+start_broker
+expect 0 "" topic create replayed
+expect 0 "" dlq replay --spool "${spool}" --to replayed
+equal "$(seq 3000)" "$(quorate consume replayed --until-end | sed 's/^0*//')" \
+  "order of the salvaged records"
 report
