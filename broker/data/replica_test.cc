@@ -29,13 +29,12 @@ class ReplicaTest : public testing::Test {
   // It leads, alone; a segment has room for one batch.
   ReplicaTest() {
     EXPECT_TRUE(disk_.CreateDirectory("d").ok());
-    const auto owner = std::make_shared<Replica::Owner>();
-    owner->id = 1;
-    owner->directory = "d";
-    owner->files = &disk_;
+    owner_->id = 1;
+    owner_->directory = "d";
+    owner_->files = &disk_;
     // Syncs are the test's.
-    owner->grown = [](const std::shared_ptr<Replica>&) {};
-    auto made = Replica::Create(owner, {"t", 0}, 7);
+    owner_->grown = [](const std::shared_ptr<Replica>&) {};
+    auto made = Replica::Create(owner_, {"t", 0}, 7);
     EXPECT_TRUE(made.ok()) << made.status();
     replica_ = *std::move(made);
     Assignment assignment;
@@ -66,10 +65,49 @@ class ReplicaTest : public testing::Test {
         [this](BatchReply reply) { answers_.push_back(std::move(reply)); });
   }
 
+  ReplicaInfo RestartAfterPowerCut() {
+    disk_.Crash(storage::CrashLoss::kEverything);
+    replica_ = Replica::Open(owner_, {"t", 0});
+    EXPECT_EQ(replica_->Info().failed, absl::OkStatus());
+    return replica_->Info();
+  }
+
   storage::FaultFileSystem disk_{1};
+  const std::shared_ptr<Replica::Owner> owner_ =
+      std::make_shared<Replica::Owner>();
   std::shared_ptr<Replica> replica_;
   std::vector<BatchReply> answers_;
 };
+
+TEST_F(ReplicaTest, ARecordThatALeaderAcknowledgesSurvivesAPowerCut) {
+  Produce();
+  EXPECT_TRUE(answers_.empty());
+  replica_->Sync();
+  ASSERT_EQ(answers_.size(), 1u);
+  ASSERT_TRUE(answers_[0].status.ok()) << answers_[0].status;
+  EXPECT_EQ(RestartAfterPowerCut().durable_end, 1);
+}
+
+// The offset of a follower's next fetch is its acknowledgement.
+TEST_F(ReplicaTest, ARecordThatAFollowerAcknowledgesSurvivesAPowerCut) {
+  BeLedBy(2);
+  const PartitionQuery asked = replica_->NextFetch(2).value();
+  PartitionReply reply;
+  reply.batches = *EncodeBatch({}, {{.value = "a"}});
+  StampBatch(&reply.batches, 0, 0);
+  ASSERT_TRUE(*replica_->TakeFetched(asked, reply, [] {}));
+  EXPECT_FALSE(replica_->NextFetch(2).has_value());
+  replica_->Sync();
+  ASSERT_EQ(replica_->NextFetch(2).value().offset, 1);
+  EXPECT_EQ(RestartAfterPowerCut().durable_end, 1);
+}
+
+TEST_F(ReplicaTest, TheHighWatermarkSurvivesAPowerCutAfterHousekeeping) {
+  Produce();
+  replica_->Sync();
+  replica_->KeepHouse(/*wall_ms=*/0);
+  EXPECT_EQ(RestartAfterPowerCut().high_watermark, 1);
+}
 
 TEST_F(ReplicaTest, WhatIsDurableIsAnsweredThoughTheNextIsRefused) {
   Produce();

@@ -303,6 +303,32 @@ TEST(PartitionLogCrashTest, ARestartAfterAFailedCutMakesItDurable) {
   }
 }
 
+// The next process may find a checkpoint whose name is not durable yet.
+TEST(PartitionLogCrashTest, ARestartAfterAnInterruptedCreationMakesItDurable) {
+  const uint64_t seed = TestSeed();
+  bool has_crashed = true;
+  for (uint64_t call = 1; has_crashed; ++call) {
+    SCOPED_TRACE(call);
+    storage::FaultFileSystem disk(seed);
+    ASSERT_TRUE(disk.CreateDirectory("d").ok());
+    disk.CrashAt(disk.calls() + call);
+    PartitionLog::Create(disk, "d", "t-0", 1).IgnoreError();
+    has_crashed = disk.crashed();
+    disk.Crash(storage::CrashLoss::kNothing);
+    if (PartitionLog::List(disk, "d")->empty()) continue;
+    auto opened = OpenLog(disk);
+    ASSERT_TRUE(opened.ok()) << opened.status();
+    std::string batch = *EncodeBatch({}, {{.value = "a"}});
+    ASSERT_TRUE((*opened)->AppendAsLeader(&batch, 1).ok());
+    const auto point = (*opened)->BeginSync();
+    (*opened)->FinishSync(*point, point->file->SyncData());
+    disk.Crash(storage::CrashLoss::kEverything);
+    opened = OpenLog(disk);
+    ASSERT_TRUE(opened.ok()) << opened.status();
+    EXPECT_EQ((*opened)->end_offset(), 1);
+  }
+}
+
 // Three segments, all durable; the checkpoint says so.
 void MakeLog(storage::FaultFileSystem& disk) {
   ASSERT_TRUE(disk.CreateDirectory("d").ok());
@@ -320,11 +346,14 @@ void MakeLog(storage::FaultFileSystem& disk) {
 }
 
 TEST(PartitionLogCrashTest, WhatIsHalfRemovedCanBeOpened) {
-  for (const storage::CrashLoss loss : kLosses) {
+  SeededRandom random(TestSeed());
+  // Few power cuts would leave a gap between segments, so many are tried.
+  for (int round = 0; round < 128; ++round) {
+    const storage::CrashLoss loss = kLosses[round % 4];
     bool has_crashed = true;
     for (uint64_t call = 1; has_crashed; ++call) {
-      SCOPED_TRACE(call);
-      storage::FaultFileSystem disk(call);
+      SCOPED_TRACE(testing::Message() << "round " << round << " call " << call);
+      storage::FaultFileSystem disk(random.Next());
       MakeLog(disk);
       disk.CrashAt(disk.calls() + call);
       const absl::Status removed = PartitionLog::Remove(disk, "d", "t-0");

@@ -119,6 +119,8 @@ TEST(StoredLogTest, ALogWithoutItsCheckpointIsKeptButNotCalledWhole) {
   ASSERT_TRUE(it.disk.Remove(it.log.checkpoint_path).ok());
   ASSERT_TRUE(it.Move().ok());
   EXPECT_EQ(it.ReadAside(), "abcdef!");
+  it.disk.Crash(CrashLoss::kEverything);
+  EXPECT_EQ(it.ReadAside(), "abcdef!");
 }
 
 TEST(StoredLogTest, ReadingStopsAtDamage) {
