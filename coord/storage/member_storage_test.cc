@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "coord/base/bytes.h"
@@ -65,6 +66,36 @@ class MemberStorageTest : public testing::Test {
     if (!writer.ok()) return writer.status();
     absl::Status s = (*writer)->Finish("meta");
     return s.ok() ? PublishSnapshot(*storage_, **writer) : s;
+  }
+  void FormatAgain() {
+    storage_.reset();
+    const auto names = disk_.List("d");
+    for (const std::string& name : *names) {
+      ASSERT_TRUE(disk_.Remove("d/" + name).ok());
+    }
+    SetUp();
+  }
+  // Cuts the power at each call of a compaction up to `zxid`, each time in a
+  // new directory that `fill` has filled.
+  void ExpectCompactionSurvivesPowerCuts(Zxid zxid,
+                                         absl::FunctionRef<void()> fill) {
+    bool has_crashed = true;
+    for (uint64_t call = 1; has_crashed; ++call) {
+      SCOPED_TRACE(call);
+      for (int round = 0; round < 32; ++round) {
+        ASSERT_NO_FATAL_FAILURE(FormatAgain());
+        ASSERT_NO_FATAL_FAILURE(fill());
+        const Zxid last = storage_->log_last();
+        disk_.CrashAt(disk_.calls() + call);
+        const absl::Status compacted = CompactAndRemove(*storage_, zxid, {});
+        has_crashed = disk_.crashed();
+        ASSERT_TRUE(compacted.ok() || has_crashed) << compacted;
+        disk_.Crash(CrashLoss::kAnySectors);
+        ASSERT_NO_FATAL_FAILURE(Reopen());
+        ASSERT_TRUE(storage_->ReadSnapshot(zxid).ok());
+        ASSERT_EQ(storage_->log_last(), last);
+      }
+    }
   }
   StorageErrorKind KindOfOpen() {
     storage_.reset();
@@ -243,6 +274,34 @@ TEST_P(CrashWhileRemovingTest, LosesNothing) {
 
 INSTANTIATE_TEST_SUITE_P(Removed, CrashWhileRemovingTest,
                          testing::Range(size_t{0}, size_t{5}));
+
+TEST_F(MemberStorageTest, APowerCutWhileSegmentsBecomeHistoryLeavesNoGap) {
+  options_.history = {.keep_ms = 1000, .wall_ms = [] { return int64_t{1}; }};
+  ExpectCompactionSurvivesPowerCuts(Zxid(1, 2), [this] {
+    // Each record needs a segment of its own.
+    for (uint32_t i = 1; i <= 3; ++i) ASSERT_TRUE(Append(i, i, 5000).ok());
+    ASSERT_TRUE(Snapshot(Zxid(1, 2)).ok());
+  });
+}
+
+// Until a received snapshot has its final name, it counts only because of the
+// reset in the log. Compaction removes the segment with that reset.
+TEST_F(MemberStorageTest, AnInstallationThatARestartCompletesIsDurable) {
+  const Zxid zxid(5, 3);
+  ExpectCompactionSurvivesPowerCuts(zxid, [&] {
+    ASSERT_TRUE(Append(1, 1, 5000).ok());
+    Batch install;
+    install.snapshot_pieces = {{zxid, 0, MakeBytes("abc")}};
+    install.install_snapshot = {.zxid = zxid, .meta = "m", .size_bytes = 3};
+    ASSERT_TRUE(storage_->Write(install).ok());
+    // This record starts another segment, which makes the reset durable.
+    Batch next;
+    next.append = {Record(zxid.Next(), 5000)};
+    ASSERT_TRUE(storage_->Write(next).ok());
+    disk_.Crash(CrashLoss::kNothing);
+    Reopen();
+  });
+}
 
 // Some file systems need room to remove a file.
 TEST_F(MemberStorageTest, AFileThatCannotBeRemovedYetGoesBeforeAnyOther) {

@@ -392,6 +392,22 @@ TEST_F(WriteAheadLogTest, ATornTailIsCutAndItsPlaceUsedAgain) {
   EXPECT_GT(torn, 10);
 }
 
+// The remains of a long frame after the start of a short one count as damage.
+TEST_F(WriteAheadLogTest, TwoPowerCutsNeverMixTwoTornFrames) {
+  for (int round = 0; round < 50; ++round) {
+    SCOPED_TRACE(round);
+    // An empty log has no last frame, which recovery would sync again.
+    BeginAnew(8192);
+    for (const uint32_t epoch : {1, 2}) {
+      ASSERT_TRUE(Stage(Zxid(epoch, 1), 1, epoch == 1 ? 5000 : 700).ok());
+      disk_.CrashAt(disk_.calls() + 1);
+      ASSERT_FALSE(log_->Sync().ok());
+      disk_.Crash(CrashLoss::kAnySectors);
+      ASSERT_NO_FATAL_FAILURE(Reopen());
+    }
+  }
+}
+
 // The system takes for written what a failed sync has not written: the next
 // start sees zeros where the disk still has the torn frame.
 TEST_F(WriteAheadLogTest, ATornTailIsCutThoughTheFirstCutFailed) {
