@@ -37,6 +37,12 @@ bool WaitsForLeadersDisk(const Progress& peer) {
 
 absl::Status HandOver::Request(MemberId target) {
   if (target.IsNone()) target = FurthestVoter();
+  if (target.IsNone()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("a transfer needs another voter that is up, but ",
+                     state_.configuration().Describe(),
+                     " has none; start or promote one first"));
+  }
   const Member* member = state_.configuration().Find(target);
   if (member == nullptr || !member->voter || target == state_.key().id) {
     return absl::InvalidArgumentError(

@@ -61,9 +61,12 @@ absl::Status CheckPromotions(const MembershipChange& change,
   for (MemberId id : change.promote) {
     const Member* member = configuration.Find(id);
     if (member == nullptr) {
-      return Nonsense(
-          absl::StrCat("cannot promote ", ToString(id),
-                       ", which is not a member; add it as a learner first"));
+      return Nonsense(absl::StrCat(
+          "cannot promote ", ToString(id),
+          configuration.WasRemoved(id)
+              ? ", which was permanently removed; start a new member with an "
+                "empty directory and an id that was never used"
+              : ", which is not a member; add it as a learner first"));
     }
     if (!member->IsLearner()) {
       return Nonsense(absl::StrCat("cannot promote ", ToString(id),

@@ -1,5 +1,6 @@
 // Changes of the membership and of the data format (PROTOCOL.md, 4.8, 4.10
 // and 4.12).
+// These tests cover Raft 6 and thesis 4.
 
 #include <cstdint>
 #include <string>
@@ -180,6 +181,17 @@ TEST_F(ChangePromise, ATruncatedConfigurationNoLongerCounts) {
       leader_.Receive(2, Proposals{3, Zxid(2, 0), {}, {RecordAt(3, 0)}});
   EXPECT_EQ(effects.Count(EventKind::kConfigurationTakenBack), 1);
   EXPECT_TRUE(leader_.state().configuration() == members_);
+}
+
+TEST(GrowthPromise, TwoLearnersAreNotPromotedAtOnce) {
+  const Configuration members = WithLearner(5, WithLearner(4));
+  TestDriver leader = AsLeader(Started(members));
+  Elapse(leader, 11'000, {2, 3, 4, 5});
+  MembershipChange change = Promotion(members, 4);
+  EXPECT_EQ(PlanMembership(leader.state(), change).refusal.rule, Rule::kNone);
+  change.promote.push_back({5});
+  EXPECT_EQ(PlanMembership(leader.state(), change).refusal.rule,
+            Rule::kSeasonedMajority);
 }
 
 // The leader will promote learner 4 by itself in 300 ms.

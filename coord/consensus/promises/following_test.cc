@@ -1,5 +1,6 @@
 // What a follower stores, acknowledges and applies (PROTOCOL.md, 4.3, 4.4
 // and 4.10).
+// These tests cover Zab phases 2 and 3, and Raft 5.1 and 5.3.
 
 #include <cstdint>
 #include <string>

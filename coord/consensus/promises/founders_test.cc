@@ -4,6 +4,7 @@
 #include <string>
 
 #include "coord/base/unsafe_ensemble.h"
+#include "coord/consensus/life_cycle/conflict_handler.h"
 #include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/life_cycle/readiness.h"
 #include "coord/consensus/testing/test_roles.h"
@@ -287,6 +288,11 @@ TEST(FoundingPromise, OnlyAnEnsembleIdThatNoOtherFounderKnowsIsGivenUp) {
   EXPECT_FALSE(FoundsAgain(from_copies, 1));
 }
 
+Configuration RescuedByMemberOne() {
+  return Configuration::Found(kOtherEnsemble, Founders(3).members(), {})
+      .Rescue({1}, kEnsemble);
+}
+
 TEST(FoundingPromise, OnlyASuccessorSendsItsFoundersToTakeNewIds) {
   const auto needs_new_id = [](const Configuration& members, uint64_t hash) {
     const FoundingConfirm confirm = {.profile = {.founders_hash = hash}};
@@ -294,14 +300,21 @@ TEST(FoundingPromise, OnlyASuccessorSendsItsFoundersToTakeNewIds) {
         FoundedLongAgo(members).Receive(FromNewcomer(2, confirm));
     return NeedsNewId(effects.Sent<FoundingVeto>().value().refusal);
   };
-  const Configuration rescued =
-      Configuration::Found(kOtherEnsemble, Founders(3).members(), {})
-          .Rescue({1}, kEnsemble);
+  const Configuration rescued = RescuedByMemberOne();
   const uint64_t same = ManifestOf(3).FoundersHash();
   EXPECT_TRUE(needs_new_id(rescued, same));
   EXPECT_FALSE(needs_new_id(rescued, same + 1));
   EXPECT_FALSE(needs_new_id(rescued, 0));
   EXPECT_FALSE(needs_new_id(Founders(3), same));
+}
+
+TEST(FoundingPromise, AFounderNamesItsListSoThatASuccessorRecognisesIt) {
+  TestDriver founder(FounderOptions(2), EmptyDisk(2));
+  const FoundingConfirm question =
+      founder.Tick(100).Sent<FoundingConfirm>(1).value();
+  TestDriver successor(FounderOptions(), DiskWith(RescuedByMemberOne()));
+  const Effects effects = successor.Receive(FromNewcomer(2, question));
+  EXPECT_TRUE(NeedsNewId(effects.Sent<FoundingVeto>().value().refusal));
 }
 
 TEST(FoundingPromise, AFounderListensForOthersBeforeItJoinsAnEnsemble) {
@@ -315,6 +328,57 @@ TEST(FoundingPromise, AFounderListensForOthersBeforeItJoinsAnEnsemble) {
   Elapse(founder, 400);
   founder.Receive(2, veto);
   EXPECT_TRUE(founder.Tick(100).Sent<JoinRequest>());
+}
+
+// Its sender leads an ensemble that was founded from the same list, and has
+// served for a minute.
+Heartbeat HeartbeatOfSameFounders(int64_t quorum_ms) {
+  return {.epoch = 2,
+          .commit = Zxid(),
+          .standing = {.founders_hash = ManifestOf(3).FoundersHash(),
+                       .quorum_epoch = 2,
+                       .quorum_ms = quorum_ms,
+                       .serving_ms = 60'000}};
+}
+
+// The leader of another ensemble calls twice, which proves that it has a
+// quorum.
+bool GivesWayToRival(TestDriver& member) {
+  const uint64_t id = member.state().key().id.value;
+  for (int64_t quorum_ms : {100, 200})
+    member.Receive(
+        From(3, id, kOtherEnsemble, HeartbeatOfSameFounders(quorum_ms)));
+  EXPECT_NE(DescribeConflict(member.state(), Conflict::kEnsemble), "");
+  return member.state().IsStopped();
+}
+
+// A confirmation from before the restart may have founded the ensemble long
+// ago.
+TEST(FoundingPromise, ARestartedFounderDoesNotTakeItsEnsembleForTheYoungerOne) {
+  for (bool restarts : {false, true}) {
+    Options options = FounderOptions(2);
+    options.listen_ms = 400;
+    TestDriver founder(options, EmptyDisk(2));
+    founder.Receive(Confirmation(1, 2));
+    Elapse(founder, 500);
+    if (restarts) founder.Restart();
+    founder.Tick(100);
+    founder.Receive(
+        1, Founded{ListHash(), KeyOf(2).incarnation, Share(Founders(3))});
+    EXPECT_EQ(GivesWayToRival(founder), !restarts);
+  }
+}
+
+// The ensemble that it joins may be much older than its own attempt to found.
+TEST(FoundingPromise, AFounderThatJoinsDoesNotTakeItsEnsembleForTheYoungerOne) {
+  TestDriver founder = AsFounder();
+  founder.Receive(
+      2,
+      FoundingVeto{ListHash(), {}, "", Share(WithoutMember(1, Founders(3)))});
+  ASSERT_TRUE(founder.Tick(100).Sent<JoinRequest>());
+  founder.Receive(2, JoinReply{KeyOf(1).incarnation, true, "", {}});
+  founder.Receive(2, HeartbeatOfSameFounders(100));
+  EXPECT_FALSE(GivesWayToRival(founder));
 }
 
 }  // namespace

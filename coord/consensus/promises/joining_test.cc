@@ -1,4 +1,5 @@
 // How an empty machine becomes a learner (PROTOCOL.md, 4.9).
+// These tests cover the non-voting members of Raft 6 and thesis 4.2.1.
 
 #include <cstdint>
 
@@ -91,6 +92,26 @@ TEST(JoinPromise, AVotersAddressIsTakenOverOnlyAfterItHasFallenSilent) {
   Elapse(leader, 2900, {2});
   EXPECT_EQ(leader.Receive(request).appended, "");
   Elapse(leader, 100, {2});
+  EXPECT_EQ(leader.Receive(request).appended, "2:1");
+}
+
+// Learners 4 and 5 exceed a limit that was lowered to one. Voter 3 and learner
+// 5 have been silent for long enough to lose their addresses.
+TestDriver WithTooManyLearners() {
+  const Configuration voters = Configuration::Found(
+      kEnsemble, Founders(3).members(), {.max_learners = 1});
+  TestDriver leader = AsLeader(Started(WithLearner(5, WithLearner(4, voters))));
+  Elapse(leader, 3000, {2, 4});
+  return leader;
+}
+
+TEST(JoinPromise, OnlyALostVotersReplacementMayExceedTheLimitOnLearners) {
+  TestDriver leader = WithTooManyLearners();
+  Envelope request = RequestOf(6);
+  EXPECT_EQ(ReplyOf(leader, request).refusal.rule, Rule::kBoundedJoining);
+  request.from_address = AddressOf(5);
+  EXPECT_EQ(ReplyOf(leader, request).refusal.rule, Rule::kBoundedJoining);
+  request.from_address = AddressOf(3);
   EXPECT_EQ(leader.Receive(request).appended, "2:1");
 }
 

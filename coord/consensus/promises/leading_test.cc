@@ -1,4 +1,5 @@
 // What a leader sends and commits (PROTOCOL.md, 4.3, 4.4 and 9).
+// These tests cover Zab phases 2 and 3, and Raft 5.3 and 5.4.2.
 
 #include <cstdint>
 #include <optional>

@@ -1,4 +1,5 @@
 // Linearizable reads (PROTOCOL.md, 4.5).
+// These tests cover thesis 6.4.
 
 #include <cstdint>
 

@@ -1,4 +1,6 @@
 // Whose messages count (PROTOCOL.md, section 3, and rules 1, 2, 4 and 18).
+// These tests cover the stale terms of Raft 5.1 and the removed servers of
+// Raft 6.
 
 #include <cstddef>
 #include <cstdint>

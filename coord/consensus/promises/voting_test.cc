@@ -1,4 +1,5 @@
 // Elections and transfers of leadership (PROTOCOL.md, 4.2, 4.6 and 4.7).
+// These tests cover Raft 5.2 and 5.4.1, and thesis 3.10 and 9.6.
 
 #include <cstdint>
 #include <limits>
@@ -67,6 +68,14 @@ TEST(ElectionPromise, AShorterLogGetsNoVoteAndRaisesNoEpoch) {
   EXPECT_FALSE(Grants(member, 2, PreVote{9, Zxid(1, 0)}));
   EXPECT_FALSE(Grants(member, 2, Vote{9, Zxid(1, 0)}));
   EXPECT_EQ(member.disk().hard_state.accepted_epoch, 1u);
+}
+
+// The voter's log ends at 2:1. After a restart, it has no leader to stay with.
+TEST(ElectionPromise, ALongerLogOfAnEarlierEpochGetsNoVote) {
+  TestDriver member = AsFollower();
+  member.Restart();
+  EXPECT_FALSE(Grants(member, 3, Vote{3, Zxid(1, 9)}));
+  EXPECT_TRUE(Grants(member, 3, Vote{3, Zxid(2, 1)}));
 }
 
 TEST(ElectionPromise, ALongerLogOfAnotherHistoryGetsNoVote) {
