@@ -5,6 +5,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
@@ -73,6 +74,19 @@ TEST_F(SpoolTest, IsNeverInMemory) {
     EXPECT_TRUE(client::IsError(SpoolDlq::Open(name).status(), "LocalFile"))
         << name;
   }
+}
+
+TEST_F(SpoolTest, CreatesNoFileInATemporaryFolder) {
+  // SQLite unlinks such a file at once, so only the folder's time shows it.
+  std::string folder = path_ + ".temporary";
+  std::filesystem::create_directory(folder);
+  const auto before =
+      std::filesystem::last_write_time(folder) - std::chrono::hours(1);
+  std::filesystem::last_write_time(folder, before);
+  sqlite3_temp_directory = folder.data();
+  EXPECT_TRUE(Open()->Put({Letter("a", 1'000'000), Letter("a", 900'000)}).ok());
+  sqlite3_temp_directory = nullptr;
+  EXPECT_EQ(std::filesystem::last_write_time(folder), before);
 }
 
 TEST_F(SpoolTest, PutOnceLeavesAReplayedLetterDone) {

@@ -253,6 +253,9 @@ absl::Status Sqlite::SetUp(const Schema& schema, bool create) {
   RETURN_IF_ERROR(UseWal());
   RETURN_IF_ERROR(
       Execute("PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON"));
+  // Otherwise SQLite spills large statement journals into a temporary folder,
+  // which a container may lack.
+  RETURN_IF_ERROR(Execute("PRAGMA temp_store = MEMORY"));
   if (!was_empty) return absl::OkStatus();
   // Two processes may make it at once; one of them does.
   return Transaction([&]() -> absl::Status {
