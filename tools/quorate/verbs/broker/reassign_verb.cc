@@ -1,10 +1,9 @@
 // topic reassign
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <limits>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
@@ -25,15 +25,18 @@
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
+#include "tools/quorate/verbs/broker/replica_moves.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
 
 using broker::BrokerId;
-using Moves = std::map<int32_t, std::vector<BrokerId>>;
 
 constexpr absl::Duration kPollInterval = absl::Milliseconds(200);
+// The controller answers before it publishes the move, so an image with another
+// target counts only once it has lasted this long.
+constexpr absl::Duration kPublishTime = absl::Seconds(3);
 
 struct ReassignOptions {
   std::string topic;
@@ -45,60 +48,68 @@ struct ReassignOptions {
 };
 
 // The selected partitions that do not have their wanted replicas yet.
-absl::StatusOr<Moves> PlanMoves(const ReassignOptions& options,
-                                const broker::TopicState& topic) {
-  ASSIGN_OR_RETURN(const auto partitions,
-                   SelectPartitions(options.topic, topic, options.partition));
-  Moves moves;
+absl::StatusOr<ReplicaMoves> PlanMoves(const ReassignOptions& options,
+                                       const broker::ClusterImage& image) {
+  ASSIGN_OR_RETURN(
+      const auto partitions,
+      SelectPartitions(options.topic, image.topics.at(options.topic),
+                       options.partition));
+  if (options.from) {
+    return PlanReplacement(image, partitions,
+                           static_cast<BrokerId>(*options.from),
+                           static_cast<BrokerId>(*options.to));
+  }
+  ASSIGN_OR_RETURN(const auto wanted,
+                   ParseBrokerIds("--replicas", options.replicas));
+  ReplicaMoves moves;
   for (const broker::TopicPartition& one : partitions) {
-    const std::vector<BrokerId>& present =
-        topic.partitions[static_cast<size_t>(one.partition)].replicas;
-    std::vector<BrokerId> wanted = present;
-    if (options.from) {
-      wanted.resize(static_cast<size_t>(topic.config.replication_factor));
-      const auto old = std::ranges::find(wanted, *options.from);
-      if (old != wanted.end() && std::ranges::count(wanted, *options.to) > 0) {
-        return UsageError(absl::StrCat(
-            "broker ", *options.to, " already has a replica of ", ToString(one),
-            "; choose another broker, or one partition with --partition"));
-      }
-      if (old != wanted.end()) *old = static_cast<BrokerId>(*options.to);
-    } else {
-      ASSIGN_OR_RETURN(wanted, ParseBrokerIds("--replicas", options.replicas));
-    }
-    if (wanted != present) moves[one.partition] = wanted;
+    if (image.Find(one.topic, one.partition)->replicas != wanted)
+      moves[one.partition] = wanted;
   }
   return moves;
 }
 
+absl::Status DivertedError(const std::string& name,
+                           const ReplicaMoves& diverted) {
+  const auto& [number, target] = *diverted.begin();
+  return KindError(
+      absl::StatusCode::kAborted, "TargetChanged",
+      absl::StrCat("another command has reassigned partition ", number, " of ",
+                   name, " to the replicas ", absl::StrJoin(target, ",")));
+}
+
 absl::Status AwaitMoves(Context& context, broker::Admin& admin,
-                        const std::string& name, const Moves& moves) {
+                        const std::string& name,
+                        const broker::TopicState& planned,
+                        const ReplicaMoves& moves) {
   const absl::Time deadline =
       absl::Now() + context.timeout(absl::InfiniteDuration());
+  const std::string hint =
+      "the controller continues; watch quorate topic describe " + name;
   const Interrupt interrupt;
   Progress progress(context.console(), "waiting for the new replicas");
-  size_t left = moves.size();
+  MoveProgress seen = {.left = std::ssize(moves)};
+  absl::Time diverted_since = absl::InfiniteFuture();
   do {
     // The controller finishes the move whether or not a broker answers here.
     const absl::StatusOr<broker::MetadataView> view = admin.Metadata();
     if (!view.ok()) continue;
-    RETURN_IF_ERROR(FindTopic(*view, name).status());
-    left =
-        static_cast<size_t>(std::ranges::count_if(moves, [&](const auto& move) {
-          const broker::PartitionState* state =
-              view->image.Find(name, move.first);
-          return state == nullptr || state->replicas != move.second;
-        }));
-    if (left == 0) return absl::OkStatus();
-    progress.Update(
-        absl::StrCat("waiting for the new replicas of ", left, " partitions"));
+    ASSIGN_OR_RETURN(seen, MeasureMoves(view->image, name, planned, moves));
+    if (seen.left == 0) return absl::OkStatus();
+    diverted_since = view->is_confirmed && !seen.diverted.empty()
+                         ? std::min(diverted_since, absl::Now())
+                         : absl::InfiniteFuture();
+    if (absl::Now() >= diverted_since + kPublishTime)
+      return WithHint(DivertedError(name, seen.diverted), hint);
+    progress.Update(absl::StrCat("waiting for the new replicas of ", seen.left,
+                                 seen.left == 1 ? " partition" : " partitions",
+                                 seen.obstacles));
   } while (absl::Now() < deadline && !interrupt.Wait(kPollInterval));
   return WithHint(
-      TimeoutError(
-          absl::StrCat(left, left == 1 ? " partition has" : " partitions have",
-                       " not been moved yet")),
-      absl::StrCat("the controller continues; watch quorate topic describe ",
-                   name));
+      TimeoutError(absl::StrCat(
+          seen.left, seen.left == 1 ? " partition has" : " partitions have",
+          " not been moved yet", seen.obstacles)),
+      hint);
 }
 
 absl::Status Run(Context& context, const ReassignOptions& options) {
@@ -108,14 +119,14 @@ absl::Status Run(Context& context, const ReassignOptions& options) {
   ASSIGN_OR_RETURN(const broker::MetadataView view, NewestView(context));
   ASSIGN_OR_RETURN(const broker::TopicState topic,
                    FindTopic(view, options.topic));
-  ASSIGN_OR_RETURN(const Moves moves, PlanMoves(options, topic));
+  ASSIGN_OR_RETURN(const ReplicaMoves moves, PlanMoves(options, view.image));
   if (!moves.empty()) {
     ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
     RETURN_IF_ERROR(WithProgress(
         context.console(), "waiting for the controller",
         [&] { return admin->Reassign(options.topic, topic.topic_id, moves); }));
     if (!options.no_wait) {
-      RETURN_IF_ERROR(AwaitMoves(context, *admin, options.topic, moves));
+      RETURN_IF_ERROR(AwaitMoves(context, *admin, options.topic, topic, moves));
     }
   }
   const char* done = options.no_wait ? "moving" : "moved";
