@@ -186,6 +186,20 @@ TEST(ReplayTest, WhatFailsAgainWaitsOn) {
   EXPECT_EQ(Replay(*spool, *producer, {.to_topic = "elsewhere"})->done, 3);
 }
 
+TEST(ReplayTest, ReportsItsFirstFailureBeforeTheNextPage) {
+  FakeCluster cluster(1);
+  const auto spool = NewSpool();
+  Fill(cluster, spool, 2);
+  std::string events;
+  ReplayOptions options = {.to_topic = "no valid name", .page = 1};
+  options.on_progress = [&](int64_t, int64_t) { events += "page "; };
+  options.on_first_failure = [&](const absl::Status& cause) {
+    events += cause.ok() ? "ok " : "failure ";
+  };
+  EXPECT_EQ(Replay(*spool, *NewProducer(cluster), options)->failed, 2);
+  EXPECT_EQ(events, "failure page page ");
+}
+
 TEST(ReplayTest, EndsAfterOnePageIfNoBrokerAnswers) {
   FakeCluster cluster(1);
   const auto spool = NewSpool();

@@ -154,7 +154,10 @@ void SendPage(Producer& producer, Page& page, const ReplayOptions& options,
     one.done = delivery.outcome == DeliveryOutcome::kAcknowledged;
     ++(one.done ? result.done : result.failed);
     if (one.done) continue;
-    if (result.first_failure.ok()) result.first_failure = delivery.cause;
+    if (result.first_failure.ok()) {
+      result.first_failure = delivery.cause;
+      if (options.on_first_failure) options.on_first_failure(delivery.cause);
+    }
     if (IsHopeless(delivery.cause, options.to_topic)) page.has_hopeless = true;
     one.letter.attempts += delivery.attempts;
     one.letter.last_ms = WallMs();

@@ -107,7 +107,11 @@ absl::StatusOr<ReplayResult> Replay(SpoolDlq& spool, Producer& producer,
             {letter.id, delivery.partition, delivery.offset, letter.puts});
       } else {
         failed.push_back(letter.id);
-        if (result.first_failure.ok()) result.first_failure = delivery.cause;
+        if (result.first_failure.ok()) {
+          result.first_failure = delivery.cause;
+          if (options.on_first_failure)
+            options.on_first_failure(delivery.cause);
+        }
       }
     }
     absl::Status marked = spool.MarkDone(done, WallMs());

@@ -29,6 +29,8 @@ struct ReplayOptions {
   std::function<bool()> should_stop = {};
   // Told after each page.
   std::function<void(int64_t done, int64_t failed)> on_progress = {};
+  // Called once, after the first page in which a dead letter has failed.
+  std::function<void(const absl::Status& cause)> on_first_failure = {};
 };
 
 struct ReplayResult {
