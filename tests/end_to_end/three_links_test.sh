@@ -102,6 +102,8 @@ for list in "--brokers=${brokers}" "--endpoints=${members}"; do
 done
 expect 0 '"different_ensembles":true' controller show --dir real --json
 expect 0 "different ensembles" controller show --dir real --pin-file pin
+expect 0 "${second_id}  yes" controller show --endpoints "${members}" --pin-file pin
+expect 4 "${second_id}  yes" controller show --brokers "${stray}" --pin-file pin
 expect 1 WrongEnsemble dlq replay --spool dead.db --brokers "${brokers}"
 expect 0 "2 sent again" dlq replay --spool dead.db --dir real
 
@@ -123,7 +125,14 @@ equal "" "$(quorate consume t --until-end --brokers "${stray}" 2>&1)" "the stray
 
 # A client that knows only the stray broker believes it, and pins its ensemble.
 send 0 "1 of 1" 9 --brokers "${stray}" --pin-file stray.pin
-expect 4 WrongEnsemble topic list --brokers "${brokers%,*}" --pin-file stray.pin
+misled=(--brokers "${brokers%,*}" --pin-file stray.pin)
+refusal="WrongEnsemble*pin file stray.pin"
+expect 4 "${refusal}" topic list "${misled[@]}"
+expect 4 "${refusal}" consume t --until-end "${misled[@]}"
+expect 4 "${refusal}" process t --group g --db g.db --until-end "${misled[@]}"
+send 1 "${refusal}" 10 "${misled[@]}"
+send 1 "pin file stray.pin" 10 "${misled[@]}" --dlq misled.db
+expect 1 "warning*${refusal}*0 sent again" dlq replay --spool misled.db "${misled[@]}"
 
 # --- The recovery --------------------------------------------------------------
 for command in status health; do

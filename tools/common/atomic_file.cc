@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <string>
 #include <system_error>
+#include <tuple>
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
@@ -62,6 +63,15 @@ absl::Status CheckReplaceable(const std::string& path) {
                    is_stream ? "a link to this command's own input or output"
                              : "a device, a pipe or a socket",
                    "; choose another name"));
+}
+
+// Applies FileAccess::kShared to a new file; `model` names its owner. Errors
+// are ignored, because some file systems have no modes or owners.
+void ShareNewFile(int fd, const std::string& model) {
+  fchmod(fd, 0644);
+  struct stat owner = {};
+  if (geteuid() == 0 && stat(model.c_str(), &owner) == 0)
+    std::ignore = fchown(fd, owner.st_uid, owner.st_gid);
 }
 
 // As long as it lives, Ctrl-C waits: it would leave a temporary file behind. A
@@ -126,12 +136,14 @@ bool FileExists(const std::string& path) {
 }
 
 absl::Status WriteFileAtomically(const std::string& path,
-                                 absl::string_view content) {
+                                 absl::string_view content, FileAccess access) {
   RETURN_IF_ERROR(CheckReplaceable(path));
   const HeldInterrupt held;
   std::string temporary = absl::StrCat(path, ".XXXXXX");
   const int fd = mkostemp(temporary.data(), O_CLOEXEC);
   if (fd < 0) return SystemError(absl::StrCat("cannot write ", path), errno);
+  if (access == FileAccess::kShared)
+    ShareNewFile(fd, FileExists(path) ? path : DirectoryOf(path));
   absl::Status status = WriteAll(fd, temporary, content);
   if (close(fd) != 0 && status.ok()) {
     status = SystemError(absl::StrCat("close ", temporary), errno);
@@ -188,13 +200,24 @@ bool LockFile::IsHeld(const std::string& path) {
          errno == EWOULDBLOCK;
 }
 
-absl::StatusOr<LockFile> LockFile::Lock(const std::string& path) {
+absl::StatusOr<LockFile> LockFile::Lock(const std::string& path,
+                                        FileAccess access) {
+  const bool is_shared = access == FileAccess::kShared;
+  if (is_shared) {
+    // An existing name is left alone, because it may be a link to any file.
+    const Fd created(
+        open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    if (created.get() >= 0) ShareNewFile(created.get(), DirectoryOf(path));
+  }
   LockFile lock;
   lock.fd_ = Fd(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   // A disk that fails is often made read-only; what runs can still be stopped.
-  if (lock.fd_.get() < 0 && errno == EROFS) {
+  // Reading is also enough to lock another user's file.
+  if (const int error = errno;
+      lock.fd_.get() < 0 &&
+      (error == EROFS || (is_shared && error == EACCES))) {
     lock.fd_ = Fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (lock.fd_.get() < 0 && errno == ENOENT) errno = EROFS;
+    if (lock.fd_.get() < 0 && errno == ENOENT) errno = error;
   }
   if (lock.fd_.get() < 0)
     return SystemError(absl::StrCat("cannot open ", path), errno);

@@ -22,12 +22,21 @@ absl::StatusOr<std::string> ReadText(const std::string& path, size_t max_bytes);
 
 bool FileExists(const std::string& path);
 
+// Who may open a file that is created.
+enum class FileAccess {
+  kPrivate,  // mode 0600
+  // Mode 0644. Root gives it to the owner of the file that it replaces, or else
+  // to the owner of the folder, so that a service can go on using it.
+  kShared,
+};
+
 // Writes under a temporary name beside it, syncs, renames, syncs the directory:
 // whoever reads `path` sees the old or the new content. Local: it failed, and
 // the old file stands; or `path` leads to a device, a pipe or a socket, or is a
 // link to a standard stream of this process, none of which may be replaced.
 absl::Status WriteFileAtomically(const std::string& path,
-                                 absl::string_view content);
+                                 absl::string_view content,
+                                 FileAccess access = FileAccess::kPrivate);
 
 // Whether WriteFileAtomically() can be expected to work, for those who have
 // something to write only after long work. Changes nothing. Local: why not.
@@ -47,7 +56,8 @@ class LockFile {
  public:
   // Makes the file if need be and waits for whoever holds it. Local: it cannot
   // be made.
-  static absl::StatusOr<LockFile> Lock(const std::string& path);
+  static absl::StatusOr<LockFile> Lock(
+      const std::string& path, FileAccess access = FileAccess::kPrivate);
   static bool IsHeld(const std::string& path);
 
  private:

@@ -28,6 +28,7 @@
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/exit_code.h"
@@ -347,6 +348,18 @@ absl::Status Context::AddLikelyCause(const absl::Status& status) const {
       status, absl::StrCat("; members refuse to answer until they reach zxid ",
                            FormatZxid(pin->highest_zxid),
                            ", the highest recorded in ", options_.pin_file));
+}
+
+absl::Status Context::NamePinFile(const absl::Status& status) const {
+  if (!client::IsError(status, "WrongEnsemble") ||
+      !FileExists(options_.pin_file))
+    return status;
+  return SayMore(
+      status,
+      absl::StrCat("; this command takes its ensemble from the pin file ",
+                   options_.pin_file,
+                   ". Delete that file only if its ensemble was replaced, as "
+                   "by a rescue"));
 }
 
 absl::Status Context::RememberPin() {

@@ -79,6 +79,10 @@ class Context {
   // other may be changed (rule 22). Local: the pin file cannot be read.
   absl::StatusOr<std::string> PinnedEnsemble() const;
 
+  // Adds the pin file, if there is one, to a broker's WrongEnsemble error. It
+  // only reads the options, so any thread may call it.
+  absl::Status NamePinFile(const absl::Status& status) const;
+
   // Fails if the members are those of a stopped local cluster.
   absl::Status CheckRunning() const;
   // Waits until `deadline` at most while every member refuses connections, as

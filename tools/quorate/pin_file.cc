@@ -55,9 +55,13 @@ std::optional<client::Pin> ParsePin(absl::string_view text) {
 
 absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
   if (path == "-") return UsageError("a pin file cannot be standard input");
-  if (!FileExists(path)) return client::Pin();
+  std::error_code error;
+  const bool exists = std::filesystem::exists(path, error);
+  if (error)
+    return SystemError("cannot read the pin file " + path, error.value());
+  if (!exists) return client::Pin();
   // Reading a pipe or a terminal could wait for ever.
-  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) {
+  if (!std::filesystem::is_regular_file(path, error)) {
     return LocalError(absl::StrCat(
         path, " is not a regular file; choose another name for the pin file"));
   }
@@ -73,8 +77,9 @@ absl::StatusOr<client::Pin> LoadPin(const std::string& path) {
 
 absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   if (pin.ensemble_id.empty()) return absl::OkStatus();
-  ASSIGN_OR_RETURN(const LockFile lock,
-                   LockFile::Lock(absl::StrCat(path, ".lock")));
+  ASSIGN_OR_RETURN(
+      const LockFile lock,
+      LockFile::Lock(absl::StrCat(path, ".lock"), FileAccess::kShared));
   ASSIGN_OR_RETURN(const client::Pin before, LoadPin(path));
   if (!before.ensemble_id.empty() && before.ensemble_id != pin.ensemble_id) {
     return PinnedError(absl::StrCat(
@@ -85,7 +90,7 @@ absl::Status SavePin(const std::string& path, const client::Pin& pin) {
   client::Pin raised = pin;
   raised.highest_zxid = std::max(pin.highest_zxid, before.highest_zxid);
   if (raised == before) return absl::OkStatus();
-  return WriteFileAtomically(path, FormatPin(raised));
+  return WriteFileAtomically(path, FormatPin(raised), FileAccess::kShared);
 }
 
 std::string SaveFirstPin(const Console& console, const std::string& path,

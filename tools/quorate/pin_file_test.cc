@@ -1,8 +1,10 @@
 #include "tools/quorate/pin_file.h"
 
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cstdint>
+#include <filesystem>
 #include <sstream>
 #include <string>
 
@@ -66,6 +68,26 @@ TEST_F(PinFileTest, AFirstPinIsWrittenOnlyWhereThereIsNone) {
 
   EXPECT_EQ(SaveFirstPin(console, path_ + ".missing/pin", id), id);
   EXPECT_TRUE(said.str().starts_with("warning: ")) << said.str();
+}
+
+TEST_F(PinFileTest, OnlyAMissingFileIsNoPin) {
+  // Unlike a mode, a loop of links also stops root.
+  ASSERT_EQ(symlink(path_.c_str(), path_.c_str()), 0);
+  EXPECT_EQ(ExitCodeOf(LoadPin(path_ + "/pin").status()), ExitCode::kLocal);
+}
+
+TEST_F(PinFileTest, OtherUsersCanReadThePinAndItsLockButNoOtherFile) {
+  const mode_t before = umask(0077);
+  EXPECT_TRUE(SavePin(path_, Pin('a', 1)).ok());
+  umask(before);
+  ASSERT_TRUE(WriteFileAtomically(path_ + ".key", "secret").ok());
+  const auto mode = [this](const char* suffix) {
+    return static_cast<int>(
+        std::filesystem::status(path_ + suffix).permissions());
+  };
+  EXPECT_EQ(mode(""), 0644);
+  EXPECT_EQ(mode(".lock"), 0644);
+  EXPECT_EQ(mode(".key"), 0600);
 }
 
 TEST_F(PinFileTest, OtherFilesStay) {

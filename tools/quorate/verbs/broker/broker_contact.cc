@@ -77,14 +77,20 @@ absl::StatusOr<std::vector<std::string>> ReadRegistrations(
   return addresses;
 }
 
-// Returns the ensembles of the members; with a pin, only that one.
+// Returns the ensembles of the members. A pinned one is always among them, and
+// is the only one unless `accept` asks for every ensemble.
 absl::StatusOr<client::Ensembles> FindEnsembles(
-    const client::AdminOptions& options) {
+    const client::AdminOptions& options, Accept accept = Accept::kOneEnsemble) {
+  const bool wants_all = accept == Accept::kEveryEnsemble;
   client::AdminOptions census = options;
+  if (wants_all) census.pin = {};
   census.timeout_ms = std::min(client::kCensusWaitMs, options.timeout_ms / 2);
   auto found = client::AskForEnsembles(census);
   const std::string& pinned = options.pin.ensemble_id;
-  if (!pinned.empty()) return client::Ensembles{{pinned, found[pinned]}};
+  if (!pinned.empty()) {
+    if (!wants_all) return client::Ensembles{{pinned, found[pinned]}};
+    found.try_emplace(pinned);
+  }
   if (!found.empty()) return found;
   // A read waits for slow or starting members, or reports why none answers.
   ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
@@ -104,7 +110,8 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   broker::SharedPin& pin = *context.options().broker_pin;
   pin.Offer(options.pin.ensemble_id);
   options.pin.ensemble_id = pin.Get().value_or("");
-  ASSIGN_OR_RETURN(const client::Ensembles ensembles, FindEnsembles(options));
+  ASSIGN_OR_RETURN(const client::Ensembles ensembles,
+                   FindEnsembles(options, accept));
   if (ensembles.size() > 1 && accept == Accept::kOneEnsemble) {
     const absl::Status split = broker::BrokerError(
         broker::ErrorKind::kWrongEnsemble,
@@ -115,10 +122,12 @@ absl::StatusOr<std::vector<std::string>> RegisteredBrokers(
   }
   std::vector<std::string> brokers;
   absl::Status failure;
+  const client::Pin pinned = options.pin;
   for (const auto& [id, members] : ensembles) {
-    options.pin.ensemble_id = id;
+    const bool is_pinned = id == pinned.ensemble_id;
+    options.pin = is_pinned ? pinned : client::Pin{.ensemble_id = id};
     const auto found = ReadRegistrations(options, members);
-    failure.Update(found.status());
+    if (is_pinned || pinned.ensemble_id.empty()) failure.Update(found.status());
     if (!found.ok() || found->empty()) continue;
     brokers.insert(brokers.end(), found->begin(), found->end());
     if (accept == Accept::kOneEnsemble) pin.Offer(id);

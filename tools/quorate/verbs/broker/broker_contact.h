@@ -35,8 +35,12 @@ enum class IfNoBroker {
   kKeepSearching,  // Only a usage error ends the command; others are warnings.
 };
 
-// Whether a client stays with one ensemble, or hears all but for --pin-file.
-enum class Accept { kOneEnsemble, kAnyEnsemble };
+// Which ensembles' brokers a client looks for.
+enum class Accept {
+  kOneEnsemble,
+  kAnyEnsemble,    // unless --pin-file names one
+  kEveryEnsemble,  // even then; its requests still carry the pin
+};
 
 // Those of Destination::Brokers(), or else those that the ensemble knows, which
 // is then pinned. WrongEnsemble: the members belong to different ensembles.

@@ -53,7 +53,11 @@ std::map<broker::BrokerId, Share> SharesOf(const broker::ClusterImage& image) {
     for (const broker::PartitionState& partition : topic.partitions) {
       for (const broker::BrokerId id : partition.replicas) {
         ++shares[id].replicas;
-        shares[id].in_sync += partition.IsInSync(id) ? 1 : 0;
+        // The ISR keeps its last member. If that broker has returned and does
+        // not lead, it has not shown that it still has the log.
+        const bool is_doubtful =
+            partition.leader == broker::kNoBroker && image.brokers.contains(id);
+        shares[id].in_sync += partition.IsInSync(id) && !is_doubtful ? 1 : 0;
       }
       if (partition.leader != broker::kNoBroker) {
         ++shares[partition.leader].leads;
@@ -152,30 +156,35 @@ std::string InOfficeCell(const broker::MetadataView& view,
 }
 
 // Returns "" if all brokers belong to one ensemble.
-std::string DescribeStrays(const Views& views) {
+std::string DescribeStrays(const Context& context, const Views& views) {
   client::Ensembles ensembles;
   for (const auto& [address, view] : views) {
     if (view.ok()) ensembles[view->ensemble_id].insert(address);
     if (KindOf(view.status()) != "WrongEnsemble") continue;
     return absl::StrCat("different ensembles: ", address, ": ",
-                        view.status().message());
+                        context.NamePinFile(view.status()).message());
   }
   return ensembles.size() > 1 ? client::DescribeEnsembles(ensembles) : "";
 }
 
-void PrintViews(const Console& console, const Views& views) {
+// `answers` are those to requests with the pin, if any. `views` also has what
+// the brokers that refuse the pin say without it.
+void PrintViews(const Context& context, const Views& answers,
+                const Views& views) {
+  const Console& console = context.console();
   Table table({"ASKED", "BROKER", "CONTROLLER", "EPOCH", "IMAGE", "ENSEMBLE",
                "IN OFFICE"});
-  const std::string split = DescribeStrays(views);
+  const std::string split = DescribeStrays(context, answers);
   std::set<std::string> opinions;
   bool unsafe = false;
   bool is_current = false;
   for (const auto& [address, view] : views) {
-    Json json = {{"asked", address}, {"answers", view.ok()}};
+    const absl::Status& answer = answers.at(address).status();
+    const auto error = client::ErrorInfoOf(answer);
+    Json json = {{"asked", address}, {"answers", answer.ok()}};
     if (!split.empty()) json["different_ensembles"] = true;
+    if (error) json["refusal"] = error->kind;
     if (!view.ok()) {
-      const auto error = client::ErrorInfoOf(view.status());
-      if (error) json["refusal"] = error->kind;
       table.Add({address, error ? "answers " + error->kind : "does not answer",
                  "", "", "", "", ""},
                 json);
@@ -240,21 +249,48 @@ void PinIfUnanimous(const Context& context, const Views& views) {
     SaveFirstPin(context.console(), context.options().pin_file, *ids.begin());
 }
 
+// Returns the first error if no broker has answered.
+absl::Status CheckAnyAnswered(const Views& views) {
+  absl::Status failure;
+  for (const auto& [address, view] : views) {
+    if (view.ok()) return absl::OkStatus();
+    failure.Update(view.status());
+  }
+  return failure;
+}
+
 absl::Status RunShow(Context& context) {
   ASSIGN_OR_RETURN(
       broker::ClientOptions options,
       BrokerClientOptions(context, context.options().brokers, IfNoBroker::kFail,
-                          Accept::kAnyEnsemble));
+                          Accept::kEveryEnsemble));
   // It is to show what each of them says, also one that has strayed.
   options.unsafe_no_ensemble_pin = options.ensemble_id.empty();
   const std::set<std::string> given(options.bootstrap.begin(),
                                     options.bootstrap.end());
   ASSIGN_OR_RETURN(const auto admin,
                    broker::Admin::Create(options, context.timeout_ms()));
+  options.ensemble_id.clear();
+  options.unsafe_no_ensemble_pin = true;
+  ASSIGN_OR_RETURN(const auto unpinned,
+                   broker::Admin::Create(options, context.timeout_ms()));
+  Views answers;
   Views views;
+  const auto ask = [&](const std::set<std::string>& addresses) {
+    Ask(*admin, addresses, answers);
+    std::set<std::string> strays;
+    for (const auto& [address, answer] : answers) {
+      if (client::IsError(answer.status(), "WrongEnsemble")) {
+        strays.insert(address);
+      } else {
+        views.emplace(address, answer);
+      }
+    }
+    Ask(*unpinned, strays, views);
+  };
   {
     const Progress progress(context.console(), "waiting for the brokers");
-    Ask(*admin, given, views);
+    ask(given);
     std::set<std::string> named;
     for (const auto& [address, view] : views) {
       if (!view.ok()) continue;
@@ -262,25 +298,21 @@ absl::Status RunShow(Context& context) {
         named.insert(info.address);
       }
     }
-    Ask(*admin, named, views);
+    ask(named);
   }
-  absl::Status failure;
-  bool answered = false;
-  for (const auto& [address, view] : views) {
-    failure.Update(view.status());
-    answered = answered || view.ok();
+  if (CheckAnyAnswered(views).ok()) {
+    PinIfUnanimous(context, answers);
+    PrintViews(context, answers, views);
+    context.console().out << std::flush;
   }
-  if (!answered) return failure;
-  PinIfUnanimous(context, views);
-  PrintViews(context.console(), views);
-  context.console().out << std::flush;
-  return absl::OkStatus();
+  return CheckAnyAnswered(answers);
 }
 
 }  // namespace
 
 void AddBrokerVerbs(CommandLine& line, Context& context) {
-  Verb broker = line.AddVerb("broker", "inspect the brokers");
+  Verb broker = line.AddVerb(
+      "broker", "list the brokers, adopt a new ensemble, or salvage records");
   AddBrokerCommand(broker, context, "list",
                    "list the brokers and their partition counts")
       .Example("quorate broker list")

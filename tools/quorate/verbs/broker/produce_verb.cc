@@ -72,8 +72,9 @@ struct ProduceOptions {
 // What has become of the messages.
 class Tally {
  public:
-  // Until EndOfInput(), it names failed lines on `console` as they occur.
-  explicit Tally(const Console& console) : console_(console) {
+  // Until EndOfInput(), it names failed lines on the console as they occur.
+  explicit Tally(const Context& context)
+      : context_(context), console_(context.console()) {
     NameFailuresSoon();
   }
 
@@ -92,7 +93,7 @@ class Tally {
       const std::string kind = KindOf(delivery.cause);
       // A replay would fail in the same way until the user acts.
       if (++dead_causes_[kind] == 1 && kind == "WrongEnsemble") {
-        console_.Warn(delivery.cause.message());
+        console_.Warn(context_.NamePinFile(delivery.cause).message());
       }
     }
   }
@@ -130,13 +131,15 @@ class Tally {
       NameFailuresSoon();
     });
   }
-  void Fail(int64_t line, const absl::Status& why) {
+  void Fail(int64_t line, const absl::Status& cause) {
+    const absl::Status why = context_.NamePinFile(cause);
     if (!console_.json) unnamed_lines_.Add(line, why);
     failed_lines_.Add(line, why);
     ++failed_causes_[KindOf(why)];
     if (first_failure_.ok()) first_failure_ = why;
   }
 
+  const Context& context_;
   const Console& console_;
   mutable std::mutex mutex_;
   int64_t refused_ = 0;
@@ -319,7 +322,7 @@ absl::Status Run(Context& context, const ProduceOptions& options) {
   }
   const Interrupt interrupt;
   ASSIGN_OR_RETURN(auto lines, LineSource::Open(options.file, interrupt.fd()));
-  Tally tally(context.console());  // outlives the producer
+  Tally tally(context);  // outlives the producer
   ASSIGN_OR_RETURN(const auto topic_dlq, OpenQueueTopic(context, options));
   std::shared_ptr<broker::SpoolDlq> spool;
   ASSIGN_OR_RETURN(const auto producer,
