@@ -15,6 +15,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "broker/adopt/inventory.h"
 #include "broker/adopt/reconcile.h"
 #include "broker/controller/bootstrap.h"
@@ -202,13 +203,6 @@ absl::Status CheckNoneRuns(client::Session& session,
   return absl::OkStatus();
 }
 
-// Registrations expire after a restore, but their parent's cversion still
-// counts each creation and deletion.
-absl::StatusOr<bool> HasSeenOneRegistration(client::Session& session) {
-  ASSIGN_OR_RETURN(const client::Data ids, session.GetData(kBrokersPath));
-  return (int64_t{ids.stat.cversion} + ids.stat.num_children) / 2 == 1;
-}
-
 // Returns whether the ledger is sealed. If it is not, `result` says why.
 absl::StatusOr<bool> SealIfComplete(client::Session& session, Ledger& ledger,
                                     std::set<BrokerId> awaited,
@@ -223,11 +217,18 @@ absl::StatusOr<bool> SealIfComplete(client::Session& session, Ledger& ledger,
         awaited.insert(state.replicas.begin(), state.replicas.end());
       }
     }
-    ASSIGN_OR_RETURN(const bool was_alone, HasSeenOneRegistration(session));
-    result.needs_brokers = awaited.empty() ||
-                           (awaited.size() == 1 && !was_alone) ||
-                           HasUnlistedLogs(cluster.image.topics, inventories);
-    if (result.needs_brokers) return false;
+    if (HasUnlistedLogs(cluster.image.topics, inventories)) {
+      // The first broker would otherwise decide alone, and shut the others out.
+      result.needs_brokers = awaited.size() <= 1;
+      if (result.needs_brokers) return false;
+      result.warnings.push_back(
+          absl::StrCat("some logs are newer than the ensemble's topics, which "
+                       "name only brokers ",
+                       absl::StrJoin(awaited, ", "),
+                       ". Without --ids, the adoption waits for no other "
+                       "broker. One that is left out keeps its records, and "
+                       "`quorate broker salvage` can save them"));
+    }
   }
   for (const auto& [id, inventory] : inventories) awaited.erase(id);
   result.awaited = std::move(awaited);

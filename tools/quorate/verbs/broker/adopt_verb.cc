@@ -51,12 +51,15 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
                ? result.status()
                : LocalError(result.status().message());
   }
+  for (const std::string& warning : result->warnings) {
+    console.Remark(absl::StrCat("warning: ", warning));
+  }
   if (result->needs_brokers) {
     return WithHint(
         KindError(
             absl::StatusCode::kAborted, "NotEnoughBrokers",
-            "the logs were recorded, but the ensemble's data may be older "
-            "than the topics, so it cannot tell which brokers have records"),
+            "the logs were recorded, but the ensemble's topics do not list "
+            "all of them, so it cannot tell which brokers have records"),
         "list all present brokers, on any machine, as in --ids 1,2,3");
   }
   if (!result->awaited.empty()) {
@@ -67,9 +70,6 @@ absl::Status Run(Context& context, const AdoptOptions& options) {
                                " are still missing")),
         "run this command for those brokers, and then here again; if one is "
         "lost for good, list all others with --ids");
-  }
-  for (const std::string& warning : result->warnings) {
-    console.Remark(absl::StrCat("warning: ", warning));
   }
   console.Print({{"adopted", result->adopted}, {"warnings", result->warnings}},
                 absl::StrCat("broker ", absl::StrJoin(result->adopted, ", "),
@@ -89,8 +89,9 @@ void AddAdoptVerb(Verb& group, Context& context) {
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
               "all brokers that will be attached, on any machine (default: "
-              "every broker that holds a replica according to the ensemble; if "
-              "that may be outdated, the command asks for this option)")
+              "every broker that holds a replica according to the ensemble). "
+              "Pass it if a broker is lost, or if brokers or topics were added "
+              "after the backup")
       .Example(
           "quorate broker adopt /var/lib/brokerd --endpoints 10.0.0.1:7400")
       .Does([options, &context] { return Run(context, *options); });
