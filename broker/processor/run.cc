@@ -127,16 +127,26 @@ class Runner {
   absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
                                  const ConsumedRecord& last, int64_t first) {
     TopicSources& sources = processor_.sources();
-    if (position.fingerprint || MessageIdOf(last.record).empty())
-      return sources.IsSameLog(position, last);
-    // A duplicate or a dead letter leaves no id, unlike an earlier record.
-    ASSIGN_OR_RETURN(const int64_t offset,
-                     sources.LastRememberedOffset(position, last));
-    if (offset < first || offset == last.offset)
-      return sources.IsSameLog(position, last);
-    ASSIGN_OR_RETURN(const ConsumedRecord earlier,
-                     ReadBefore(last.partition, offset + 1));
-    return sources.IsSameLog(position, earlier);
+    ASSIGN_OR_RETURN(const bool is_proven, sources.Recognises(position, last));
+    if (is_proven || position.fingerprint ||
+        last.offset + 1 != position.next_offset) {
+      return is_proven;
+    }
+    if (!MessageIdOf(last.record).empty()) {
+      // A duplicate or a dead letter leaves no id, unlike an earlier record.
+      ASSIGN_OR_RETURN(const int64_t offset,
+                       sources.LastRememberedOffset(position, last.partition));
+      if (offset == last.offset) return false;
+      if (offset >= first) {
+        ASSIGN_OR_RETURN(const ConsumedRecord earlier,
+                         ReadBefore(last.partition, offset + 1));
+        return sources.Recognises(position, earlier);
+      }
+    }
+    // An older release's position stays valid, unless the record was written
+    // after the upgrade, as in a cluster that was rebuilt since.
+    return position.has_same_topic_id &&
+           last.record.timestamp_ms <= position.selected_ms;
   }
 
   // Returns where to start in a partition that has no position, and whose log

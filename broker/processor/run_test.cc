@@ -3,6 +3,9 @@
 
 #include "broker/processor/run.h"
 
+#include <sqlite3.h>
+
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <cstdio>
@@ -16,6 +19,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
 #include "broker/client/clock.h"
 #include "broker/client/consumed_record.h"
 #include "broker/client/consumer.h"
@@ -370,18 +374,23 @@ TEST_F(RunTest, AMovedDatabaseHasWhatWasProcessed) {
 // log that was adopted.
 class TwoClustersTest : public testing::Test {
  protected:
-  // Each letter of `values` is a record's value and its message id.
+  // Each letter of `values` is a record's value and its message id. The records
+  // go to the partitions in turn.
   static void Fill(FakeCluster& cluster, const std::string& values,
                    int64_t timestamp_ms = 5) {
     if (!cluster.Image().topics.contains("t")) cluster.AddTopic("t", 1);
     const auto producer =
         *Producer::Create({.client = {.bootstrap = cluster.Addresses()}});
+    const size_t partitions = cluster.Image().topics.at("t").partitions.size();
+    size_t sent = 0;
     for (const char letter : values) {
       const std::string value(1, letter);
       const Record record = {.timestamp_ms = timestamp_ms,
                              .value = value,
                              .headers = {{kMessageIdHeader, value}}};
-      ASSERT_TRUE(producer->SendAndWait({.topic = "t", .record = record}).ok());
+      Message message = {.topic = "t", .record = record};
+      message.partition = static_cast<int32_t>(sent++ % partitions);
+      ASSERT_TRUE(producer->SendAndWait(message).ok());
     }
   }
   // Reads to the end. Returns the processed values, with the reports between.
@@ -393,8 +402,15 @@ class TwoClustersTest : public testing::Test {
                                      events += record.record.value;
                                      return absl::OkStatus();
                                    });
-    const uint64_t id = cluster.Image().topics.at("t").topic_id;
-    const int64_t end = std::ssize(cluster.Log({"t", 0}));
+    sql_steps_ = 0;
+    sqlite3_progress_handler(
+        processor->db().handle(), 1,
+        [](void* steps) {
+          ++*static_cast<int64_t*>(steps);
+          return 0;
+        },
+        &sql_steps_);
+    const TopicState topic = cluster.Image().topics.at("t");
     bool is_assigned = false;
     RunOptions options;
     options.consumer.client.bootstrap = cluster.Addresses();
@@ -405,8 +421,12 @@ class TwoClustersTest : public testing::Test {
     };
     options.on_other_log = [&](const auto&) { events += "(other)"; };
     options.should_stop = [&] {
-      return is_assigned &&
-             processor->Position(id, {"t", 0})->value_or(0) >= end;
+      for (int32_t p = 0; p < std::ssize(topic.partitions); ++p) {
+        if (processor->Position(topic.topic_id, {"t", p})->value_or(0) <
+            std::ssize(cluster.Log({"t", p})))
+          return false;
+      }
+      return is_assigned;
     };
     EXPECT_EQ(RunProcessor(*processor, options), absl::OkStatus());
     return events;
@@ -421,7 +441,22 @@ class TwoClustersTest : public testing::Test {
     Execute("DROP TABLE quorate_sources; DROP TABLE quorate_fingerprints");
   }
   void ForgetIds() { Execute("DELETE FROM quorate_seen"); }
+  // Reads eight partitions of the first cluster, and adds another topic's ids.
+  void RememberManyIds() {
+    first_.AddTopic("t", 8);
+    second_.AddTopic("t", 8);
+    Fill(first_, "abcdefghijklmnop");
+    EXPECT_EQ(Read(first_).size(), 16U);
+    Execute(
+        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+        " WHERE i < " +
+        std::to_string(kManyIds) +
+        ") INSERT INTO quorate_seen"
+        " SELECT NULL, 'g', i, 'u', 0, i, 0, 0, 9000000000000 FROM n");
+  }
 
+  static constexpr int64_t kManyIds = 200'000;
+  int64_t sql_steps_ = 0;  // of the last Read()
   const std::string path_ = Path(".db");
   FakeCluster first_{1};
   FakeCluster second_{1, "ensemble-id-0002"};
@@ -444,6 +479,23 @@ TEST_F(TwoClustersTest, AShorterLogOfAnotherClusterIsReadFromItsStart) {
   EXPECT_EQ(Read(first_), "abc");
   ForgetIds();
   EXPECT_EQ(Read(second_), "(other)x");
+}
+
+TEST_F(TwoClustersTest, ANewClusterCostsNoScanOfTheIds) {
+  RememberManyIds();
+  Fill(second_, "ABCDEFGH");
+  EXPECT_EQ(std::ranges::count_if(Read(second_), absl::ascii_isupper), 8);
+  EXPECT_LT(sql_steps_, kManyIds);
+}
+
+TEST_F(TwoClustersTest, TheOlderPositionsOfATopicShareOneScan) {
+  RememberManyIds();
+  DropNewTables();
+  EXPECT_EQ(Read(first_), "");
+  Fill(second_, "ABCDEFGHIJKLMNOP");
+  EXPECT_EQ(std::ranges::count_if(Read(second_), absl::ascii_isupper), 16);
+  // A scan takes about five steps for each row.
+  EXPECT_LT(sql_steps_, 10 * kManyIds);
 }
 
 TEST_F(TwoClustersTest, AReplayedMessageAtItsOldOffsetProvesNothing) {
@@ -499,6 +551,9 @@ TEST_F(TwoClustersTest, AnOlderPositionAfterADuplicateIsCheckedToo) {
   EXPECT_EQ(Read(first_), "");
   Fill(second_, "wxyz");
   EXPECT_EQ(Read(second_), "(other)wxyz");
+  FakeCluster adopted(1, "ensemble-id-0003");
+  Fill(adopted, "abbc");
+  EXPECT_EQ(Read(adopted), "c");
 }
 
 TEST_F(TwoClustersTest, LaterIdsDoNotConfirmAnOlderPosition) {

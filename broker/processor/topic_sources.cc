@@ -1,5 +1,7 @@
 #include "broker/processor/topic_sources.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "broker/client/clock.h"
 #include "broker/client/message_id.h"
@@ -150,7 +152,7 @@ absl::StatusOr<std::vector<ForeignPosition>> TopicSources::ForeignPositions(
   // The ids may differ: adoption renumbers a topic that the backup lacks.
   constexpr char kQuery[] = R"sql(
 SELECT p.next_offset, other.topic_id = own.topic_id, f.fingerprint,
-  other.selected_ms
+  other.selected_ms, other.topic_key
 FROM quorate_sources own
 JOIN quorate_sources other ON (other.consumer_group, other.topic) = (?1, ?2)
   AND other.ensemble_id != own.ensemble_id
@@ -168,14 +170,15 @@ ORDER BY p.next_offset DESC)sql";
     ASSIGN_OR_RETURN(const bool has_row, rows.Step());
     if (!has_row) return positions;
     positions.push_back({.next_offset = rows.Int(0),
+                         .topic_key = rows.Int(4),
                          .has_same_topic_id = rows.Int(1) != 0,
                          .selected_ms = rows.Int(3)});
     if (rows.OptionalText(2)) positions.back().fingerprint = rows.Int(2);
   }
 }
 
-absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
-                                             const ConsumedRecord& record) {
+absl::StatusOr<bool> TopicSources::Recognises(const ForeignPosition& position,
+                                              const ConsumedRecord& record) {
   const bool is_adjacent = record.offset + 1 == position.next_offset;
   if (is_adjacent && position.fingerprint)
     return *position.fingerprint == FingerprintOf(record);
@@ -185,10 +188,9 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
   ASSIGN_OR_RETURN(
       auto seen,
       db_.Prepare(
-          "SELECT COUNT(*), MAX(message_id = ?5 AND producer_id = ?6"
-          " AND sequence = ?7 AND MAX(seen_ms, ?9) >= ?8)"
-          " FROM quorate_seen"
-          " WHERE consumer_group = ?1 AND topic = ?2"
+          "SELECT 1 FROM quorate_seen"
+          " WHERE consumer_group = ?1 AND message_id = ?5 AND topic = ?2"
+          " AND producer_id = ?6 AND sequence = ?7 AND MAX(seen_ms, ?9) >= ?8"
           " AND partition = ?3 AND log_offset = ?4 AND seen_ms <= ?10"));
   seen.Bind(1, group_)
       .Bind(2, record.partition.topic)
@@ -200,30 +202,48 @@ absl::StatusOr<bool> TopicSources::IsSameLog(const ForeignPosition& position,
       .Bind(8, record.record.timestamp_ms)
       .Bind(9, position.selected_ms)
       .Bind(10, LatestEvidenceMs(position));
-  RETURN_IF_ERROR(seen.Step().status());
-  if (seen.Int(0) > 0 && !MessageIdOf(record.record).empty())
-    return seen.Int(1) != 0;
-  // An older release's position stays valid, unless the record was written
-  // after the upgrade, as in a cluster that was rebuilt since.
-  return is_adjacent && position.has_same_topic_id &&
-         record.record.timestamp_ms <= position.selected_ms;
+  return seen.Step();
+}
+
+absl::StatusOr<TopicSources::LastIds> TopicSources::ScanLastIds(
+    const ForeignPosition& position, const std::string& topic) {
+  // CROSS JOIN keeps the ids in the outer loop, so they are read once. GROUP BY
+  // would sort them all in memory.
+  constexpr char kQuery[] = R"sql(
+SELECT s.partition, s.log_offset, s.number
+FROM quorate_seen s NOT INDEXED CROSS JOIN quorate_positions p
+  USING (consumer_group, topic, partition)
+WHERE s.consumer_group = ?1 AND s.topic = ?2 AND p.topic_id = ?3
+  AND s.seen_ms <= ?4 AND s.log_offset < p.next_offset)sql";
+  ASSIGN_OR_RETURN(auto rows, db_.Prepare(kQuery));
+  rows.Bind(1, group_)
+      .Bind(2, topic)
+      .Bind(3, position.topic_key)
+      .Bind(4, LatestEvidenceMs(position));
+  LastIds ids;
+  for (;;) {
+    ASSIGN_OR_RETURN(const bool has_row, rows.Step());
+    if (!has_row) return ids;
+    auto& last = ids[rows.Int(0)];
+    last = std::max(last, std::pair(rows.Int(1), rows.Int(2)));
+  }
 }
 
 absl::StatusOr<int64_t> TopicSources::LastRememberedOffset(
-    const ForeignPosition& position, const ConsumedRecord& record) {
-  ASSIGN_OR_RETURN(
-      auto row,
-      db_.Prepare(
-          "SELECT IFNULL(MAX(log_offset), -1) FROM quorate_seen"
-          " WHERE consumer_group = ?1 AND topic = ?2"
-          " AND partition = ?3 AND log_offset <= ?4 AND seen_ms <= ?5"));
-  row.Bind(1, group_)
-      .Bind(2, record.partition.topic)
-      .Bind(3, int64_t{record.partition.partition})
-      .Bind(4, record.offset)
-      .Bind(5, LatestEvidenceMs(position));
-  RETURN_IF_ERROR(row.Step().status());
-  return row.Int(0);
+    const ForeignPosition& position, const TopicPartition& partition) {
+  const NameAndId topic(partition.topic, position.topic_key);
+  if (!last_ids_.contains(topic)) {
+    ASSIGN_OR_RETURN(LastIds ids, ScanLastIds(position, partition.topic));
+    last_ids_[topic] = std::move(ids);
+  }
+  const auto last = last_ids_[topic].find(partition.partition);
+  if (last == last_ids_[topic].end()) return -1;
+  const auto [offset, number] = last->second;
+  // The id may have been forgotten since the scan.
+  ASSIGN_OR_RETURN(auto row,
+                   db_.Prepare("SELECT 1 FROM quorate_seen WHERE number = ?1"));
+  ASSIGN_OR_RETURN(const bool is_remembered, row.Bind(1, number).Step());
+  return is_remembered ? offset : -1;
 }
 
 absl::StatusOr<std::optional<int64_t>> TopicSources::FirstUnread(

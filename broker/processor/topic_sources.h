@@ -31,6 +31,7 @@ namespace quorate::broker {
 // A position that the group has reached under another ensemble.
 struct ForeignPosition {
   int64_t next_offset = 0;
+  int64_t topic_key = 0;
   bool has_same_topic_id = false;
   int64_t selected_ms = 0;  // when that ensemble was first selected
   // Missing if release 0.14.0 or an older one wrote the position.
@@ -56,13 +57,14 @@ class TopicSources {
   // The highest comes first.
   absl::StatusOr<std::vector<ForeignPosition>> ForeignPositions(
       uint64_t topic_id, const TopicPartition& partition);
-  // Whether `record` is of the log in which `position` was reached. Pass the
-  // last record that the log has before that position, or a remembered one.
-  absl::StatusOr<bool> IsSameLog(const ForeignPosition& position,
-                                 const ConsumedRecord& record);
-  // The highest offset up to that of `record` whose id is remembered, or -1.
+  // Whether the fingerprint or a remembered id proves that `record` is of the
+  // log in which `position` was reached.
+  absl::StatusOr<bool> Recognises(const ForeignPosition& position,
+                                  const ConsumedRecord& record);
+  // For a position without a fingerprint: the highest offset before it whose id
+  // is remembered, or -1. The first call for a topic reads all ids.
   absl::StatusOr<int64_t> LastRememberedOffset(const ForeignPosition& position,
-                                               const ConsumedRecord& record);
+                                               const TopicPartition& partition);
   // For a partition without a position: the first offset that the group has not
   // read. Returns nothing if the group is new to the topic.
   absl::StatusOr<std::optional<int64_t>> FirstUnread(
@@ -70,7 +72,12 @@ class TopicSources {
 
  private:
   using NameAndId = std::pair<std::string, uint64_t>;
+  // For each partition, the offset and the row number of its last remembered
+  // id.
+  using LastIds = std::map<int64_t, std::pair<int64_t, int64_t>>;
 
+  absl::StatusOr<LastIds> ScanLastIds(const ForeignPosition& position,
+                                      const std::string& topic);
   absl::StatusOr<std::optional<uint64_t>> FindKey(
       const std::string& ensemble_id, const NameAndId& topic);
   absl::Status AddKey(const std::string& ensemble_id, const NameAndId& topic);
@@ -81,7 +88,8 @@ class TopicSources {
   Sqlite& db_;
   const std::string group_;
   std::map<NameAndId, uint64_t> keys_;
-  std::set<NameAndId> read_before_;  // by earlier processes
+  std::set<NameAndId> read_before_;        // by earlier processes
+  std::map<NameAndId, LastIds> last_ids_;  // by the topic's name and key
 };
 
 }  // namespace quorate::broker
