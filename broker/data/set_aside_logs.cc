@@ -38,6 +38,17 @@ absl::Status DeleteFolder(storage::FileSystem& files,
   return storage::SystemError("rmdir", folder, errno);
 }
 
+absl::Status ExplainFailedMove(const absl::Status& why,
+                               const std::string& log_directory) {
+  return {
+      why.code(),
+      absl::StrCat("cannot move the log into ",
+                   SetAsideDirectory(log_directory), " (", why.message(),
+                   "). That must be a folder that the broker can write, and "
+                   "neither a mount point nor a link to another disk. Correct "
+                   "it or move it away, and start the broker again")};
+}
+
 }  // namespace
 
 void SetAsideLogs::Refresh() {
@@ -92,6 +103,8 @@ absl::Status SetAsideLogs::Add(const std::string& topic, int32_t partition,
              "the controller no longer lists it for this broker");
       return moved;
     }
+    if (!storage::IsExhausted(moved))
+      return ExplainFailedMove(moved, directory_);
     if (!storage::IsDiskFull(moved)) return moved;
     if (entries_.empty()) break;
     DeleteOldest(kSpaceIsNeeded);

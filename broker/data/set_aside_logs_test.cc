@@ -79,6 +79,18 @@ TEST_F(SetAsideLogsTest, KeepsEachLogOfOneName) {
   EXPECT_TRUE(HasLogged(parent_ + "/t.x-0.6"));
 }
 
+TEST_F(SetAsideLogsTest, NamesAFolderThatItCannotUseAndTheCure) {
+  WriteLog("t");
+  std::filesystem::create_symlink("missing-disk", parent_);
+  const absl::Status refused = logs_.Add("t", 0, 5);
+  EXPECT_TRUE(absl::StrContains(refused.message(), "into " + parent_))
+      << refused;
+  EXPECT_TRUE(absl::StrContains(refused.message(), "move it away"));
+  std::filesystem::remove(parent_);
+  ASSERT_TRUE(logs_.Add("t", 0, 5).ok());
+  EXPECT_EQ(logs_.size_bytes(), batch_.size());
+}
+
 TEST_F(SetAsideLogsTest, RemovesAnEmptyLog) {
   ASSERT_TRUE(PartitionLog::Create(files_, directory_, "t-0", 7).ok());
   ASSERT_TRUE(logs_.Add("t", 0, 5).ok());

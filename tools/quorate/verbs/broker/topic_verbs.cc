@@ -311,8 +311,13 @@ void AddTopicVerbs(CommandLine& line, Context& context) {
                         "print a topic's settings and its partitions",
                         RunDescribe);
   AddReassignVerb(group, context);
-  AddNamedBrokerCommand(group, context, "topic", "delete",
-                        "delete a topic and its records", RunDelete);
+  AddNamedBrokerCommand(
+      group, context, "topic", "delete",
+      "delete a topic and its records. Copies that a broker has set aside, as "
+      "after a reassignment, stay for up to three days, whatever the "
+      "retention; to erase them, delete the topic's folders in data/set-aside "
+      "below each broker's --dir",
+      RunDelete);
 }
 
 }  // namespace quorate::tools
