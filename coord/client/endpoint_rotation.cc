@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "coord/base/seeded_random.h"
@@ -158,13 +159,20 @@ void EndpointRotation::Learn(const std::vector<std::string>& named) {
 }
 
 std::string EndpointRotation::Describe() const {
-  std::string text;
+  // Endpoints with the same reason are listed together, before that reason.
+  using Group = std::pair<std::string, absl::string_view>;
+  std::vector<Group> groups;
   for (const Endpoint& endpoint : endpoints_) {
-    absl::StrAppend(
-        &text, text.empty() ? "" : "; ", endpoint.address, ": ",
-        endpoint.status.ok() ? "no failure known" : endpoint.status.message());
+    const absl::string_view reason =
+        endpoint.status.ok() ? "no failure known" : endpoint.status.message();
+    const auto same = std::ranges::find(groups, reason, &Group::second);
+    if (same == groups.end()) {
+      groups.emplace_back(endpoint.address, reason);
+    } else {
+      absl::StrAppend(&same->first, ", ", endpoint.address);
+    }
   }
-  return text;
+  return absl::StrJoin(groups, "; ", absl::PairFormatter(": "));
 }
 
 }  // namespace quorate::client

@@ -53,6 +53,15 @@ TEST(EndpointRotation, JitterFillsWhatDoublesUpToABound) {
   }
 }
 
+TEST(EndpointRotation, GivesEachReasonOnce) {
+  SeededRandom random(1);
+  EndpointRotation rotation({"a:1", "b:1", "c:1"}, 10, 100, random);
+  for (const char* reason : {"wrong", "down", "wrong"})
+    rotation.Failed(absl::UnavailableError(reason));
+  EXPECT_THAT(rotation.Describe(),
+              testing::MatchesRegex(".:1, .:1: wrong; .:1: down"));
+}
+
 TEST(EndpointRotation, SuccessBeginsAnew) {
   SeededRandom random(1);
   EndpointRotation rotation({"a:1"}, 10, 1'000'000, random);
