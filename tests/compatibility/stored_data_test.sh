@@ -20,6 +20,12 @@ read -r inode birth < <(stat --format='%i %.9W' "${data}")
 sed --in-place "s/\"inode\":[0-9]*/\"inode\":${inode}/
   s/\"birth_ns\":[0-9]*/\"birth_ns\":$((10#${birth/./}))/" "${data}/broker.json"
 export QUORATE_DIR=cluster
+since() { printf '%s\n' "$1" "${released##*/}" | sort --version-sort --check=quiet; }
+if since 0.15.0; then
+  # The folder's name holds the time from which its three days are counted.
+  aside=${data}/data/set-aside/forgotten-0.$(date +%s)000
+  mv "${data}"/data/set-aside/forgotten-0.* "${aside}"
+fi
 
 # cluster.json, the member's and the broker's directories, and the spool.
 quorate cluster up --coordd "${QUORATE_COORDD}" --brokerd "${root}/$3"
@@ -41,6 +47,21 @@ quorate topic create later
 quorate dlq replay --spool spool.db
 equal "$(seq 101 103)" "$(quorate consume later --until-end | sort)" \
   "replayed dead letters"
+
+if since 0.15.0; then
+  quorate broker salvage "${aside}" --dlq salvaged.db
+  quorate topic create forgotten
+  quorate dlq replay --spool salvaged.db
+  equal "$(seq 201 205)" "$(quorate consume forgotten --until-end)" \
+    "the log that was set aside"
+  # Without its ids, and as if from before a rescue, the database can keep its
+  # positions only by the stored fingerprints.
+  cp processor.db adopted.db
+  /usr/bin/python3 -c 'import sqlite3; sqlite3.connect("adopted.db").executescript("""
+    DELETE FROM quorate_seen;
+    UPDATE quorate_sources SET ensemble_id = zeroblob(16), selected_ms = 0""")'
+  expect 0 "processed 0," process orders --group processor --db adopted.db --until-end
+fi
 
 # The processor's database has 41 effects, and adds only the new record's.
 mapfile -t addresses < <(sed -n 's/.*"address": "\(.*\)".*/\1/p' \
