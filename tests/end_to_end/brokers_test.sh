@@ -170,4 +170,33 @@ expect 0 "broker 1, 2, 3, 4 can now" broker adopt "${dir}"/broker-*/data
 expect 0 "brokers at" cluster up
 expect 0 "orders" topic list
 quorate cluster down > /dev/null
+
+echo "an interrupted format is repeated"
+export QUORATE_DIR="${SCRATCH}/old"
+short=(--brokerd-flag --session-timeout-ms=2000)
+cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
+mkdir --parents "${QUORATE_DIR}/broker-1/data"
+touch "${QUORATE_DIR}/broker-1/data/broker.json.tmp"
+expect 0 "brokers at" cluster up --brokers 2 "${short[@]}"
+
+echo "up refuses the brokers of another ensemble, and uses them after their adoption"
+expect 0 "created" topic create orders
+echo precious | quorate produce orders > /dev/null
+expect 0 "" snapshot save "${SCRATCH}/backup"
+quorate cluster down > /dev/null
+export QUORATE_DIR="${SCRATCH}/new"
+cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/backup" > /dev/null
+mv "${SCRATCH}"/old/broker-* "${QUORATE_DIR}"
+expect 5 "Nothing was erased*quorate broker adopt" cluster up --brokers 2
+expect 0 "broker 1, 2 can now" broker adopt "${QUORATE_DIR}"/broker-*/data
+expect 0 "brokers at" cluster up --brokers 2 "${short[@]}"
+expect 0 precious consume orders --until-end --timeout 30s
+
+echo "a broker's restart does not block the member that it waits for"
+quorate cluster down > /dev/null
+"${QUORATE}" cluster restart broker-1 > "${SCRATCH}/restarted" 2>&1 &
+restarter=$!
+await 0 '"broker":1,"process":"running"' cluster status --json
+expect 0 "started" cluster restart 1
+wait "${restarter}" || fail "cluster restart: $(< "${SCRATCH}/restarted")"
 report

@@ -96,4 +96,29 @@ for _ in "with the others" "alone"; do
 done
 equal 6 "$(ports)" "ports without that of member 7"
 expect 0 '"settled":true' cluster heal --json
+quorate cluster down > /dev/null
+
+echo "a member that missed its removal, and knows no living member, troubles no command"
+export QUORATE_DIR="${SCRATCH}/replaced"
+cluster_up "${QUORATE_DIR}" --members 1 "${flags[@]}" > /dev/null
+expect 1 "needs another voter" member transfer
+expect 0 "member 2" cluster add
+expect 0 "killed" cluster kill 2
+expect 0 "done" member remove 2 --retry-for 2m
+expect 0 "member 3" cluster add
+pid=$(pid_of 1)
+expect 0 "done" member promote 3 --retry-for 2m
+expect 0 "done" member remove 1 --retry-for 2m
+await_end "${pid}"
+await 0 "healthy" health
+expect 1 "permanently removed" member promote 2
+expect 2 "permanently removed" member replace 3 --by 2
+equal 3 "$(quorate status --json | json_field member_id)" "members that answer"
+equal 1 "$(quorate status --json | wc --lines)" "rows of status"
+for id in 1 2; do expect 5 "permanently removed*cluster add" cluster restart "${id}"; done
+expect 0 '"members":?3?,"leader":3,"settled":true' cluster heal --json
+quorate cluster down > /dev/null
+expect 0 "serving at" cluster up
+equal 1 "$(running_pids "${QUORATE_DIR}" | wc --lines)" "processes"
+expect 0 "permanently removed: 1, 2" cluster status
 report

@@ -96,4 +96,16 @@ mapfile -t before < <(running_pids "${dir}")
 expect 4 "restarted: none" cluster rolling-restart --wait 1s
 mapfile -t after < <(running_pids "${dir}")
 equal "${before[*]}" "${after[*]}" "processes"
+quorate cluster down > /dev/null
+
+echo "replacements that overlap take turns"
+dir="${SCRATCH}/turns"
+export QUORATE_DIR="${dir}"
+fast_cluster_up "${dir}" --members 3 > /dev/null
+"${QUORATE}" cluster replace 1 > "${SCRATCH}/replaced" 2>&1 &
+replacer=$!
+await_text "${dir}/cluster.json" '"id": 4,'
+expect 0 "as declared" cluster replace 2
+wait "${replacer}" || fail "cluster replace: $(< "${SCRATCH}/replaced")"
+check_processes 3
 report

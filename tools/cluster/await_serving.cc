@@ -45,6 +45,10 @@ bool IsItself(const LocalCluster& cluster, uint64_t id,
   return state.ok() && state->member.incarnation.value == answer.incarnation();
 }
 
+bool NeedsQuorum(WaitFor what) {
+  return what == WaitFor::kServing || what == WaitFor::kServingOrRemoved;
+}
+
 // One look at the members; OK: they are ready, else what is missing.
 class Look {
  public:
@@ -77,23 +81,30 @@ class Look {
         return absl::UnavailableError("waiting for the new members");
       }
       any_serves |= status->serving();
-      if (what_ == WaitFor::kServing && !status->serving()) {
-        if (cluster_.file().founded && status->ensemble_id().empty() &&
-            std::ranges::count(FindHeldBack(cluster_.file()), id) > 0) {
-          continue;
-        }
+      if (NeedsQuorum(what_) && !status->serving() && !IsExempt(id, *status)) {
         return absl::UnavailableError(
             absl::StrCat("member ", id, " has the role ", status->role(),
                          " and does not serve yet"));
       }
     }
-    if (what_ != WaitFor::kServing || !any_serves) return absl::OkStatus();
+    if (!NeedsQuorum(what_) || !any_serves) return absl::OkStatus();
     // Not a read of a znode, which an ACL may forbid.
     return admin_->Read(client::Sync{}, client::Consistency::kLinearizable)
         .status();
   }
 
  private:
+  // Whether waiting for this member to serve would be in vain.
+  bool IsExempt(uint64_t id, const coord::v1::StatusResponse& status) const {
+    if (!cluster_.file().founded) return false;
+    if (status.ensemble_id().empty() &&
+        std::ranges::count(FindHeldBack(cluster_.file()), id) > 0) {
+      return true;
+    }
+    return what_ == WaitFor::kServingOrRemoved &&
+           std::ranges::count(FindRemoved(cluster_.directory()), id) > 0;
+  }
+
   // The ports of a new cluster were free, so its founders need not listen for
   // an ensemble. An older coordd lacks the call, and founds without it.
   void OrderFounding() {
@@ -167,7 +178,7 @@ absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
   Look answers(cluster, ids, WaitFor::kAnswers);
   const absl::Time give_up = EndOfWaitForQuorum(cluster);
   const auto check_ready = [&] {
-    const bool gives_up = what == WaitFor::kServing && absl::Now() >= give_up;
+    const bool gives_up = NeedsQuorum(what) && absl::Now() >= give_up;
     return gives_up ? answers() : look();
   };
   const auto check_alive = [&] {
@@ -177,7 +188,7 @@ absl::Status AwaitMembers(const Console& console, LocalCluster& cluster,
     return ExitError(NameOf({.id = id}), **ended,
                      MemberLogPath(cluster.directory(), id));
   };
-  return AwaitReady(console, cluster,
+  return AwaitReady(console, cluster.directory(),
                     {"starting the members", check_alive, check_ready, kPause},
                     deadline, interrupt);
 }
@@ -201,7 +212,7 @@ absl::Status ExitError(const std::string& name, const EndedMember& ended,
       "; see ", log));
 }
 
-absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
+absl::Status AwaitReady(const Console& console, const std::string& directory,
                         const StartingProcesses& processes, absl::Time deadline,
                         const Interrupt* interrupt) {
   Progress progress(console, processes.progress_text);
@@ -215,8 +226,7 @@ absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
     progress.Update(std::string(status.message()));
     if (absl::Now() >= deadline) {
       return TimeoutError(absl::StrCat("not ready yet: ", status.message(),
-                                       "; see the logs in ",
-                                       cluster.directory()));
+                                       "; see the logs in ", directory));
     }
     RETURN_IF_ERROR(SleepUnlessCancelled(processes.poll_interval));
   }

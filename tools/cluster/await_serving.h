@@ -32,6 +32,7 @@ enum class WaitFor {
               // EndOfWaitForQuorum() and FindHeldBack()
   kAnswers,   // each of them answers, whatever it is
   kAdmitted,  // each of them belongs to the ensemble
+  kServingOrRemoved,  // like kServing, except for those of FindRemoved()
 };
 
 // The time after which a started server only has to answer. It is a few seconds
@@ -72,7 +73,7 @@ struct StartingProcesses {
 
 // Polls until the processes are ready, one exits, `interrupt` (which may be
 // null) fires, or the deadline passes.
-absl::Status AwaitReady(const Console& console, const LocalCluster& cluster,
+absl::Status AwaitReady(const Console& console, const std::string& directory,
                         const StartingProcesses& processes, absl::Time deadline,
                         const Interrupt* interrupt);
 

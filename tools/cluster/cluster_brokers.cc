@@ -24,6 +24,7 @@
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/find_program.h"
+#include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
@@ -40,6 +41,7 @@ constexpr int kPortAttempts = 5;
 constexpr int64_t kCallTimeoutMs = 1'000;
 constexpr absl::Duration kPause = absl::Milliseconds(50);
 constexpr absl::Duration kStartPatience = absl::Seconds(60);
+constexpr absl::Duration kWaitWithLock = absl::Seconds(5);
 constexpr absl::Duration kControllerPatience = absl::Seconds(15);
 
 absl::StatusOr<std::unique_ptr<broker::Admin>> AdminOf(
@@ -130,7 +132,7 @@ absl::Status Await(const ClusterContext& context, LocalCluster& cluster,
     }
     return absl::OkStatus();
   };
-  return AwaitReady(context.console, cluster,
+  return AwaitReady(context.console, cluster.directory(),
                     {"starting the brokers", check_alive, check_ready, kPause},
                     deadline, interrupt);
 }
@@ -162,6 +164,31 @@ absl::Status StartAndAwait(const ClusterContext& context, LocalCluster& cluster,
     RETURN_IF_ERROR(
         cluster.ChooseOtherBrokerPorts(static_cast<int32_t>(ended->id)));
   }
+}
+
+// Goes on waiting for a broker that was started, without the cluster's lock.
+absl::Status AwaitUnlocked(const ClusterContext& context, ClusterFile cluster,
+                           int32_t id, absl::Time deadline) {
+  const ClusterBroker& broker = *cluster.FindBroker(id);
+  ASSIGN_OR_RETURN(const auto admin,
+                   AdminOf(cluster, EnsembleIn(context.directory)));
+  const auto check_alive = [&] {
+    if (StateOf(broker.process) != ProcessState::kGone) return absl::OkStatus();
+    const std::string log = BrokerLogPath(context.directory, id);
+    return ExitError(BrokerName(id),
+                     {.exit_code = TakeExitCode(broker.process),
+                      .last_words = LastLine(log)},
+                     log);
+  };
+  // In a partition it only has to listen; see EndOfWaitForQuorum().
+  const bool is_partitioned = !ReadSides(context.directory, cluster).empty();
+  const auto check_ready = [&] {
+    return is_partitioned && Listens(broker.address) ? absl::OkStatus()
+                                                     : LookAt(*admin, broker);
+  };
+  return AwaitReady(context.console, context.directory,
+                    {"starting the brokers", check_alive, check_ready, kPause},
+                    deadline, /*interrupt=*/nullptr);
 }
 
 broker::ControllerToken NewestController(const std::vector<SeenBroker>& all) {
@@ -248,14 +275,22 @@ absl::Status BringBrokersUp(const ClusterContext& context,
 }
 
 absl::Status StartBrokerAndWait(const ClusterContext& context,
-                                LocalCluster& cluster, int32_t id) {
+                                LocalCluster cluster, int32_t id) {
   ASSIGN_OR_RETURN(const std::string brokerd,
                    CheckBrokerOptions(context, cluster.file(), {}));
   absl::Status status = cluster.SetBrokerd(brokerd);
   if (status.ok()) status = FormatAll(cluster);
   if (!status.ok()) return status;
-  return StartAndAwait(context, cluster, {id}, absl::Now() + kStartPatience,
-                       /*interrupt=*/nullptr);
+  const absl::Time start = absl::Now();
+  ClusterFile file;
+  {
+    LocalCluster locked = std::move(cluster);
+    status = StartAndAwait(context, locked, {id}, start + kWaitWithLock,
+                           /*interrupt=*/nullptr);
+    file = locked.file();
+  }
+  if (KindOf(status) != "Timeout") return status;
+  return AwaitUnlocked(context, std::move(file), id, start + kStartPatience);
 }
 
 std::vector<SeenBroker> LookAtBrokers(const std::string& directory,

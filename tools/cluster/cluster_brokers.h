@@ -46,9 +46,11 @@ absl::Status BringBrokersUp(const ClusterContext& context,
                             const BrokerUpOptions& options, absl::Time deadline,
                             const Interrupt& interrupt);
 
-// Starts one that does not run, and waits for it. Local, Timeout.
+// Starts one that does not run, and waits for it. After a few seconds it
+// releases the lock, so that other commands can restore a quorum. Local,
+// Timeout.
 absl::Status StartBrokerAndWait(const ClusterContext& context,
-                                LocalCluster& cluster, int32_t id);
+                                LocalCluster cluster, int32_t id);
 
 // What processes and brokers say, in the order of the file.
 struct SeenBroker {

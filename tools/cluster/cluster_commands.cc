@@ -5,6 +5,7 @@
 #include <optional>
 #include <ostream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -41,7 +42,8 @@ constexpr absl::Duration kLeaderPatience = absl::Seconds(10);
 constexpr absl::Duration kSettlePatience = absl::Seconds(5);
 
 // Opens the cluster and finds the node, then does `act`, and says so. With
-// --json it returns the result instead, which the caller prints.
+// --json it returns the result instead, which the caller prints. `act` gets the
+// cluster, and with it the lock.
 template <typename Act>
 absl::StatusOr<Json> WithNode(const ClusterContext& context,
                               const std::string& word, const char* done,
@@ -54,7 +56,7 @@ absl::StatusOr<Json> WithNode(const ClusterContext& context,
                    OpenCluster(context.console, context.directory));
   ASSIGN_OR_RETURN(const ClusterNode node,
                    FindNode(context, cluster.file(), word));
-  RETURN_IF_ERROR(act(cluster, node));
+  RETURN_IF_ERROR(act(std::move(cluster), node));
   if (!context.console.json)
     context.console.out << NameOf(node) << " " << done << std::endl;
   return Json{{node.is_broker ? "broker" : "member", node.id}, {"done", done}};
@@ -70,7 +72,7 @@ absl::StatusOr<Json> Signal(const ClusterContext& context,
                             const std::string& word, const char* done,
                             absl::Status (*signal)(const NamedProcess&)) {
   return WithNode(context, word, done,
-                  [signal](LocalCluster& cluster, const ClusterNode& node) {
+                  [signal](LocalCluster cluster, const ClusterNode& node) {
                     ASSIGN_OR_RETURN(const NamedProcess process,
                                      cluster.ProcessOf(node));
                     return signal(process);
@@ -144,11 +146,21 @@ absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
     status = StartMember(context.console, cluster, id, WaitFor::kAnswers,
                          absl::Seconds(60), &interrupt);
   }
-  if (!status.ok()) return status;
-  std::optional<EndedMember> ended;
-  status = AwaitMembers(context.console, cluster, {id}, WaitFor::kServing,
-                        absl::Now() + kSettlePatience, &ended, &interrupt);
-  return ended ? status : absl::OkStatus();
+  if (status.ok()) {
+    std::optional<EndedMember> ended;
+    status = AwaitMembers(context.console, cluster, {id}, WaitFor::kServing,
+                          absl::Now() + kSettlePatience, &ended, &interrupt);
+    if (status.ok()) return status;
+    if (!ended) status = absl::OkStatus();
+  }
+  if (std::ranges::count(FindRemoved(cluster.directory()), id) == 0)
+    return status;
+  RETURN_IF_ERROR(cluster.Stop({id}));
+  return LocalError(
+      absl::StrCat("member ", id,
+                   " was permanently removed from the ensemble, and cannot run "
+                   "again; to start a new member: quorate cluster add --dir ",
+                   context.directory));
 }
 
 }  // namespace
@@ -297,12 +309,12 @@ absl::Status RunResume(const ClusterContext& context, const std::string& word) {
 
 absl::Status RunRestart(const ClusterContext& context,
                         const std::string& word) {
-  const auto restart = [&context](LocalCluster& cluster,
+  const auto restart = [&context](LocalCluster cluster,
                                   const ClusterNode& node) {
     if (!node.is_broker) return RestartMember(context, cluster, node.id);
     const auto id = static_cast<int32_t>(node.id);
     RETURN_IF_ERROR(cluster.StopBrokers({id}));
-    return StartBrokerAndWait(context, cluster, id);
+    return StartBrokerAndWait(context, std::move(cluster), id);
   };
   return PrintIfJson(context.console,
                      WithNode(context, word, "started", restart));

@@ -202,9 +202,20 @@ std::vector<const ClusterMember*> ClusterFile::Present() const {
   return present;
 }
 
+bool ClusterFile::Rejoins() const {
+  return std::ranges::any_of(flags, [](const std::string& flag) {
+    return flag.starts_with("--rejoin");
+  });
+}
+
 std::vector<std::string> ClusterFile::MemberAddresses() const {
+  const std::vector<const ClusterMember*> present = Present();
+  const bool lists_removed =
+      Rejoins() || std::ranges::all_of(present, &ClusterMember::knows_removal);
   std::vector<std::string> result;
-  for (const ClusterMember* one : Present()) result.push_back(one->address);
+  for (const ClusterMember* one : present) {
+    if (lists_removed || !one->knows_removal) result.push_back(one->address);
+  }
   return result;
 }
 

@@ -97,7 +97,10 @@ struct ClusterFile {
   ClusterBroker* FindBroker(int32_t id);  // nullptr: no such broker
   // Those that are not retired, by id.
   std::vector<const ClusterMember*> Present() const;
-  // The addresses of the members that are not retired, and of the brokers.
+  // Whether removed members return under new ids, because of --rejoin.
+  bool Rejoins() const;
+  // The addresses of the members that are not retired. Those whose data records
+  // a permanent removal are left out too, unless no other is left.
   std::vector<std::string> MemberAddresses() const;
   std::vector<std::string> BrokerAddresses() const;
   // The members' open ZooKeeper ports as "HOST:PORT,..."; empty if none is.

@@ -46,6 +46,31 @@ absl::StatusOr<coord::v1::MembersResponse> AskMembership(
   return admin->Members();
 }
 
+// The leader's list. It is empty without a leader, and during a change, which
+// may still be rolled back.
+coord::v1::MembersResponse AskSettledMembership(const std::string& directory,
+                                                const ClusterFile& cluster) {
+  std::string address;
+  std::pair<uint32_t, bool> best;
+  for (const SeenMember& one : LookAtMembers(cluster)) {
+    if (!one.Serves()) continue;
+    const std::pair rank(one.status->epoch(), one.Leads());
+    if (rank < best) continue;
+    best = rank;
+    address = one.member.address;
+  }
+  if (address.empty()) return {};
+  const auto members = EnsembleContact({.endpoints = {address},
+                                        .timeout_ms = kStatusTimeoutMs,
+                                        .tls = cluster.tls})
+                           .Look();
+  if (!members.ok() || !IsSettled(*members) ||
+      members->ensemble_id() != EnsembleIn(directory)) {
+    return {};
+  }
+  return *members;
+}
+
 const char* StateName(ProcessState state) {
   switch (state) {
     case ProcessState::kGone:
@@ -216,27 +241,33 @@ std::string UsableConnectString(const ClusterFile& cluster) {
   return cluster.ConnectString(left_out);
 }
 
+std::vector<uint64_t> FindRemoved(const std::string& directory) {
+  const absl::StatusOr<ClusterFile> cluster = LoadCluster(directory);
+  if (!cluster.ok() || cluster->Rejoins()) return {};
+  const auto members = AskSettledMembership(directory, *cluster);
+  const std::vector<Machine> machines = MachinesOf(members);
+  std::vector<uint64_t> removed;
+  for (const ClusterMember* member : cluster->Present()) {
+    if (member->knows_removal ||
+        (FindMachine(machines, member->id) == nullptr &&
+         WasRemoved(members, cluster->IdInEnsemble(member->id)))) {
+      removed.push_back(member->id);
+    }
+  }
+  // A cluster.json without members could not be read again.
+  if (removed.size() == cluster->Present().size()) removed.clear();
+  return removed;
+}
+
 absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context) {
   ASSIGN_OR_RETURN(ClusterFile cluster, LoadCluster(context.directory));
-  if (std::ranges::count(cluster.flags, "--rejoin") > 0) return cluster;
-  EnsembleContact::Options running = {
-      .endpoints = {}, .timeout_ms = kStatusTimeoutMs, .tls = cluster.tls};
-  std::vector<ClusterMember*> stopped;
-  for (ClusterMember& member : cluster.members) {
-    const ProcessState state = StateOf(member.process);
-    if (state == ProcessState::kRunning)
-      running.endpoints.push_back(member.address);
-    if (state != ProcessState::kGone) continue;
-    member.retired |= member.knows_removal;
-    if (!member.retired) stopped.push_back(&member);
-  }
-  if (stopped.empty() || running.endpoints.empty()) return cluster;
-  const auto members = EnsembleContact(std::move(running)).Look();
-  if (!members.ok()) return cluster;
-  const std::vector<Machine> machines = MachinesOf(*members);
-  for (ClusterMember* member : stopped) {
-    member->retired = FindMachine(machines, member->id) == nullptr &&
-                      WasRemoved(*members, cluster.IdInEnsemble(member->id));
+  const auto has_stopped = [](const ClusterMember* member) {
+    return member != nullptr && StateOf(member->process) == ProcessState::kGone;
+  };
+  if (std::ranges::none_of(cluster.Present(), has_stopped)) return cluster;
+  for (const uint64_t id : FindRemoved(context.directory)) {
+    ClusterMember* member = cluster.Find(id);
+    if (has_stopped(member)) member->retired = true;
   }
   return cluster;
 }

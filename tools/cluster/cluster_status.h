@@ -22,6 +22,7 @@ struct SeenMember {
 
   bool Runs() const { return state == ProcessState::kRunning; }
   bool Leads() const { return status.ok() && status->role() == "leader"; }
+  bool Serves() const { return status.ok() && status->serving(); }
   bool WaitsToJoin() const {
     return status.ok() && status->ensemble_id().empty();
   }
@@ -38,8 +39,13 @@ std::vector<uint64_t> FindHeldBack(const ClusterFile& cluster);
 // The ZooKeeper ports, without those of newcomers that take no clients yet.
 std::string UsableConnectString(const ClusterFile& cluster);
 
-// Like LoadCluster(), but a stopped member also counts as retired if its data
-// or the leader says that it was removed, unless --rejoin will bring it back.
+// The members that are not retired yet, although their data or the leader says
+// that they were removed. A member that missed its removal may even run. The
+// result is empty if --rejoin will bring them back, or if no other is left.
+std::vector<uint64_t> FindRemoved(const std::string& directory);
+
+// Like LoadCluster(), but the stopped members of FindRemoved() count as
+// retired.
 absl::StatusOr<ClusterFile> LoadWithRemovals(const ClusterContext& context);
 
 absl::Status RunClusterStatus(const ClusterContext& context);

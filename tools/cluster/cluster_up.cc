@@ -91,10 +91,12 @@ std::vector<uint64_t> OthersThatRun(const LocalCluster& cluster,
   return others;
 }
 
-std::vector<uint64_t> StoppedMembers(const LocalCluster& cluster) {
+std::vector<uint64_t> StoppedMembers(const LocalCluster& cluster,
+                                     const std::vector<uint64_t>& left_out) {
   std::vector<uint64_t> stopped;
   for (const ClusterMember* member : cluster.file().Present()) {
-    if (StateOf(member->process) == ProcessState::kGone) {
+    if (StateOf(member->process) == ProcessState::kGone &&
+        std::ranges::count(left_out, member->id) == 0) {
       stopped.push_back(member->id);
     }
   }
@@ -112,8 +114,8 @@ absl::Status AwaitServing(const ClusterContext& context, LocalCluster& cluster,
   absl::Status why;  // of the first of them
   while (!ids.empty()) {
     absl::Status status =
-        AwaitMembers(context.console, cluster, ids, WaitFor::kServing, deadline,
-                     ended, &interrupt);
+        AwaitMembers(context.console, cluster, ids, WaitFor::kServingOrRemoved,
+                     deadline, ended, &interrupt);
     if (status.ok()) break;
     const bool resigns = ended->has_value() && ids.size() + others.size() > 1 &&
                          ((*ended)->exit_code == kStoppedForGood ||
@@ -384,13 +386,17 @@ absl::Status UpAgain(const ClusterContext& context,
   ASSIGN_OR_RETURN(
       const std::string brokerd,
       CheckBrokerOptions(context, cluster.file(), options.brokers));
-  const std::vector<uint64_t> stopped = StoppedMembers(cluster);
+  const std::vector<uint64_t> removed = FindRemoved(directory);
+  const std::vector<uint64_t> stopped = StoppedMembers(cluster, removed);
+  const bool retires =
+      !removed.empty() &&
+      std::ranges::any_of(LookAtMembers(cluster.file()), &SeenMember::Serves);
   if (!ReadSides(directory, cluster.file()).empty()) {
     context.console.Warn(
         "the cluster is partitioned, so some members may not serve until you "
         "run quorate cluster heal");
   }
-  if (stopped.empty() && cluster.file().founded &&
+  if (stopped.empty() && !retires && cluster.file().founded &&
       !BrokersAreMissing(cluster.file(), options.brokers)) {
     return AlreadyRunning(directory, cluster.file());
   }
@@ -401,6 +407,11 @@ absl::Status UpAgain(const ClusterContext& context,
   const Interrupt interrupt;
   status = BringMembersUp(context, cluster, stopped, deadline, interrupt);
   if (!status.ok()) return status;
+  for (const uint64_t id : FindRemoved(directory)) {
+    // One that missed its removal would not stop by itself.
+    RETURN_IF_ERROR(cluster.Stop({id}));
+    RETURN_IF_ERROR(cluster.Retire(id));
+  }
   for (const uint64_t id : FindHeldBack(cluster.file())) {
     context.console.Warn(
         absl::StrCat("member ", id,

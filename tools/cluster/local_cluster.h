@@ -128,8 +128,8 @@ class LocalCluster {
   absl::Status AddBrokers(int32_t count, const std::string& brokerd);
   // The flags that all brokers get beside their own, from their next start.
   absl::Status SetBrokerFlags(const std::vector<std::string>& flags);
-  // Makes its directory that of a broker, by running the program; whatever an
-  // attempt before has left there goes. `bootstrap`: makes the znodes, too.
+  // Runs brokerd --format, which keeps this broker's data and refuses any
+  // other. With `bootstrap`, it also creates the znodes.
   absl::Status FormatBroker(int32_t id, bool bootstrap);
   // As for members.
   absl::Status StartBroker(int32_t id);

@@ -176,7 +176,10 @@ void ReportSides(const ClusterContext& context, const LocalCluster& cluster,
       absl::Now() + context.timeout.value_or(HasBrokers(sides)
                                                  ? kBrokerNoticeTimeout
                                                  : kNoticeTimeout);
-  for (const Side& side : sides) {
+  const std::vector<uint64_t> removed = FindRemoved(cluster.directory());
+  for (Side side : sides) {
+    for (const uint64_t id : removed) std::erase(side.members, id);
+    if (side == Side()) continue;
     const SideState state =
         WithProgress(context.console, "waiting for the servers to notice", [&] {
           SideState polled = PollSide(cluster, side);

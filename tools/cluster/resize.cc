@@ -1,6 +1,10 @@
 #include "tools/cluster/resize.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -21,8 +25,10 @@
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
+#include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/fd.h"
 #include "tools/provision/apply.h"
 #include "tools/provision/contact.h"
 #include "tools/provision/declaration.h"
@@ -129,8 +135,35 @@ absl::Status RetireRemoved(const ClusterContext& context,
   return absl::OkStatus();
 }
 
-absl::Status Resize(const ClusterContext& context, const ApplyOptions& options,
+// Two plans at once would count on the same spare member. This locks the
+// directory itself, because the cluster's lock must stay free for other
+// commands. It deducts the time that it has waited from `wait`.
+absl::StatusOr<Fd> AwaitTurn(const ClusterContext& context,
+                             absl::Duration& wait) {
+  constexpr absl::Duration kRetryInterval = absl::Milliseconds(100);
+  Fd turn(open(context.directory.c_str(), O_RDONLY | O_CLOEXEC));
+  if (turn.get() < 0)
+    return SystemError("cannot open " + context.directory, errno);
+  const Progress progress(
+      context.console, "waiting for another cluster grow, shrink or replace");
+  while (flock(turn.get(), LOCK_EX | LOCK_NB) != 0) {
+    if (errno != EWOULDBLOCK)
+      return SystemError("cannot lock " + context.directory, errno);
+    if (wait <= kRetryInterval) {
+      return WithHint(
+          TimeoutError("another cluster grow, shrink or replace is still "
+                       "running, so this one has changed nothing"),
+          "repeat this command when the other has ended, or increase --wait");
+    }
+    RETURN_IF_ERROR(SleepUnlessCancelled(kRetryInterval));
+    wait -= kRetryInterval;
+  }
+  return turn;
+}
+
+absl::Status Resize(const ClusterContext& context, ApplyOptions options,
                     const std::function<absl::Status(Plan&)>& make_plan) {
+  ASSIGN_OR_RETURN(const Fd turn, AwaitTurn(context, options.provision.wait));
   Declaration change;
   std::set<std::string> leaving_addresses;
   {
@@ -138,6 +171,10 @@ absl::Status Resize(const ClusterContext& context, const ApplyOptions& options,
     ASSIGN_OR_RETURN(LocalCluster cluster, OpenFounded(context));
     ASSIGN_OR_RETURN(const MembersResponse members,
                      Look(context, cluster.file(), options));
+    // The command before this one may have replaced the members that it knew.
+    for (const std::string& address : cluster.file().MemberAddresses()) {
+      options.contact.others.push_back(address);
+    }
     Plan plan{cluster, members, MachinesOf(members)};
     plan.change.ensemble_id = members.ensemble_id();
     plan.change.leaving.emplace();

@@ -6,7 +6,7 @@
 // ensemble says who votes and who was removed, cluster.json which members were
 // ever made, the system which of them run. So a member that was made but does
 // not vote yet is used before another one is made, and one that was removed but
-// still runs is stopped.
+// still runs is stopped. Commands that overlap take turns.
 
 #ifndef QUORATE_TOOLS_CLUSTER_RESIZE_H_
 #define QUORATE_TOOLS_CLUSTER_RESIZE_H_
