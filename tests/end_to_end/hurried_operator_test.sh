@@ -131,4 +131,30 @@ expect 0 "members 2, 3 have stopped" retire "${trial:0:8}" --endpoints "${at[2]}
 await 0 healthy health --endpoints "${at[1]}"
 expect 0 "" member resume --rejoin --timeout 2m
 for i in 1 2 3; do await 0 production get /orders --endpoints "${at[i]}"; done
+
+echo "a stray member that was down is retired after the others have rejoined"
+stop 1 2 3
+rm --recursive m1 m2 m3
+start 1
+await 0 "" init --endpoints "${at[1]}"
+list="2=${at[2]},3=${at[3]},4=${at[4]}"
+export QUORATE_ENDPOINTS="${at[2]},${at[3]},${at[4]}"
+start 2 3 4
+await 0 "" init
+for i in 2 3 4; do await 0 healthy health --endpoints "${at[i]}"; done
+stray=$(id_of_ensemble "${at[4]}")
+stop 4
+expect 0 "in place of --founders*--limit*to undo this" retire "${stray}"
+stop 2 3
+for i in 2 3; do
+  start_with "${i}" --await-init --join "${at[1]}"
+  await 0 stopped status --endpoints "${at[i]}"
+done
+expect 0 "" member resume --rejoin --timeout 2m
+start_with 4 --await-init --join "${at[1]}"
+await 0 "" status --endpoints "${at[4]}"
+expect 0 "members 2, 3 no longer belong*members 4 have stopped" retire "${stray}"
+# Silence does not show that a voter has left.
+stop 2 3
+expect 3 "can still serve, because members 2, 3" retire "${stray}"
 report

@@ -54,7 +54,9 @@ std::string WhyNotRejoined(const std::string& endpoint) {
       "the member at ", endpoint,
       " stays stopped and keeps its data, because no ensemble that it could "
       "join serves at the addresses that it knows. Restart the stopped members "
-      "with --join HOST:PORT in place of --founders, naming a member of the "
+      "with ",
+      kJoinInPlaceOfFounders,
+      ", naming a member of the "
       "ensemble that you keep, and repeat this command. If that ensemble has "
       "stopped too, first resume it, with only its own members in --endpoints "
       "and without --rejoin");

@@ -95,7 +95,7 @@ BrokersToStop FindBrokersToStop(Context& context,
 
 // `members` are the addresses of those that have stopped.
 std::string AdviceAfterRetiring(const std::vector<std::string>& members,
-                                const BrokersToStop& brokers) {
+                                const BrokersToStop& brokers, bool can_undo) {
   std::string advice;
   if (!brokers.ok()) {
     advice =
@@ -118,12 +118,68 @@ std::string AdviceAfterRetiring(const std::vector<std::string>& members,
   return absl::StrCat(
       advice,
       "to let the members join another ensemble: unless their flags name one "
-      "of its members, restart them with --join HOST:PORT in place of "
-      "--founders; then run quorate member resume --rejoin --endpoints ",
-      endpoints,
-      "\nto undo this, so that the retired ensemble serves again: quorate "
-      "member resume --endpoints ",
-      endpoints, "\nfor all steps, ", kSeeSecondEnsemble);
+      "of its members, restart them with ",
+      kJoinInPlaceOfFounders,
+      "; then run quorate member resume --rejoin --endpoints ", endpoints,
+      can_undo ? "\nto undo this, so that the retired ensemble serves again: "
+                 "quorate member resume --endpoints " +
+                     endpoints
+               : "",
+      "\nfor all steps, ", kSeeSecondEnsemble);
+}
+
+// Whether the machine of `member` now runs without that member's data. It must
+// advertise the same address, because a name may lead to another machine here.
+bool HasLeftEnsemble(const coord::v1::MemberInfo& member,
+                     const std::string& ensemble_id,
+                     const StatusAnswer& answer) {
+  if (!answer.ok() || answer->address() != member.address()) return false;
+  if (!answer->ensemble_id().empty())
+    return answer->ensemble_id() != ensemble_id;
+  return answer->incarnation() != 0 &&
+         answer->incarnation() != member.incarnation();
+}
+
+struct Retirement {
+  std::vector<uint64_t> stopped;
+  std::vector<std::string> stopped_at;
+  std::vector<uint64_t> departed;  // see HasLeftEnsemble()
+  std::vector<uint64_t> missed;    // these may still vote
+  absl::Status failure;            // of the first that was missed
+};
+
+Retirement RetireMembers(client::AdminClient& admin,
+                         const coord::v1::MembersResponse& all,
+                         const std::vector<std::string>& addresses) {
+  coord::v1::RetireRequest request;
+  request.set_ensemble_id(all.ensemble_id());
+  const auto answers = AskInParallel(addresses, [&](const std::string& at) {
+    const absl::Status retired = admin.Retire(at, request);
+    return retired.ok() ? admin.Status(at) : StatusAnswer(retired);
+  });
+  Retirement result;
+  for (const coord::v1::MemberInfo& member : all.members()) {
+    const auto found =
+        std::ranges::find_if(answers, [&](const StatusAnswer& answer) {
+          return answer.ok() && answer->member_id() == member.id() &&
+                 answer->role() == "stopped";
+        });
+    if (found != answers.end()) {
+      result.stopped.push_back(member.id());
+      result.stopped_at.push_back(addresses[found - answers.begin()]);
+      continue;
+    }
+    const auto at = std::ranges::find(addresses, member.address());
+    const absl::Status& failure = answers[at - addresses.begin()].status();
+    if (absl::IsFailedPrecondition(failure) &&
+        HasLeftEnsemble(member, all.ensemble_id(), admin.Status(*at))) {
+      result.departed.push_back(member.id());
+      continue;
+    }
+    result.missed.push_back(member.id());
+    result.failure.Update(failure);
+  }
+  return result;
 }
 
 absl::Status RunRetire(Context& context, const std::string& id) {
@@ -141,53 +197,44 @@ absl::Status RunRetire(Context& context, const std::string& id) {
   // A stopped member answers no read.
   const BrokersToStop brokers =
       FindBrokersToStop(context, all.ensemble_id(), addresses);
-  coord::v1::RetireRequest request;
-  request.set_ensemble_id(all.ensemble_id());
-  const auto answers = AskInParallel(addresses, [&](const std::string& at) {
-    const absl::Status retired = admin->Retire(at, request);
-    return retired.ok() ? admin->Status(at) : StatusAnswer(retired);
-  });
-  std::vector<uint64_t> stopped;
-  std::vector<std::string> stopped_at;
-  std::vector<uint64_t> missed;
-  absl::Status failure;
-  for (const coord::v1::MemberInfo& member : all.members()) {
-    const auto found =
-        std::ranges::find_if(answers, [&](const StatusAnswer& answer) {
-          return answer.ok() && answer->member_id() == member.id() &&
-                 answer->role() == "stopped";
-        });
-    if (found != answers.end()) {
-      stopped.push_back(member.id());
-      stopped_at.push_back(addresses[found - answers.begin()]);
-      continue;
-    }
-    missed.push_back(member.id());
-    const auto at = std::ranges::find(addresses, member.address());
-    failure.Update(answers[at - addresses.begin()].status());
+  const auto [stopped, stopped_at, departed, missed, failure] =
+      RetireMembers(*admin, all, addresses);
+  std::vector<uint64_t> gone = stopped;
+  gone.insert(gone.end(), departed.begin(), departed.end());
+  if (stopped.empty() || !BlocksEveryQuorum(all, gone)) {
+    return WithHint(
+        absl::Status(
+            failure.ok() ? absl::StatusCode::kUnavailable : failure.code(),
+            absl::StrCat("the ensemble can still serve, because members ",
+                         absl::StrJoin(missed, ", "),
+                         " were not stopped: ", failure.message())),
+        "repeat the command when they can be reached, or stop them on their "
+        "machines");
   }
-  if (!BlocksEveryQuorum(all, stopped)) {
-    return absl::Status(
-        failure.ok() ? absl::StatusCode::kUnavailable : failure.code(),
-        absl::StrCat("the ensemble can still serve, because members ",
-                     absl::StrJoin(missed, ", "),
-                     " were not stopped: ", failure.message(),
-                     "; repeat the command when they can be reached"));
+  if (!departed.empty()) {
+    context.console().Remark(
+        absl::StrCat("the servers at the addresses of members ",
+                     absl::StrJoin(departed, ", "),
+                     " no longer belong to this ensemble, and keep running"));
   }
   if (!missed.empty()) {
     context.console().Remark(
         absl::StrCat("members ", absl::StrJoin(missed, ", "),
                      " were not reached, but are too few to serve"));
   }
+  std::vector<uint64_t> not_reached = missed;
+  not_reached.insert(not_reached.end(), departed.begin(), departed.end());
+  std::ranges::sort(not_reached);
+  const bool can_undo = !BlocksEveryQuorum(all, departed);
   context.console().Print(
       {{"ensemble_id", FormatId(all.ensemble_id())},
        {"stopped", stopped},
-       {"not_reached", missed},
+       {"not_reached", not_reached},
        {"brokers", brokers.ok() ? Json(*brokers) : Json()}},
       absl::StrCat("retired ensemble ", FormatId(all.ensemble_id()),
                    ": members ", absl::StrJoin(stopped, ", "),
                    " have stopped, and keep their data\n",
-                   AdviceAfterRetiring(stopped_at, brokers)));
+                   AdviceAfterRetiring(stopped_at, brokers, can_undo)));
   return absl::OkStatus();
 }
 

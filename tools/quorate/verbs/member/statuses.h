@@ -17,6 +17,10 @@ namespace quorate::tools {
 inline constexpr char kSeeSecondEnsemble[] =
     "see \"A second ensemble has formed\" in docs/recovery.md";
 
+inline constexpr char kJoinInPlaceOfFounders[] =
+    "--join HOST:PORT in place of --founders and the flags that need it "
+    "(--limit, --from-zookeeper*)";
+
 using StatusAnswer = absl::StatusOr<coord::v1::StatusResponse>;
 
 // Returns one answer for each of the client's endpoints, in their order.
