@@ -14,10 +14,11 @@ namespace quorate::tools {
 namespace {
 
 constexpr char kHowToKeepRecords[] =
-    "To get topics back with their records, stop the members, and only "
-    "then the brokers. Keep their "
-    "directories. Then run `quorate snapshot from-log` with --before, `quorate "
-    "snapshot restore` and `quorate broker adopt`; see docs/recovery.md. "
+    "To get topics back with their records, keep the brokers' directories, and "
+    "follow \"The brokers' znodes were deleted\" in docs/recovery.md before "
+    "you stop anything. `quorate broker salvage` loses the groups' offsets and "
+    "the topics' settings. A restore with `quorate broker adopt` keeps those, "
+    "but discards every application's later writes to the ensemble. "
     "Records that `topic delete` has erased do not return";
 
 bool IsZnodeOfTopic(const std::string& path, const std::string& data) {
@@ -29,8 +30,10 @@ bool IsZnodeOfTopic(const std::string& path, const std::string& data) {
 }  // namespace
 
 void TopicGuard::NoteCreation(const client::Create& znode) {
-  if (created_.empty() && IsZnodeOfTopic(znode.path, znode.data))
-    created_ = znode.path;
+  const std::string& path = znode.path;
+  if (!IsZnodeOfTopic(path, znode.data)) return;
+  const bool is_topic = broker::ParseConfig(path, znode.data).ok();
+  created_.try_emplace(is_topic ? path : path.substr(0, path.rfind('/')), path);
 }
 
 void TopicGuard::NoteExisting(const client::Create& znode,
@@ -44,10 +47,23 @@ void TopicGuard::NoteExisting(const client::Create& znode,
   }
 }
 
-absl::Status TopicGuard::Refuse(const char* alternative) const {
+absl::StatusOr<std::string> TopicGuard::FindOfLostTopic(
+    Context& context) const {
+  for (const auto& [topic, created] : created_) {
+    ASSIGN_OR_RETURN(client::Session * session, context.Session());
+    const absl::StatusOr<client::Data> found = session->GetData(topic);
+    if (client::IsError(found.status(), "NoNode")) return created;
+    RETURN_IF_ERROR(found.status());
+    if (!broker::ParseConfig(topic, found->data).ok()) return created;
+  }
+  return "";
+}
+
+absl::Status TopicGuard::Refuse(const std::string& created,
+                                const char* alternative) const {
   const std::string harm =
       altered_.empty()
-          ? absl::StrCat(Printable(created_),
+          ? absl::StrCat(Printable(created),
                          " belongs to a topic of the brokers, which would "
                          "return without its records")
           : absl::StrCat(Printable(altered_),
@@ -58,9 +74,11 @@ absl::Status TopicGuard::Refuse(const char* alternative) const {
                   absl::StrCat(alternative, ". ", kHowToKeepRecords));
 }
 
-absl::Status TopicGuard::CheckUndo() const {
-  if (created_.empty() && altered_.empty()) return absl::OkStatus();
+absl::Status TopicGuard::CheckUndo(Context& context) const {
+  ASSIGN_OR_RETURN(const std::string created, FindOfLostTopic(context));
+  if (created.empty() && altered_.empty()) return absl::OkStatus();
   return Refuse(
+      created,
       "undo other subtrees one by one, or pass --to PATH for a copy, from "
       "which `quorate set` can repair an edited znode");
 }
@@ -69,12 +87,13 @@ absl::Status TopicGuard::CheckImport(Context& context) const {
   constexpr char kAlternative[] =
       "export and import other subtrees one by one, or pass --to PATH for a "
       "copy";
-  if (!altered_.empty()) return Refuse(kAlternative);
-  if (created_.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::string created, FindOfLostTopic(context));
+  if (!altered_.empty()) return Refuse(created, kAlternative);
+  if (created.empty()) return absl::OkStatus();
   if (!resumes_import_) {
     ASSIGN_OR_RETURN(client::Session * session, context.Session());
     absl::Status root = session->Exists(broker::kRootPath).status();
-    if (root.ok()) return Refuse(kAlternative);
+    if (root.ok()) return Refuse(created, kAlternative);
     if (!client::IsError(root, "NoNode")) return root;
   }
   context.console().Warn(absl::StrCat(

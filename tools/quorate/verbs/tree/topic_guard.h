@@ -1,6 +1,7 @@
 // TopicGuard: keeps import and undo from restoring or altering the brokers'
 // topics. A topic's id is its znode's czxid, so a restored topic is a new,
 // empty one, and an altered list of replicas takes the logs from their brokers.
+// A partition's znode may return while its topic's znode exists.
 //
 // It recognises those znodes by their data, because an application may have a
 // /broker of its own. Not thread-safe.
@@ -8,9 +9,11 @@
 #ifndef QUORATE_TOOLS_QUORATE_VERBS_TREE_TOPIC_GUARD_H_
 #define QUORATE_TOOLS_QUORATE_VERBS_TREE_TOPIC_GUARD_H_
 
+#include <map>
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "coord/client/types.h"
 #include "tools/quorate/context.h"
 
@@ -25,15 +28,18 @@ class TopicGuard {
 
   // Both fail with the kind "BrokerTopics". An import into an ensemble without
   // /broker only warns.
-  absl::Status CheckUndo() const;
+  absl::Status CheckUndo(Context& context) const;
   absl::Status CheckImport(Context& context) const;
 
  private:
-  absl::Status Refuse(const char* alternative) const;
+  // Returns a znode that would be created although its topic is gone, or "".
+  absl::StatusOr<std::string> FindOfLostTopic(Context& context) const;
+  absl::Status Refuse(const std::string& created,
+                      const char* alternative) const;
 
-  // The first znode of a topic that would be created, and altered.
-  std::string created_;
-  std::string altered_;
+  // By the path of each topic, the first of its znodes that would be created.
+  std::map<std::string, std::string> created_;
+  std::string altered_;  // the first znode of a topic that would be altered
   // An earlier run has created /broker, and no controller was elected since.
   bool resumes_import_ = false;
 };
