@@ -121,9 +121,11 @@ absl::Status MissingZnodeError(absl::string_view path,
       ", asked at ", session.endpoint(),
       ". If this cluster is new, create them: brokerd --format --bootstrap. If "
       "it is not, they were deleted, and cannot be recreated safely. Keep the "
-      "brokers' directories, which still hold the records. Save the state from "
-      "before the deletion with `quorate snapshot from-log`, restore it, and "
-      "run `quorate broker adopt`; see docs/recovery.md"));
+      "brokers' directories, which still hold the records, and follow \"The "
+      "brokers' znodes were deleted\" in docs/recovery.md. `quorate broker "
+      "salvage` loses the groups' offsets and the topics' settings. A restore "
+      "with `quorate broker adopt` keeps those, but discards every "
+      "application's later writes to the ensemble"));
 }
 
 }  // namespace quorate::broker

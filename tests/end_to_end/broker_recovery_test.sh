@@ -70,8 +70,6 @@ send later 1 50
 expect 0 "" topic delete again
 expect 0 "" topic create again
 send again 1 3
-"${QUORATE_BROKERD}" --format --id 5 --dir "${SCRATCH}/without-logs" \
-  --endpoints "$(address_in "${QUORATE_DIR}" 1)" > /dev/null
 quorate cluster down > /dev/null
 
 # --- The backup is restored ----------------------------------------------------
@@ -82,16 +80,16 @@ cluster_up "${QUORATE_DIR}" --members 1 > /dev/null
 expect 5 "was not rescued or restored" broker adopt "${brokers}/broker-1/data"
 quorate cluster down > /dev/null
 
-# Nothing shows this broker that the others have newer topics.
+# This backup has no topic, so it does not say which brokers to wait for.
 export QUORATE_DIR="${SCRATCH}/early"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/before-topics" > /dev/null
-expect 1 "cannot tell which brokers" broker adopt "${SCRATCH}/without-logs"
+expect 1 "cannot tell which brokers*--ids" broker adopt "${brokers}/broker-1/data"
 quorate cluster down > /dev/null
 
 export QUORATE_DIR="${SCRATCH}/restored"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/backup" > /dev/null
-expect 1 "cannot tell which brokers*--ids" broker adopt \
-  "${brokers}"/broker-{1,2,3}/data
+expect 1 "warning*only brokers 1, 2, 3.*broker 1 are still missing" broker adopt \
+  "${brokers}"/broker-{2,3}/data
 adopt=(broker adopt --ids "1,2,3,4")
 expect 1 "broker 4 are still missing" "${adopt[@]}" \
   "${brokers}/broker-1/data"
@@ -120,26 +118,33 @@ send later 51 60
 holds later 60
 holds again 3
 
-# --- Only a broker that was alone may adopt without --ids -----------------------
+# --- The znode of a partition can return, unlike that of its topic ---------------
 unset QUORATE_BROKERS
 export QUORATE_DIR="${SCRATCH}/small"
-first="${QUORATE_DIR}/broker-1/data"
+member="${QUORATE_DIR}/member-1/data"
 cluster_up "${QUORATE_DIR}" --members 1 --brokers 1 > /dev/null
-expect 0 "" topic create orders
+for topic in orders deleted; do expect 0 "" topic create "${topic}"; done
 send orders 1 5
-expect 0 "" snapshot save "${SCRATCH}/one-broker"
-expect 0 "broker-2" cluster up --brokers 2
-stop_broker 1
-await 0 '"data":"2"' get /broker/controller_epoch --json
-expect 0 "" snapshot save "${SCRATCH}/two-brokers"
+partition=/broker/topics/orders/0
+quorate export "${partition}" > "${SCRATCH}/partition.json"
+expect 0 "" delete "${partition}"
+expect 0 "1 created" undo "${partition}" "${member}"
+expect 0 "" delete "${partition}"
+expect 0 "" import "${SCRATCH}/partition.json"
 quorate cluster down > /dev/null
+expect 0 "brokers at" cluster up
+holds orders 5
+expect 0 "" topic delete deleted
+expect 1 "BrokerTopics*salvage*later writes" undo /broker/topics/deleted/0 "${member}"
+expect 1 BrokerTopics import "${SCRATCH}/partition.json" --to /broker/topics/deleted/0
+while [[ -e "${QUORATE_DIR}/broker-1/data/data/deleted-0.checkpoint" ]]; do sleep 0.1; done
 
-# In both backups, the topic names only broker 1.
-export QUORATE_DIR="${SCRATCH}/restored-two"
-cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/two-brokers" > /dev/null
-expect 1 "cannot tell which brokers" broker adopt "${first}"
+# --- A lone broker that was restarted adopts without --ids ----------------------
+expect 0 "" snapshot save "${SCRATCH}/one-broker"
 quorate cluster down > /dev/null
+expect 0 "lacks all writes after*broker adopt*rm PIN_FILE" snapshot restore \
+  "${SCRATCH}/one-broker" "${SCRATCH}/unused" --address 127.0.0.1:1
 export QUORATE_DIR="${SCRATCH}/restored-one"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/one-broker" > /dev/null
-expect 0 "broker 1 can now" broker adopt "${first}"
+expect 0 "broker 1 can now" broker adopt "${SCRATCH}/small/broker-1/data"
 report

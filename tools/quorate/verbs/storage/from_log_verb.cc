@@ -89,7 +89,7 @@ void AddFromLogVerb(Verb& group, Context& context) {
   group
       .AddVerb("from-log",
                "replay a member's log up to an earlier time, and save that "
-               "tree as a snapshot")
+               "tree as a snapshot. Restoring it discards all later writes")
       .Positional("DATA_DIR", &options->directory,
                   "a member's data directory, or a copy; it is only read, so "
                   "the member may be running")

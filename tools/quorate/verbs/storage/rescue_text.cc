@@ -14,6 +14,8 @@
 #include "coord/consensus/membership/configuration.h"
 #include "coord/offline/rescue.h"
 #include "coord/runtime/json.h"
+#include "tools/cluster/cluster_file.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/common/text.h"
 
 namespace quorate::tools {
@@ -71,6 +73,19 @@ uint64_t FreshId(const RescueFindings& findings) {
     highest = std::max(highest, id.value);
   }
   return highest + 1;
+}
+
+// It lists a local cluster's brokers, because the rescued member may not know
+// all topics.
+std::string AdoptionArguments(const LocalCluster* local) {
+  if (local == nullptr) return "DATA_DIR";
+  std::vector<int32_t> ids;
+  for (const ClusterBroker& one : local->file().brokers) {
+    if (one.formatted) ids.push_back(one.id);
+  }
+  if (ids.empty()) return "DATA_DIR";
+  return absl::StrCat(local->directory(), "/broker-*/data --ids ",
+                      absl::StrJoin(ids, ","));
 }
 
 }  // namespace
@@ -192,10 +207,11 @@ std::string RescueConsequences(const RescueFindings& findings) {
 }
 
 std::string RescueNextSteps(const std::string& directory,
-                            const std::string& cluster,
+                            const LocalCluster* local,
                             const RescueFindings& findings, EnsembleId fresh) {
   const std::string& address = findings.Self()->address;
   const uint64_t id = FreshId(findings);
+  const std::string cluster = local == nullptr ? "" : local->directory();
   const std::string start =
       cluster.empty()
           ? absl::StrCat("coordd --dir ", directory, " --listen ", address)
@@ -204,25 +220,29 @@ std::string RescueNextSteps(const std::string& directory,
       cluster.empty() ? absl::StrCat("coordd --dir EMPTY_DIR --id ", id,
                                      " --listen HOST:PORT --join ", address)
                       : "quorate cluster add --dir " + cluster;
-  const std::string broker_directory =
-      cluster.empty() ? "DATA_DIR" : cluster + "/broker-*/data";
+  // With --dir, a command also finds a local cluster's certificates.
+  const std::string destination =
+      cluster.empty() ? "--endpoints " + address : "--dir " + cluster;
+  const bool has_brokers = local != nullptr && !local->file().brokers.empty();
   std::string text = absl::Substitute(
       "member $0 is now the only voter of ensemble $1,\n"
       "which names $2 as its parent. Next steps:\n"
-      "1. Start the member:\n"
+      "1. Start the member$8:\n"
       "     $3\n"
       "2. Check that it is the leader:\n"
-      "     quorate status --endpoints $4\n"
+      "     quorate status $4\n"
       "3. Add members, each with an empty directory and an id never used "
       "before:\n"
       "     $5\n"
-      "     quorate member promote $6 --retry-for 10m --endpoints $4\n"
-      "4. Reset clients that remember the old ensemble's id. For quorate:\n"
-      "     rm PIN_FILE\n"
-      "5. Stop all brokers, let each adopt the new ensemble, and start them:\n"
-      "     quorate broker adopt $7 --endpoints $4\n",
+      "     quorate member promote $6 --retry-for 10m $4\n"
+      "4. Stop all brokers, let each adopt the new ensemble, and start them.\n"
+      "     quorate broker adopt $7 $4\n"
+      "5. Reset clients that remember the old ensemble's id. For quorate:\n"
+      "     rm PIN_FILE\n",
       findings.member.id.value, ToString(fresh), ToString(findings.ensemble),
-      start, address, add, id, broker_directory);
+      start, destination, add, id, AdoptionArguments(local),
+      has_brokers ? ". This exits with 5, because the brokers need step 4"
+                  : "");
   const std::string warning = OldMembersWarning(findings);
   if (!warning.empty()) absl::StrAppend(&text, "WARNING:\n", warning);
   return text;

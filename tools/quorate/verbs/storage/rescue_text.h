@@ -10,6 +10,7 @@
 
 #include "coord/base/ids.h"
 #include "coord/offline/rescue.h"
+#include "tools/cluster/local_cluster.h"
 #include "tools/common/text.h"
 
 namespace quorate::tools {
@@ -28,11 +29,11 @@ std::vector<std::string> RescueWarnings(
 // What the operator is asked to agree to. REQUIRES: findings.Self().
 std::string RescueConsequences(const replica::RescueFindings& findings);
 
-// What to do next, with commands as they are typed. `cluster`: the directory of
-// the local cluster that the member is of; empty: of none.
+// What to do next, with commands as they are typed. `local` is the member's
+// local cluster, or null.
 // REQUIRES: findings.Self(), as found before the rescue.
 std::string RescueNextSteps(const std::string& directory,
-                            const std::string& cluster,
+                            const LocalCluster* local,
                             const replica::RescueFindings& findings,
                             EnsembleId fresh);
 

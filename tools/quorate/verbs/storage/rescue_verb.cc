@@ -217,8 +217,8 @@ absl::Status DoRescue(Context& context, const Place& place,
                       ? DrillNextSteps(place.directory, address, fresh)
                       : RescueNextSteps(
                             place.directory,
-                            place.cluster ? place.cluster->directory() : "",
-                            findings, fresh))
+                            place.cluster ? &*place.cluster : nullptr, findings,
+                            fresh))
               << std::flush;
   return absl::OkStatus();
 }

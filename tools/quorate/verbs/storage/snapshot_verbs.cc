@@ -242,6 +242,24 @@ struct RestoreOptions {
   bool drill = false;
 };
 
+std::string StepsForClients(const Restored& restored,
+                            const std::string& address) {
+  return absl::StrCat(
+      "The new ensemble lacks all writes after ", ToString(restored.zxid),
+      ".\n",
+      restored.takes_over
+          ? ""
+          : "Take the next steps only if you give up the parent.\n",
+      "Running brokers go on acknowledging for the old ensemble. Stop them "
+      "all,\n"
+      "let each adopt the new one, and start them:\n"
+      "  quorate broker adopt DATA_DIR --ids ALL_BROKER_IDS --endpoints ",
+      address,
+      "\nThen reset the clients that remember the old ensemble's id. For "
+      "quorate:\n"
+      "  rm PIN_FILE\n");
+}
+
 absl::Status RunRestore(Context& context, const RestoreOptions& options) {
   RETURN_IF_ERROR(CheckEndpoint(options.address));
   const Console& console = context.console();
@@ -284,10 +302,8 @@ absl::Status RunRestore(Context& context, const RestoreOptions& options) {
               ? "\nZooKeeper's sessions are restored. Each expires "
                 "unless its client resumes it\nwithin its timeout.\n"
               : "\nNo client can resume its session. Ephemerals stay "
-                "until their sessions' timeouts\nhave passed. Clients "
-                "that remember the old ensemble's id refuse the new "
-                "ensemble\nuntil they are reset. For quorate: rm "
-                "PIN_FILE\n")
+                "until their sessions' timeouts\nhave passed.\n" +
+                    StepsForClients(restored, options.address))
       << std::flush;
   return absl::OkStatus();
 }
