@@ -18,6 +18,7 @@ scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/operations.XXXXXX")
 cd "${scratch}"
 mkdir -p out/bin
 ln -s "${quorate}" out/bin/quorate
+(($# <= 3)) || ln -s "${QUORATE_BROKERD}" out/bin/brokerd
 # Small log segments keep a dozen members from preallocating gigabytes.
 printf '#!/bin/bash\nexec %q --segment-bytes=4194304 "$@"\n' "${coordd}" \
   > out/bin/coordd
