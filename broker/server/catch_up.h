@@ -8,7 +8,8 @@
 #define QUORATE_BROKER_SERVER_CATCH_UP_H_
 
 #include <cstdint>
-#include <set>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -25,24 +26,26 @@ struct Readiness {
 
 class CatchUp {
  public:
-  // A partition has no leader for a moment during each failover. It holds the
-  // broker back for this long if one of its in-sync replicas is registered.
-  static constexpr int64_t kElectionMs = 5'000;
+  // The time that the controller gets to elect a leader, or to remove a
+  // restarted follower from the ISR. Until then, such a partition holds the
+  // broker back.
+  static constexpr int64_t kSettleMs = 5'000;
 
-  // Call it after broker `id` has applied `image`, with its own report.
+  // Call it after broker `id` has applied `image`, with its own report, and
+  // again as time passes.
   void Observe(BrokerId id, const ClusterImage& image,
                const BrokerReport& report, int64_t now_ms);
 
-  bool is_done() const { return has_image_ && awaited_.empty(); }
+  bool is_done() const { return first_image_ms_ && awaited_.empty(); }
 
   // Returns the answer of /readyz.
   Readiness Judge(const StatusFacts& facts, int64_t now_ms) const;
 
  private:
-  // Each is a topic's id and a partition's number.
-  using Partitions = std::set<std::pair<uint64_t, int32_t>>;
+  // The leader epochs in the first image, by topic id and partition.
+  using Partitions = std::map<std::pair<uint64_t, int32_t>, int32_t>;
 
-  bool has_image_ = false;
+  std::optional<int64_t> first_image_ms_;
   Partitions awaited_;
   int64_t leaderless_ = 0;  // among awaited_
   int64_t electing_ = 0;    // among the leaderless ones

@@ -37,7 +37,8 @@ class CatchUpTest : public testing::Test {
   }
 
   const PartitionState behind_ = State(2, {2});
-  const PartitionState in_sync_ = State(2, {1, 2});
+  const PartitionState in_sync_ = {
+      .replicas = {1, 2, 3}, .leader = 2, .leader_epoch = 1, .isr = {1, 2}};
   StatusFacts facts_ = {.id = 1, .is_registered = true};
   BrokerReport report_;
   int64_t now_ms_ = 100;
@@ -73,15 +74,23 @@ TEST_F(CatchUpTest, IsJudgedAgainWhenALeaderAppears) {
 
 TEST_F(CatchUpTest, WaitsThroughAFailoverButNotForALostCopy) {
   EXPECT_THAT(Apply({State(kNoBroker, {1, 2})}), testing::StartsWith("503"));
-  now_ms_ += CatchUp::kElectionMs;
+  now_ms_ += CatchUp::kSettleMs;
   EXPECT_THAT(Apply({State(kNoBroker, {1, 2})}),
               testing::StartsWith("200 ok; 1 partition has no leader"));
   EXPECT_FALSE(catch_up_.is_done());
 }
 
 TEST_F(CatchUpTest, ALostLogIsNotInSyncWhateverTheImageSays) {
+  Apply({behind_});
   report_.lost_logs = {{kTopicId, 0}};
   EXPECT_EQ(Apply({in_sync_}), "503 1 replica is not in sync yet\n");
+}
+
+TEST_F(CatchUpTest, AFollowerTrustsItsFirstIsrOnlyOnceItHasLasted) {
+  const PartitionState led = State(1, {1, 2});
+  EXPECT_EQ(Apply({led, in_sync_}), "503 1 replica is not in sync yet\n");
+  now_ms_ += CatchUp::kSettleMs;
+  EXPECT_EQ(Apply({led, in_sync_}), "200 ok\n");
 }
 
 TEST_F(CatchUpTest, NamesAFullDisk) {
