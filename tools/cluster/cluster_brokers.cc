@@ -69,9 +69,9 @@ absl::StatusOr<bool> IsBootstrapped(const ClusterFile& cluster) {
   return true;
 }
 
-absl::Status FormatAll(LocalCluster& cluster) {
+absl::Status FormatAll(LocalCluster& cluster, const std::vector<int32_t>& ids) {
   std::optional<bool> bootstrapped;
-  for (const int32_t id : cluster.BrokerIds()) {
+  for (const int32_t id : ids) {
     for (const ClusterBroker& broker : cluster.file().brokers) {
       if (broker.id != id || broker.formatted) continue;
       if (!bootstrapped) {
@@ -261,7 +261,7 @@ absl::Status BringBrokersUp(const ClusterContext& context,
       stopped.push_back(broker.id);
     }
   }
-  absl::Status status = FormatAll(cluster);
+  absl::Status status = FormatAll(cluster, cluster.BrokerIds());
   if (status.ok())
     status = StartAndAwait(context, cluster, stopped, deadline, &interrupt);
   // After a timeout, the brokers still run with the new flags.
@@ -279,7 +279,7 @@ absl::Status StartBrokerAndWait(const ClusterContext& context,
   ASSIGN_OR_RETURN(const std::string brokerd,
                    CheckBrokerOptions(context, cluster.file(), {}));
   absl::Status status = cluster.SetBrokerd(brokerd);
-  if (status.ok()) status = FormatAll(cluster);
+  if (status.ok()) status = FormatAll(cluster, {id});
   if (!status.ok()) return status;
   const absl::Time start = absl::Now();
   ClusterFile file;

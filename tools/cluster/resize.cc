@@ -153,7 +153,8 @@ absl::StatusOr<Fd> AwaitTurn(const ClusterContext& context,
       return WithHint(
           TimeoutError("another cluster grow, shrink or replace is still "
                        "running, so this one has changed nothing"),
-          "repeat this command when the other has ended, or increase --wait");
+          "interrupt the other command, which is safe, or let it end; then "
+          "repeat this one");
     }
     RETURN_IF_ERROR(SleepUnlessCancelled(kRetryInterval));
     wait -= kRetryInterval;
