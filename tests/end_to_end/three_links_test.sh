@@ -103,6 +103,7 @@ done
 expect 0 '"different_ensembles":true' controller show --dir real --json
 expect 0 "different ensembles" controller show --dir real --pin-file pin
 expect 0 "${second_id}  yes" controller show --endpoints "${members}" --pin-file pin
+expect 4 "${second_id}  yes*Pinned" controller show --endpoints "${second}" --pin-file pin
 expect 4 "${second_id}  yes" controller show --brokers "${stray}" --pin-file pin
 expect 1 WrongEnsemble dlq replay --spool dead.db --brokers "${brokers}"
 expect 0 "2 sent again" dlq replay --spool dead.db --dir real

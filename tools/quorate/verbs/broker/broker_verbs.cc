@@ -304,6 +304,12 @@ absl::Status RunShow(Context& context) {
     PinIfUnanimous(context, answers);
     PrintViews(context, answers, views);
     context.console().out << std::flush;
+    // Only strays have answered. The members may say why.
+    if (!CheckAnyAnswered(answers).ok()) {
+      RETURN_IF_ERROR(BrokerEndpoints(context, context.options().brokers,
+                                      IfNoBroker::kFail, Accept::kAnyEnsemble)
+                          .status());
+    }
   }
   return CheckAnyAnswered(answers);
 }
