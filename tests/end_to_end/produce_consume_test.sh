@@ -255,7 +255,7 @@ expect 1 "no partition 9*--to TOPIC" dlq replay --dlq "${SCRATCH}/many.spool" \
 quorate export /broker > "${SCRATCH}/broker.json" 2> /dev/null
 quorate export /broker/topics/cut > "${SCRATCH}/cut.json"
 expect 0 "0 created, 0 changed" import "${SCRATCH}/cut.json"
-refusal="nothing was changed*snapshot from-log*broker adopt"
+refusal="nothing was changed*broker salvage*broker adopt*later writes"
 expect 1 "${refusal}" import "${SCRATCH}/cut.json" --to /broker/topics/short \
   --overwrite
 expect 0 "" topic delete cut

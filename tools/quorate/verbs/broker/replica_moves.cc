@@ -49,9 +49,10 @@ absl::Status RefuseSecondReplica(const broker::ClusterImage& image,
     return WithHint(refusal, "move that partition to another broker: " +
                                  ReassignCommand(one, from, id));
   }
-  return WithHint(refusal,
-                  "so has every other running broker; start one with a new "
-                  "id, and pass that id to --to");
+  return WithHint(
+      refusal,
+      "every running broker has such a replica; start a broker with a new "
+      "id, and pass that id to --to");
 }
 
 // The image does not say which broker replaces `from`, so the user must choose.

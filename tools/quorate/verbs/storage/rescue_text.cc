@@ -236,6 +236,7 @@ std::string RescueNextSteps(const std::string& directory,
       "     $5\n"
       "     quorate member promote $6 --retry-for 10m $4\n"
       "4. Stop all brokers, let each adopt the new ensemble, and start them.\n"
+      "   If one is lost, or a topic is missing, list all brokers with --ids:\n"
       "     quorate broker adopt $7 $4\n"
       "5. Reset clients that remember the old ensemble's id. For quorate:\n"
       "     rm PIN_FILE\n",

@@ -252,8 +252,10 @@ std::string StepsForClients(const Restored& restored,
           : "Take the next steps only if you give up the parent.\n",
       "Running brokers go on acknowledging for the old ensemble. Stop them "
       "all,\n"
-      "let each adopt the new one, and start them:\n"
-      "  quorate broker adopt DATA_DIR --ids ALL_BROKER_IDS --endpoints ",
+      "let each adopt the new one, and start them. If a broker is lost, or if\n"
+      "topics or brokers are newer than the backup, list all brokers with "
+      "--ids:\n"
+      "  quorate broker adopt DATA_DIR --endpoints ",
       address,
       "\nThen reset the clients that remember the old ensemble's id. For "
       "quorate:\n"
