@@ -102,7 +102,7 @@ class Look {
       return true;
     }
     return what_ == WaitFor::kServingOrRemoved &&
-           std::ranges::count(FindRemoved(cluster_.directory()), id) > 0;
+           std::ranges::count(FindRemovedForGood(cluster_.directory()), id) > 0;
   }
 
   // The ports of a new cluster were free, so its founders need not listen for

@@ -32,7 +32,7 @@ enum class WaitFor {
               // EndOfWaitForQuorum() and FindHeldBack()
   kAnswers,   // each of them answers, whatever it is
   kAdmitted,  // each of them belongs to the ensemble
-  kServingOrRemoved,  // like kServing, except for those of FindRemoved()
+  kServingOrRemoved,  // like kServing, except for those of FindRemovedForGood()
 };
 
 // The time after which a started server only has to answer. It is a few seconds

@@ -153,7 +153,7 @@ absl::Status RestartMember(const ClusterContext& context, LocalCluster& cluster,
     if (status.ok()) return status;
     if (!ended) status = absl::OkStatus();
   }
-  if (std::ranges::count(FindRemoved(cluster.directory()), id) == 0)
+  if (std::ranges::count(FindRemovedForGood(cluster.directory()), id) == 0)
     return status;
   RETURN_IF_ERROR(cluster.Stop({id}));
   return LocalError(

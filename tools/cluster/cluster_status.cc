@@ -12,6 +12,8 @@
 #include "coord/base/status_macros.h"
 #include "coord/client/admin.h"
 #include "coord/client/error.h"
+#include "coord/runtime/posix_file_system.h"
+#include "coord/storage/hard_state_file.h"
 #include "tools/cluster/cluster_brokers.h"
 #include "tools/cluster/cluster_ensembles.h"
 #include "tools/cluster/links.h"
@@ -256,6 +258,29 @@ std::vector<uint64_t> FindRemoved(const std::string& directory) {
   }
   // A cluster.json without members could not be read again.
   if (removed.size() == cluster->Present().size()) removed.clear();
+  return removed;
+}
+
+std::vector<uint64_t> FindRemovedForGood(const std::string& directory) {
+  const ClusterFile cluster = LoadCluster(directory).value_or(ClusterFile());
+  // This comes first, because an empty member may join at any moment.
+  std::vector<const ClusterMember*> empty = cluster.Present();
+  std::erase_if(empty, [&](const ClusterMember* member) {
+    const auto slot =
+        storage::ReadHardState(*storage::MakePosixFileSystem(),
+                               MemberDataDirectory(directory, member->id));
+    return member->knows_removal ||
+           (slot.ok() && !slot->state.ensemble.IsNone());
+  });
+  std::vector<uint64_t> removed = FindRemoved(directory);
+  // A founder's flags name only the other founders.
+  const bool has_founder =
+      std::ranges::any_of(cluster.Present(), [&](const ClusterMember* member) {
+        return !member->joins && std::ranges::count(removed, member->id) == 0;
+      });
+  for (const ClusterMember* member : empty) {
+    if (member->joins || has_founder) std::erase(removed, member->id);
+  }
   return removed;
 }
 

@@ -386,7 +386,7 @@ absl::Status UpAgain(const ClusterContext& context,
   ASSIGN_OR_RETURN(
       const std::string brokerd,
       CheckBrokerOptions(context, cluster.file(), options.brokers));
-  const std::vector<uint64_t> removed = FindRemoved(directory);
+  const std::vector<uint64_t> removed = FindRemovedForGood(directory);
   const std::vector<uint64_t> stopped = StoppedMembers(cluster, removed);
   const bool retires =
       !removed.empty() &&
@@ -407,7 +407,7 @@ absl::Status UpAgain(const ClusterContext& context,
   const Interrupt interrupt;
   status = BringMembersUp(context, cluster, stopped, deadline, interrupt);
   if (!status.ok()) return status;
-  for (const uint64_t id : FindRemoved(directory)) {
+  for (const uint64_t id : FindRemovedForGood(directory)) {
     // One that missed its removal would not stop by itself.
     RETURN_IF_ERROR(cluster.Stop({id}));
     RETURN_IF_ERROR(cluster.Retire(id));
