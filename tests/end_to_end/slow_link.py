@@ -1,4 +1,4 @@
-"""Forwards TCP connections, and slows each one's replies to about 1 MB a second.
+"""Forwards TCP connections, and slows their replies to about 1 MB a second.
 
 Usage: slow_link.py PORT TARGET_PORT   (both on 127.0.0.1)
 """
@@ -17,9 +17,11 @@ async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter,
             await writer.drain()
 
 
-async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+async def serve(reader: asyncio.StreamReader,
+                writer: asyncio.StreamWriter) -> None:
     with contextlib.closing(writer), contextlib.suppress(OSError):
-        replies, requests = await asyncio.open_connection("127.0.0.1", sys.argv[2])
+        replies, requests = await asyncio.open_connection(
+            "127.0.0.1", sys.argv[2])
         await asyncio.gather(forward(reader, requests, 0),
                              forward(replies, writer, 1e-6))
 

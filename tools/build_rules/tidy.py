@@ -24,6 +24,7 @@ FILES_PER_UNIT = 40
 # clashes with one in the files that are sorted before it.
 BOUNDARIES = sorted([
     "coord/consensus/membership/",
+    "coord/consensus/promises/",
     "coord/rpc/uploads_test.cc",
     "tests/",
     "tests/compatibility/",
