@@ -57,6 +57,10 @@ def configure_zookeeper(home: Path, number: int,
         *settings, ""]))
 
 
+# A port that was handed out still looks free until its server has started.
+_handed_out: set[int] = set()
+
+
 def free_ports(count: int) -> list[int]:
     """Returns ports below the range that outgoing connections use."""
     ports: set[int] = set()
@@ -65,6 +69,8 @@ def free_ports(count: int) -> list[int]:
         with socket.socket() as probe:
             if probe.connect_ex(("127.0.0.1", port)) != 0:
                 ports.add(port)
+        ports -= _handed_out
+    _handed_out.update(ports)
     return list(ports)
 
 
