@@ -1,6 +1,6 @@
 // Changes of the membership and of the data format (PROTOCOL.md, 4.8, 4.10
 // and 4.12).
-// These tests cover Raft 6 and thesis 4.
+// These tests cover Raft 6, and chapter 4 of Ongaro's thesis.
 
 #include <cstdint>
 #include <string>

@@ -1,5 +1,6 @@
 // How an empty machine becomes a learner (PROTOCOL.md, 4.9).
-// These tests cover the non-voting members of Raft 6 and thesis 4.2.1.
+// These tests cover the non-voting members of Raft 6, and section 4.2.1 of
+// Ongaro's thesis.
 
 #include <cstdint>
 

@@ -1,6 +1,6 @@
 // Elections, commits and reads need both majorities of a joint configuration
 // (PROTOCOL.md, 4.8, and rule 9).
-// These tests cover Raft 6 and thesis 4.3.
+// These tests cover Raft 6, and section 4.3 of Ongaro's thesis.
 
 #include <cstdint>
 #include <utility>

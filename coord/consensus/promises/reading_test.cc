@@ -1,5 +1,5 @@
 // Linearizable reads (PROTOCOL.md, 4.5).
-// These tests cover thesis 6.4.
+// These tests cover section 6.4 of Ongaro's thesis.
 
 #include <cstdint>
 

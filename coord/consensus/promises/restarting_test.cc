@@ -1,6 +1,6 @@
 // What a member finds again after a restart (PROTOCOL.md, section 2, and rules
 // 4, 6, 18 and 21).
-// These tests cover thesis 3.8.
+// These tests cover section 3.8 of Ongaro's thesis.
 
 #include <string>
 

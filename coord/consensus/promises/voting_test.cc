@@ -1,5 +1,6 @@
 // Elections and transfers of leadership (PROTOCOL.md, 4.2, 4.6 and 4.7).
-// These tests cover Raft 5.2 and 5.4.1, and thesis 3.10 and 9.6.
+// These tests cover Raft 5.2 and 5.4.1, and sections 3.10 and 9.6 of Ongaro's
+// thesis.
 
 #include <cstdint>
 #include <limits>
