@@ -15,6 +15,7 @@ PROGRAMS = [
     "//tools/quorate",
     "//coord/server:coordd",
     "//broker/server:brokerd",
+    "//tests/faults/preload:libfaulty.so",
 ]
 
 sh_test(

@@ -1,4 +1,4 @@
-# For `promtool test rules`. Each case has one source that must raise the alert,
+# For `promtool test rules`. Most cases have one source that must raise the alert,
 # though not at once, and similar sources that must not.
 
 rule_files: [alerts.yml]
@@ -33,7 +33,7 @@ tests:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
               summary: The ensemble quorate has no leader.
-              description: Start a majority of the voters, and check the network between them.
+              description: Start a majority of the voters, and check the network between them. If you have removed or renamed the job, silence this alert for six hours.
 
   - interval: 1m
     input_series:
@@ -46,7 +46,7 @@ tests:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
               summary: The ensemble quorate has no leader.
-              description: Start a majority of the voters, and check the network between them.
+              description: Start a majority of the voters, and check the network between them. If you have removed or renamed the job, silence this alert for six hours.
 
   - interval: 1m
     input_series:
@@ -63,8 +63,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
-              summary: The ensemble quorate loses its quorum if one more voter fails.
-              description: Run quorate member list, then restart, replace or add voters.
+              summary: The ensemble quorate has no voter to spare.
+              description: Run `quorate member list`, then repair or replace the voters that are down, or add one. Ask `quorate member can-stop` before you stop any.
 
   - interval: 1m
     input_series:
@@ -134,8 +134,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, severity: warning}
             exp_annotations:
-              summary: A foreign or wiped member keeps contacting quorate.
-              description: Find its address in the log, and stop it.
+              summary: Foreign or wiped members have repeatedly contacted quorate.
+              description: Find the refusals by rule 1 or 4 in the log, and look for their sender in `quorate member list`. A wiped machine that is listed under a new id has rejoined, so leave it running. For any other, check its ensemble with `quorate status`, and the addresses in its flags.
 
   - interval: 1m
     input_series:
@@ -297,7 +297,7 @@ tests:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
               summary: No broker of quorate is the controller.
-              description: Check that the brokers reach the ensemble.
+              description: Check that the brokers run and reach the ensemble. If you have removed them all or renamed the job, silence this alert for six hours.
 
   - interval: 1m
     input_series:
@@ -358,3 +358,132 @@ tests:
             exp_annotations:
               summary: The tree at a has reached its limit.
               description: Find what has grown with `quorate du` and delete it, or give the members more memory.
+
+  # Discovery drops a dead member. The alert goes on without a gap, for six hours.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate",instance="a"}', values: 1x4 0x4 stale}
+      - {series: 'quorate_role{job="quorate",instance="a",role="leader"}', values: 1x4 stale}
+      - {series: 'up{job="other",instance="a"}', values: 1x4 stale}
+    alert_rule_test:
+      - {alertname: QuorateNoLeader, eval_time: 5m}
+      - {alertname: QuorateNoLeader, eval_time: 375m}
+      - alertname: QuorateNoLeader
+        eval_time: 9m
+        exp_alerts: &QuorateNoLeader
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The ensemble quorate has no leader.
+              description: Start a majority of the voters, and check the network between them. If you have removed or renamed the job, silence this alert for six hours.
+      - {alertname: QuorateNoLeader, eval_time: 10m, exp_alerts: *QuorateNoLeader}
+      - {alertname: QuorateNoLeader, eval_time: 11m, exp_alerts: *QuorateNoLeader}
+      - {alertname: QuorateNoLeader, eval_time: 365m, exp_alerts: *QuorateNoLeader}
+
+  # The last broker vanishes while it is the controller.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="a"}', values: 1x4 stale}
+    alert_rule_test:
+      - {alertname: QuorateNoController, eval_time: 6m}
+      - {alertname: QuorateNoController, eval_time: 370m}
+      - alertname: QuorateNoController
+        eval_time: 7m
+        exp_alerts: &QuorateNoController
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: No broker of quorate is the controller.
+              description: Check that the brokers run and reach the ensemble. If you have removed them all or renamed the job, silence this alert for six hours.
+      - {alertname: QuorateNoController, eval_time: 360m, exp_alerts: *QuorateNoController}
+
+  # A disk hangs for good in one ensemble, and briefly in another.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_failures_tolerated{job="quorate",instance="a"}', values: 0 -1x40}
+      - {series: 'quorate_failures_tolerated{job="brief",instance="a"}', values: 0x19 -1 0x20}
+      - {series: 'quorate_failures_tolerated{job="single",instance="a"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: QuorateNoQuorum, eval_time: 1m}
+      - alertname: QuorateNoQuorum
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The ensemble quorate has a leader, but too few working voters to store a write.
+              description: Run `quorate member list`, and check the voters' disks and the network between them.
+
+  # The member of a second ensemble takes each role in turn, and is then retired.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_member_info{job="quorate",instance="a",ensemble="a1"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="a",role="leader"}', values: 1x40}
+      - {series: 'quorate_member_info{job="quorate",instance="b",ensemble="b2"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="b",role="leader"}', values: 1x4 0x35}
+      - {series: 'quorate_role{job="quorate",instance="b",role="follower"}', values: 0x4 1x4 0x30}
+      - {series: 'quorate_role{job="quorate",instance="b",role="candidate"}', values: 0x9 1x4 0x25}
+      - {series: 'quorate_role{job="quorate",instance="b",role="learner"}', values: 0x14 1x4 0x20}
+      - {series: 'quorate_role{job="quorate",instance="b",role="stopped"}', values: 0x19 1x20}
+    alert_rule_test:
+      - {alertname: QuorateTwoEnsembles, eval_time: 0m}
+      - {alertname: QuorateTwoEnsembles, eval_time: 20m}
+      - alertname: QuorateTwoEnsembles
+        eval_time: 1m
+        exp_alerts: &QuorateTwoEnsembles
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: The members of quorate belong to different ensembles.
+              description: Run `quorate status` with the addresses of all members, and follow "A second ensemble has formed" in docs/recovery.md before you stop any. If you want both ensembles, scrape them as separate jobs.
+      - {alertname: QuorateTwoEnsembles, eval_time: 5m, exp_alerts: *QuorateTwoEnsembles}
+      - {alertname: QuorateTwoEnsembles, eval_time: 10m, exp_alerts: *QuorateTwoEnsembles}
+      - {alertname: QuorateTwoEnsembles, eval_time: 15m, exp_alerts: *QuorateTwoEnsembles}
+
+  # Newcomers that wait, and an ensemble in another job, raise nothing.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_member_info{job="quorate",instance="a",ensemble="a1"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="a",role="leader"}', values: 1x40}
+      - {series: 'quorate_member_info{job="quorate",instance="b",ensemble="a1"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="b",role="learner"}', values: 1x40}
+      - {series: 'quorate_member_info{job="quorate",instance="c",ensemble="00"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="c",role="joining"}', values: 1x40}
+      - {series: 'quorate_member_info{job="quorate",instance="d",ensemble="00"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="d",role="founding"}', values: 1x40}
+      - {series: 'quorate_member_info{job="quorate-2",instance="c",ensemble="b2"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate-2",instance="c",role="leader"}', values: 1x40}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 40m}
+
+  # Four restarts raise the alert, even across a failed scrape. Three do not.
+  - interval: 1m
+    input_series:
+      - {series: 'process_cpu_seconds_total{job="quorate",instance="a"}', values: 9 1 2 stale 1 2 1 2 1+1x40}
+      - {series: 'process_cpu_seconds_total{job="quorate",instance="b"}', values: 9 1 2 1 2 1+1x40}
+      - {series: 'process_cpu_seconds_total{job="other",instance="a"}', values: 9 1 2 1 2 1 2 1+1x40}
+    alert_rule_test:
+      - {alertname: QuorateRestarting, eval_time: 8m}
+      - {alertname: QuorateRestarting, eval_time: 40m}
+      - alertname: QuorateRestarting
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has restarted at least four times in 30 minutes.
+              description: Unless the restarts were planned, check its log, its memory limit and its liveness probe.
+
+  # Reprovisioning three machines, three minutes apart, raises nothing.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_refusals_total{job="quorate",instance="a",rule="4"}', values: 0 2x2 4x2 6x33}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 40m}
+
+  # Replacing the leader's and the controller's machines raises nothing.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate",instance="a"}', values: 1x9 0 stale}
+      - {series: 'quorate_role{job="quorate",instance="a",role="leader"}', values: 1x9 stale}
+      - {series: 'up{job="quorate",instance="b"}', values: 1x40}
+      - {series: 'quorate_role{job="quorate",instance="b",role="leader"}', values: 0x10 1x30}
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="c"}', values: 1x9 stale}
+      - {series: 'quorate_broker_is_controller{job="quorate",instance="d"}', values: 0x10 1x30}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', eval_time: 40m}

@@ -1,11 +1,15 @@
 """Tests the alerts and the dashboard, with Prometheus and a real cluster.
 
-Usage: monitoring_test.py QUORATE COORDD BROKERD
+Usage: monitoring_test.py QUORATE COORDD BROKERD LIBFAULTY
 """
 
+import contextlib
 import json
+import os
 import re
+import shutil
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -15,7 +19,8 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-QUORATE, COORDD, BROKERD = (Path(path).absolute() for path in sys.argv[1:])
+QUORATE, COORDD, BROKERD, LIBFAULTY = (
+    Path(path).absolute() for path in sys.argv[1:])
 HERE = Path(__file__).parent
 ALERTS = dict(re.findall(r"- alert: (\w+)\n +expr: (.+(?:\n {10}.+)*)\n",
                          (HERE / "alerts.yml").read_text()))
@@ -23,6 +28,7 @@ DASHBOARD = json.loads((HERE / "dashboard.json").read_text())
 PANELS = [
     target["expr"].replace("$job", "quorate").replace("$__rate_interval", "1m")
     for panel in DASHBOARD["panels"] for target in panel.get("targets", [])]
+[ENSEMBLES_PANEL] = (panel for panel in PANELS if "by (ensemble)" in panel)
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -31,6 +37,53 @@ def selectors(expression):
     syntax = r"(\w+ by|on) \(.*?\)|\w+\(|\[[\w:]+\]|\b(and|or|unless)\b"
     bare = re.sub(syntax, " ", expression)
     return re.findall(r"\b[a-zA-Z_]\w*(?:\{.*?\})?", bare)
+
+
+def free_addresses(count):
+    with contextlib.ExitStack() as stack:
+        servers = [stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+                   for _ in range(count)]
+        return [f"127.0.0.1:{server.getsockname()[1]}" for server in servers]
+
+
+class LoneMember:
+    """An ensemble of one member, whose disk can hang."""
+
+    def __init__(self, directory):
+        self.directory = directory
+        self.address, self.metrics = free_addresses(2)
+        self.process = None
+        directory.mkdir()
+        # LD_PRELOAD cannot name a path with a space.
+        (directory / "libfaulty.so").symlink_to(LIBFAULTY)
+        # tests/faults/preload/control_block.h defines this file.
+        (directory / "control").write_bytes(b"FAULTY01".ljust(4096, b"\0"))
+
+    def restart(self):
+        self.kill()
+        self.process = subprocess.Popen(
+            [COORDD, "--dir", self.directory / "data", "--id=1",
+             f"--listen={self.address}", f"--founders=1={self.address}",
+             f"--metrics={self.metrics}", "--segment-bytes=4194304"],
+            cwd=self.directory, env={
+                **os.environ, "LD_PRELOAD": "./libfaulty.so",
+                "QUORATE_FAULTY_CONTROL": self.directory / "control",
+                "QUORATE_FAULTY_DIRECTORY": self.directory / "data"})
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def delay_syncs(self, seconds):
+        with open(self.directory / "control", "r+b") as control:
+            control.seek(8)  # ControlBlock::sync_delay_us
+            control.write(struct.pack("q", seconds * 10**6))
+
+    def cpu_seconds(self):
+        with OPENER.open(f"http://{self.metrics}/metrics", timeout=30) as page:
+            return float(re.search(
+                rb"\nprocess_cpu_seconds_total (.+)", page.read())[1])
 
 
 class RulesTest(unittest.TestCase):
@@ -62,15 +115,22 @@ class ClusterTest(unittest.TestCase):
                      "--coordd-flag", "--segment-bytes=4194304")
         self.quorate("cluster", "add")  # Member 4, a learner.
         status = self.quorate("cluster", "status", "--json")
-        self.start_prometheus([json.loads(line)["metrics"]
-                               for line in status.splitlines()])
+        self.targets = {"targets": [json.loads(line)["metrics"]
+                                    for line in status.splitlines()]}
+        self.discover(self.targets)
+        self.start_prometheus()
 
     def quorate(self, *arguments, text=""):
         return subprocess.run(
             [QUORATE, "--dir", self.scratch / "cluster", *arguments],
             input=text, text=True, stdout=subprocess.PIPE, check=True).stdout
 
-    def start_prometheus(self, targets):
+    def discover(self, *groups):
+        draft = self.scratch / "targets.new"
+        draft.write_text(json.dumps(groups))
+        draft.replace(self.scratch / "targets.json")
+
+    def start_prometheus(self):
         config = self.scratch / "prometheus.yml"
         tls = self.scratch / "cluster/tls"
         self.quorate("cert", "issue", "prometheus", "--ca", tls)
@@ -80,9 +140,9 @@ class ClusterTest(unittest.TestCase):
             "tls_config": {"ca_file": f"{tls}/ca.pem",
                            "cert_file": f"{tls}/prometheus.pem",
                            "key_file": f"{tls}/prometheus.key"},
-            "static_configs": [{"targets": targets}]}]}))
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.address = f"127.0.0.1:{free.getsockname()[1]}"
+            "file_sd_configs": [{"files": ["targets.json"],
+                                 "refresh_interval": "1s"}]}]}))
+        [self.address] = free_addresses(1)
         server = self.enterContext(subprocess.Popen([
             "prometheus", f"--config.file={config}", "--log.level=error",
             f"--storage.tsdb.path={self.scratch / 'tsdb'}",
@@ -132,6 +192,58 @@ class ClusterTest(unittest.TestCase):
             [value] = self.query(f"process_{name} and quorate_broker_ready")
             self.assertTrue(low < value < high, (name, value))
 
+    def check_quiet(self):
+        self.await_values(ENSEMBLES_PANEL, [1])
+        for name in ("TwoEnsembles", "NoQuorum", "NoController", "Restarting"):
+            self.await_values(ALERTS["Quorate" + name], [])
+
+    def check_wiped_member(self):
+        self.quorate("cluster", "kill", "3")
+        shutil.rmtree(self.scratch / "cluster/member-3/data")
+        self.quorate("cluster", "restart", "3")
+        self.await_values(f"count({ALERTS['QuorateForeignMember']})", [1])
+
+    def check_second_ensemble(self, stray):
+        stray.restart()
+        self.discover(self.targets, {"targets": [stray.metrics],
+                                     "labels": {"__scheme__": "http"}})
+        # The first ensemble still has no quorum.
+        self.await_values(ALERTS["QuorateTwoEnsembles"], [2])
+        self.await_values(ENSEMBLES_PANEL, [2])
+        self.quorate("cluster", "restart", "2")
+        self.quorate("cluster", "restart", "3")
+        self.await_values('sum(quorate_role{role="leader"})', [2])
+        self.await_values(ALERTS["QuorateTwoEnsembles"], [2])
+
+    def check_hung_disk(self, member):
+        self.await_values("quorate_failures_tolerated", [0])
+        self.await_values(ALERTS["QuorateNoQuorum"], [])
+        member.delay_syncs(3600)
+        # A single voter does not test its disk while it is idle.
+        write = subprocess.Popen(
+            [QUORATE, "put", "/a", "b", "--endpoints", member.address])
+        self.addCleanup(self.enterContext(write).kill)
+        self.await_values(ALERTS["QuorateNoQuorum"], [-1])
+        member.delay_syncs(0)
+
+    def check_crashes(self, member):
+        cpu = f'process_cpu_seconds_total{{instance="{member.metrics}"}}'
+        for crashes in range(1, 5):
+            # A restart shows only if the old process has used more CPU time
+            # than the new one. Each request for the metrics uses some.
+            while member.cpu_seconds() < 0.5:
+                pass
+            self.await_values(f"{cpu} >= bool 0.5", [1])
+            member.restart()
+            self.await_values(f"resets({cpu}[1h])", [crashes])
+        self.await_values(ALERTS["QuorateRestarting"], [4])
+
+    def check_vanished_targets(self):
+        self.discover()
+        self.await_values("up", [])
+        self.await_values(ALERTS["QuorateNoLeader"], [0])
+        self.await_values(ALERTS["QuorateNoController"], [0])
+
     def check_failures(self):
         self.await_values("quorate_failures_tolerated", [1])
         self.await_values("quorate_learners_unfit", [0])
@@ -153,7 +265,16 @@ class ClusterTest(unittest.TestCase):
             [5])
         self.check_names()
         self.check_broker_metrics()
+        self.check_quiet()
         self.check_failures()
+        stray = LoneMember(self.scratch / "stray")
+        self.addCleanup(stray.kill)
+        self.check_second_ensemble(stray)
+        self.check_wiped_member()
+        self.quorate("cluster", "down")
+        self.check_hung_disk(stray)
+        self.check_crashes(stray)
+        self.check_vanished_targets()
 
 
 if __name__ == "__main__":
