@@ -12,6 +12,12 @@
 // a balancer, with a firewall in front of the members. So after each silent
 // address of a member, the rotation returns to it, unless it was silent too.
 //
+// An address that the ensemble once named, and names no more, has departed. It
+// may be a deleted machine, whose silence would use up the session. So its turn
+// is skipped until every voter has had an attempt; the others keep their order.
+// An address that was never named keeps its turn, because it may be the only
+// way through a firewall.
+//
 // Pure; not thread-safe.
 
 #ifndef QUORATE_COORD_CLIENT_ENDPOINT_ROTATION_H_
@@ -78,6 +84,10 @@ class EndpointRotation {
 
  private:
   void Append(std::vector<std::string> addresses);
+  // Moves to the next endpoint among those with the fewest failures.
+  void Advance();
+  void CountFailure();
+  bool ShouldSkip(const std::string& address) const;
   // The index of the balancer, if the next attempt is to return to it.
   std::optional<size_t> BalancerAfter(const Endpoint& failed) const;
 
@@ -91,6 +101,10 @@ class EndpointRotation {
   int64_t failures_ = 0;
   std::string balancer_;       // empty if the last connection was to none
   bool has_returned_ = false;  // to the balancer, since that connection
+  // The departed endpoints, in the order of their next attempts.
+  std::vector<std::string> departed_;
+  // The voters that get an attempt before the next departed endpoint does.
+  std::vector<std::string> voters_due_;
 };
 
 }  // namespace quorate::client
