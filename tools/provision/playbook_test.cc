@@ -17,6 +17,7 @@
 #include "gtest/gtest.h"
 #include "tests/support/rounds.h"
 #include "tests/support/test_seed.h"
+#include "tools/common/failure.h"
 #include "tools/provision/apply.h"
 #include "tools/provision/declaration.h"
 #include "tools/provision/outcome.h"
@@ -110,7 +111,8 @@ struct Site final : ProvisionListener {
                           .by = by,
                           .change_id = random.Next() | 1,
                           .wait = absl::Seconds(30),
-                          .retry_for = absl::Minutes(1)},
+                          .retry_for = absl::Minutes(1),
+                          .awaits_start = awaits_start},
                          [](const std::string&) {})
         .status();
   }
@@ -139,6 +141,7 @@ struct Site final : ProvisionListener {
   std::vector<uint64_t> voters;  // the machines that are meant to vote
   SimEnsemble sim;
   bool compacts = false;
+  bool awaits_start = false;
   std::string warnings;
 };
 
@@ -394,6 +397,25 @@ TEST(Playbook, MemberReplaceWaitsForAWipedMachineButTakesNoOldVoter) {
     EXPECT_TRUE(site.AreTheVoters(site.voters));
     EXPECT_THAT(site.Replace(1, "2").ToString(),
                 testing::HasSubstr("already a voter"));
+    EXPECT_TRUE(site.AreTheVoters(site.voters));
+  });
+}
+
+TEST(Playbook, MemberReplaceWaitsForANewcomersStartOnlyIfAsked) {
+  OnManySites([](Site& site) {
+    const int64_t starts_ms = site.sim.now_ms() + 30'000;
+    bool has_started = false;
+    const auto start_late = [&] {
+      if (site.sim.now_ms() >= starts_ms && !std::exchange(has_started, true))
+        site.sim.StartNewcomer(9);
+    };
+    EXPECT_THAT(HintFor(site.Replace(1, SimAddress(9), start_late)),
+                testing::HasSubstr("--by " + SimAddress(9)));
+    site.awaits_start = true;
+    EXPECT_EQ(KindOf(site.Replace(77, SimAddress(9), start_late)), "Usage");
+    ASSERT_FALSE(has_started);
+    ASSERT_EQ(site.Replace(1, SimAddress(9), start_late), absl::OkStatus());
+    site.voters[0] = 9;
     EXPECT_TRUE(site.AreTheVoters(site.voters));
   });
 }
