@@ -20,6 +20,7 @@ folder_tests(
     deps = [
         ":controller",
         "//broker/controller/testing",
+        "//broker/data/testing",
         "//coord/storage/testing",
         "//tests/end_to_end/client",
         "//tests/support",

@@ -127,13 +127,5 @@ ControllerToken Fence::newest() const {
   absl::MutexLock lock(&mutex_);
   return newest_;
 }
-uint64_t Fence::stale_count() const {
-  absl::MutexLock lock(&mutex_);
-  return stale_count_;
-}
-uint64_t Fence::wrong_ensemble_count() const {
-  absl::MutexLock lock(&mutex_);
-  return wrong_ensemble_count_;
-}
 
 }  // namespace quorate::broker

@@ -7,6 +7,7 @@
 #ifndef QUORATE_BROKER_CONTROLLER_FENCE_H_
 #define QUORATE_BROKER_CONTROLLER_FENCE_H_
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -49,8 +50,9 @@ class Fence {
 
   // The newest one; epoch 0: none yet.
   ControllerToken newest() const ABSL_LOCKS_EXCLUDED(mutex_);
-  uint64_t stale_count() const ABSL_LOCKS_EXCLUDED(mutex_);
-  uint64_t wrong_ensemble_count() const ABSL_LOCKS_EXCLUDED(mutex_);
+  // These two do not wait while Admit() writes to the disk.
+  uint64_t stale_count() const { return stale_count_.load(); }
+  uint64_t wrong_ensemble_count() const { return wrong_ensemble_count_.load(); }
 
  private:
   Fence(storage::FileSystem& files, FenceOptions options,
@@ -66,8 +68,8 @@ class Fence {
   const FenceOptions options_;
   mutable absl::Mutex mutex_;
   ControllerToken newest_ ABSL_GUARDED_BY(mutex_);
-  uint64_t stale_count_ ABSL_GUARDED_BY(mutex_) = 0;
-  uint64_t wrong_ensemble_count_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::atomic<uint64_t> stale_count_ = 0;
+  std::atomic<uint64_t> wrong_ensemble_count_ = 0;
 };
 
 }  // namespace quorate::broker

@@ -1,13 +1,17 @@
 #include "broker/controller/fence.h"
 
 #include <cerrno>
+#include <chrono>
 #include <cstdint>
+#include <future>
 #include <memory>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "broker/data/testing/hooked_file_system.h"
 #include "broker/error/broker_error.h"
 #include "broker/image/cluster_image.h"
 #include "coord/storage/testing/fault_file_system.h"
@@ -59,6 +63,22 @@ TEST_F(FenceTest, RefusesOlderOnes) {
   EXPECT_EQ(fence->newest(), Token(3, 3));
   EXPECT_EQ(fence->stale_count(), 3);
   EXPECT_EQ(fence->wrong_ensemble_count(), 0);
+}
+
+TEST_F(FenceTest, ItsCountersDoNotWaitForAStalledWrite) {
+  HookedFileSystem disk;
+  const auto fence = Fence::Open(disk, {testing::TempDir(), kOwn}).value();
+  std::future<uint64_t> count;
+  disk.before_open = [&](absl::string_view) {
+    count = std::async(std::launch::async, [&] {
+      return fence->stale_count() + fence->wrong_ensemble_count();
+    });
+    EXPECT_EQ(count.wait_for(std::chrono::seconds(20)),
+              std::future_status::ready);
+    return absl::UnavailableError("the disk has stalled");
+  };
+  EXPECT_FALSE(fence->Admit(Token(1)).ok());
+  EXPECT_TRUE(count.valid());
 }
 
 TEST_F(FenceTest, RefusesOtherEnsembles) {

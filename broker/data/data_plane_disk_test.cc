@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <future>
@@ -127,6 +128,29 @@ class DataPlaneDiskTest : public testing::Test {
   std::unique_ptr<DataPlane> leader_;
   std::unique_ptr<DataPlane> plane_;
 };
+
+TEST_F(DataPlaneDiskTest, AReportDoesNotWaitForAStalledWrite) {
+  const std::thread::id writer = std::this_thread::get_id();
+  bool stalls = false;
+  std::future<BrokerReport> report;
+  files_.before_open = [&, writer](absl::string_view) {
+    if (std::this_thread::get_id() == writer && std::exchange(stalls, false)) {
+      report = std::async(std::launch::async, [&] { return plane_->Report(); });
+      EXPECT_EQ(report.wait_for(std::chrono::seconds(20)),
+                std::future_status::ready);
+    }
+    return absl::OkStatus();
+  };
+  Start();
+  // Each batch begins a segment, whose file the write opens.
+  controller_.CreateTopic("t", 1, {1, 1, 0, 0, 1, 1'000});
+  EXPECT_TRUE(Produce("t").status.ok());
+  stalls = true;
+  EXPECT_TRUE(Produce("t").status.ok());
+  EXPECT_TRUE(report.valid()) << "no write has stalled";
+  plane_->Stop();
+  plane_.reset();
+}
 
 TEST_F(DataPlaneDiskTest, WithoutDescriptorsItRefusesAndGoesOn) {
   const auto are_left = std::make_shared<std::atomic<bool>>(true);

@@ -177,6 +177,7 @@ absl::Status Replica::CheckUsable() const {
 void Replica::StopFor(const absl::Status& cause) {
   if (!failed_.ok() || cause.ok()) return;
   failed_ = MissingAsDamage(cause);
+  has_failed_.store(true);
   failed_in_broker_epoch_ = owner_->broker_epoch.load();
 }
 

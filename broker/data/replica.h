@@ -74,6 +74,8 @@ class Replica : public std::enable_shared_from_this<Replica> {
   // 0: not known, as what says so is damaged.
   uint64_t topic_id() const { return topic_id_; }
   ReplicaInfo Info() const;
+  // Unlike Info(), this does not wait for a write that is in progress.
+  bool has_failed() const { return has_failed_.load(); }
 
   // --- Image ----------------------------------------------------------------
   void Apply(const Assignment& assignment, const TopicConfig& config,
@@ -161,6 +163,7 @@ class Replica : public std::enable_shared_from_this<Replica> {
   const std::shared_ptr<const Owner> owner_;
   const PartitionId of_;
   uint64_t topic_id_ = 0;
+  std::atomic<bool> has_failed_ = false;
 
   mutable std::mutex mutex_;
   // All below is guarded by mutex_.
