@@ -78,8 +78,10 @@ class SpoolDlq final : public DeadLetterQueue {
   absl::Status Put(const std::vector<DeadLetter>& letters) override;
   // Like Put(), but skips each letter whose topic, message id and content an
   // earlier call has stored, also if it was replayed since. Returns how many
-  // were new. REQUIRES: each record has its message id as a header.
-  absl::StatusOr<int64_t> PutOnce(std::vector<DeadLetter> letters);
+  // were new, and adds to `*replayed` how many of the others are done.
+  // REQUIRES: each record has its message id as a header.
+  absl::StatusOr<int64_t> PutOnce(std::vector<DeadLetter> letters,
+                                  int64_t* replayed = nullptr);
   // Call this after the last Put(), to learn whether an error has left letters
   // in the -wal file. See Sqlite::Checkpoint().
   absl::Status Checkpoint();

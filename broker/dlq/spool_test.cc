@@ -98,6 +98,38 @@ TEST_F(SpoolTest, PutOnceLeavesAReplayedLetterDone) {
   EXPECT_EQ(spool->Stats()->waiting, 0);
 }
 
+TEST_F(SpoolTest, PutOnceCountsOnlyTheReplayedAmongTheSkippedLetters) {
+  const std::unique_ptr<SpoolDlq> spool = Open();
+  std::vector<DeadLetter> letters = {Letter("a"), Letter("a"), Letter("b")};
+  letters[1].topic = "other";
+  ASSERT_TRUE(spool->PutOnce(letters).ok());
+  for (int64_t done = 0; done < 3; ++done) {
+    int64_t replayed = 0;
+    EXPECT_EQ(spool->PutOnce(letters, &replayed).value(), 0);
+    EXPECT_EQ(replayed, done);
+    ASSERT_TRUE(spool->MarkDone({{.id = done + 1}}, 5).ok());
+  }
+}
+
+TEST_F(SpoolTest, DeletesLettersWithoutHoldingThemInMemory) {
+  constexpr int64_t kLetterBytes = 300'000;
+  const std::unique_ptr<SpoolDlq> spool = Open();
+  for (int64_t id = 1; id <= 120; ++id) {
+    ASSERT_TRUE(spool->Put({Letter(std::to_string(id), kLetterBytes)}).ok());
+    if (id <= 60) {
+      ASSERT_TRUE(spool->MarkDone({{.id = id}}, 5).ok());
+    }
+  }
+  const auto full = Open({.max_bytes = spool->Stats()->bytes});
+  sqlite3_memory_highwater(/*resetFlag=*/1);
+  const int64_t before = sqlite3_memory_used();
+  ASSERT_GT(before, 0) << "this SQLite does not count its memory";
+  ASSERT_TRUE(full->Put({Letter("short")}).ok());
+  EXPECT_EQ(full->Stats()->done, 0);
+  EXPECT_EQ(full->Drop({}).value(), 61);
+  EXPECT_LT(sqlite3_memory_highwater(0) - before, 30 * kLetterBytes);
+}
+
 TEST_F(SpoolTest, PutOnceKeepsDifferentRecordsThatShareAnId) {
   const std::unique_ptr<SpoolDlq> spool = Open();
   std::vector<DeadLetter> letters(4, Letter("a"));

@@ -54,8 +54,9 @@ absl::StatusOr<SalvagedLog> SalvageLog(
   const auto store = [&]() -> absl::Status {
     result.records += std::ssize(pending);
     pending_bytes = 0;
-    ASSIGN_OR_RETURN(const int64_t added,
-                     spool.PutOnce(std::exchange(pending, {})));
+    ASSIGN_OR_RETURN(
+        const int64_t added,
+        spool.PutOnce(std::exchange(pending, {}), &result.replayed));
     result.added += added;
     on_progress(result);
     return absl::OkStatus();

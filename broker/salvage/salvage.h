@@ -21,6 +21,7 @@ struct SalvagedLog {
   LogExtent extent = {};
   int64_t records = 0;       // read, and now in the spool
   int64_t added = 0;         // of those, the ones that the spool lacked
+  int64_t replayed = 0;      // of the others, the ones that it has already sent
   int64_t next_offset = 0;   // the first that was not read
   absl::Status damage = {};  // OK if the whole log was read
 };

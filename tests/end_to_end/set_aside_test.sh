@@ -74,7 +74,9 @@ start_broker
 expect 0 "" topic create orders
 salvage=(broker salvage "${aside}"/orders-* --dlq "${spool}")
 expect 0 "orders-0: 5 read, 5 added" "${salvage[@]}"
+[[ "$(quorate "${salvage[@]}" 2>&1)" != *warning* ]] || fail "a warning before any replay"
 expect 0 "" dlq replay --spool "${spool}"
+expect 0 "has replayed them before*new file" "${salvage[@]}"
 expect 0 '"records":5,"added":0,' "${salvage[@]}" --json
 expect 0 "" dlq replay --spool "${spool}"
 equal "${sent}" "$(orders)" "salvaged records"

@@ -172,11 +172,19 @@ absl::Status RunSalvage(const Console& console, const SalvageOptions& options) {
   ASSIGN_OR_RETURN(const auto spool,
                    broker::SpoolDlq::Open(options.spool, unlimited));
   int64_t damaged = 0;
+  bool skipped_replayed = false;
   for (const auto& [start_offset, log] : by_start) {
     ASSIGN_OR_RETURN(const broker::SalvagedLog result,
                      SalvageWithProgress(console, *files, log, *spool));
     PrintSalvagedLog(console, log, result);
     if (!result.damage.ok()) ++damaged;
+    if (result.replayed > 0) skipped_replayed = true;
+  }
+  if (skipped_replayed) {
+    console.Warn(absl::StrCat(
+        "some records were skipped, because ", options.spool,
+        " has replayed them before. If their topics have lost them since, "
+        "salvage into a new file, and replay only that one"));
   }
   RETURN_IF_ERROR(spool->Checkpoint());
   ASSIGN_OR_RETURN(const broker::SpoolStats stats, spool->Stats());
@@ -207,7 +215,8 @@ void AddSalvageVerb(Verb& group, Context& context) {
                "in PATH, and adds no record twice")
       .Positional("PATH", &options->paths,
                   "a stopped broker's data directory, or the folder of a log "
-                  "that was set aside")
+                  "that was set aside. A pattern such as orders-* can match "
+                  "other topics too, so then replay with --topic")
       .Option("--dlq,--spool", &options->spool, "FILE",
               "the spool of dead letters; it is created if it is missing. Keep "
               "it off the disk of a running broker, which deletes the logs "
@@ -217,6 +226,7 @@ void AddSalvageVerb(Verb& group, Context& context) {
       .Example(
           "quorate broker salvage /var/lib/brokerd/data/set-aside/orders-* "
           "--dlq salvaged.db")
+      .Example("quorate dlq replay --spool salvaged.db --topic orders")
       .Does([options, &context] {
         return RunSalvage(context.console(), *options);
       });
