@@ -144,7 +144,7 @@ await 0 "" init
 for i in 2 3 4; do await 0 healthy health --endpoints "${at[i]}"; done
 stray=$(id_of_ensemble "${at[4]}")
 stop 4
-expect 0 "in place of --founders*--limit*to undo this" retire "${stray}"
+expect 0 "too few to serve*in place of --founders*--limit*to undo this" retire "${stray}"
 stop 2 3
 for i in 2 3; do
   start_with "${i}" --await-init --join "${at[1]}"
@@ -153,7 +153,7 @@ done
 expect 0 "" member resume --rejoin --timeout 2m
 start_with 4 --await-init --join "${at[1]}"
 await 0 "" status --endpoints "${at[4]}"
-expect 0 "members 2, 3 no longer belong*members 4 have stopped" retire "${stray}"
+expect 0 "members 2, 3 no longer belong*may still serve*members 4 have stopped" retire "${stray}"
 # Silence does not show that a voter has left.
 stop 2 3
 expect 3 "can still serve, because members 2, 3" retire "${stray}"

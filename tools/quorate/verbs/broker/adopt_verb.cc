@@ -88,12 +88,12 @@ void AddAdoptVerb(Verb& group, Context& context) {
       .Positional("DATA_DIR", &options->directories,
                   "the data directories of the brokers on this machine")
       .Option("--ids", &options->ids, "ID,...",
-              "all brokers that will be attached, on any machine (default: "
-              "every broker that holds a replica according to the ensemble). "
-              "Pass it if a broker is lost, or if brokers or topics were added "
-              "after the backup")
+              "all brokers that still exist, on any machine. Always pass it: "
+              "by default, the command waits only for the brokers that the "
+              "stored topics name, and those may be outdated")
       .Example(
-          "quorate broker adopt /var/lib/brokerd --endpoints 10.0.0.1:7400")
+          "quorate broker adopt /var/lib/brokerd --ids 1,2,3 --endpoints "
+          "10.0.0.1:7400")
       .Does([options, &context] { return Run(context, *options); });
 }
 

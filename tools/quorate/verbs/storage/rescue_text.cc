@@ -78,12 +78,13 @@ uint64_t FreshId(const RescueFindings& findings) {
 // It lists a local cluster's brokers, because the rescued member may not know
 // all topics.
 std::string AdoptionArguments(const LocalCluster* local) {
-  if (local == nullptr) return "DATA_DIR";
+  constexpr char kPlaceholders[] = "DATA_DIR --ids ALL_BROKER_IDS";
+  if (local == nullptr) return kPlaceholders;
   std::vector<int32_t> ids;
   for (const ClusterBroker& one : local->file().brokers) {
     if (one.formatted) ids.push_back(one.id);
   }
-  if (ids.empty()) return "DATA_DIR";
+  if (ids.empty()) return kPlaceholders;
   return absl::StrCat(local->directory(), "/broker-*/data --ids ",
                       absl::StrJoin(ids, ","));
 }
@@ -236,7 +237,7 @@ std::string RescueNextSteps(const std::string& directory,
       "     $5\n"
       "     quorate member promote $6 --retry-for 10m $4\n"
       "4. Stop all brokers, let each adopt the new ensemble, and start them.\n"
-      "   If one is lost, or a topic is missing, list all brokers with --ids:\n"
+      "   --ids lists every broker that still exists, separated by commas:\n"
       "     quorate broker adopt $7 $4\n"
       "5. Reset clients that remember the old ensemble's id. For quorate:\n"
       "     rm PIN_FILE\n",
