@@ -115,10 +115,12 @@ expect 1 "permanently removed" member promote 2
 expect 2 "permanently removed" member replace 3 --by 2
 equal 3 "$(quorate status --json | json_field member_id)" "members that answer"
 equal 1 "$(quorate status --json | wc --lines)" "rows of status"
+expect 0 "" snapshot take
+[[ "$(quorate member resume 2>&1)" != *"did not answer"* ]] || fail "resume asked a removed member"
 for id in 1 2; do expect 5 "permanently removed*cluster add" cluster restart "${id}"; done
 expect 0 '"members":?3?,"leader":3,"settled":true' cluster heal --json
 quorate cluster down > /dev/null
-expect 0 "serving at" cluster up
+expect 0 "member 1 was removed*member 2 was removed*cluster add*serving at" cluster up
 equal 1 "$(running_pids "${QUORATE_DIR}" | wc --lines)" "processes"
 expect 0 "permanently removed: 1, 2" cluster status
 report

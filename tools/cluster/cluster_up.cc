@@ -55,9 +55,20 @@ absl::Status StartAll(LocalCluster& cluster, const std::vector<uint64_t>& ids) {
   return absl::OkStatus();
 }
 
+absl::Status RetireAndReport(const Console& console, LocalCluster& cluster,
+                             uint64_t id) {
+  RETURN_IF_ERROR(cluster.Retire(id));
+  console.Remark(absl::StrCat(
+      "member ", id,
+      " was removed from the ensemble, so it is retired and will not be "
+      "started again; to add another: quorate cluster add --dir ",
+      cluster.directory()));
+  return absl::OkStatus();
+}
+
 // Members have ended because they may never run again, and the others serve. If
 // those say that it was because they were removed, all is well; else `why`.
-absl::Status RetireRemoved(LocalCluster& cluster,
+absl::Status RetireRemoved(const Console& console, LocalCluster& cluster,
                            const std::vector<uint64_t>& serving,
                            const std::vector<uint64_t>& resigned,
                            const absl::Status& why) {
@@ -73,7 +84,7 @@ absl::Status RetireRemoved(LocalCluster& cluster,
   if (!members.ok()) return why;
   for (const uint64_t id : resigned) {
     if (!WasRemoved(*members, cluster.file().IdInEnsemble(id))) return why;
-    RETURN_IF_ERROR(cluster.Retire(id));
+    RETURN_IF_ERROR(RetireAndReport(console, cluster, id));
   }
   return absl::OkStatus();
 }
@@ -127,7 +138,7 @@ absl::Status AwaitServing(const ClusterContext& context, LocalCluster& cluster,
   }
   if (resigned.empty()) return absl::OkStatus();
   ids.insert(ids.end(), others.begin(), others.end());
-  return RetireRemoved(cluster, ids, resigned, why);
+  return RetireRemoved(context.console, cluster, ids, resigned, why);
 }
 
 // Flags that a member does not understand are not kept in a new cluster: each
@@ -410,7 +421,7 @@ absl::Status UpAgain(const ClusterContext& context,
   for (const uint64_t id : FindRemovedForGood(directory)) {
     // One that missed its removal would not stop by itself.
     RETURN_IF_ERROR(cluster.Stop({id}));
-    RETURN_IF_ERROR(cluster.Retire(id));
+    RETURN_IF_ERROR(RetireAndReport(context.console, cluster, id));
   }
   for (const uint64_t id : FindHeldBack(cluster.file())) {
     context.console.Warn(

@@ -66,7 +66,9 @@ absl::Status RunResume(Context& context, bool rejoin) {
   const Console& console = context.console();
   const absl::Time ordered = absl::Now();
   const absl::Time deadline = ordered + context.timeout(kResumeTimeout);
-  ASSIGN_OR_RETURN(const auto admin, context.NewAdmin(kStatusTimeout));
+  ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(kStatusTimeout));
+  ASSIGN_OR_RETURN(options.endpoints, context.EndpointsWithoutRemoved());
+  ASSIGN_OR_RETURN(const auto admin, client::AdminClient::Create(options));
   const std::vector<StatusAnswer> before = AskEveryEndpoint(*admin);
   if (std::ranges::none_of(
           before, [](const StatusAnswer& answer) { return answer.ok(); })) {

@@ -19,8 +19,6 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
 #include "proto/coord/v1/admin.pb.h"
-#include "tools/cluster/cluster_file.h"
-#include "tools/cluster/cluster_status.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -203,33 +201,16 @@ void PrintAll(const Console& console, const std::vector<std::string>& endpoints,
   console.out << std::flush;
 }
 
-// A local member that was down at its removal is not missing. Only the leader
-// knows that.
-std::vector<std::string> AddressesOfRemoved(const Context& context,
-                                            const std::string& directory) {
-  if (directory.empty()) return {};
-  const ClusterFile cluster =
-      LoadWithRemovals({context.console(), directory, ""})
-          .value_or(ClusterFile());
-  std::vector<std::string> addresses;
-  for (const ClusterMember& member : cluster.members) {
-    if (member.retired) addresses.push_back(member.address);
-  }
-  return addresses;
-}
-
 absl::Status Run(Context& context) {
   std::unique_ptr<client::AdminClient> admin;
   std::vector<StatusAnswer> answers;
   context.AwaitStart(absl::Now() + context.timeout());
   {
     const Progress progress(context.console(), "waiting for the members");
-    const std::vector<std::string> removed =
-        AddressesOfRemoved(context, context.options().ClusterOfMembers());
+    ASSIGN_OR_RETURN(const auto endpoints, context.EndpointsWithoutRemoved());
     for (const absl::Duration patience : {kPatience, context.timeout()}) {
       ASSIGN_OR_RETURN(auto options, context.NewAdminOptions(patience));
-      for (const std::string& address : removed)
-        std::erase(options.endpoints, address);
+      options.endpoints = endpoints;
       ASSIGN_OR_RETURN(admin, client::AdminClient::Create(std::move(options)));
       answers = AskEveryEndpoint(*admin);
       RETURN_IF_ERROR(CheckNotCancelled());
