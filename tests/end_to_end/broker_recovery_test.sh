@@ -123,26 +123,39 @@ unset QUORATE_BROKERS
 export QUORATE_DIR="${SCRATCH}/small"
 member="${QUORATE_DIR}/member-1/data"
 cluster_up "${QUORATE_DIR}" --members 1 --brokers 1 > /dev/null
-for topic in orders deleted; do expect 0 "" topic create "${topic}"; done
+expect 0 "" topic create orders
+expect 0 "" topic create deleted --partitions 2
 send orders 1 5
 partition=/broker/topics/orders/0
 quorate export "${partition}" > "${SCRATCH}/partition.json"
 expect 0 "" delete "${partition}"
 expect 0 "1 created" undo "${partition}" "${member}"
+# The restart outdates the export, so follow the advice to take the import back.
+expect 0 "" cluster restart broker-1
+holds orders 5
+current=$(quorate get "${partition}")
 expect 0 "" delete "${partition}"
-expect 0 "" import "${SCRATCH}/partition.json"
+deletion=$(quorate wal dump "${member}" --path "${partition}" |
+  awk '/delete/ { zxid = $2 } END { print zxid }')
+expect 0 "warning*${partition}*can lose records*undo*--before" import "${SCRATCH}/partition.json"
+[[ "$(quorate get "${partition}")" != "${current}" ]] || fail "the export was not outdated"
+expect 0 "" delete "${partition}"
+expect 0 "1 created" undo "${partition}" "${member}" --before "${deletion}"
+equal "${current}" "$(quorate get "${partition}")" "the partition after the undo"
 quorate cluster down > /dev/null
 expect 0 "brokers at" cluster up
 holds orders 5
 expect 0 "" topic delete deleted
 expect 1 "BrokerTopics*salvage*later writes" undo /broker/topics/deleted/0 "${member}"
 expect 1 BrokerTopics import "${SCRATCH}/partition.json" --to /broker/topics/deleted/0
-while [[ -e "${QUORATE_DIR}/broker-1/data/data/deleted-0.checkpoint" ]]; do sleep 0.1; done
+while compgen -G "${QUORATE_DIR}/broker-1/data/data/deleted-?.checkpoint"; do sleep 0.1; done
+expect 0 "" topic create deleted
+expect 1 BrokerTopics undo /broker/topics/deleted/1 "${member}"
 
 # --- A lone broker that was restarted adopts without --ids ----------------------
 expect 0 "" snapshot save "${SCRATCH}/one-broker"
 quorate cluster down > /dev/null
-expect 0 "lacks all writes after*broker adopt*rm PIN_FILE" snapshot restore \
+expect 0 "lacks all writes after*broker adopt DATA_DIR --ids*rm PIN_FILE" snapshot restore \
   "${SCRATCH}/one-broker" "${SCRATCH}/unused" --address 127.0.0.1:1
 export QUORATE_DIR="${SCRATCH}/restored-one"
 cluster_up "${QUORATE_DIR}" --from-snapshot "${SCRATCH}/one-broker" > /dev/null

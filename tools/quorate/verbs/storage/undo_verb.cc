@@ -266,7 +266,7 @@ absl::Status RestoreZnodes(Context& context, const UndoOptions& options,
   const Console& console = context.console();
   SubtreeImport job(context, std::move(source));
   RETURN_IF_ERROR(job.Plan());
-  RETURN_IF_ERROR(job.topics().CheckUndo(context));
+  RETURN_IF_ERROR(job.topics().CheckUndo(context, moment.value()));
   // As before the deletion, a single znode passes for ordinary work.
   if (job.left_out() > 1 && !job.has_writes() && !repeated.IsNone()) {
     return WithHint(
