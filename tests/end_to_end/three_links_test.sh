@@ -100,6 +100,8 @@ for list in "--brokers=${brokers}" "--endpoints=${members}"; do
   expect 4 WrongEnsemble dlq list --queue t "${list}"
   expect 0 "$(both "${brokers%,*}" "${stray}")" controller show "${list}"
 done
+said=$(quorate dlq list --queue "t@${brokers}" --pin-file pin 2>&1 || true)
+[[ "${said}" == *WrongEnsemble* && "${said}" != *"from the pin file"* ]] || fail "${said}"
 expect 0 '"different_ensembles":true' controller show --dir real --json
 expect 0 "different ensembles" controller show --dir real --pin-file pin
 expect 0 "${second_id}  yes" controller show --endpoints "${members}" --pin-file pin

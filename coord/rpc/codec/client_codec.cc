@@ -37,7 +37,8 @@ using Body = decltype(replica::ClientRequest::body);
 
 absl::Status CheckApiVersion(uint32_t version) {
   if (version == kApiVersion) return absl::OkStatus();
-  return IncompatibleError("client API", kApiVersion, version);
+  return IncompatibleError("client API (field api_version)", kApiVersion,
+                           version);
 }
 
 absl::StatusOr<consensus::ClientPin> TakePin(const v1::Pin& pin) {

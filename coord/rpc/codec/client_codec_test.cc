@@ -263,6 +263,8 @@ TEST(ClientCodecTest, WhatIsNoHelloIsRefusedAndSaysWhy) {
   const absl::Status other = Hello("api_version: 2").status();
   EXPECT_EQ(TransportErrorOf(other).kind, "Incompatible");
   EXPECT_EQ(TransportErrorOf(Hello("").status()).kind, "Incompatible");
+  EXPECT_NE(Hello("").status().message().find("api_version"),
+            std::string::npos);
 }
 
 TEST(ClientCodecTest, Calls) {

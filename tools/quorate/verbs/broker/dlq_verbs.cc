@@ -63,6 +63,15 @@ absl::StatusOr<std::unique_ptr<LetterStore>> Open(const Context& context,
   return MakeTopicStore(context.console(), queue.client, queue.topic);
 }
 
+// For commands that send nothing. A queue with its own addresses ignores the
+// pin file, so no error of theirs may blame that file.
+absl::StatusOr<std::unique_ptr<LetterStore>> OpenStoreOnly(
+    Context& context, const DlqOptions& options) {
+  if (options.queue.find('@') != std::string::npos)
+    context.options().pin_file.clear();
+  return Open(context, options);
+}
+
 std::string StateOf(const StoredLetter& stored) {
   if (!stored.done) return "waiting";
   if (!stored.spooled) return "done";
@@ -104,7 +113,7 @@ Json JsonOf(const StoredLetter& stored) {
 }
 
 absl::Status RunList(Context& context, const DlqOptions& options) {
-  ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(const auto store, OpenStoreOnly(context, options));
   const Console& console = context.console();
   Table table({"ID", "STATE", "TOPIC", "KEY", "CAUSE", "ATTEMPTS", "FIRST",
                "LAST", "VALUE"});
@@ -141,7 +150,7 @@ absl::Status RunList(Context& context, const DlqOptions& options) {
 }
 
 absl::Status RunShow(Context& context, const DlqOptions& options) {
-  ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(const auto store, OpenStoreOnly(context, options));
   ASSIGN_OR_RETURN(const StoredLetter stored, store->Get(options.id));
   const Console& console = context.console();
   if (console.json) {
@@ -274,7 +283,7 @@ absl::Status RunDrop(Context& context, const DlqOptions& options) {
         "pass exactly one of an ID, --done (replayed dead letters) and --all "
         "(including waiting ones)");
   }
-  ASSIGN_OR_RETURN(const auto store, Open(context, options));
+  ASSIGN_OR_RETURN(const auto store, OpenStoreOnly(context, options));
   int64_t dropped = 1;
   if (!options.id.empty()) {
     RETURN_IF_ERROR(store->DropOne(options.id));
