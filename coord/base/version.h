@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-inline constexpr char kVersion[] = "0.16.0";
+inline constexpr char kVersion[] = "0.17.0";
 
 }  // namespace quorate
 
