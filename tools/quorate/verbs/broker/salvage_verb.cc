@@ -194,7 +194,9 @@ absl::Status RunSalvage(const Console& console, const SalvageOptions& options) {
     console.Remark(absl::StrCat(
         "next: create their topics if need be, and run `quorate dlq replay "
         "--spool ",
-        options.spool, " --brokers HOST:PORT,...`"));
+        options.spool,
+        " --brokers HOST:PORT,...`. That sends every topic in the file, unless "
+        "you add --topic"));
   }
   if (damaged == 0) return absl::OkStatus();
   return WithHint(
