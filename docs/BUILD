@@ -6,6 +6,7 @@ load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 exports_files(
     [
         "api.md",
+        "broker.md",
         "deploy.md",
         "drills.md",
         "operations.md",

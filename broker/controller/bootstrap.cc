@@ -80,7 +80,7 @@ absl::Status CheckOwned(client::Session& session) {
         "--auth-file, or first restrict the znode to the brokers: quorate "
         "--auth digest:USER:PASSWORD acl set ",
         kRootPath,
-        " digest:USER:HASH:cdrwa,world:anyone:r; see docs/broker.md for the "
+        " digest:USER:HASH:cdrwa,world:anyone:r; see docs/security.md for the "
         "hash and the next steps"));
   }
   return absl::OkStatus();

@@ -159,6 +159,7 @@ sh_test(
         data = arguments + ["//tests/scenarios:files"],
     )
     for name, arguments in {
+        "broker_page": ["//docs:broker.md"] + PROGRAMS + BROKERD,
         "drills_page": ["//docs:drills.md"] + DRILL + PROGRAMS,
         "readme": ["//:README.md"] + PROGRAMS + BROKERD,
         "testing_page": [

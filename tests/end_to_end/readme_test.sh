@@ -1,7 +1,7 @@
 #!/bin/bash
-# Runs the README's quick start, or the tour, and compares the output that it
-# shows with the programs' output. Of a page without such a transcript, it runs
-# the sh blocks.
+# Runs a page's transcript, such as the README's quick start, and compares the
+# output that it shows with the programs' output. Of a page without such a
+# transcript, it runs the sh blocks.
 # Usage: readme_test.sh PAGE PROGRAM...
 #
 # Numbers and spacing may differ, and "..." ends the comparison of a line. A
