@@ -62,7 +62,7 @@ done > "${TEST_TMPDIR}/verdicts"
 # Most of these scenarios show only a refusal, so both runs are harmless.
 diff - <(grep -v ': no harm|no harm$' "${TEST_TMPDIR}/verdicts") << 'END'
 2: no write was possible for 31 s|no write was possible for 32 s
-3: no harm|no verdict, because rule 3 cannot be switched off completely: it made member 1 refuse something at line 18
+3: no harm|no verdict, because rule 3 cannot be switched off completely: it made member 1 refuse something at line 17
 4: no write was possible for 504 ms in total|no write was possible for 504 ms in total
 5: no harm|no verdict, because rule 5 cannot be switched off completely: it made member 5 refuse something at line 57
 8: no harm|no verdict, because rule 8 cannot be switched off completely: it refused the request at line 31
