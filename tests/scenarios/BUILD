@@ -44,7 +44,10 @@ SCENARIOS = glob(["*.txt"])
 
 filegroup(
     name = "files",
-    srcs = SCENARIOS + glob(["lessons/*.txt"]),
+    srcs = SCENARIOS + glob([
+        "lessons/*.txt",
+        "safety/*",
+    ]),
     visibility = ["//tests:__subpackages__"],
 )
 

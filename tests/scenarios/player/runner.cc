@@ -19,6 +19,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/types/span.h"
 #include "coord/base/ids.h"
+#include "coord/consensus/guard.h"
 #include "tests/scenarios/player/arguments.h"
 #include "tests/scenarios/player/commands.h"
 #include "tests/scenarios/player/script.h"
@@ -86,6 +87,9 @@ class Player {
   }
 
   Stage& stage() { return stage_; }
+  bool IsFounded() {
+    return stage_.IsSet() && stage_.cluster().ledger().TotalLength() > 0;
+  }
   simulation::Micros now() {
     return stage_.IsSet() ? stage_.cluster().now() : 0;
   }
@@ -195,10 +199,7 @@ Recording ReplayWithout(const RuleSet& rules,
     std::vector<std::string>& output = run.commands.back().output;
     player.stage().stored_output = {command.output.begin(),
                                     command.output.end()};
-    if (player.stage().IsSet() &&
-        player.stage().cluster().ledger().TotalLength() > 0) {
-      rules_off.OnFounded();
-    }
+    if (player.IsFounded()) rules_off.OnFounded();
     try {
       const absl::Status status =
           player.Play({command.number, command.text}, output);
@@ -272,6 +273,31 @@ Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without,
                                         player.stage().joiners));
   }
   return result;
+}
+
+std::vector<simulation::Violation> ViolationsWithout(
+    const ScenarioFile& file, absl::Span<const consensus::Guard> guards) {
+  const absl::StatusOr<Script> script = ParseScript(file.text);
+  if (!script.ok()) return {};
+  const RulesOff restores_guards(RuleSet{});
+  Player player;
+  try {
+    for (const Step& step : script->steps) {
+      for (const Step::Line& command : step.commands) {
+        if (!command.IsCommand()) continue;
+        if (command.text == kLastCommand)
+          return player.stage().cluster().violations();
+        if (player.IsFounded()) {
+          for (const consensus::Guard guard : guards) AlsoSwitchOff(guard);
+        }
+        std::vector<std::string> output;
+        player.Play(command, output).IgnoreError();
+      }
+    }
+  } catch (const RunAborted&) {  // NOLINT(bugprone-empty-catch)
+    // The member's own check is not a checker, so it adds no violation.
+  }
+  return player.stage().cluster().violations();
 }
 
 std::optional<ScenarioFailure> FirstFailure(

@@ -21,9 +21,11 @@
 
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "coord/consensus/guard.h"
 #include "tests/scenarios/player/narration.h"
 #include "tests/scenarios/player/recording.h"
 #include "tests/scenarios/player/rule_switch.h"
+#include "tests/simulation/core/checks/check.h"
 
 namespace quorate::scenarios {
 
@@ -58,6 +60,14 @@ struct Comparison {
 // it ends. No other thread may run meanwhile.
 Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without,
                        std::ostream* transcript = nullptr);
+
+// Switches `guards` off once the ensemble is founded, and returns what the
+// simulator's checkers report. Failed commands, `expect` and stored output are
+// ignored. The run ends before heal-and-converge, or when a member fails an
+// internal check. Returns nothing if the file cannot be parsed. No other thread
+// may run meanwhile.
+std::vector<simulation::Violation> ViolationsWithout(
+    const ScenarioFile& file, absl::Span<const consensus::Guard> guards);
 
 // Plays all, and returns the first failure.
 std::optional<ScenarioFailure> FirstFailure(

@@ -8,6 +8,7 @@ folder_library(
         "guard_names.*",
         "known_scenarios.h",
         "mutations.cc",
+        "safety_table.*",
         "swarm.cc",
     ],
     level = 1,
@@ -38,11 +39,14 @@ program(
         "guard_names.h",
         "known_scenarios.h",
         "mutations.cc",
+        "safety_table.cc",
+        "safety_table.h",
     ],
     data = ["//tests/scenarios:files"],
     level = 1,
     deps = [
         ":core",
+        "//coord/base",
         "//coord/consensus:consensus_mutable",
         "//coord/consensus:guard_mutable",
         "//tests/scenarios",
@@ -84,6 +88,13 @@ script_test(
 
 script_test(
     name = "mutations_test",
+    arguments = [":mutations"],
+    data = ["//tests/scenarios:files"],
+)
+
+script_test(
+    name = "safety_table_test",
+    size = "small",
     arguments = [":mutations"],
     data = ["//tests/scenarios:files"],
 )

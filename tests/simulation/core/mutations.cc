@@ -34,6 +34,7 @@
 #include "tests/simulation/core/known_scenarios.h"
 #include "tests/simulation/core/life_cycle.h"
 #include "tests/simulation/core/run_seed.h"
+#include "tests/simulation/core/safety_table.h"
 #include "tests/simulation/core/swarm_options.h"
 
 ABSL_FLAG(std::string, guard, "",
@@ -42,6 +43,9 @@ ABSL_FLAG(uint64_t, seeds, 2000, "most seeds for each guard; 0: none");
 ABSL_FLAG(std::string, scenarios, "tests/scenarios",
           "folder of the scenario files; empty: none");
 ABSL_FLAG(uint32_t, jobs, 0, "processes at once; 0: one a core");
+ABSL_FLAG(std::string, table, "",
+          "only run this table of guards and checkers, such as "
+          "tests/scenarios/safety/README.md");
 
 namespace quorate::simulation {
 namespace {
@@ -223,6 +227,14 @@ absl::Status ValidateFlags() {
   return absl::OkStatus();
 }
 
+int RunTable(const std::string& page) {
+  const absl::Status status = RunSafetyTable(page);
+  if (status.ok()) return 0;
+  std::fprintf(stderr, "mutations: %s\n",
+               std::string(status.message()).c_str());
+  return absl::IsInvalidArgument(status) ? 2 : 1;
+}
+
 int Main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     if (std::strcmp(argv[i], "--help") != 0) continue;
@@ -232,6 +244,8 @@ int Main(int argc, char** argv) {
   }
   std::vector<Guard> guards;
   absl::Status status = SetFlags(argc, argv);
+  const std::string table = absl::GetFlag(FLAGS_table);
+  if (status.ok() && !table.empty()) return RunTable(table);
   if (status.ok()) status = ValidateFlags();
   if (status.ok()) status = ChooseGuards(guards);
   if (!status.ok()) {
