@@ -2,6 +2,7 @@
 // configuration in its log; it is a record of the leader's own epoch, or stands
 // before one. A follower is ahead of the leaders only by records of its epoch
 // that are on those disks too, and never by NEWLEADER or a configuration.
+// Otherwise it commits only records that were committed before.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_COMMIT_QUORUM_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_COMMIT_QUORUM_H_
@@ -13,6 +14,7 @@
 #include "coord/base/zxid.h"
 #include "coord/consensus/membership/configuration.h"
 #include "tests/simulation/core/checks/check.h"
+#include "tests/simulation/core/checks/configuration_mirror.h"
 #include "tests/simulation/core/checks/history.h"
 #include "tests/simulation/core/checks/per_member.h"
 
@@ -46,15 +48,25 @@ class CommitQuorum : public Check {
     History now;
     std::vector<History> before;
   };
+  // The highest commit point so far, and the log of the member that reached it.
+  struct Decided {
+    consensus::Zxid commit;
+    History log;
+  };
 
+  void FollowerCommits(const consensus::CoreState& core, const Seen& seen);
   bool FollowerMayCommit(const consensus::CoreState& core,
                          const Seen& seen) const;
   void LeaderCommits(const MemberView& member, const Seen& seen,
                      const consensus::Output& output);
+  void CheckEndOfJointPhase(const MemberView& member,
+                            const consensus::Output& output);
 
   std::map<MemberKey, OnDisk> disks_;
-  std::map<EnsembleId, consensus::Zxid> decided_;  // highest, by any leader
+  std::map<EnsembleId, Decided> decided_;
   PerMember<Seen> seen_;
+  PerMember<History> logs_;
+  PerMember<ConfigurationMirror> configurations_;
 };
 
 }  // namespace quorate::simulation
