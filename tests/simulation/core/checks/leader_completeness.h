@@ -1,10 +1,11 @@
 // Whatever was committed is in the log of every leader of a later epoch (above
 // its base, below which its snapshot stands), so no election can lose it. Also
-// the other way round: no leader commits what a leader of a later epoch lacks.
+// the other way round: no member commits what a leader of a later epoch lacks.
 
 #ifndef QUORATE_TESTS_SIMULATION_CORE_CHECKS_LEADER_COMPLETENESS_H_
 #define QUORATE_TESTS_SIMULATION_CORE_CHECKS_LEADER_COMPLETENESS_H_
 
+#include <cstdint>
 #include <map>
 
 #include "coord/base/ids.h"
@@ -30,26 +31,26 @@ class LeaderCompleteness : public Check {
   // A member in `epoch` handed out `zxid`.
   void Committed(const EnsembleId& ensemble, consensus::Epoch epoch,
                  consensus::Zxid zxid);
-  // The leader of `epoch` has moved its commit point to `zxid`.
-  void LeaderCommits(const EnsembleId& ensemble, consensus::Epoch epoch,
+  // A member in `epoch` has moved its commit point to `zxid`.
+  void MemberCommits(const EnsembleId& ensemble, consensus::Epoch epoch,
                      consensus::Zxid zxid);
 
  private:
   struct Ensemble {
     History committed;
-    // The newest record that was handed out in each epoch.
-    std::map<consensus::Epoch, consensus::Zxid> newest;
+    // The newest record handed out, by the first epoch whose leader needs it.
+    std::map<uint64_t, consensus::Zxid> newest;
     // What each leader held when it was elected.
-    std::map<consensus::Epoch, History> leaders;
+    std::map<uint64_t, History> leaders;
   };
-  struct Reign {
+  struct Seen {
     consensus::Epoch epoch = 0;  // last one it was seen leading
     consensus::Zxid commit;
   };
 
   std::map<EnsembleId, Ensemble> ensembles_;
   PerMember<History> logs_;
-  PerMember<Reign> reigns_;
+  PerMember<Seen> seen_;
 };
 
 }  // namespace quorate::simulation

@@ -72,9 +72,27 @@ TEST_F(LeaderCompletenessTest, RejectsAnEmptyLeader) {
 TEST_F(LeaderCompletenessTest, RejectsALateCommitThatALaterLeaderLacks) {
   check_.LeaderAppears(kOurs, Key(2), 2,
                        Holding({Zxid(1, 0), Zxid(1, 1), Zxid(1, 2)}));
-  check_.LeaderCommits(kOurs, 1, Zxid(1, 2));
+  check_.MemberCommits(kOurs, 1, Zxid(1, 2));
   EXPECT_EQ(Violations(), 0u);
-  check_.LeaderCommits(kOurs, 1, Zxid(1, 3));
+  check_.MemberCommits(kOurs, 1, Zxid(1, 3));
+  EXPECT_EQ(Violations(), 1u);
+}
+
+TEST_F(LeaderCompletenessTest, RejectsACommitThatTheMembersOwnLeaderLacks) {
+  check_.LeaderAppears(
+      kOurs, Key(2), 2,
+      Holding({Zxid(1, 0), Zxid(1, 1), Zxid(1, 2), Zxid(2, 0)}));
+  check_.MemberCommits(kOurs, 2, Zxid(2, 1));
+  EXPECT_EQ(Violations(), 0u);
+  check_.MemberCommits(kOurs, 2, Zxid(1, 3));
+  EXPECT_EQ(Violations(), 1u);
+}
+
+TEST_F(LeaderCompletenessTest, RejectsALeaderThatLacksWhatItsVoterCommitted) {
+  check_.Committed(kOurs, 2, Zxid(1, 3));
+  check_.LeaderAppears(
+      kOurs, Key(2), 2,
+      Holding({Zxid(1, 0), Zxid(1, 1), Zxid(1, 2), Zxid(2, 0)}));
   EXPECT_EQ(Violations(), 1u);
 }
 
