@@ -17,6 +17,16 @@
 #include "coord/consensus/state/output.h"
 
 namespace quorate::consensus {
+namespace {
+
+bool CountsAsVoter(const Configuration& configuration, const MemberKey& key) {
+  const Member* member = configuration.Find(key.id);
+  const bool is_voter = member != nullptr && !member->IsLearner();
+  if (!On(Guard::kRule4Incarnation)) return is_voter;
+  return is_voter && member->incarnation == key.incarnation;
+}
+
+}  // namespace
 
 void Election::Tick() {
   if (state_.now_ms() >= state_.election().due_ms) CampaignOrAsk();
@@ -57,7 +67,8 @@ void Election::MoveToFreshEpoch(Epoch above) {
 void Election::CampaignOrAsk() {
   LifeCycle life_cycle(state_);
   if (state_.MayCampaign() && life_cycle.AllowsCampaign()) {
-    const bool pre = On(Guard::kPreVote) && On(Guard::kRule19NoDisturbance);
+    bool pre = true;
+    if (!On(Guard::kPreVote) || !On(Guard::kRule19NoDisturbance)) pre = false;
     return StartCampaign(pre, state_.NextEpoch());
   }
   // Rule 20: without a vote it never campaigns; it asks whether it belongs.
@@ -96,7 +107,9 @@ void Election::StartCampaign(bool pre, Epoch aim, Epoch transfer_of) {
 void Election::CountOwnVote() {
   auto* candidate = state_.As<Candidate>();
   if (candidate == nullptr || candidate->pre) return;
-  if (!state_.IsEpochDurable() && On(Guard::kSyncBeforeOwnCount)) return;
+  bool is_synced = state_.IsEpochDurable();
+  if (!On(Guard::kSyncBeforeOwnCount)) is_synced = true;
+  if (!is_synced) return;
   candidate->votes[state_.key().id] = true;
   DecideCampaign(*candidate);
 }
@@ -122,14 +135,10 @@ void Election::CountAnswer(const Envelope& envelope, bool pre,
       candidate->epoch != reply.epoch) {
     return;
   }
-  const Member* voter = state_.Effective().Find(envelope.from.id);
-  if (voter == nullptr || voter->IsLearner() ||
-      (voter->Key() != envelope.from && On(Guard::kRule4Incarnation))) {
-    return;
-  }
+  if (!CountsAsVoter(state_.Effective(), envelope.from)) return;
   Epoch& floor = state_.election().epoch_floor;
   floor = std::max(floor, reply.accepted_epoch);
-  candidate->votes[voter->id] = reply.granted;
+  candidate->votes[envelope.from.id] = reply.granted;
   DecideCampaign(*candidate);
 }
 
@@ -227,27 +236,29 @@ bool Election::WouldVote(const Request& request) const {
 // candidate's configuration decides whether that vote counts (rule 20).
 bool Election::IsFreeToVoteIn(Epoch epoch, const MemberKey& candidate) const {
   if (!On(Guard::kRule20WhoVotes) && !state_.MayCampaign()) return false;
-  if (epoch != state_.epoch()) return epoch > state_.epoch();
-  return state_.hard_state().voted_for == candidate ||
-         !On(Guard::kVoteOncePerEpoch);
+  if (!On(Guard::kVoteOncePerEpoch)) return epoch >= state_.epoch();
+  const bool repeats_vote =
+      epoch == state_.epoch() && state_.hard_state().voted_for == candidate;
+  return epoch > state_.epoch() || repeats_vote;
 }
 
 // Every quorum has a member with each committed record, so none is lost.
 bool Election::HasAllOfOurLog(const Request& request) const {
-  const bool is_shorter = request.last_zxid < state_.log().last();
+  if (!On(Guard::kHistoryRankInVote)) return true;
+  const bool is_up_to_date = request.last_zxid >= state_.log().last();
+  if (!On(Guard::kHistoryInVote)) return is_up_to_date;
   // After an epoch was used twice, a longer log may still be another history.
-  const bool is_other_history =
-      request.epochs.Lacks(state_.commit(), state_.epochs()) &&
-      On(Guard::kHistoryInVote);
-  return !(is_shorter || is_other_history) || !On(Guard::kHistoryRankInVote);
+  const bool has_commit_point =
+      !request.epochs.Lacks(state_.commit(), state_.epochs());
+  return is_up_to_date && has_commit_point;
 }
 
 // Rule 19: a leader that is heard stays, unless it has asked for this election.
 bool Election::WouldDisturbALeader(const Request& request) const {
+  if (!On(Guard::kStickiness) || !On(Guard::kRule19NoDisturbance)) return false;
   const bool is_transfer =
       request.transfer_of != 0 && request.transfer_of == state_.epoch();
-  return !is_transfer && HearsALeaderOtherThan(state_, request.candidate.id) &&
-         On(Guard::kStickiness) && On(Guard::kRule19NoDisturbance);
+  return !is_transfer && HearsALeaderOtherThan(state_, request.candidate.id);
 }
 
 }  // namespace quorate::consensus

@@ -37,10 +37,10 @@ bool Broadcaster::MaySendRecords(const Progress& peer) const {
   // Rule 20: with an uncommitted NEWLEADER, a learner would refuse its vote to
   // a candidate of an earlier epoch that has promoted it, and could not win
   // itself. No member might then be able to.
-  if (state_.commit() < leader_.newleader &&
-      !state_.configuration().IsVoter(peer.key) && On(Guard::kLearnersWait)) {
-    return false;
-  }
+  bool is_eligible = state_.commit() >= leader_.newleader ||
+                     state_.configuration().IsVoter(peer.key);
+  if (!On(Guard::kLearnersWait)) is_eligible = true;
+  if (!is_eligible) return false;
   // A member whose disk has stalled still answers heartbeats, and keeps in
   // memory what it is sent.
   return peer.UnsyncedBytes(state_.log()) <
@@ -105,8 +105,8 @@ void Broadcaster::SendHeartbeats() {
 // Records of an earlier epoch are never committed by counting. They commit with
 // NEWLEADER (Raft, section 5.4.2).
 bool Broadcaster::AdvanceCommit() {
-  const Zxid own =
-      On(Guard::kSyncBeforeOwnCount) ? state_.durable() : state_.log().last();
+  Zxid own = state_.durable();
+  if (!On(Guard::kSyncBeforeOwnCount)) own = state_.log().last();
   const auto reached = [&](MemberId id) {
     if (id == state_.key().id) return own;
     const auto peer = leader_.peers.find(id);
@@ -114,12 +114,11 @@ bool Broadcaster::AdvanceCommit() {
   };
   const Zxid quorum =
       state_.Effective().QuorumZxid(reached, Guard::kQuorumOfBothInCommit);
-  if (quorum <= state_.commit()) return false;
-  if (quorum.epoch() != state_.epoch() && On(Guard::kOwnEpochCommit)) {
-    return false;
-  }
-  LogWriter(state_).Commit(quorum);
-  return true;
+  bool is_own_epoch = quorum.epoch() == state_.epoch();
+  if (!On(Guard::kOwnEpochCommit)) is_own_epoch = true;
+  const bool advances = quorum > state_.commit() && is_own_epoch;
+  if (advances) LogWriter(state_).Commit(quorum);
+  return advances;
 }
 
 }  // namespace quorate::consensus

@@ -10,11 +10,13 @@ namespace {
 
 // Only the leader commits NEWLEADER, a configuration, and the barrier after it.
 bool MayOffer(const CoreState& state, const Leader& leader) {
-  return !state.IsUnsafe() &&
-         (state.commit() >= leader.newleader ||
-          !On(Guard::kOfferAfterNewLeader)) &&
-         (state.commit() > state.configurations().Newest().zxid ||
-          !On(Guard::kOfferAfterConfiguration));
+  if (state.IsUnsafe()) return false;
+  bool newleader_committed = state.commit() >= leader.newleader;
+  if (!On(Guard::kOfferAfterNewLeader)) newleader_committed = true;
+  const bool barrier_committed =
+      state.commit() > state.configurations().Newest().zxid;
+  if (!On(Guard::kOfferAfterConfiguration)) return newleader_committed;
+  return newleader_committed && barrier_committed;
 }
 
 // Reads wait for an offer unless its receiver reports that it has not synced so
@@ -29,8 +31,8 @@ bool ReportsSyncs(const CoreState& state, const Progress& peer) {
 
 Zxid NextOffer(const CoreState& state, const Leader& leader,
                const Progress& peer) {
-  const Zxid own =
-      On(Guard::kOfferWithinOwnSync) ? state.durable() : state.log().last();
+  Zxid own = state.durable();
+  if (!On(Guard::kOfferWithinOwnSync)) own = state.log().last();
   const Zxid known = std::max(state.commit(), peer.offered);
   if (std::min(own, peer.sent) <= known || !MayOffer(state, leader) ||
       !ReportsSyncs(state, peer)) {
@@ -40,9 +42,8 @@ Zxid NextOffer(const CoreState& state, const Leader& leader,
     if (id == state.key().id) return own;
     const auto other = leader.peers.find(id);
     if (other == leader.peers.end()) return Zxid();
-    return id == peer.key.id || !On(Guard::kOfferCountsSynced)
-               ? other->second.sent
-               : other->second.match;
+    if (!On(Guard::kOfferCountsSynced)) return other->second.sent;
+    return id == peer.key.id ? other->second.sent : other->second.match;
   });
   const Zxid offer = std::min(quorum, own);
   return offer > known ? offer : Zxid();
@@ -59,8 +60,9 @@ Zxid MostCommittedByOffer(const Leader& leader, Zxid offered, uint64_t round) {
   Zxid most;
   for (const auto& [id, peer] : leader.peers) {
     Zxid committed = std::min(offered, peer.offered);
-    if (peer.synced_round >= round && On(Guard::kReadIgnoresUnsynced))
-      committed = std::min(committed, peer.synced);
+    bool has_reported = peer.synced_round >= round;
+    if (!On(Guard::kReadIgnoresUnsynced)) has_reported = false;
+    if (has_reported) committed = std::min(committed, peer.synced);
     most = std::max(most, committed);
   }
   return most;
