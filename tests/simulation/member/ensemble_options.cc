@@ -1,5 +1,6 @@
 #include "tests/simulation/member/ensemble_options.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -147,6 +148,19 @@ void DrawZooKeeperClients(EnsembleOptions& options) {
   options.rates.stranded_writes = Rate(random, 75, kSecond, 3 * kSecond);
 }
 
+// A slow heartbeat with a contact limit to match, beside the short sessions of
+// every seed. Uses its own random stream too.
+void DrawSlowHeartbeat(EnsembleOptions& options) {
+  SeededRandom random(options.seed ^ 0x736c'6f77u);
+  if (random.Below(8) != 0) return;
+  consensus::Options& core = options.member.replica.core;
+  core.heartbeat_ms = random.Between(150, 600);
+  core.election_ms = core.heartbeat_ms * random.Between(3, 4);
+  consensus::Limits& limits = options.limits;
+  limits.contact_ms = core.heartbeat_ms * 5 / 2;
+  limits.dead_ms = std::max(limits.dead_ms, limits.contact_ms);
+}
+
 }  // namespace
 
 EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
@@ -181,6 +195,7 @@ EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
   options.max_downtime = random.Between(500, 5'000) * kMillisecond;
   options.max_fault_duration = random.Between(500, 5'000) * kMillisecond;
   options.faulty_phase = random.Between(8, 25) * kSecond;
+  DrawSlowHeartbeat(options);
   consensus::Options& core = options.member.replica.core;
   core.listen_ms = 2 * core.election_ms + 200;
   core.await_order = random.Below(3) == 0;

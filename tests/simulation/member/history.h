@@ -79,6 +79,7 @@ struct ConnectionRecord {
   bool at_most_once = false;
   consensus::ClientPin pin = {};  // as shown
   uint64_t opened = 0;            // sequence number
+  Micros opened_at = 0;
   std::vector<HeardRecord> heard = {};
   std::vector<int> submissions = {};
   bool lost = false;  // the client knows that nothing more will come

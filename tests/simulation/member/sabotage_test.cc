@@ -120,8 +120,9 @@ TEST(SabotageTest, NothingIsFoundWithoutSabotage) {
 // A member had to stop as it could not read the snapshot that it had received.
 TEST(SabotageTest, AStopForAnErrorOfTheDiskIsNotNeedless) {
   constexpr uint64_t kSeed = 99'004'238;
-  // ZooKeeper clients would make it a different run.
+  // ZooKeeper clients or a slow heartbeat would make it a different run.
   ASSERT_EQ(DrawEnsembleOptions(kSeed).member.replica.zookeeper_address, "");
+  ASSERT_LE(DrawEnsembleOptions(kSeed).member.replica.core.heartbeat_ms, 120);
   EXPECT_THAT(Objections(kSeed, Sabotage::kNone), IsEmpty());
 }
 

@@ -126,7 +126,8 @@ void SimClient::Connect() {
                                     .session = session_,
                                     .resumes = resumes,
                                     .at_most_once = options_.at_most_once,
-                                    .pin = pin_});
+                                    .pin = pin_,
+                                    .opened_at = world_.now()});
   world_.trace.Line(
       TraceKind::kClient, index_,
       {static_cast<uint64_t>(member), static_cast<uint64_t>(session_id_.value)},

@@ -1,9 +1,10 @@
-// Of the checks on sessions and what they own: sessions.cc, ephemerals.cc and
-// sequentials.cc.
+// Of the checks on sessions and what they own: sessions.cc,
+// clients_expire_first.cc, ephemerals.cc and sequentials.cc.
 
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "coord/replica/client_message.h"
 #include "coord/tree/error.h"
 #include "coord/tree/txn/request.h"
@@ -102,6 +103,45 @@ TEST_F(SessionsTest, AcceptsTheNewsOfAnEndThatIs) {
   builder_.Goodbye(client_.connection,
                    tree::Error(tree::ErrorCode::kSessionExpired, ""));
   EXPECT_THAT(Sessions(), IsEmpty());
+}
+
+class ClientsExpireFirstTest : public SessionsTest {
+ protected:
+  ClientsExpireFirstTest() { builder_.Wait(kSecond / 2); }
+
+  // Expires the session 1.2 timeouts after it was opened.
+  std::vector<std::string> Expire() {
+    builder_.Wait(700 * kMillisecond);
+    builder_.CommitClose(client_.session, 0);
+    const History& history = builder_.history();
+    EnsembleViolations violations;
+    CheckClientsExpireFirst(history, ReplayHistory(history, nullptr),
+                            violations);
+    return NamesOf(violations);
+  }
+};
+
+TEST_F(ClientsExpireFirstTest, RejectsAnExpirySoonAfterAnAnsweredPing) {
+  builder_.AskOther(client_.connection, replica::Ping());
+  builder_.Answer(client_.connection, HistoryBuilder::Z(1), {});
+  EXPECT_THAT(Expire(), ElementsAre("clients_expire_first"));
+}
+
+TEST_F(ClientsExpireFirstTest, RejectsAnExpirySoonAfterAWelcome) {
+  const int resumed = builder_.Connect(0, client_.session, /*resumes=*/true);
+  builder_.history().connections.back().opened_at = builder_.now();
+  builder_.Welcome(resumed, HistoryBuilder::Z(1), 0);
+  EXPECT_THAT(Expire(), ElementsAre("clients_expire_first"));
+}
+
+TEST_F(ClientsExpireFirstTest, AcceptsItAfterAnswersThatProveNothing) {
+  builder_.Ask(client_.connection, {true, replica::Exists{"/", false}});
+  builder_.Answer(client_.connection, HistoryBuilder::Z(1), tree::Stat());
+  builder_.AskOther(client_.connection, replica::Ping());
+  builder_.Answer(client_.connection, Zxid(), {}, absl::UnavailableError(""),
+                  /*not_taken=*/true);
+  builder_.AskOther(client_.connection, replica::Ping());
+  EXPECT_THAT(Expire(), IsEmpty());
 }
 
 // --- Ephemerals -------------------------------------------------------------

@@ -1,0 +1,45 @@
+#include "tests/simulation/member/cut_off.h"
+
+#include <cstdint>
+
+#include "gtest/gtest.h"
+
+namespace quorate::simulation {
+namespace {
+
+void ExpectNoOverlap(CutOff kind) {
+  for (uint64_t seed = 1; seed <= 25; ++seed) {
+    for (const EnsembleViolation& violation :
+         RunCutOff(kind, DrawCutOffOptions(seed))) {
+      ADD_FAILURE() << "seed " << seed << ": " << violation.check << ": "
+                    << violation.text;
+    }
+  }
+}
+
+TEST(CutOffTest, ClientsOfFollowersExpireFirst) {
+  ExpectNoOverlap(CutOff::kFollowers);
+}
+
+TEST(CutOffTest, ClientsExpireFirstAfterAOneWayCut) {
+  ExpectNoOverlap(CutOff::kFollowersUnheard);
+  ExpectNoOverlap(CutOff::kFollowersDeaf);
+}
+
+// This is why --min-session-ms should be at least 800.
+TEST(CutOffTest, VeryShortSessionsCanOverlap) {
+  EnsembleOptions options = DrawCutOffOptions(1);
+  options.member.replica.min_session_ms = 300;
+  for (SimClientOptions& client : options.clients) client.session_ms = 300;
+  const EnsembleViolations found = RunCutOff(CutOff::kFollowers, options);
+  ASSERT_FALSE(found.empty());
+  EXPECT_EQ(found.front().check, "clients_expire_first");
+}
+
+TEST(CutOffTest, ClientsOfTheOldLeaderExpireFirst) {
+  ExpectNoOverlap(CutOff::kLeader);
+  ExpectNoOverlap(CutOff::kLeaderAndFollower);
+}
+
+}  // namespace
+}  // namespace quorate::simulation
