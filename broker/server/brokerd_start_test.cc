@@ -36,6 +36,16 @@ class BrokerdStartTest : public testing::Test {
         << process.Stderr();
   }
 
+  // Kills the broker if it runs, and starts it on another port.
+  void ExpectReadyAtAnotherAddress(TestBroker& broker) {
+    const std::string address = absl::StrCat("127.0.0.1:", server::FreePort());
+    broker.Run({"--endpoints", ensemble_.endpoints()[0], "--listen", address});
+    ASSERT_TRUE(broker.process().WaitFor("msg=\"ready\""))
+        << broker.process().Stderr();
+    EXPECT_TRUE(absl::StrContains(
+        session_->GetData(BrokerPath(broker.id())).value().data, address));
+  }
+
   Ensemble ensemble_{1};
   std::unique_ptr<client::Session> session_;
 };
@@ -125,6 +135,28 @@ TEST_F(BrokerdStartTest, ANewDirectoryTakesTheIdOfADeadOne) {
   broker.Kill();
   next.Start();
   EXPECT_TRUE(next.WaitUntilReady()) << next.process().Stderr();
+}
+
+TEST_F(BrokerdStartTest, ACrashedBrokerReturnsAtAnotherAddress) {
+  TestBroker broker(1, ensemble_.endpoints());
+  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  broker.Start();
+  ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
+  ExpectReadyAtAnotherAddress(broker);
+}
+
+// The session outlasts the test, so a broker that waited would not get ready.
+TEST_F(BrokerdStartTest, NoWaitAtTheSameAddressOrAfterSigterm) {
+  TestBroker broker(1, ensemble_.endpoints());
+  ASSERT_EQ(broker.Format({"--bootstrap"}), 0);
+  broker.SetSessionTimeoutMs(300'000);
+  broker.Start();
+  ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
+  broker.Start();
+  ASSERT_TRUE(broker.WaitUntilReady()) << broker.process().Stderr();
+  broker.process().Kill(SIGTERM);
+  ASSERT_EQ(broker.process().Wait(), 0);
+  ExpectReadyAtAnotherAddress(broker);
 }
 
 // As if a copy of its machine had been started. It would go on serving as long
