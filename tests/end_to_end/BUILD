@@ -42,6 +42,7 @@ TOUR = [
     )
     for name, more_programs in {
         "apply": [":steady_writer"],
+        "broker_endpoints": BROKERD,
         "broker_maintenance": BROKERD + ["slow_link.py"],
         "broker_recovery": BROKERD,
         "broker_verbs": BROKERD,
