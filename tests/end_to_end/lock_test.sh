@@ -84,8 +84,20 @@ kill -TERM "${successor}"
 await_exit "${successor}"
 equal 0 "${exit_code}" "exit code of a leader without a command"
 
-# Without a quorum the ensemble is unhealthy, and a holder must stop.
+# With --only-endpoints, a holder keeps an address that is silent at its start.
+endpoints="$(address_of 1),$(address_of 2)"
+quorate cluster pause 2 > /dev/null
+await 0 "" put /awake x --endpoints "${endpoints%,*}"
+hold moving lock /m --only-endpoints --endpoints "${endpoints}" \
+  --timeout 1m
+quorate cluster resume 2 > /dev/null
+await 0 "" member can-stop 1
 quorate cluster kill 1 > /dev/null
+await 0 '/m/*"member":2' who /m --json
+kill -TERM "${holder}"
+stopped moving 137
+
+# Without a quorum the ensemble is unhealthy, and a holder must stop.
 expect 0 "healthy" health --timeout 1m
 hold cut_off lock /l --session-timeout 5s
 "${QUORATE}" lock /l --wait 4s --timeout 2s -- true 2> waiter &
