@@ -23,6 +23,8 @@ client_library(
     ],
 )
 
+exports_files(["helm/quorate/templates/monitoring.yaml"])
+
 INSTALLED = glob([
     "etc/*",
     "library/*",

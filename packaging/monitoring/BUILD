@@ -27,5 +27,6 @@ sh_test(
         "alerts_test.yml",
         "monitoring_test.py",
         ":files",
+        "//packaging:helm/quorate/templates/monitoring.yaml",
     ] + PROGRAMS,
 )

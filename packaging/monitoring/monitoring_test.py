@@ -100,6 +100,28 @@ class RulesTest(unittest.TestCase):
         self.assertEqual(len(ALERTS),
                          (HERE / "alerts.yml").read_text().count("expr:"))
 
+    def test_a_copy_of_the_chart_in_another_namespace_is_another_job(self):
+        # This test has no Helm, so it renders the relabelings itself.
+        template = (HERE.parent / "helm/quorate/templates/monitoring.yaml")
+        steps = template.read_text().split("relabelings:")[1].split("---")[0]
+        for text, value in (('{{ include "quorate.name" . }}', "zk"),
+                            ("{{ .Release.Namespace }}", "production"),
+                            ("Label", "_label")):
+            steps = steps.replace(text, value)
+        targets = [{"targets": [f"{namespace}:7401"],
+                    "labels": {"__meta_kubernetes_namespace": namespace}}
+                   for namespace in ("production", "drill")]
+        with tempfile.NamedTemporaryFile("w") as config:
+            config.write("scrape_configs:\n  - job_name: chart\n"
+                         f"    static_configs: {json.dumps(targets)}\n"
+                         f"    relabel_configs:{steps}")
+            config.flush()
+            found = json.loads(subprocess.check_output(
+                ["promtool", "check", "service-discovery", "--timeout=1s",
+                 config.name, "chart"]))
+        self.assertCountEqual([each["labels"]["job"] for each in found],
+                              ["quorate-production-zk", "quorate-drill-zk"])
+
     def test_finds_the_metrics_of_an_expression(self):
         self.assertEqual(
             selectors('sum by (job) (rate(a{b=~"1|4"}[5m])) > 0.2 or typo'),
