@@ -182,8 +182,9 @@ class Quorate(System):
 
     def start(self) -> None:
         # A local cluster has no limit on the connections from one address.
+        # Its log files are smaller than coordd's default, so ask for that.
         self.ask("cluster", "up", "--members", str(MEMBERS), "--coordd",
-                 self.coordd())
+                 self.coordd(), f"--coordd-flag=--segment-bytes={64 << 20}")
 
     def status(self):
         return self.ask("cluster", "status")

@@ -215,9 +215,9 @@ quorate cluster down > /dev/null
 # given, or none. What has served keeps its flags.
 export QUORATE_DIR="${SCRATCH}/flags"
 good=(--coordd-flag --segment-bytes=4194304)
-expect 5 "none of these flags was saved*: --bogus" \
+expect 5 "none of these flags was saved*again: --bogus" \
   cluster up --members 1 --coordd-flag --bogus
-await_text "${QUORATE_DIR}/cluster.json" '"flags": []'
+if grep bogus "${QUORATE_DIR}/cluster.json"; then fail "a bad flag is saved"; fi
 expect 0 "serving at" cluster up "${good[@]}"
 expect 2 "only to a new cluster" cluster up "${good[@]}"
 quorate cluster down > /dev/null

@@ -29,6 +29,7 @@
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/links.h"
 #include "tools/cluster/local_cluster.h"
+#include "tools/cluster/log_size.h"
 #include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/restore_file.h"
@@ -145,15 +146,15 @@ absl::Status AwaitServing(const ClusterContext& context, LocalCluster& cluster,
 // further `up` would fail with them. Returns what to say about it.
 absl::StatusOr<std::string> ForgetBadFlags(
     LocalCluster& cluster, const std::optional<EndedMember>& ended) {
+  const std::vector<std::string> given =
+      WithoutDefaultLogSize(cluster.file().flags);
   const bool are_bad = ended && ended->exit_code == kBadFlags &&
-                       !cluster.file().flags.empty() &&
-                       cluster.MayChangeFlags();
+                       !given.empty() && cluster.MayChangeFlags();
   if (!are_bad) return std::string();
-  const std::string flags = absl::StrJoin(cluster.file().flags, " ");
   RETURN_IF_ERROR(cluster.SetFlags({}));
   return absl::StrCat(
       "; none of these flags was saved, so pass the correct ones again: ",
-      flags);
+      absl::StrJoin(given, " "));
 }
 
 // Which members run now that `ids` do no more.

@@ -1,10 +1,12 @@
 #include "tools/cluster/local_cluster.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -21,8 +23,10 @@
 namespace quorate::tools {
 namespace {
 
+using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::Not;
 
 constexpr EnsembleId kOld = {1, 2};
 constexpr EnsembleId kFresh = {3, 4};
@@ -188,6 +192,33 @@ TEST_F(LocalClusterTest, AnAttemptThatWasKilledIsNotInTheWay) {
   EXPECT_THAT(std::string(twice.message()), HasSubstr("neither empty"));
 }
 
+TEST_F(LocalClusterTest, OnlyANewClusterGetsSmallLogFiles) {
+  const auto command_line = [this] {
+    SetSleeper();
+    EXPECT_TRUE(cluster_->Start(3).ok());
+    const NamedProcess member = cluster_->ProcessOf({.id = 3}).value();
+    while (StateOf(*member.process) == ProcessState::kRunning) {
+      std::this_thread::yield();
+    }
+    std::string words;
+    std::ifstream file(absl::StrCat("/proc/", member.process->pid, "/cmdline"));
+    std::getline(file, words);
+    EXPECT_TRUE(KillProcess(member).ok());
+    std::ranges::replace(words, '\0', ' ');
+    return words;
+  };
+  EXPECT_THAT(command_line(), HasSubstr(" --segment-bytes 8388608 "));
+
+  ClusterFile older = cluster_->file();
+  older.flags.clear();
+  cluster_.reset();
+  ASSERT_TRUE(SaveCluster(directory_, older).ok());
+  cluster_ =
+      std::make_unique<LocalCluster>(LocalCluster::Open(directory_).value());
+  EXPECT_THAT(command_line(),
+              AllOf(HasSubstr("--listen"), Not(HasSubstr("--segment-bytes"))));
+}
+
 TEST_F(LocalClusterTest, FlagsChangeOnlyBeforeThereIsAnEnsemble) {
   EXPECT_FALSE(cluster_->MayChangeFlags());  // member 3 belongs to one
   std::filesystem::remove_all(DataOf(3));
@@ -202,7 +233,8 @@ TEST_F(LocalClusterTest, FlagsChangeOnlyBeforeThereIsAnEnsemble) {
   EXPECT_FALSE(std::filesystem::exists(DataOf(3)));
   const absl::StatusOr<ClusterFile> file = LoadCluster(directory_);
   ASSERT_TRUE(file.ok()) << file.status();
-  EXPECT_THAT(file->flags, ElementsAre("--limit=a=1"));
+  EXPECT_THAT(file->flags,
+              ElementsAre("--segment-bytes", "8388608", "--limit=a=1"));
   ASSERT_TRUE(cluster_->SetFounded().ok());
   EXPECT_FALSE(cluster_->MayChangeFlags());
 }

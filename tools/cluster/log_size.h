@@ -1,0 +1,30 @@
+// The size of the log files in a local cluster.
+//
+// coordd allocates two files of 64 MiB, which is too much for a laptop. A new
+// cluster therefore saves a smaller size among its flags in cluster.json, where
+// older releases find it too. A size that the user sets always wins.
+
+#ifndef QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
+#define QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
+
+#include <string>
+#include <vector>
+
+namespace quorate::tools {
+
+// Returns the flags to save for a new cluster: the default size, unless `given`
+// has a size, followed by `given`.
+std::vector<std::string> WithDefaultLogSize(std::vector<std::string> given);
+
+// Returns those of the `saved` flags that the user gave.
+std::vector<std::string> WithoutDefaultLogSize(std::vector<std::string> saved);
+
+// Returns the flags for a member that starts now in the directory `home`. They
+// lack the default size if the environment or the member's configuration file
+// has a size, because a flag would override both.
+std::vector<std::string> FlagsToPass(const std::vector<std::string>& saved,
+                                     const std::string& home);
+
+}  // namespace quorate::tools
+
+#endif  // QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
