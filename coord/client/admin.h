@@ -52,7 +52,9 @@ class AdminClient {
   // Of one member, by its endpoint; no other is tried.
   virtual absl::StatusOr<coord::v1::StatusResponse> Status(
       const std::string& endpoint) = 0;
-  // From the leader, if there is one; else from anyone.
+  // From the leader, if there is one; else from any member. Only if no other
+  // endpoint answers does an empty member: its list has no members, version 0
+  // and the default limits. Base a change only on the leader's answer.
   virtual absl::StatusOr<coord::v1::MembersResponse> Members() = 0;
   virtual absl::StatusOr<coord::v1::ChangeMembershipResponse> ChangeMembership(
       const coord::v1::ChangeMembershipRequest& request) = 0;

@@ -53,6 +53,7 @@ TOUR = [
         "demo": BROKERD + DRILL,
         "drill": DRILL,
         "example_worker": ["//coord/client:example"],
+        "first_endpoint": PARTITION,
         "hurried_operator": [],
         "input": BROKERD,
         "life_cycle": [],
