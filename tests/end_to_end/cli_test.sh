@@ -271,6 +271,19 @@ for signal in HUP TERM INT; do
   equal 0 "${exit_code}" "exit code after SIG${signal}"
   expect 1 "NoNode" get /held
 done
+# Commands that set different limits at once do not undo each other.
+quorate create /shared_quota > /dev/null
+for value in {1001..1010}; do
+  setters=()
+  for limit in count bytes hard-count hard-bytes; do
+    quorate quota set /shared_quota "--${limit}" "${value}" > /dev/null &
+    setters+=($!)
+  done
+  for setter in "${setters[@]}"; do wait "${setter}" || fail "a quota set failed"; done
+  expect 0 "znodes*${value}*${value}*bytes*${value}*${value}" quota get /shared_quota
+done
+quorate quota delete /shared_quota
+quorate delete /shared_quota > /dev/null
 # Where nobody may create anything, what is there is enough; also what nobody
 # may read.
 quorate acl set / world:anyone:rwa > /dev/null

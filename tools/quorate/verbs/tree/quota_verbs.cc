@@ -11,6 +11,8 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/error.h"
 #include "coord/client/types.h"
@@ -66,9 +68,14 @@ absl::Status SayNoQuota(Context& context, const std::string& path,
                            {.kind = "NoQuota", .path = path});
 }
 
+struct StoredLimits {
+  tree::QuotaLimits limits;
+  int32_t version = 0;  // of their znode
+};
+
 // NoNode: there is none.
-absl::StatusOr<tree::QuotaLimits> ReadLimits(Context& context,
-                                             const std::string& path) {
+absl::StatusOr<StoredLimits> ReadLimits(Context& context,
+                                        const std::string& path) {
   ASSIGN_OR_RETURN(const client::Data data,
                    context.ReadAs<client::Data>(
                        client::GetData{tree::QuotaLimitsPath(path)}));
@@ -79,7 +86,7 @@ absl::StatusOr<tree::QuotaLimits> ReadLimits(Context& context,
         absl::StrCat("invalid quota \"", Printable(data.data, 200), "\" on ",
                      path, "; set it again with quorate quota set"));
   }
-  return *limits;
+  return StoredLimits{*limits, data.stat.version};
 }
 
 std::string LimitText(int64_t limit) {
@@ -88,8 +95,9 @@ std::string LimitText(int64_t limit) {
 
 absl::Status RunGet(Context& context, const std::string& path) {
   RETURN_IF_ERROR(CheckQuotaPath(path));
-  const absl::StatusOr<tree::QuotaLimits> limits = ReadLimits(context, path);
-  if (!limits.ok()) return SayNoQuota(context, path, limits.status());
+  const absl::StatusOr<StoredLimits> stored = ReadLimits(context, path);
+  if (!stored.ok()) return SayNoQuota(context, path, stored.status());
+  const tree::QuotaLimits& limits = stored->limits;
   ASSIGN_OR_RETURN(const client::Data stats,
                    context.ReadAs<client::Data>(
                        client::GetData{tree::QuotaStatsPath(path)}));
@@ -101,19 +109,19 @@ absl::Status RunGet(Context& context, const std::string& path) {
     console.Print({{"path", path},
                    {"count",
                     {{"used", used.count},
-                     {"soft", limits->count},
-                     {"hard", limits->count_hard}}},
+                     {"soft", limits.count},
+                     {"hard", limits.count_hard}}},
                    {"bytes",
                     {{"used", used.bytes},
-                     {"soft", limits->bytes},
-                     {"hard", limits->bytes_hard}}}});
+                     {"soft", limits.bytes},
+                     {"hard", limits.bytes_hard}}}});
     return absl::OkStatus();
   }
   Table table({"", "USED", "SOFT LIMIT", "HARD LIMIT"});
-  table.Add({"znodes", absl::StrCat(used.count), LimitText(limits->count),
-             LimitText(limits->count_hard)});
-  table.Add({"bytes", absl::StrCat(used.bytes), LimitText(limits->bytes),
-             LimitText(limits->bytes_hard)});
+  table.Add({"znodes", absl::StrCat(used.count), LimitText(limits.count),
+             LimitText(limits.count_hard)});
+  table.Add({"bytes", absl::StrCat(used.bytes), LimitText(limits.bytes),
+             LimitText(limits.bytes_hard)});
   table.Print(console);
   return absl::OkStatus();
 }
@@ -126,19 +134,23 @@ struct SetOptions {
   std::optional<int64_t> bytes_hard;
 };
 
-// The znodes that lead to the limits, the limits, and, as ZooKeeper's command
-// line does, the znode that shows what is used.
-absl::Status WriteLimits(Context& context, const std::string& path,
-                         const std::string& data) {
-  const std::string limits = tree::QuotaLimitsPath(path);
-  absl::Status status = EnsureParents(context, limits);
-  if (status.ok()) status = EnsureZnode(context, limits, data);
-  if (status.ok()) {
-    status =
-        context.Write(client::SetData{.path = limits, .data = data}).status();
-  }
-  if (!status.ok()) return status;
-  return EnsureZnode(context, tree::QuotaStatsPath(path), "");
+// Keeps the limits that `options` leave out. BadVersion or NodeExists: another
+// client has written the quota since this one read it.
+absl::Status UpdateLimits(Context& context, const SetOptions& options) {
+  const absl::StatusOr<StoredLimits> stored = ReadLimits(context, options.path);
+  if (!stored.ok() && KindOf(stored.status()) != "NoNode")
+    return stored.status();
+  tree::QuotaLimits limits = stored.value_or(StoredLimits()).limits;
+  limits.count = options.count.value_or(limits.count);
+  limits.bytes = options.bytes.value_or(limits.bytes);
+  limits.count_hard = options.count_hard.value_or(limits.count_hard);
+  limits.bytes_hard = options.bytes_hard.value_or(limits.bytes_hard);
+  const std::string path = tree::QuotaLimitsPath(options.path);
+  const std::string data = FormatLimits(limits);
+  if (stored.ok())
+    return context.Write(client::SetData{path, data, stored->version}).status();
+  RETURN_IF_ERROR(EnsureParents(context, path));
+  return context.Write(client::Create{.path = path, .data = data}).status();
 }
 
 absl::Status RunSet(Context& context, const SetOptions& options) {
@@ -149,16 +161,16 @@ absl::Status RunSet(Context& context, const SetOptions& options) {
         "no limit given; pass --count, --bytes, --hard-count or --hard-bytes");
   }
   RETURN_IF_ERROR(CheckExists(context, options.path));
-  absl::StatusOr<tree::QuotaLimits> limits = ReadLimits(context, options.path);
-  if (!limits.ok() && KindOf(limits.status()) == "NoNode") {
-    limits = tree::QuotaLimits();
-  }
-  if (!limits.ok()) return limits.status();
-  limits->count = options.count.value_or(limits->count);
-  limits->bytes = options.bytes.value_or(limits->bytes);
-  limits->count_hard = options.count_hard.value_or(limits->count_hard);
-  limits->bytes_hard = options.bytes_hard.value_or(limits->bytes_hard);
-  RETURN_IF_ERROR(WriteLimits(context, options.path, FormatLimits(*limits)));
+  const absl::Time deadline = absl::Now() + context.timeout();
+  absl::Status status;
+  do {
+    status = UpdateLimits(context, options);
+  } while ((client::IsError(status, "BadVersion") ||
+            client::IsError(status, "NodeExists")) &&
+           absl::Now() < deadline);
+  RETURN_IF_ERROR(status);
+  // ZooKeeper's command line also creates the znode that shows what is used.
+  RETURN_IF_ERROR(EnsureZnode(context, tree::QuotaStatsPath(options.path), ""));
   return RunGet(context, options.path);
 }
 
