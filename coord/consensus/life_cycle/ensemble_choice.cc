@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/guard.h"
+#include "coord/consensus/life_cycle/lost_disk.h"
 #include "coord/consensus/life_cycle/older_formats.h"
 #include "coord/consensus/membership/displacement.h"
 
@@ -21,6 +22,15 @@ bool FlagsName(const Options& options, const std::string& address) {
   return std::ranges::count(options.seeds, address) > 0 ||
          std::ranges::count(options.manifest->founders, address,
                             &Manifest::Founder::address) > 0;
+}
+
+// A founder takes a new id, asks to be admitted, or is a member already. Any
+// other veto only keeps it from founding; see Founder::OnVeto().
+bool LeadsToJoin(const CoreState& state, const FoundingVeto& veto) {
+  return NeedsNewId(veto.refusal) ||
+         (veto.configuration != nullptr &&
+          (veto.configuration->IsVoter(state.key()) ||
+           ListsMostVoters(*state.options().manifest, *veto.configuration)));
 }
 
 }  // namespace
@@ -109,12 +119,14 @@ void EnsembleChoice::Observe(CoreState& state, const Envelope& envelope) {
   if (const auto* veto = std::get_if<FoundingVeto>(&envelope.message)) {
     answer.claim =
         ClaimOf(envelope, *veto, state.options(), state.hard_state());
+    answer.leads_to_join = LeadsToJoin(state, *veto);
     if (veto->configuration != nullptr)
       answer.replaced = veto->configuration->replaced();
   } else if (const auto* founded = std::get_if<Founded>(&envelope.message);
              founded != nullptr &&
              founded->incarnation == state.key().incarnation) {
     answer.claim = Claim::kExpectsIt;
+    answer.leads_to_join = true;
   } else {
     return;
   }
@@ -167,11 +179,21 @@ EnsembleId EnsembleChoice::Chosen() const {
                                                           : EnsembleId();
 }
 
+bool EnsembleChoice::CanJoinFollow(EnsembleId ensemble) const {
+  return state_.As<Founding>() == nullptr ||
+         std::ranges::any_of(answers_, [&](const auto& entry) {
+           const EnsembleAnswer& answer = entry.second;
+           return answer.ensemble == ensemble && answer.leads_to_join &&
+                  IsRecent(answer);
+         });
+}
+
 std::string EnsembleChoice::DescribeDoubt() const {
   const EnsembleAnswer* best = Best();
   if (best == nullptr) return "";
   const EnsembleId other = Competitor(*best);
   if (other.IsNone()) {
+    if (!CanJoinFollow(best->ensemble)) return "";
     return absl::StrCat("about to join ensemble ", ToString(best->ensemble),
                         ", unless another one answers too");
   }

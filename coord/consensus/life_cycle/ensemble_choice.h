@@ -46,7 +46,8 @@ class EnsembleChoice {
 
   // Returns none while the machine must wait.
   EnsembleId Chosen() const;
-  // Says why it must wait. Empty if no ensemble fits its list.
+  // Says why it must wait. Empty if no ensemble fits its list, or if the one
+  // that fits would never take it with these flags.
   std::string DescribeDoubt() const;
   // The addresses from which the chosen ensemble has answered recently.
   std::vector<std::string> ChosenAddresses() const;
@@ -61,6 +62,7 @@ class EnsembleChoice {
   const EnsembleAnswer* Best() const;
   // Returns another ensemble that may be the machine's own rather than `best`.
   EnsembleId Competitor(const EnsembleAnswer& best) const;
+  bool CanJoinFollow(EnsembleId ensemble) const;
 
   const CoreState& state_;
   const std::map<std::string, EnsembleAnswer>& answers_;

@@ -136,6 +136,33 @@ TEST(EnsembleChoiceTest, BetweenTwoEqualClaimsAPersonDecides) {
   EXPECT_NE(WaitsFor(core.state()).find("joins neither"), std::string::npos);
 }
 
+// Returns what an empty founder says once member 4 has vetoed for a moment.
+std::string WaitsForAfterVetoOf(const Configuration& members) {
+  Core core = EmptyMachine(ManifestOf(3));
+  core.Step(From(4, 2, kEnsemble,
+                 FoundingVeto{core.state().hard_state().manifest_hash,
+                              {Rule::kUnanimousBootstrap, "exists", {}, {}},
+                              "",
+                              std::make_shared<const Configuration>(members)}));
+  core.Tick(100);
+  return WaitsFor(core.state());
+}
+
+TEST(EnsembleChoiceTest, ItAnnouncesAJoinOnlyIfOneCanFollow) {
+  Configuration::Parts parts = Founders(5).parts();
+  parts.founders_hash = ManifestOf(3).FoundersHash();
+  const std::string listed =
+      WaitsForAfterVetoOf(Configuration::FromParts(parts).value());
+  EXPECT_NE(listed.find("about to join"), std::string::npos) << listed;
+
+  // The list names only one of the remaining voters.
+  parts.members = {parts.members[0], parts.members[3], parts.members[4]};
+  const std::string outdated =
+      WaitsForAfterVetoOf(Configuration::FromParts(parts).value());
+  EXPECT_EQ(outdated.find("about to join"), std::string::npos) << outdated;
+  EXPECT_NE(outdated.find("--join " + AddressOf(4)), std::string::npos);
+}
+
 // It must wait for Founded, which needs no leader.
 TEST(EnsembleChoiceTest, AVoterThatMissedTheFoundingDoesNotJoin) {
   Options options = OptionsOf(2);

@@ -25,6 +25,8 @@ struct EnsembleAnswer {
   Claim claim = Claim::kNone;
   std::vector<EnsembleId> replaced = {};
   int64_t heard_ms = 0;
+  // A founder acts on this answer once it has chosen the ensemble.
+  bool leads_to_join = false;
 };
 
 struct LifeCycleMemory {
