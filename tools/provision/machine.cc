@@ -110,7 +110,8 @@ std::string DescribeTrouble(const Machine& machine) {
     case MemberInfo::FITNESS_SILENT:
       return name +
              " does not answer the leader; start it, or replace it if it is "
-             "gone for good";
+             "gone for good. If it runs at another address, use `quorate "
+             "member update`";
     case MemberInfo::FITNESS_DISK_HUNG:
       return name +
              " stores no writes, because its disk is hung or full; free some "

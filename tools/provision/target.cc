@@ -114,11 +114,15 @@ absl::Status CheckNewcomer(const DeclaredMember& declared,
   if (configuration.WasRemoved(id))
     return WasRemovedError(id, declared.address);
   if (const Member* holder = configuration.Find(id); holder != nullptr) {
-    return RuleError(
-        Rule::kNoResurrection,
-        absl::StrCat(who, " has the id ", ToString(id),
-                     ", which the member at ", holder->address,
-                     " has; give the new member an id that was never used"));
+    const std::string advice =
+        holder->incarnation.value == status.incarnation()
+            ? absl::StrCat("if it has moved, run `quorate member update ",
+                           ToString(id), " ", declared.address, "`")
+            : "give the new member an id that was never used";
+    return RuleError(Rule::kNoResurrection,
+                     absl::StrCat(who, " has the id ", ToString(id),
+                                  ", which the member at ", holder->address,
+                                  " has; ", advice));
   }
   return absl::OkStatus();
 }

@@ -217,6 +217,9 @@ TEST_F(TargetTest, RefusesIdsAndAddressesOfOthers) {
   Declare(0, "h:5");
   answers_.insert_or_assign("h:5", Newcomer(3));
   ExpectError(ExitCode::kRefused, "has the id 3, which the member at h:3 has");
+  ExpectError(ExitCode::kRefused, "run `quorate member update 3 h:5`");
+  answers_.at("h:5")->set_incarnation(7);
+  ExpectError(ExitCode::kRefused, "an id that was never used");
   declaration_.members.back().id = 6;
   answers_.insert_or_assign("h:5", Newcomer());
   ExpectError(ExitCode::kUsage, "is member 5, but the declaration says 6");

@@ -163,6 +163,22 @@ void SortById(std::vector<Member>& members) {
             [](const Member& a, const Member& b) { return a.id < b.id; });
 }
 
+std::string WhyIdIsTaken(const Member& holder, const Member& newcomer) {
+  const std::string id = ToString(holder.id);
+  if (holder.incarnation != newcomer.incarnation) {
+    return absl::StrCat("id ", id, " is in use by the member at ",
+                        holder.address,
+                        " with another data directory; give the newcomer an id "
+                        "that was never used");
+  }
+  std::string why =
+      absl::StrCat("member ", id, " belongs to the ensemble already");
+  if (holder.address == newcomer.address) return why;
+  return absl::StrCat(why, ", at ", holder.address,
+                      "; if it has moved, run `quorate member update ", id, " ",
+                      newcomer.address, "`");
+}
+
 }  // namespace
 
 bool MembershipChange::ChangesVoters(const Configuration& configuration) const {
@@ -245,15 +261,8 @@ absl::Status Configuration::CheckIdentities(
                        " was removed and is never admitted again; give the "
                        "newcomer an id that was never used"));
     }
-    if (const Member* holder = Find(member.id); holder != nullptr) {
-      return Nonsense(
-          holder->incarnation == member.incarnation
-              ? absl::StrCat("member ", id, " belongs to the ensemble already")
-              : absl::StrCat("id ", id, " is in use by the member at ",
-                             holder->address,
-                             " with another data directory; "
-                             "give the newcomer an id that was never used"));
-    }
+    if (const Member* holder = Find(member.id); holder != nullptr)
+      return Nonsense(WhyIdIsTaken(*holder, member));
     if (!change.displaced.IsNone()) continue;
     absl::Status is_free = CheckAddressIsFree(member.address, *this);
     if (!is_free.ok()) return is_free;

@@ -245,6 +245,11 @@ TEST(ConfigurationTest, RequestThatDoesNotFitTheMembersIsRefused) {
        }},
       {"member 2 belongs to the ensemble already",
        [](auto& m) { m.add_learners = MakeMembers({2}); }},
+      {"if it has moved, run `quorate member update 2 host:9`",
+       [](auto& m) {
+         m.add_learners = MakeMembers({2});
+         m.add_learners[0].address = "host:9";
+       }},
       {"id 2 is in use by the member at host:2 with another data directory",
        [](auto& m) {
          m.add_learners = MakeMembers({2});
