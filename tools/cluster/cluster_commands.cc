@@ -115,7 +115,8 @@ absl::StatusOr<ClusterNode> FindNode(const ClusterContext& context,
   std::vector<std::string> words;
   const bool is_number = absl::SimpleAtoi(word, &id);
   for (const ClusterMember& member : cluster.members) {
-    if (is_number && member.id == id) return ClusterNode{.id = id};
+    if (is_number && (member.id == id || cluster.IdInEnsemble(member.id) == id))
+      return ClusterNode{.id = member.id};
     if (!member.retired) words.push_back(absl::StrCat(member.id));
   }
   words.push_back("leader");

@@ -119,7 +119,9 @@ Json StatusJson(const SeenMember& seen) {
                {"metrics", member.metrics},
                {"answers", seen.status.ok()},
                {"retired", member.retired},
-               {"zookeeper", member.ZooKeeperAddress()}};
+               {"zookeeper", member.ZooKeeperAddress()},
+               {"member_id",
+                member.successor_id != 0 ? member.successor_id : member.id}};
   if (seen.status.ok()) {
     json["role"] = seen.status->role();
     json["serving"] = seen.status->serving();
@@ -151,6 +153,7 @@ void PrintStatus(const Console& console, const std::vector<SeenMember>& members,
   Table table(
       {"MEMBER", "PROCESS", "PID", "ROLE", "ADDRESS", "METRICS", "ZOOKEEPER"});
   std::vector<uint64_t> retired;
+  std::string new_ids;
   const auto add = [&table](const std::string& name, const auto& server,
                             const auto& seen, const std::string& zookeeper) {
     const bool gone = seen.state == ProcessState::kGone;
@@ -164,6 +167,11 @@ void PrintStatus(const Console& console, const std::vector<SeenMember>& members,
       retired.push_back(member.id);
       continue;
     }
+    if (member.successor_id != 0) {
+      absl::StrAppend(&new_ids, "member ", member.id, " has the new id ",
+                      member.successor_id,
+                      " in the ensemble; the cluster commands accept both\n");
+    }
     add(absl::StrCat(member.id), member, seen, member.ZooKeeperAddress());
     if (!seen.status.ok()) table.PaintLast(Colour::kYellow);
     if (seen.Leads()) table.PaintLast(Colour::kGreen);
@@ -174,6 +182,7 @@ void PrintStatus(const Console& console, const std::vector<SeenMember>& members,
     if (seen.IsController()) table.PaintLast(Colour::kGreen);
   }
   table.Print(console);
+  if (!new_ids.empty()) console.out << "\n" << new_ids;
   if (!retired.empty()) {
     console.out << "\npermanently removed: " << absl::StrJoin(retired, ", ")
                 << "\n";
