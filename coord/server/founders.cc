@@ -124,6 +124,16 @@ void PrepareFounding(MemberId id, consensus::Options& core) {
   }
 }
 
+bool FoundsUnasked(const consensus::Options& flags) {
+  const auto is_own = [&](const std::string& address) {
+    return address == flags.address;
+  };
+  return flags.manifest && !flags.await_order &&
+         std::ranges::all_of(flags.manifest->founders, is_own,
+                             &Founder::address) &&
+         std::ranges::all_of(flags.seeds, is_own);
+}
+
 absl::Status SetLimit(absl::string_view text, consensus::Limits& limits) {
   const std::pair<absl::string_view, absl::string_view> parts =
       absl::StrSplit(text, absl::MaxSplits('=', 1));

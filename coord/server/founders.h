@@ -27,6 +27,10 @@ absl::StatusOr<std::vector<std::string>> ParseSeeds(absl::string_view text);
 // lists member `id`.
 void PrepareFounding(MemberId id, consensus::Options& core);
 
+// Whether a machine with these flags and an empty disk creates an ensemble
+// without asking any other member or waiting for an operator.
+bool FoundsUnasked(const consensus::Options& flags);
+
 // Sets the limit that "NAME=VALUE" names. InvalidArgument: there is none of
 // that name, or the value is no number. Ranges are not checked here.
 absl::Status SetLimit(absl::string_view text, consensus::Limits& limits);

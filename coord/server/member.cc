@@ -272,6 +272,7 @@ absl::StatusOr<std::unique_ptr<replica::Replica>> Member::LoadReplica(
   if (replica->core().IsUnsafe()) WarnOfStaticMembership(replica->core());
   WarnOfAddress(replica->core());
   WarnOfEditedList(replica->core());
+  WarnOfLoneFounder(replica->core());
   return replica;
 }
 
@@ -319,6 +320,28 @@ void Member::WarnOfEditedList(const consensus::CoreState& core) {
       "the list of founders differs from the membership, and has no "
       "effect",
       {{"members", core.configuration().Describe()}, {"advice", difference}});
+}
+
+// The others call a rebuilt machine only for as long as they list its member.
+void Member::WarnOfLoneFounder(const consensus::CoreState& core) {
+  const auto is_other_voter = [&](const consensus::Member& member) {
+    return member.voter && member.id != core.key().id;
+  };
+  if (has_warned_of_lone_founder_ || !FoundsUnasked(settings_.replica.core) ||
+      std::ranges::none_of(core.configuration().members(), is_other_voter)) {
+    return;
+  }
+  has_warned_of_lone_founder_ = true;
+  logger_.Log(
+      LogLevel::kWarn, "this member's flags can create a second ensemble",
+      {{"why",
+        "other members vote now, but --founders names only this one; if it is "
+        "removed and its machine is rebuilt with these flags, it starts an "
+        "empty ensemble at this address"},
+       {"advice",
+        "add --await-init to its flags, also wherever the machine is "
+        "provisioned from; in a file that is `await-init = true`, and in a "
+        "container COORDD_AWAIT_INIT=true"}});
 }
 
 // A member that starts with an ensemble has done this already.
@@ -470,6 +493,7 @@ void Member::StartThreads() {
       FollowLimits(replica.core());
       BlockZooKeeperOnce(replica.core());
       AdviseNewcomer(replica.core());
+      WarnOfLoneFounder(replica.core());
     });
     for (const consensus::Event& event : events) {
       // A newcomer that can never be taken need not go on asking.

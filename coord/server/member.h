@@ -88,6 +88,7 @@ class Member : private rpc::DeliverySink {
   void WarnOfStaticMembership(const consensus::CoreState& core);
   void WarnOfAddress(const consensus::CoreState& core);
   void WarnOfEditedList(const consensus::CoreState& core);
+  void WarnOfLoneFounder(const consensus::CoreState& core);
   void AdviseNewcomer(const consensus::CoreState& core);
   void BlockZooKeeperOnce(const consensus::CoreState& core);
   absl::Status CheckTls(const consensus::CoreState& core);
@@ -123,6 +124,7 @@ class Member : private rpc::DeliverySink {
   // The replica's thread sets these only until it has called End().
   std::optional<start::StopFacts> ended_;
   bool has_blocked_zookeeper_ = false;
+  bool has_warned_of_lone_founder_ = false;
   AdviceFacts advice_facts_;
   std::optional<AgreedFounding> founding_;
   bool is_newcomer_ =

@@ -69,6 +69,7 @@ TOUR = [
         "playbook": [":steady_writer"],
         "produce_consume": BROKERD,
         "readiness": [],
+        "rebuilt_advice": [],
         "reprovision": [],
         "rescue": [],
         "resize": [":steady_writer"],
