@@ -1,5 +1,5 @@
 // Errors of the broker: a Status with an ErrorInfo (coord/client/error.h) whose
-// kind is one of those that docs/broker.md lists.
+// kind is one of those that docs/reference/messages.md lists.
 
 #ifndef QUORATE_BROKER_ERROR_BROKER_ERROR_H_
 #define QUORATE_BROKER_ERROR_BROKER_ERROR_H_

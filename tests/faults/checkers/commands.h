@@ -13,8 +13,8 @@
 //   - no service: a command did not succeed within kServiceLimit, although the
 //     cluster had had kSettleTime to recover, and at most one broker was
 //     faulty. Writes may fail if that broker is cut from the others, and all
-//     restarted during the cut; see "Brokers that are cut off" in
-//     docs/broker.md;
+//     restarted during the cut; see "Brokers" in
+//     docs/reference/known-faults.md;
 //   - controllers that keep taking turns during one fault.
 // It does not look at the order of lines, or at duplicates.
 
