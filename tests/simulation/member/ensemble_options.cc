@@ -163,7 +163,7 @@ void DrawSlowHeartbeat(EnsembleOptions& options) {
 
 }  // namespace
 
-EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
+EnsembleOptions DrawEnsembleOptions(uint64_t seed, Heartbeats heartbeats) {
   // Not the world's own stream, so that options and run do not correlate.
   SeededRandom random(seed ^ 0x7768'6f6c'6521u);
   EnsembleOptions options;
@@ -195,7 +195,7 @@ EnsembleOptions DrawEnsembleOptions(uint64_t seed) {
   options.max_downtime = random.Between(500, 5'000) * kMillisecond;
   options.max_fault_duration = random.Between(500, 5'000) * kMillisecond;
   options.faulty_phase = random.Between(8, 25) * kSecond;
-  DrawSlowHeartbeat(options);
+  if (heartbeats == Heartbeats::kAny) DrawSlowHeartbeat(options);
   consensus::Options& core = options.member.replica.core;
   core.listen_ms = 2 * core.election_ms + 200;
   core.await_order = random.Below(3) == 0;

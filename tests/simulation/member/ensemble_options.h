@@ -60,8 +60,11 @@ struct EnsembleOptions {
   Sabotage sabotage = Sabotage::kNone;
 };
 
+enum class Heartbeats { kAny, kNeverSlow };
+
 // The options of `seed`. The same everywhere.
-EnsembleOptions DrawEnsembleOptions(uint64_t seed);
+EnsembleOptions DrawEnsembleOptions(uint64_t seed,
+                                    Heartbeats heartbeats = Heartbeats::kAny);
 
 // A few lines for the head of a trace.
 std::string Describe(const EnsembleOptions& options);

@@ -16,7 +16,10 @@ namespace {
 template <typename Play>
 void PlayOnEnsemble(const EnsembleOptions& options, EnsembleWorld& world,
                     Play play) {
-  EnsembleOptions steady = options;
+  // The stories wait for fixed times, which must exceed an election timeout.
+  EnsembleOptions steady =
+      DrawEnsembleOptions(options.seed, Heartbeats::kNeverSlow);
+  steady.sabotage = options.sabotage;
   steady.clients.clear();
   // The stories count epochs, and their writes must not start new ones.
   steady.member.replica.core.last_counter = consensus::Options().last_counter;
