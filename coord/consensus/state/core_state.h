@@ -102,8 +102,8 @@ class CoreState {
   Epoch NextEpoch(Epoch above = 0) const;
   // Options::election_ms, or more after false alarms (election_timeout.h).
   int64_t election_timeout_ms() const { return election_.timeout.ms(); }
-  // The time between a leader's heartbeats: Options::heartbeat_ms, or less if
-  // members that run would otherwise fall out of contact.
+  // The time between a leader's heartbeats: Options::heartbeat_ms, but at most
+  // kDefaultHeartbeatMs.
   int64_t HeartbeatIntervalMs() const;
 
   // --- Its log ------------------------------------------------------------
