@@ -57,6 +57,9 @@ class EndpointRotation {
   EndpointRotation(std::vector<std::string> endpoints, int64_t min_backoff_ms,
                    int64_t max_backoff_ms, SeededRandom& random);
 
+  // Moves these addresses behind the others. Call it before the first attempt.
+  void TryLast(const std::vector<std::string>& addresses);
+
   // The endpoint in use.
   const std::string& current() const { return endpoints_[index_].address; }
   // The endpoint in use has failed: the next one is. Returns the pause before

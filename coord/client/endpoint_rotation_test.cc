@@ -37,6 +37,19 @@ TEST(EndpointRotation, BeginsAtRandom) {
   EXPECT_EQ(first.size(), 3U);
 }
 
+TEST(EndpointRotation, KeepsAnAddressThatItTriesLast) {
+  for (uint64_t seed = 0; seed < 20; ++seed) {
+    SeededRandom random(seed);
+    EndpointRotation rotation({"a:1", "b:1", "c:1"}, 10, 100, random);
+    rotation.TryLast({"b:1"});
+    for (int i = 0; i < 2; ++i) {
+      EXPECT_NE(rotation.current(), "b:1");
+      rotation.Failed(absl::UnavailableError("refused"));
+    }
+    EXPECT_EQ(rotation.current(), "b:1");
+  }
+}
+
 TEST(EndpointRotation, JitterFillsWhatDoublesUpToABound) {
   SeededRandom random(1);
   for (const auto& [step, bound] : std::vector<std::pair<int64_t, int64_t>>{

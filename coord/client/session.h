@@ -92,6 +92,9 @@ struct SessionOptions {
   // Told of every change of state; on the session's thread. May be empty.
   std::function<void(SessionState)> on_state = {};
   TlsFiles tls = {};
+  // Those of `endpoints` that Open() tries last, such as ones known to be
+  // silent.
+  std::vector<std::string> try_last = {};
 };
 
 template <typename T>

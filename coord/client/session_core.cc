@@ -129,6 +129,7 @@ SessionCore::SessionCore(CoreOptions options, uint64_t seed, int64_t now_ms)
       pin_(options_.pin),
       credentials_(options_.credentials) {
   QUORATE_CHECK(options_.timeout_ms > 0 && options_.max_outstanding > 0);
+  endpoints_.TryLast(options_.try_last);
   Connect(now_ms);
 }
 

@@ -54,6 +54,7 @@ namespace quorate::client {
 struct CoreOptions {
   std::vector<std::string> endpoints;  // at least one
   bool only_endpoints = false;
+  std::vector<std::string> try_last;
   // Gives 16 random bytes, others each time.
   std::function<std::string()> draw_password;
   int32_t timeout_ms = 10'000;

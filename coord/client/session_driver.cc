@@ -51,6 +51,7 @@ CoreOptions CoreOptionsOf(const SessionOptions& options) {
   CoreOptions core;
   core.endpoints = options.endpoints;
   core.only_endpoints = options.only_endpoints;
+  core.try_last = options.try_last;
   core.draw_password = RandomPassword;
   core.timeout_ms = options.timeout_ms;
   core.min_backoff_ms = options.min_backoff_ms;

@@ -89,7 +89,7 @@ endpoints="$(address_of 1),$(address_of 2)"
 quorate cluster pause 2 > /dev/null
 await 0 "" put /awake x --endpoints "${endpoints%,*}"
 hold moving lock /m --only-endpoints --endpoints "${endpoints}" \
-  --timeout 1m
+  --session-timeout 1m
 quorate cluster resume 2 > /dev/null
 await 0 "" member can-stop 1
 quorate cluster kill 1 > /dev/null
