@@ -327,7 +327,8 @@ void Member::WarnOfLoneFounder(const consensus::CoreState& core) {
   const auto is_other_voter = [&](const consensus::Member& member) {
     return member.voter && member.id != core.key().id;
   };
-  if (has_warned_of_lone_founder_ || !FoundsUnasked(settings_.replica.core) ||
+  if (has_warned_of_lone_founder_ || settings_.is_in_local_cluster ||
+      !FoundsUnasked(settings_.replica.core) ||
       std::ranges::none_of(core.configuration().members(), is_other_voter)) {
     return;
   }

@@ -52,10 +52,6 @@ unset QUORATE_ENDPOINTS
 export QUORATE_DIR=local
 cluster_up local --members 1 \
   --coordd-flag=--limit={stabilisation_ms=1000,promotion_distance_ms=1000,max_fsync_ms=10000} > /dev/null
-# It still starts afresh if its data is deleted while it is alone.
-quorate cluster down > /dev/null
-rm --recursive local/member-1/data
-expect 0 "" cluster up
 expect 0 "" cluster grow 3
 equal 0 "$(warnings_in local/member-1/log)" "warnings in a local cluster"
 

@@ -59,8 +59,7 @@ class Look {
     if (admin_ == nullptr) {
       RETURN_IF_ERROR(Connect());
     }
-    if (!cluster_.file().founded || cluster_.file().HasLoneFounder())
-      OrderFounding();
+    if (!cluster_.file().founded) OrderFounding();
     bool any_serves = false;
     for (const uint64_t id : ids_) {
       const std::string address = AddressOf(id);
@@ -107,11 +106,10 @@ class Look {
   }
 
   // The ports of a new cluster were free, so its founders need not listen for
-  // an ensemble. An older coordd lacks the call, and founds without it. A lone
-  // founder always awaits this order; see LocalCluster::Launch().
+  // an ensemble. An older coordd lacks the call, and founds without it.
   void OrderFounding() {
     coord::v1::InitRequest order;
-    order.set_skip_listening(!cluster_.file().founded);
+    order.set_skip_listening(true);
     for (const uint64_t id : ids_) {
       const auto status = admin_->Status(AddressOf(id));
       if (status.ok() && status->role() == "founding" &&

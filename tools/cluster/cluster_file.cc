@@ -202,10 +202,6 @@ std::vector<const ClusterMember*> ClusterFile::Present() const {
   return present;
 }
 
-bool ClusterFile::HasLoneFounder() const {
-  return std::ranges::count(members, false, &ClusterMember::joins) == 1;
-}
-
 bool ClusterFile::Rejoins() const {
   return std::ranges::any_of(flags, [](const std::string& flag) {
     return flag.starts_with("--rejoin");

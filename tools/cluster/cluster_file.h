@@ -97,8 +97,6 @@ struct ClusterFile {
   ClusterBroker* FindBroker(int32_t id);  // nullptr: no such broker
   // Those that are not retired, by id.
   std::vector<const ClusterMember*> Present() const;
-  // Whether the cluster began with one member, and not from a snapshot.
-  bool HasLoneFounder() const;
   // Whether removed members return under new ids, because of --rejoin.
   bool Rejoins() const;
   // The addresses of the members that are not retired. Those whose data records
