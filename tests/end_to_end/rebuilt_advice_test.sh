@@ -68,5 +68,7 @@ expect 0 "joining under a new id" cluster logs "${new}"
 expect 0 "member 3 paused" cluster pause "${new}"
 expect 0 "member 3 resumed" cluster resume 3
 expect 0 "member 3 started" cluster restart "${new}"
+expect 0 "" cluster replace "${new}"
+expect 0 "joining under a new id" cluster logs "${new}"
 
 report

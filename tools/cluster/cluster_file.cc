@@ -128,7 +128,6 @@ std::vector<MemberData> ReadData(const std::string& directory,
       storage::MakePosixFileSystem();
   std::vector<MemberData> all;
   for (ClusterMember& member : cluster.members) {
-    if (member.retired) continue;
     const std::string data = MemberDataDirectory(directory, member.id);
     const auto state = storage::ReadHardState(*files, data);
     const auto here = files->DirectoryIdentity(data);
@@ -140,6 +139,7 @@ std::vector<MemberData> ReadData(const std::string& directory,
         consensus::IsKnownAs(*decoded, {member.id})) {
       member.successor_id = found.value;
     }
+    if (member.retired) continue;
     member.knows_removal = decoded.ok() && decoded->removed;
     all.push_back(
         {&member, *state, !storage::IsSameFile(state->directory, *here)});
