@@ -12,7 +12,10 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-JAVA = ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+# Sandboxes share /tmp but reuse process ids. Two JVMs would then claim one
+# file for their performance data, and one would warn on its standard output.
+JAVA = ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+        "-XX:-UsePerfData"]
 JARS = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-nop.jar"
 SERVER_JARS = JARS.replace("slf4j-nop", "slf4j-simple")
 TIMEOUT_S = 120
