@@ -3,8 +3,13 @@
 # the first endpoint is empty, removed, cut off or frozen.
 # Usage: first_endpoint_test.sh QUORATE COORDD LIBRARY
 
+library="${PWD}/$3"
 # shellcheck source=tests/end_to_end/machines.sh
 source "$(dirname -- "${BASH_SOURCE[0]}")/machines.sh"
+
+# `cluster partition` needs the library beside coordd.
+cp -- "${QUORATE_COORDD}" "${library}" .
+QUORATE_COORDD="${SCRATCH}/coordd"
 
 # A command, and a sed script that removes what differs between two runs.
 READS=(
