@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <thread>
@@ -193,7 +194,7 @@ TEST_F(LocalClusterTest, AnAttemptThatWasKilledIsNotInTheWay) {
 }
 
 TEST_F(LocalClusterTest, OnlyANewClusterGetsSmallLogFiles) {
-  const auto command_line = [this] {
+  const auto environment = [this] {
     SetSleeper();
     EXPECT_TRUE(cluster_->Start(3).ok());
     const NamedProcess member = cluster_->ProcessOf({.id = 3}).value();
@@ -201,13 +202,13 @@ TEST_F(LocalClusterTest, OnlyANewClusterGetsSmallLogFiles) {
       std::this_thread::yield();
     }
     std::string words;
-    std::ifstream file(absl::StrCat("/proc/", member.process->pid, "/cmdline"));
-    std::getline(file, words);
+    std::ifstream file(absl::StrCat("/proc/", member.process->pid, "/environ"));
+    words.assign(std::istreambuf_iterator<char>(file), {});
     EXPECT_TRUE(KillProcess(member).ok());
     std::ranges::replace(words, '\0', ' ');
     return words;
   };
-  EXPECT_THAT(command_line(), HasSubstr(" --segment-bytes 8388608 "));
+  EXPECT_THAT(environment(), HasSubstr(" COORDD_SEGMENT_BYTES=8388608 "));
 
   ClusterFile older = cluster_->file();
   older.flags.clear();
@@ -215,8 +216,8 @@ TEST_F(LocalClusterTest, OnlyANewClusterGetsSmallLogFiles) {
   ASSERT_TRUE(SaveCluster(directory_, older).ok());
   cluster_ =
       std::make_unique<LocalCluster>(LocalCluster::Open(directory_).value());
-  EXPECT_THAT(command_line(),
-              AllOf(HasSubstr("--listen"), Not(HasSubstr("--segment-bytes"))));
+  EXPECT_THAT(environment(), AllOf(HasSubstr("QUORATE_IN_LOCAL_CLUSTER"),
+                                   Not(HasSubstr("COORDD_SEGMENT_BYTES"))));
 }
 
 TEST_F(LocalClusterTest, FlagsChangeOnlyBeforeThereIsAnEnsemble) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
 #include "coord/runtime/config_file.h"
 #include "coord/runtime/text_file.h"
 
@@ -19,6 +20,7 @@ namespace {
 // user's --segment-bytes=8388608.
 constexpr char kLogSizeFlag[] = "--segment-bytes";
 constexpr char kDefaultLogSize[] = "8388608";
+constexpr char kLogSizeVariable[] = "COORDD_SEGMENT_BYTES";
 constexpr size_t kMaxConfigFileBytes = 1 << 20;
 
 // Finds both "NAME=VALUE" and "NAME", "VALUE".
@@ -67,12 +69,14 @@ std::vector<std::string> WithoutDefaultLogSize(std::vector<std::string> saved) {
   return saved;
 }
 
-std::vector<std::string> FlagsToPass(const std::vector<std::string>& saved,
-                                     const std::string& home) {
-  const bool is_set_elsewhere =
-      std::getenv("COORDD_SEGMENT_BYTES") != nullptr ||
-      ConfigFileSetsLogSize(saved, home);
-  return is_set_elsewhere ? WithoutDefaultLogSize(saved) : saved;
+std::optional<std::string> LogSizeVariable(
+    const std::vector<std::string>& saved, const std::string& home) {
+  if (WithoutDefaultLogSize(saved) == saved ||
+      std::getenv(kLogSizeVariable) != nullptr ||
+      ConfigFileSetsLogSize(saved, home)) {
+    return std::nullopt;
+  }
+  return absl::StrCat(kLogSizeVariable, "=", kDefaultLogSize);
 }
 
 }  // namespace quorate::tools

@@ -7,6 +7,7 @@
 #ifndef QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
 #define QUORATE_TOOLS_CLUSTER_LOG_SIZE_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,12 @@ std::vector<std::string> WithDefaultLogSize(std::vector<std::string> given);
 // Returns those of the `saved` flags that the user gave.
 std::vector<std::string> WithoutDefaultLogSize(std::vector<std::string> saved);
 
-// Returns the flags for a member that starts now in the directory `home`. They
-// lack the default size if the environment or the member's configuration file
-// has a size, because a flag would override both.
-std::vector<std::string> FlagsToPass(const std::vector<std::string>& saved,
-                                     const std::string& home);
+// Returns "NAME=VALUE" for a member that starts now in the directory `home`.
+// The default goes into a variable, so that any flag wins, even a wrapper's.
+// Returns nothing if the cluster has no default, or if the environment or the
+// member's configuration file has a size.
+std::optional<std::string> LogSizeVariable(
+    const std::vector<std::string>& saved, const std::string& home);
 
 }  // namespace quorate::tools
 

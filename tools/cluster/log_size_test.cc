@@ -19,48 +19,41 @@ class LogSizeTest : public testing::Test {
     unsetenv("COORDD_CONFIG");
   }
 
-  // The flags of a member of a cluster that was created with `given`.
-  Words Passed(const Words& given) const {
-    return FlagsToPass(WithDefaultLogSize(given), home_);
+  // What a member gets in a cluster that was created with `given`.
+  std::string Variable(const Words& given) const {
+    EXPECT_EQ(WithoutDefaultLogSize(WithDefaultLogSize(given)), given);
+    return LogSizeVariable(WithDefaultLogSize(given), home_).value_or("");
   }
 
   const std::string home_ = testing::TempDir();
 };
 
+constexpr char kEightMiB[] = "COORDD_SEGMENT_BYTES=8388608";
+
 TEST_F(LogSizeTest, TheDefaultIsEightMiB) {
-  EXPECT_EQ(Passed({"--rejoin"}),
-            (Words{"--segment-bytes", "8388608", "--rejoin"}));
-  EXPECT_EQ(WithoutDefaultLogSize(Passed({"--rejoin"})), Words{"--rejoin"});
+  EXPECT_EQ(Variable({"--rejoin"}), kEightMiB);
 }
 
 TEST_F(LogSizeTest, AFlagWins) {
-  for (const Words& given : {Words{"--rejoin", "--segment-bytes=4MiB"},
-                             Words{"--segment-bytes", "4194304"}}) {
-    EXPECT_EQ(Passed(given), given);
-  }
+  EXPECT_EQ(Variable({"--rejoin", "--segment-bytes=4MiB"}), "");
+  EXPECT_EQ(Variable({"--segment-bytes", "4194304"}), "");
 }
 
-TEST_F(LogSizeTest, AVariableWinsOverTheDefaultButNotOverAFlag) {
-  const Words saved = WithDefaultLogSize({});
+TEST_F(LogSizeTest, AVariableWins) {
   setenv("COORDD_SEGMENT_BYTES", "4194304", 1);
-  EXPECT_EQ(FlagsToPass(saved, home_), Words());
-  EXPECT_EQ(Passed({"--segment-bytes=8388608"}),
-            Words{"--segment-bytes=8388608"});
+  EXPECT_EQ(Variable({}), "");
 }
 
 TEST_F(LogSizeTest, AConfigurationFileWinsOnlyIfItHasASize) {
   const std::string path = home_ + "/sized.conf";
   std::ofstream(path) << "segment-bytes = 4194304\n";
   std::ofstream(home_ + "/plain.conf") << "# segment-bytes = 1\nrejoin\n";
-  for (const Words& given :
-       {Words{"--config=" + path}, Words{"--config", "sized.conf"}}) {
-    EXPECT_EQ(Passed(given), given);
-  }
+  EXPECT_EQ(Variable({"--config=" + path}), "");
+  EXPECT_EQ(Variable({"--config", "sized.conf"}), "");
   setenv("COORDD_CONFIG", path.c_str(), 1);
-  EXPECT_EQ(Passed({}), Words());
-  for (const char* flag : {"--config=plain.conf", "--config=missing.conf"}) {
-    EXPECT_EQ(Passed({flag}), (Words{"--segment-bytes", "8388608", flag}));
-  }
+  EXPECT_EQ(Variable({}), "");
+  EXPECT_EQ(Variable({"--config=plain.conf"}), kEightMiB);
+  EXPECT_EQ(Variable({"--config=missing.conf"}), kEightMiB);
 }
 
 }  // namespace
