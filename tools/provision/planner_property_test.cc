@@ -271,8 +271,8 @@ int64_t BudgetOf(const Scenario& scenario) {
 // lets others lead.
 class Nemesis {
  public:
-  Nemesis(const Scenario& scenario, SimEnsemble& sim, SeededRandom& random)
-      : scenario_(scenario), sim_(sim), random_(random) {}
+  Nemesis(SimEnsemble& sim, SeededRandom& random)
+      : sim_(sim), random_(random) {}
 
   void Act() {
     const auto due = std::find_if(
@@ -301,7 +301,6 @@ class Nemesis {
   }
 
  private:
-  const Scenario& scenario_;
   SimEnsemble& sim_;
   SeededRandom& random_;
   std::vector<std::pair<uint64_t, int64_t>> down_;
@@ -312,7 +311,7 @@ class Nemesis {
 
 void ArrivesWhateverFails(const Scenario& scenario, SeededRandom& random) {
   SimEnsemble sim = MakeSim(scenario, random.Next());
-  Nemesis nemesis(scenario, sim, random);
+  Nemesis nemesis(sim, random);
   std::vector<Operator> operators;
   std::vector<int64_t> turns;
   const uint64_t count = 1 + random.Below(2);

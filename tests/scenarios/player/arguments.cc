@@ -67,15 +67,6 @@ std::string Arguments::Word(absl::string_view what) {
   return words_[next_++];
 }
 
-std::string Arguments::Rest(absl::string_view what) {
-  if (AtEnd()) Fail(absl::StrCat("expected ", what));
-  if (!status_.ok()) return "";
-  std::string rest = absl::StrJoin(words_.begin() + static_cast<long>(next_),
-                                   words_.end(), " ");
-  next_ = words_.size();
-  return rest;
-}
-
 uint64_t Arguments::Number(absl::string_view what) {
   const std::string word = Word(what);
   uint64_t number = 0;

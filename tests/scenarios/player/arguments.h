@@ -43,8 +43,6 @@ class Arguments {
   void Expect(absl::string_view keyword);
 
   std::string Word(absl::string_view what);
-  // All that is left, joined by spaces; at least one word.
-  std::string Rest(absl::string_view what);
   uint64_t Number(absl::string_view what);
   // "500ms", "2s", "1m".
   simulation::Micros Duration();

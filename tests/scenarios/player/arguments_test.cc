@@ -30,14 +30,13 @@ Arguments Of(const std::string& text) {
 }
 
 TEST(Arguments, TakesWordsInTurn) {
-  Arguments arguments = Of("2 at 7 500ms 3:17 and so on");
+  Arguments arguments = Of("2 at 7 500ms 3:17");
   EXPECT_EQ(arguments.Member(), 1);
   EXPECT_FALSE(arguments.Take("seeds"));
   EXPECT_TRUE(arguments.Take("at"));
   EXPECT_EQ(arguments.Number("a number"), 7u);
   EXPECT_EQ(arguments.Duration(), 500 * kMillisecond);
   EXPECT_EQ(arguments.Zxid(), consensus::Zxid(3, 17));
-  EXPECT_EQ(arguments.Rest("words"), "and so on");
   EXPECT_TRUE(arguments.Finish().ok());
 }
 

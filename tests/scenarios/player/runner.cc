@@ -300,15 +300,6 @@ std::vector<simulation::Violation> ViolationsWithout(
   return player.stage().cluster().violations();
 }
 
-std::optional<ScenarioFailure> FirstFailure(
-    absl::Span<const ScenarioFile> files) {
-  for (const ScenarioFile& file : files) {
-    std::optional<ScenarioFailure> failure = PlayScenario(file);
-    if (failure.has_value()) return failure;
-  }
-  return std::nullopt;
-}
-
 absl::StatusOr<std::string> RewriteScenario(const ScenarioFile& file) {
   absl::StatusOr<Script> script = ParseScript(file.text);
   if (!script.ok()) {

@@ -3,11 +3,6 @@
 // After every command line all checks of the simulator must hold. Every file
 // ends with heal-and-converge.
 //
-// A program with many scenarios, such as //tests/simulation/core:mutations:
-//
-//   std::vector<ScenarioFile> files = ...;  // name and content
-//   std::optional<ScenarioFailure> failure = FirstFailure(files);
-//
 // A scenario depends on nothing but its text. Not thread-safe across scenarios
 // that share a Runner; different ones may run on different threads.
 
@@ -68,10 +63,6 @@ Comparison CompareRuns(const ScenarioFile& file, const RuleSet& without,
 // may run meanwhile.
 std::vector<simulation::Violation> ViolationsWithout(
     const ScenarioFile& file, absl::Span<const consensus::Guard> guards);
-
-// Plays all, and returns the first failure.
-std::optional<ScenarioFailure> FirstFailure(
-    absl::Span<const ScenarioFile> files);
 
 // Plays the file and returns its text with what really happened as expected
 // output. InvalidArgument: not a scenario; Aborted, saying where: a check, an

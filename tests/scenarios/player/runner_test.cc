@@ -73,16 +73,6 @@ TEST(Runner, RewritesWhatIsExpected) {
       RewriteScenario(File("ensemble 1\nexpect no-leader\n", "")).ok());
 }
 
-TEST(Runner, StopsAtTheFirstOfManyThatFails) {
-  const ScenarioFile good = File("ensemble 1\n", kFounded);
-  ScenarioFile bad = File("dance\n", "");
-  bad.name = "bad.txt";
-  EXPECT_FALSE(FirstFailure({good, good}).has_value());
-  const auto failure = FirstFailure({good, bad});
-  ASSERT_TRUE(failure.has_value());
-  EXPECT_EQ(failure->file, "bad.txt");
-}
-
 // Returns the transcript, followed by the failure or "passed".
 std::string Shown(const std::string& text) {
   std::ostringstream out;

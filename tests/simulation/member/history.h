@@ -82,7 +82,6 @@ struct ConnectionRecord {
   Micros opened_at = 0;
   std::vector<HeardRecord> heard = {};
   std::vector<int> submissions = {};
-  bool lost = false;  // the client knows that nothing more will come
 
   // Returns the zxid of its Welcome, or none if the client received no Welcome.
   consensus::Zxid WelcomedAt() const;

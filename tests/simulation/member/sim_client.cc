@@ -153,8 +153,6 @@ void SimClient::Leave(Micros away) {
 
 void SimClient::ForgetConnection() {
   if (connection_ == 0) return;
-  world_.history.connections[static_cast<size_t>(connection_record_)].lost =
-      true;
   connection_ = 0;
   welcomed_ = must_resend_ = false;
   in_flight_.clear();

@@ -304,8 +304,6 @@ void SimClient::Call() {
 }
 
 void SimClient::EndCall(uint64_t connection) {
-  const auto record = static_cast<size_t>(call_records_[connection]);
-  world_.history.connections[record].lost = true;
   calls_.erase(connection);
   call_records_.erase(connection);
   wire_.Close(connection);

@@ -187,7 +187,6 @@ class WholeMember final : private DiskListener {
   int steps_to_crash_ = 0;  // 0: it does not
   Micros ticked_at_ = 0;
   int64_t clock_rest_ = 0;  // of a millisecond, in 10^-6 microseconds
-  Micros sync_began_ = 0;
 };
 
 }  // namespace quorate::simulation
