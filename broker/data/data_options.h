@@ -68,7 +68,6 @@ struct DataOptions {
 struct ReplicaInfo {
   PartitionId of = {};
   uint64_t topic_id = 0;
-  bool is_leader = false;
   int32_t leader_epoch = -1;
   int64_t log_start_offset = 0;
   int64_t high_watermark = 0;

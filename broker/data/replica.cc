@@ -203,7 +203,6 @@ ReplicaInfo Replica::Info() const {
   info.failed = failed_;
   info.failed_in_broker_epoch = failed_in_broker_epoch_;
   if (log_ == nullptr) return info;
-  info.is_leader = state_->role() == PartitionReplica::Role::kLeader;
   info.leader_epoch = state_->leader_epoch();
   info.log_start_offset = log_->start_offset();
   info.high_watermark = state_->high_watermark();
