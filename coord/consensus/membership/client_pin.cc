@@ -1,6 +1,5 @@
 #include "coord/consensus/membership/client_pin.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -51,14 +50,6 @@ std::optional<Refusal> CheckPin(const ClientPin& pin, EnsembleId ensemble,
   };
   refusal.retry_after_ms = kBehindMarkRetryMs;
   return refusal;
-}
-
-bool Observe(EnsembleId ensemble, Zxid zxid, ClientPin& pin) {
-  if (ensemble.IsNone()) return false;
-  if (pin.ensemble.IsNone()) pin.ensemble = ensemble;
-  if (pin.ensemble != ensemble) return false;
-  pin.highest_seen = std::max(pin.highest_seen, zxid);
-  return true;
 }
 
 }  // namespace quorate::consensus

@@ -1,12 +1,8 @@
 // ClientPin: what a client remembers across its sessions (rule 22), so that it
 // never follows another ensemble and never sees time run backwards.
 //
-//   ClientPin pin;                      // or read from where it was kept
-//   on connecting:     if (auto refusal = CheckPin(pin, ensemble, applied)) ...
-//   on every answer:   Observe(ensemble, zxid, pin);
-//
-// The client checks before it trusts a member, and a member checks before it
-// serves a client that shows its pin. Pure functions; no state but the pin.
+// A member calls CheckPin() before it serves a client that shows its pin. The
+// function is pure.
 
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_CLIENT_PIN_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_CLIENT_PIN_H_
@@ -38,10 +34,6 @@ inline constexpr int64_t kBehindMarkRetryMs = 100;
 // told how to follow.
 std::optional<Refusal> CheckPin(const ClientPin& pin, EnsembleId ensemble,
                                 Zxid applied, EnsembleId parent = {});
-
-// An answer arrived. Pins the first ensemble met and moves the mark, never
-// back. False, with the pin untouched, if `ensemble` is not the one pinned.
-bool Observe(EnsembleId ensemble, Zxid zxid, ClientPin& pin);
 
 }  // namespace quorate::consensus
 

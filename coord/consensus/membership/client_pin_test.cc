@@ -18,10 +18,7 @@ constexpr EnsembleId kOurs = {1, 2};
 constexpr EnsembleId kOther = {1, 3};
 
 TEST(ClientPinTest, NewClientIsServedByAnyEnsemble) {
-  ClientPin pin;
-  EXPECT_FALSE(CheckPin(pin, kOurs, Zxid()).has_value());
-  EXPECT_TRUE(Observe(kOurs, Zxid(2, 5), pin));
-  EXPECT_EQ(pin, (ClientPin{kOurs, Zxid(2, 5)}));
+  EXPECT_FALSE(CheckPin(ClientPin(), kOurs, Zxid()).has_value());
 }
 
 TEST(ClientPinTest, AnotherEnsembleIsRefusedForGood) {
@@ -70,26 +67,6 @@ TEST(ClientPinTest, RefusalTellsTheNumbers) {
                                   {"highest_seen_counter", 5},
                                   {"applied_epoch", 1},
                                   {"applied_counter", 99}}));
-}
-
-TEST(ClientPinTest, MarkMovesOnlyForward) {
-  ClientPin pin = {kOurs, Zxid(2, 5)};
-  EXPECT_TRUE(Observe(kOurs, Zxid(2, 4), pin));
-  EXPECT_EQ(pin.highest_seen, Zxid(2, 5));
-  EXPECT_TRUE(Observe(kOurs, Zxid(3, 0), pin));
-  EXPECT_EQ(pin.highest_seen, Zxid(3, 0));
-}
-
-TEST(ClientPinTest, NothingOfAnotherEnsembleIsObserved) {
-  const ClientPin before = {kOurs, Zxid(2, 5)};
-  for (EnsembleId ensemble : {kOther, EnsembleId()}) {
-    ClientPin pin = before;
-    EXPECT_FALSE(Observe(ensemble, Zxid(9, 9), pin));
-    EXPECT_EQ(pin, before);
-  }
-  ClientPin fresh;
-  EXPECT_FALSE(Observe(EnsembleId(), Zxid(9, 9), fresh));
-  EXPECT_EQ(fresh, ClientPin());
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Clients with their memory (rule 22), and the rescue of a member (rule 23).
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -51,11 +52,21 @@ bool Connects(Stage& stage, const std::string& client, int member,
   return false;
 }
 
+// Pins the first ensemble that answers, and remembers its highest zxid. Returns
+// false, and leaves the pin alone, for an answer from any other ensemble.
+bool Observe(EnsembleId ensemble, Zxid zxid, ClientPin& pin) {
+  if (ensemble.IsNone()) return false;
+  if (pin.ensemble.IsNone()) pin.ensemble = ensemble;
+  if (pin.ensemble != ensemble) return false;
+  pin.highest_seen = std::max(pin.highest_seen, zxid);
+  return true;
+}
+
 void Notes(Stage& stage, const std::string& client, int member, Zxid zxid,
            std::string& out) {
   ClientPin& pin = stage.clients[client];
   const bool ours =
-      consensus::Observe(stage.cluster().member(member).ensemble(), zxid, pin);
+      Observe(stage.cluster().member(member).ensemble(), zxid, pin);
   absl::StrAppend(
       &out, client,
       ours ? " has seen " : " ignores an answer of another ensemble",
