@@ -148,7 +148,8 @@ holds orders 5
 expect 0 "" topic delete deleted
 expect 1 "BrokerTopics*salvage*later writes" undo /broker/topics/deleted/0 "${member}"
 expect 1 BrokerTopics import "${SCRATCH}/partition.json" --to /broker/topics/deleted/0
-while compgen -G "${QUORATE_DIR}/broker-1/data/data/deleted-?.checkpoint"; do sleep 0.1; done
+no_file_matches() { ! compgen -G "$1"; }
+within 120 no_file_matches "${QUORATE_DIR}/broker-1/data/data/deleted-?.checkpoint"
 expect 0 "" topic create deleted
 expect 1 BrokerTopics undo /broker/topics/deleted/1 "${member}"
 

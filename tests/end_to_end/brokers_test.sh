@@ -86,12 +86,11 @@ expect 0 "broker-${old} killed*broker-[!${old}] is controller now, in controller
   cluster kill controller
 expect 0 "stopped" cluster status
 await 0 '"controller":true' broker list --json
-for ((tries = 0; tries < 600; ++tries)); do
+find_new_controller() {
   new=$(controller)
-  if [[ -n "${new}" && "${new}" != "${old}" ]]; then break; fi
-  sleep 0.1
-done
-if [[ "${new}" == "${old}" ]]; then fail "no other controller than ${old}"; fi
+  [[ -n "${new}" && "${new}" != "${old}" ]]
+}
+within 120 find_new_controller
 # Who creates a topic now is told that it will lack a replica for ever.
 await 0 "\"broker\":${old},\"registered\":false" broker list --json
 await 0 "created after: 2 partitions*only 2 of 3 brokers" \
@@ -107,12 +106,12 @@ expect 0 "broker-${new} paused" cluster pause controller
 expect 0 "paused" cluster status
 await 0 "deleted after" topic delete after --timeout 30s
 expect 0 "broker-${new} resumed" cluster resume "broker-${new}"
-for ((tries = 0; tries < 600; ++tries)); do
-  if (($(quorate controller show --json | grep --count \
-    '"answers":true') == 3 && $(quorate controller show --json |
-      json_field controller | sort --unique | wc -l) == 1)); then break; fi
-  sleep 0.1
-done
+brokers_agree() {
+  (($(quorate controller show --json | grep --count '"answers":true') == 3 &&
+    $(quorate controller show --json | json_field controller |
+      sort --unique | wc -l) == 1))
+}
+within 120 brokers_agree
 equal 1 "$(quorate controller show --json | json_field controller |
   sort --unique | wc -l)" "opinions after a pause"
 

@@ -80,6 +80,20 @@ await() {
   fail "quorate $*: never exit code ${code} and \"${text}\": ${output}"
 }
 
+# within SECONDS COMMAND...: repeats the command until it succeeds, and fails
+# the test if it has not done so in that time.
+within() {
+  local seconds=$1 end=$((SECONDS + $1))
+  shift
+  until "$@" > /dev/null 2>&1; do
+    if ((SECONDS >= end)); then
+      fail "no success within ${seconds} s: $*"
+      return
+    fi
+    sleep 0.1
+  done
+}
+
 # await_end PID [LOG]: waits for a process that is due to stop. After 30 s it
 # kills the process, and fails with its log, by default its standard error.
 await_end() {

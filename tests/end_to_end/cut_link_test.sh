@@ -70,7 +70,8 @@ expect 0 "warning: ${WARNING}*as declared" cluster apply three.json
 
 echo "the warning ends with its cause"
 cat hosts > hosts_of_3
-while [[ "$(quorate health 2>&1)" == *"${WARNING}"* ]]; do sleep 0.1; done
+warning_has_ended() { [[ "$(quorate health 2>&1)" != *"${WARNING}"* ]]; }
+within 120 warning_has_ended
 expect_no_warning member can-stop 1
 
 report

@@ -94,10 +94,8 @@ echo "killed"
 start_drill split-brain --schedule quick --seed 1 --dir "${SCRATCH}/killed"
 kill -KILL "${drill}"
 reap "${drill}" || true
-for ((i = 0; i < 600; ++i)); do
-  [[ -n "$(members_below "${SCRATCH}")" ]] || break
-  sleep 0.1
-done
+no_member_runs() { [[ -z "$(members_below "${SCRATCH}")" ]]; }
+within 120 no_member_runs
 equal '' "$(members_below "${SCRATCH}")" "members after a killed drill"
 
 report

@@ -95,7 +95,7 @@ started_pids+=("${pids[@]}")
 (cd "${QUORATE_DIR}/member-1" && exec sleep 600) &
 bystander=$!
 started_pids+=("${bystander}")
-until [[ "$(readlink "/proc/${bystander}/cwd")" == */member-1 ]]; do sleep 0.01; done
+within 120 test "/proc/${bystander}/cwd" -ef "${QUORATE_DIR}/member-1"
 # A running member may create a file while its folder is being deleted.
 pause "${pids[@]}"
 rm -r "${QUORATE_DIR}"

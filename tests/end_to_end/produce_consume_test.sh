@@ -38,7 +38,7 @@ stop_soon() {
   "${QUORATE}" "${@:2}" --brokers localhost:1 --delivery-timeout 10m \
     > "${SCRATCH}/stopped" 2>&1 &
   started_pids+=($!)
-  until [[ -e "$1" ]]; do sleep 0.1; done
+  within 120 test -e "$1"
   sleep 1
   kill -TERM "${started_pids[-1]}"
   await_exit "${started_pids[-1]}"

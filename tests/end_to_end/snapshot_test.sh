@@ -35,7 +35,7 @@ quorate get /config --pin-file "${SCRATCH}/pin" > /dev/null
 ) &
 load=$!
 started_pids+=("${load}")
-while [[ ! -e "${SCRATCH}/count" ]]; do sleep 0.05; done
+within 120 test -e "${SCRATCH}/count"
 # An ephemeral of a session that goes on.
 mkfifo "${SCRATCH}/lines"
 "${QUORATE}" < "${SCRATCH}/lines" > "${SCRATCH}/session" &
@@ -172,10 +172,8 @@ for ((i = 0; i < before; i += 5)); do
 done
 expect 0 "1234567" quota get /load
 # Nobody can go on with the old session; it expires.
-for ((i = 0; i < 600; ++i)); do
-  if ! quorate stat /eph > /dev/null 2>&1; then break; fi
-  sleep 0.1
-done
+is_missing() { ! quorate stat "$1"; }
+within 120 is_missing /eph
 expect 1 "NoNode" get /eph
 expect 2 "only to a new cluster" cluster up --from-snapshot "${file}"
 

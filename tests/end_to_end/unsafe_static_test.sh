@@ -68,19 +68,6 @@ at() {
   quorate --endpoints "$(endpoints ${ids})" --timeout 30s "$@"
 }
 
-# within SECONDS COMMAND...: until it succeeds.
-within() {
-  local until=$((SECONDS + $1))
-  shift
-  until "$@" > /dev/null 2>&1; do
-    if ((SECONDS >= until)); then
-      fail "in time: $*"
-      return
-    fi
-    sleep 0.2
-  done
-}
-
 # leads IDS: one of them leads.
 leads() {
   at "$1" --json status | grep --quiet '"role":"leader".*"serving":true'
