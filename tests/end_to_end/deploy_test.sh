@@ -17,6 +17,8 @@ if [[ -z "${SCRATCH:-}" ]]; then
   unshare --map-root-user --net --mount --pid --fork --mount-proc bash "$0" "$@"
   exit
 fi
+# shellcheck source=tests/end_to_end/manual.sh
+source "$(dirname "$0")/manual.sh"
 page=$(realpath -- "$1")
 script=$(realpath -- "${2:-/dev/null}")
 cd "${SCRATCH}"
@@ -27,8 +29,9 @@ unset "${!QUORATE_@}" https_proxy HTTPS_PROXY
 # on MACHINE COMMAND...
 on() {
   local machine="${SCRATCH}/${1#root@}"
+  # Like ssh, this does not pass the reader's variables on.
   nsenter --target "$(< "${machine}/pid")" --net --mount --wd="${machine}" \
-    bash -ec "${*:2}"
+    env -u QUORATE_ENDPOINTS -u QUORATE_BROKERS bash -ec "${*:2}"
 }
 ssh() { on "$@"; }
 scp() {
@@ -87,13 +90,15 @@ for line in "${machines[@]}"; do
     ip link set lo up; mount --bind etc /etc; mount -t tmpfs none /var/lib"
 done
 
-# The backticks are Markdown's.
-# shellcheck disable=SC2016
-commands=$(sed -n '/^```sh$/,/^```$/{/```/d;p}' -- "${page}" |
+commands=$(blocks sh "${page}" |
   sed --regexp-extended 's/^! ([^#]*).*/if \1; then exit 1; fi/')
 prepare
+start_reader
 if ! bash -exc "${commands}" > output; then
   tail ./*.example/log
+  check_decoy
   exit 1
 fi
+# These pages are no practices, so they may write files such as certificates.
+check_decoy
 verify

@@ -5,6 +5,8 @@
 
 # shellcheck source=tests/end_to_end/cluster.sh
 source "$(dirname "$0")/cluster.sh"
+# shellcheck source=tests/end_to_end/manual.sh
+source "$(dirname "$0")/manual.sh"
 
 # The usual limit in a terminal. Bazel gives its tests a higher one.
 ulimit -Sn 1024
@@ -13,11 +15,8 @@ tests="$(realpath "$(dirname "$0")/grpc_example_test.py")"
 cp --recursive --dereference proto "${SCRATCH}"
 cd "${SCRATCH}"
 
-blocks() {
-  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" -- "${page}"
-}
-
-bash -ec "$(blocks sh)"
+start_reader
+bash -ec "$(blocks sh "${page}")"
 [[ -s out/go/quorate/proto/coord/v1/coord.pb.go ]] || fail "no code for Go"
 
 # The commands at the top of the example work as they stand in its source.
@@ -28,6 +27,9 @@ sed -n "2,/^\"\"\"/{s/7400/${address##*:}/; s/^  //p}" \
   proto/example/session_client.py > pasted.sh
 bash -e pasted.sh > pasted.txt || fail "the example's own commands"
 grep --quiet '^OK /greeting' pasted.txt || fail "the example has not written"
+# The stubs in out/ are the purpose of these commands, so they may stay.
+check_decoy || fail "the pasted commands"
+unset QUORATE_ENDPOINTS QUORATE_BROKERS
 
 export QUORATE PYTHONPATH=out/python
 

@@ -1,9 +1,12 @@
 #!/bin/bash
 # Runs the sh blocks of a manual page in one shell, as a reader would, and
-# checks that every command that its text mentions exists.
+# checks that every command that its text mentions exists. The page must also
+# pass the checks of manual.sh, and remove its temporary clusters.
 # Usage: operations_test.sh PAGE QUORATE COORDD [BROKERD]
 
 set -euo pipefail
+# shellcheck source=tests/end_to_end/manual.sh
+source "$(dirname "$0")/manual.sh"
 # The usual limit in a terminal. Bazel gives its tests a higher one.
 ulimit -Sn 1024
 page=$(realpath -- "$1")
@@ -15,32 +18,34 @@ if (($# > 3)); then
 fi
 
 scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/operations.XXXXXX")
-cd "${scratch}"
-mkdir -p out/bin
+mkdir -p "${scratch}"/{checkout/out/bin,tmp}
+cd "${scratch}/checkout"
 ln -s "${quorate}" out/bin/quorate
 (($# <= 3)) || ln -s "${QUORATE_BROKERD}" out/bin/brokerd
 # Small log segments keep a dozen members from preallocating gigabytes.
 printf '#!/bin/bash\nexec %q --segment-bytes=4194304 "$@"\n' "${coordd}" \
   > out/bin/coordd
 chmod +x out/bin/coordd
-export QUORATE_COORDD="${scratch}/out/bin/coordd"
-export QUORATE_HISTORY="${scratch}/history"
+export QUORATE_COORDD="${PWD}/out/bin/coordd"
+export HOME="${scratch}" TMPDIR="${scratch}/tmp"
+start_reader
 
 finish() {
   local code=$? cluster
-  for cluster in */cluster.json; do
-    if ((code != 0)); then
-      tail --lines=20 "${cluster%/*}"/member-*/log >&2 || true
-    fi
+  check_reader || code=1
+  for cluster in {.,"${TMPDIR}"/*}/*/cluster.json; do
+    [[ -e "${cluster}" ]] || continue
+    echo "the page has left the cluster ${cluster%/*} behind" >&2
+    code=1
+    tail --lines=20 "${cluster%/*}"/member-*/log >&2 || true
     out/bin/quorate cluster down --dir "${cluster%/*}" > /dev/null 2>&1 || true
   done
   rm -rf -- "${scratch}"
+  exit "${code}"
 }
 trap finish EXIT
 
-# The backticks are Markdown's.
-# shellcheck disable=SC2016
-commands=$(sed -n '/^ *```sh$/,/^ *```$/{/```/d;p}' -- "${page}")
+commands=$(blocks sh "${page}")
 if (($(grep --count '^ *quorate ' <<< "${commands}") < 20)); then
   echo "${page}: found only these commands: ${commands}" >&2
   exit 1

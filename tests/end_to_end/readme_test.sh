@@ -5,9 +5,12 @@
 # Usage: readme_test.sh PAGE PROGRAM...
 #
 # Numbers and spacing may differ, and "..." ends the comparison of a line. A
-# command must succeed, unless the README shows its error.
+# command must succeed, unless the README shows its error. The page must also
+# pass the checks of manual.sh.
 
 set -euo pipefail
+# shellcheck source=tests/end_to_end/manual.sh
+source "$(dirname "$0")/manual.sh"
 # The usual limit in a terminal. Bazel gives its tests a higher one.
 ulimit -Sn 1024
 readme=$(realpath -- "$1")
@@ -15,30 +18,30 @@ shift
 
 # Lay the programs out as tools/build does.
 scratch=$(mktemp -d "${TEST_TMPDIR:-/tmp}/readme.XXXXXX")
-mkdir -p "${scratch}/out/bin"
-cp -- "$@" "${scratch}/out/bin"
+mkdir -p "${scratch}/checkout/out/bin"
+cp -- "$@" "${scratch}/checkout/out/bin"
 # The real script would start Bazel first.
 tools/scenario() { out/bin/scenario_main --show "$@"; }
-ln -s "${PWD}/tests" "${scratch}/tests"
-cd "${scratch}"
+ln -s "${PWD}/tests" "${scratch}/checkout/tests"
+cd "${scratch}/checkout"
 export QUORATE_HISTORY="${scratch}/history"
+output="${scratch}/output"
+start_reader
 
 finish() {
+  local code=$?
+  check_reader || code=1
   for cluster in demo second; do
     out/bin/quorate cluster down --dir "${cluster}" > /dev/null 2>&1 || true
   done
   rm -rf -- "${scratch}"
+  exit "${code}"
 }
 trap finish EXIT
 
 fail() {
   echo "$*" >&2
   exit 1
-}
-
-# blocks LANGUAGE FILE: prints the content of the file's code blocks.
-blocks() {
-  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" -- "$2"
 }
 
 # A busy machine may elect another leader at any time.
@@ -64,8 +67,8 @@ check() {
   local command=$1 status=0 expected_status=0 line
   shift
   echo "\$ ${command}"
-  eval "${command}" > output 2>&1 < /dev/null || status=$?
-  cat output
+  eval "${command}" > "${output}" 2>&1 < /dev/null || status=$?
+  cat "${output}"
   case "$*" in
     *'quorate: Refused'*) expected_status=4 ;;
     *'quorate: NoLeader'*) expected_status=3 ;;
@@ -75,7 +78,7 @@ check() {
   ((status == expected_status)) ||
     fail "exit code ${status}, expected ${expected_status}"
   for line in "$@"; do
-    shows "${line}" "$(< output)" || fail "the README shows instead: ${line}"
+    shows "${line}" "$(< "${output}")" || fail "the README shows instead: ${line}"
   done
 }
 
