@@ -122,6 +122,14 @@ script_test(
 script_test(
     name = "operations_test",
     arguments = ["//docs:operations.md"] + PROGRAMS,
+    data = ["manual.sh"],
+)
+
+script_test(
+    name = "manual_test",
+    size = "small",
+    arguments = [],
+    data = ["manual.sh"],
 )
 
 sh_test(
@@ -129,13 +137,19 @@ sh_test(
     size = "large",
     srcs = ["operations_test.sh"],
     args = ["$(rootpath %s)" % label for label in ["//docs:recovery.md"] + PROGRAMS + BROKERD],
-    data = ["//docs:recovery.md"] + PROGRAMS + BROKERD,
+    data = [
+        "manual.sh",
+        "//docs:recovery.md",
+    ] + PROGRAMS + BROKERD,
 )
 
 script_test(
     name = "deploy_test",
     arguments = ["//docs:deploy.md"],
-    data = ["//packaging:test_debs"],
+    data = [
+        "manual.sh",
+        "//packaging:test_debs",
+    ],
 )
 
 sh_test(
@@ -147,6 +161,7 @@ sh_test(
         "$(rootpath zookeeper_machines.sh)",
     ],
     data = [
+        "manual.sh",
         "zookeeper_machines.sh",
         "//docs:zookeeper.md",
         "//packaging:test_debs",
@@ -159,7 +174,10 @@ sh_test(
         size = "large",
         srcs = ["readme_test.sh"],
         args = ["$(rootpath %s)" % label for label in arguments],
-        data = arguments + ["//tests/scenarios:files"],
+        data = arguments + [
+            "manual.sh",
+            "//tests/scenarios:files",
+        ],
     )
     for name, arguments in {
         "broker_page": ["//docs:broker.md"] + PROGRAMS + BROKERD,
@@ -181,6 +199,7 @@ script_test(
     data = [
         "cluster.sh",
         "grpc_example_test.py",
+        "manual.sh",
         "//proto/broker/v1:files",
         "//proto/coord/v1:files",
         "//proto/example:session_client.py",
