@@ -75,6 +75,7 @@ TOUR = [
         "resize": [":steady_writer"],
         "set_aside": BROKERD,
         "shell": [],
+        "slow_reader": BROKERD,
         "snapshot": [],
         "subtree": [],
         "three_links": BROKERD,

@@ -37,6 +37,7 @@
 #include "tests/faults/workloads/holder.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
+#include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/common/table.h"
@@ -321,6 +322,7 @@ absl::Status Run(Flags& flags, const Console& console) {
 int Main(int argc, char** argv) {
   // Debian's Abseil tracks the order of all locks, which slows gRPC down.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+  const tools::ErrorStreamLock err_lock(std::cerr);
   Console console{.out = std::cout,
                   .err = std::cerr,
                   .out_is_terminal = isatty(STDOUT_FILENO) != 0,

@@ -3,8 +3,8 @@
 // Results go to `out`; errors, progress and remarks go to `err`. With `json`
 // both carry JSON only, one value a line. Colours only on a terminal.
 //
-// Not thread-safe, except for a Progress that is under way: nothing else is
-// printed then.
+// Only the main thread may use `out`. Any thread may use `err`, provided that
+// the program holds an ErrorStreamLock on it.
 
 #ifndef QUORATE_TOOLS_COMMON_CONSOLE_H_
 #define QUORATE_TOOLS_COMMON_CONSOLE_H_

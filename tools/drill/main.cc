@@ -15,6 +15,7 @@
 #include "coord/runtime/command_line.h"
 #include "tools/common/console.h"
 #include "tools/common/drill_flags.h"
+#include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
 #include "tools/common/pipe_reader.h"
 #include "tools/common/terminal_filter.h"
@@ -51,6 +52,7 @@ absl::Status Run(const Console& console, const std::string& program,
 
 int Main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
+  const ErrorStreamLock err_lock(std::cerr);
   const TerminalFilter out_filter(std::cout, isatty(STDOUT_FILENO) != 0);
   const TerminalFilter err_filter(std::cerr, isatty(STDERR_FILENO) != 0);
   const Console console{.out = std::cout,

@@ -28,6 +28,7 @@
 #include "tools/bench/process_usage.h"
 #include "tools/bench/report.h"
 #include "tools/common/console.h"
+#include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 
@@ -119,6 +120,7 @@ absl::Status Echo(const std::string& listen, int64_t data_bytes) {
 }
 
 int Main(const std::vector<std::string>& arguments) {
+  const ErrorStreamLock err_lock(std::cerr);
   Console console{.out = std::cout, .err = std::cerr};
   CommandLine line("peer_load", "the load of quorate bench on another system");
   Flags flags;
