@@ -19,7 +19,7 @@
 
 namespace quorate::broker {
 
-inline constexpr char kCheckpointSuffix[] = ".checkpoint";
+inline constexpr absl::string_view kCheckpointSuffix = ".checkpoint";
 
 struct Checkpoint {
   uint64_t topic_id = 0;
