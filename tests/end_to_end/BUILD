@@ -67,6 +67,7 @@ TOUR = [
         "newcomers": [],
         "partition": PARTITION,
         "playbook": [":steady_writer"],
+        "private_lock": [],
         "produce_consume": BROKERD,
         "readiness": [],
         "rebuilt_advice": [],
