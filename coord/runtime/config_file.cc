@@ -46,10 +46,13 @@ class Parser {
   }
 
   absl::Status Expected(absl::string_view what, absl::string_view found) const {
-    return Error(absl::StrCat(
-        "expected ", what, ", found \"",
-        absl::CHexEscape(found.substr(0, found.find('\n')).substr(0, 80)),
-        "\""));
+    found = found.substr(0, found.find('\n')).substr(0, 80);
+    // A password may follow a colon, as in the lines of a file of users.
+    const size_t colon = found.find(':');
+    const bool is_cut = colon != absl::string_view::npos;
+    return Error(absl::StrCat("expected ", what, ", found \"",
+                              absl::CHexEscape(found.substr(0, colon)),
+                              is_cut ? ":...\"" : "\""));
   }
 
   bool AtOneOf(absl::string_view characters) const {
@@ -90,6 +93,10 @@ class Parser {
     entry_.name = std::string(name);
     if (!absl::ConsumePrefix(&rest_, "=")) return absl::OkStatus();
     SkipBlanks();
+    // The error about the next line would show a part of the key.
+    if (absl::StartsWith(rest_, "-----BEGIN")) {
+      return Error("expected the name of a file, found a PEM file's content");
+    }
     if (AtList()) {
       RETURN_IF_ERROR(ReadList());
     } else if (AtOneOf("\"'")) {

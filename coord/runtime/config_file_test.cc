@@ -50,5 +50,13 @@ TEST(ConfigFileTest, ErrorsNameTheLine) {
   EXPECT_THAT(Read("a = “x”"), StartsWith("line 1: a: found a typographic"));
 }
 
+TEST(ConfigFileTest, ErrorsShowNoSecret) {
+  EXPECT_EQ(Read("a = -----BEGIN PRIVATE KEY-----\nMIGH+AgEA/MBMG\n"),
+            "line 1: a: expected the name of a file, found a PEM file's "
+            "content");
+  EXPECT_EQ(Read("ann:secret"),
+            "line 1: expected NAME = VALUE, found \"ann:...\"");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -45,5 +45,30 @@ TEST(TextFileTest, ReadsAFileOrSaysWhyNot) {
               HasSubstr("Is a directory"));
 }
 
+TEST(TextFileTest, DoesNotRepeatContentThatIsGivenAsAName) {
+  for (const char* content :
+       {"-----BEGIN PRIVATE KEY----- secret -----END PRIVATE KEY-----",
+        "/* users */\nsecret", "ann:secret", "digest:ann:secret.1",
+        "secret==", "LS0tLS1CRUdJTiBQUklW/secret+QVRFIEtFWS0tLS0tCk1J"}) {
+    const std::string error = ReadTextFile(content, 9).status().ToString();
+    EXPECT_THAT(error, HasSubstr("expected the name of a file")) << content;
+    EXPECT_THAT(error, testing::Not(HasSubstr("secret")));
+  }
+}
+
+TEST(TextFileTest, RepeatsTheNamesOfMissingFiles) {
+  for (const char* name :
+       {"users", "member-1.key", "/etc/member:1.key", "./a=b",
+        "certificates/of/the/staging/ensemble/member-1.key"}) {
+    EXPECT_THAT(ReadTextFile(name, 9).status().ToString(), HasSubstr(name));
+  }
+}
+
+TEST(TextFileTest, ReadsAnExistingFileOfAnyName) {
+  const std::string path = testing::TempDir() + "/-----a:b\nc";
+  std::ofstream(path) << "x";
+  EXPECT_EQ(ReadTextFile(path, 9).value(), "x");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -75,6 +75,7 @@ TOUR = [
         "rescue": [],
         "resize": [":steady_writer"],
         "set_aside": BROKERD,
+        "secrets": BROKERD,
         "shell": [],
         "slow_reader": BROKERD,
         "snapshot": [],

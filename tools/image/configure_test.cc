@@ -238,6 +238,20 @@ TEST_F(ConfigureTest, ReadsNoFileForAVariableThatHasNoEffect) {
     EXPECT_THAT(Start({{name, root_ + "/missing"}}), HasSubstr("error: "));
 }
 
+TEST_F(ConfigureTest, DoesNotRepeatASecretThatIsGivenAsAFileName) {
+  for (const char* name : {"ZOO_SERVER_PASSWORDS_FILE", "JVMFLAGS_FILE",
+                           "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD_FILE"}) {
+    const std::string said = Start({{name, "top.secret"}});
+    EXPECT_THAT(said, HasSubstr(absl::StrCat("error: ", name)));
+    EXPECT_THAT(said, testing::Not(HasSubstr("top.secret")));
+  }
+  const std::string said =
+      Start({{"ZOO_TLS_CLIENT_ENABLE", "yes"},
+             {"ZOO_TLS_CLIENT_KEYSTORE_FILE", "-----BEGIN KEY-----\nMIGHAg"}});
+  EXPECT_THAT(said, HasSubstr("expected the name of a file"));
+  EXPECT_THAT(said, testing::Not(HasSubstr("MIGHAg")));
+}
+
 TEST_F(ConfigureTest, HasTheDefaultsOfEachImage) {
   const Environment bitnami = {{"ALLOW_ANONYMOUS_LOGIN", "yes"},
                                {"ZOO_TICK_TIME", "100"},

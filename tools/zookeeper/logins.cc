@@ -17,6 +17,7 @@
 #include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/text_file.h"
 #include "coord/runtime/utf8.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/failure.h"
@@ -103,6 +104,8 @@ absl::Status ConvertJaas(Settings& settings, Plan& plan) {
                                : std::string(absl::StripPrefix(
                                      absl::StripPrefix(flag, "="), "file:"));
   if (path.empty()) return absl::OkStatus();
+  if (const absl::Status named = CheckFileName(path); !named.ok())
+    return LocalError(absl::StrCat("the JAAS file: ", named.message()));
   ASSIGN_OR_RETURN(const std::string text, ReadText(path, kMaxSettingsBytes));
   absl::StatusOr<JaasSections> sections = ParseJaas(text);
   if (!sections.ok())

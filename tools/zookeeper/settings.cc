@@ -42,6 +42,16 @@ absl::StatusOr<Properties> ReadProperties(const std::string& path) {
   return UsageError(absl::StrCat(path, ": ", properties.status().message()));
 }
 
+absl::Status CheckPasswordFile(absl::string_view setting,
+                               const std::string& value) {
+  const bool is_path = value.starts_with('/') && value.rfind('/') > 0;
+  if (is_path || FileExists(value)) return absl::OkStatus();
+  return UsageError(absl::StrCat(
+      setting,
+      ": expected the name of a file, but no such file exists; the value is "
+      "not shown, because it may be a password"));
+}
+
 std::string Printable(absl::string_view text) {
   constexpr size_t kMaxBytes = 200;
   return absl::Utf8SafeCHexEscape(CleanUtf8(text, kMaxBytes));

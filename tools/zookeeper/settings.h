@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "tools/zookeeper/java_syntax.h"
@@ -22,6 +23,12 @@ inline constexpr size_t kMaxSettingsBytes = size_t{1} << 20;
 
 // Errors name the file.
 absl::StatusOr<Properties> ReadProperties(const std::string& path);
+
+// Usage: `setting` should name a file with a password, but its value is neither
+// a file nor a path such as /run/secrets/x. It may be the password itself, so
+// the message leaves it out.
+absl::Status CheckPasswordFile(absl::string_view setting,
+                               const std::string& value);
 
 // Returns `text` in a form that is safe to print.
 std::string Printable(absl::string_view text);

@@ -15,6 +15,7 @@
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/host_port.h"
+#include "coord/runtime/text_file.h"
 #include "coord/runtime/tls/credentials.h"
 #include "coord/runtime/tls/files.h"
 #include "coord/runtime/tls/principal.h"
@@ -50,9 +51,11 @@ absl::StatusOr<NamedStore> TakeStore(Settings& settings,
   if (store.path.empty())
     return LocalError("TLS needs this setting; pass it with --jvm-flags");
   if (!password_path.empty()) {
+    RETURN_IF_ERROR(CheckPasswordFile(name + ".passwordPath", password_path));
     ASSIGN_OR_RETURN(password, ReadFile(password_path, kMaxSettingsBytes));
     if (absl::EndsWith(password, "\n")) password.pop_back();
   }
+  RETURN_IF_ERROR(CheckFileName(store.path));
   store.path = AbsolutePath(store.path);
   ASSIGN_OR_RETURN(store.content, ReadKeyStore(store.path, password));
   if (absl::EndsWith(name, "keyStore") && store.content.key.empty())

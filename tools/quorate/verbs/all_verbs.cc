@@ -1,10 +1,13 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "coord/base/status_macros.h"
 #include "coord/client/auth_file.h"
 #include "coord/runtime/command_line.h"
+#include "coord/runtime/text_file.h"
 #include "coord/runtime/tls/flags.h"
+#include "tools/common/failure.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/container/container_verbs.h"
 #include "tools/quorate/verbs/verbs.h"
@@ -49,6 +52,8 @@ absl::Status ReadAuthOptions(Context& context) {
         "file, use --auth-file");
   }
   if (options.auth_file.empty()) return absl::OkStatus();
+  if (const absl::Status named = CheckFileName(options.auth_file); !named.ok())
+    return UsageError(absl::StrCat("--auth-file: ", named.message()));
   ASSIGN_OR_RETURN(const auto read, client::ReadAuthFile(options.auth_file));
   for (const client::Credential& credential : read) {
     options.auth.push_back(credential.scheme + ":" + credential.secret);
