@@ -124,6 +124,16 @@ quorate delete /one
 typed $'\x10\x10' > /dev/null
 equal 1 "$(quorate get /one)" "what the last line but one has created"
 
+# A history that is not a regular file is left alone. A named pipe stands in for
+# a device, which only root can create. A link to a file still works.
+mkfifo --mode=666 "${SCRATCH}/special"
+QUORATE_HISTORY="${SCRATCH}/special" typed "get /one" > /dev/null ||
+  fail "the shell does not answer with a special file as its history"
+equal 666 "$(stat --format=%a "${SCRATCH}/special")" "the mode of that file"
+ln --symbolic history "${SCRATCH}/link"
+QUORATE_HISTORY="${SCRATCH}/link" typed "get /linked" > /dev/null
+await_text "${SCRATCH}/history" /linked
+
 # talk SCRIPT ARGUMENT...: runs quorate, or PROGRAM, at a terminal. The lines of
 # SCRIPT are, in turn, text to wait for and keys to type.
 talk() {
