@@ -443,6 +443,10 @@ class AsioPort final : public Port, private ClientSocket::Owner {
     } else {
       Log(client.peer(), reason);
     }
+    if (const absl::Status& login = client.connection().login_failure();
+        !login.ok()) {
+      gatekeeper_.Deny(kZooKeeperSession, client.remote(), login).IgnoreError();
+    }
     const auto ids = per_address_.find(client.peer().address());
     ids->second.erase(client.id());
     if (ids->second.empty()) per_address_.erase(ids);

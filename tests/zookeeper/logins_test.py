@@ -3,6 +3,7 @@
 Usage: logins_test.py QUORATE COORDD
 """
 
+import contextlib
 import logging
 import os
 import socket
@@ -14,7 +15,8 @@ import unittest
 from pathlib import Path
 
 from kazoo.client import KazooClient
-from kazoo.exceptions import NoAuthError
+from kazoo.exceptions import KazooException, NoAuthError
+from kazoo.handlers.threading import KazooTimeoutError
 from kazoo.security import make_acl
 
 import servers
@@ -222,6 +224,24 @@ class MembersTest(unittest.TestCase):
         users.write_text("kafka:new\n")
         self.await_log("loaded new SASL users")
         self.connect(sasl="kafka:new", use_ssl=True).get("/kafka")
+
+    def check_denial_is_audited(self, sasl, reason):
+        Path("audited").write_text("kafka:right\n")
+        self.start(["--zookeeper-sasl-users=audited",
+                    "--zookeeper-require-login=sasl"])
+        self.connect(sasl="kafka:right").get("/")
+        self.assertNotIn("denied", self.log.read_text())
+        with contextlib.suppress(KazooException, KazooTimeoutError):
+            self.connect(sasl=sasl).get_async("/")
+        self.await_log(f'verdict="denied: {reason}')
+        self.await_log(f'why="{reason}')
+
+    def test_a_wrong_password_is_audited(self):
+        self.check_denial_is_audited("kafka:oops", "SASL DIGEST-MD5 failed")
+        self.assertNotIn("oops", self.log.read_text())
+
+    def test_a_missing_login_is_audited(self):
+        self.check_denial_is_audited(None, "the client has not logged in")
 
     def test_a_plaintext_port_beside_a_tls_port(self):
         port, = servers.free_ports(1)

@@ -269,11 +269,13 @@ RequestBody Connection::Decode(JuteReader& in, ReplyForm& form) {
              !(form.opcode == Opcode::kCloseSession && opens_session_)) {
     if (const absl::Status missing = login_.CheckRequired(); !missing.ok()) {
       form.error = kSessionClosedRequireAuth;
+      login_failure_.Update(missing);
       Drain(missing);
       return replica::Ping();
     }
   }
   if (!login.ok()) ++context_.stats.failed_logins;
+  login_failure_.Update(login);
   if (absl::IsFailedPrecondition(login)) {
     Close(login);
     return replica::Ping();

@@ -141,6 +141,8 @@ class Connection {
 
   State state() const { return state_; }
   const absl::Status& close_reason() const { return close_reason_; }
+  // Why a login has failed, or which required login was missing; otherwise OK.
+  const absl::Status& login_failure() const { return login_failure_; }
   const std::string& word() const { return word_; }
   size_t outstanding() const { return pending_.size(); }
   const ClientStats& stats() const { return stats_; }
@@ -195,6 +197,7 @@ class Connection {
   std::string word_;
   absl::Status close_reason_;
   absl::Status refusal_;
+  absl::Status login_failure_;
   EnsembleId ensemble_;
 
   std::deque<Pending> pending_;
