@@ -4,6 +4,7 @@
 #include <grpcpp/support/status.h>
 
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -69,10 +70,15 @@ std::vector<tree::Identity> ServerCall::ProvedIdentities() const {
 
 void ServerCall::Audit(const grpc::Status& status) {
   if (!parts_->is_audited) return;
-  parts_->gate.gatekeeper().Audit(
-      absl::StrCat(parts_->method, audited_request_), parts_->remote,
-      status.ok() ? audited_outcome_ : "failed: " + status.error_message(),
-      audited_change_id_);
+  Gatekeeper& gatekeeper = parts_->gate.gatekeeper();
+  const std::string what = absl::StrCat(parts_->method, audited_request_);
+  const std::string verdict =
+      status.ok() ? audited_outcome_ : "failed: " + status.error_message();
+  if (parts_->method == kInitMethod) {
+    gatekeeper.AuditRepeated(what, parts_->remote, verdict);
+  } else {
+    gatekeeper.Audit(what, parts_->remote, verdict, audited_change_id_);
+  }
 }
 
 void ServerCall::Release() {

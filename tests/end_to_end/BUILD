@@ -55,6 +55,7 @@ TOUR = [
         "example_worker": ["//coord/client:example"],
         "first_endpoint": PARTITION,
         "hurried_operator": [],
+        "init": [],
         "input": BROKERD,
         "life_cycle": [],
         "lock": [],

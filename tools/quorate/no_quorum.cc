@@ -26,6 +26,7 @@ namespace {
 // Short, because the command has already used up its own timeout.
 constexpr absl::Duration kDiagnosisTimeout = absl::Seconds(1);
 constexpr char kAddressListPayload[] = "quorate.tools/list-of-addresses";
+constexpr char kUnrelatedPayload[] = "quorate.tools/unrelated-to-quorum";
 
 // Returns "" if no member answers, or if one may have a leader.
 std::string DescribeNoQuorum(client::AdminClient& admin) {
@@ -97,7 +98,13 @@ absl::Status AsListOfAddresses(absl::Status status) {
   return status;
 }
 
+absl::Status AsUnrelatedToQuorum(absl::Status status) {
+  status.SetPayload(kUnrelatedPayload, absl::Cord("1"));
+  return status;
+}
+
 absl::Status ExplainNoQuorum(Context& context, const absl::Status& status) {
+  if (status.GetPayload(kUnrelatedPayload).has_value()) return status;
   const std::string kind = KindOf(status);
   // A producer that runs out of time reports what became of its messages.
   if (ExitCodeOf(status) != ExitCode::kUnreachable && kind != "NotDelivered" &&

@@ -18,6 +18,10 @@ absl::Status ExplainNoQuorum(Context& context, const absl::Status& status);
 // ExplainNoQuorum() finds the cause, it keeps that list for --json alone.
 absl::Status AsListOfAddresses(absl::Status status);
 
+// Marks an error that a quorum would not cure. ExplainNoQuorum() leaves it as
+// it is.
+absl::Status AsUnrelatedToQuorum(absl::Status status);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_NO_QUORUM_H_

@@ -35,7 +35,7 @@ constexpr Access kTable[] = {
     {"/quorate.coord.v1.Admin/Members", kAnyRole},
     {"/quorate.coord.v1.Admin/CanStop", kAnyRole},
     {"/quorate.coord.v1.Admin/ChangeState", kAnyRole},
-    {"/quorate.coord.v1.Admin/Init", kOperator},
+    {kInitMethod, kOperator},
     {"/quorate.coord.v1.Admin/Resume", kOperator},
     {"/quorate.coord.v1.Admin/Retire", kOperator},
     {"/quorate.coord.v1.Admin/ChangeMembership", kOperator},

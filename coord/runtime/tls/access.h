@@ -26,6 +26,8 @@ inline constexpr absl::string_view kHttpProbe = "HTTP probe";
 inline constexpr absl::string_view kHttpPage = "HTTP";
 inline constexpr absl::string_view kHttpZnode = "HTTP /api/znode";
 inline constexpr absl::string_view kZooKeeperSession = "ZooKeeper";
+// An order to found expires, so `quorate init` repeats it many times a second.
+inline constexpr absl::string_view kInitMethod = "/quorate.coord.v1.Admin/Init";
 
 // A method that is not in the table is allowed to nobody.
 Access AccessTo(absl::string_view method);

@@ -151,6 +151,23 @@ void Gatekeeper::Audit(absl::string_view what, const Remote& remote,
                {"verdict", verdict}});
 }
 
+void Gatekeeper::AuditRepeated(absl::string_view what, const Remote& remote,
+                               absl::string_view verdict) {
+  const std::string who = Who(remote);
+  const uint64_t kind = std::hash<std::string>()(
+      absl::StrCat(what, who, remote.address, verdict));
+  const std::scoped_lock lock(mutex_);
+  if (const std::optional<uint64_t> skipped =
+          repetitions_.Admit(kind, MonotonicUs())) {
+    logger_.Log(LogLevel::kInfo, "audit",
+                {{"who", who},
+                 {"what", ShortName(what)},
+                 {"from", remote.address},
+                 {"verdict", verdict},
+                 {"similar", *skipped}});
+  }
+}
+
 void Gatekeeper::SetOwnTlsPolicy(const std::string& address,
                                  bool requires_tls) {
   const std::scoped_lock lock(mutex_);

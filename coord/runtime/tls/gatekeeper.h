@@ -72,6 +72,10 @@ class Gatekeeper {
   // Records an operator's action. Only a membership change has a `change_id`.
   void Audit(absl::string_view what, const Remote& remote,
              absl::string_view verdict, uint64_t change_id = 0);
+  // Records an action that its caller repeats until it takes effect. The same
+  // caller, action and verdict are logged once a second.
+  void AuditRepeated(absl::string_view what, const Remote& remote,
+                     absl::string_view verdict);
 
   // Records that the port at `address` does not follow requires_tls().
   void SetOwnTlsPolicy(const std::string& address, bool requires_tls);
@@ -92,6 +96,7 @@ class Gatekeeper {
   std::shared_ptr<const std::vector<std::string>> member_hosts_ =
       std::make_shared<std::vector<std::string>>();       // guarded by mutex_
   server::RateLimiter denials_{/*period_us=*/1'000'000};  // guarded by mutex_
+  server::RateLimiter repetitions_{/*period_us=*/1'000'000};  // likewise
 };
 
 }  // namespace quorate

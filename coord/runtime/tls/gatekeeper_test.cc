@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/time/clock.h"
+#include "coord/runtime/tls/access.h"
 #include "coord/runtime/tls/testing/test_authority.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -82,6 +83,18 @@ TEST_F(GatekeeperTest, AuditsAFloodOfDenialsInFewLines) {
   gatekeeper.reset();
   EXPECT_THAT(log.str(), HasSubstr(R"(who="client:kafka" what="Admin/Dump" )"
                                    R"(from="10.0.0.7:1" verdict="denied)"));
+  EXPECT_LT(std::ranges::count(log.str(), '\n'), 100);
+}
+
+TEST_F(GatekeeperTest, AuditsEachCallerAndVerdictOfARepeatedActionInFewLines) {
+  for (int i = 0; i < 1000; ++i)
+    gatekeeper->AuditRepeated(kInitMethod, {"10.0.0.7:1"}, "done");
+  gatekeeper->AuditRepeated(kInitMethod, {"10.0.0.8:1"}, "done");
+  gatekeeper->AuditRepeated(kInitMethod, {"10.0.0.7:1"}, "failed");
+  gatekeeper.reset();
+  EXPECT_THAT(log.str(), HasSubstr(R"(from="10.0.0.7:1" verdict="done")"));
+  EXPECT_THAT(log.str(), HasSubstr(R"(from="10.0.0.8:1" verdict="done")"));
+  EXPECT_THAT(log.str(), HasSubstr(R"(from="10.0.0.7:1" verdict="failed")"));
   EXPECT_LT(std::ranges::count(log.str(), '\n'), 100);
 }
 

@@ -18,10 +18,12 @@
 #include "proto/coord/v1/admin.pb.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
+#include "tools/common/exit_code.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
 #include "tools/provision/view.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/no_quorum.h"
 #include "tools/quorate/verbs/member/statuses.h"
 #include "tools/quorate/verbs/verbs.h"
 
@@ -86,9 +88,7 @@ absl::Status Found(const Console& console, client::AdminClient& admin,
     }
     if (missing.empty()) return absl::OkStatus();
     if (absl::Now() >= deadline) {
-      return TimeoutError(absl::StrCat(
-          "the ensemble does not serve yet; ", missing,
-          "; check that all founders run, and repeat this command"));
+      return TimeoutError("the ensemble does not serve yet; " + missing);
     }
     progress.Update(missing);
     RETURN_IF_ERROR(SleepUnlessCancelled(kPollInterval));
@@ -131,7 +131,15 @@ absl::Status Run(Context& context) {
   }
   // A member that is no founder refuses, and says why.
   if (founders.empty()) founders.push_back(answers.front());
-  RETURN_IF_ERROR(Found(context.console(), *admin, founders, deadline));
+  const absl::Status found =
+      Found(context.console(), *admin, founders, deadline);
+  if (ExitCodeOf(found) == ExitCode::kUnreachable) {
+    return AsUnrelatedToQuorum(
+        WithHint(found,
+                 "every founder must run and reach the others; check them with "
+                 "quorate status, and then repeat this command"));
+  }
+  RETURN_IF_ERROR(found);
   Print(context.console(), founders.front().status, /*is_new=*/true);
   return absl::OkStatus();
 }

@@ -1,0 +1,35 @@
+#!/bin/bash
+# What `quorate init` says and logs while a founder is missing.
+# Usage: init_test.sh QUORATE COORDD
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
+
+declare -a at
+for id in 1 2 3; do
+  free_address
+  at[id]=${address}
+done
+export QUORATE_ENDPOINTS="${at[1]},${at[2]},${at[3]}"
+start_founder() {
+  start_coordd "m$1" --id "$1" --listen "${at[$1]}" --await-init \
+    --founders "1=${at[1]},2=${at[2]},3=${at[3]}"
+  await_text "${log}" listening
+}
+start_founder 1
+start_founder 2
+
+began=${SECONDS}
+code=0
+said=$(quorate init --timeout 5s 2>&1) || code=$?
+equal 3 "${code}" "the exit code"
+[[ "${said}" == *"hint:"*"every founder must run"* ]] || fail "no hint: ${said}"
+if grep -e majority -e "no quorum" <<< "${said}"; then fail "a wrong hint"; fi
+await_text "${log}" Admin/Init
+audits=$(grep --count 'msg="audit".*Admin/Init' "${log}")
+((audits <= SECONDS - began + 2)) ||
+  fail "${audits} audit lines in $((SECONDS - began)) s"
+
+start_founder 3
+expect 0 "founded ensemble" init --timeout 2m
+report
