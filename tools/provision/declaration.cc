@@ -1,9 +1,11 @@
 #include "tools/provision/declaration.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,9 +15,11 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/runtime/hex.h"
 #include "coord/runtime/json.h"
@@ -75,6 +79,27 @@ absl::Status CheckKeys(const Json& object,
   return absl::OkStatus();
 }
 
+// Templates write 1 as "1" or 1.0 too. Returns nothing for any other value, and
+// for an ambiguous one: "010" may be octal, and a large float may be rounded.
+std::optional<uint64_t> WholeNumberOf(const Json& json) {
+  if (json.is_number_unsigned()) return json.get<uint64_t>();
+  if (json.is_number()) {
+    constexpr double kFirstInexact = 0x1p53;
+    const double value = json.get<double>();
+    if (value < 0 || value >= kFirstInexact || value != std::floor(value))
+      return std::nullopt;
+    return static_cast<uint64_t>(value);
+  }
+  if (!json.is_string()) return std::nullopt;
+  const std::string text = json.get<std::string>();
+  const absl::string_view digits =
+      absl::StripSuffix(absl::StripAsciiWhitespace(text), ".0");
+  uint64_t value = 0;
+  if (!absl::SimpleAtoi(digits, &value) || absl::StrCat(value) != digits)
+    return std::nullopt;
+  return value;
+}
+
 absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
                                            const Place& place) {
   const absl::Status keys = CheckKeys(json, {"address", "role"}, {"id"}, place);
@@ -83,11 +108,10 @@ absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
   if (json.contains("id")) {
     const Json& id = json["id"];
     constexpr uint64_t kMaxId = std::numeric_limits<int64_t>::max();
-    if (!id.is_number_unsigned() || id.get<uint64_t>() == 0 ||
-        id.get<uint64_t>() > kMaxId) {
+    member.id = WholeNumberOf(id).value_or(0);
+    if (member.id == 0 || member.id > kMaxId) {
       return place.Field("id").Expected("a positive integer", id);
     }
-    member.id = id.get<uint64_t>();
   }
   const Json& address = json["address"];
   if (!address.is_string()) {
@@ -101,10 +125,13 @@ absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
   const absl::Status valid = CheckEndpoint(member.address);
   if (!valid.ok()) return place.Field("address").Error(valid.message());
   const Json& role = json["role"];
-  if (role != "voter" && role != "learner") {
+  std::string word = role.is_string() ? role.get<std::string>() : "";
+  absl::StripAsciiWhitespace(&word);
+  absl::AsciiStrToLower(&word);
+  if (word != "voter" && word != "learner") {
     return place.Field("role").Expected("\"voter\" or \"learner\"", role);
   }
-  member.voter = role == "voter";
+  member.voter = word == "voter";
   return member;
 }
 
@@ -158,7 +185,7 @@ absl::StatusOr<Declaration> ParseDeclaration(absl::string_view text,
   absl::Status status =
       CheckKeys(*json, {"format", "members"}, {"ensemble_id"}, place);
   if (!status.ok()) return status;
-  if ((*json)["format"] != kFormat) {
+  if (WholeNumberOf((*json)["format"]) != uint64_t{kFormat}) {
     return place.Field("format").Expected(absl::StrCat(kFormat),
                                           (*json)["format"]);
   }

@@ -117,8 +117,6 @@ TEST(Declaration, TellsWhatIsWrongWithWhichMember) {
       {WithMembers(
            R"({"id": 9223372036854775808, "address": "a:1", "role": "voter"})"),
        "members[0].id: expected"},
-      {WithMembers(R"({"id": "1", "address": "a:1", "role": "voter"})"),
-       "found \"1\""},
       {WithMembers(absl::StrCat(kVoter, ",", kVoter)),
        "members[1].id: another member has the id 1"},
       {WithMembers(
@@ -128,6 +126,43 @@ TEST(Declaration, TellsWhatIsWrongWithWhichMember) {
       {Many(kVoter, 65, "learner"), "members: 65 learners; at most 64"},
   };
   for (const Bad& bad : bads) ExpectRefused(bad);
+}
+
+std::string OneMember(absl::string_view format, absl::string_view id,
+                      absl::string_view role) {
+  return absl::StrCat(R"({"format": )", format, R"(, "members": [{"id": )", id,
+                      R"(, "address": "a:1", "role": )", role, "}]}");
+}
+
+TEST(Declaration, AcceptsWhatPeopleAndTemplatesWrite) {
+  const std::string clean = FormatDeclaration(
+      ParseDeclaration(OneMember("1", "1", R"("voter")"), "file").value());
+  for (const char* one : {R"("1")", R"(" 1 ")", "1.0", R"("1.0")"}) {
+    for (const char* role : {R"("Voter")", R"("VOTER")", R"(" voter\t")"}) {
+      const auto declared = ParseDeclaration(OneMember(one, one, role), "file");
+      ASSERT_TRUE(declared.ok()) << declared.status();
+      EXPECT_EQ(FormatDeclaration(*declared), clean);
+    }
+  }
+  const auto declared = ParseDeclaration(
+      WithMembers(
+          absl::StrCat(kVoter, R"(,{"address": "b:1", "role": " Learner"})")),
+      "file");
+  ASSERT_TRUE(declared.ok()) << declared.status();
+  EXPECT_EQ(declared->VoterCount(), 1U);
+}
+
+TEST(Declaration, RefusesAmbiguousNumbersAndRoles) {
+  for (const char* id :
+       {R"("")", R"("1x")", R"("010")", R"("0x10")", R"("1,000")", R"("1.000")",
+        R"("+1")", R"("-1")", R"("1 2")", R"("1.5")", R"("0")", "0.0", "-1.0",
+        "9007199254740993.0", R"("9223372036854775808")", "true", "null"}) {
+    ExpectRefused({OneMember("1", id, R"("voter")"),
+                   "members[0].id: expected a positive integer"});
+  }
+  for (const char* role : {R"("")", R"("vo ter")", R"("voters")", "true"})
+    ExpectRefused({OneMember("1", "1", role), "members[0].role: expected"});
+  ExpectRefused({OneMember(R"("2")", "1", R"("voter")"), "format: expected 1"});
 }
 
 // The same key in different objects is none that appears twice.
