@@ -64,6 +64,7 @@ TOUR = [
         "member_quorum_rules": [],
         "member_rules": [],
         "move": BROKERD,
+        "moved_broker": BROKERD,
         "names": [],
         "newcomers": [],
         "partition": PARTITION,
