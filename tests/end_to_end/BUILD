@@ -58,6 +58,7 @@ TOUR = [
         "init": [],
         "input": BROKERD,
         "life_cycle": [],
+        "limits_retry": [],
         "lock": [],
         "losing": [],
         "member_identity_rules": [],
