@@ -11,7 +11,7 @@
 
 namespace quorate::replica {
 
-void SessionClock::Add(tree::SessionId session, int32_t timeout_ms) {
+void SessionClock::Add(tree::SessionId session, int64_t timeout_ms) {
   QUORATE_CHECK(timeout_ms > 0);
   Entry& entry = sessions_[session.value];
   entry.timeout_ms = timeout_ms;

@@ -27,7 +27,7 @@ class SessionClock {
 
   // From now on `session` has `timeout_ms` to be heard from. REQUIRES:
   // timeout_ms > 0.
-  void Add(tree::SessionId session, int32_t timeout_ms);
+  void Add(tree::SessionId session, int64_t timeout_ms);
   // It was closed. Nothing happens if it is not known.
   void Remove(tree::SessionId session);
   // It was heard from, as `teller` says; none: it said so itself. Nothing
@@ -46,7 +46,7 @@ class SessionClock {
 
  private:
   struct Entry {
-    int32_t timeout_ms = 0;
+    int64_t timeout_ms = 0;
     MemberId teller;
     int64_t heard_ms = 0;
     int64_t deadline_ms = 0;

@@ -127,6 +127,13 @@ TEST_F(ClientsExpireFirstTest, RejectsAnExpirySoonAfterAnAnsweredPing) {
   EXPECT_THAT(Expire(), ElementsAre("clients_expire_first"));
 }
 
+TEST_F(ClientsExpireFirstTest, RejectsAnExpiryThatIsLessThanATickEarly) {
+  builder_.AskOther(client_.connection, replica::Ping());
+  builder_.Answer(client_.connection, HistoryBuilder::Z(1), {});
+  builder_.Wait(270 * kMillisecond);
+  EXPECT_THAT(Expire(), ElementsAre("clients_expire_first"));
+}
+
 TEST_F(ClientsExpireFirstTest, RejectsAnExpirySoonAfterAWelcome) {
   const int resumed = builder_.Connect(0, client_.session, /*resumes=*/true);
   builder_.history().connections.back().opened_at = builder_.now();
