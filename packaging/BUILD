@@ -89,7 +89,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
-        "//tests/compatibility:released/0.17.0/headers.txt",
+        "//tests/compatibility:released/0.18.0/headers.txt",
     ],
 )
 
@@ -134,5 +134,6 @@ sh_test(
         "//tests/compatibility:released/0.15.0/volumes.tar.xz",
         "//tests/compatibility:released/0.16.0/volumes.tar.xz",
         "//tests/compatibility:released/0.17.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.18.0/volumes.tar.xz",
     ],
 )
