@@ -30,7 +30,9 @@ holds() {
 violates() {
   local report
   report=$(./pan -n -w22 "${@:2}")
-  [[ "${report}" == *"pan:1: assertion violated"* ]] ||
+  # Spin reports a mistake in the model's own indices as an assertion too.
+  [[ "${report}" == *"pan:1: assertion violated"* &&
+    "${report}" != *"invalid array index"* ]] ||
     fail "${report}" "expected to find: $1"
   echo "found: $1"
 }
