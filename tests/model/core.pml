@@ -54,10 +54,10 @@
 #define READ_NEEDS_FRESH_REPORT 21
 #define READ_SHOWS_REMOVED 22
 #define LEARNERS_WAIT 23
-/* No outcome here needs these three. */
-#define OFFER_WITHIN_OWN_SYNC 24
-#define OFFER_AFTER_BARRIER 25
-#define CHANGE_AFTER_NEWLEADER 26
+#define CHANGE_AFTER_NEWLEADER 24
+/* No outcome needs these two, within any of the bounds that README.md lists. */
+#define OFFER_WITHIN_OWN_SYNC 25
+#define OFFER_AFTER_BARRIER 26
 hidden byte without;
 #define ON(defence) (without != defence)
 

@@ -59,7 +59,7 @@ needs JOINT BOTH_IN_ELECTION BOTH_IN_COMMIT BOTH_IN_READS \
 # A learner is promoted.
 bounds -O2 -DN=4 -DOLD=7 -DNEW=15 -DWRITES=0
 holds -E
-needs LEARNERS_WAIT
+needs LEARNERS_WAIT CHANGE_AFTER_NEWLEADER
 
 # A learner replaces the leader.
 bounds -O0 -DN=4 -DOLD=7 -DNEW=14 -DEPOCHS=1 -DWRITES=0

@@ -90,6 +90,9 @@ line=$(grep --only-matching 'founder .*' "${output}")
 sed -i "s/crash 3/&\n${line}\nrun 15s\nexpect role 10000003 follower/" "${mine}"
 plays 0 "with all rules: no harm" --show "${mine}"
 
+echo "without rule 8, a rival promotion blocks every election"
+plays 0 "not within 20000 ms" --without 8 tests/scenarios/rival_promotion_blocks_election.txt
+
 echo "endless elections end the run"
 plays 0 "over 100 elections" --without 19 tests/scenarios/longer_history_wins.txt
 
