@@ -8,6 +8,13 @@ script_test(
 )
 
 script_test(
+    name = "changes_test",
+    size = "medium",
+    arguments = ["changes.pml"],
+    data = ["spin.sh"],
+)
+
+script_test(
     name = "life_cycle_test",
     size = "medium",
     arguments = [
