@@ -71,8 +71,7 @@ struct HeardRecord {
 struct ConnectionRecord {
   int client = -1;
   int member = -1;
-  int session = -1;      // -1: a call
-  bool resumes = false;  // Hello named the session
+  int session = -1;  // -1: a call
   // Unanswered writes are abandoned with the connection. A write's recorded
   // number is the one that the member must give it, and a later connection may
   // use that number for another write.

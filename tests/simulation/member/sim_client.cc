@@ -124,7 +124,6 @@ void SimClient::Connect() {
       world_.history.AddConnection({.client = index_,
                                     .member = member,
                                     .session = session_,
-                                    .resumes = resumes,
                                     .at_most_once = options_.at_most_once,
                                     .pin = pin_,
                                     .opened_at = world_.now()});

@@ -38,7 +38,7 @@ class FenceTest : public ::testing::Test {
 
   // Resumes the session and sends a different write 1.
   int Resume(consensus::Zxid zxid) {
-    const int connection = builder_.Connect(0, old_.session, /*resumes=*/true);
+    const int connection = builder_.Connect(0, old_.session);
     builder_.Welcome(connection, zxid, 0);
     builder_.AskWrite(connection, 1, HistoryBuilder::Create("/b", "new"));
     return connection;

@@ -84,15 +84,15 @@ HistoryBuilder::Opened HistoryBuilder::Open(int client) {
       {.client = client,
        .password = absl::StrCat("password-", 1'000'000 + opened.session),
        .timeout_ms = kTimeoutMs});
-  opened.connection = Connect(client, opened.session, /*resumes=*/false);
+  opened.connection = Connect(client, opened.session);
   const Zxid zxid = CommitSession(opened.session);
   Welcome(opened.connection, zxid, 0);
   return opened;
 }
 
-int HistoryBuilder::Connect(int client, int session, bool resumes) {
+int HistoryBuilder::Connect(int client, int session) {
   return history_.AddConnection(
-      {.client = client, .member = 0, .session = session, .resumes = resumes});
+      {.client = client, .member = 0, .session = session});
 }
 
 void HistoryBuilder::Welcome(int connection, Zxid zxid,

@@ -60,7 +60,7 @@ class HistoryBuilder {
     int connection = -1;
   };
   Opened Open(int client);
-  int Connect(int client, int session, bool resumes);
+  int Connect(int client, int session);
   void Welcome(int connection, consensus::Zxid zxid, int64_t last_request_id);
   // Returns the op.
   int Ask(int connection, replica::ReadRequest read);

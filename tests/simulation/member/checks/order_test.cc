@@ -107,7 +107,7 @@ TEST_F(OrderTest, RejectsAReadThatShowsAWriteBehindIt) {
 }
 
 TEST_F(OrderTest, RejectsAMemberBehindThePin) {
-  const int connection = builder_.Connect(1, one_.session, /*resumes=*/true);
+  const int connection = builder_.Connect(1, one_.session);
   builder_.history().connections.back().pin.highest_seen = kZ(9);
   builder_.Welcome(connection, kZ(8), 0);
   EXPECT_THAT(NeverBack(), ElementsAre("never_back"));
@@ -116,7 +116,7 @@ TEST_F(OrderTest, RejectsAMemberBehindThePin) {
 TEST_F(OrderTest, AcceptsTheOldAnswerOfAWriteSentAgain) {
   const int op =
       builder_.AskWrite(one_.connection, 1, HistoryBuilder::Create("/a", "x"));
-  const int connection = builder_.Connect(1, one_.session, /*resumes=*/true);
+  const int connection = builder_.Connect(1, one_.session);
   builder_.Welcome(connection, kZ(9), 1);
   builder_.AskAgain(op, connection);
   builder_.Answer(connection, kZ(3), {});
@@ -151,7 +151,7 @@ TEST_F(OrderTest, RejectsAGapInASessionsWrites) {
 TEST_F(OrderTest, RejectsAWelcomeWithAnotherNumber) {
   builder_.AskWrite(one_.connection, 1, HistoryBuilder::Create("/a", "x"));
   const auto zxid = builder_.CommitCreate(one_.session, 1, "/a", "x");
-  const int connection = builder_.Connect(1, one_.session, /*resumes=*/true);
+  const int connection = builder_.Connect(1, one_.session);
   builder_.Welcome(connection, zxid, 0);
   EXPECT_THAT(Fifo(), ElementsAre("fifo"));
 }

@@ -135,7 +135,7 @@ TEST_F(ClientsExpireFirstTest, RejectsAnExpiryThatIsLessThanATickEarly) {
 }
 
 TEST_F(ClientsExpireFirstTest, RejectsAnExpirySoonAfterAWelcome) {
-  const int resumed = builder_.Connect(0, client_.session, /*resumes=*/true);
+  const int resumed = builder_.Connect(0, client_.session);
   builder_.history().connections.back().opened_at = builder_.now();
   builder_.Welcome(resumed, HistoryBuilder::Z(1), 0);
   EXPECT_THAT(Expire(), ElementsAre("clients_expire_first"));
