@@ -26,6 +26,7 @@ check_private() {
   holder=$!
   started_pids+=("${holder}")
   await_text "${root#/}" running
+  equal running "$(grep -v ' \.\.\.$' "${root#/}")" "the holder's output"
   entry="${path}/$(quorate ls "${path}")"
   for znode in "${root}" "${root}/a" "${path}" "${entry}"; do
     expect 1 NoAuth set "${znode}" eve.example:1
@@ -58,7 +59,8 @@ equal "" "$(quorate ls /open)" "the queue"
 [[ ! -e ran ]] || fail "the command has run"
 
 echo "in a queue that exists, reading is enough, and the queue keeps its ACL"
-expect 0 "" lock /open --acl world:anyone:r -- true
+expect 0 "warning: /open exists already*quorate acl set" \
+  lock /open --acl world:anyone:r -- true
 expect 0 "world:anyone:cdrwa" acl get /open
 equal "" "$(quorate ls /open)" "the queue"
 
