@@ -262,6 +262,8 @@ void SetFromFile(CLI::Option& option, const ConfigEntry& entry) {
 void ReadConfigFile(CLI::App& app, const std::string& path) {
   constexpr size_t kMaxBytes = 1 << 20;
   if (path.empty()) throw CLI::ValidationError(EmptyValueError("--config"));
+  if (const absl::Status named = CheckFileName(path); !named.ok())
+    throw CLI::ValidationError("--config", std::string(named.message()));
   const absl::StatusOr<std::string> text = ReadTextFile(path, kMaxBytes);
   if (!text.ok()) {
     throw CLI::ValidationError(std::string(text.status().message()));
@@ -602,7 +604,9 @@ absl::Status CommandLine::Explain(int code, const std::string& what) const {
   const CLI::App& verb = is_mistyped ? *app_ : Reached(*app_);
   const std::vector<std::string> names = NamesOf(verb);
   const std::string help = absl::StrCat("; see ", FullName(verb), " --help");
-  const std::vector<std::string> extras = app_->remaining(true);
+  std::vector<std::string> extras = app_->remaining(true);
+  // CLI11 counts the "--" before a foreign command among them.
+  if (HasForeignCommand(verb)) std::erase(extras, "--");
   const std::string word = extras.empty() ? "" : Unshield(extras.front());
   if (absl::StartsWith(word, "-") && word.size() > 1) {
     const std::string option = word.substr(0, word.find('='));

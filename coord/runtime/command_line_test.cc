@@ -186,6 +186,18 @@ TEST(CommandLineWordsTest, HelpDoesNotReplaceAForeignCommand) {
   }
 }
 
+TEST(CommandLineWordsTest, ABadValueIsNotBlamedOnTheDashes) {
+  CommandLine line("tool", "");
+  std::string acl;
+  std::vector<std::string> command;
+  line.AddVerb("lock", "")
+      .ForeignCommand(&command, "")
+      .Option("--acl", &acl, "ACL", "");
+  EXPECT_THAT(
+      line.Parse({"lock", "--acl", "", "--", "true"}).status().ToString(),
+      HasSubstr("--acl: the value is empty"));
+}
+
 TEST_F(CommandLineTest, NamesForCompletion) {
   EXPECT_THAT(line_.VerbNames({}), ElementsAre("put", "group"));
   EXPECT_THAT(line_.VerbNames({"group"}), ElementsAre("list"));

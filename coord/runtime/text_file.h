@@ -22,9 +22,9 @@ absl::Status CheckEncoding(absl::string_view bytes);
 // line only in a text that has no LF. Fails like CheckEncoding().
 absl::StatusOr<std::string> DecodeText(absl::string_view bytes);
 
-// Returns InvalidArgument if no file has this name, and it looks like a file's
-// content instead: several lines, PEM, USER:PASSWORD or Base64. The message
-// leaves it out, because it may be a secret.
+// Returns InvalidArgument if no file can be found by this name, and it looks
+// like a file's content instead: several lines, PEM, USER:PASSWORD or Base64.
+// The message leaves it out, because it may be a secret.
 absl::Status CheckFileName(const std::string& name);
 
 // Reads and decodes a file. Every error is an InvalidArgument that names the

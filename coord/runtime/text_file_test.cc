@@ -47,12 +47,12 @@ TEST(TextFileTest, ReadsAFileOrSaysWhyNot) {
 
 TEST(TextFileTest, DoesNotRepeatContentThatIsGivenAsAName) {
   for (const char* content :
-       {"-----BEGIN PRIVATE KEY----- secret -----END PRIVATE KEY-----",
-        "/* users */\nsecret", "ann:secret", "digest:ann:secret.1",
-        "secret==", "LS0tLS1CRUdJTiBQUklW/secret+QVRFIEtFWS0tLS0tCk1J"}) {
+       {"-----BEGIN PRIVATE KEY----- hunter2 -----END PRIVATE KEY-----",
+        "/* users */\nhunter2", "ann:hunter2", "digest:ann:hunter2.1",
+        "hunter2==", "LS0tLS1CRUdJTiBQUklW/hunter2+QVRFIEtFWS0tLS0tCk1J"}) {
     const std::string error = ReadTextFile(content, 9).status().ToString();
-    EXPECT_THAT(error, HasSubstr("expected the name of a file")) << content;
-    EXPECT_THAT(error, testing::Not(HasSubstr("secret")));
+    EXPECT_THAT(error, HasSubstr("expected the name of a file (")) << content;
+    EXPECT_THAT(error, testing::Not(HasSubstr("hunter2")));
   }
 }
 

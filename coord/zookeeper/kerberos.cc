@@ -9,8 +9,9 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/string_view.h"
+#include "absl/strings/strip.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/text_file.h"
 
@@ -61,7 +62,9 @@ absl::Status AcquireKey(const std::string& path, std::string name, gss_OID type,
   gss_release_name(&ignored, &imported);
   if (has_key) return absl::OkStatus();
   // Kerberos also takes a name with a type, such as FILE:/etc/krb5.keytab.
-  if (!absl::StrContains(path, "FILE:/")) RETURN_IF_ERROR(CheckFileName(path));
+  const absl::string_view file =
+      absl::StripPrefix(absl::StripPrefix(path, "FILE:"), "WRFILE:");
+  RETURN_IF_ERROR(CheckFileName(std::string(file)));
   OM_uint32 position = 0;
   gss_buffer_desc why = {};
   gss_display_status(&ignored, reason, GSS_C_MECH_CODE, GSS_C_NO_OID, &position,

@@ -30,7 +30,7 @@ member=("${QUORATE_COORDD}" --dir member --listen "${address}"
   --founders "1=${address}" --zookeeper-listen 127.0.0.1:2181)
 broker=("${BROKERD}" --dir broker --endpoints "${address}")
 client=("${QUORATE}" ls / --endpoints "${address}")
-others=(--tls-cert ca/member-1.pem --tls-ca ca/ca.pem)
+others=("--tls-cert=${PWD}/ca/member-1.pem" "--tls-ca=${PWD}/ca/ca.pem")
 
 # Some tools put a variable's lines on one, and others encode them.
 for key in "${pem}" "${pem//$'\n'/ }" "${pem//$'\n'/\\n}" "${encoded}"; do
@@ -52,6 +52,12 @@ conceals keytab "COORDD_ZOOKEEPER_KEYTAB=${encoded}" "${member[@]}" \
 conceals sasl-users COORDD_ZOOKEEPER_SASL_USERS=ann:hunter2 "${member[@]}"
 conceals auth-file BROKERD_AUTH_FILE=digest:ann:hunter2 "${broker[@]}"
 conceals auth-file "${client[@]}" --auth-file digest:ann:hunter2
+conceals --config "${member[@]}" --config "${pem}"
+conceals CA "${QUORATE}" cert issue client:ann --ca "${pem}"
+up=("${QUORATE}" cluster up --members 1 "${others[@]/#/--coordd-flag=}")
+conceals "private key" "${up[@]}" --dir joined "--coordd-flag=--tls-key=${pem}"
+conceals "private key" "${up[@]}" --dir apart --coordd-flag=--tls-key \
+  "--coordd-flag=${pem}"
 
 mkdir data
 printf 'dataDir=data\nclientPort=2181\n' > zoo.cfg

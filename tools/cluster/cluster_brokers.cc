@@ -11,7 +11,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
@@ -28,6 +27,7 @@
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
+#include "tools/cluster/unsaved_flags.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -268,10 +268,8 @@ absl::Status BringBrokersUp(const ClusterContext& context,
   if (status.ok() || options.flags.empty() || KindOf(status) != "Local")
     return status;
   RETURN_IF_ERROR(cluster.SetBrokerFlags(old_flags));
-  return LocalError(absl::StrCat(
-      status.message(),
-      "; none of these flags was saved, so pass the correct ones again: ",
-      absl::StrJoin(options.flags, " ")));
+  return LocalError(
+      absl::StrCat(status.message(), DescribeUnsavedFlags(options.flags)));
 }
 
 absl::Status StartBrokerAndWait(const ClusterContext& context,

@@ -33,6 +33,7 @@
 #include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/restore_file.h"
+#include "tools/cluster/unsaved_flags.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -152,9 +153,7 @@ absl::StatusOr<std::string> ForgetBadFlags(
                        !given.empty() && cluster.MayChangeFlags();
   if (!are_bad) return std::string();
   RETURN_IF_ERROR(cluster.SetFlags({}));
-  return absl::StrCat(
-      "; none of these flags was saved, so pass the correct ones again: ",
-      absl::StrJoin(given, " "));
+  return DescribeUnsavedFlags(given);
 }
 
 // Which members run now that `ids` do no more.

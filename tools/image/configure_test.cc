@@ -245,6 +245,10 @@ TEST_F(ConfigureTest, DoesNotRepeatASecretThatIsGivenAsAFileName) {
     EXPECT_THAT(said, HasSubstr(absl::StrCat("error: ", name)));
     EXPECT_THAT(said, testing::Not(HasSubstr("top.secret")));
   }
+  EXPECT_THAT(Start({{"ZOO_SERVERS_FILE", "conf/servers"}}),
+              HasSubstr("conf/servers"));
+  EXPECT_THAT(Start({{"ZOO_SERVER_PASSWORDS_FILE", "/missing.txt"}}),
+              HasSubstr("/missing.txt"));
   const std::string said =
       Start({{"ZOO_TLS_CLIENT_ENABLE", "yes"},
              {"ZOO_TLS_CLIENT_KEYSTORE_FILE", "-----BEGIN KEY-----\nMIGHAg"}});

@@ -59,7 +59,8 @@ absl::StatusOr<Environment> WithValuesFromFiles(const Environment& given) {
         absl::StartsWith(name, "ZOO_CFG_") || IsIgnored(std::string(name))) {
       continue;
     }
-    RETURN_IF_ERROR(zk::CheckPasswordFile(variable, path));
+    if (absl::StrContains(name, "PASSWORD") || name == "JVMFLAGS")
+      RETURN_IF_ERROR(zk::CheckPasswordFile(variable, path));
     const auto value = ReadText(path, zk::kMaxSettingsBytes);
     if (!value.ok())
       return UsageError(absl::StrCat(variable, ": ", value.status().message()));

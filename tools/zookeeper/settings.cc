@@ -44,11 +44,12 @@ absl::StatusOr<Properties> ReadProperties(const std::string& path) {
 
 absl::Status CheckPasswordFile(absl::string_view setting,
                                const std::string& value) {
-  const bool is_path = value.starts_with('/') && value.rfind('/') > 0;
+  const bool is_path = value.starts_with('/') &&
+                       value.find_first_of("/.", 1) != std::string::npos;
   if (is_path || FileExists(value)) return absl::OkStatus();
   return UsageError(absl::StrCat(
       setting,
-      ": expected the name of a file, but no such file exists; the value is "
+      ": expected the name of a file, but cannot find one; the value is "
       "not shown, because it may be a password"));
 }
 
