@@ -58,6 +58,7 @@ up=("${QUORATE}" cluster up --members 1 "${others[@]/#/--coordd-flag=}")
 conceals "private key" "${up[@]}" --dir joined "--coordd-flag=--tls-key=${pem}"
 conceals "private key" "${up[@]}" --dir apart --coordd-flag=--tls-key \
   "--coordd-flag=${pem}"
+conceals --config "${up[@]}" --dir config "--coordd-flag=--config=${pem}"
 
 mkdir data
 printf 'dataDir=data\nclientPort=2181\n' > zoo.cfg

@@ -16,7 +16,8 @@ namespace {
 
 bool IsMisplacedSecret(const std::string& option, const std::string& value) {
   constexpr std::array kEndings = {"-tls-key", "-tls-cert",   "-tls-ca",
-                                   "-keytab",  "-sasl-users", "-auth-file"};
+                                   "-keytab",  "-sasl-users", "-auth-file",
+                                   "--config"};
   const auto ends_with = [&option](const char* ending) {
     return absl::EndsWith(option, ending);
   };
