@@ -28,7 +28,7 @@ up=(cluster up --dir "${dir}" --members 3 --coordd-flag --segment-bytes=4194304)
 expect 2 "--brokerd-flag needs --brokers" "${up[@]}" --brokerd-flag --x
 if [[ -e "${dir}" ]]; then fail "a refused cluster up has made ${dir}"; fi
 export QUORATE_DIR="${dir}"
-expect 5 "none of these flags was saved" "${up[@]}" --brokers 3 --brokerd-flag --typo
+expect 5 "none of the given flags was saved" "${up[@]}" --brokers 3 --brokerd-flag --typo
 if grep --quiet typo "${dir}/cluster.json"; then fail "a bad flag was saved"; fi
 expect 0 "brokers at 127.0.0.1:" cluster up --brokers 3 \
   --brokerd-flag --session-timeout-ms=2000

@@ -215,7 +215,7 @@ quorate cluster down > /dev/null
 # given, or none. What has served keeps its flags.
 export QUORATE_DIR="${SCRATCH}/flags"
 good=(--coordd-flag --segment-bytes=4194304)
-expect 5 "none of these flags was saved*again: --bogus" \
+expect 5 "--bogus*none of the given flags was saved" \
   cluster up --members 1 --coordd-flag --bogus
 if grep bogus "${QUORATE_DIR}/cluster.json"; then fail "a bad flag is saved"; fi
 expect 0 "serving at" cluster up "${good[@]}"

@@ -27,7 +27,6 @@
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/port.h"
 #include "tools/cluster/process.h"
-#include "tools/cluster/unsaved_flags.h"
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -268,8 +267,9 @@ absl::Status BringBrokersUp(const ClusterContext& context,
   if (status.ok() || options.flags.empty() || KindOf(status) != "Local")
     return status;
   RETURN_IF_ERROR(cluster.SetBrokerFlags(old_flags));
-  return LocalError(
-      absl::StrCat(status.message(), DescribeUnsavedFlags(options.flags)));
+  return LocalError(absl::StrCat(
+      status.message(),
+      "; none of the given flags was saved, so pass the correct ones again"));
 }
 
 absl::Status StartBrokerAndWait(const ClusterContext& context,

@@ -33,7 +33,6 @@
 #include "tools/cluster/orphans.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/restore_file.h"
-#include "tools/cluster/unsaved_flags.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
@@ -147,13 +146,12 @@ absl::Status AwaitServing(const ClusterContext& context, LocalCluster& cluster,
 // further `up` would fail with them. Returns what to say about it.
 absl::StatusOr<std::string> ForgetBadFlags(
     LocalCluster& cluster, const std::optional<EndedMember>& ended) {
-  const std::vector<std::string> given =
-      WithoutDefaultLogSize(cluster.file().flags);
   const bool are_bad = ended && ended->exit_code == kBadFlags &&
-                       !given.empty() && cluster.MayChangeFlags();
+                       !WithoutDefaultLogSize(cluster.file().flags).empty() &&
+                       cluster.MayChangeFlags();
   if (!are_bad) return std::string();
   RETURN_IF_ERROR(cluster.SetFlags({}));
-  return DescribeUnsavedFlags(given);
+  return "; none of the given flags was saved, so pass the correct ones again";
 }
 
 // Which members run now that `ids` do no more.
