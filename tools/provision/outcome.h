@@ -19,8 +19,9 @@ namespace quorate::tools {
 // Asks any member that answers until the change is done, and returns the
 // members at that time. Fails with the leader's refusal if it has dropped the
 // change (rule 15), with TakenBack if a new leader does not have it, and with
-// Timeout if the outcome is still unknown after `timeout`. Calls `pause`
-// between two polls, and returns its error.
+// Timeout if the outcome is still unknown after `timeout`, or at once if a
+// member demands a certificate. Calls `pause` between two polls, and returns
+// its error.
 absl::StatusOr<coord::v1::MembersResponse> AwaitOutcome(
     Ensemble& ensemble, uint64_t change_id, absl::Duration timeout,
     absl::FunctionRef<absl::Status(absl::Duration)> pause);

@@ -1,10 +1,17 @@
 #include "tools/provision/outcome.h"
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "proto/coord/v1/admin.pb.h"
+#include "tools/common/failure.h"
+#include "tools/provision/ensemble.h"
 
 namespace quorate::tools {
 namespace {
@@ -52,6 +59,50 @@ TEST_F(JointStepTest, IsNotGuessed) {
   Append({1, 2, 3, 4, 5}, {1, 2, 3, 4});
   members_.mutable_history(1)->set_committed(false);
   EXPECT_EQ(VersionOf({5}, {}), 0u);
+}
+
+// Demands a certificate, from the first call of a poll or only from the second.
+class DenyingEnsemble final : public Ensemble {
+ public:
+  explicit DenyingEnsemble(bool lists_members)
+      : lists_members_(lists_members) {}
+
+  absl::StatusOr<coord::v1::MembersResponse> Look() override {
+    if (lists_members_) return coord::v1::MembersResponse();
+    return denial_;
+  }
+  absl::StatusOr<coord::v1::ChangeMembershipResponse> Change(
+      const coord::v1::ChangeMembershipRequest&) override {
+    return denial_;
+  }
+  absl::StatusOr<coord::v1::ChangeStateResponse> StateOfChange(
+      uint64_t) override {
+    return denial_;
+  }
+  Answers AskAll(const std::vector<std::string>&) override { return {}; }
+  absl::Time Now() const override { return now_; }
+  void Sleep(absl::Duration duration) override { now_ += duration; }
+
+ private:
+  const bool lists_members_;
+  const absl::Status denial_ = absl::UnauthenticatedError("give --tls-cert");
+  absl::Time now_ = absl::UnixEpoch();
+};
+
+TEST(OutcomeTest, AMissingCertificateEndsTheWaitAtOnce) {
+  for (const bool lists_members : {false, true}) {
+    DenyingEnsemble ensemble(lists_members);
+    const absl::Status status =
+        AwaitOutcome(ensemble, 7, absl::Seconds(30), [&](absl::Duration pause) {
+          ensemble.Sleep(pause);
+          return absl::OkStatus();
+        }).status();
+    EXPECT_EQ(ensemble.Now(), absl::UnixEpoch());
+    // The callers send the change again after any other kind of error.
+    EXPECT_EQ(KindOf(status), "Timeout");
+    EXPECT_THAT(std::string(status.message()),
+                testing::ContainsRegex("was accepted.*give --tls-cert"));
+  }
 }
 
 }  // namespace
