@@ -281,6 +281,7 @@ absl::Status Run(Flags& flags, const Console& console) {
   absl::Status status =
       flags.broken.empty() ? absl::OkStatus() : Break(flags.broken, flags.run);
   if (status.ok()) status = FindPrograms(flags.programs, flags.run);
+  if (status.ok()) status = tools::CheckNotDash("--html", flags.html);
   if (status.ok()) status = PreparePage(flags.html);
   if (!status.ok()) return status;
   server::AllowMostOpenFiles();

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
 #include "tools/bench/load.h"
 #include "tools/bench/load_op.h"
@@ -79,6 +80,7 @@ absl::Status FinishLoadFlags(LoadFlags& flags) {
   load.rate = static_cast<double>(flags.rate);
   const absl::Status valid = CheckLoad(load).status();
   if (!valid.ok() || flags.save.empty()) return valid;
+  RETURN_IF_ERROR(CheckNotDash("--save", flags.save));
   return CheckCanWrite(flags.save);
 }
 

@@ -99,9 +99,10 @@ class HeldInterrupt {
 absl::StatusOr<std::string> ReadFile(const std::string& path,
                                      size_t max_bytes) {
   const bool is_input = path == "-";
+  const std::string name = is_input ? "standard input" : path;
   const int fd =
       is_input ? STDIN_FILENO : open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return SystemError(absl::StrCat("cannot read ", path), errno);
+  if (fd < 0) return SystemError(absl::StrCat("cannot read ", name), errno);
   const absl::Cleanup closer = [fd, is_input] {
     if (!is_input) close(fd);
   };
@@ -110,12 +111,11 @@ absl::StatusOr<std::string> ReadFile(const std::string& path,
   while (true) {
     const ssize_t got = read(fd, buffer, sizeof(buffer));
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return SystemError(absl::StrCat("cannot read ", path), errno);
+    if (got < 0) return SystemError(absl::StrCat("cannot read ", name), errno);
     if (got == 0) return content;
     content.append(buffer, got);
     if (content.size() > max_bytes) {
-      return LocalError(absl::StrCat(is_input ? "standard input" : path,
-                                     " is too large: at most ", max_bytes,
+      return LocalError(absl::StrCat(name, " is too large: at most ", max_bytes,
                                      " bytes are accepted"));
     }
   }
@@ -168,6 +168,14 @@ absl::Status CheckCanWrite(const std::string& path) {
   close(fd);
   unlink(temporary.c_str());
   return absl::OkStatus();
+}
+
+absl::Status CheckNotDash(absl::string_view argument, absl::string_view path) {
+  if (path != "-") return absl::OkStatus();
+  return UsageError(absl::StrCat(
+      argument,
+      ": expected a path, found -, but this cannot be written to standard "
+      "output; choose another name, or pass ./- to use that one"));
 }
 
 absl::Status SyncDirectory(const std::string& directory) {

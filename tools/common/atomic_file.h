@@ -42,6 +42,10 @@ absl::Status WriteFileAtomically(const std::string& path,
 // something to write only after long work. Changes nothing. Local: why not.
 absl::Status CheckCanWrite(const std::string& path);
 
+// Returns a Usage error if `path`, which a command would create, is "-". Users
+// expect that to mean standard output. `argument` is its name, such as "--out".
+absl::Status CheckNotDash(absl::string_view argument, absl::string_view path);
+
 // Creates a directory and its parents. Returns a Local error on failure.
 absl::Status MakeDirectories(const std::string& path);
 

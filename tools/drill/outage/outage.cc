@@ -61,6 +61,7 @@ absl::Status WriteWorldReadable(const std::string& path,
 // nobody three minutes.
 absl::Status MakeOut(const std::string& out) {
   if (out.empty()) return absl::OkStatus();
+  RETURN_IF_ERROR(CheckNotDash("--out", out));
   RETURN_IF_ERROR(MakeDirectories(out));
   return WriteWorldReadable(absl::StrCat(out, "/outage.json"), "{}\n");
 }

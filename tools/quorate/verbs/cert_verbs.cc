@@ -12,6 +12,7 @@
 #include "coord/runtime/host_port.h"
 #include "coord/runtime/tls/credentials.h"
 #include "coord/runtime/tls/principal.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/certificate_files.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
@@ -28,6 +29,7 @@ struct CertOptions {
 };
 
 absl::Status Init(const Console& console, const CertOptions& options) {
+  RETURN_IF_ERROR(CheckNotDash("DIRECTORY", options.directory));
   RETURN_IF_ERROR(InitAuthority(options.directory, options.lifetime));
   const TlsFiles files = CertificateFiles(options.directory, "ca");
   if (console.json) {

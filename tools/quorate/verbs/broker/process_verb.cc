@@ -27,6 +27,7 @@
 #include "broker/processor/topic_sources.h"
 #include "coord/base/status_macros.h"
 #include "coord/runtime/command_line.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -207,6 +208,7 @@ absl::Status ProcessBacklog(Context& context, broker::Admin& admin,
 }
 
 absl::Status RunProcess(Context& context, const ProcessArguments& arguments) {
+  RETURN_IF_ERROR(CheckNotDash("--db", arguments.database));
   ASSIGN_OR_RETURN(const auto admin, BrokerAdmin(context));
   std::optional<Progress> progress(std::in_place, context.console(),
                                    "waiting for the brokers");

@@ -25,6 +25,7 @@
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/executor.h"
 #include "coord/runtime/json.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -317,6 +318,7 @@ void AwaitCapacity(broker::Producer& producer, const ProduceOptions& options,
 }
 
 absl::Status Run(Context& context, const ProduceOptions& options) {
+  RETURN_IF_ERROR(CheckNotDash("--dlq", options.dlq));
   if (context.in_shell() && (options.file.empty() || options.file == "-")) {
     return UsageError("the shell is reading standard input; use --file FILE");
   }

@@ -29,6 +29,7 @@
 #include "coord/runtime/json.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/runtime/posix_file_system.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/fd.h"
@@ -153,6 +154,7 @@ absl::StatusOr<broker::SalvagedLog> SalvageWithProgress(
 }
 
 absl::Status RunSalvage(const Console& console, const SalvageOptions& options) {
+  RETURN_IF_ERROR(CheckNotDash("--dlq", options.spool));
   const auto files = storage::MakePosixFileSystem();
   SalvageSources sources;
   for (const std::string& path : options.paths) {

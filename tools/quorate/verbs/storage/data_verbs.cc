@@ -23,6 +23,7 @@
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/file_names.h"
 #include "tools/cluster/saved_file.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/quorate/context.h"
@@ -81,6 +82,7 @@ absl::StatusOr<std::string> RealPath(const std::string& path) {
 }
 
 absl::Status RunMove(Context& context, storage::MovePlan plan) {
+  RETURN_IF_ERROR(CheckNotDash("NEW_DIR", plan.target));
   ASSIGN_OR_RETURN(plan.source, RealPath(plan.source));
   ASSIGN_OR_RETURN(plan.target, RealPath(plan.target));
   if (absl::StartsWith(plan.target + "/", plan.source + "/") ||

@@ -58,6 +58,7 @@ void PrintPast(const Console& console, const std::string& file,
 
 absl::Status RunFromLog(const Console& console, const FromLogOptions& options) {
   ASSIGN_OR_RETURN(const replica::Cutoff cutoff, ParseCutoff(options.before));
+  RETURN_IF_ERROR(CheckNotDash("FILE", options.file));
   if (FileExists(options.file)) {
     return LocalError(options.file + " already exists; choose another name");
   }

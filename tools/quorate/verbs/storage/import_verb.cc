@@ -103,6 +103,7 @@ absl::StatusOr<Report> ImportWithProgress(const Console& console,
 }
 
 absl::Status RunImport(const Console& console, ImportOptions options) {
+  RETURN_IF_ERROR(CheckNotDash("FILE", options.file));
   if (FileExists(options.file)) {
     return LocalError(
         absl::StrCat(options.file, " already exists; choose another name"));

@@ -20,6 +20,7 @@
 #include "coord/runtime/posix_file_system.h"
 #include "tools/cluster/find_program.h"
 #include "tools/cluster/saved_file.h"
+#include "tools/common/atomic_file.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -171,6 +172,7 @@ absl::Status RunRehearse(Context& context, RehearseArguments arguments) {
 }
 
 absl::Status RunConvert(Context& context, const ConvertArguments& arguments) {
+  RETURN_IF_ERROR(CheckNotDash("--out", arguments.options.out));
   const Console& console = context.console();
   const bool writes = !arguments.options.out.empty();
   ASSIGN_OR_RETURN(const zk::Plan plan, MakePlan(context, arguments));
@@ -432,7 +434,8 @@ void AddToZooKeeperVerb(Verb& group, Context& context) {
                   "ZooKeeper's dataDir; its subdirectory version-2 must be "
                   "empty or missing")
       .Example("quorate snapshot to-zookeeper back.snap /var/lib/zookeeper")
-      .Does([file, directory, &context] {
+      .Does([file, directory, &context]() -> absl::Status {
+        RETURN_IF_ERROR(CheckNotDash("DIR", *directory));
         const auto report =
             ExportWithProgress(context.console(), *file, *directory);
         if (!report.ok()) return AsLocal(report.status());
