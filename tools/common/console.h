@@ -45,6 +45,10 @@ struct Console {
 // Tells on `err` what is being waited for, once that has taken two seconds: on
 // a terminal as one line that counts the seconds and goes away at the end, else
 // as a line whenever the text changes. Silent with `json`. Thread-safe.
+//
+// A remark or a warning erases the line first. A result does not, because it
+// may reach the terminal through a pipe: destroy the Progress before you print
+// one.
 class Progress {
  public:
   // `console` must outlive it.

@@ -108,12 +108,13 @@ absl::Status Run(Context& context, BenchOptions& options) {
     driver.credentials.push_back({credential.scheme, credential.secret});
   }
   const Console& console = context.console();
-  Progress progress(console, "starting");
+  std::optional<Progress> progress(std::in_place, console, "starting");
   std::optional<Interrupt> interrupt(std::in_place);
   load.is_stopped = [&interrupt] { return interrupt->HasCome(); };
   const absl::StatusOr<LoadReport> report =
       RunLoad(load, MakeQuorateDrivers(std::move(driver)), MembersOf(context),
-              [&progress](const std::string& text) { progress.Update(text); });
+              [&progress](const std::string& text) { progress->Update(text); });
+  progress.reset();
   const bool interrupted = !report.ok() && interrupt->HasCome();
   status = report.ok() ? TellLoad(console, load, *report, options.flags.save)
                        : report.status();
@@ -122,9 +123,9 @@ absl::Status Run(Context& context, BenchOptions& options) {
   const bool is_clean = absl::IsUnavailable(status);
   if (interrupted) status = absl::OkStatus();  // it says only where that was
   if (!options.keep && !is_clean) {
-    progress.Update("removing the znodes");
+    progress.emplace(console, "removing the znodes");
     status.Update(CleanUp(
-        session_options, load.root, progress,
+        session_options, load.root, *progress,
         interrupted ? absl::Now() + kCleanUpPatience : absl::InfiniteFuture()));
   }
   if (interrupted) status.Update(LocalError("interrupted; there is no result"));

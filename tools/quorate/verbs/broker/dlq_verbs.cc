@@ -236,19 +236,16 @@ absl::Status RunReplay(Context& context, const DlqOptions& options) {
                                  [&] { producer->Close(0).IgnoreError(); });
   absl::StatusOr<broker::ReplayResult> result = broker::ReplayResult();
   {
-    std::optional<Progress> progress(std::in_place, context.console(),
-                                     "sending");
+    Progress progress(context.console(), "sending");
     broker::ReplayOptions replay = {.to_topic = options.to_topic};
     replay.should_stop = [&interrupt] { return interrupt.HasCome(); };
     replay.on_progress = [&progress](int64_t done, int64_t failed) {
-      progress->Update(absl::StrCat(done, " sent, ", failed, " failed"));
+      progress.Update(absl::StrCat(done, " sent, ", failed, " failed"));
     };
     replay.on_first_failure = [&](const absl::Status& cause) {
-      progress.reset();  // It must not share a line with the warning.
       context.console().Warn(absl::StrCat(
           "a dead letter was not delivered, and will keep waiting: ",
           KindOf(cause), ": ", context.NamePinFile(cause).message()));
-      progress.emplace(context.console(), "sending");
     };
     result = store->Replay(*producer, options.filter, replay);
   }
