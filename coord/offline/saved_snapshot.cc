@@ -45,6 +45,22 @@ uint64_t Sum(absl::string_view bytes) {
   return hash.Value();
 }
 
+// Returns where the header begins. `nohup COMMAND > FILE 2>&1` writes a line of
+// its own to the file before it starts the command.
+absl::StatusOr<uint64_t> FindHeader(const File& file, const std::string& path,
+                                    uint64_t file_bytes) {
+  constexpr uint64_t kMaxNoticeBytes = 256;
+  const absl::StatusOr<std::string> start =
+      ReadExactly(file, path, 0, std::min(file_bytes, kMaxNoticeBytes));
+  if (!start.ok()) return start.status();
+  // The checksum of a header could begin with the same bytes.
+  if (!start->starts_with("nohup: ") ||
+      absl::string_view(*start).find(kMagic) == kChecksumBytes)
+    return 0;
+  const size_t line_end = start->find('\n');
+  return line_end == std::string::npos ? 0 : line_end + 1;
+}
+
 absl::string_view DirectoryOf(absl::string_view path) {
   const size_t slash = path.rfind('/');
   if (slash == absl::string_view::npos) return ".";
@@ -150,13 +166,17 @@ absl::StatusOr<std::unique_ptr<SavedSnapshotReader>> SavedSnapshotReader::Open(
 }
 
 absl::Status SavedSnapshotReader::ReadHeader() {
+  const absl::StatusOr<uint64_t> size = file_->Size();
+  if (!size.ok()) return size.status();
+  const absl::StatusOr<uint64_t> begin = FindHeader(*file_, path_, *size);
+  if (!begin.ok()) return begin.status();
   absl::StatusOr<std::string> bytes =
-      ReadExactly(*file_, path_, 0, kHeaderBytes);
+      ReadExactly(*file_, path_, *begin, kHeaderBytes);
   if (!bytes.ok()) return bytes.status();
   Decoder decoder(*bytes);
   const uint64_t checksum = decoder.U64();
   if (decoder.Text(kMagic.size()) != kMagic) {
-    return DamagedError(path_, kChecksumBytes,
+    return DamagedError(path_, *begin + kChecksumBytes,
                         "the file does not begin like a saved snapshot");
   }
   const uint32_t version = decoder.U32();
@@ -167,25 +187,24 @@ absl::Status SavedSnapshotReader::ReadHeader() {
   info_.size_bytes = decoder.U64();
   if (version > kVersion) {
     return storage::MakeStorageError(
-        StorageErrorKind::kVersion, path_, 0,
+        StorageErrorKind::kVersion, path_, *begin,
         absl::StrCat("a saved snapshot of version ", version,
                      "; this program knows ", kVersion));
   }
   if (version != kVersion || meta_bytes > kMaxMetaBytes) {
-    return DamagedError(path_, 0, "the header is not one of a saved snapshot");
+    return DamagedError(path_, *begin,
+                        "the header is not one of a saved snapshot");
   }
   absl::StatusOr<std::string> meta =
-      ReadExactly(*file_, path_, kHeaderBytes, meta_bytes);
+      ReadExactly(*file_, path_, *begin + kHeaderBytes, meta_bytes);
   if (!meta.ok()) return meta.status();
   info_.meta = *std::move(meta);
   const std::string head = *bytes + info_.meta;
   if (Sum(absl::string_view(head).substr(kChecksumBytes)) != checksum) {
-    return DamagedError(path_, 0, "the checksum of the header is wrong");
+    return DamagedError(path_, *begin, "the checksum of the header is wrong");
   }
-  offset_ = head.size();
+  offset_ = *begin + head.size();
   sum_.Add(head);
-  const absl::StatusOr<uint64_t> size = file_->Size();
-  if (!size.ok()) return size.status();
   const uint64_t rest = *size - std::min(*size, offset_);
   if (rest < kFooterBytes || rest - kFooterBytes != info_.size_bytes) {
     return DamagedError(

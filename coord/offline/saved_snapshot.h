@@ -9,7 +9,8 @@
 // Numbers are little-endian. The header's checksum covers header and meta, the
 // footer's sum all that stands before the footer; both are XXH3. So a file that
 // was cut off, grown or altered anywhere is refused. A change of form takes a
-// new version.
+// new version. The reader skips a first line that begins with "nohup: ", which
+// that program puts before a streamed snapshot.
 //
 // Errors are those of coord/runtime/storage_error.h, and name file and offset:
 // kDamaged (DataLoss), kVersion (Unimplemented), kDiskFull, kIo. Neither class

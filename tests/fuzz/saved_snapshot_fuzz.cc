@@ -120,7 +120,8 @@ void TestInput(absl::string_view input) {
     CheckError(content.status(), file.size());
     return;
   }
-  // There is one file for each content.
+  // There is one file for each content, apart from a notice of nohup.
+  if (file.starts_with("nohup: ")) file.erase(0, file.find('\n') + 1);
   QUORATE_CHECK(Saved(disk, kCopyPath, (*reader)->info(), *content) == file);
 }
 
