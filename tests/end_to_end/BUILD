@@ -82,6 +82,7 @@ TOUR = [
         "shell": [],
         "slow_reader": BROKERD,
         "snapshot": [],
+        "streams": BROKERD + DRILL,
         "subtree": [],
         "three_links": BROKERD,
         "tls": BROKERD + [":steady_writer"],

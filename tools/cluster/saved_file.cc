@@ -30,6 +30,7 @@
 #include "tools/common/cancellation.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
+#include "tools/common/standard_output.h"
 #include "tools/common/text.h"
 
 namespace quorate::tools {
@@ -265,8 +266,10 @@ absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
     return LocalError(absl::StrCat(
         status.message(), "; the output is incomplete, so discard it"));
   }
-  RETURN_IF_ERROR(append(replica::EncodeSavedFooter(sum.Value())));
-  return *info;
+  out << replica::EncodeSavedFooter(sum.Value());
+  if (FlushOutput(out)) return *info;
+  return LocalError(
+      "cannot write the snapshot; the output is incomplete, so discard it");
 }
 
 absl::StatusOr<replica::SavedSnapshotInfo> VerifySavedSnapshot(

@@ -51,8 +51,8 @@ absl::StatusOr<replica::SavedSnapshotInfo> SaveSnapshot(
     client::Zxid at_least, storage::FileSystem& files, const std::string& path,
     const std::function<absl::Status(uint64_t done, uint64_t all)>& progress);
 
-// The same into a stream. Every failure after the first byte is Local, and
-// leaves an output that no reader accepts.
+// The same into `out`, which is standard output. Every failure after the first
+// byte is Local, and the output must then be discarded.
 absl::StatusOr<replica::SavedSnapshotInfo> StreamSnapshot(
     client::AdminClient& admin, const std::string& endpoint,
     client::Zxid at_least, std::ostream& out,

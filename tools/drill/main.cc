@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <string>
@@ -17,7 +16,7 @@
 #include "tools/common/drill_flags.h"
 #include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
-#include "tools/common/pipe_reader.h"
+#include "tools/common/standard_output.h"
 #include "tools/common/terminal_filter.h"
 #include "tools/drill/outage/outage.h"
 #include "tools/drill/split_brain/drill.h"
@@ -61,12 +60,8 @@ int Main(int argc, char** argv) {
                         .out_is_terminal = isatty(STDOUT_FILENO) != 0 &&
                                            std::getenv("NO_COLOR") == nullptr,
                         .err_is_terminal = isatty(STDERR_FILENO) != 0};
-  absl::Status status = Run(console, argv[0], arguments);
-  if (!std::cout.flush() && status.ok()) {
-    // The drill caught SIGPIPE in order to stop its processes first.
-    if (IsReaderGone(STDOUT_FILENO)) raise(SIGPIPE);
-    status = LocalError("cannot write to standard output; is its disk full?");
-  }
+  const absl::Status status =
+      FinishOutput(std::cout, Run(console, argv[0], arguments));
   PrintFailure(console, status);
   return static_cast<int>(ExitCodeOf(status));
 }

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iostream>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,7 @@
 #include "tools/common/console.h"
 #include "tools/common/error_stream_lock.h"
 #include "tools/common/failure.h"
+#include "tools/common/standard_output.h"
 #include "tools/common/text.h"
 
 namespace quorate::tools {
@@ -105,10 +107,11 @@ absl::Status Run(Flags& flags, Console& console) {
   LoadOptions& load = flags.load.load;
   load.root = flags.root;
   load.patience = flags.timeout;
-  Progress progress(console, "beginning");
+  std::optional<Progress> progress(std::in_place, console, "beginning");
   const absl::StatusOr<LoadReport> report =
       RunLoad(load, *drivers, *processes,
-              [&progress](const std::string& text) { progress.Update(text); });
+              [&progress](const std::string& text) { progress->Update(text); });
+  progress.reset();
   if (!report.ok()) return report.status();
   return TellLoad(console, load, *report, flags.load.save);
 }
@@ -156,6 +159,7 @@ int Main(const std::vector<std::string>& arguments) {
   absl::Status status = action.status();
   if (status.ok() && *action) status = (*action)();
   if (!line.help().empty()) console.out << line.help();
+  status = FinishOutput(console.out, status);
   PrintFailure(console, status);
   return static_cast<int>(ExitCodeOf(status));
 }

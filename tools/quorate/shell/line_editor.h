@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/statusor.h"
+
 namespace quorate::tools {
 
 class LineEditor {
@@ -28,7 +30,8 @@ class LineEditor {
   // The next line; nothing at the end of input. Ctrl-C clears what was typed.
   // The line is in the history's file when this returns: other shells use the
   // same one, and a terminal may be closed at any time.
-  std::optional<std::string> Read(const std::string& prompt);
+  // Returns a Local error if the terminal cannot be read.
+  absl::StatusOr<std::optional<std::string>> Read(const std::string& prompt);
   // The last line was typed with characters that the locale does not know, and
   // has "?" in their place: it must not be run.
   bool WasMisread() const;

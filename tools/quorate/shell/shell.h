@@ -11,7 +11,9 @@
 namespace quorate::tools {
 
 // Runs the lines of `input` until the end, `exit`, or the first error, which is
-// printed with its line number and returned as AlreadyTold().
+// printed with its line number and returned as AlreadyTold(). A failed read is
+// a Local error, and a line that it has cut short is not run.
+//
 // REQUIRES: context.in_shell().
 absl::Status RunScript(Context& context, std::istream& input);
 

@@ -34,6 +34,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/common/pipe_reader.h"
+#include "tools/common/standard_output.h"
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
@@ -188,11 +189,8 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
       Print(console, options, record);
       ++count;
     }
-    console.out << std::flush;
-    if (!console.out) {
-      (void)GiveBack(consumer, records);
-      break;  // the program tells of it
-    }
+    // Nothing is committed after a failed write, and the program reports it.
+    if (!console.out.flush()) break;
     // A full pipe may hold more than its reader handles during a rebalance.
     if (!options.group.empty()) AwaitEmptyPipe(STDOUT_FILENO, interrupt);
     if (!is_at_end) continue;
@@ -236,8 +234,9 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
   };
   const Interrupt interrupt;
   // Else a group would pass over what nobody has seen.
-  consumer_options.is_processed = [&interrupt] {
-    return AwaitReader(STDOUT_FILENO, interrupt);
+  consumer_options.is_processed = [&context, &interrupt] {
+    return FlushOutput(context.console().out) &&
+           AwaitReader(STDOUT_FILENO, interrupt);
   };
   ASSIGN_OR_RETURN(auto consumer,
                    broker::Consumer::Create(std::move(consumer_options)));

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdint>
 #include <iostream>
 #include <memory>
@@ -175,7 +176,8 @@ absl::Status Confirm(Context& context, const RescueOptions& options,
   console.out << "\nTo continue, type the first " << kIdCharacters
               << " characters of the old ensemble's id: " << std::flush;
   std::string typed;
-  std::getline(std::cin, typed);
+  if (std::getline(std::cin, typed).bad())
+    return SystemError("not rescued: cannot read standard input", errno);
   return CheckTyped(std::string(absl::StripAsciiWhitespace(typed)),
                     findings.ensemble);
 }

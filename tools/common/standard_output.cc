@@ -1,0 +1,41 @@
+#include "tools/common/standard_output.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <ios>
+#include <ostream>
+
+#include "absl/status/status.h"
+#include "tools/common/failure.h"
+#include "tools/common/pipe_reader.h"
+
+namespace quorate::tools {
+namespace {
+
+// Linux reports a deferred error when any descriptor of the file is closed.
+bool HasDeferredError(int fd) {
+  const int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+  if (copy >= 0) return close(copy) != 0;
+  // No descriptor is free. A sync reports the same errors, but is slower.
+  return fdatasync(fd) != 0 && errno != EINVAL;
+}
+
+}  // namespace
+
+bool FlushOutput(std::ostream& out) {
+  if (out.flush() && HasDeferredError(STDOUT_FILENO))
+    out.setstate(std::ios::badbit);
+  return !out.fail();
+}
+
+absl::Status FinishOutput(std::ostream& out, absl::Status status) {
+  if (FlushOutput(out) || !status.ok()) return status;
+  // The command may have caught SIGPIPE in order to clean up first.
+  if (IsReaderGone(STDOUT_FILENO)) raise(SIGPIPE);
+  return LocalError("cannot write to standard output; is its disk full?");
+}
+
+}  // namespace quorate::tools
