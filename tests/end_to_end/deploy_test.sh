@@ -26,6 +26,28 @@ dpkg-deb --extract quorate_*.deb workstation
 PATH="${SCRATCH}/workstation/usr/bin:${PATH}:/usr/sbin"
 unset "${!QUORATE_@}" https_proxy HTTPS_PROXY
 
+# The limit of each wait. A busy machine needs a small part of it.
+export WAIT_SECONDS=180
+
+# await TEXT FILE [PID]: waits until the file has the text. It ends the shell if
+# the time runs out, or if the process that should write the text has exited.
+await() {
+  local end=$((SECONDS + WAIT_SECONDS)) reason
+  until grep --quiet --no-messages "$1" "$2"; do
+    if [[ -n "${3:-}" ]] && ! kill -0 "$3" 2> /dev/null; then
+      reason="its writer has exited"
+    elif ((SECONDS >= end)); then
+      reason="${WAIT_SECONDS} s have passed"
+    else
+      sleep 0.1
+      continue
+    fi
+    echo "FAILED: ${PWD}/$2 lacks '$1', and ${reason}" >&2
+    tail --lines=40 "$2" >&2
+    exit 1
+  done
+}
+
 # on MACHINE COMMAND...
 on() {
   local machine="${SCRATCH}/${1#root@}"
@@ -57,10 +79,7 @@ coordd_unit() {
   fi
   eval "root$(sed -n 's/^ExecStart=//p' "$(find root -name coordd.service)")" \
     '2>> log & echo $! > coordd.pid'
-  until grep --quiet 'zookeeper listening' log; do
-    kill -0 "$(< coordd.pid)" || { cat log && return 1; }
-    sleep 0.1
-  done
+  await 'zookeeper listening' log "$(< coordd.pid)"
 }
 prepare() { :; }
 verify() {
@@ -69,7 +88,7 @@ verify() {
 }
 # shellcheck source=/dev/null
 source "${script}"
-export -f on ssh scp apt systemctl coordd_unit
+export -f await on ssh scp apt systemctl coordd_unit
 
 ip link add name bridge type bridge
 ip address add 10.0.0.100/24 dev bridge
@@ -83,7 +102,7 @@ for line in "${machines[@]}"; do
   mkdir -p "${host}/etc"
   cp --dereference /etc/{hosts,passwd,nsswitch.conf,ld.so.cache} "${host}/etc"
   unshare --net --mount sh -c "echo \$\$ > ${host}/pid && exec sleep infinity" &
-  until [[ -s "${host}/pid" ]]; do sleep 0.1; done
+  await '[0-9]' "${host}/pid" $!
   ip link add "${host}" type veth peer name eth0 netns "$(< "${host}/pid")"
   ip link set "${host}" master bridge up
   on "${host}" "ip address add ${address}/24 dev eth0; ip link set eth0 up

@@ -2,12 +2,6 @@
 # before, during and after the commands of the page.
 # shellcheck shell=bash
 
-# await TEXT FILE
-await() {
-  until grep --quiet "$1" "$2"; do sleep 0.1; done
-}
-export -f await
-
 systemctl() {
   if [[ "${*: -1}" != zookeeper ]]; then
     # Going back waits for the client, which would otherwise miss Quorate.
@@ -42,10 +36,12 @@ export -f usermod
 # Prints where its writes have succeeded, and fails if one of them is lost.
 client() {
   /usr/bin/python3 - << 'END'
-import logging, time
+import faulthandler, logging, time
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 logging.disable(logging.CRITICAL)
+# Without a server, kazoo's calls block and never reach the deadline below.
+faulthandler.dump_traceback_later(600, exit=True)
 def is_quorate(client):
     return b":0:participant" in client.get("/zookeeper/config")[0]
 client = KazooClient("a.example,b.example,c.example", timeout=40,
@@ -75,7 +71,21 @@ END
 }
 
 serves() {
-  (exec 3<> "/dev/tcp/$1/2181" && printf srvr >&3 && grep --quiet Mode: <&3)
+  (exec 3<> "/dev/tcp/$1/2181" && printf srvr >&3 &&
+    timeout 30 grep --quiet Mode: <&3)
+}
+
+# await_zookeeper HOST
+await_zookeeper() {
+  local end=$((SECONDS + WAIT_SECONDS))
+  until serves "$1" 2> /dev/null; do
+    if ((SECONDS >= end)); then
+      echo "FAILED: ZooKeeper on $1 does not serve after ${WAIT_SECONDS} s" >&2
+      tail --lines=40 "$1/log" >&2
+      exit 1
+    fi
+    sleep 0.1
+  done
 }
 
 # Runs the page in a shell that, like a reader's, goes on after an error.
@@ -106,15 +116,10 @@ prepare() {
     on "${host}" "mkdir /var/lib/zookeeper
       echo $((++number)) > /var/lib/zookeeper/myid; systemctl start zookeeper"
   done
-  for host in {a,b,c}.example; do
-    until serves "${host}" 2> /dev/null; do sleep 0.1; done
-  done
+  for host in {a,b,c}.example; do await_zookeeper "${host}"; done
   client > client.log &
   client_pid=$!
-  until [[ -s client.log ]]; do
-    kill -0 "${client_pid}"
-    sleep 0.1
-  done
+  await 'writing to' client.log "${client_pid}"
 }
 
 verify() {
