@@ -206,7 +206,8 @@ absl::Status WithRules(const Production& production, Scene& scene, int restarts,
   }
   scene.Mark(absl::StrCat(
       "after ", CountOf(restarts, "restart"), ", as in act 1, broker ", id,
-      " is in its own ensemble and follows controller ", scene.Controller()));
+      " is still in the original ensemble and follows controller ",
+      scene.Controller()));
   RETURN_IF_ERROR(scene.runner().Grow());
   scene.UpdateLanes();
   for (const JointConfiguration& joint : scene.record().joints) {
