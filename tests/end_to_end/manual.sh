@@ -43,13 +43,15 @@ export -f begin_practice
 
 # blocks LANGUAGE PAGE: prints the content of the page's code blocks, with a
 # call of begin_practice before each practice. A practice begins with a block
-# that follows the words "to practise", or that names QUORATE_DIR.
+# that follows the words "to practise", or that names QUORATE_DIR. In a
+# transcript, it must set that variable, because the last block unsets it.
 blocks() {
   awk -v language="$1" '
+    BEGIN { marker = (language == "console" ? "QUORATE_DIR=" : "QUORATE_DIR") }
     /^ *```/ && !inside { inside = 1; wanted = ($1 == "```" language); next }
     /^ *```/ {
       if (wanted) {
-        if (announced || block ~ /QUORATE_DIR/)
+        if (announced || block ~ marker)
           print (language == "console" ? "$ " : "") "begin_practice"
         printf "%s", block
         announced = 0

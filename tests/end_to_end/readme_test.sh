@@ -112,3 +112,5 @@ for entry in "${transcript[@]}" '$ end'; do
   step=("${entry#'$ '}")
 done
 ((steps >= 10)) || fail "${readme}: found only ${steps} commands"
+# The cluster is deleted by now, so the reader's next command would fail.
+[[ ! -v QUORATE_DIR ]] || fail "${readme}: leaves QUORATE_DIR set"
