@@ -23,7 +23,10 @@ client_library(
     ],
 )
 
-exports_files(["helm/quorate/templates/monitoring.yaml"])
+exports_files([
+    "helm/quorate/Chart.yaml",
+    "helm/quorate/templates/monitoring.yaml",
+])
 
 INSTALLED = glob([
     "etc/*",

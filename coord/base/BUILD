@@ -1,5 +1,7 @@
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
 
+exports_files(["version.h"])
+
 folder_library(
     name = "base",
     aliases = [
