@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "coord/base/status_macros.h"
 #include "coord/runtime/monotonic_clock.h"
 #include "coord/storage/file_names.h"
+#include "coord/tree/tree.h"
 
 namespace quorate::server {
 namespace {
@@ -57,6 +59,7 @@ void Watchdog::Check() {
     const replica::Counters counters = replica.counters();
     WarnOfRefusals(counters.sessions_refused, max_sessions);
     WarnOfLimits(counters.refusals);
+    WarnOfHighSequences(replica);
   });
   unused_memory_.Check(MonotonicMs());
   thread_.After(kPeriodMs, [this] { Check(); });
@@ -110,6 +113,29 @@ void Watchdog::WarnOfLimits(const replica::Refusals& refusals) {
                  {"refused", of_limit.count - logged.count},
                  {"last", of_limit.last.message().substr(0, kMaxReasonBytes)}});
     logged = {of_limit.count, now_ms + kLimitLogMs};
+  }
+}
+
+void Watchdog::WarnOfHighSequences(const replica::Replica& replica) {
+  // A member that replays its log may not have reached the deletion yet.
+  if (!replica.IsServing()) return;
+  const tree::Tree& tree = replica.state().tree();
+  for (const std::string& path : tree.high_sequence_parents()) {
+    if (!sequence_warnings_.Admit(std::hash<std::string>()(path),
+                                  MonotonicUs())) {
+      continue;
+    }
+    logger_.Log(
+        LogLevel::kWarn, "a znode is running out of sequence numbers",
+        {{"path", path},
+         {"next_sequence", tree.Find(path)->creations()},
+         {"why",
+          "after 2147483647 the numbers are negative, and a lock of kazoo or "
+          "Curator can then have two holders"},
+         {"advice",
+          "while the znode has no children, delete it and create it again in "
+          "one `quorate multi`; see \"Renew a znode's sequence\" in "
+          "docs/monitoring.md"}});
   }
 }
 

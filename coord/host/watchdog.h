@@ -1,7 +1,8 @@
 // Watchdog: checks twice a second what can change under a running member
 // without causing an error: that its files are still in place, and its limit on
 // open files. It passes both to the replica. It also logs what the replica has
-// refused because of a limit, and returns unused memory to the system.
+// refused because of a limit and the znodes whose sequence is about to wrap,
+// and returns unused memory to the system.
 
 #ifndef QUORATE_COORD_HOST_WATCHDOG_H_
 #define QUORATE_COORD_HOST_WATCHDOG_H_
@@ -41,6 +42,7 @@ class Watchdog {
   bool AreFilesMissing() const;
   void WarnOfRefusals(uint64_t refused, size_t max_sessions);
   void WarnOfLimits(const replica::Refusals& refusals);
+  void WarnOfHighSequences(const replica::Replica& replica);
 
   storage::FileSystem& files_;
   const std::string directory_;
@@ -58,6 +60,7 @@ class Watchdog {
     int64_t quiet_until_ms = 0;
   };
   std::map<std::string, LoggedLimit> logged_limits_;
+  RateLimiter sequence_warnings_{/*period_us=*/3'600'000'000};
 
   Executor thread_{1};  // last: it uses what is above
 };

@@ -371,6 +371,11 @@ std::string RenderMetrics(const MetricsInput& input) {
     AddPositions(*input.replica, page);
     AddCounters(input.replica->counters, page);
     AddTreeSize(input.replica->counters, page);
+    page.Gauge("quorate_high_sequence_znodes",
+               "Number of znodes, up to 100, that this member has seen give a "
+               "child a sequence number of at least 2,000,000,000, or a "
+               "negative one. Its log names them.",
+               input.replica->high_sequence_znodes);
   }
   AddEvents(*input.events, page);
   AddTimings(*input.timings, page);

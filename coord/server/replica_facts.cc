@@ -89,6 +89,8 @@ ReplicaFacts FactsOf(const replica::Replica& replica) {
       !consensus::DescribeConflict(core, consensus::Conflict::kHistory).empty();
   facts.refusals = core.outbox().refusals();
   facts.counters = replica.counters();
+  facts.high_sequence_znodes =
+      replica.state().tree().high_sequence_parents().size();
   facts.serving = replica.IsServing();
   facts.impairment = std::string(replica.Impairment());
   facts.unsafe = core.IsUnsafe();

@@ -46,6 +46,7 @@ struct ReplicaFacts {
   std::optional<LeaderFacts> as_leader;
   std::array<uint64_t, consensus::kRuleCount> refusals = {};
   replica::Counters counters;
+  size_t high_sequence_znodes = 0;
   bool serving = false;
   // For these two, see consensus/life_cycle/readiness.h.
   std::string how_to_get_vote;

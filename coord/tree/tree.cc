@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/string_view.h"
 #include "coord/base/server_guard.h"
 #include "coord/tree/footprint.h"
@@ -31,6 +32,12 @@ const Znode* ChildOf(const Znode& node, absl::string_view name) {
 
 bool MayHaveChildren(const Znode& node) {
   return KindOf(node.ephemeral_owner()) != NodeKind::kEphemeral;
+}
+
+// A txn does not say whether a create was sequential, but the name shows it.
+bool HasHighSequence(absl::string_view path, int32_t parent_creations) {
+  return (parent_creations >= Tree::kHighSequence || parent_creations < 0) &&
+         absl::EndsWith(path, SequenceSuffix(parent_creations));
 }
 
 // The first child of `node` whose name is greater, or what follows them all.
@@ -186,6 +193,10 @@ const Znode* Tree::Create(absl::string_view path, absl::string_view data,
   node.null_data_ = null_data;
   node.acl_ = acls_.Add(acl);
   Znode::Branch& branch = *parent->branch_;
+  if (HasHighSequence(path, branch.creations) &&
+      high_sequence_parents_.size() < kMaxHighSequenceParents) {
+    high_sequence_parents_.emplace(parent_path);
+  }
   branch.creations =
       static_cast<int32_t>(static_cast<uint32_t>(branch.creations) + 1);
   branch.pzxid = zxid;
@@ -207,6 +218,7 @@ bool Tree::Delete(absl::string_view path, Zxid zxid) {
   Observe(parent_path, parent);
   recent_.Forget(path);
   RemoveFromIndexes(path, *found);
+  if (!high_sequence_parents_.empty()) high_sequence_parents_.erase(path);
   znode_bytes_ -= ZnodeFootprint(path, found->ephemeral_owner());
   AddToAncestors(*found, -1, -static_cast<int64_t>(found->data().size()));
   branch.children.erase(found);

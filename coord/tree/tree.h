@@ -66,6 +66,10 @@ class Tree {
  public:
   using PathSet = absl::btree_set<std::string, PathLess>;
 
+  // At 100 children a second, this leaves 17 days until the sequence wraps.
+  static constexpr int32_t kHighSequence = 2'000'000'000;
+  static constexpr size_t kMaxHighSequenceParents = 100;
+
   Tree();
   ~Tree();
   Tree(const Tree&) = delete;
@@ -95,6 +99,13 @@ class Tree {
   size_t CountEphemerals() const;
   const PathSet& containers() const { return containers_; }
   const PathSet& ttl_nodes() const { return ttl_nodes_; }
+  // The existing znodes that have given a child a sequence number that is at
+  // least kHighSequence, or negative. This is not replicated state: after a
+  // snapshot is loaded, or if the set was full, a znode is only added with its
+  // next sequential child.
+  const PathSet& high_sequence_parents() const {
+    return high_sequence_parents_;
+  }
 
   bool has_quotas() const { return !quotas_.empty(); }
   // Of the znode and all below it; zero if there is none at `path`.
@@ -152,6 +163,7 @@ class Tree {
   absl::btree_map<SessionId, PathSet> ephemerals_;
   PathSet containers_;
   PathSet ttl_nodes_;
+  PathSet high_sequence_parents_;
   PathSet quotas_;  // the paths that have limits
   std::vector<TreeObserver*> observers_;
 };

@@ -1,10 +1,14 @@
 #include "coord/tree/tree.h"
 
+#include <cstddef>
+#include <cstdint>
+#include <limits>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "coord/tree/node_kind.h"
+#include "coord/tree/path.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {
@@ -186,6 +190,53 @@ TEST(TreeTest, FindsWhatIsThereNow) {
   }
   EXPECT_EQ(tree.Find("/b/1"), nullptr);
   EXPECT_EQ(tree.Find("/1"), nullptr);
+}
+
+// Creates `parent`, and a child whose name ends with the given sequence number.
+std::string CreateNumbered(Tree& tree, const std::string& parent,
+                           int32_t sequence) {
+  Create(tree, parent);
+  tree.SetCounters(parent, {.creations = sequence});
+  std::string child = absl::StrCat(parent, "/n-", SequenceSuffix(sequence));
+  EXPECT_TRUE(Create(tree, child));
+  return child;
+}
+
+TEST(TreeTest, ListsTheParentsOfHighSequenceNumbers) {
+  Tree tree;
+  CreateNumbered(tree, "/first", 0);
+  CreateNumbered(tree, "/below", 1'999'999'999);
+  CreateNumbered(tree, "/high", 2'000'000'000);
+  CreateNumbered(tree, "/wrapped", std::numeric_limits<int32_t>::min());
+  CreateNumbered(tree, "/last", -1);
+  // Children that their clients name do not depend on the counter.
+  Create(tree, "/below/named");
+  Create(tree, "/below/2000000777");
+  Create(tree, "/first/n-2000000000");
+  EXPECT_EQ(tree.high_sequence_parents(),
+            (Tree::PathSet{"/high", "/last", "/wrapped"}));
+}
+
+TEST(TreeTest, ForgetsAHighSequenceWhenTheParentIsDeleted) {
+  Tree tree;
+  ASSERT_TRUE(tree.Delete(CreateNumbered(tree, "/a", -1), Zxid(1, 6)));
+  EXPECT_EQ(tree.high_sequence_parents(), Tree::PathSet{"/a"});
+  ASSERT_TRUE(tree.Delete("/a", Zxid(1, 7)));
+  CreateNumbered(tree, "/a", 0);
+  EXPECT_TRUE(tree.high_sequence_parents().empty());
+}
+
+TEST(TreeTest, ListsABoundedNumberOfHighSequences) {
+  Tree tree;
+  const std::string child = CreateNumbered(tree, "/a", -9);
+  for (size_t i = 1; i < Tree::kMaxHighSequenceParents; ++i)
+    CreateNumbered(tree, absl::StrCat("/", i), -9);
+  CreateNumbered(tree, "/late", -9);
+  EXPECT_EQ(tree.high_sequence_parents().size(), Tree::kMaxHighSequenceParents);
+  ASSERT_TRUE(tree.Delete(child, Zxid(1, 6)));
+  ASSERT_TRUE(tree.Delete("/a", Zxid(1, 7)));
+  CreateNumbered(tree, "/late", -8);
+  EXPECT_TRUE(tree.high_sequence_parents().contains("/late"));
 }
 
 }  // namespace

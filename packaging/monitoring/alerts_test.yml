@@ -359,6 +359,24 @@ tests:
               summary: The tree at a has reached its limit.
               description: Find what has grown with `quorate du` and delete it, or give the members more memory.
 
+  # One member is enough, and the alert ends with the remedy. A count that a
+  # member has only while it replays its log raises nothing.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_high_sequence_znodes{job="quorate",instance="a"}', values: 1x29 0x10}
+      - {series: 'quorate_high_sequence_znodes{job="quorate",instance="b"}', values: 1x9 0x30}
+      - {series: 'quorate_high_sequence_znodes{job="quorate-2",instance="a"}', values: 0x18 1 1 0x19}
+    alert_rule_test:
+      - {alertname: QuorateSequenceHigh, eval_time: 0m}
+      - {alertname: QuorateSequenceHigh, eval_time: 30m}
+      - alertname: QuorateSequenceHigh
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A znode of quorate is running out of sequence numbers, and a lock on it can then have two holders.
+              description: Find its path by searching the members' logs for "sequence numbers", and follow "Renew a znode's sequence" in docs/monitoring.md.
+
   # Discovery drops a dead member. The alert goes on without a gap, for six hours.
   - interval: 1m
     input_series:

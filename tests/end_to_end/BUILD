@@ -50,6 +50,7 @@ TOUR = [
         "catching_up": [],
         "cli": [],
         "cluster": [],
+        "counters": [],
         "demo": BROKERD + DRILL,
         "drill": DRILL,
         "example_worker": ["//coord/client:example"],

@@ -1,0 +1,50 @@
+#!/bin/bash
+# Znodes whose counters are about to wrap around, or have done so.
+# Usage: counters_test.sh QUORATE COORDD
+
+# shellcheck source=tests/end_to_end/cluster.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
+
+export QUORATE_DIR="${SCRATCH}/ensemble" HOME="${SCRATCH}"
+hash=$(echo -n super:secret | openssl sha1 -binary | base64)
+cluster_up "${QUORATE_DIR}" --members 3 \
+  --coordd-flag "--super-users=digest:super:${hash}" > /dev/null
+cd "${SCRATCH}"
+super=(--auth digest:super:secret)
+
+# write_znode PATH FIELDS: writes znode.json, for an import.
+write_znode() {
+  echo "{\"format\": 1, \"znodes\": [{\"path\": \"$1\", $2}]}" > znode.json
+}
+
+# --- A high sequence -----------------------------------------------------------
+# all_count N: every member reports N znodes with a high sequence.
+all_count() {
+  quorate cluster status --json | json_field metrics | python3 -c '
+import sys, urllib.request
+opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+pages = [opener.open(f"http://{address}/metrics").read().decode()
+         for address in sys.stdin.read().split()]
+line = f"\nquorate_high_sequence_znodes {sys.argv[1]}\n"
+sys.exit(sum(line in page for page in pages) != 3)' "$1"
+}
+
+write_znode /lock '"sequence": 2000000000'
+expect 0 "1 created" "${super[@]}" import znode.json
+echo 'create /lock/n- --sequential' > ops
+expect 0 "/lock/n-2000000000" multi ops
+within 120 all_count 1
+for id in 1 2 3; do
+  await_text "${QUORATE_DIR}/member-${id}/log" \
+    'running out of sequence numbers" path="/lock" next_sequence=2000000001'
+done
+
+# The remedy takes the lock from no holder.
+printf '%s\n' 'delete /lock' 'create /lock' > ops
+expect 1 "NotEmpty" multi ops
+quorate delete /lock/n-2000000000
+expect 0 "create /lock" multi ops
+expect 0 "/lock/n-0000000000" create /lock/n- --sequential
+within 120 all_count 0
+
+report
