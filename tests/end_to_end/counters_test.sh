@@ -47,4 +47,38 @@ expect 0 "create /lock" multi ops
 expect 0 "/lock/n-0000000000" create /lock/n- --sequential
 within 120 all_count 0
 
+# --- Counters that only a super user may restore ---------------------------------
+# import_warns FIELDS: an import into /edge warns, and the ensemble refuses it.
+import_warns() {
+  write_znode /edge "$1"
+  expect 1 "warning: only a super user*/edge*BadArguments" \
+    import znode.json --overwrite
+}
+
+# import_passes FIELDS: an import into /edge succeeds without a warning.
+import_passes() {
+  write_znode /edge "$1"
+  equal "" "$(quorate import znode.json --overwrite 2>&1 > /dev/null)" "$1"
+}
+
+import_warns '"sequence": -5'
+import_warns '"sequence": 1000000001'
+import_warns '"version": 2000000001'
+import_warns '"acl_version": -2'
+import_passes '"sequence": 1000000000, "version": -1, "acl_version": -1'
+import_warns '"sequence": 1000000001'
+import_warns '"version": 2000000001, "data": "other"'
+quorate create /edge/n- --sequential > /dev/null
+# The znode has reached this sequence by itself.
+import_passes '"sequence": 1000000001, "version": 7'
+
+quorate put /edge/z last > /dev/null
+quorate export /edge > edge.json
+quorate deleteall /edge
+undo=(undo /edge "${QUORATE_DIR}/member-1/data")
+await 0 "only a super user*of /edge,*--super-users*would restore" \
+  "${undo[@]}" --dry-run
+expect 0 "3 created" "${super[@]}" "${undo[@]}"
+equal "$(< edge.json)" "$(quorate export /edge)" "the tree after the undo"
+
 report

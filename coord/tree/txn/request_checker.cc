@@ -21,6 +21,7 @@
 #include "coord/tree/node_kind.h"
 #include "coord/tree/path.h"
 #include "coord/tree/quota.h"
+#include "coord/tree/txn/restored_counters.h"
 
 namespace quorate::tree {
 namespace {
@@ -86,22 +87,10 @@ const Restoration* RestorationOf(const Write& write, const Request& request) {
                                                   : nullptr;
 }
 
-// A restored counter leaves room for many more writes before it wraps around. A
-// cversion is up to twice the sequence.
-constexpr int32_t kMaxRestoredVersion = 2'000'000'000;
-constexpr int32_t kMaxRestoredSequence = 1'000'000'000;
-
 // `present` are the counters that the write would leave without a restoration.
 absl::Status CheckRestored(const Counters& restored, const Counters& present,
                            const Request& request, absl::string_view path) {
-  const auto fits = [&](int32_t Counters::* counter, int32_t min, int32_t max) {
-    return restored.*counter == present.*counter ||
-           (restored.*counter >= min && restored.*counter <= max);
-  };
-  // An import starts one below the ACL's version if it sets the ACL later.
-  if ((fits(&Counters::version, 0, kMaxRestoredVersion) &&
-       fits(&Counters::aversion, -1, kMaxRestoredVersion) &&
-       fits(&Counters::creations, 0, kMaxRestoredSequence)) ||
+  if (!NeedsSuperUser(restored, present) ||
       std::ranges::any_of(request.identities, [](const Identity& identity) {
         return identity.scheme == "super";
       })) {
@@ -116,16 +105,9 @@ absl::Status CheckRestored(const Counters& restored, const Counters& present,
                             "so close to wrapping around"));
 }
 
-// A negative counter has wrapped around, so it is ahead of the positive ones.
-int32_t LaterCounter(int32_t present, int32_t saved) {
-  return present < 0 && saved >= 0 ? present : std::max(present, saved);
-}
-
 void Restore(const Restoration& saved, const PendingNode& parent,
              CreateTxn& txn) {
-  txn.restored = saved.counters;
-  // No client could expect this version, as it means "any".
-  if (saved.counters.version == kAnyVersion) txn.restored->version = 0;
+  txn.restored = InitialCounters(saved.counters);
   txn.null_data |= saved.null_data && txn.data.empty();
   // A parent never has more children than it has counted.
   txn.counted_by_parent =
@@ -133,15 +115,14 @@ void Restore(const Restoration& saved, const PendingNode& parent,
       static_cast<uint32_t>(parent.creations) > parent.num_children;
 }
 
-// Counters only rise, so that no version or sequential name is used twice.
 void Restore(const Restoration& saved, PendingNode& node, SetDataTxn& txn) {
-  if (saved.counters.version != kAnyVersion) {
-    node.version = LaterCounter(node.version, saved.counters.version);
-  }
-  node.aversion = LaterCounter(node.aversion, saved.counters.aversion);
-  node.creations = LaterCounter(node.creations, saved.counters.creations);
+  const Counters raised = RaisedCounters(
+      {node.version, node.aversion, node.creations}, saved.counters);
+  node.version = raised.version;
+  node.aversion = raised.aversion;
+  node.creations = raised.creations;
   txn.version = node.version;
-  txn.restored = Counters{node.version, node.aversion, node.creations};
+  txn.restored = raised;
   txn.null_data |= saved.null_data && txn.data.empty();
 }
 

@@ -16,6 +16,7 @@
 #include "coord/credential/digest.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/path.h"
+#include "coord/tree/txn/restored_counters.h"
 #include "tools/common/console.h"
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
@@ -25,16 +26,41 @@
 namespace quorate::tools {
 namespace {
 
-constexpr char kNoAuthAdvice[] =
-    "log in with --auth as a user whom the ACL allows. This tool cannot log in "
-    "by SASL, so below such ACLs act as a super user: run `echo -n "
-    "super:PASSWORD | openssl sha1 -binary | base64`, restart the members one "
-    "by one with --super-users digest:super:OUTPUT, and repeat this command "
-    "with --auth digest:super:PASSWORD";
+constexpr char kSuperUserRecipe[] =
+    "run `echo -n super:PASSWORD | openssl sha1 -binary | base64`, restart the "
+    "members one by one with --super-users digest:super:OUTPUT, and repeat "
+    "this command with --auth digest:super:PASSWORD";
+
+std::string NoAuthAdvice() {
+  return absl::StrCat(
+      "log in with --auth as a user whom the ACL allows. This tool cannot log "
+      "in by SASL, so below such ACLs act as a super user: ",
+      kSuperUserRecipe);
+}
 
 absl::Status WithLoginAdvice(const absl::Status& status) {
-  return client::IsError(status, "NoAuth") ? WithHint(status, kNoAuthAdvice)
+  return client::IsError(status, "NoAuth") ? WithHint(status, NoAuthAdvice())
                                            : status;
+}
+
+tree::Counters TreeCountersOf(const client::Restoration& saved) {
+  return {saved.version, saved.aversion, saved.sequence};
+}
+
+bool CreateNeedsSuperUser(const client::Create& create) {
+  return create.restoration &&
+         tree::NeedsSuperUser(
+             tree::InitialCounters(TreeCountersOf(*create.restoration)), {});
+}
+
+bool RaiseNeedsSuperUser(const client::Stat& stat,
+                         const client::Restoration& saved) {
+  // The write that raises the counters counts as a change of the data.
+  const tree::Counters present = {
+      static_cast<int32_t>(static_cast<uint32_t>(stat.version) + 1),
+      stat.aversion, SequenceOf(stat)};
+  return tree::NeedsSuperUser(
+      tree::RaisedCounters(present, TreeCountersOf(saved)), present);
 }
 
 // Members of earlier releases make the write, but ignore the counters.
@@ -132,6 +158,8 @@ void SubtreeImport::PlanMissing(size_t index, const client::Create& znode,
     acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
   steps_.push_back(
       {.index = index, .counted_by_parent = parent.counts_children});
+  if (CreateNeedsSuperUser(std::get<client::Create>(MakeWrite(steps_.back()))))
+    for_super_user_.Add(znode.path);
 }
 
 void SubtreeImport::PlanExisting(size_t index, const client::Create& znode,
@@ -161,10 +189,13 @@ void SubtreeImport::PlanExisting(size_t index, const client::Create& znode,
   topics_.NoteExisting(znode, data, other_data || is_behind);
   if (other_acl || is_unfinished)
     acls_.push_back({.index = index, .kind = Step::Kind::kSetAcl});
+  const bool sets_counters = is_behind || (other_data && saved.null_data);
+  if (sets_counters && RaiseNeedsSuperUser(data.stat, saved))
+    for_super_user_.Add(znode.path);
   if (other_data) {
     steps_.push_back({.index = index,
                       .kind = Step::Kind::kOverwrite,
-                      .sets_counters = saved.null_data || is_behind});
+                      .sets_counters = sets_counters});
   } else if (is_behind) {
     // Else a version or a sequential name would be used again.
     steps_.push_back({.index = index,
@@ -258,6 +289,17 @@ absl::Status SubtreeImport::Plan() {
   RETURN_IF_ERROR(
       WithLoginAdvice(ForEachImportBatch(source_.size, source_.get, compare)));
   steps_.insert(steps_.end(), acls_.rbegin(), acls_.rend());
+  // A client cannot ask whether it is a super user, so this only warns.
+  if (for_super_user_.size() > 0) {
+    context_.console().Warn(absl::StrCat(
+        "only a super user may restore the counters of ",
+        Printable(for_super_user_.first().front()),
+        ", because they are close to wrapping around (such znodes: ",
+        for_super_user_.size(),
+        "). For any other user, the writes stop there. To act as a super "
+        "user, ",
+        kSuperUserRecipe));
+  }
   return absl::OkStatus();
 }
 
@@ -312,7 +354,7 @@ absl::Status SubtreeImport::Apply(bool overwrite) {
   return WithHint(
       status, absl::StrCat("the import is incomplete; ",
                            client::IsError(status, "NoAuth")
-                               ? kNoAuthAdvice
+                               ? NoAuthAdvice()
                                : "remove the cause, and run the command again",
                            needs_auth ? ", with --overwrite --auth digest:" +
                                             login_.credential

@@ -62,7 +62,8 @@ class SubtreeImport {
       : context_(context), source_(std::move(source)) {}
   SubtreeImport(Context& context, Subtree subtree);
 
-  // Compares with the ensemble, and changes nothing.
+  // Compares with the ensemble, and changes nothing. Warns if a counter needs a
+  // super user.
   absl::Status Plan();
 
   // What Plan() has found: the missing znodes, and those with other data or
@@ -124,6 +125,7 @@ class SubtreeImport {
   std::map<size_t, std::string> kept_data_;
   PathCount created_;
   PathCount changed_;
+  PathCount for_super_user_;
   TopicGuard topics_;
   size_t left_out_ = 0;
   std::vector<Level> levels_;  // the root first
