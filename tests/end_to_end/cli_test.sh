@@ -88,8 +88,11 @@ expect 2 "not both" set /a data --file /dev/null
 expect 5 "cannot read ${SCRATCH}/none" set /a --file "${SCRATCH}/none"
 expect 5 "Is a directory" create /a --file "${SCRATCH}"
 expect 5 "too large" create /a --file /dev/zero
-expect 2 "from 0 to 2147483647" set /a b --version -2
-expect 2 "from 0 to 2147483647" delete /a --version 2147483648
+expect 2 "from -2147483648 to 2147483647" set /a b --version -2147483649
+expect 2 "from -2147483648 to 2147483647" delete /a --version 2147483648
+expect 2 "-1 would match any version" set /a b --version -1
+expect 2 "-1 would match any version" delete /a --version -1
+expect 2 "-1 would match any version" acl set /a world:anyone:r --version -1
 expect 2 "cannot be combined" delete /a --recursive --version 1
 expect 2 "use only one of" create /a --ephemeral --container
 expect 2 "cannot be combined" create /a --sequential --container

@@ -81,4 +81,17 @@ await 0 "only a super user*of /edge,*--super-users*would restore" \
 expect 0 "3 created" "${super[@]}" "${undo[@]}"
 equal "$(< edge.json)" "$(quorate export /edge)" "the tree after the undo"
 
+# --- Negative versions -----------------------------------------------------------
+write_znode /old '"version": -9, "acl_version": -7'
+expect 0 "1 created" "${super[@]}" import znode.json
+expect 0 '"version":-9' stat /old --json
+expect 1 "expected version -8, found -9" set /old a --version -8
+expect 0 "" set /old a --version -9
+expect 0 "" set /old -3 -v -8
+expect 0 "" set /old b --version=-7
+expect 1 "BadVersion" acl set /old world:anyone:cdrw --version -6
+expect 0 "ACL version -6" acl set /old world:anyone:cdrw --version -7
+expect 1 "expected version -7, found -6" delete /old -v-7
+expect 0 "" delete --version -6 /old
+
 report

@@ -1,8 +1,8 @@
 // acl get, acl set
 
 #include <cstdint>
-#include <limits>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <utility>
@@ -17,6 +17,7 @@
 #include "tools/common/text.h"
 #include "tools/quorate/context.h"
 #include "tools/quorate/verbs/tree/subtree_json.h"
+#include "tools/quorate/verbs/tree/znode_version.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
@@ -43,17 +44,18 @@ absl::Status RunGet(Context& context, const std::string& path) {
 struct SetOptions {
   std::string path;
   std::string acl;
-  int64_t version = client::kAnyVersion;
+  std::optional<int64_t> version;
 };
 
 absl::Status RunSet(Context& context, const SetOptions& options) {
   RETURN_IF_ERROR(CheckPath(options.path));
   ASSIGN_OR_RETURN(client::Acl acl, ParseAcl(options.acl));
-  ASSIGN_OR_RETURN(const client::WriteResult result,
-                   context.Write(client::SetAcl{
-                       .path = options.path,
-                       .acl = std::move(acl),
-                       .version = static_cast<int32_t>(options.version)}));
+  ASSIGN_OR_RETURN(const int32_t expected,
+                   ExpectedZnodeVersion(options.version));
+  ASSIGN_OR_RETURN(
+      const client::WriteResult result,
+      context.Write(client::SetAcl{
+          .path = options.path, .acl = std::move(acl), .version = expected}));
   const Console& console = context.console();
   const int32_t version = result.stat ? result.stat->aversion : 0;
   console.Print({{"path", options.path},
@@ -79,9 +81,8 @@ void AddAclVerbs(CommandLine& line, Context& context) {
       .Positional("ACL", &options->acl,
                   "SCHEME:ID:PERMISSIONS,... with permissions from cdrwa: "
                   "create, delete, read, write, admin")
-      .Option("--version",
-              Number{&options->version, 0, std::numeric_limits<int32_t>::max()},
-              "N", "fail unless the ACL has this version")
+      .Option("--version", ZnodeVersion(&options->version), "N",
+              "fail unless the ACL has this version")
       .Example("quorate acl set /config world:anyone:r,ip:10.0.0.0/8:cdrwa")
       .Example("quorate --auth digest:ann:secret acl set /config auth::cdrwa")
       .Does([options, &context] { return RunSet(context, *options); });

@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
@@ -22,19 +21,19 @@
 #include "tools/common/text.h"
 #include "tools/common/words.h"
 #include "tools/quorate/verbs/tree/create_request.h"
+#include "tools/quorate/verbs/tree/znode_version.h"
 
 namespace quorate::tools {
 namespace {
 
 constexpr size_t kMaxOps = 4096;
-constexpr int64_t kMaxVersion = std::numeric_limits<int32_t>::max();
 
 // What a line has set.
 struct Line {
   CreateRequest create;
   std::string path;
   std::optional<std::string> data;
-  int64_t version = client::kAnyVersion;
+  std::optional<int64_t> version;
   std::optional<std::string> czxid;  // of a check
   absl::StatusOr<client::MultiOp> op = UsageError("no op");
 };
@@ -59,11 +58,13 @@ Verb Declare(CommandLine& grammar, Line& line, const char* name, bool has_data,
   Verb verb = grammar.AddVerb(name, "");
   verb.Positional("PATH", &line.path, "");
   if (has_data) verb.Positional("DATA", &line.data, "");
-  verb.Option("--version", Number{&line.version, 0, kMaxVersion}, "N", "")
+  verb.Option("--version", ZnodeVersion(&line.version), "N", "")
       .Does([&line, make] {
         RETURN_IF_ERROR(CheckPath(line.path));
-        line.op = client::MultiOp(make(line.path, line.data.value_or(""),
-                                       static_cast<int32_t>(line.version)));
+        ASSIGN_OR_RETURN(const int32_t version,
+                         ExpectedZnodeVersion(line.version));
+        line.op =
+            client::MultiOp(make(line.path, line.data.value_or(""), version));
         return absl::OkStatus();
       });
   return verb;

@@ -45,6 +45,17 @@ TEST(MultiScriptTest, EveryOp) {
   EXPECT_EQ(std::get<client::Check>((*ops)[4]).czxid, uint64_t{3} << 32 | 17);
 }
 
+TEST(MultiScriptTest, TakesVersionsThatHaveWrappedAround) {
+  const absl::StatusOr<std::vector<client::MultiOp>> ops = ParseMulti(
+      "set /a b --version -2147483648\n"
+      "delete /a --version=-5\n"
+      "check /a --version -2");
+  ASSERT_TRUE(ops.ok()) << ops.status();
+  EXPECT_EQ(std::get<client::SetData>((*ops)[0]).version, -2147483648);
+  EXPECT_EQ(std::get<client::Delete>((*ops)[1]).version, -5);
+  EXPECT_EQ(std::get<client::Check>((*ops)[2]).version, -2);
+}
+
 TEST(MultiScriptTest, ErrorsNameTheLine) {
   EXPECT_THAT(ErrorOf("create /a\nmove /a /b"), StartsWith("line 2: "));
   EXPECT_THAT(ErrorOf("set /a"), HasSubstr("DATA is required"));
@@ -52,7 +63,7 @@ TEST(MultiScriptTest, ErrorsNameTheLine) {
   EXPECT_THAT(ErrorOf("create /a --ttl 1s --ephemeral"),
               HasSubstr("use only one of"));
   EXPECT_THAT(ErrorOf("set /a 'b"), HasSubstr("not closed"));
-  EXPECT_THAT(ErrorOf("check /a --version -1"), HasSubstr("from 0 to"));
+  EXPECT_THAT(ErrorOf("check /a --version -1"), HasSubstr("match any version"));
   for (const char* czxid : {"17", "0:0"}) {
     EXPECT_THAT(ErrorOf(absl::StrCat("check /a --czxid ", czxid)),
                 HasSubstr("such as 3:17"));

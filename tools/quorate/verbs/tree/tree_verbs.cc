@@ -1,7 +1,6 @@
 // create, get, set, put, delete, deleteall, stat, sync
 
 #include <cstdint>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <ostream>
@@ -28,12 +27,11 @@
 #include "tools/quorate/verbs/tree/create_request.h"
 #include "tools/quorate/verbs/tree/delete_tree.h"
 #include "tools/quorate/verbs/tree/ensure_znode.h"
+#include "tools/quorate/verbs/tree/znode_version.h"
 #include "tools/quorate/verbs/verbs.h"
 
 namespace quorate::tools {
 namespace {
-
-constexpr int64_t kMaxVersion = std::numeric_limits<int32_t>::max();
 
 // Where data comes from: an argument, standard input ("-"), or a file.
 struct DataSource {
@@ -229,7 +227,7 @@ void AddStat(CommandLine& line, Context& context) {
 struct SetOptions {
   std::string path;
   DataSource data;
-  int64_t version = client::kAnyVersion;
+  std::optional<int64_t> version;
 };
 
 void AddSet(CommandLine& line, Context& context) {
@@ -237,20 +235,20 @@ void AddSet(CommandLine& line, Context& context) {
   Verb verb = line.AddVerb("set", "replace the data of a znode");
   verb.Positional("PATH", &options->path, "the znode");
   options->data.Declare(verb);
-  verb.Option("-v,--version", Number{&options->version, 0, kMaxVersion}, "N",
+  verb.Option("-v,--version", ZnodeVersion(&options->version), "N",
               "fail unless the data has this version")
       .Example("quorate set /config '{\"rate\": 6}' --version 3")
       .Example("quorate set /config - < config.json")
       .Does([options, &context] {
         RETURN_IF_ERROR(CheckPath(options->path));
+        ASSIGN_OR_RETURN(const int32_t version,
+                         ExpectedZnodeVersion(options->version));
         ASSIGN_OR_RETURN(std::string data,
                          ReadData(context, options->data, true));
-        ASSIGN_OR_RETURN(
-            const client::WriteResult result,
-            context.Write(client::SetData{
-                .path = options->path,
-                .data = std::move(data),
-                .version = static_cast<int32_t>(options->version)}));
+        ASSIGN_OR_RETURN(const client::WriteResult result,
+                         context.Write(client::SetData{.path = options->path,
+                                                       .data = std::move(data),
+                                                       .version = version}));
         PrintWritten(context, options->path, result);
         return absl::OkStatus();
       });
@@ -292,11 +290,11 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
   if (options.recursive && options.version) {
     return UsageError("--version cannot be combined with --recursive");
   }
+  ASSIGN_OR_RETURN(const int32_t version,
+                   ExpectedZnodeVersion(options.version));
   client::Write write = client::DeleteRecursive{options.path};
   if (!options.recursive) {
-    write = client::Delete{.path = options.path,
-                           .version = static_cast<int32_t>(
-                               options.version.value_or(client::kAnyVersion))};
+    write = client::Delete{.path = options.path, .version = version};
   }
   absl::StatusOr<client::WriteResult> result = context.Write(write);
   if (options.recursive && client::IsError(result.status(), "NotEmpty")) {
@@ -323,7 +321,7 @@ void AddDelete(CommandLine& line, Context& context) {
   auto options = std::make_shared<DeleteOptions>();
   line.AddVerb("delete", "delete a znode")
       .Positional("PATH", &options->path, "the znode")
-      .Option("-v,--version", Number{&options->version, 0, kMaxVersion}, "N",
+      .Option("-v,--version", ZnodeVersion(&options->version), "N",
               "fail unless the data has this version")
       .Flag("-r,--recursive", &options->recursive,
             "also delete all descendants: atomically up to 100,000 znodes, and "
