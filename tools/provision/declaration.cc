@@ -1,11 +1,8 @@
 #include "tools/provision/declaration.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -15,16 +12,15 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
-#include "absl/strings/strip.h"
 #include "coord/consensus/membership/limits.h"
 #include "coord/runtime/hex.h"
 #include "coord/runtime/json.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/common/whole_number.h"
 
 namespace quorate::tools {
 namespace {
@@ -79,27 +75,6 @@ absl::Status CheckKeys(const Json& object,
   return absl::OkStatus();
 }
 
-// Templates write 1 as "1" or 1.0 too. Returns nothing for any other value, and
-// for an ambiguous one: "010" may be octal, and a large float may be rounded.
-std::optional<uint64_t> WholeNumberOf(const Json& json) {
-  if (json.is_number_unsigned()) return json.get<uint64_t>();
-  if (json.is_number()) {
-    constexpr double kFirstInexact = 0x1p53;
-    const double value = json.get<double>();
-    if (value < 0 || value >= kFirstInexact || value != std::floor(value))
-      return std::nullopt;
-    return static_cast<uint64_t>(value);
-  }
-  if (!json.is_string()) return std::nullopt;
-  const std::string text = json.get<std::string>();
-  const absl::string_view digits =
-      absl::StripSuffix(absl::StripAsciiWhitespace(text), ".0");
-  uint64_t value = 0;
-  if (!absl::SimpleAtoi(digits, &value) || absl::StrCat(value) != digits)
-    return std::nullopt;
-  return value;
-}
-
 absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
                                            const Place& place) {
   const absl::Status keys = CheckKeys(json, {"address", "role"}, {"id"}, place);
@@ -107,11 +82,11 @@ absl::StatusOr<DeclaredMember> ParseMember(const Json& json,
   DeclaredMember member;
   if (json.contains("id")) {
     const Json& id = json["id"];
-    constexpr uint64_t kMaxId = std::numeric_limits<int64_t>::max();
-    member.id = WholeNumberOf(id).value_or(0);
-    if (member.id == 0 || member.id > kMaxId) {
+    const int64_t number = WholeNumberOf(id).value_or(0);
+    if (number <= 0) {
       return place.Field("id").Expected("a positive integer", id);
     }
+    member.id = static_cast<uint64_t>(number);
   }
   const Json& address = json["address"];
   if (!address.is_string()) {
@@ -185,7 +160,7 @@ absl::StatusOr<Declaration> ParseDeclaration(absl::string_view text,
   absl::Status status =
       CheckKeys(*json, {"format", "members"}, {"ensemble_id"}, place);
   if (!status.ok()) return status;
-  if (WholeNumberOf((*json)["format"]) != uint64_t{kFormat}) {
+  if (WholeNumberOf((*json)["format"]) != kFormat) {
     return place.Field("format").Expected(absl::StrCat(kFormat),
                                           (*json)["format"]);
   }

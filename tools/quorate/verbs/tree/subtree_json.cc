@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "coord/tree/txn/txn.h"
 #include "tools/common/failure.h"
 #include "tools/common/text.h"
+#include "tools/common/whole_number.h"
 
 namespace quorate::tools {
 namespace {
@@ -41,14 +43,16 @@ Json AclToJson(const client::Acl& acl) {
 absl::Status ReadAclList(const Json& list, client::Acl& acl) {
   if (list.empty()) return Expected("at least one entry", list);
   for (const Json& entry : list) {
+    int64_t permissions = 0;
     try {
-      acl.push_back({.permissions = entry["permissions"].get<uint32_t>(),
+      permissions = WholeNumberOf(entry["permissions"]).value_or(-1);
+      acl.push_back({.permissions = static_cast<uint32_t>(permissions),
                      .scheme = entry["scheme"].get<std::string>(),
                      .id = entry["id"].get<std::string>()});
     } catch (const Json::Error&) {
       return Expected("an object with scheme, id and permissions", entry);
     }
-    if (entry["permissions"] != acl.back().permissions) {
+    if (!std::in_range<uint32_t>(permissions)) {
       return Expected("permissions as a bit set, such as 31", entry);
     }
   }
@@ -70,12 +74,12 @@ client::Restoration& SavedFacts(client::Create& znode) {
 }
 
 absl::Status ReadCounter(const Json& value, int32_t& counter) {
-  counter = value.is_number_integer()
-                ? static_cast<int32_t>(value.get<int64_t>())
-                : 0;
+  const std::optional<int64_t> number = WholeNumberOf(value);
   // Counters wrap around, as ZooKeeper's do, so they can be negative.
-  if (value.dump() == absl::StrCat(counter)) return absl::OkStatus();
-  return Expected("a whole number of 32 bits", value);
+  if (!number || !std::in_range<int32_t>(*number))
+    return Expected("a whole number of 32 bits", value);
+  counter = static_cast<int32_t>(*number);
+  return absl::OkStatus();
 }
 
 absl::Status ReadField(const std::string& key, const Json& value,
@@ -95,7 +99,7 @@ absl::Status ReadField(const std::string& key, const Json& value,
   }
   if (key == "ttl_ms") {
     znode.mode = CreateMode::kPersistentWithTtl;
-    znode.ttl_ms = value.is_number_integer() ? value.get<int64_t>() : 0;
+    znode.ttl_ms = WholeNumberOf(value).value_or(0);
     return tree::IsValidTtl(znode.ttl_ms)
                ? absl::OkStatus()
                : Expected("a positive whole number", value);
@@ -214,7 +218,8 @@ absl::StatusOr<Subtree> ParseSubtree(absl::string_view text) {
       !json.contains("znodes")) {
     return Expected(R"(an object with the keys "format" and "znodes")", json);
   }
-  if (json["format"] != 1) return Expected("format 1", json["format"]);
+  if (WholeNumberOf(json["format"]) != 1)
+    return Expected("format 1", json["format"]);
   if (!json["znodes"].is_array() || json["znodes"].empty()) {
     return Expected("a list of at least one znode", json["znodes"]);
   }

@@ -40,9 +40,30 @@ TEST(SubtreeJsonTest, CarriesCountersAndNullData) {
   const Subtree subtree = ParseSubtree(text).value();
   EXPECT_EQ(subtree[0].restoration, (client::Restoration{-5, 2, 15, true}));
   EXPECT_EQ(FormatSubtree(subtree, false), text);
-  for (const std::string bad : {"4294967296", "1.5", "\"1\"", "null"}) {
+  for (const std::string bad :
+       {"2147483648", "-2147483649", "4294967296", "18446744073709551615",
+        "1.5", "\"010\"", "\"1,000\"", "\"\"", "true", "null"}) {
     EXPECT_THAT(ErrorOf(R"({"path": "/a", "sequence": )" + bad + "}"),
                 HasSubstr("a whole number of 32 bits"));
+  }
+}
+
+TEST(SubtreeJsonTest, ReadsWholeNumbersAsTemplatesWriteThem) {
+  const absl::StatusOr<Subtree> subtree = ParseSubtree(R"({"format": "1",
+      "znodes": [{"path": "/q", "version": "-5", "acl_version": -2.0,
+                  "sequence": " 15.0", "ttl_ms": 3e4,
+                  "acl": [{"scheme": "world", "id": "anyone",
+                           "permissions": "1"}]}]})");
+  ASSERT_TRUE(subtree.ok()) << subtree.status();
+  const client::Create& znode = subtree->front();
+  EXPECT_EQ(znode.restoration, (client::Restoration{-5, -2, 15}));
+  EXPECT_EQ(znode.ttl_ms, 30'000);
+  EXPECT_EQ(znode.acl.at(0).permissions, 1u);
+  for (const std::string bad : {"-1", "4294967297", "1.5", "\"r\""}) {
+    EXPECT_THAT(ErrorOf(R"({"path": "/a", "acl": [{"scheme": "world",
+                            "id": "anyone", "permissions": )" +
+                        bad + "}]}"),
+                HasSubstr("permissions as a bit set"));
   }
 }
 
