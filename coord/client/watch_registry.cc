@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "absl/container/flat_hash_set.h"
+#include "absl/strings/string_view.h"
 #include "coord/base/check.h"
 #include "coord/client/types.h"
 
@@ -16,10 +19,6 @@ namespace {
 
 bool IsOneShot(WatchKind kind) {
   return kind == WatchKind::kData || kind == WatchKind::kChild;
-}
-
-bool SameEvent(const Event& a, const Event& b) {
-  return a.type == b.type && a.path == b.path && a.zxid == b.zxid;
 }
 
 // How much of what happens to a path a watch is told.
@@ -105,17 +104,22 @@ std::vector<Firing> WatchRegistry::EndResume() {
   });
   const Watches before = watches_;
   for (size_t from = 0; from < all.size();) {
-    std::vector<Told> group;
     size_t to = from;
-    while (to < all.size() && all[to].event.zxid == all[from].event.zxid) {
-      // Keeps the last of equal ones.
-      std::erase_if(group, [&](const Told& told) {
-        return SameEvent(told.event, all[to].event) &&
-               told.gap_kind == all[to].gap_kind;
-      });
-      group.push_back(all[to]);
-      ++to;
+    while (to < all.size() && all[to].event.zxid == all[from].event.zxid) ++to;
+    // Going backwards keeps the last of equal events.
+    std::vector<Told> group;
+    absl::flat_hash_set<std::tuple<EventType, absl::string_view, WatchKind>>
+        seen;
+    seen.reserve(to - from);
+    group.reserve(to - from);
+    for (size_t i = to; i > from; --i) {
+      const Told& told = all[i - 1];
+      const absl::string_view path = told.event.path;
+      if (seen.emplace(told.event.type, path, told.gap_kind).second) {
+        group.push_back(told);
+      }
     }
+    std::reverse(group.begin(), group.end());
     TellGroup(group, before, firings);
     from = to;
   }
@@ -130,23 +134,24 @@ WatchRegistry::Series WatchRegistry::SeriesOf(const Event& event) {
   return {event.path, event.type == EventType::kChildrenChanged};
 }
 
-bool WatchRegistry::WasTold(const Watch& watch, const std::vector<Told>& group,
-                            size_t index) {
-  const Event& event = group[index].event;
+bool WatchRegistry::WasTold(const Watch& watch, const Event& event,
+                            size_t index, const LastIndexes& last_indexes) {
   if (event.zxid != watch.last_zxid) return event.zxid < watch.last_zxid;
   const auto last = watch.last.find(SeriesOf(event));
   if (last == watch.last.end()) return false;
   // Events of one series come in order: all up to the last were told.
-  for (size_t i = index; i < group.size(); ++i) {
-    const Event& later = group[i].event;
-    if (later.path == event.path && later.type == last->second) return true;
-  }
-  return false;
+  const auto delivered = last_indexes.find({last->second, event.path});
+  return delivered != last_indexes.end() && index <= delivered->second;
 }
 
 void WatchRegistry::TellGroup(const std::vector<Told>& group,
                               const Watches& before,
                               std::vector<Firing>& firings) {
+  LastIndexes last_indexes;
+  last_indexes.reserve(group.size());
+  for (size_t i = 0; i < group.size(); ++i) {
+    last_indexes[{group[i].event.type, group[i].event.path}] = i;
+  }
   for (size_t i = 0; i < group.size(); ++i) {
     const Event& event = group[i].event;
     const bool is_gap = event.type == EventType::kGap;
@@ -156,7 +161,7 @@ void WatchRegistry::TellGroup(const std::vector<Told>& group,
     for (const WatchKey& key : Matching(group[i])) {
       const auto known = before.find(key);
       if (known != before.end() && !is_gap &&
-          WasTold(known->second, group, i)) {
+          WasTold(known->second, event, i, last_indexes)) {
         continue;
       }
       Tell(key, event, firings);

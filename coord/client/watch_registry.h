@@ -31,6 +31,7 @@
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
 #include "absl/container/flat_hash_map.h"
+#include "absl/strings/string_view.h"
 #include "coord/client/types.h"
 
 namespace quorate::client {
@@ -101,11 +102,15 @@ class WatchRegistry {
     WatchKind gap_kind = WatchKind::kData;  // of a gap: whose
   };
   using Watches = absl::btree_map<WatchKey, Watch>;
+  // The index of a group's last event with each type and path.
+  using LastIndexes =
+      absl::flat_hash_map<std::pair<EventType, absl::string_view>, size_t>;
 
   static Series SeriesOf(const Event& event);
-  // True if `watch` told of `group[index]` before the connection broke.
-  static bool WasTold(const Watch& watch, const std::vector<Told>& group,
-                      size_t index);
+  // True if `watch` delivered `event`, which has this `index` in its group,
+  // before the connection broke.
+  static bool WasTold(const Watch& watch, const Event& event, size_t index,
+                      const LastIndexes& last_indexes);
   // The watches that `event` is for.
   std::vector<WatchKey> Matching(const Told& told) const;
   void Tell(const WatchKey& key, const Event& event,
