@@ -315,16 +315,20 @@ TEST(Watches, AreResumedOverSeveralOutputsWithoutAGap) {
   const ConnectionId writer = harness.Open(leader);
   const ConnectionId client = harness.Open(leader);
   const consensus::Zxid seen = harness.member(leader).state().applied();
+  // The events match the watch, but the client may not read their znodes.
+  harness.Submit(writer, AddIdentity{{"digest", "me:hash"}});
   for (int i = 0; i < 5; ++i) {
     tree::MultiRequest multi;
     for (int j = 0; j < 4'000; ++j) {
-      multi.ops.emplace_back(CreateOf(absl::StrCat("/", i, "-", j)));
+      tree::CreateRequest create = CreateOf(absl::StrCat("/", i, "-", j));
+      create.acl = {{tree::kAllPermissions, {"digest", "me:hash"}}};
+      multi.ops.emplace_back(std::move(create));
     }
     harness.Write(writer, i + 1, std::move(multi));
     harness.Settle();
     ASSERT_TRUE(harness.LastReply(writer).status.ok());
   }
-  const AddWatch resumed{"/elsewhere", WatchKind::kRecursive, seen};
+  const AddWatch resumed{"/", WatchKind::kRecursive, seen};
   harness.Submit(client, resumed);
   harness.Settle();
   EXPECT_TRUE(harness.Events(client).empty());

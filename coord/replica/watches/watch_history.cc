@@ -4,17 +4,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
 #include "absl/types/span.h"
 #include "coord/base/server_guard.h"
 #include "coord/base/zxid.h"
 #include "coord/tree/digest.h"
 #include "coord/tree/event.h"
+#include "coord/tree/path.h"
 #include "coord/tree/watches.h"
 
 namespace quorate::replica {
@@ -48,6 +52,19 @@ absl::string_view WatchHistory::Block::PathOf(const Entry& entry) const {
   return absl::string_view(paths).substr(begin, entry.path_end - begin);
 }
 
+void WatchHistory::Block::SortByPath() {
+  std::vector<uint32_t> order(entries.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::sort(order.begin(), order.end(), [this](uint32_t a, uint32_t b) {
+    return PathOf(entries[a]) < PathOf(entries[b]);
+  });
+  for (size_t i = 0; i < order.size(); ++i) entries[i].by_path = order[i];
+}
+
+bool WatchHistory::IsFull(const Block& block) const {
+  return block.bytes >= std::min(max_bytes_ / kBlocks, kBlockBytes);
+}
+
 void WatchHistory::Reset(consensus::Zxid since) {
   since_ = since;
   bytes_ = 0;
@@ -59,8 +76,7 @@ void WatchHistory::Reset(consensus::Zxid since) {
 
 void WatchHistory::Add(absl::Span<const tree::TreeEvent> events) {
   if (events.empty()) return;
-  const size_t full = std::min(max_bytes_ / kBlocks, kBlockBytes);
-  if (blocks_.empty() || blocks_.back().bytes >= full) {
+  if (blocks_.empty() || IsFull(blocks_.back())) {
     blocks_.emplace_back().first = next_;
     bytes_ += sizeof(Block);
   }
@@ -102,6 +118,33 @@ const WatchHistory::Block& WatchHistory::BlockOf(uint64_t number) const {
       [](uint64_t wanted, const Block& each) { return wanted < each.first; }));
 }
 
+std::vector<uint32_t> WatchHistory::FindSubtree(
+    Block& block, absl::string_view path, absl::string_view path_and_slash) {
+  if (!block.IsSorted()) {
+    block.SortByPath();
+    looked_at_ += block.entries.size();
+  }
+  const auto path_at = [&](const Entry& place) {
+    ++looked_at_;
+    return block.PathOf(block.entries[place.by_path]);
+  };
+  const auto is_before = [&](const Entry& place, absl::string_view wanted) {
+    return path_at(place) < wanted;
+  };
+  std::vector<uint32_t> found;
+  const auto end = block.entries.end();
+  auto at = std::lower_bound(block.entries.begin(), end, path, is_before);
+  if (at == end || !absl::StartsWith(path_at(*at), path)) return found;
+  for (; at != end && path_at(*at) == path; ++at) found.push_back(at->by_path);
+  // Siblings such as "/a-1" sort between "/a" and "/a/b".
+  at = std::lower_bound(at, end, path_and_slash, is_before);
+  for (; at != end && absl::StartsWith(path_at(*at), path_and_slash); ++at) {
+    found.push_back(at->by_path);
+  }
+  std::sort(found.begin(), found.end());
+  return found;
+}
+
 std::vector<tree::TreeEvent> WatchHistory::EventsOf(
     const std::vector<std::pair<const Block*, const Entry*>>& entries) {
   std::vector<tree::TreeEvent> events;
@@ -132,8 +175,17 @@ std::optional<std::vector<tree::TreeEvent>> WatchHistory::After(
     auto block = std::partition_point(
         blocks_.begin(), blocks_.end(),
         [&](const Block& each) { return each.last() <= after; });
+    const std::string path_and_slash = absl::StrCat(path, "/");
     for (; block != blocks_.end(); ++block) {
-      for (const Entry& entry : block->entries) {
+      // A block that still grows is small, and every path is below the root.
+      if (!IsFull(*block) || path == tree::kRootPath) {
+        for (const Entry& entry : block->entries) {
+          if (entry.zxid > after) look_at(*block, entry);
+        }
+        continue;
+      }
+      for (const uint32_t index : FindSubtree(*block, path, path_and_slash)) {
+        const Entry& entry = block->entries[index];
         if (entry.zxid > after) look_at(*block, entry);
       }
     }

@@ -42,7 +42,8 @@ class WatchHistory {
   // What a watch of `kind` on `path` would have been told after `after`, oldest
   // first; a one-shot watch of one event at most. Nothing: that is not known
   // any more. Costs the events of the path, and once those that came since the
-  // last call; or all events for a recursive watch.
+  // last call. A recursive watch costs the events at or below its path, and a
+  // binary search in each block after `after`, which is sorted at most once.
   std::optional<std::vector<tree::TreeEvent>> After(consensus::Zxid after,
                                                     absl::string_view path,
                                                     tree::WatchKind kind);
@@ -52,17 +53,27 @@ class WatchHistory {
   uint64_t looked_at() const { return looked_at_; }
 
  private:
+  static constexpr uint32_t kUnsorted = UINT32_MAX;
+
   struct Entry {
     consensus::Zxid zxid;
     tree::EventType type;
     uint32_t acl;       // in Block::acls
     uint32_t path_end;  // in Block::paths; it begins where the one before ends
+    // In the Nth entry of a sorted block, the index of the entry with the Nth
+    // path. It takes the place of padding, so the order needs no memory.
+    uint32_t by_path = kUnsorted;
   };
+  // A larger entry would shorten the history.
+  static_assert(sizeof(Entry) == 24);
   // Each write adds events, and few are ever asked for: so they have no memory
   // of their own, and are forgotten together, without a look at them.
   struct Block {
     void Add(const tree::TreeEvent& event);
     absl::string_view PathOf(const Entry& entry) const;
+    // REQUIRES: no further event is added.
+    void SortByPath();
+    bool IsSorted() const { return entries.front().by_path != kUnsorted; }
     consensus::Zxid last() const { return entries.back().zxid; }
 
     uint64_t first = 0;          // running number of its first event
@@ -77,6 +88,12 @@ class WatchHistory {
     uint64_t before = 0;
   };
 
+  // A full block gets no further events.
+  bool IsFull(const Block& block) const;
+  // Returns the indexes of the entries at or below `path`, oldest first.
+  // REQUIRES: the block is full, and `path` is not the root.
+  std::vector<uint32_t> FindSubtree(Block& block, absl::string_view path,
+                                    absl::string_view path_and_slash);
   void ForgetOldest();
   // Clients rarely come back, but each write adds events.
   void IndexAll();

@@ -4,14 +4,17 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "coord/base/seeded_random.h"
 #include "coord/base/zxid.h"
 #include "coord/tree/acl.h"
 #include "coord/tree/event.h"
 #include "coord/tree/watches.h"
 #include "gtest/gtest.h"
+#include "tests/support/test_seed.h"
 
 namespace quorate::replica {
 namespace {
@@ -137,6 +140,105 @@ TEST(WatchHistory, KnowsTheSameHoweverOftenItIsAsked) {
               After(once, since, path, WatchKind::kData));
   }
   EXPECT_NE(After(once, 97, "/n0", WatchKind::kData), "");
+}
+
+// The names are prefixes of each other, and continue with bytes on both sides
+// of the slash.
+std::string RandomWatchedPath(SeededRandom& random) {
+  const std::vector<std::string> names = {"a",  "a-", "a.b", "a0",
+                                          "ab", "b",  "aé"};
+  std::string path;
+  for (uint64_t depth = random.Below(4); depth > 0; --depth) {
+    absl::StrAppend(&path, "/", names[random.Below(names.size())]);
+  }
+  return path.empty() ? "/" : path;
+}
+
+std::vector<TreeEvent> RandomTxnEvents(uint32_t counter, SeededRandom& random) {
+  const uint64_t most = random.Below(20) == 0 ? 300 : 4;
+  std::vector<TreeEvent> events(1 + random.Below(most));
+  for (TreeEvent& event : events) {
+    const auto type = static_cast<EventType>(random.Between(1, 4));
+    event = EventAt(counter, RandomWatchedPath(random), type);
+  }
+  return events;
+}
+
+void ExpectSameAsScan(WatchHistory& history, const std::vector<TreeEvent>& all,
+                      Zxid after, const std::string& path, WatchKind kind) {
+  SCOPED_TRACE(absl::StrCat("kind ", static_cast<int>(kind), " on ", path,
+                            " after ", after.counter()));
+  const size_t size_bytes = history.size_bytes();
+  const bool is_gap = after < history.since();
+  const auto found = history.After(after, path, kind);
+  EXPECT_EQ(history.size_bytes(), size_bytes);
+  ASSERT_EQ(found.has_value(), !is_gap);
+  if (is_gap) return;
+
+  const auto fields = [](const TreeEvent& event) {
+    return std::tie(event.zxid, event.type, event.path, event.acl);
+  };
+  size_t count = 0;
+  for (const TreeEvent& event : all) {
+    if (event.zxid <= after ||
+        !tree::Watches::Matches(kind, path, event.type, event.path)) {
+      continue;
+    }
+    ASSERT_LT(count, found->size());
+    ASSERT_TRUE(fields((*found)[count]) == fields(event)) << "event " << count;
+    ++count;
+    if (kind == WatchKind::kData || kind == WatchKind::kChild) break;
+  }
+  EXPECT_EQ(found->size(), count);
+}
+
+TEST(WatchHistory, FindsWhatAScanFindsInRandomHistories) {
+  SeededRandom random{TestSeed()};
+  for (const size_t max_bytes : {500, 5'000, 50'000, 150'000, 8 << 20}) {
+    SCOPED_TRACE(absl::StrCat(max_bytes, " bytes"));
+    WatchHistory history(max_bytes);
+    WatchHistory never_searched(max_bytes);
+    std::vector<TreeEvent> all;
+    for (uint32_t counter = 1; counter <= 400 && !HasFailure(); ++counter) {
+      const std::vector<TreeEvent> events = RandomTxnEvents(counter, random);
+      all.insert(all.end(), events.begin(), events.end());
+      history.Add(events);
+      never_searched.Add(events);
+      EXPECT_EQ(history.since(), never_searched.since());
+      EXPECT_LE(history.size_bytes(), max_bytes);
+
+      const int64_t since = history.since().counter();
+      const Zxid after(1, random.Between(since - (since > 0 ? 1 : 0), counter));
+      const std::string path = RandomWatchedPath(random);
+      const auto kind = static_cast<WatchKind>(1 << random.Below(3));
+      ExpectSameAsScan(history, all, after, path, WatchKind::kRecursive);
+      ExpectSameAsScan(history, all, after, path, kind);
+    }
+  }
+}
+
+TEST(WatchHistory, DoesNotScanAllMissedEventsForEachRecursiveWatch) {
+  constexpr uint32_t kEvents = 20'000;
+  constexpr uint32_t kWatches = 200;
+  for (const uint32_t events_per_txn : {1U, kEvents}) {
+    WatchHistory history(8 << 20);
+    uint32_t counter = 0;
+    for (uint32_t i = 0; i < kEvents;) {
+      ++counter;
+      std::vector<TreeEvent> events;
+      while (events.size() < events_per_txn) {
+        events.push_back(
+            EventAt(counter, absl::StrCat("/a-", i++), EventType::kDeleted));
+      }
+      history.Add(events);
+    }
+    // Writes go on meanwhile. The watched path is a prefix of every other.
+    for (uint32_t i = 0; i < kWatches; ++i) {
+      history.Add({EventAt(++counter, "/a-", EventType::kDataChanged)});
+      EXPECT_EQ(After(history, 0, "/a", WatchKind::kRecursive), "");
+    }
+    EXPECT_LT(history.looked_at(), kEvents * kWatches / 8) << events_per_txn;
+  }
 }
 
 TEST(WatchHistory, OfNoBytesKnowsNothing) {
