@@ -13,6 +13,8 @@ program(
         "//broker/log",
         "//broker/record",
         "//coord/base",
+        "//coord/client",
+        "//coord/client/testing",
         "//coord/consensus",
         "//coord/consensus/testing",
         "//coord/replica",
