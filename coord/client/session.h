@@ -17,7 +17,10 @@
 // state() is kClosed and requests fail with Cancelled.
 //
 // Order: requests take effect in the order of the calls, and are answered in
-// it. (A read that had to be sent again may see writes called after it.)
+// it. There are two exceptions among requests that had to be sent again: a read
+// may see writes called after it, and a new watch may miss their events. If a
+// watch must see a write, wait for AsyncAddWatch()'s `done` before you write.
+//
 // Callbacks and watch handlers run one at a time on one thread of the session;
 // they may call asynchronous methods and RemoveWatch(); blocking ones answer
 // FailedPrecondition there. Whoever is slow in them holds up all other answers
@@ -153,6 +156,7 @@ class Session {
   virtual absl::StatusOr<uint64_t> AddWatch(std::string path, WatchKind kind,
                                             WatchHandler handler) = 0;
   // As AddWatch, without waiting: `done` is told when it is set, with its id.
+  // The watch can miss a write that is called before that; see "Order" above.
   virtual void AsyncAddWatch(std::string path, WatchKind kind,
                              WatchHandler handler, Callback<uint64_t> done) = 0;
   // NotFound: no such watch (any more). Returns at once; no call of the handler

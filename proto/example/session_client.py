@@ -142,8 +142,10 @@ class Connection:
             event = message.event
             name = "GAP" if event.gap else tree_pb2.EventType.Name(event.type)
             print(name, event.path, flush=True)
-            # More events of the same transaction may follow.
-            self.advance(event.zxid, resume_after=event.zxid - 1)
+            # More events of the same transaction may follow. A gap says
+            # nothing about the events of other watches.
+            complete = 0 if event.gap else event.zxid - 1
+            self.advance(event.zxid, resume_after=complete)
         elif message.HasField("goodbye"):
             if (error := message.goodbye.error).kind in FATAL:
                 sys.exit(f"{error.kind}: {error.message}")

@@ -18,6 +18,7 @@ import unittest
 
 import grpc
 from proto.coord.v1 import coord_pb2, coord_pb2_grpc
+from proto.example import session_client
 
 WRITES = 5000
 MULTI_PATHS = [f"/test/multi/{index:04}" for index in range(1000)]
@@ -124,6 +125,19 @@ class ConnectTest(unittest.TestCase):
         self.assertEqual(client.stdout, "OK /reached\n", client.stderr)
         self.assertIn(f"leaving {bad[0]}: no Welcome", client.stderr)
         self.assertRegex(client.stderr, f"leaving {bad[1]}: .*refused")
+
+
+class ResumeTest(unittest.TestCase):
+    def test_a_gap_raises_the_pin_but_not_the_resume_point(self):
+        session = session_client.Session("/test", [])
+        connection = session_client.Connection(session)
+        for message in (
+                {"reply": {"tag": session_client.WATCH_TAG, "zxid": 3}},
+                {"event": {"path": "/test", "zxid": 6}},
+                {"event": {"path": "/test", "zxid": 9, "gap": True}}):
+            connection.on_message(coord_pb2.ServerMessage(**message))
+        self.assertEqual(session.watch.resume_after, 5)
+        self.assertEqual(session.hello.pin.highest_zxid, 9)
 
 
 class FaultTest(ClientTest):

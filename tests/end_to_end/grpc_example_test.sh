@@ -31,7 +31,10 @@ grep --quiet '^OK /greeting' pasted.txt || fail "the example has not written"
 check_decoy || fail "the pasted commands"
 unset QUORATE_ENDPOINTS QUORATE_BROKERS
 
-export QUORATE PYTHONPATH=out/python
+# The stubs and the example are both in the package `proto`.
+export QUORATE PYTHONPATH=out/python:.
+
+/usr/bin/python3 "${tests}" ResumeTest || fail "the resume point"
 
 # The idle session mostly waits, so it runs meanwhile in a cluster of its own.
 cluster_up idle --members 1 > /dev/null
