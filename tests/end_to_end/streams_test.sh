@@ -15,19 +15,20 @@ quorate create /config - < numbers > /dev/null
 await 0 "" topic create orders --partitions 1
 expect 0 "" produce orders --file numbers
 
-# on_terminal COMMAND: runs a line of the shell, and prints what its terminal got.
+# on_terminal COMMAND: runs a command line, and prints what its terminal got.
 on_terminal() {
   TERM=xterm SHELL=/bin/bash script --quiet --return --command "$1" /dev/null < /dev/null
 }
 
-# exits CODE COMMAND...: runs the command with the caller's redirections.
+# exits CODE COMMAND...: the command ends with this exit code. Its failure goes to
+# the test's own standard error, wherever the caller has redirected the command's.
+exec 4>&2
 exits() {
   local expected=$1 found=0
   shift
   "$@" || found=$?
   equal "${expected}" "${found}" "the exit code of $*" 2>&4
 }
-exec 4>&2
 
 # says FILE TEXT
 says() {
@@ -39,7 +40,8 @@ says() {
 restores() {
   local copy="${SCRATCH}/restored-$1"
   if cluster_up "${copy}" --from-snapshot "$1" > said 2>&1; then
-    quorate get /config --dir "${copy}" | cmp numbers - || fail "$1 has other data"
+    [[ "$(quorate get /config --dir "${copy}")" == "$(< numbers)" ]] ||
+      fail "$1 has other data"
     quorate cluster down --dir "${copy}" > /dev/null
   else
     fail "$1 cannot be restored: $(< said)"
@@ -50,7 +52,8 @@ restores() {
 # a remark before the command runs.
 exits 0 quorate snapshot save - --timeout 60 > file 2>&1
 restores file
-QUORATE_ENDPOINTS=$(address_of 1) exits 0 quorate snapshot save - --json 2>&1 | cat > pipe
+QUORATE_ENDPOINTS=$(address_of 1) quorate snapshot save - --json 2>&1 | cat > pipe ||
+  fail "the backup into a pipe has failed"
 restores pipe
 GRPC_VERBOSITY=debug exits 0 quorate snapshot save - > verbose 2>&1
 restores verbose
