@@ -9,6 +9,7 @@ exports_files(
         "//packaging/monitoring:__pkg__",
         "//packaging:__pkg__",
         "//tests/bench:__pkg__",
+        "//tests/compatibility:__pkg__",
         "//tests/scenarios:__pkg__",
         "//tests/status_page:__pkg__",
         "//tests/zookeeper:__pkg__",
