@@ -45,20 +45,18 @@ uint64_t Sum(absl::string_view bytes) {
   return hash.Value();
 }
 
-// Returns where the header begins. `nohup COMMAND > FILE 2>&1` writes a line of
-// its own to the file before it starts the command.
+// Returns where the header begins, or 0 if there is none. Under 2>&1, a wrapper
+// such as nohup may write lines to the file before it starts the command.
 absl::StatusOr<uint64_t> FindHeader(const File& file, const std::string& path,
                                     uint64_t file_bytes) {
-  constexpr uint64_t kMaxNoticeBytes = 256;
+  constexpr uint64_t kSearchedBytes = 4096;
   const absl::StatusOr<std::string> start =
-      ReadExactly(file, path, 0, std::min(file_bytes, kMaxNoticeBytes));
+      ReadExactly(file, path, 0, std::min(file_bytes, kSearchedBytes));
   if (!start.ok()) return start.status();
-  // The checksum of a header could begin with the same bytes.
-  if (!start->starts_with("nohup: ") ||
-      absl::string_view(*start).find(kMagic) == kChecksumBytes)
-    return 0;
-  const size_t line_end = start->find('\n');
-  return line_end == std::string::npos ? 0 : line_end + 1;
+  const size_t magic = absl::string_view(*start).find(kMagic);
+  if (magic == absl::string_view::npos || magic <= kChecksumBytes) return 0;
+  const size_t header = magic - kChecksumBytes;
+  return (*start)[header - 1] == '\n' ? header : 0;
 }
 
 absl::string_view DirectoryOf(absl::string_view path) {

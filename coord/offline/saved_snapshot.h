@@ -8,9 +8,10 @@
 //
 // Numbers are little-endian. The header's checksum covers header and meta, the
 // footer's sum all that stands before the footer; both are XXH3. So a file that
-// was cut off, grown or altered anywhere is refused. A change of form takes a
-// new version. The reader skips a first line that begins with "nohup: ", which
-// that program puts before a streamed snapshot.
+// was cut off, grown or altered anywhere is refused. The one exception is that
+// the reader skips up to about 4 KiB of lines before the header, which other
+// programs may put before a streamed snapshot. A change of form takes a new
+// version.
 //
 // Errors are those of coord/runtime/storage_error.h, and name file and offset:
 // kDamaged (DataLoss), kVersion (Unimplemented), kDiskFull, kIo. Neither class

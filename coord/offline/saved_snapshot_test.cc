@@ -121,16 +121,16 @@ TEST_F(SavedSnapshotTest, RefusesEveryTruncationEveryFlipAndAnyTail) {
   EXPECT_EQ(kind_of(bytes), StorageErrorKind::kNone);
 }
 
-TEST_F(SavedSnapshotTest, SkipsOneNoticeOfNohupAndNoOtherText) {
+TEST_F(SavedSnapshotTest, SkipsOnlyAFewLinesBeforeTheHeader) {
   ASSERT_TRUE(Save("some\ncontent", 5).ok());
   const std::string bytes = files_.Content(kPath);
-  const std::string notice = "nohup: ignoring input\n";
+  const std::string notice = "/usr/bin/nohup: ignoring input\nwaiting ...\n";
   files_.SetContent(kPath, notice + bytes);
   EXPECT_EQ(Load(4).value_or("refused"), "some\ncontent");
   for (const std::string& damaged :
-       {notice, notice + notice + bytes, notice + bytes + "x",
+       {notice, std::string(5000, '\n') + bytes, notice + bytes + "x",
         notice + bytes.substr(0, bytes.size() - 1), "nohup: " + bytes,
-        "warning: other text\n" + bytes}) {
+        bytes + notice + bytes}) {
     files_.SetContent(kPath, damaged);
     EXPECT_EQ(storage::StorageErrorOf(Load(4).status()).kind,
               StorageErrorKind::kDamaged);

@@ -120,9 +120,9 @@ void TestInput(absl::string_view input) {
     CheckError(content.status(), file.size());
     return;
   }
-  // There is one file for each content, apart from a notice of nohup.
-  if (file.starts_with("nohup: ")) file.erase(0, file.find('\n') + 1);
-  QUORATE_CHECK(Saved(disk, kCopyPath, (*reader)->info(), *content) == file);
+  // There is one file for each content, apart from lines before it.
+  const std::string saved = Saved(disk, kCopyPath, (*reader)->info(), *content);
+  QUORATE_CHECK(file == saved || file.ends_with("\n" + saved));
 }
 
 const Target kTarget("saved_snapshot", Seeds, TestInput);
