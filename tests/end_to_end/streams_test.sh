@@ -57,7 +57,7 @@ QUORATE_ENDPOINTS=$(address_of 1) quorate snapshot save - --json 2>&1 | cat > pi
 restores pipe
 GRPC_VERBOSITY=debug exits 0 quorate snapshot save - > verbose 2>&1
 restores verbose
-exits 0 quorate <<< "snapshot save -" > script 2>&1
+exits 0 quorate --timeout 60 <<< "snapshot save -" > script 2>&1
 restores script
 exits 0 on_terminal "nohup '${QUORATE}' snapshot save - > nohup" > /dev/null
 restores nohup
@@ -93,6 +93,17 @@ says said "discard it"
 if grep --quiet verified said; then fail "a lost backup is called verified"; fi
 exits 5 failing_close <<< $'export /config\ncreate /after-loss'
 expect 1 NoNode stat /after-loss
+# A group commits the batches before a failed write, and none after them.
+limit_file_size() (
+  trap '' XFSZ
+  ulimit -f 50
+  exec "${QUORATE}" "$@"
+)
+exits 5 limit_file_size consume orders --until-end --group limited > file 2> said
+written=$(wc --lines < file)
+next=$(quorate consume orders --max 1 --group limited)
+((next <= written + 1 && next > written - 500)) ||
+  fail "after ${written} whole lines, the group resumes at ${next}"
 # A group still commits what has reached a file.
 exits 0 quorate consume orders --until-end --group whole > file
 cmp numbers file || fail "the group has not written all records"

@@ -153,6 +153,12 @@ absl::Status GiveBack(broker::Consumer& consumer,
   return absl::OkStatus();
 }
 
+// A group asks for deferred errors after each batch, so that a failure can only
+// concern the last one. That is slow on a network disk, so others ask at exit.
+bool FlushBatch(std::ostream& out, const ConsumeOptions& options) {
+  return options.group.empty() ? out.flush().good() : FlushOutput(out);
+}
+
 absl::Status ReadAll(Context& context, const ConsumeOptions& options,
                      broker::Consumer& consumer, const TopicExtent& extent,
                      const Interrupt& interrupt) {
@@ -164,7 +170,10 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
   while (!interrupt.HasCome() && count < options.max) {
     ASSIGN_OR_RETURN(const std::vector<broker::ConsumedRecord> records,
                      consumer.Poll(kPollMs));
-    if (!IsStillRead(console.out)) break;
+    if (!IsStillRead(console.out)) {
+      GiveBack(consumer, records).IgnoreError();
+      break;
+    }
     RETURN_IF_ERROR(watch.Check(consumer, !records.empty()));
     const bool is_at_end = options.until_end && IsAtEnd(consumer, ends);
     const bool is_joining = !is_at_end && consumer.Assignment().empty();
@@ -189,8 +198,10 @@ absl::Status ReadAll(Context& context, const ConsumeOptions& options,
       Print(console, options, record);
       ++count;
     }
-    // Nothing is committed after a failed write, and the program reports it.
-    if (!console.out.flush()) break;
+    if (!FlushBatch(console.out, options)) {
+      (void)GiveBack(consumer, records);
+      break;  // the program tells of it
+    }
     // A full pipe may hold more than its reader handles during a rebalance.
     if (!options.group.empty()) AwaitEmptyPipe(STDOUT_FILENO, interrupt);
     if (!is_at_end) continue;
@@ -234,9 +245,8 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
   };
   const Interrupt interrupt;
   // Else a group would pass over what nobody has seen.
-  consumer_options.is_processed = [&context, &interrupt] {
-    return FlushOutput(context.console().out) &&
-           AwaitReader(STDOUT_FILENO, interrupt);
+  consumer_options.is_processed = [&interrupt] {
+    return AwaitReader(STDOUT_FILENO, interrupt);
   };
   ASSIGN_OR_RETURN(auto consumer,
                    broker::Consumer::Create(std::move(consumer_options)));
