@@ -7,6 +7,10 @@ source "$(dirname -- "${BASH_SOURCE[0]}")/cluster.sh"
 
 export QUORATE_BROKERD="${PWD}/$3" QUORATE_DIR="${SCRATCH}/ensemble"
 unset QUORATE_BROKERS
+# quorate finds the drill beside itself.
+mkdir "${SCRATCH}/bin"
+ln -s "${QUORATE}" "${PWD}/$4" "${SCRATCH}/bin/"
+QUORATE="${SCRATCH}/bin/quorate"
 cluster_up "${QUORATE_DIR}" --members 3 --brokers 1 > /dev/null
 mkdir "${SCRATCH}/work"
 cd "${SCRATCH}/work"
