@@ -63,7 +63,8 @@ class Core {
   // If it is not true, it costs a pre-vote that the others turn down.
   void PeerGone(const std::string& address);
 
-  // See output.h. Persisted(0) does nothing.
+  // See output.h. Persisted(0) marks nothing as durable, but a follower may
+  // still queue an acknowledgement.
   void Persisted(uint64_t persist_id);
   // A write, sync or truncation failed, or damage was found (rule 21).
   void StorageFailed(const std::string& what);
