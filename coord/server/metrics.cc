@@ -382,8 +382,7 @@ std::string RenderMetrics(const MetricsInput& input) {
   if (input.server) AddServer(*input.server, page);
   if (input.replica) {
     page.Gauge("quorate_data_format",
-               "The ensemble's data format. Release 0.N.0 can read the formats "
-               "up to N.",
+               "The ensemble's data format, from 1 to 4.",
                input.replica->data_format);
   }
   if (input.zookeeper) AddZooKeeper(*input.zookeeper, page);
