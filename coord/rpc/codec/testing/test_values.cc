@@ -57,7 +57,8 @@ class Maker {
 
   consensus::Refusal Refusal() {
     consensus::Refusal refusal;
-    refusal.rule = static_cast<consensus::Rule>(1 + random_.Below(23));
+    refusal.rule = static_cast<consensus::Rule>(
+        1 + random_.Below(consensus::kRuleCount - 1));
     refusal.reason = Text();
     for (size_t i = Some(); i > 0; --i) {
       const int64_t number = I64();
