@@ -1,6 +1,0 @@
-apiVersion: v2
-name: quorate
-description: An ensemble of Quorate, which serves ZooKeeper's clients
-version: 0.3.13
-appVersion: "0.19.0"
-kubeVersion: ">=1.30.0-0"
