@@ -13,7 +13,7 @@ test_suite(
         "//tests/end_to_end:readme_test",  # the README's quick start, and the output that it shows
         "//tests/end_to_end:three_links_test",  # each of the outage's three defences by itself, and the recovery
         "//tests/end_to_end:tour_test",  # the tour, and the output that it shows
-        "//tests/faults:incident_test",  # the incident's faults on real processes, judged by what the clients saw
+        "//tests/faults:incident_test",  # the incident's faults and a split in the middle of a change of the voters, on real processes, judged by what the clients saw
         "//tests/scenarios:lessons_test",  # that each lesson ends in harm without its rule, and in none with it
         "//tests/scenarios:scenarios_test",  # scripted schedules of messages and crashes, including one for each rule
         "//tests/simulation/core:swarm_test",  # the protocol under random faults, in a simulator

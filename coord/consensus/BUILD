@@ -2,7 +2,10 @@ load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library", "test")
 
 # See coord/base/server_guard.h.
-GUARDED = ["membership/configuration_change.cc"]
+GUARDED = [
+    "membership/configuration.cc",
+    "membership/configuration_change.cc",
+]
 
 exports_files(GUARDED)
 

@@ -97,6 +97,9 @@ enum class Guard {
 };
 
 #ifdef QUORATE_MUTATIONS
+// The namespace keeps the two On() apart in tests/faults/broken, which compiles
+// only a few files in this way.
+inline namespace switchable {
 inline bool is_guard_off[static_cast<int>(Guard::kCount)] = {};
 inline bool On(Guard guard) { return !is_guard_off[static_cast<int>(guard)]; }
 // Call these two before threads start. This one leaves the other guards alone.
@@ -108,6 +111,7 @@ inline void SwitchOff(Guard guard) {
   for (bool& is_off : is_guard_off) is_off = false;
   AlsoSwitchOff(guard);
 }
+}  // namespace switchable
 #else
 constexpr bool On(Guard) { return true; }
 #endif

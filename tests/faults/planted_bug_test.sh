@@ -75,6 +75,10 @@ search old-reads never-back resets 'had seen the state' --brokers 0
 search lasting-ephemerals zookeeper-ephemerals resets 'was closed|been silent' --brokers 0
 search stale-reads zookeeper-registers leader-alone,one-way 'not linearizable' --brokers 0
 search one-step-changes membership newcomers 'without a joint' --brokers 0
+search one-step-changes registers split-change 'not linearizable' --brokers 0
+search joint-commit registers split-change 'not linearizable' --brokers 0
+search joint-reads registers split-change 'a stale read' --brokers 0
+search joint-election sequential split-election 'given twice|is missing' --brokers 0
 search broker-early-acks broker-log broker-cut 'was acknowledged'
 search double-messages broker-log pause-broker 'times|stands at'
 search old-tokens locks resets 'was carried out' --brokers 0

@@ -28,7 +28,10 @@ run() {
   for name in ${3//,/ }; do
     struck+=", ${name} $(count "\"${name}\":{\"struck\"")"
   done
-  if [[ "$3" == newcomers* ]]; then
+  if [[ "$3" == *split-* ]]; then
+    count '"joint_periods":[{"member"' > /dev/null
+  fi
+  if [[ "$3" == *newcomers* ]]; then
     struck+="; changes of the voters: $(count '"refused_voter_changes"') refused"
     struck+=", $(count '"completed_voter_changes"') completed"
   fi
@@ -39,7 +42,7 @@ run() {
 case "$1" in
   incident)
     run 1 registers,multi,sequential,watches,never-back,membership \
-      newcomers,kill,leader-alone,slow-disk
+      split-change,newcomers,kill,leader-alone,slow-disk
     ;;
   short)
     run 3 registers,broker-log,groups,processing kill-broker,one-way,restart
@@ -62,6 +65,7 @@ case "$1" in
     run 12 registers,membership parent
     run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
     run 13 zookeeper-stalls restart
+    run 15 registers,sequential,membership split-election,split-change --members 5 --tls
     ;;
   *) fail "there is no set of rounds called $1" ;;
 esac

@@ -9,6 +9,7 @@ program(
     testonly = True,
     srcs = [
         "planted_bugs.cc",
+        "//coord/consensus:membership/configuration.cc",
         "//coord/consensus:membership/configuration_change.cc",
         "//coord/replica:reads/read_batches.cc",
         "//coord/replica:watches/watch_history.cc",
@@ -20,7 +21,10 @@ program(
         "//coord/tree:watches.cc",
     ],
     level = 1,
-    local_defines = ["QUORATE_PLANTED_BUGS"],
+    local_defines = [
+        "QUORATE_MUTATIONS",
+        "QUORATE_PLANTED_BUGS",
+    ],
     deps = [
         "//coord/base",
         "//coord/consensus",
@@ -44,6 +48,7 @@ program(
     level = 1,
     local_defines = [
         "QUORATE_BROKER_BUGS",
+        "QUORATE_MUTATIONS",
         "QUORATE_PLANTED_BUGS",
     ],
     deps = [
@@ -54,6 +59,7 @@ program(
         "//broker/record",
         "//broker/server:main",
         "//coord/base",
+        "//coord/consensus:guard",
     ],
 )
 

@@ -4,16 +4,21 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <variant>
 
 #include "coord/base/server_guard.h"
+#include "coord/consensus/guard.h"
 
 namespace quorate {
 namespace {
 
+using consensus::Guard;
+using AnyGuard = std::variant<ServerGuard, Guard>;
+
 struct Bug {
   const char* name;
-  ServerGuard guard;
-  // The guard is off for the first `calls_off` of every `period` calls.
+  AnyGuard guard;
+  // A ServerGuard is off for the first `calls_off` of every `period` calls.
   unsigned calls_off = 1;
   unsigned period = 1;
 };
@@ -31,6 +36,9 @@ constexpr Bug kBugs[] = {
     {"old-reads", ServerGuard::kShowCurrentStat, 1, 5},
     {"lasting-ephemerals", ServerGuard::kDeleteEphemerals},
     {"one-step-changes", ServerGuard::kJointConfiguration},
+    {"joint-commit", Guard::kQuorumOfBothInCommit},
+    {"joint-reads", Guard::kQuorumOfBothInReads},
+    {"joint-election", Guard::kQuorumOfBothInElection},
     {"silent-changes", ServerGuard::kNotifyOfData},
 #endif
 };
@@ -42,6 +50,7 @@ const Bug* ChooseBug() {
   for (const Bug& bug : kBugs) {
     if (std::strcmp(bug.name, wanted) != 0) continue;
     std::fprintf(stderr, "BROKEN ON PURPOSE: %s\n", wanted);
+    if (const auto* guard = std::get_if<Guard>(&bug.guard)) SwitchOff(*guard);
     return &bug;
   }
   std::fprintf(stderr, "QUORATE_BROKEN=%s: this program has only", wanted);
@@ -55,7 +64,8 @@ const Bug* const chosen_bug = ChooseBug();
 }  // namespace
 
 bool planted_bugs::On(ServerGuard guard) {
-  if (chosen_bug == nullptr || chosen_bug->guard != guard) return true;
+  if (chosen_bug == nullptr || chosen_bug->guard != AnyGuard(guard))
+    return true;
   static std::atomic<unsigned> calls = 0;
   return calls++ % chosen_bug->period >= chosen_bug->calls_off;
 }

@@ -10,7 +10,7 @@ const std::vector<Fault>& AllFaults() {
     auto* faults = new std::vector<Fault>();
     for (const auto& some :
          {LinkFaults, ProcessFaults, DiskFaults, ClockFaults, MemberFaults,
-          ImageFaults, BrokerLogFaults, BrokerOutages}) {
+          JointFaults, ImageFaults, BrokerLogFaults, BrokerOutages}) {
       std::vector<Fault> more = some();
       faults->insert(faults->end(), std::make_move_iterator(more.begin()),
                      std::make_move_iterator(more.end()));

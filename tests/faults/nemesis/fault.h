@@ -60,6 +60,7 @@ std::vector<Fault> ClockFaults();
 std::vector<Fault> BrokerLogFaults();
 std::vector<Fault> BrokerOutages();
 std::vector<Fault> MemberFaults();  // who belongs to the ensemble, and its data
+std::vector<Fault> JointFaults();
 std::vector<Fault> ImageFaults();
 
 const std::vector<Fault>& AllFaults();

@@ -70,10 +70,8 @@ absl::Status SetBorder(Stage& stage, const std::vector<Node>& inside,
                        const LinkState& state) {
   for (const Node outer : stage.site.Members()) {
     if (std::ranges::count(inside, outer) > 0) continue;
-    for (const Node inner : inside) {
-      RETURN_IF_ERROR(stage.site.links().Set(inner, outer, state));
-      RETURN_IF_ERROR(stage.site.links().Set(outer, inner, state));
-    }
+    RETURN_IF_ERROR(stage.SetLinks(inside, {outer}, state));
+    RETURN_IF_ERROR(stage.SetLinks({outer}, inside, state));
   }
   return absl::OkStatus();
 }

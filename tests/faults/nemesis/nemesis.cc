@@ -116,7 +116,7 @@ bool Nemesis::BeginOne(const ScheduledFault& scheduled) {
   record.what =
       begun.ok() ? begun->what : std::string(begun.status().message());
   record.end = Now();
-  if (record.struck) NoteUnrest();
+  if (record.struck) NoteUnrest(record.begin);
   tell_(
       absl::StrCat(record.fault,
                    record.struck ? ": " : " cannot strike now: ", record.what));
@@ -134,6 +134,7 @@ bool Nemesis::BeginOne(const ScheduledFault& scheduled) {
 
 void Nemesis::EndOne(Active& active) {
   FaultRecord& record = records_[active.record];
+  const Micros ending = Now();
   if (active.begun.end != nullptr) {
     const absl::Status ended = active.begun.end();
     if (!ended.ok()) {
@@ -144,6 +145,7 @@ void Nemesis::EndOne(Active& active) {
     }
   }
   record.end = Now();
+  NoteUnrest(ending);
   active.until = 0;
   tell_(absl::StrCat(record.fault, " is over"));
 }
@@ -162,16 +164,15 @@ void Nemesis::Attend(bool with_steward) {
                      [](const Active& active) { return active.until == 0; }),
       active_.end());
   NoteDeaths();
-  if (!active_.empty() || !stage_.steward.IsWhole()) NoteUnrest();
+  if (!active_.empty() || !stage_.steward.IsWhole()) NoteUnrest(Now());
   if (with_steward) stage_.steward.Step();
 }
 
-void Nemesis::NoteUnrest() {
-  const Micros now = Now();
-  if (unrest_.empty() || unrest_.back().to < now) {
-    unrest_.push_back({.from = now - kAftermath});
+void Nemesis::NoteUnrest(Micros since) {
+  if (unrest_.empty() || unrest_.back().to < since) {
+    unrest_.push_back({.from = since - kAftermath});
   }
-  unrest_.back().to = now + kAftermath;
+  unrest_.back().to = Now() + kAftermath;
 }
 
 void Nemesis::NoteDeaths() {
@@ -205,7 +206,7 @@ absl::Status Nemesis::Heal(absl::Duration patience,
                            const std::function<bool()>& should_stop) {
   for (Active& active : active_) EndOne(active);
   active_.clear();
-  NoteUnrest();
+  NoteUnrest(Now());
   NoteDeaths();
   absl::Status status = stage_.site.links().Heal();
   std::vector<Node> nodes = stage_.steward.Members();

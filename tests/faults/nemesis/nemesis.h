@@ -75,7 +75,7 @@ class Nemesis {
   // What has to be done all the time: faults that go on, the steward, the dead.
   void Attend(bool with_steward);
   void NoteDeaths();
-  void NoteUnrest();
+  void NoteUnrest(Micros since);
   absl::Status AwaitAll(Micros deadline,
                         const std::function<bool()>& should_stop);
 

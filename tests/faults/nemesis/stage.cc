@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "coord/base/seeded_random.h"
 #include "coord/base/status_macros.h"
+#include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/site/site.h"
 
@@ -101,6 +102,17 @@ absl::Status Stage::Start(const std::vector<Node>& nodes) {
 absl::Status Stage::SwitchOff(Node node, uint64_t seed) {
   RETURN_IF_ERROR(site.Kill(node));
   return site.ControlOf(node).LoseUnsynced(seed).status();
+}
+
+absl::Status Stage::SetLinks(const std::vector<Node>& from,
+                             const std::vector<Node>& to,
+                             const LinkState& state) {
+  for (const Node one : from) {
+    for (const Node other : to) {
+      if (one != other) RETURN_IF_ERROR(site.links().Set(one, other, state));
+    }
+  }
+  return absl::OkStatus();
 }
 
 std::vector<Node> Stage::Shuffled(std::vector<Node> nodes,

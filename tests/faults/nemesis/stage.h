@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/seeded_random.h"
+#include "tests/faults/links/links.h"
 #include "tests/faults/links/node.h"
 #include "tests/faults/nemesis/steward.h"
 #include "tests/faults/site/site.h"
@@ -49,6 +50,9 @@ class Stage {
   // Cuts its power. That leaves no unsynced write which a later power cut would
   // undo on another disk.
   absl::Status SwitchOff(Node node, uint64_t seed);
+  // Sets every link that leads from a node of `from` to another one of `to`.
+  absl::Status SetLinks(const std::vector<Node>& from,
+                        const std::vector<Node>& to, const LinkState& state);
   // In random order.
   static std::vector<Node> Shuffled(std::vector<Node> nodes,
                                     SeededRandom& random);

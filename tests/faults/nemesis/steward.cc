@@ -47,6 +47,15 @@ uint32_t NewestEpoch(const Site& site) {
   return epoch;
 }
 
+// A member that was cut off may hold a change that the leader does not know.
+bool IsAnyJoint(const Site& site, const std::vector<Node>& members) {
+  return std::ranges::any_of(members, [&](Node member) {
+    if (site.StateOf(member) != NodeState::kRunning) return false;
+    const auto status = site.LookAtMember(member);
+    return status.ok() && status->joint();
+  });
+}
+
 // Asks the members past all links, as one who sits at the machine.
 std::unique_ptr<client::AdminClient> Connect(const Site& site,
                                              const std::vector<Node>& members) {
@@ -117,6 +126,14 @@ absl::Status Steward::Invite(int count) {
   }
   if (admin != nullptr) PromoteTooEarly(*admin);
   return absl::OkStatus();
+}
+
+void Steward::RemoveAtOnce(Node leader, const std::vector<Node>& voters) {
+  whole_ = false;
+  ChangeMembershipRequest request;
+  request.mutable_remove()->Add(voters.begin(), voters.end());
+  const std::unique_ptr<client::AdminClient> admin = Connect(site_, {leader});
+  if (admin != nullptr) Change(*admin, std::move(request));
 }
 
 void Steward::PromoteTooEarly(client::AdminClient& admin) {
@@ -268,7 +285,10 @@ void Steward::Propose(client::AdminClient& admin, const MembersResponse& all) {
     const absl::Status joined = site_.Join().status();
     trouble_ =
         joined.ok() ? "a newcomer was started" : std::string(joined.message());
+  } else if (IsAnyJoint(site_, mine)) {
+    trouble_ = "a member still has a joint configuration";
   } else {
+    leaving_.clear();  // A member whose removal was undone must not exit.
     trouble_.clear();
     whole_ = true;
   }

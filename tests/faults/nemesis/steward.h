@@ -63,6 +63,9 @@ class Steward {
   // So many newcomers at once; later as many others have to go. It asks to
   // promote them as soon as they are learners, as a hurried operator does.
   absl::Status Invite(int count);
+  // Asks `leader` once to remove all of `voters` in one change. If that change
+  // completes, later steps replace them.
+  void RemoveAtOnce(Node leader, const std::vector<Node>& voters);
 
   // Does what can be done now towards `size` voters that have their data. Takes
   // some seconds at most; to be called again and again.

@@ -108,6 +108,19 @@ void DrawReigns(const RoundFacts& round, TimeChart& chart) {
   chart.Advance();
 }
 
+void DrawJointPeriods(const RoundFacts& round, TimeChart& chart) {
+  if (round.joint_periods.empty()) return;
+  chart.Heading(
+      "Joint configuration: a majority of the old voters and one of the new "
+      "voters must agree");
+  for (const JointPeriod& period : round.joint_periods) {
+    DrawLabelled(period.from_ms, period.to_ms, "joint",
+                 absl::StrCat("v", period.version, " is joint at member ",
+                              period.member),
+                 chart);
+  }
+}
+
 void DrawOperations(const RoundFacts& round, TimeChart& chart) {
   chart.Heading(
       "Operations started per second: answered, refused, outcome unknown");
@@ -228,6 +241,7 @@ std::string RoundChart(const RoundFacts& round,
   DrawFaults(round.faults, chart);
   const double bands_top = chart.y();
   DrawReigns(round, chart);
+  DrawJointPeriods(round, chart);
   DrawOperations(round, chart);
   DrawTimes(round, chart);
   DrawBands(round, bands_top, chart);
@@ -243,6 +257,7 @@ std::string ChartStyle() {
 svg .fault { fill: #d9641c; }
 svg .band { fill: #d9641c; opacity: 0.1; }
 svg .reign, svg .call { fill: #1f6fb4; }
+svg .joint { fill: #6d28d9; }
 svg .culprit { fill: #c81e1e; }
 svg .suspect { fill: #e6b422; }
 svg .unanswered { fill: #9aa3ad; }

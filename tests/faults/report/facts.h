@@ -55,6 +55,15 @@ struct Reign {
   int64_t to_ms = 0;  // last seen
 };
 
+// A time in which a member reported a joint configuration whenever it was
+// asked.
+struct JointPeriod {
+  uint64_t member = 0;
+  uint64_t version = 0;  // of the configuration
+  int64_t from_ms = 0;   // first seen
+  int64_t to_ms = 0;     // last seen
+};
+
 // A check of timing that failed while the test was starved.
 struct Unjudged {
   std::string what = {};
@@ -70,6 +79,7 @@ struct RoundFacts {
   std::vector<WorkloadFacts> workloads = {};
   std::vector<FaultFacts> faults = {};
   std::vector<Reign> reigns = {};
+  std::vector<JointPeriod> joint_periods = {};
   int64_t configuration_changes = 0;
   int64_t refused_voter_changes = 0;
   int64_t completed_voter_changes = 0;

@@ -284,6 +284,16 @@ TEST(HtmlTest, MarksTheGroupUnlessTheCheckerHasProvedOneCallWrong) {
   EXPECT_EQ(CountOf(HtmlReport(facts), "class=\"culprit\""), 2u);
 }
 
+TEST(HtmlTest, ShowsWhenAConfigurationWasJoint) {
+  RunFacts facts = Sample();
+  EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("Joint configuration")));
+  facts.rounds[0].joint_periods = {
+      {.member = 2, .version = 5, .from_ms = 4'000, .to_ms = 9'000}};
+  const std::string page = HtmlReport(facts);
+  EXPECT_THAT(page, HasSubstr("Joint configuration"));
+  EXPECT_THAT(page, HasSubstr("v5 is joint at member 2, from 4.0 s to 9.0 s"));
+}
+
 TEST(HtmlTest, ShowsNoServiceOfMembersThatStayDead) {
   RunFacts facts = Sample();
   facts.rounds[0].has_recovered = true;

@@ -154,6 +154,12 @@ Json RoundJson(const RoundFacts& round) {
                               {"leader", reign.leader},
                               {"to_ms", reign.to_ms}});
   }
+  for (const JointPeriod& period : round.joint_periods) {
+    json["joint_periods"].push_back({{"member", period.member},
+                                     {"version", period.version},
+                                     {"from_ms", period.from_ms},
+                                     {"to_ms", period.to_ms}});
+  }
   return json;
 }
 

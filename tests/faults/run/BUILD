@@ -7,6 +7,7 @@ folder_library(
     level = 0,
     deps = [
         "//coord/base",
+        "//proto/coord/v1:admin_proto",
         "//tests/faults/checkers",
         "//tests/faults/links",
         "//tests/faults/nemesis",
@@ -21,6 +22,7 @@ folder_library(
 # Part of //tests/faults:test.
 exports_files([
     "breakages_test.cc",
+    "joint_periods_test.cc",
     "leaks_test.cc",
     "timing_rule_test.cc",
 ])

@@ -5,9 +5,10 @@
 #include "tests/faults/workloads/client_breakage.h"
 
 namespace quorate::faults {
+namespace {
 
-const std::vector<Breakage>& AllBreakages() {
-  static const auto* const all = new std::vector<Breakage>{
+std::vector<Breakage> MemberBreakages() {
+  return {
       {.name = "stale-reads",
        .variable = "stale-reads",
        .workloads = {"registers", "zookeeper-registers"},
@@ -42,36 +43,63 @@ const std::vector<Breakage>& AllBreakages() {
        .variable = "lasting-ephemerals",
        .workloads = {"ephemerals", "zookeeper-ephemerals", "zookeeper-stalls"},
        .faults = {"resets"}},
+      // These four leave out `membership`, which also judges what leaders say
+      // of themselves. They must be found by the harm that they do to clients.
       {.name = "one-step-changes",
        .variable = "one-step-changes",
-       .workloads = {"membership"},
-       .faults = {"newcomers"}},
-      {.name = "broker-early-acks",
-       .is_brokerd = true,
-       .variable = "early-acks",
-       .workloads = {"broker-log"},
-       .faults = {"kill-broker", "power-cut-broker", "broker-cut"}},
-      {.name = "double-messages",
-       .is_brokerd = true,
-       .variable = "double-messages",
-       .workloads = {"broker-log"},
-       .faults = {"resets", "pause-broker", "clients-cut", "lossy-links"}},
-      {.name = "old-tokens",
-       .clients = ClientBreakage::kOldTokens,
-       .workloads = {"locks"},
-       .faults = {"resets"}},
-      {.name = "hasty-commits",
-       .clients = ClientBreakage::kHastyCommits,
-       .workloads = {"groups"},
-       .faults = {"resets"}},
-      {.name = "lone-effects",
-       .clients = ClientBreakage::kLoneEffects,
-       .workloads = {"processing"},
-       .faults = {"resets"}},
-      {.name = "short-reads",
-       .clients = ClientBreakage::kShortReads,
-       .workloads = {"commands"},
-       .faults = {"resets"}}};
+       .workloads = {"registers"},
+       .faults = {"split-change"}},
+      {.name = "joint-commit",
+       .variable = "joint-commit",
+       .workloads = {"registers"},
+       .faults = {"split-change"}},
+      {.name = "joint-reads",
+       .variable = "joint-reads",
+       .workloads = {"registers"},
+       .faults = {"split-change"}},
+      {.name = "joint-election",
+       .variable = "joint-election",
+       .workloads = {"registers", "sequential"},
+       .faults = {"split-election"}}};
+}
+
+std::vector<Breakage> BrokerAndClientBreakages() {
+  return {{.name = "broker-early-acks",
+           .is_brokerd = true,
+           .variable = "early-acks",
+           .workloads = {"broker-log"},
+           .faults = {"kill-broker", "power-cut-broker", "broker-cut"}},
+          {.name = "double-messages",
+           .is_brokerd = true,
+           .variable = "double-messages",
+           .workloads = {"broker-log"},
+           .faults = {"resets", "pause-broker", "clients-cut", "lossy-links"}},
+          {.name = "old-tokens",
+           .clients = ClientBreakage::kOldTokens,
+           .workloads = {"locks"},
+           .faults = {"resets"}},
+          {.name = "hasty-commits",
+           .clients = ClientBreakage::kHastyCommits,
+           .workloads = {"groups"},
+           .faults = {"resets"}},
+          {.name = "lone-effects",
+           .clients = ClientBreakage::kLoneEffects,
+           .workloads = {"processing"},
+           .faults = {"resets"}},
+          {.name = "short-reads",
+           .clients = ClientBreakage::kShortReads,
+           .workloads = {"commands"},
+           .faults = {"resets"}}};
+}
+
+}  // namespace
+
+const std::vector<Breakage>& AllBreakages() {
+  static const auto* const all = [] {
+    auto* both = new std::vector<Breakage>(MemberBreakages());
+    for (const Breakage& one : BrokerAndClientBreakages()) both->push_back(one);
+    return both;
+  }();
   return *all;
 }
 

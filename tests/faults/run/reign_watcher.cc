@@ -28,10 +28,15 @@ void ReignWatcher::Look() {
   for (const Node member : site_.Members()) {
     if (site_.StateOf(member) != NodeState::kRunning) continue;
     const auto status = site_.LookAtMember(member);
-    if (!status.ok() || status->role() != "leader") continue;
+    if (!status.ok()) continue;
     const std::lock_guard<std::mutex> lock(mutex_);
-    version_ = std::max(version_, status->configuration_version());
     const int64_t now_ms = (Now() - began_) / 1'000;
+    joint_periods_.Add(*status, now_ms);
+    if (status->role() != "leader") continue;
+    // A joint configuration may be truncated, and then it was no change.
+    if (!status->joint()) {
+      version_ = std::max(version_, status->configuration_version());
+    }
     // Whoever was deposed and does not know yet has an older epoch.
     if (reigns_.empty() || reigns_.back().epoch < status->epoch()) {
       reigns_.push_back({.from_ms = now_ms,
@@ -47,6 +52,11 @@ std::vector<Reign> ReignWatcher::TakeReigns() {
   std::vector<Reign> reigns = reigns_;
   if (!reigns.empty()) reigns_ = {reigns.back()};
   return reigns;
+}
+
+std::vector<JointPeriod> ReignWatcher::TakeJointPeriods() {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return joint_periods_.Take();
 }
 
 uint64_t ReignWatcher::configuration_version() const {

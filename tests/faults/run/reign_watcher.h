@@ -1,5 +1,5 @@
-// ReignWatcher: asks all members, again and again, who leads. It has a thread
-// of its own, and looks past all links.
+// ReignWatcher: asks all members, again and again, who leads, and whether their
+// configuration is joint. It has a thread of its own, and looks past all links.
 
 #ifndef QUORATE_TESTS_FAULTS_RUN_REIGN_WATCHER_H_
 #define QUORATE_TESTS_FAULTS_RUN_REIGN_WATCHER_H_
@@ -10,6 +10,7 @@
 
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/report/facts.h"
+#include "tests/faults/run/joint_periods.h"
 #include "tests/faults/site/site.h"
 #include "tests/faults/workloads/clients.h"
 
@@ -23,6 +24,8 @@ class ReignWatcher {
 
   // Those of a round that ends now; the last one goes on into the next.
   std::vector<Reign> TakeReigns();
+  // Most joint configurations are too short to be seen.
+  std::vector<JointPeriod> TakeJointPeriods();
   // Of the newest configuration that a leader had; 0: none was seen.
   uint64_t configuration_version() const;
 
@@ -33,6 +36,7 @@ class ReignWatcher {
   const Micros began_;
   mutable std::mutex mutex_;
   std::vector<Reign> reigns_;
+  JointPeriods joint_periods_;
   uint64_t version_ = 0;
   Clients thread_;
 };
