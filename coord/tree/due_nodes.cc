@@ -67,6 +67,17 @@ std::vector<std::string> FindChildless(
   return found;
 }
 
+// Whether `node` may be a restored container whose children are still to come.
+// It uses mtime, because an import also restores the counter of an existing
+// container, by a write of its data.
+bool MayAwaitChildren(const Znode& node, int64_t now_ms) {
+  constexpr int64_t kGraceMs = 60'000;
+  // The second bound keeps a clock that was set back from prolonging the wait.
+  return KindOf(node.ephemeral_owner()) == NodeKind::kContainer &&
+         node.pzxid() == node.czxid() && node.mtime_ms() > now_ms - kGraceMs &&
+         node.mtime_ms() - kGraceMs < now_ms;
+}
+
 }  // namespace
 
 bool IsDue(int64_t ephemeral_owner, int32_t creations, int64_t mtime_ms,
@@ -87,7 +98,8 @@ std::vector<std::string> DueNodes(const StateMachine& state, int64_t now_ms,
                                   size_t max, std::string& position) {
   return FindChildless(state.tree(), max, position, [&](const Znode& node) {
     return IsDue(node.ephemeral_owner(), node.creations(), node.mtime_ms(),
-                 now_ms);
+                 now_ms) &&
+           !MayAwaitChildren(node, now_ms);
   });
 }
 

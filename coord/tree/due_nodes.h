@@ -3,6 +3,10 @@
 // A container is due once it has had children and has none, a TTL node without
 // children once its data are as old as its TTL. The leader looks for them now
 // and then and asks DeleteContainerRequest for each; that one checks again.
+//
+// An import or undo restores a container with its counter of children, and only
+// then creates them. So DueNodes() spares a container whose children have not
+// changed since the txn that created it, until a minute after its last write.
 
 #ifndef QUORATE_COORD_TREE_DUE_NODES_H_
 #define QUORATE_COORD_TREE_DUE_NODES_H_

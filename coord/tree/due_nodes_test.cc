@@ -3,10 +3,12 @@
 #include <cstdint>
 #include <limits>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "coord/tree/node_kind.h"
 #include "coord/tree/testing/test_member.h"
+#include "coord/tree/txn/request.h"
 #include "gtest/gtest.h"
 
 namespace quorate::tree {
@@ -86,6 +88,98 @@ TEST(DueNodesTest, GoesOnWhereItWasAlthoughTheNodesChange) {
   EXPECT_EQ(position, "");
   EXPECT_TRUE(DueNodes(StateMachine(), kNever, 2, position).empty());
   EXPECT_EQ(position, "");
+}
+
+class RestoredContainerTest : public ::testing::Test {
+ protected:
+  static constexpr int64_t kStartMs = 1'000'000;
+
+  RestoredContainerTest() { member_.set_time_ms(kStartMs); }
+
+  // Sends a write whose restored counters count.
+  void Restore(RequestBody body) {
+    Request request;
+    request.body = std::move(body);
+    request.may_restore = true;
+    ASSERT_TRUE(member_.Ask(std::move(request)).status.ok());
+  }
+
+  // Creates a znode as an import does, for one that has had three children.
+  void RestoreParent(const std::string& path, CreateMode mode) {
+    CreateRequest create = MakeCreate(path, "", mode);
+    create.restoration = Restoration{.counters = {.creations = 3}};
+    Restore(create);
+    ASSERT_EQ(member_.state().tree().Find(path)->creations(), 3);
+  }
+
+  bool IsSweptAfter(int64_t elapsed_ms) {
+    return !AllDue(member_.state(), kStartMs + elapsed_ms, 100).empty();
+  }
+
+  TestMember member_;
+};
+
+TEST_F(RestoredContainerTest, WaitsAMinuteForItsChildren) {
+  RestoreParent("/c", CreateMode::kContainer);
+  EXPECT_FALSE(IsSweptAfter(0));
+  EXPECT_FALSE(IsSweptAfter(59'999));
+  EXPECT_TRUE(IsSweptAfter(60'000));
+}
+
+TEST_F(RestoredContainerTest, IsDueAtOnceWhenItIsEmptied) {
+  RestoreParent("/c", CreateMode::kContainer);
+  CreateRequest child = MakeCreate("/c/x");
+  child.restoration = Restoration{.counters = {}, .counted_by_parent = true};
+  Restore(child);
+  EXPECT_FALSE(IsSweptAfter(60'000));
+  member_.Delete("/c/x");
+  EXPECT_TRUE(IsSweptAfter(0));
+}
+
+TEST_F(RestoredContainerTest, WaitsAlsoIfOnlyItsCounterIsRestored) {
+  member_.Create("/c", "", CreateMode::kContainer);
+  member_.set_time_ms(kStartMs + 500'000);
+  SetDataRequest raise{"/c", ""};
+  raise.restoration = Restoration{.counters = {.creations = 3}};
+  Restore(raise);
+  EXPECT_FALSE(IsSweptAfter(559'999));
+  EXPECT_TRUE(IsSweptAfter(560'000));
+}
+
+TEST_F(RestoredContainerTest, ToleratesASlowClockButDoesNotWaitForIt) {
+  RestoreParent("/c", CreateMode::kContainer);
+  EXPECT_FALSE(IsSweptAfter(-59'999));
+  EXPECT_TRUE(IsSweptAfter(-60'000));
+}
+
+// The tree cannot distinguish such a container from a restored one.
+TEST_F(RestoredContainerTest, OneThatASingleMultiCreatesAndEmptiesGoesLate) {
+  const MultiRequest multi = {{MakeCreate("/c", "", CreateMode::kContainer),
+                               MakeCreate("/c/x"), DeleteRequest{"/c/x"}}};
+  ASSERT_TRUE(member_.Ask(multi).status.ok());
+  EXPECT_FALSE(IsSweptAfter(0));
+  EXPECT_TRUE(IsSweptAfter(60'000));
+}
+
+TEST_F(RestoredContainerTest, OneThatAMultiFillsAndAnotherEmptiesGoesAtOnce) {
+  const MultiRequest multi = {
+      {MakeCreate("/c", "", CreateMode::kContainer), MakeCreate("/c/x")}};
+  ASSERT_TRUE(member_.Ask(multi).status.ok());
+  ASSERT_TRUE(member_.Ask(MultiRequest{{DeleteRequest{"/c/x"}}}).status.ok());
+  EXPECT_TRUE(IsSweptAfter(0));
+}
+
+TEST_F(RestoredContainerTest, ATtlNodeKeepsItsOwnTime) {
+  RestoreParent("/t", CreateMode::kPersistentWithTtl);
+  EXPECT_FALSE(IsSweptAfter(4'999));
+  EXPECT_TRUE(IsSweptAfter(5'000));
+}
+
+// A leader of an earlier release spares nothing, and all members must follow.
+TEST_F(RestoredContainerTest, IsDeletedIfTheLeaderAsksEarly) {
+  RestoreParent("/c", CreateMode::kContainer);
+  EXPECT_TRUE(member_.Ask(DeleteContainerRequest{"/c"}).status.ok());
+  EXPECT_EQ(member_.state().tree().Find("/c"), nullptr);
 }
 
 }  // namespace
