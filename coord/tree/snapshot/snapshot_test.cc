@@ -146,13 +146,30 @@ TEST(SnapshotTest, KeepsTheResultsOfSessions) {
 
 TEST(SnapshotTest, MayBeGivenUp) {
   TestMember member;
+  TestMember undisturbed;
   Fill(member);
+  Fill(undisturbed);
+  const std::string before = SnapshotOf(member.state());
+  Snapshot other(member.state());
   {
-    Snapshot snapshot(member.state());
-    std::string stream;
-    snapshot.Next(100, stream);
+    Snapshot given_up(member.state());
+    std::string part;
+    ASSERT_TRUE(given_up.Next(100, part));
+    member.Set("/a", "copied first");
+    ASSERT_GT(given_up.num_copies(), 0u);
+    EXPECT_FALSE(Load(part, 7).ok());
   }
-  member.Set("/b", "nobody looks");
+  undisturbed.Set("/a", "copied first");
+  for (TestMember* each : {&member, &undisturbed}) {
+    ASSERT_TRUE(each->Set("/b", "changed later").status.ok());
+    ASSERT_TRUE(each->AskFor({3}, CloseSessionRequest{}).status.ok());
+  }
+  // Neither the state nor a snapshot that began earlier is affected.
+  EXPECT_EQ(SnapshotOf(member.state()), SnapshotOf(undisturbed.state()));
+  std::string stream;
+  while (other.Next(100, stream)) {
+  }
+  EXPECT_EQ(stream, before);
 }
 
 TEST(SnapshotTest, EachCallDoesBoundedWork) {
