@@ -78,6 +78,7 @@ test(
 )
 
 folder_tests(
+    data = ["//proto/coord/v1:files"],
     exclude = ["coordd*_test.cc"],
     deps = [
         ":server",
