@@ -240,7 +240,10 @@ expect 1 "NoNode" set /none data
 expect 1 "NoNode" create /none/a
 expect 0 "/none/a/b" create /none/a/b --parents
 expect 1 "NodeExists" create /none
-expect 1 "NotEmpty" delete /none
+expect 1 "NotEmpty*use --recursive" delete /none
+# These two refuse --recursive, so their hint must not advise it.
+expect 1 'NotEmpty*"hint":"delete its children first"' delete /none --version 0 --json
+expect 1 'NotEmpty*"hint":"delete its children first"' multi <(echo delete /none) --json
 expect 1 "BadVersion" set /none data --version 7
 expect 1 "BadVersion" delete /none/a/b --version 7
 expect 1 '"zookeeper_code":-101' get /nothing --json

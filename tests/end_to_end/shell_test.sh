@@ -45,7 +45,7 @@ equal 1 "$(quorate get /a)" "what stands behind an error"
 script 2 "unknown command" "gett /a"
 script 2 "not closed" "get \"/a"
 script 2 "unknown escape" "set /a \"\\q\""
-script 2 "unknown option --endpoints" "get /a --endpoints 127.0.0.1:1"
+script 2 "unknown option --endpoints*when you start the shell" "get /a --endpoints 127.0.0.1:1"
 script 0 '"data":"1"' "get /a --json"
 script 0 "Usage:" "help" "help get"
 script 0 "Rule 14: " "quorate help rule 14"
@@ -135,7 +135,8 @@ QUORATE_HISTORY="${SCRATCH}/link" typed "get /linked" > /dev/null
 await_text "${SCRATCH}/history" /linked
 
 # talk SCRIPT ARGUMENT...: runs quorate, or PROGRAM, at a terminal. The lines of
-# SCRIPT are, in turn, text to wait for and keys to type.
+# SCRIPT are, in turn, text to wait for and keys to type. Writes what the
+# terminal has shown to SCRATCH/screen.
 talk() {
   python3 -c '
 import os, pty, signal, sys
@@ -148,10 +149,12 @@ lines = os.fsencode(sys.argv[1]).split(b"\n")
 shown = b""
 for text, keys in zip(lines[::2], lines[1::2] + [b""]):
     while text not in shown:
-        shown += os.read(terminal, 4096)
+        more = os.read(terminal, 4096)
+        sys.stdout.buffer.write(more)
+        shown += more
     shown = shown.partition(text)[2]
-    os.write(terminal, keys)' "$1" "${PROGRAM:-${QUORATE}}" "${@:2}" ||
-    fail "at a terminal: $*"
+    os.write(terminal, keys)' "$1" "${PROGRAM:-${QUORATE}}" "${@:2}" \
+    > "${SCRATCH}/screen" || fail "at a terminal: $*"
 }
 
 echo "Ctrl-C ends a script, whether it holds its lock or waits for it"
@@ -169,6 +172,10 @@ talk $'watching\n\x03\nInterrupted' watch /none --count 1
 
 echo "the shell outlives a Ctrl-C that a command has caught"
 talk $'quorate> \nwatch /none\r\nwatching\n\x03\nquorate> \ndu /\r\nZNODES'
+# The prompt must begin a line, so the echo of Ctrl-C needs a line of its own.
+shown=$(< "${SCRATCH}/screen")
+[[ "${shown//^C/}" == *watching*$'\r\n\r\nquorate> '*ZNODES* ]] ||
+  fail "the prompt follows ^C on its line: ${shown}"
 
 echo "Ctrl-C ends a command that waits, and not the shell"
 quorate cluster pause 1 > /dev/null

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
@@ -61,7 +62,15 @@ constexpr Counterpart kEtcdctlWords[] = {
     {"--dial-timeout", "--timeout TIME"},
 };
 
+// Other hints advise these, but the shell takes them only when it starts.
+constexpr absl::string_view kStartOptions[] = {
+    "--auth",           "--auth-file", "--dir",      "--endpoints",
+    "--only-endpoints", "--pin-file",  "--timeout",  "--tls-ca",
+    "--tls-cert",       "--tls-key",   "--tls-roles"};
+
 std::string HintForWord(const std::string& word) {
+  if (absl::c_linear_search(kStartOptions, word))
+    return absl::StrCat("pass ", word, " to quorate when you start the shell");
   if (word == "demote" || word == "--demote") {
     return "voters cannot be demoted; to move the leadership away from one, "
            "use quorate member transfer";

@@ -149,6 +149,22 @@ TEST_P(UsageHints, NameTheCounterpartsOfOtherTools) {
             "--json");
 }
 
+TEST_P(UsageHints, SayWhereTheShellTakesAGlobalOption) {
+  Context program(console_, /*shell=*/false);
+  CommandLine outside("quorate", "");
+  AddGlobalOptions(outside, program);
+  AddAllVerbs(outside, program);
+  const std::vector<std::string> options = outside.OptionNames({"get"});
+  ASSERT_THAT(options, testing::Contains("--auth"));
+  for (const std::string& option : options) {
+    const absl::Status error = ErrorOf("get /a " + option);
+    if (UnknownWordIn(error).empty()) continue;
+    EXPECT_TRUE(GetParam()) << option;
+    EXPECT_EQ(HintFor(error),
+              "pass " + option + " to quorate when you start the shell");
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(InProgramAndShell, UsageHints, testing::Bool());
 
 }  // namespace

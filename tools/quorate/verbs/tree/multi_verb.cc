@@ -129,6 +129,9 @@ absl::Status Run(Context& context, const std::string& file) {
   }
   const absl::StatusOr<client::WriteResult> result =
       context.Write(client::Multi{ops});
+  // The usual hint advises --recursive, which a multi does not have.
+  if (client::IsError(result.status(), "NotEmpty"))
+    return WithHint(NameOp(result.status(), ops), "delete its children first");
   if (!result.ok()) return NameOp(result.status(), ops);
   Print(context.console(), ops, *result);
   return absl::OkStatus();

@@ -307,6 +307,9 @@ absl::Status RunDelete(Context& context, const DeleteOptions& options) {
                       "and run the command again");
     }
   }
+  // The usual hint advises --recursive, which excludes --version.
+  if (options.version && client::IsError(result.status(), "NotEmpty"))
+    return WithHint(result.status(), "delete its children first");
   if (client::IsError(result.status(), "NoNode")) {
     return WithHint(result.status(),
                     "there is nothing to delete; quorate ls lists the existing "
