@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
+#include <limits>
 #include <string>
 #include <utility>
 #include <vector>
@@ -43,6 +44,23 @@ size_t Estimate(size_t pairs, size_t paths, size_t path_bytes) {
 
 }  // namespace
 
+Watches::OnPath::const_iterator Watches::EndOfGroup(const OnPath& on_path,
+                                                    Kinds kinds) {
+  // Most paths have only one group.
+  if (on_path.rbegin()->kinds == kinds) return on_path.end();
+  return on_path.upper_bound({{std::numeric_limits<int64_t>::max()}, kinds});
+}
+
+Watches::OnPath::const_iterator Watches::FindSession(const OnPath& on_path,
+                                                     SessionId session) {
+  for (auto group = on_path.begin(); group != on_path.end();
+       group = EndOfGroup(on_path, group->kinds)) {
+    const auto found = on_path.find({session, group->kinds});
+    if (found != on_path.end()) return found;
+  }
+  return on_path.end();
+}
+
 Watches::ByPath& Watches::ShardOf(absl::string_view path) {
   return by_path_[HashBytes(path) % by_path_.size()];
 }
@@ -53,9 +71,9 @@ const Watches::OnPath* Watches::FindPath(absl::string_view path) const {
   return found == shard.end() ? nullptr : &found->second;
 }
 
-bool Watches::IsRemoved(SessionId session, const Watch& watch) const {
+bool Watches::IsRemoved(const Watch& watch) const {
   if (removed_.empty()) return false;
-  const auto own = by_session_.find(session);
+  const auto own = by_session_.find(watch.session);
   return own == by_session_.end() || own->second.generation != watch.generation;
 }
 
@@ -63,9 +81,9 @@ Watches::Kinds Watches::KindsOf(SessionId session,
                                 absl::string_view path) const {
   const OnPath* on_path = FindPath(path);
   if (on_path == nullptr) return 0;
-  const auto found = on_path->find(session);
-  if (found == on_path->end() || IsRemoved(session, found->second)) return 0;
-  return found->second.kinds;
+  const auto found = FindSession(*on_path, session);
+  if (found == on_path->end() || IsRemoved(*found)) return 0;
+  return found->kinds;
 }
 
 void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
@@ -75,10 +93,15 @@ void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
   if (is_new_session) own.generation = ++last_generation_;
   OnPath& on_path = ShardOf(path)[path];
   if (on_path.empty()) ++num_paths_;
-  Watch& watch = on_path[session];
+  Watch watch;
+  if (const auto old = FindSession(on_path, session); old != on_path.end()) {
+    if (old->generation == own.generation && (old->kinds & Bit(kind))) return;
+    watch = *old;
+    on_path.erase(old);
+  }
   if (watch.kinds == 0 || watch.generation != own.generation) {
     if (watch.kinds & kRecursiveBit) recursive_.Remove(path);
-    watch = {0, own.generation};
+    watch = {session, 0, own.generation};
     // A cache often watches children in the order in which they are listed.
     own.paths.insert(own.paths.end(), std::string(path));
     own.path_bytes += path.size();
@@ -89,6 +112,7 @@ void Watches::Add(SessionId session, absl::string_view path, WatchKind kind) {
     recursive_.Add(path);
   }
   watch.kinds |= Bit(kind);
+  on_path.insert(watch);
 }
 
 size_t Watches::bytes() const {
@@ -122,12 +146,17 @@ absl::Status Watches::Take(SessionId session, absl::string_view path,
   if ((KindsOf(session, path) & kinds) == 0) {
     return Error(ErrorCode::kNoWatcher, path);
   }
-  Watch& watch = ShardOf(path).at(path).at(session);
-  if (watch.kinds & kinds & kRecursiveBit) recursive_.Remove(path);
-  watch.kinds &= static_cast<Kinds>(~kinds);
-  if (watch.kinds == 0) {
-    Erase(session, path, watch.generation);
+  OnPath& on_path = ShardOf(path).at(path);
+  const auto entry = FindSession(on_path, session);
+  Watch left = *entry;
+  left.kinds &= static_cast<Kinds>(~kinds);
+  if (left.kinds == 0) {
+    Erase(session, path, left.generation);
     Forget(session, path);
+  } else {
+    if (entry->kinds & kinds & kRecursiveBit) recursive_.Remove(path);
+    on_path.erase(entry);
+    on_path.insert(left);
   }
   return absl::OkStatus();
 }
@@ -137,12 +166,9 @@ void Watches::Erase(SessionId session, absl::string_view path,
   ByPath& shard = ShardOf(path);
   const auto on_path = shard.find(path);
   if (on_path == shard.end()) return;
-  const auto entry = on_path->second.find(session);
-  if (entry == on_path->second.end() ||
-      entry->second.generation != generation) {
-    return;
-  }
-  if (entry->second.kinds & kRecursiveBit) recursive_.Remove(path);
+  const auto entry = FindSession(on_path->second, session);
+  if (entry == on_path->second.end() || entry->generation != generation) return;
+  if (entry->kinds & kRecursiveBit) recursive_.Remove(path);
   on_path->second.erase(entry);
   if (!on_path->second.empty()) return;
   shard.erase(on_path);
@@ -185,28 +211,41 @@ void Watches::Collect(absl::string_view path, Kinds firing, Kinds spent,
   ByPath& shard = ShardOf(path);
   const auto found = shard.find(path);
   if (found == shard.end()) return;
-  bool changed = false;
-  for (const auto& [session, watch] : found->second) {
-    if (IsRemoved(session, watch)) continue;
-    if (watch.kinds & firing) fired.push_back(session);
-    changed |= (watch.kinds & spent) != 0;
-  }
-  if (!changed) return;
-  OnPath left;  // built in order
-  for (auto [session, watch] : found->second) {
-    if (!IsRemoved(session, watch)) watch.kinds &= static_cast<Kinds>(~spent);
-    if (watch.kinds == 0) {
-      Forget(session, path);
-    } else {
-      left.emplace_hint(left.end(), session, watch);
+  OnPath& on_path = found->second;
+  const auto first = std::ssize(fired);
+  std::vector<Watch> left;
+  for (auto group = on_path.cbegin(); group != on_path.cend();) {
+    const auto end = EndOfGroup(on_path, group->kinds);
+    const auto begin = std::exchange(group, end);
+    if (!(begin->kinds & firing)) continue;
+    const auto middle = std::ssize(fired);
+    bool changes = (begin->kinds & spent) != 0;
+    for (auto watch = begin; watch != end; ++watch) {
+      if (IsRemoved(*watch)) {
+        changes = true;  // Dropping it now spares the next event this visit.
+      } else {
+        fired.push_back(watch->session);
+      }
     }
+    std::inplace_merge(fired.begin() + first, fired.begin() + middle,
+                       fired.end());
+    if (!changes) continue;
+    const auto kinds = static_cast<Kinds>(begin->kinds & ~spent);
+    for (auto watch = begin; watch != end; ++watch) {
+      if (IsRemoved(*watch)) {
+        if (kinds & kRecursiveBit) recursive_.Remove(path);
+      } else if (kinds == 0) {
+        Forget(watch->session, path);
+      } else {
+        left.push_back({watch->session, kinds, watch->generation});
+      }
+    }
+    group = on_path.erase(begin, end);
   }
-  if (left.empty()) {
-    shard.erase(found);
-    --num_paths_;
-  } else {
-    found->second = std::move(left);
-  }
+  on_path.insert(left.begin(), left.end());
+  if (!on_path.empty()) return;
+  shard.erase(found);
+  --num_paths_;
 }
 
 std::vector<WatchFiring> Watches::Fire(absl::Span<const TreeEvent> events) {

@@ -114,10 +114,18 @@ class Watches {
  private:
   using Kinds = uint8_t;
   struct Watch {
+    SessionId session;
     Kinds kinds = 0;
     uint32_t generation = 0;  // of the OfSession that lists it
+
+    bool operator<(const Watch& other) const {
+      return kinds != other.kinds ? kinds < other.kinds
+                                  : session < other.session;
+    }
   };
-  using OnPath = absl::btree_map<SessionId, Watch>;
+  // Holds one entry for each session. Entries with the same kinds are adjacent,
+  // so that an event can skip a whole group that it does not fire.
+  using OnPath = absl::btree_set<Watch>;
   using ByPath = absl::flat_hash_map<std::string, OnPath>;
   using Visited = absl::flat_hash_set<std::pair<absl::string_view, Kinds>>;
 
@@ -128,17 +136,23 @@ class Watches {
     uint32_t generation = 0;
   };
 
+  // Returns the position after the group with `kinds`, which must exist.
+  static OnPath::const_iterator EndOfGroup(const OnPath& on_path, Kinds kinds);
+  // Returns the session's entry, even a removed one, or else the end.
+  static OnPath::const_iterator FindSession(const OnPath& on_path,
+                                            SessionId session);
+
   ByPath& ShardOf(absl::string_view path);
   const OnPath* FindPath(absl::string_view path) const;
   // Returns the kinds that the session has on `path`; 0 if it has none.
   Kinds KindsOf(SessionId session, absl::string_view path) const;
-  bool IsRemoved(SessionId session, const Watch& watch) const;
+  bool IsRemoved(const Watch& watch) const;
   // Erases the pair from `by_path_` if it is of this generation.
   void Erase(SessionId session, absl::string_view path, uint32_t generation);
 
   static Kinds Bit(WatchKind kind) { return static_cast<Kinds>(kind); }
   // Adds to `fired` the sessions on `path` that have one of `firing`, and takes
-  // `spent` from them.
+  // `spent`, a subset of `firing`, from them. The added sessions are sorted.
   void Collect(absl::string_view path, Kinds firing, Kinds spent,
                std::vector<SessionId>& fired);
   // Fires one-shot watches by `event`, and the others by a gap. Paths that were

@@ -3,15 +3,19 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/seeded_random.h"
 #include "coord/tree/error.h"
 #include "gtest/gtest.h"
+#include "tests/support/test_seed.h"
 
 namespace quorate::tree {
 namespace {
@@ -260,6 +264,153 @@ TEST(WatchesTest, FiresAHundredThousandAtOnce) {
   EXPECT_EQ(watches.size(), size_t{kSessions} / 2);
   for (int64_t i = 1; i <= kSessions; ++i) watches.RemoveSession({i});
   EXPECT_EQ(watches.size(), 0u);
+}
+
+// A visit to each idle watch for each event would take many minutes.
+TEST(WatchesTest, AnEventSkipsTheWatchesThatItDoesNotFire) {
+  constexpr int64_t kIdle = 200'000;
+  const struct {
+    Kind idle;
+    Kind fired;
+    TreeEvent event;
+  } cases[] = {
+      {Kind::kData, Kind::kPersistent, Event(kChildrenChanged, "/p")},
+      {Kind::kRecursive, Kind::kPersistent, Event(kChildrenChanged, "/p")},
+      {Kind::kChild, Kind::kData, Event(kDataChanged, "/p")},
+      {Kind::kPersistent, Kind::kRecursive, Event(kDeleted, "/p/c")},
+  };
+  for (const auto& each : cases) {
+    Watches watches;
+    for (int64_t i = 1; i <= kIdle; ++i) watches.Add({i}, "/p", each.idle);
+    for (int64_t i = 1; i <= kIdle; ++i) {
+      watches.Add({kIdle / 2}, "/p", each.fired);
+      ASSERT_EQ(watches.Fire({&each.event, 1}).at(0).sessions.size(), 1u);
+    }
+    EXPECT_EQ(watches.size(), size_t{kIdle});
+  }
+}
+
+TEST(WatchesTest, AnEventPassesARemovedWatchOnlyOnce) {
+  Watches watches;
+  for (int i = 100; i < 300; ++i) {
+    watches.Add({1}, "/" + std::to_string(i), Kind::kRecursive);
+  }
+  watches.Add({2}, "/other", Kind::kData);
+  watches.RemoveSession({1});
+  const size_t paths = watches.num_paths();
+  EXPECT_EQ(Show(watches.Fire(DeleteOf("/100/c", "/100"))), "");
+  EXPECT_EQ(watches.num_paths(), paths - 1);
+  watches.FreeRemoved(200);
+  EXPECT_EQ(watches.num_paths(), 1u);
+}
+
+// Does the same random things to Watches and to a plain list of watches.
+class RandomWatchesTest : public ::testing::Test {
+ protected:
+  using Entry = std::tuple<SessionId, std::string, Kind>;
+  static constexpr Kind kKinds[] = {Kind::kData, Kind::kChild,
+                                    Kind::kPersistent, Kind::kRecursive};
+
+  // Short paths are frequent, so that they collect many combinations of kinds.
+  std::string AnyPath() {
+    std::string path;
+    for (uint64_t depth = random_.Below(4); depth > 0; --depth) {
+      absl::StrAppend(&path, "/", random_.Below(4));
+    }
+    return path.empty() ? "/" : path;
+  }
+
+  void Add(SessionId session, const std::string& path, Kind kind) {
+    EXPECT_EQ(watches_.Has(session, path, kind),
+              !plain_.emplace(session, path, kind).second);
+    watches_.Add(session, path, kind);
+  }
+
+  void Step() {
+    const SessionId session = {random_.Between(-20, 20)};
+    const std::string path = AnyPath();
+    const Kind kind = kKinds[random_.Below(4)];
+    const uint64_t choice = random_.Below(100);
+    if (choice < 60) {
+      Add(session, path, kind);
+    } else if (choice < 70) {
+      EXPECT_EQ(watches_.Remove(session, path, kind).ok(),
+                plain_.erase({session, path, kind}) > 0);
+    } else if (choice < 75) {
+      size_t erased = 0;
+      for (Kind each : kKinds) erased += plain_.erase({session, path, each});
+      EXPECT_EQ(watches_.RemoveAny(session, path).ok(), erased > 0);
+    } else if (choice < 77) {
+      RemoveSession(session, kind);
+    } else if (choice < 80) {
+      watches_.FreeRemoved(random_.Below(10));
+    } else {
+      Fire();
+    }
+  }
+
+  // The session first gets more watches than are freed at once.
+  void RemoveSession(SessionId session, Kind kind) {
+    for (int i = 0; i < 60; ++i) Add(session, AnyPath(), kind);
+    watches_.RemoveSession(session);
+    std::erase_if(plain_, [session](const Entry& entry) {
+      return std::get<SessionId>(entry) == session;
+    });
+  }
+
+  void Fire() {
+    std::vector<TreeEvent> events;
+    std::vector<WatchFiring> expected;
+    for (int64_t left = random_.Between(1, 4); left > 0; --left) {
+      const auto type = static_cast<EventType>(random_.Between(1, 4));
+      events.push_back(Event(type, AnyPath()));
+      std::set<SessionId> fired;
+      std::erase_if(plain_, [&](const Entry& entry) {
+        const auto& [session, path, kind] = entry;
+        if (!Watches::Matches(kind, path, type, events.back().path))
+          return false;
+        fired.insert(session);
+        return kind == Kind::kData || kind == Kind::kChild;
+      });
+      if (fired.empty()) continue;
+      expected.push_back({events.back(), {fired.begin(), fired.end()}});
+    }
+    EXPECT_EQ(Show(watches_.Fire(events)), Show(expected));
+  }
+
+  void ExpectSameWatches() {
+    std::set<Entry> listed;
+    size_t pairs = 0;
+    watches_.ForEach(
+        [&](absl::string_view path, SessionId session, uint8_t kinds) {
+          ++pairs;
+          for (const Kind kind : kKinds) {
+            if (kinds & static_cast<uint8_t>(kind))
+              listed.emplace(session, path, kind);
+          }
+          return true;
+        });
+    EXPECT_TRUE(listed == plain_);
+    EXPECT_EQ(watches_.size(), pairs);
+  }
+
+  SeededRandom random_{TestSeed()};
+  Watches watches_;
+  std::set<Entry> plain_;
+};
+
+TEST_F(RandomWatchesTest, FireAsAPlainScanDoes) {
+  for (int step = 1; step <= 5'000; ++step) {
+    Step();
+    if (step % 100 == 0) ExpectSameWatches();
+    ASSERT_FALSE(HasFailure()) << "at step " << step;
+  }
+  for (const Entry& entry : plain_) {
+    watches_.RemoveSession(std::get<SessionId>(entry));
+  }
+  while (watches_.HasRemoved()) watches_.FreeRemoved(100);
+  EXPECT_EQ(watches_.num_paths(), 0u);
+  EXPECT_EQ(watches_.bytes(), 0u);
 }
 
 }  // namespace

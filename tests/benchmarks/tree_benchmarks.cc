@@ -94,6 +94,68 @@ void SetAndFireWatch(benchmark::State& state) {
 }
 BENCHMARK(SetAndFireWatch)->ArgName("sessions")->Arg(1)->Arg(1'000);
 
+// Applies a txn, and returns how many of its events have fired a watch.
+size_t ApplyAndFire(StateMachine& machine, Watches& watches, const Txn& txn) {
+  const auto applied = machine.Apply(machine.applied().Next(), txn);
+  QUORATE_CHECK(applied.ok());
+  return watches.Fire(applied->events).size();
+}
+
+// No change of the children of /p fires these watches.
+Watches IdleWatches(int64_t sessions) {
+  Watches watches;
+  for (int64_t id = 1; id <= sessions; ++id) {
+    watches.Add({id}, "/p", WatchKind::kData);
+  }
+  return watches;
+}
+
+Txn CreationOf(std::string path) {
+  Txn txn;
+  txn.body = CreateTxn{std::move(path), "", OpenAcl(), 0};
+  return txn;
+}
+
+// One txn deletes /p with its 90,000 children. Only the last events fire.
+void DeleteSubtree(benchmark::State& state) {
+  StateMachine machine;
+  Txn deletion;
+  deletion.body = DeleteRecursiveTxn{"/p"};
+  while (state.KeepRunning()) {
+    state.PauseTiming();
+    Watches watches;
+    ApplyAndFire(machine, watches, CreationOf("/p"));
+    for (int i = 0; i < 90'000; ++i) {
+      ApplyAndFire(machine, watches, CreationOf(absl::StrCat("/p/", i)));
+    }
+    watches = IdleWatches(state.range(0));
+    const size_t firings = watches.size() > 0 ? 1 : 0;
+    state.ResumeTiming();
+    QUORATE_CHECK(ApplyAndFire(machine, watches, deletion) == firings);
+  }
+}
+BENCHMARK(DeleteSubtree)
+    ->ArgName("idle_watches")
+    ->Arg(0)
+    ->Arg(5'000)
+    ->Unit(benchmark::kMillisecond);
+
+// Txns create and delete a child of /p in turn.
+void WriteChild(benchmark::State& state) {
+  StateMachine machine;
+  Watches watches;
+  ApplyAndFire(machine, watches, CreationOf("/p"));
+  watches = IdleWatches(state.range(0));
+  const Txn creation = CreationOf("/p/child");
+  Txn deletion;
+  deletion.body = DeleteTxn{"/p/child"};
+  while (state.KeepRunningBatch(2)) {
+    QUORATE_CHECK(ApplyAndFire(machine, watches, creation) == 0);
+    QUORATE_CHECK(ApplyAndFire(machine, watches, deletion) == 0);
+  }
+}
+BENCHMARK(WriteChild)->ArgName("idle_watches")->Arg(0)->Arg(5'000);
+
 void SaveZnode(benchmark::State& state) {
   FilledTree filled;
   while (state.KeepRunningBatch(kZnodes)) {
