@@ -110,9 +110,7 @@ void DrawReigns(const RoundFacts& round, TimeChart& chart) {
 
 void DrawJointPeriods(const RoundFacts& round, TimeChart& chart) {
   if (round.joint_periods.empty()) return;
-  chart.Heading(
-      "Joint configuration: a majority of the old voters and one of the new "
-      "voters must agree");
+  chart.Heading("Joint configuration, which needs an old and a new majority");
   for (const JointPeriod& period : round.joint_periods) {
     DrawLabelled(period.from_ms, period.to_ms, "joint",
                  absl::StrCat("v", period.version, " is joint at member ",
