@@ -1,6 +1,8 @@
 #include "tools/common/standard_output.h"
 
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -29,6 +31,19 @@ bool FlushOutput(std::ostream& out) {
   if (out.flush() && HasDeferredError(STDOUT_FILENO))
     out.setstate(std::ios::badbit);
   return !out.fail();
+}
+
+bool FlushPartialOutput(std::ostream& out) {
+  return IsOutputOnFuse() ? !out.flush().fail() : FlushOutput(out);
+}
+
+bool IsOutputOnFuse() {
+  static const bool is_fuse = [] {
+    struct statfs file_system = {};
+    return fstatfs(STDOUT_FILENO, &file_system) == 0 &&
+           file_system.f_type == FUSE_SUPER_MAGIC;
+  }();
+  return is_fuse;
 }
 
 absl::Status FinishOutput(std::ostream& out, absl::Status status) {

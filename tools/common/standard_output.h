@@ -17,6 +17,13 @@ namespace quorate::tools {
 // is synced.
 [[nodiscard]] bool FlushOutput(std::ostream& out);
 
+// The same if more output may follow. On FUSE it does not ask for deferred
+// errors, because a mounted object store ends its upload at the first close.
+[[nodiscard]] bool FlushPartialOutput(std::ostream& out);
+
+// Asks the file system only at the first call.
+bool IsOutputOnFuse();
+
 // Returns the result of a program that is about to exit: `status`, or a Local
 // error if it has succeeded but its output is incomplete. Raises SIGPIPE
 // instead if the reader of its pipe has gone.
