@@ -392,8 +392,8 @@ absl::Status ConsumerDriver::AwaitSoughtPositions() {
     if (now_ms >= deadline_ms) {
       return absl::DeadlineExceededError(
           absl::StrCat(ToString(*unknown),
-                       " was not committed, because its position after the "
-                       "seek is not known yet"));
+                       " was not committed, because its position is not "
+                       "known yet"));
     }
     const int64_t until_ms = std::min(deadline_ms, core_.NextTick());
     changed_.wait_for(lock, std::chrono::milliseconds(until_ms - now_ms));

@@ -113,6 +113,33 @@ exits 0 quorate consume orders --until-end --group whole > file
 cmp numbers file || fail "the group has not written all records"
 equal "" "$(quorate consume orders --until-end --group whole)" "the second run"
 
+# on_fuse [STRACE_OPTION...] PROGRAM ARGUMENT...: runs a program into `object`,
+# which seems to be on FUSE, and logs what is done to that file in `calls`.
+on_fuse() {
+  local file="${PWD}/object"
+  : > "${file}"
+  strace --output=calls --trace-path="${file}" --trace=fstatfs,write,writev,close \
+    --inject=fstatfs:poke_exit=@arg2=4655736500000000 "$@" >> object 2> said
+}
+# A mounted object store ends its upload at the first close.
+is_one_upload() {
+  local calls
+  calls=$(grep --only-matching '^\(write\|close\)' calls | uniq | xargs)
+  equal "write close" "${calls:0:40}" "the calls of $1"
+  equal 1 "$(grep --count ^fstatfs calls)" "how often $1 asks for the file system"
+}
+exits 0 on_fuse "${QUORATE}" consume orders --until-end --group archive
+is_one_upload "a group"
+cmp numbers object || fail "the group has not written all records to FUSE"
+equal "" "$(quorate consume orders --until-end --group archive)" "the run after FUSE"
+exits 0 on_fuse "${QUORATE}" <<< $'ls /\nconsume orders --max 1 --group archive2\nls /'
+is_one_upload "a script"
+full_quota=--inject=close:error=EDQUOT:when=1
+exits 5 on_fuse "${full_quota}" "${QUORATE}" <<< $'ls /\nls /'
+says said "cannot write to standard output"
+exits 5 on_fuse "${full_quota}" "${QUORATE}" consume orders --max 1 --group archive3
+equal 1 "$(quorate consume orders --max 1 --group archive3)" "the record that FUSE lost"
+
 # Every read of a directory fails.
 for command in "" "set /config -" "create /new -" multi import "cluster apply -" \
   "produce orders" "drill outage --input -"; do

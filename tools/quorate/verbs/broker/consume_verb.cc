@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "broker/client/admin.h"
 #include "broker/client/client_options.h"
@@ -156,7 +157,55 @@ absl::Status GiveBack(broker::Consumer& consumer,
 // A group asks for deferred errors after each batch, so that a failure can only
 // concern the last one. That is slow on a network disk, so others ask at exit.
 bool FlushBatch(std::ostream& out, const ConsumeOptions& options) {
-  return options.group.empty() ? out.flush().good() : FlushOutput(out);
+  return options.group.empty() ? out.flush().good() : FlushPartialOutput(out);
+}
+
+// On FUSE the batches were not checked, so a failure may concern any of them.
+// A shell checks at its own exit, because later lines may write more.
+bool IsOutputLost(const Context& context) {
+  if (!IsOutputOnFuse()) return false;
+  std::ostream& out = context.console().out;
+  return context.in_shell() ? out.fail() : !FlushOutput(out);
+}
+
+// Makes each commit wait for the partitions that have no position yet.
+void SeekNewPartitionsToEnd(broker::Consumer& consumer) {
+  const std::map<TopicPartition, int64_t> positions = consumer.Positions();
+  for (const TopicPartition& partition : consumer.Assignment()) {
+    if (!positions.contains(partition))
+      consumer.SeekTo(partition, broker::OffsetAt::kLatest).IgnoreError();
+  }
+}
+
+// Returns whether all partitions were committed. A wide topic takes several
+// attempts, because its positions are looked up one by one. This gives up after
+// an attempt that has found none, once `timeout` has passed since the last.
+bool CommitAllPositions(const Console& console, broker::Consumer& consumer,
+                        absl::Duration timeout, const Interrupt& interrupt) {
+  const Progress progress(console, "committing the group's start offsets");
+  size_t known = consumer.Positions().size();
+  absl::Time progress_at = absl::Now();
+  while (!interrupt.HasCome()) {
+    const absl::Status status = consumer.Commit();
+    if (!absl::IsDeadlineExceeded(status)) return status.ok();
+    if (const size_t found = consumer.Positions().size(); found > known) {
+      known = found;
+      progress_at = absl::Now();
+    } else if (absl::Now() - progress_at >= timeout) {
+      break;
+    }
+  }
+  return false;
+}
+
+absl::Status ExplainFailedCommit(const absl::Status& status, bool has_start) {
+  if (status.ok()) return status;
+  return WithMessage(
+      status,
+      absl::StrCat("the last offsets may not have been committed, so the next "
+                   "run may ",
+                   has_start ? "repeat" : "repeat or skip",
+                   " records: ", status.message()));
 }
 
 absl::Status ReadAll(Context& context, const ConsumeOptions& options,
@@ -244,11 +293,24 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
     SayReset(context.console(), reset);
   };
   const Interrupt interrupt;
+  bool is_output_lost = false;
   // Else a group would pass over what nobody has seen.
-  consumer_options.is_processed = [&interrupt] {
-    return AwaitReader(STDOUT_FILENO, interrupt);
+  const auto is_processed = [&] {
+    return !is_output_lost && AwaitReader(STDOUT_FILENO, interrupt);
   };
-  ASSIGN_OR_RETURN(auto consumer,
+  consumer_options.is_processed = is_processed;
+  bool has_start = true;
+  std::unique_ptr<broker::Consumer> consumer;
+  // Without a commit, the next run would start a partition at a later end. One
+  // that has no leader must not hold up the others, so it is retried at exit.
+  if (options.from == "latest") {
+    consumer_options.on_assigned = [&](const auto&) {
+      SeekNewPartitionsToEnd(*consumer);
+      has_start = CommitAllPositions(context.console(), *consumer,
+                                     absl::ZeroDuration(), interrupt);
+    };
+  }
+  ASSIGN_OR_RETURN(consumer,
                    broker::Consumer::Create(std::move(consumer_options)));
   if (options.group.empty()) {
     std::map<TopicPartition, std::optional<int64_t>> partitions;
@@ -257,8 +319,13 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
   }
   const absl::Status read =
       ReadAll(context, options, *consumer, extent, interrupt);
+  is_output_lost = !options.group.empty() && IsOutputLost(context);
+  if (!has_start && read.ok() && is_processed()) {
+    has_start = CommitAllPositions(context.console(), *consumer,
+                                   context.timeout(), interrupt);
+  }
   const absl::Status closed = consumer->Close();
-  return read.ok() ? closed : read;
+  return read.ok() ? ExplainFailedCommit(closed, has_start) : read;
 }
 
 }  // namespace
