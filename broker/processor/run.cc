@@ -75,6 +75,10 @@ class Runner {
     return is_stopping_;
   }
 
+  void ReportIfBusy(const absl::Status& status) const {
+    if (options_.on_busy && client::IsError(status, "Busy")) options_.on_busy();
+  }
+
   // The database says where to begin. A partition that it does not know was not
   // processed at all, whatever was committed.
   void OnAssigned(const std::vector<TopicPartition>& partitions) {
@@ -83,6 +87,7 @@ class Runner {
     for (const TopicPartition& partition : partitions) {
       do {
         assigned_ = SeekToPosition(partition);
+        ReportIfBusy(assigned_);
       } while (client::IsError(assigned_, "Busy") && !ShouldStop());
       if (!assigned_.ok()) return;
     }
@@ -188,6 +193,7 @@ class Runner {
     }
     for (const auto& [partition, first] : firsts) {
       const absl::StatusOr<int64_t> start = FindStart(partition, first);
+      ReportIfBusy(start.status());
       if (start.ok()) {
         without_position_.erase(partition);
         if (*start == first) continue;
@@ -231,6 +237,7 @@ class Runner {
       const int64_t failures = processor_.stats().failures;
       const absl::Status status = processor_.Process(
           topic_id, records, [this] { return ShouldStop(); });
+      ReportIfBusy(status);
       // Another member may be busy in the database for long.
       const bool goes_by_itself = processor_.stats().failures != failures ||
                                   client::IsError(status, "Busy");

@@ -28,6 +28,9 @@ struct RunOptions {
   // partition is then read from its start, and only message ids prevent
   // duplicates. May be empty.
   std::function<void(const TopicPartition&)> on_other_log = {};
+  // Called whenever an attempt has timed out because another process has locked
+  // the database. The run keeps trying. May be empty.
+  std::function<void()> on_busy = {};
 };
 
 // OK: it was told to stop. Otherwise an error that does not go by itself, of

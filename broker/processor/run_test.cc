@@ -109,6 +109,7 @@ class RunTest : public testing::Test {
     options.consumer.fetch.wait_ms = 50;
     options.consumer.max_records = max_records;
     options.consumer.on_assigned = [this](const auto&) { ++assignments_; };
+    options.on_busy = [this] { ++busy_reports_; };
     options.retry_ms = 1;
     int asked = 0;
     options.should_stop = [this, done, asked]() mutable {
@@ -135,6 +136,7 @@ class RunTest : public testing::Test {
   std::unique_ptr<IdempotentProcessor> processor_;
   std::string poison_;
   int assignments_ = 0;
+  int busy_reports_ = 0;
   int patience_ = 5'000;  // how often a run asks whether it should stop
 };
 
@@ -250,6 +252,7 @@ TEST_F(RunTest, WaitsWhileAnotherMemberIsBusyInTheDatabase) {
   const absl::Status status = Run(1);
   EXPECT_TRUE(status.ok()) << status;
   EXPECT_EQ(processor_->stats().processed, 1);
+  EXPECT_EQ(busy_reports_, 3);
 }
 
 TEST_F(RunTest, CanBeStoppedWhileTheHandlerFails) {
@@ -265,6 +268,7 @@ TEST_F(RunTest, CanBeStoppedWhileTheHandlerFails) {
   const absl::Status status = Run(1);
   EXPECT_TRUE(status.ok()) << status;
   EXPECT_EQ(processor_->stats().failures, 1);
+  EXPECT_EQ(busy_reports_, 0);
 }
 
 // A handler may take long.

@@ -55,6 +55,7 @@ TOUR = [
         "drill": DRILL,
         "example_worker": ["//coord/client:example"],
         "first_endpoint": PARTITION,
+        "groups": BROKERD,
         "hurried_operator": [],
         "init": [],
         "input": BROKERD,
@@ -88,6 +89,7 @@ TOUR = [
         "three_links": BROKERD,
         "tls": BROKERD + [":steady_writer"],
         "tls_migration": BROKERD + [":steady_writer"],
+        "tour_address": BROKERD + ["//docs:tour.md"],
         "undo": [],
         "unsafe_static": [],
     }.items()

@@ -32,6 +32,7 @@
 #include "tools/common/failure.h"
 #include "tools/common/interrupt.h"
 #include "tools/quorate/context.h"
+#include "tools/quorate/verbs/broker/backlog_watch.h"
 #include "tools/quorate/verbs/broker/broker_contact.h"
 #include "tools/quorate/verbs/broker/log_bounds.h"
 #include "tools/quorate/verbs/broker/reading.h"
@@ -106,7 +107,7 @@ absl::StatusOr<Backlog> FindBacklog(const broker::ClientOptions& client,
                        " up to offset ", *position, ", but its log ends at ",
                        log.end,
                        ". The log has lost records, and new ones would "
-                       "be skipped; use a new group"));
+                       "be skipped; use a new group and a new database"));
     }
     if (log.start < log.end) {
       backlog.ends[partition] = log.end;
@@ -123,13 +124,12 @@ absl::StatusOr<Backlog> FindBacklog(const broker::ClientOptions& client,
   return backlog;
 }
 
-bool HasReached(broker::IdempotentProcessor& processor,
-                const Backlog& backlog) {
-  for (const auto& [partition, offset] : backlog.ends) {
-    const auto position = processor.Position(backlog.topic_id, partition);
-    if (!position.ok() || position->value_or(0) < offset) return false;
-  }
-  return true;
+BacklogWatch WatchBacklog(broker::IdempotentProcessor& processor,
+                          const Backlog& backlog) {
+  return BacklogWatch(backlog.ends, [&](const broker::TopicPartition& where) {
+    const auto position = processor.Position(backlog.topic_id, where);
+    return position.ok() ? position->value_or(0) : 0;
+  });
 }
 
 // Fails only if the controller confirms that the topic is gone.
@@ -148,6 +148,13 @@ void WarnOfOtherLog(const Console& console,
       "the database's position in ", ToString(partition),
       " is from another cluster, and does not match this log; reading from the "
       "start, and skipping the messages whose ids the database knows"));
+}
+
+void WarnOfLock(const Console& console, const std::string& database) {
+  console.Warn(absl::StrCat(
+      "waiting for the database ", database,
+      ", which another process has locked; if a member of the group is "
+      "suspended, resume or end it"));
 }
 
 absl::Status ProcessBacklog(Context& context, broker::Admin& admin,
@@ -182,22 +189,23 @@ absl::Status ProcessBacklog(Context& context, broker::Admin& admin,
     return watch.Check(consumer, has_records);
   };
   const broker::ProcessorStats& stats = processor.stats();
+  const auto records = [&] { return stats.processed + stats.duplicates; };
+  // Each wait gets one warning.
+  run.on_busy = [&, warned_at = int64_t{-1}]() mutable {
+    if (std::exchange(warned_at, records()) != records())
+      WarnOfLock(context.console(), arguments.database);
+  };
   const Interrupt interrupt;
   const absl::Duration timeout = context.timeout(absl::Minutes(1));
-  absl::Time progress_at = absl::Now();
-  int64_t records = 0;
+  BacklogWatch rest = WatchBacklog(processor, backlog);
   run.should_stop = [&] {
     if (interrupt.HasCome()) return true;
     if (!arguments.until_end) return false;
-    if (HasReached(processor, backlog)) return true;
-    if (records != stats.processed + stats.duplicates) {
-      records = stats.processed + stats.duplicates;
-      progress_at = absl::Now();
-    }
-    return absl::Now() - progress_at > timeout;
+    return rest.IsDone() || rest.IsStalled(records(), timeout, absl::Now());
   };
   RETURN_IF_ERROR(broker::RunProcessor(processor, std::move(run)));
-  if (!arguments.until_end || HasReached(processor, backlog)) {
+  // `rest` may have seen positions of a transaction that was rolled back.
+  if (!arguments.until_end || WatchBacklog(processor, backlog).IsDone()) {
     return absl::OkStatus();
   }
   if (interrupt.HasCome()) return InterruptedBeforeEnd(arguments.topic);
