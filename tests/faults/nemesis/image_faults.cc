@@ -189,6 +189,8 @@ absl::Status RetireEnsemble(Stage& stage) {
   RETURN_IF_ERROR(SaveImages(stage, kRetired));
   for (const Node member : stage.site.Members()) {
     RETURN_IF_ERROR(stage.site.Wipe(member));
+    // Otherwise it would later answer damage by joining as an observer.
+    stage.site.LetHeal(member);
   }
   return stage.site.Found(kToPrepare);
 }

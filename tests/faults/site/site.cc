@@ -328,6 +328,12 @@ void Site::SetLostDisk(Node node, bool is_lost) {
   entries_.at(node).has_lost_disk = is_lost;
 }
 
+void Site::LetHeal(Node node) {
+  const absl::MutexLock lock(&mutex_);
+  entries_.at(node).has_lost_disk = false;
+  entries_.at(node).may_be_damaged = false;
+}
+
 void Site::ExpectDamage(Node node) {
   const absl::MutexLock lock(&mutex_);
   entries_.at(node).may_be_damaged = true;

@@ -111,7 +111,7 @@ class Site {
   absl::Status PutDiskBack(Node node);
   // After Wipe(): it starts with the flags that users have, so the leader gives
   // it its vote back. Otherwise it is an observer.
-  void LetHeal(Node node) { SetLostDisk(node, false); }
+  void LetHeal(Node node);
   // From now on it exits if it finds its files damaged, instead of healing.
   void ExpectDamage(Node node);
   // It will never be started again, and is no longer among Members().
