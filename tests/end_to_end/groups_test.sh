@@ -80,6 +80,13 @@ for group in portions cut; do
   grep --quiet important second.out || fail "group ${group} has skipped a record"
 done
 
+# A group that has all its offsets still commits its first batch at once.
+expect 0 "" topic create long --partitions 1
+expect 0 "" produce long --file <(seq 5000)
+expect 0 "" group reset old long --to earliest
+quorate consume long --group old --from latest | head --lines=100 > /dev/null || true
+[[ "$(quorate consume long --group old --max 1)" != 1 ]] || fail "the group has not advanced"
+
 # The idle processor gives up, because the progress has ended.
 await_exit "${idle}"
 equal 3 "${exit_code}" "the exit code of the idle processor"

@@ -168,18 +168,23 @@ bool IsOutputLost(const Context& context) {
   return context.in_shell() ? out.fail() : !FlushOutput(out);
 }
 
-// Makes each commit wait for the partitions that have no position yet.
-void SeekNewPartitionsToEnd(broker::Consumer& consumer) {
+// Makes each commit wait for the partitions that have no position yet. Returns
+// whether there is one.
+bool SeekNewPartitionsToEnd(broker::Consumer& consumer) {
   const std::map<TopicPartition, int64_t> positions = consumer.Positions();
+  bool has_new = false;
   for (const TopicPartition& partition : consumer.Assignment()) {
-    if (!positions.contains(partition))
-      consumer.SeekTo(partition, broker::OffsetAt::kLatest).IgnoreError();
+    if (positions.contains(partition)) continue;
+    consumer.SeekTo(partition, broker::OffsetAt::kLatest).IgnoreError();
+    has_new = true;
   }
+  return has_new;
 }
 
 // Returns whether all partitions were committed. A wide topic takes several
-// attempts, because its positions are looked up one by one. This gives up after
-// an attempt that has found none, once `timeout` has passed since the last.
+// attempts, because its positions are looked up one by one. This gives up once
+// they have found nothing, or have met an obstacle, for `timeout`. Lookups at a
+// dead broker could otherwise take minutes.
 bool CommitAllPositions(const Console& console, broker::Consumer& consumer,
                         absl::Duration timeout, const Interrupt& interrupt) {
   const Progress progress(console, "committing the group's start offsets");
@@ -188,8 +193,8 @@ bool CommitAllPositions(const Console& console, broker::Consumer& consumer,
   while (!interrupt.HasCome()) {
     const absl::Status status = consumer.Commit();
     if (!absl::IsDeadlineExceeded(status)) return status.ok();
-    if (const size_t found = consumer.Positions().size(); found > known) {
-      known = found;
+    const size_t found = consumer.Positions().size();
+    if (std::exchange(known, found) < found && consumer.Obstacle().ok()) {
       progress_at = absl::Now();
     } else if (absl::Now() - progress_at >= timeout) {
       break;
@@ -305,8 +310,8 @@ absl::Status Run(Context& context, const ConsumeOptions& options) {
   // that has no leader must not hold up the others, so it is retried at exit.
   if (options.from == "latest") {
     consumer_options.on_assigned = [&](const auto&) {
-      SeekNewPartitionsToEnd(*consumer);
-      has_start = CommitAllPositions(context.console(), *consumer,
+      has_start = !SeekNewPartitionsToEnd(*consumer) ||
+                  CommitAllPositions(context.console(), *consumer,
                                      absl::ZeroDuration(), interrupt);
     };
   }
