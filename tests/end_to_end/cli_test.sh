@@ -241,6 +241,7 @@ expect 1 "NoNode" create /none/a
 expect 0 "/none/a/b" create /none/a/b --parents
 expect 1 "NodeExists" create /none
 expect 1 "NotEmpty*use --recursive" delete /none
+if grep shell <(quorate get -- /none --dir x 2>&1); then fail "a hint for the shell"; fi
 # These two refuse --recursive, so their hint must not advise it.
 expect 1 'NotEmpty*"hint":"delete its children first"' delete /none --version 0 --json
 expect 1 'NotEmpty*"hint":"delete its children first"' multi <(echo delete /none) --json

@@ -69,8 +69,6 @@ constexpr absl::string_view kStartOptions[] = {
     "--tls-cert",       "--tls-key",   "--tls-roles"};
 
 std::string HintForWord(const std::string& word) {
-  if (absl::c_linear_search(kStartOptions, word))
-    return absl::StrCat("pass ", word, " to quorate when you start the shell");
   if (word == "demote" || word == "--demote") {
     return "voters cannot be demoted; to move the leadership away from one, "
            "use quorate member transfer";
@@ -92,6 +90,13 @@ std::string HintForWord(const std::string& word) {
 absl::Status WithUsageHint(const absl::Status& status) {
   const std::string hint = HintForWord(UnknownWordIn(status));
   return hint.empty() ? status : WithHint(status, hint);
+}
+
+absl::Status WithShellUsageHint(const absl::Status& status) {
+  const std::string word = UnknownWordIn(status);
+  if (!absl::c_linear_search(kStartOptions, word)) return WithUsageHint(status);
+  return WithHint(status, absl::StrCat("pass ", word,
+                                       " to quorate when you start the shell"));
 }
 
 }  // namespace quorate::tools

@@ -11,6 +11,9 @@ namespace quorate::tools {
 // option of zkCli or etcdctl, the returned error names our counterpart.
 absl::Status WithUsageHint(const absl::Status& status);
 
+// The same for a line of the shell, which takes some options only at its start.
+absl::Status WithShellUsageHint(const absl::Status& status);
+
 }  // namespace quorate::tools
 
 #endif  // QUORATE_TOOLS_QUORATE_VERBS_USAGE_HINTS_H_

@@ -33,7 +33,8 @@ class UsageHints : public testing::TestWithParam<bool> {
   absl::Status ErrorOf(const std::string& command) {
     const std::vector<std::string> words =
         absl::StrSplit(command, ' ', absl::SkipEmpty());
-    return WithUsageHint(line_.Parse(words).status());
+    const absl::Status status = line_.Parse(words).status();
+    return GetParam() ? WithShellUsageHint(status) : WithUsageHint(status);
   }
 
   // The names after "did you mean".
