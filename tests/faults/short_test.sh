@@ -65,6 +65,8 @@ case "$1" in
     run 12 registers,membership parent
     run 8 registers,ephemerals,broker-log kill,kill-broker,resets --tls
     run 13 zookeeper-stalls restart
+    # A damaged founder must not return as a learner that the steward overlooks.
+    ROUND=1s run 3 registers damage,leftover,split-change --brokers 0
     run 15 registers,sequential,membership split-election,split-change --members 5 --tls
     ;;
   *) fail "there is no set of rounds called $1" ;;
