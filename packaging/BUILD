@@ -92,7 +92,7 @@ sh_test(
         ":lay_out",
         ":test_debs",
         "//packaging/example:files",
-        "//tests/compatibility:released/0.20.0/headers.txt",
+        "//tests/compatibility:released/0.21.0/headers.txt",
     ],
 )
 
@@ -140,5 +140,6 @@ sh_test(
         "//tests/compatibility:released/0.18.0/volumes.tar.xz",
         "//tests/compatibility:released/0.19.0/volumes.tar.xz",
         "//tests/compatibility:released/0.20.0/volumes.tar.xz",
+        "//tests/compatibility:released/0.21.0/volumes.tar.xz",
     ],
 )

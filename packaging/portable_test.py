@@ -20,7 +20,7 @@ logging.getLogger("kazoo").setLevel(logging.CRITICAL)
 # The releases whose volumes are in tests/compatibility.
 RELEASES = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0",
             "0.11.0", "0.12.0", "0.13.0", "0.14.0", "0.15.0", "0.16.0",
-            "0.17.0", "0.18.0", "0.19.0", "0.20.0"]
+            "0.17.0", "0.18.0", "0.19.0", "0.20.0", "0.21.0"]
 JAAS = """Client {
   org.apache.zookeeper.server.auth.DigestLoginModule required
   username="alice" password="secret";
