@@ -28,6 +28,7 @@ test(
         "//tests/faults/report:report_test.cc",
         "//tests/faults/run:breakages_test.cc",
         "//tests/faults/run:joint_periods_test.cc",
+        "//tests/faults/run:leader_periods_test.cc",
         "//tests/faults/run:leaks_test.cc",
         "//tests/faults/run:timing_rule_test.cc",
         "//tests/faults/workloads:session_order_test.cc",

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "tests/faults/checkers/describe.h"
 #include "tests/faults/report/facts.h"
@@ -97,25 +98,50 @@ void DrawBands(const RoundFacts& round, double top, TimeChart& chart) {
   }
 }
 
-void DrawReigns(const RoundFacts& round, TimeChart& chart) {
-  chart.Heading("Leader (epoch)");
-  for (const Reign& reign : round.reigns) {
-    if (reign.to_ms < round.begin_ms) continue;
-    chart.Span(reign.from_ms, reign.to_ms, "reign",
-               absl::StrCat(reign.leader, " (", reign.epoch, ")"),
-               absl::StrCat("member ", reign.leader, ", epoch ", reign.epoch));
+// Puts each period into the first row in which it overlaps no other.
+std::vector<std::vector<Reign>> LeaderRows(const RoundFacts& round) {
+  std::vector<std::vector<Reign>> rows(1);
+  for (const Reign& period : round.leader_periods) {
+    if (period.to_ms < round.begin_ms) continue;
+    auto row = std::ranges::find_if(rows, [&](const std::vector<Reign>& each) {
+      return each.empty() || each.back().to_ms < period.from_ms;
+    });
+    if (row == rows.end()) row = rows.emplace(rows.end());
+    row->push_back(period);
   }
-  chart.Advance();
+  return rows;
+}
+
+void DrawLeaders(const RoundFacts& round, TimeChart& chart) {
+  chart.Heading("Leader (epoch)");
+  for (const std::vector<Reign>& row : LeaderRows(round)) {
+    for (const Reign& period : row) {
+      const std::string name =
+          absl::StrCat("member ", period.leader, ", epoch ", period.epoch);
+      const bool fits =
+          chart.X(period.to_ms) - chart.X(period.from_ms) > LabelWidth(name);
+      chart.Span(
+          period.from_ms, period.to_ms, "reign",
+          fits ? name : absl::StrCat(period.leader, " (", period.epoch, ")"),
+          name);
+    }
+    chart.Advance();
+  }
 }
 
 void DrawJointPeriods(const RoundFacts& round, TimeChart& chart) {
   if (round.joint_periods.empty()) return;
-  chart.Heading("Joint configuration, which needs an old and a new majority");
+  chart.Heading(
+      "Joint configuration, which needs a majority of both the old "
+      "and the new voters");
   for (const JointPeriod& period : round.joint_periods) {
-    DrawLabelled(period.from_ms, period.to_ms, "joint",
-                 absl::StrCat("v", period.version, " is joint at member ",
-                              period.member),
-                 chart);
+    std::string label = absl::StrCat("v", period.version,
+                                     " is joint at member ", period.member);
+    if (!period.old_voters.empty()) {
+      absl::StrAppend(&label, ": old {", absl::StrJoin(period.old_voters, " "),
+                      "}, new {", absl::StrJoin(period.new_voters, " "), "}");
+    }
+    DrawLabelled(period.from_ms, period.to_ms, "joint", label, chart);
   }
 }
 
@@ -238,7 +264,7 @@ std::string RoundChart(const RoundFacts& round,
   }
   DrawFaults(round.faults, chart);
   const double bands_top = chart.y();
-  DrawReigns(round, chart);
+  DrawLeaders(round, chart);
   DrawJointPeriods(round, chart);
   DrawOperations(round, chart);
   DrawTimes(round, chart);

@@ -48,6 +48,7 @@ struct FaultFacts {
   int64_t end_ms = 0;
 };
 
+// A time in which a member was the leader of an epoch.
 struct Reign {
   int64_t from_ms = 0;  // first seen
   uint32_t epoch = 0;
@@ -62,6 +63,9 @@ struct JointPeriod {
   uint64_t version = 0;  // of the configuration
   int64_t from_ms = 0;   // first seen
   int64_t to_ms = 0;     // last seen
+  // Both are empty if the configuration ended before the member listed them.
+  std::vector<uint64_t> old_voters = {};
+  std::vector<uint64_t> new_voters = {};
 };
 
 // A check of timing that failed while the test was starved.
@@ -78,7 +82,10 @@ struct RoundFacts {
   std::vector<Second> seconds = {};  // of all workloads together
   std::vector<WorkloadFacts> workloads = {};
   std::vector<FaultFacts> faults = {};
+  // Only the leader of the highest epoch so far, so these never overlap.
   std::vector<Reign> reigns = {};
+  // All leaders, including an old one that stays beside its successor.
+  std::vector<Reign> leader_periods = {};
   std::vector<JointPeriod> joint_periods = {};
   int64_t configuration_changes = 0;
   int64_t refused_voter_changes = 0;

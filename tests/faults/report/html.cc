@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "absl/strings/string_view.h"
 #include "tests/faults/checkers/verdict.h"
 #include "tests/faults/report/chart.h"
@@ -34,6 +35,13 @@ p, li { overflow-wrap: anywhere; }
 .calls td:nth-child(n + 4) { white-space: nowrap; }
 tr.culprit { color: #c81e1e; background: #fdeaea; font-weight: 600; }
 tr.suspect { color: #7a5200; background: #fff3c4; font-weight: 600; }
+code span { display: inline-block; }
+.scroll-hint { display: none; }
+@media (max-width: 800px) {
+  .scroll-hint { display: block; }
+  .columns table { font-size: 11px; }
+  .columns th, .columns td { padding-right: 6px; }
+}
 )";
 
 std::string Row(absl::string_view tag,
@@ -50,7 +58,19 @@ std::string Row(absl::string_view tag,
 
 // On a phone, a wide chart scrolls sideways so that its labels stay legible.
 std::string Scrollable(const std::string& chart) {
-  return absl::StrCat("<div class=\"wide\">", chart, "</div>\n");
+  return absl::StrCat(
+      "<p class=\"quiet scroll-hint\">Scroll the chart sideways to see the "
+      "whole round.</p>\n<div class=\"wide\">",
+      chart, "</div>\n");
+}
+
+// Keeps a browser from breaking a line at the hyphens of an option.
+std::string CommandHtml(const std::string& command) {
+  std::vector<std::string> words = absl::StrSplit(command, ' ');
+  for (std::string& word : words) {
+    word = absl::StrCat("<span>", Escape(word), "</span>");
+  }
+  return absl::StrJoin(words, " ");
 }
 
 std::string Header(const RunFacts& facts) {
@@ -58,7 +78,7 @@ std::string Header(const RunFacts& facts) {
                       Escape(facts.when), ", ", AsSeconds(facts.duration_ms),
                       " in all; ", facts.members, " members, ", facts.brokers,
                       " brokers; seed ", facts.seed,
-                      ". To run it again: <code>", Escape(facts.command),
+                      ". To run it again: <code>", CommandHtml(facts.command),
                       "</code><br>", ProcessorShareOf(facts), "</p>\n");
 }
 
@@ -157,6 +177,10 @@ std::string VerdictOf(const RunFacts& facts) {
                       "</div>\n");
 }
 
+std::string CountTile(int64_t count, const char* singular, const char* plural) {
+  return Tile(Grouped(count), count == 1 ? singular : plural);
+}
+
 std::string Tiles(const RunFacts& facts) {
   int64_t operations = 0;
   for (const Sum& sum : SumsOf(facts)) {
@@ -166,11 +190,12 @@ std::string Tiles(const RunFacts& facts) {
   for (const FaultSum& sum : FaultSumsOf(facts)) faults += sum.struck;
   return absl::StrCat(
       "<h2>The run</h2>\n<div class=\"tiles\">\n",
-      Tile(Grouped(operations), "operations"), Tile(Grouped(faults), "faults"),
-      Tile(Grouped(static_cast<int64_t>(facts.rounds.size())), "rounds"),
-      Tile(Grouped(ElectionsOf(facts)), "elections seen"),
-      Tile(Grouped(ConfigurationChangesOf(facts)),
-           "changes of the configuration"),
+      CountTile(operations, "operation", "operations"),
+      CountTile(faults, "fault", "faults"),
+      CountTile(static_cast<int64_t>(facts.rounds.size()), "round", "rounds"),
+      CountTile(ElectionsOf(facts), "election seen", "elections seen"),
+      CountTile(ConfigurationChangesOf(facts), "change of the configuration",
+                "changes of the configuration"),
       "</div>\n");
 }
 
@@ -208,6 +233,28 @@ std::string LeaksTable(const RunFacts& facts) {
   return html + "</table>\n";
 }
 
+// Explains the times at which the chart shows two leaders.
+std::string OldLeadersNote(const RoundFacts& round) {
+  std::string text;
+  for (const Reign& old : round.leader_periods) {
+    for (const Reign& successor : round.leader_periods) {
+      const int64_t from_ms = std::max(old.from_ms, successor.from_ms);
+      const int64_t to_ms = std::min(old.to_ms, successor.to_ms);
+      if (old.epoch >= successor.epoch || from_ms > to_ms) continue;
+      absl::StrAppend(&text, "From ", AsSeconds(from_ms), " to ",
+                      AsSeconds(to_ms), ", member ", old.leader,
+                      " was still in office beside its successor, member ",
+                      successor.leader, ". ");
+    }
+  }
+  if (text.empty()) return "";
+  return Element("p", text +
+                          "This alone is no violation, because an old leader "
+                          "needs time to notice that it has been replaced. "
+                          "The checks fail if a client loses an acknowledged "
+                          "write or gets a stale read.");
+}
+
 std::string Rounds(const RunFacts& facts) {
   std::string html = "<h2>Rounds</h2>\n";
   for (const RoundFacts& round : facts.rounds) {
@@ -220,7 +267,7 @@ std::string Rounds(const RunFacts& facts) {
                              : ": too busy to judge",
         round.has_recovered ? "; served again after "
                             : "; not recovered after ",
-        AsSeconds(round.recovery_ms), "</summary>\n",
+        AsSeconds(round.recovery_ms), "</summary>\n", OldLeadersNote(round),
         Scrollable(RoundChart(round, ViolationsOf(round, facts.began))),
         "</details>\n");
   }

@@ -294,10 +294,69 @@ TEST(HtmlTest, ShowsWhenAConfigurationWasJoint) {
   EXPECT_THAT(page, HasSubstr("v5 is joint at member 2, from 4.0 s to 9.0 s"));
 }
 
+TEST(HtmlTest, NamesTheOldAndTheNewVotersOfAJointConfiguration) {
+  RunFacts facts = Sample();
+  facts.rounds[0].joint_periods = {
+      {.member = 2, .version = 5, .old_voters = {1, 2, 3}, .new_voters = {2}}};
+  EXPECT_THAT(HtmlReport(facts),
+              HasSubstr("at member 2: old {1 2 3}, new {2}<"));
+  const tools::Json json = SummaryJson(facts)["rounds"][0]["joint_periods"][0];
+  EXPECT_EQ(json["old_voters"].dump(), "[1,2,3]");
+  EXPECT_EQ(json["new_voters"].dump(), "[2]");
+}
+
+// Returns the attribute `y` of the bar whose tooltip begins with `tooltip`.
+std::string TopOfBar(const std::string& page, const std::string& tooltip) {
+  const size_t title = page.find("<title>" + tooltip);
+  EXPECT_NE(title, std::string::npos) << tooltip;
+  const size_t value = page.rfind(" y=\"", title) + 4;
+  return page.substr(value, page.find('"', value) - value);
+}
+
+TEST(HtmlTest, DrawsAnOldLeaderBesideItsSuccessor) {
+  RunFacts facts = Sample();
+  facts.rounds[0].leader_periods = {
+      {0, 3, 2, 8'000}, {6'000, 4, 1, 20'000}, {21'000, 5, 3, 60'000}};
+  const std::string page = HtmlReport(facts);
+  const std::string old =
+      TopOfBar(page, "member 2, epoch 3, from 0.0 s to 8.0");
+  EXPECT_NE(TopOfBar(page, "member 1, epoch 4, from 6.0 s"), old);
+  EXPECT_EQ(TopOfBar(page, "member 3, epoch 5"), old);
+  EXPECT_THAT(page, HasSubstr("<p>From 6.0 s to 8.0 s, member 2 was still in "
+                              "office beside its successor, member 1. This "
+                              "alone is no violation"));
+}
+
+TEST(HtmlTest, ExcusesOnlyALeaderOfAnOlderEpoch) {
+  RunFacts facts = Sample();
+  facts.rounds[0].leader_periods = {{0, 3, 2, 5'000}, {6'000, 4, 1, 9'000}};
+  EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("no violation")));
+  facts.rounds[0].leader_periods = {{0, 3, 2, 8'000}, {6'000, 3, 1, 9'000}};
+  EXPECT_THAT(HtmlReport(facts), Not(HasSubstr("no violation")));
+}
+
+TEST(SummaryTest, JsonListsReignsAndLeaderPeriodsSeparately) {
+  RunFacts facts = Sample();
+  facts.rounds[0].reigns = {{0, 3, 2, 5'900}};
+  facts.rounds[0].leader_periods = {{0, 3, 2, 8'000}};
+  const tools::Json round = SummaryJson(facts)["rounds"][0];
+  EXPECT_EQ(round["reigns"].dump(),
+            R"([{"from_ms":0,"epoch":3,"leader":2,"to_ms":5900}])");
+  EXPECT_EQ(round["leader_periods"].dump(),
+            R"([{"from_ms":0,"epoch":3,"leader":2,"to_ms":8000}])");
+}
+
+TEST(HtmlTest, CountsOneRoundInTheSingular) {
+  RunFacts facts = Sample();
+  EXPECT_THAT(HtmlReport(facts), HasSubstr("<b>2</b><span>rounds<"));
+  facts.rounds.pop_back();
+  EXPECT_THAT(HtmlReport(facts), HasSubstr("<b>1</b><span>round<"));
+}
+
 TEST(HtmlTest, ShowsNoServiceOfMembersThatStayDead) {
   RunFacts facts = Sample();
   facts.rounds[0].has_recovered = true;
-  facts.rounds[1].reigns = {{.epoch = 9, .leader = 2, .to_ms = 5'000}};
+  facts.rounds[1].leader_periods = {{.epoch = 9, .leader = 2, .to_ms = 5'000}};
   const std::string page = HtmlReport(facts);
   EXPECT_THAT(page, HasSubstr("member 2, epoch 9, from 0.0 s to 5.0 s"));
   EXPECT_THAT(page, HasSubstr("seed 7; served again"));

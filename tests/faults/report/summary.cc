@@ -119,6 +119,13 @@ void PrintVerdict(const RunFacts& facts, const Console& console) {
   }
 }
 
+Json ReignJson(const Reign& reign) {
+  return {{"from_ms", reign.from_ms},
+          {"epoch", reign.epoch},
+          {"leader", reign.leader},
+          {"to_ms", reign.to_ms}};
+}
+
 Json RoundJson(const RoundFacts& round) {
   Json json = {{"round", round.number},     {"seed", round.seed},
                {"ok", round.ok()},          {"begin_ms", round.begin_ms},
@@ -149,16 +156,18 @@ Json RoundJson(const RoundFacts& round) {
                               {"end_ms", fault.end_ms}});
   }
   for (const Reign& reign : round.reigns) {
-    json["reigns"].push_back({{"from_ms", reign.from_ms},
-                              {"epoch", reign.epoch},
-                              {"leader", reign.leader},
-                              {"to_ms", reign.to_ms}});
+    json["reigns"].push_back(ReignJson(reign));
+  }
+  for (const Reign& period : round.leader_periods) {
+    json["leader_periods"].push_back(ReignJson(period));
   }
   for (const JointPeriod& period : round.joint_periods) {
     json["joint_periods"].push_back({{"member", period.member},
                                      {"version", period.version},
                                      {"from_ms", period.from_ms},
-                                     {"to_ms", period.to_ms}});
+                                     {"to_ms", period.to_ms},
+                                     {"old_voters", period.old_voters},
+                                     {"new_voters", period.new_voters}});
   }
   return json;
 }

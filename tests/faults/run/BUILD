@@ -7,6 +7,7 @@ folder_library(
     level = 0,
     deps = [
         "//coord/base",
+        "//coord/client",
         "//proto/coord/v1:admin_proto",
         "//tests/faults/checkers",
         "//tests/faults/links",
@@ -23,6 +24,7 @@ folder_library(
 exports_files([
     "breakages_test.cc",
     "joint_periods_test.cc",
+    "leader_periods_test.cc",
     "leaks_test.cc",
     "timing_rule_test.cc",
 ])

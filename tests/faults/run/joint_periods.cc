@@ -25,6 +25,19 @@ void JointPeriods::Add(const coord::v1::StatusResponse& status,
   periods_[open_[member]].to_ms = now_ms;
 }
 
+void JointPeriods::AddVoters(uint64_t member,
+                             const coord::v1::MembersResponse& members) {
+  if (!open_.contains(member) || !members.joint()) return;
+  JointPeriod& period = periods_[open_[member]];
+  if (period.version != members.configuration_version()) return;
+  period.old_voters.clear();
+  period.new_voters.clear();
+  for (const coord::v1::MemberInfo& each : members.members()) {
+    if (each.outgoing_voter()) period.old_voters.push_back(each.id());
+    if (each.voter()) period.new_voters.push_back(each.id());
+  }
+}
+
 std::vector<JointPeriod> JointPeriods::Take() {
   open_.clear();
   return std::exchange(periods_, {});

@@ -17,6 +17,9 @@ namespace quorate::faults {
 class JointPeriods {
  public:
   void Add(const coord::v1::StatusResponse& status, int64_t now_ms);
+  // Names the voters of the member's current period. Ignores `members` if the
+  // member has gone on to another configuration since its last sample.
+  void AddVoters(uint64_t member, const coord::v1::MembersResponse& members);
   // Returns the periods since the last call, in the order of their beginnings.
   std::vector<JointPeriod> Take();
 

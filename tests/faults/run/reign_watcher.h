@@ -8,9 +8,11 @@
 #include <mutex>
 #include <vector>
 
+#include "proto/coord/v1/admin.pb.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/report/facts.h"
 #include "tests/faults/run/joint_periods.h"
+#include "tests/faults/run/leader_periods.h"
 #include "tests/faults/site/site.h"
 #include "tests/faults/workloads/clients.h"
 
@@ -24,6 +26,8 @@ class ReignWatcher {
 
   // Those of a round that ends now; the last one goes on into the next.
   std::vector<Reign> TakeReigns();
+  // The same, but with the old leaders that stayed beside their successors.
+  std::vector<Reign> TakeLeaderPeriods();
   // Most joint configurations are too short to be seen.
   std::vector<JointPeriod> TakeJointPeriods();
   // Of the newest configuration that a leader had; 0: none was seen.
@@ -31,11 +35,12 @@ class ReignWatcher {
 
  private:
   void Look();
+  void Record(const coord::v1::StatusResponse& status);
 
   const Site& site_;
   const Micros began_;
   mutable std::mutex mutex_;
-  std::vector<Reign> reigns_;
+  LeaderPeriods leader_periods_;
   JointPeriods joint_periods_;
   uint64_t version_ = 0;
   Clients thread_;

@@ -173,6 +173,7 @@ absl::Status PlayRounds(const RunOptions& options, const Choices& choices,
     RoundFacts round = PlayRound(plan, stage, tell, should_stop);
     if (round.has_recovered) RETURN_IF_ERROR(stage.site.CheckLibraryLoaded());
     round.reigns = reigns.TakeReigns();
+    round.leader_periods = reigns.TakeLeaderPeriods();
     round.joint_periods = reigns.TakeJointPeriods();
     const uint64_t newest = reigns.configuration_version();
     round.configuration_changes = static_cast<int64_t>(newest - version);
