@@ -3,7 +3,10 @@
 load("@quorate_rules_shell//shell:sh_test.bzl", "sh_test")
 load("//tools/build_rules:defs.bzl", "program", "script_test")
 
-exports_files(["cluster.sh"])
+exports_files([
+    "cluster.sh",
+    "manual.sh",
+])
 
 program(
     name = "steady_writer",

@@ -64,6 +64,24 @@ blocks() {
     /[Tt]o practise/ { announced = 1 }' "$2"
 }
 
+# A busy machine may elect another leader at any time.
+normalise() {
+  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/'
+}
+
+# shows LINE OUTPUT: whether the page's line occurs in the output.
+shows() {
+  local expected actual
+  expected=$(normalise <<< "$1")
+  while IFS= read -r actual; do
+    if [[ "${actual}" == "${expected}" ||
+      ("${expected}" == *... && "${actual}" == "${expected%...}"*) ]]; then
+      return 0
+    fi
+  done < <(normalise <<< "$2")
+  return 1
+}
+
 # The decoy accepts in order, so its answer covers all earlier connections.
 # That question counts too, so ask only once.
 check_decoy() {

@@ -44,24 +44,6 @@ fail() {
   exit 1
 }
 
-# A busy machine may elect another leader at any time.
-normalise() {
-  sed --regexp-extended 's/[0-9]+/0/g; s/ +/ /g; s/still leads/leads now/'
-}
-
-# shows LINE OUTPUT: whether the README's line occurs in the output.
-shows() {
-  local expected actual
-  expected=$(normalise <<< "$1")
-  while IFS= read -r actual; do
-    if [[ "${actual}" == "${expected}" ||
-      ("${expected}" == *... && "${actual}" == "${expected%...}"*) ]]; then
-      return 0
-    fi
-  done < <(normalise <<< "$2")
-  return 1
-}
-
 # check COMMAND [LINE...]: runs one command of the README in this shell.
 check() {
   local command=$1 status=0 expected_status=0 line

@@ -65,6 +65,16 @@ PROGRAMS = [
 ]
 
 script_test(
+    name = "tour_test",
+    arguments = ["//docs:tour.md"] + PROGRAMS + ["//tests/faults/broken:coordd_broken"],
+    data = [
+        "test_setup.sh",
+        "//tests/end_to_end:manual.sh",
+    ],
+    tags = ["ci_only"],
+)
+
+script_test(
     name = "planted_bug_test",
     arguments = PROGRAMS + [
         "//tests/faults/broken:brokerd_broken",

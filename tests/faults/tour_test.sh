@@ -1,0 +1,51 @@
+#!/bin/bash
+# Runs the tour's `tools/faults` commands with their printed options, and
+# compares the lines that the tour shows with their output.
+#
+# Usage: tour_test.sh TOUR FAULTS PROGRAM...
+
+set -euo pipefail
+
+# As the tour says, a round can miss the race that shows the planted bug. A round
+# on a starved machine gives no verdict. Any other difference fails at once.
+MAX_RUNS=10
+
+tour=$(realpath -- "$1")
+# shellcheck source=tests/end_to_end/manual.sh
+source tests/end_to_end/manual.sh
+# shellcheck source=tests/faults/test_setup.sh
+source tests/faults/test_setup.sh "${@:2}"
+cd "${TEST_TMPDIR}"
+
+# check COMMAND LINE...
+check() {
+  local words run status line
+  read -r -a words <<< "$1"
+  for ((run = 1; run <= MAX_RUNS; ++run)); do
+    echo "\$ $1"
+    status=0
+    "${bin}/faults" "${words[@]:1}" > "${summary}" 2>&1 < /dev/null || status=$?
+    ((status == 7)) || grep --quiet 'was NOT FOUND' "${summary}" || break
+    cat -- "${summary}"
+  done
+  ((status == 0)) || fail "exit code ${status}"
+  for line in "${@:2}"; do
+    shows "${line}" "$(< "${summary}")" || fail "the tour shows instead: ${line}"
+  done
+  cat -- "${summary}"
+}
+
+commands=0
+while IFS= read -r -d '' block; do
+  mapfile -t lines <<< "${block}"
+  check "${lines[@]}"
+  commands=$((commands + 1))
+done < <(/usr/bin/python3 -c '
+import re, sys
+for block in re.findall(r"^\$ (tools/faults .*?)\n```", sys.stdin.read(), re.M | re.S):
+    print(block, end="\0")' < "${tour}")
+((commands == 2)) || fail "expected two commands in the tour, found ${commands}"
+
+grep --quiet -E 'old \{1 2 3\}, new \{[123]\}' out/split.html ||
+  fail "out/split.html does not name the voters of the joint configuration"
+grep --quiet 'was FOUND' out/lost.html || fail "out/lost.html does not show the bug"
