@@ -14,6 +14,7 @@ namespace {
 
 constexpr int64_t kStandAfterErrorMs = 200;
 constexpr int64_t kStandWhileCutOffMs = 1'000;
+constexpr int64_t kStandWhileStalledMs = 200;
 
 }  // namespace
 
@@ -32,7 +33,11 @@ void Candidacy::OfficeChanged() {
 }
 
 absl::StatusOr<std::optional<Leadership>> Candidacy::Stand(
-    int64_t obeyed_epoch) {
+    int64_t obeyed_epoch, bool is_disk_stalled) {
+  if (is_disk_stalled && !HoldsOffice()) {
+    StandAfter(kStandWhileStalledMs);
+    return std::nullopt;
+  }
   bool is_cut_off = false;
   const auto reaches_majority = [&] {
     is_cut_off = !ReachesMajority();
@@ -61,6 +66,11 @@ void Candidacy::StandAfter(int64_t pause_ms) {
 int64_t Candidacy::WaitMs() const {
   if (state_ != State::kStanding) return INT64_MAX;
   return std::max<int64_t>(stand_at_ms_ - MonotonicMs(), 0);
+}
+
+bool Candidacy::HoldsOffice() const {
+  const absl::StatusOr<client::Data> office = session_.GetData(kControllerPath);
+  return office.ok() && office->stat.ephemeral_owner == session_.id();
 }
 
 bool Candidacy::ReachesMajority() const {

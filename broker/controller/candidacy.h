@@ -54,11 +54,17 @@ class Candidacy {
   // planned.
   int64_t WaitMs() const;
   // Tries to win, as Elect() describes. The broker must be registered.
-  absl::StatusOr<std::optional<Leadership>> Stand(int64_t obeyed_epoch);
+  //
+  // While its disk is stalled, a broker leaves the office to the others,
+  // because it could not apply its own image and would soon step down. It still
+  // stands if its session holds the office, which no other broker could take.
+  absl::StatusOr<std::optional<Leadership>> Stand(int64_t obeyed_epoch,
+                                                  bool is_disk_stalled = false);
   // Leaves the present state, and stands again after a pause.
   void StandAfter(int64_t pause_ms);
 
  private:
+  bool HoldsOffice() const;
   bool ReachesMajority() const;
 
   const BrokerId id_;

@@ -44,5 +44,23 @@ TEST(CandidacyTest, KeepsStandingAgainstAnIsolatedController) {
   EXPECT_TRUE(candidacy.Stand(0).value().has_value());
 }
 
+TEST(CandidacyTest, TakesNoOfficeWhileItsDiskIsStalled) {
+  TestOffice office;
+  ASSERT_TRUE(office.store.SetIsolated(true).ok());
+  const auto session = office.ensemble.Open();
+  Candidacy candidacy(2, *session, [](const auto&) { return 1; });
+  EXPECT_FALSE(candidacy.Stand(0, /*is_disk_stalled=*/true).value());
+  ASSERT_TRUE(office.writer.StepDown("test").ok());
+  EXPECT_FALSE(candidacy.Stand(0, /*is_disk_stalled=*/true).value());
+  EXPECT_EQ(candidacy.state(), Candidacy::State::kStanding);
+  EXPECT_TRUE(candidacy.Stand(0, /*is_disk_stalled=*/false).value());
+}
+
+TEST(CandidacyTest, ResumesItsOwnOfficeAlthoughItsDiskIsStalled) {
+  TestOffice office;
+  Candidacy candidacy(1, *office.session, nullptr);
+  EXPECT_TRUE(candidacy.Stand(0, /*is_disk_stalled=*/true).value());
+}
+
 }  // namespace
 }  // namespace quorate::broker

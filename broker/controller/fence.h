@@ -2,7 +2,8 @@
 // (rule 22).
 //
 // The newest token is durable in the data directory before anything is done in
-// its name. Thread-safe.
+// its name. Thread-safe. Once the fence is open, only Admit() waits for the
+// disk.
 
 #ifndef QUORATE_BROKER_CONTROLLER_FENCE_H_
 #define QUORATE_BROKER_CONTROLLER_FENCE_H_
@@ -50,7 +51,8 @@ class Fence {
 
   // The newest one; epoch 0: none yet.
   ControllerToken newest() const ABSL_LOCKS_EXCLUDED(mutex_);
-  // These two do not wait while Admit() writes to the disk.
+  // Whether Admit() is storing a newer token.
+  bool is_writing() const { return is_writing_.load(); }
   uint64_t stale_count() const { return stale_count_.load(); }
   uint64_t wrong_ensemble_count() const { return wrong_ensemble_count_.load(); }
 
@@ -66,8 +68,10 @@ class Fence {
 
   storage::FileSystem& files_;
   const FenceOptions options_;
-  mutable absl::Mutex mutex_;
+  absl::Mutex admit_mutex_ ABSL_ACQUIRED_BEFORE(mutex_);
+  mutable absl::Mutex mutex_;  // never held during a write
   ControllerToken newest_ ABSL_GUARDED_BY(mutex_);
+  std::atomic<bool> is_writing_ = false;
   std::atomic<uint64_t> stale_count_ = 0;
   std::atomic<uint64_t> wrong_ensemble_count_ = 0;
 };

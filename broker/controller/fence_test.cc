@@ -65,20 +65,23 @@ TEST_F(FenceTest, RefusesOlderOnes) {
   EXPECT_EQ(fence->wrong_ensemble_count(), 0);
 }
 
-TEST_F(FenceTest, ItsCountersDoNotWaitForAStalledWrite) {
+TEST_F(FenceTest, ItsReadersDoNotWaitForAStalledWrite) {
   HookedFileSystem disk;
   const auto fence = Fence::Open(disk, {testing::TempDir(), kOwn}).value();
   std::future<uint64_t> count;
   disk.before_open = [&](absl::string_view) {
     count = std::async(std::launch::async, [&] {
+      EXPECT_EQ(fence->newest().controller_epoch, 0);
       return fence->stale_count() + fence->wrong_ensemble_count();
     });
+    EXPECT_TRUE(fence->is_writing());
     EXPECT_EQ(count.wait_for(std::chrono::seconds(20)),
               std::future_status::ready);
     return absl::UnavailableError("the disk has stalled");
   };
   EXPECT_FALSE(fence->Admit(Token(1)).ok());
   EXPECT_TRUE(count.valid());
+  EXPECT_FALSE(fence->is_writing());
 }
 
 TEST_F(FenceTest, RefusesOtherEnsembles) {

@@ -65,6 +65,7 @@ program(
 )
 
 folder_tests(
+    data = ["//tests/faults/preload:libfaulty.so"],
     grpc = True,
     shard_count = 4,
     deps = [
@@ -73,6 +74,7 @@ folder_tests(
         "//coord/runtime/tls/testing",
         "//coord/storage/testing",
         "//tests/end_to_end/client",
+        "//tests/faults/preload",
         "//tests/support",
     ],
 )

@@ -1,0 +1,42 @@
+// A real controller whose syncs never return.
+
+#include <memory>
+
+#include "absl/strings/str_join.h"
+#include "absl/time/time.h"
+#include "broker/server/testing/test_broker.h"
+#include "coord/client/types.h"
+#include "gtest/gtest.h"
+#include "tests/end_to_end/client/ensemble.h"
+#include "tests/faults/preload/control.h"
+
+namespace quorate::broker {
+namespace {
+
+TEST(BrokerdHungDiskTest, TheControllerWorksWhileItsPinCannotBeSaved) {
+  Ensemble ensemble(1);
+  TestBroker controller(1, ensemble.endpoints());
+  TestBroker newcomer(2, ensemble.endpoints());
+  ASSERT_EQ(controller.Format({"--bootstrap"}), 0);
+  ASSERT_EQ(newcomer.Format(), 0);
+  const auto disk =
+      faults::Control::Make(testing::TempDir() + "/hung.control").value();
+  controller.Serve(
+      {"--endpoints", absl::StrJoin(ensemble.endpoints(), ",")},
+      disk->Environment({.library = "tests/faults/preload/libfaulty.so",
+                         .directory = controller.directory(),
+                         .source_address = ""}));
+  ASSERT_TRUE(controller.WaitUntilReady()) << controller.process().Stderr();
+
+  // Without topics, the pin is the only file that a ready broker syncs.
+  disk->SetSyncDelay(absl::Hours(1));
+  ASSERT_TRUE(ensemble.Open()->Write(client::Create{"/raises-the-pin"}).ok());
+  ASSERT_TRUE(Eventually([&] { return disk->struck().syncs_delayed > 0; }));
+
+  // A broker becomes ready only with an image from the controller.
+  newcomer.Start();
+  EXPECT_TRUE(newcomer.WaitUntilReady()) << newcomer.process().Stderr();
+}
+
+}  // namespace
+}  // namespace quorate::broker
