@@ -329,6 +329,13 @@ int64_t ProducerCore::DeadlineOf(const Batch& batch) const {
   return batch.messages.front().taken_ms + limits_.delivery_timeout_ms;
 }
 
+// By then every message has had all but a twentieth of its time. IsOpenFor()
+// keeps this from being later than DeadlineOf().
+int64_t ProducerCore::EarliestDeadlineOf(const Batch& batch) const {
+  return batch.messages.back().taken_ms + limits_.delivery_timeout_ms -
+         limits_.delivery_timeout_ms / kMinBatchesPerTimeout;
+}
+
 ProducerOutput ProducerCore::TakeOutput(int64_t now_ms, int64_t wall_ms) {
   next_tick_ms_ = kNever;
   if (image_ != nullptr) PlaceWaiting(now_ms, wall_ms);
@@ -425,8 +432,17 @@ void ProducerCore::ExpireWaiting(const std::string& name, Topic& topic,
 
 void ProducerCore::Expire(const TopicPartition& where, Partition& partition,
                           int64_t now_ms, int64_t wall_ms) {
+  const Batch* ran_out_of_time = nullptr;  // see BACKLOGS in the header
   for (Batch& batch : partition.batches) {
     if (batch.settled) continue;
+    if (ran_out_of_time != nullptr && batch.attempts == 0 &&
+        now_ms >= EarliestDeadlineOf(batch)) {
+      GiveUp(where, partition, batch,
+             TooLate(limits_.delivery_timeout_ms, /*attempts=*/0,
+                     /*under_way=*/false, ran_out_of_time->last_error),
+             now_ms, wall_ms);
+      continue;
+    }
     const bool under_way = batch.call != 0;
     const int64_t deadline_ms = DeadlineOf(batch) + (under_way ? kGraceMs : 0);
     if (now_ms < deadline_ms) {
@@ -439,6 +455,7 @@ void ProducerCore::Expire(const TopicPartition& where, Partition& partition,
            TooLate(limits_.delivery_timeout_ms, batch.attempts, under_way,
                    batch.last_error),
            now_ms, wall_ms);
+    if (under_way || batch.answered_late) ran_out_of_time = &batch;
   }
 }
 
@@ -666,6 +683,7 @@ void ProducerCore::OnAnswer(const TopicPartition& where, Partition& partition,
                             int64_t now_ms, int64_t wall_ms) {
   Batch& batch = partition.batches[index];
   batch.call = 0;
+  batch.answered_late = now_ms > DeadlineOf(batch);
   if (answer.status.ok()) {
     partition.careful = false;
     Acknowledge(where, batch, answer, now_ms);

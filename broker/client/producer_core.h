@@ -30,6 +30,13 @@
 // window, and doubles the timeout. Calls with a longer timeout are abandoned as
 // soon as another broker leads.
 //
+// BACKLOGS. After a long outage, each batch of a steady stream would get its
+// turn just before its deadline, and fail too. So if a batch is given up that
+// was in flight at its deadline, the unsent batches behind it are also given
+// up, as far as all their messages have had 95 % of the delivery timeout. The
+// next batch then has up to a twentieth of that timeout, which must last for
+// two round trips.
+//
 // What was given up may stand in the log all the same, and a replay of its dead
 // letter makes it stand there twice: both have the same message id.
 //
@@ -61,7 +68,8 @@ namespace quorate::broker {
 
 struct ProducerLimits {
   // From when a message is taken until it is acknowledged or given up; up to a
-  // twentieth less for one that shares its batch with an older one.
+  // twentieth less for one that shares its batch with an older one, or that
+  // waits behind a batch that ran out of time (see BACKLOGS).
   int64_t delivery_timeout_ms = 30'000;
   // Of one attempt; at most 300'000. After a late or missing answer, a broker
   // gets longer for as long as it leads.
@@ -203,6 +211,7 @@ class ProducerCore {
     int32_t attempts = 0;
     int32_t failures = 0;
     absl::Status last_error = {};
+    bool answered_late = false;  // its last attempt ended after its deadline
 
     // More messages may come into it.
     bool IsOpen() const {
@@ -251,6 +260,7 @@ class ProducerCore {
   int32_t Choose(Topic& topic, const TopicState& state, const Pending& pending,
                  size_t size, size_t batch_bytes);
   int64_t DeadlineOf(const Batch& batch) const;
+  int64_t EarliestDeadlineOf(const Batch& batch) const;
   void Wake(int64_t at_ms);
 
   // What is due.
