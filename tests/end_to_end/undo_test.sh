@@ -24,6 +24,11 @@ END
 expect 0 "6 created" import app.json
 equal "$(< app.json)" "$(quorate export /app)" "the imported tree"
 expect 5 "has no deletion of /app" undo /app "${data}"
+# The default directory exists only on a machine with an installed member.
+if [[ ! -e /var/lib/quorate/coordd ]]; then
+  expect 5 "No such file or directory*DATA_DIR" undo /app
+  expect 5 "No such file or directory*DATA_DIR" undo /app --before 1:1
+fi
 
 # Backups after the mistake destroy nothing.
 quorate snapshot save 0.snap > /dev/null

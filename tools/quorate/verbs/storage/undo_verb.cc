@@ -40,9 +40,11 @@
 namespace quorate::tools {
 namespace {
 
+constexpr char kInstalledDataDirectory[] = "/var/lib/quorate/coordd";
+
 struct UndoOptions {
   std::string path;
-  std::string directory = "/var/lib/quorate/coordd";
+  std::string directory = kInstalledDataDirectory;
   std::string before;
   std::string to;
   bool overwrite = false;
@@ -302,10 +304,23 @@ absl::Status RestoreZnodes(Context& context, const UndoOptions& options,
   return absl::OkStatus();
 }
 
+// The error names a path that the user may never have given.
+absl::Status CheckDefaultDirectory(const std::string& directory) {
+  if (directory != kInstalledDataDirectory) return absl::OkStatus();
+  const absl::Status listed =
+      storage::MakePosixFileSystem()->List(directory).status();
+  if (!absl::IsNotFound(listed)) return absl::OkStatus();
+  return WithHint(AsLocal(listed),
+                  "pass a member's data directory as DATA_DIR: `quorate undo "
+                  "PATH DATA_DIR`. In a local cluster, that is "
+                  "DIR/member-ID/data");
+}
+
 absl::Status RunUndo(Context& context, const UndoOptions& options) {
   RETURN_IF_ERROR(CheckPath(options.path));
   const Console& console = context.console();
   ASSIGN_OR_RETURN(replica::Cutoff cutoff, ParseCutoff(options.before));
+  RETURN_IF_ERROR(CheckDefaultDirectory(options.directory));
   // After a rescue, only the hard state names the present ensemble.
   const auto owner = storage::ReadHardState(*storage::MakePosixFileSystem(),
                                             options.directory);
