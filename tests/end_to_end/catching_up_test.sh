@@ -29,6 +29,8 @@ echo "the leader has the missed records only on its disk"
 stop 3
 await 0 "" set /config precious
 sleep 4 # After dead_ms, the leader keeps nothing in memory for it.
+await 0 "[0-9]:*[0-9] *unknown" member list
+expect 0 '"lag_records":100000?,' member list --json
 start 3
 has 3 precious
 if grep --quiet 'by="SNAP"' m1.log m2.log; then fail "a snapshot was sent"; fi

@@ -81,6 +81,16 @@ class PageTest(unittest.TestCase):
                 self.assertEqual(self.page.evaluate(
                     "place.scrollWidth - place.clientWidth"), 0)
 
+    def check_unknown_lag(self):
+        self.page.evaluate("""
+            window.realJson = Response.prototype.json;
+            Response.prototype.json = async function() {
+              return JSON.parse(await this.text(), (key, value) =>
+                  key === 'lag_bytes' ? String(2 ** 40) : value);
+            }""")
+        self.page.await_text("members", "unknown")
+        self.page.evaluate("Response.prototype.json = realJson")
+
     def test_follows_the_ensemble(self):
         page = self.page
         page.open(self.url)
@@ -121,6 +131,7 @@ class PageTest(unittest.TestCase):
         cure = f"quorate member replace {dead} --by 4"
         page.await_text("newcomers", cure)
         self.assertEqual(self.quorate("member", "list").count(cure), 1)
+        self.check_unknown_lag()
 
         self.quorate("cluster", "kill", other)
         page.await_text("verdict", "This member is cut off", "1 of 3 voters")

@@ -1,5 +1,6 @@
 #include "tools/common/failure.h"
 
+#include <cstdint>
 #include <sstream>
 #include <string>
 
@@ -82,6 +83,23 @@ TEST(FailureTest, ARefusalHasRuleNumbersAndTime) {
             "  number:  needed = 2\n"
             "  retry:   in 1.5 s at the earliest\n"
             "  hint:    quorate help rule 14 explains this rule\n");
+}
+
+TEST(FailureTest, AnUnknownLagAppearsOnlyInJson) {
+  const auto printed = [](int64_t lag_bytes, bool json) {
+    client::ErrorInfo info;
+    info.kind = "Refused";
+    info.rule = 12;
+    info.numbers = {{"lag_records", 1'000'028}, {"lag_bytes", lag_bytes}};
+    return Printed(
+        client::MakeError(absl::StatusCode::kFailedPrecondition, "wait", info),
+        json);
+  };
+  EXPECT_THAT(printed(int64_t{1} << 40, false),
+              ::testing::Not(HasSubstr("lag_")));
+  EXPECT_THAT(printed(int64_t{1} << 40, true),
+              HasSubstr("\"lag_records\":1000028"));
+  EXPECT_THAT(printed(5'000, false), HasSubstr("lag_records = 1000028"));
 }
 
 TEST(FailureTest, AChangeThatWasSentIsNamed) {

@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/unknown_lag.h"
 #include "tools/common/majority.h"
 
 namespace quorate::tools {
@@ -85,9 +86,10 @@ std::string Describe(const Refusal& refusal) {
   }
   absl::StrAppend(&text, ": ", refusal.message);
   if (!refusal.numbers.empty()) {
-    absl::StrAppend(
-        &text, " [",
-        absl::StrJoin(refusal.numbers, " ", absl::PairFormatter("=")), "]");
+    absl::StrAppend(&text, " [",
+                    absl::StrJoin(WithoutUnknownLag(refusal.numbers), " ",
+                                  absl::PairFormatter("=")),
+                    "]");
   }
   if (refusal.retry_after_ms) {
     absl::StrAppendFormat(&text, ", retry in %.1f s",

@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/ids.h"
+#include "coord/base/unknown_lag.h"
 #include "coord/consensus/membership/can_stop.h"
 #include "coord/consensus/membership/configuration.h"
 #include "coord/consensus/membership/limits.h"
@@ -634,6 +635,21 @@ TEST(AdmissionMemoryTest, ALearnerMustHoldTheTree) {
   facts.tree_bytes = 5'000;
   FactsOf(facts, 2).max_tree_bytes = 4'999;  // The limit would not fall.
   ExpectAccepted(promotion, facts);
+}
+
+TEST(AdmissionTest, Rule12DoesNotPresentAnUnknownLagAsANumber) {
+  const Configuration c = Ensemble({1, 2, 3});
+  AdmissionFacts facts = Healthy(c);
+  FactsOf(facts, 7).lag_records = kUnknownLagRecords + 28;
+  FactsOf(facts, 7).lag_bytes = kUnknownLagBytes;
+  const Refusal refusal = RefusalOf(Promote(c, {7}), facts);
+  EXPECT_EQ(refusal.rule, Rule::kProvenLearner);
+  EXPECT_THAT(refusal.reason,
+              testing::HasSubstr("more records than the leader has in memory"));
+  EXPECT_THAT(Describe(refusal), testing::Not(testing::HasSubstr("1000028")));
+  EXPECT_THAT(Describe(refusal),
+              testing::Not(testing::HasSubstr(" lag_bytes")));
+  EXPECT_EQ(NumberOf(refusal, "lag_records"), 1'000'028);
 }
 
 TEST(AdmissionOfRemovals, NamesTheVoterThatWritesWouldWaitFor) {

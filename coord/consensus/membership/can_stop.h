@@ -20,7 +20,6 @@
 #ifndef QUORATE_COORD_CONSENSUS_MEMBERSHIP_CAN_STOP_H_
 #define QUORATE_COORD_CONSENSUS_MEMBERSHIP_CAN_STOP_H_
 
-#include <cstdint>
 #include <optional>
 
 #include "coord/base/ids.h"
@@ -28,9 +27,6 @@
 #include "coord/consensus/membership/rule.h"
 
 namespace quorate::consensus {
-
-// Added to the lag of a member that is behind the leader's log in memory.
-inline constexpr uint64_t kUnknownLagBytes = uint64_t{1} << 40;
 
 // Whether a member does its job. Stops and removals count only on fit voters.
 enum class Fitness { kFit, kSilent, kDiskHung, kLinkStuck, kLagging };

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "coord/base/unknown_lag.h"
 
 namespace quorate::consensus {
 namespace {
@@ -48,9 +49,10 @@ std::string Describe(const Refusal& refusal) {
       absl::StrCat("rule ", static_cast<int>(refusal.rule), " (",
                    RuleName(refusal.rule), "): ", refusal.reason);
   if (!refusal.numbers.empty()) {
-    absl::StrAppend(
-        &text, " [",
-        absl::StrJoin(refusal.numbers, " ", absl::PairFormatter("=")), "]");
+    absl::StrAppend(&text, " [",
+                    absl::StrJoin(WithoutUnknownLag(refusal.numbers), " ",
+                                  absl::PairFormatter("=")),
+                    "]");
   }
   if (refusal.retry_after_ms.has_value()) {
     absl::StrAppend(&text, " retry in ", *refusal.retry_after_ms, " ms");

@@ -125,6 +125,9 @@ function linkToPage(member, address = '', text = member.id) {
   return el('a', {href: `//${isAny ? machine : host}:${port}/`}, text);
 }
 
+// From 2^40 bytes on, the numbers are stand-ins (coord/base/unknown_lag.h).
+const lagOf = (member) => Number(member.lag_bytes) >= 2 ** 40 ? 'unknown' : member.lag_records;
+
 function showMembers({status, membership, peers}) {
   const head = ['Member', 'Address', 'Role', 'State', 'Lag (txns)',
     'Slowest fsync'];
@@ -138,7 +141,7 @@ function showMembers({status, membership, peers}) {
       el('td', {}, member.address),
       el('td', {}, el(role === 'leader' ? 'strong' : 'span', {}, role)),
       el('td', {class: level, title: peer.error ?? ''}, state),
-      el('td', {}, member.known ? member.lag_records : '–'),
+      el('td', {}, member.known ? lagOf(member) : '–'),
       el('td', {}, member.known ? `${member.fsync_ms}\xa0ms` : '–'));
   });
   show('members', el('table', {}, el('tr', {}, ...head.map((name) => el('th', {}, name))), ...rows));

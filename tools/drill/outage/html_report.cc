@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "absl/strings/substitute.h"
+#include "coord/base/unknown_lag.h"
 #include "tools/common/majority.h"
 #include "tools/common/markup.h"
 #include "tools/common/page.h"
@@ -306,7 +307,7 @@ std::string RefusalsTable(const OutageFacts& facts) {
       "reason</th><th>retry advised</th></tr>\n";
   for (const RuleRefusals& rule : refusals) {
     std::vector<std::string> numbers;
-    for (const auto& [name, value] : rule.numbers) {
+    for (const auto& [name, value] : WithoutUnknownLag(rule.numbers)) {
       numbers.push_back(absl::StrCat(Escape(name), "=", value));
     }
     const double width =

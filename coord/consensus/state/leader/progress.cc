@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "coord/base/ids.h"
+#include "coord/base/unknown_lag.h"
 #include "coord/base/zxid.h"
 #include "coord/consensus/guard.h"
 #include "coord/consensus/log/log_view.h"
 #include "coord/consensus/membership/admission.h"
-#include "coord/consensus/membership/can_stop.h"
 #include "coord/consensus/membership/limits.h"
 
 namespace quorate::consensus {
@@ -71,7 +71,8 @@ MemberFacts Progress::Facts(const LogView& log) const {
   // A member behind our base lacks at least all that we hold.
   const bool unknown = !log.Contains(match);
   const Zxid from = Held(log, match);
-  facts.lag_records = log.RecordsAfter(from) + (unknown ? 1'000'000 : 0);
+  facts.lag_records =
+      log.RecordsAfter(from) + (unknown ? kUnknownLagRecords : 0);
   facts.lag_bytes = log.BytesAfter(from) + (unknown ? kUnknownLagBytes : 0);
   if (const std::optional<Zxid> due = link.due(); due.has_value() && !unknown) {
     const Zxid expected = Held(log, std::max(match, *due));

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "coord/base/status_macros.h"
+#include "coord/base/unknown_lag.h"
 #include "coord/client/admin.h"
 #include "coord/runtime/command_line.h"
 #include "coord/runtime/json.h"
@@ -110,8 +111,10 @@ std::vector<std::string> RowOf(const MembersResponse& all,
     row.insert(row.end(), 2, "unknown");
   } else {
     row.push_back(FormatZxid(member.last_zxid()));
-    row.push_back(absl::StrCat(member.lag_records(), " (",
-                               FormatBytes(member.lag_bytes()), ")"));
+    row.push_back(IsLagUnknown(member.lag_bytes())
+                      ? "unknown"
+                      : absl::StrCat(member.lag_records(), " (",
+                                     FormatBytes(member.lag_bytes()), ")"));
   }
   row.push_back(member.has_last_heard_ms()
                     ? absl::StrCat(FormatAge(member.last_heard_ms()), " ago")
