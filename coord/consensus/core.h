@@ -60,7 +60,8 @@ class Core {
 
   // Nobody serves at `address` any more: the connection to it broke, and a new
   // one was refused. If that was the leader, there is no time-out to wait for.
-  // If it is not true, it costs a pre-vote that the others turn down.
+  // If it is not true, it costs a pre-vote that the others turn down. A leader
+  // restarts that member's timer of rule 13, which can only delay a promotion.
   void PeerGone(const std::string& address);
 
   // See output.h. Persisted(0) marks nothing as durable, but a follower may
@@ -115,11 +116,11 @@ class Core {
   absl::Status TransferLeadership(MemberId target);
 
   // The driver has made a snapshot durable that contains everything applied up
-  // to `meta.zxid`. Its disk may drop records up to there or log().base(),
-  // whichever is lower. REQUIRES: meta.zxid <= applied(), and the log was
-  // durable up to there before the snapshot was.
+  // to `meta.zxid`. Its disk may drop records up to there, but those after
+  // log().base() still serve followers after a restart. REQUIRES: meta.zxid <=
+  // applied(), and the log was durable up to there before the snapshot was.
   void SnapshotTaken(const SnapshotMeta& meta);
-  // The file of the snapshot at `zxid` is gone or damaged. If that is the
+  // The file of the snapshot at `zxid` is gone or unreadable. If that is the
   // newest, NeedsSnapshot() asks for another.
   void SnapshotLost(Zxid zxid);
 

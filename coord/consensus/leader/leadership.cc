@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string>
 
 #include "coord/base/seeded_random.h"
 #include "coord/consensus/guard.h"
@@ -115,6 +116,14 @@ void Leadership::AdvanceCommit() {
   if (!Use<Broadcaster>().AdvanceCommit()) return;
   Use<JoinHandler>().NotifyAdmitted();
   Use<Reconfigurer>().OnCommit();
+}
+
+// A crash is a break in the sense of rule 13, even if the member is back before
+// its silence is noticed.
+void Leadership::PeerGone(const std::string& address) {
+  for (auto& [id, peer] : leader_.peers) {
+    if (peer.address == address) peer.proven_since_ms.reset();
+  }
 }
 
 void Leadership::ReportMemory(MemberId member, uint64_t max_tree_bytes,

@@ -74,6 +74,7 @@ constexpr Fault kHarmlessFaults[] = {
     {"restart $0"},
     {"transfer leader"},
     {"elapse $0 2s"},
+    {"lose-connection $0 $1"},
     {"forge $0 $1 pre-vote 1 1:0"},
     {"clock-speed $0 150", "clock-speed $0 100"},
     {"slow-disk $0 50", "slow-disk $0 1"},

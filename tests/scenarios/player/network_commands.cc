@@ -44,6 +44,15 @@ absl::Status Cut(Stage& stage, Arguments& arguments, std::string&) {
   return absl::OkStatus();
 }
 
+absl::Status LoseConnection(Stage& stage, Arguments& arguments, std::string&) {
+  const int from = arguments.Member();
+  const int to = arguments.Member();
+  if (from == to) arguments.Fail("expected two different members");
+  if (absl::Status bad = arguments.Finish(); !bad.ok()) return bad;
+  stage.cluster().BreakConnection(from, to);
+  return absl::OkStatus();
+}
+
 absl::Status Mend(Stage& stage, Arguments& arguments, std::string&) {
   const int from = arguments.Member();
   const int to = arguments.Member();
@@ -97,6 +106,7 @@ constexpr Command kCommands[] = {
     {"partition", "{MEMBER...} {MEMBER...}...", Partition},
     {"isolate", "MEMBER...", Isolate},
     {"cut", "FROM TO", Cut},
+    {"lose-connection", "FROM TO", LoseConnection},
     {"mend", "FROM TO", Mend},
     {"mend-network", "", MendAll},
     {"drop", "KIND|all [from MEMBER] [to MEMBER]", AddRule<false>},
