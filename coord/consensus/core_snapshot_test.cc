@@ -281,6 +281,30 @@ TEST(CoreSnapshotTest, AMemberThatIsTooSlowDoesNotKeepTheLog) {
   EXPECT_GT(*sent.begin(), first);
 }
 
+// The log after a large snapshot leaves memory, but the disk keeps it.
+TEST(CoreSnapshotTest, TheLogOnTheDiskCountsAgainstASlowMemberToo) {
+  Options options = OptionsOf(1);
+  options.driver_reads_log = true;
+  options.retained_log_bytes = 0;
+  options.snapshot_chunk_bytes = 1;
+  options.max_uncommitted_bytes = 10'000;
+  BusyLeader leader(options, 100'000);
+  leader.core.LogWasRead(leader.core.TakeOutput().log_reads.at(0), {});
+  const CoreState& state = leader.core.state();
+  const Progress& peer = std::get<Leader>(state.role()).peers.at({2});
+  const Zxid sent = peer.snapshot.zxid;
+  for (int i = 0; i < 1'000 && !SnapshotsInUse(state).empty(); ++i) {
+    const SnapshotAck next{1, sent, peer.window.acknowledged() + 1};
+    leader.core.Step(From(2, 1, kEnsemble, next));
+    leader.Write();
+  }
+  EXPECT_GT(state.log().base(), sent);
+  const uint64_t kept_bytes = (state.log().last().counter() - sent.counter()) *
+                              (1'000 + Record::kOverheadBytes);
+  EXPECT_GT(kept_bytes, 400'000u) << "four times the snapshot";
+  EXPECT_LT(kept_bytes, 405'000u);
+}
+
 // Whatever others wait for, its memory has an end.
 TEST(CoreSnapshotTest, ALeaderThatCannotTakeSnapshotsForgetsItsLogAllTheSame) {
   Options options = OptionsOf(1);

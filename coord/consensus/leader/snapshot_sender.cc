@@ -15,9 +15,6 @@ namespace {
 
 // The longest wait before a chunk is repeated.
 constexpr int64_t kMaxResendMs = 5'000;
-// A transfer that holds up others is abandoned if no chunk is answered for this
-// long. The follower's disk is then full or stalled.
-constexpr int64_t kStuckMs = 20'000;
 // The last chunks are answered once the follower has read the whole snapshot
 // back, at 10 MB/s or more.
 constexpr uint64_t kInstalledBytesPerMs = 10'000;
@@ -37,8 +34,9 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
   const uint64_t size_bytes = peer.snapshot.size_bytes;
   const bool is_last = size_bytes - peer.window.acknowledged() <=
                        TransferWindow::kMaxChunks * chunk_bytes;
-  if (!is_last) return kStuckMs;
-  return kStuckMs + static_cast<int64_t>(size_bytes / kInstalledBytesPerMs);
+  if (!is_last) return kStuckTransferMs;
+  return kStuckTransferMs +
+         static_cast<int64_t>(size_bytes / kInstalledBytesPerMs);
 }
 
 }  // namespace
@@ -57,6 +55,11 @@ void SnapshotSender::Start(Progress& peer) {
   }
   peer.state = Progress::State::kSnapshotting;
   peer.snapshot = *state_.snapshot();
+  const LogView& log = state_.log();
+  peer.log_bytes_before =
+      log.total_bytes() - (log.Contains(peer.snapshot.zxid)
+                               ? log.BytesAfter(peer.snapshot.zxid)
+                               : log.size_bytes());
   peer.window = TransferWindow(state_.options().snapshot_chunk_bytes,
                                state_.options().heartbeat_ms);
   peer.advanced_ms = state_.now_ms();
@@ -133,16 +136,18 @@ bool SnapshotSender::IsInTheWay(const Progress& peer) const {
 }
 
 // The log that the follower needs next is gone, or is too long although a newer
-// snapshot exists.
+// snapshot exists. Records that have left memory count too, because the disk
+// keeps them for this transfer.
 bool SnapshotSender::IsOutgrown(const Progress& peer) const {
-  if (!state_.log().Contains(peer.snapshot.zxid)) {
-    return !LeaderView(state_, leader_).MayContinueFromDisk(peer.snapshot);
+  if (!state_.log().Contains(peer.snapshot.zxid) &&
+      !LeaderView(state_, leader_).MayContinueFromDisk(peer.snapshot)) {
+    return true;
   }
   const uint64_t most =
       std::max(state_.options().max_uncommitted_bytes,
                kMostLogPerSnapshot * peer.snapshot.size_bytes);
   return state_.snapshot()->zxid > peer.snapshot.zxid &&
-         state_.log().BytesAfter(peer.snapshot.zxid) > most;
+         state_.log().total_bytes() - peer.log_bytes_before > most;
 }
 
 // Otherwise the follower that has just lost the slot might get it back.
@@ -162,6 +167,7 @@ void SnapshotSender::OnAck(Progress& peer, const SnapshotAck& ack) {
   }
   if (ack.next_offset >= peer.snapshot.size_bytes) {
     peer.was_stuck = false;
+    peer.advanced_ms = state_.now_ms();
     peer.losses = {};
     Synchroniser(state_).AskHistory(peer);
     return;

@@ -47,6 +47,8 @@ class LogView {
   bool empty() const { return records_.empty(); }
   size_t size() const { return records_.size(); }
   uint64_t size_bytes() const { return end_bytes_ - base_bytes_; }
+  // The same, including the records that CompactTo() has forgotten.
+  uint64_t total_bytes() const { return end_bytes_; }
 
   // True for the base and for every record held.
   bool Contains(Zxid zxid) const;

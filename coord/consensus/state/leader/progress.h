@@ -25,6 +25,10 @@
 
 namespace quorate::consensus {
 
+// A transfer that holds up others is abandoned if it does not advance for this
+// long. The follower's disk is then full or stalled.
+inline constexpr int64_t kStuckTransferMs = 20'000;
+
 struct Progress {
   enum class State {
     kAsking,         // its history is unknown: HistoryRequest goes out
@@ -57,9 +61,14 @@ struct Progress {
 
   // kSnapshotting.
   TransferWindow window;
-  SnapshotMeta snapshot;    // kept until the member streams again
-  int64_t advanced_ms = 0;  // when the transfer began, or last got further
-  bool was_stuck = false;   // its last transfer was abandoned
+  SnapshotMeta snapshot;  // kept until the member streams again
+  // LogView::total_bytes() up to that snapshot, or up to the log's base if that
+  // was later when the transfer began.
+  uint64_t log_bytes_before = 0;
+  bool was_stuck = false;  // its last transfer was abandoned
+
+  // When the transfer of a snapshot or of the old log began, or last advanced.
+  int64_t advanced_ms = 0;
 
   std::string shunned_for;  // kShunned: why
 
