@@ -1,5 +1,6 @@
 #include "coord/host/disk/snapshot_source.h"
 
+#include <cerrno>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -17,6 +18,18 @@
 #include "coord/storage/snapshot_reader.h"
 
 namespace quorate::server {
+namespace {
+
+// A shortage of descriptors or memory passes, and another snapshot would not
+// end it.
+bool IsFaultOfTheFile(const absl::Status& status) {
+  const storage::StorageError error = storage::StorageErrorOf(status);
+  return absl::IsNotFound(status) || absl::IsDataLoss(status) ||
+         (error.kind == storage::StorageErrorKind::kIo &&
+          error.error_number != ENOMEM);
+}
+
+}  // namespace
 
 DiskSnapshotSource::DiskSnapshotSource(const storage::MemberStorage& storage,
                                        OnLoss on_loss)
@@ -63,9 +76,7 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
     const absl::Status again = storage_.ReadSnapshot(zxid).status();
     if (absl::IsNotFound(again)) piece = again;
   }
-  if (absl::IsNotFound(piece.status()) || absl::IsDataLoss(piece.status())) {
-    on_loss_(zxid, piece.status());
-  }
+  if (IsFaultOfTheFile(piece.status())) on_loss_(zxid, piece.status());
   if (!piece.ok()) return piece.status();
   return MakeBytes(*std::move(piece));
 }

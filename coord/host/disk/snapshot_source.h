@@ -28,8 +28,8 @@ class DiskSnapshotSource final : public rpc::SnapshotSource {
  public:
   using OnLoss = std::function<void(consensus::Zxid, const absl::Status&)>;
 
-  // `on_loss` is called for a snapshot that is damaged or gone, also if it was
-  // given up on purpose. `storage` must outlive this.
+  // `on_loss` is called for a snapshot that is damaged, unreadable or gone,
+  // also if it was given up on purpose. `storage` must outlive this.
   DiskSnapshotSource(const storage::MemberStorage& storage, OnLoss on_loss);
 
   // Besides NotFound: kOutOfRange if the snapshot ends before, DataLoss if it

@@ -208,5 +208,26 @@ TEST_F(SnapshotWorkerTest, DamageIsReported) {
   EXPECT_EQ(damage.code(), absl::StatusCode::kDataLoss);
 }
 
+TEST_F(SnapshotWorkerTest, AnIoErrorIsReportedButAShortageIsNot) {
+  Take(1, Zxid(1, 5));
+  bool is_lost = false;
+  DiskSnapshotSource source(*on_disk_.storage,
+                            [&](Zxid, const absl::Status&) { is_lost = true; });
+  const uint64_t before = on_disk_.disk.calls();
+  ASSERT_TRUE(source.ReadSnapshot(Zxid(1, 5), 0, 12).ok());
+  const uint64_t calls = on_disk_.disk.calls() - before;
+  for (uint64_t call = 1; call <= calls; ++call) {
+    for (const int error : {EIO, EACCES, EMFILE, ENFILE, ENOMEM}) {
+      is_lost = false;
+      source.Close();
+      const uint64_t failing = on_disk_.disk.calls() + call;
+      on_disk_.disk.FailAt(failing, failing, error);
+      EXPECT_FALSE(source.ReadSnapshot(Zxid(1, 5), 0, 12).ok());
+      EXPECT_EQ(is_lost, error == EIO || error == EACCES)
+          << "errno " << error << " in call " << call;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate::server
