@@ -83,6 +83,8 @@ struct FreeState {
 struct Compact {
   consensus::Zxid zxid;
   std::vector<consensus::Zxid> snapshots_in_use;
+
+  bool operator==(const Compact&) const = default;
 };
 
 // A LogRead may be done on any thread, and is answered with

@@ -125,6 +125,7 @@ void Replica::Impl::Tick(int64_t elapsed_ms, int64_t wall_ms) {
   handshakes_.AdvanceConnecting();
   keeper_.CloseIfCutOff();
   FollowReadOnlyMode();
+  snapshots_.MakeRoomIfNeeded(disk_full_, now_ms_);
   snapshots_.MakePiece();
   snapshots_.TakeIfDue(*state_, now_ms_);
   TellDigest();

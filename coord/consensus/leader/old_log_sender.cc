@@ -42,6 +42,7 @@ void OldLogSender::Start(Progress& peer, const HistoryReply& history) {
   }
   peer.state = Progress::State::kSendingOldLog;
   peer.sent = shared;
+  peer.advanced_ms = state_.now_ms();
   peer.old_log = OldLogTransfer(TransferWindow(state_.options().max_batch_bytes,
                                                state_.options().heartbeat_ms));
 }
@@ -82,7 +83,7 @@ void OldLogSender::OnRead(const LogRead& read, std::vector<Record> records) {
   uint64_t bytes = 0;
   for (const Record& record : records) bytes += record.SizeBytes();
   peer.sent = records.back().zxid;
-  peer.sent_ms = state_.now_ms();
+  peer.sent_ms = peer.advanced_ms = state_.now_ms();
   peer.commit_sent = state_.commit();
   peer.old_log.Sent(peer.sent, bytes, state_.now_ms());
   if (state_.log().Contains(peer.sent)) {

@@ -105,6 +105,30 @@ TEST_F(OldLogSenderTest, SendsASnapshotIfTheDiskCannotHelp) {
   EXPECT_EQ(StateOfPeer(), Progress::State::kSnapshotting);
 }
 
+TEST_F(OldLogSenderTest, UsesTheOldLogOnlyWhileTheFollowerAdvances) {
+  const auto wait_while_it_answers = [&](int64_t ms) {
+    for (; ms > 0; ms -= 100) {
+      core_.Tick(100);
+      for (const uint64_t id : {2U, 3U}) {
+        core_.Step(
+            From(id, 1, kEnsemble, HeartbeatAck{1, 0, 0, Zxid(), Zxid(), 0}));
+      }
+      Settle(core_);
+    }
+  };
+  EXPECT_FALSE(IsOldLogInUse(core_.state()));
+  Returns(Zxid(1, 10));
+  for (int round = 0; round < 2; ++round) {
+    const Zxid sent = ServeReads();
+    wait_while_it_answers(15'000);
+    EXPECT_TRUE(IsOldLogInUse(core_.state()));
+    core_.Step(From(2, 1, kEnsemble, Ack{1, sent}));
+  }
+  wait_while_it_answers(6'000);
+  EXPECT_EQ(StateOfPeer(), Progress::State::kSendingOldLog);
+  EXPECT_FALSE(IsOldLogInUse(core_.state()));
+}
+
 // The log in memory begins long after the snapshot, and member 2 is empty.
 class OlderSnapshotTest : public OldLogSenderTest {
  protected:
@@ -131,6 +155,7 @@ class OlderSnapshotTest : public OldLogSenderTest {
     core_.Step(
         From(2, 1, kEnsemble,
              SnapshotAck{1, kSnapshot, core_.state().snapshot()->size_bytes}));
+    ASSERT_TRUE(IsOldLogInUse(core_.state()));
     const uint64_t ask = LastAsk(Settle(core_), {2});
     core_.Step(
         From(2, 1, kEnsemble, HistoryReply{1, ask, kSnapshot, kSnapshot, {}}));

@@ -46,6 +46,21 @@ std::set<Zxid> SnapshotsInUse(const CoreState& state) {
   return in_use;
 }
 
+bool IsOldLogInUse(const CoreState& state) {
+  const auto* leader = state.As<Leader>();
+  if (leader == nullptr) return false;
+  return std::ranges::any_of(leader->peers, [&](const auto& entry) {
+    const Progress& peer = entry.second;
+    const bool is_between_steps =
+        peer.state == Progress::State::kAsking && peer.advanced_ms != 0;
+    return (peer.state == Progress::State::kSendingOldLog ||
+            is_between_steps) &&
+           state.now_ms() - peer.advanced_ms < kStuckTransferMs &&
+           state.now_ms() - peer.last_heard_ms.value_or(leader->since_ms) <
+               state.configuration().limits().dead_ms;
+  });
+}
+
 void Compactor::SnapshotTaken(const SnapshotMeta& meta) {
   if (meta.zxid > log_.applied && state_.IsUnsafe()) return;  // rolled back
   QUORATE_CHECK(meta.zxid <= log_.applied);

@@ -16,6 +16,10 @@ namespace quorate::consensus {
 bool NeedsSnapshot(const CoreState& state);
 // Returns the snapshots that are being sent. The driver keeps their files.
 std::set<Zxid> SnapshotsInUse(const CoreState& state);
+// Whether a follower is catching up from the log on this member's disk, or has
+// just received its snapshot and may be about to. One that is dead or stuck
+// does not count.
+bool IsOldLogInUse(const CoreState& state);
 
 class Compactor {
  public:

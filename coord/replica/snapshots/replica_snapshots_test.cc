@@ -192,6 +192,23 @@ TEST(Snapshots, ThatFailAreTriedAgainLater) {
   EXPECT_EQ(harness.member(leader).counters().snapshots_taken, 1u);
 }
 
+TEST(Snapshots, ThatAreAllUnreadableAreReplacedWithPauses) {
+  Harness harness(1, SmallOptions());
+  const int leader = harness.Elect();
+  Fill(harness, harness.Open(leader, 600'000), 1, 120);
+  Replica& member = harness.member(leader);
+  const uint64_t before = member.counters().snapshots_taken;
+  const auto replaced_within = [&](int64_t ms) {
+    for (; ms > 0; ms -= kTickMs) {
+      member.SnapshotLost(member.core().snapshot()->zxid);
+      harness.Advance(kTickMs);
+    }
+    return member.counters().snapshots_taken - before;
+  };
+  EXPECT_EQ(replaced_within(500), 1u);
+  EXPECT_EQ(replaced_within(25'000), 3u);
+}
+
 // A member that starts applies for a while what the log in memory has already
 // forgotten. A snapshot of a state from then has to name its configuration.
 TEST(Snapshots, OfAStateBehindTheLogInMemoryCanBeLoaded) {

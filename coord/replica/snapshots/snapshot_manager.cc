@@ -1,16 +1,20 @@
 #include "coord/replica/snapshots/snapshot_manager.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "coord/consensus/log/durable_state.h"
 #include "coord/consensus/state/compaction.h"
+#include "coord/runtime/storage_error.h"
 
 namespace quorate::replica {
 
 // After a snapshot could not be written, the next is not tried before.
 constexpr int64_t kRetryMs = 10'000;
+// The time that the disk's threads get to remove files before that next try.
+constexpr int64_t kRemoveFilesMs = 1'000;
 
 SnapshotManager::SnapshotManager(const Options& options, consensus::Core& core,
                                  std::vector<Job>& jobs, Counters& counters)
@@ -18,9 +22,12 @@ SnapshotManager::SnapshotManager(const Options& options, consensus::Core& core,
       core_(core),
       jobs_(jobs),
       counters_(counters),
-      snapshotter_(options.snapshot_piece_bytes) {}
+      snapshotter_(options.snapshot_piece_bytes) {
+  if (const auto& newest = core.state().snapshot()) stored_ = newest->zxid;
+}
 
 void SnapshotManager::TakeIfDue(tree::StateMachine& state, int64_t now_ms) {
+  PauseIfReplacementIsLost(now_ms);
   if (!snapshotter_.IsIdle() || now_ms < snapshot_after_ms_) return;
   const uint64_t last_size = core_.state().snapshot().has_value()
                                  ? core_.state().snapshot()->size_bytes
@@ -34,6 +41,15 @@ void SnapshotManager::TakeIfDue(tree::StateMachine& state, int64_t now_ms) {
     return;
   }
   if (!Take(state).ok()) snapshot_after_ms_ = now_ms + kRetryMs;
+}
+
+// A disk that cannot read any snapshot back must not write them without end.
+void SnapshotManager::PauseIfReplacementIsLost(int64_t now_ms) {
+  if (replacement_.IsNone() || !core_.state().IsSnapshotLost(replacement_)) {
+    return;
+  }
+  replacement_ = consensus::Zxid();
+  snapshot_after_ms_ = now_ms + kRetryMs;
 }
 
 absl::Status SnapshotManager::Take(tree::StateMachine& state) {
@@ -77,6 +93,7 @@ void SnapshotManager::Published(consensus::Zxid zxid, uint64_t size_bytes) {
       snapshotter_.Published(zxid, size_bytes);
   if (!meta.has_value() || stopped_) return;
   ++counters_.snapshots_taken;
+  if (core_.state().IsSnapshotLost(stored_)) replacement_ = meta->zxid;
   core_.SnapshotTaken(*meta);
   GiveUpSuperseded(meta->zxid);
 }
@@ -84,32 +101,55 @@ void SnapshotManager::Published(consensus::Zxid zxid, uint64_t size_bytes) {
 void SnapshotManager::Failed(const absl::Status& status, int64_t now_ms) {
   if (!snapshotter_.Failed()) return;
   last_failure_ = status;
+  snapshot_lacks_room_ = storage::IsDiskFull(status);
   ++counters_.snapshots_failed;
   applied_bytes_ += snapshot_bytes_;
   snapshot_after_ms_ = now_ms + kRetryMs;
 }
 
+Compact SnapshotManager::CompactionUpTo(consensus::Zxid last) const {
+  std::set<consensus::Zxid> kept = consensus::SnapshotsInUse(core_.state());
+  // A follower that is being sent a snapshot needs the log after it next.
+  if (!kept.empty()) last = std::min(last, *kept.begin());
+  kept.insert(saves_.begin(), saves_.end());
+  // A newer one may reach the disk before this job does. Until that is
+  // reported, transfers and downloads begin with this one.
+  kept.insert(stored_);
+  return {last, {kept.begin(), kept.end()}};
+}
+
 // What the newest snapshot, which is on the disk, makes superfluous there.
 void SnapshotManager::GiveUpSuperseded(consensus::Zxid newest) {
-  auto in_use = consensus::SnapshotsInUse(core_.state());
-  consensus::Zxid last_dropped = std::min(core_.state().log().base(), newest);
-  // A follower that is being sent a snapshot needs the log after it next.
-  if (!in_use.empty()) last_dropped = std::min(last_dropped, *in_use.begin());
-  if (savers_ > 0) in_use.insert(saved_);
-  jobs_.emplace_back(Compact{last_dropped, {in_use.begin(), in_use.end()}});
+  stored_ = newest;
+  snapshot_lacks_room_ = false;
+  // Only the newest download is kept, or stalled ones could fill the disk.
+  if (!saves_.empty()) {
+    saves_.erase(saves_.begin(), saves_.lower_bound(*saves_.rbegin()));
+  }
+  jobs_.emplace_back(
+      CompactionUpTo(std::min(core_.state().log().base(), newest)));
+}
+
+void SnapshotManager::MakeRoomIfNeeded(bool is_log_full, int64_t now_ms) {
+  if ((!is_log_full && !snapshot_lacks_room_) || stored_.IsNone()) return;
+  Compact job = CompactionUpTo(
+      consensus::IsOldLogInUse(core_.state()) ? consensus::Zxid() : stored_);
+  if (job == made_room_) return;
+  made_room_ = job;
+  jobs_.emplace_back(std::move(job));
+  // Otherwise the log could use up the room before the next snapshot does.
+  if (snapshot_lacks_room_) {
+    snapshot_after_ms_ = std::min(snapshot_after_ms_, now_ms + kRemoveFilesMs);
+  }
 }
 
 void SnapshotManager::BeginSave(consensus::Zxid snapshot) {
-  if (snapshot < saved_) return;
-  if (snapshot > saved_) savers_ = 0;
-  saved_ = snapshot;
-  ++savers_;
+  saves_.insert(snapshot);
 }
 
 void SnapshotManager::EndSave(consensus::Zxid snapshot) {
-  if (snapshot != saved_ || savers_ == 0 || --savers_ > 0) return;
-  // Nothing of the log: the newest may still be on its way to the disk.
-  if (!stopped_) GiveUpSuperseded(consensus::Zxid());
+  if (saves_.extract(snapshot).empty() || saves_.contains(snapshot)) return;
+  if (!stopped_) jobs_.emplace_back(CompactionUpTo(consensus::Zxid()));
 }
 
 void SnapshotManager::AbandonOwn(int64_t now_ms) {

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -40,6 +41,11 @@ class SnapshotManager {
   void Failed(const absl::Status& status, int64_t now_ms);
   const absl::Status& last_failure() const { return last_failure_; }
 
+  // Superseded files usually go with the next snapshot, which a full disk may
+  // have no room for. So while the log or the last snapshot lacks room, this
+  // gives them up as soon as no transfer or download needs them.
+  void MakeRoomIfNeeded(bool is_log_full, int64_t now_ms);
+
   // Keeps a snapshot on the disk while an operator downloads it.
   void BeginSave(consensus::Zxid snapshot);
   void EndSave(consensus::Zxid snapshot);
@@ -71,6 +77,10 @@ class SnapshotManager {
   };
 
   void AbandonOwn(int64_t now_ms);
+  void PauseIfReplacementIsLost(int64_t now_ms);
+  // Returns the job that gives up older snapshots and the log up to `last`,
+  // except for what transfers and downloads need.
+  Compact CompactionUpTo(consensus::Zxid last) const;
   void GiveUpSuperseded(consensus::Zxid newest);
 
   const Options& options_;
@@ -79,8 +89,13 @@ class SnapshotManager {
   Counters& counters_;
   bool stopped_ = false;
   Snapshotter snapshotter_;
-  consensus::Zxid saved_;          // the newest that is being downloaded
-  size_t savers_ = 0;              // how many download it
+  // The newest snapshot that is known to be on the disk. The core learns of a
+  // received one before that.
+  consensus::Zxid stored_;
+  std::multiset<consensus::Zxid> saves_;  // the downloads that are kept
+  consensus::Zxid replacement_;           // was taken because one was lost
+  bool snapshot_lacks_room_ = false;
+  Compact made_room_;              // the last job of MakeRoomIfNeeded()
   uint64_t applied_bytes_ = 0;     // of log, since the last snapshot
   uint64_t snapshot_bytes_ = 0;    // the same, when the current one began
   int64_t snapshot_after_ms_ = 0;  // the earliest time after a failure
