@@ -87,10 +87,13 @@ void SteadyClients::Ask(Client& client) {
 }
 
 void SteadyClients::SendProbe(int member, size_t bytes) {
+  SendProbe(member, tree::SetDataRequest{"/", std::string(bytes, 'x')});
+}
+
+void SteadyClients::SendProbe(int member, const tree::RequestBody& body) {
   const replica::ConnectionId call = {++last_connection_};
   probes_.insert(call);
-  const replica::WriteRequest write = {
-      .body = tree::SetDataRequest{"/", std::string(bytes, 'x')}};
+  const replica::WriteRequest write = {.body = body};
   ensemble_.member(member).Feed([&](replica::Replica& replica) {
     replica.SubmitCall(call, {}, {}, {.body = write});
   });

@@ -31,6 +31,7 @@ class SteadyClients {
 
   // Sends a write without a session to a running member.
   void SendProbe(int member, size_t bytes);
+  void SendProbe(int member, const tree::RequestBody& body);
   // Probes sent so far no longer count for HasProbeSucceeded().
   void ForgetProbes();
   bool HasProbeSucceeded() const { return has_probe_succeeded_; }
