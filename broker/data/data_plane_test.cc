@@ -191,6 +191,26 @@ TEST_F(DataPlaneTest, AFollowerWithoutAThreadAsksForTheImageAgain) {
   EXPECT_EQ(LogOf(2), LogOf(1));
 }
 
+TEST_F(DataPlaneTest, IgnoresAnImageWithALowerEpochOrVersion) {
+  CreateTopic();
+  controller_.SetHears(1, false);
+  const ClusterImage base = *planes_[1]->image();
+  const auto is_applied = [&](int64_t epoch, uint64_t version) {
+    auto image = std::make_shared<ClusterImage>(base);
+    image->controller.controller_epoch += epoch;
+    image->version = version;
+    EXPECT_EQ(planes_[1]->ApplyImage(image), absl::OkStatus());
+    return planes_[1]->image() == image;
+  };
+  EXPECT_TRUE(is_applied(/*epoch=*/2, /*version=*/5));
+  EXPECT_FALSE(is_applied(2, 4));
+  EXPECT_FALSE(is_applied(1, 9));
+  // A controller repeats an image until the broker has made all of its logs.
+  EXPECT_TRUE(is_applied(2, 5));
+  // Each controller counts its versions from the start.
+  EXPECT_TRUE(is_applied(3, 1));
+}
+
 TEST_F(DataPlaneTest, FetchWaitsForWhatIsCommitted) {
   CreateTopic();
   auto waiting = FetchLater(1, 0, 30'000);
