@@ -24,6 +24,8 @@
 #include <vector>
 
 #include "tests/faults/checkers/call.h"
+#include "tests/faults/checkers/controllers.h"
+#include "tests/faults/checkers/in_sync.h"
 #include "tests/faults/checkers/verdict.h"
 
 namespace quorate::faults {
@@ -77,6 +79,10 @@ struct BrokerHistory {
   std::vector<DeadMessage> letters = {};  // all that ever were in the queue
   std::vector<PartitionEnd> ends = {};
   Call last_read = {};  // of `log`
+  // For CheckControllers() and CheckInSync().
+  std::vector<ControllerPoll> controllers = {};
+  std::vector<InSyncSet> in_sync_sets = {};
+  Call in_sync_wait = {};
 };
 
 Verdict CheckBrokerLog(const BrokerHistory& history);

@@ -8,10 +8,12 @@
 #include "tests/faults/checkers/broker_log.h"
 #include "tests/faults/checkers/call.h"
 #include "tests/faults/checkers/commands.h"
+#include "tests/faults/checkers/controllers.h"
 #include "tests/faults/checkers/effects.h"
 #include "tests/faults/checkers/ephemerals.h"
 #include "tests/faults/checkers/fenced_lock.h"
 #include "tests/faults/checkers/group_offsets.h"
+#include "tests/faults/checkers/in_sync.h"
 #include "tests/faults/checkers/membership.h"
 #include "tests/faults/checkers/multi.h"
 #include "tests/faults/checkers/never_back.h"
@@ -85,6 +87,9 @@ WORDS(MessageEnd, {{MessageEnd::kOpen, "open"},
 FIELDS(SentMessage, producer, message, topic, partition, end, offset, call)
 FIELDS(PartitionEnd, call, topic, partition, offset)
 FIELDS(ReadMessage, topic, partition, offset, message)
+FIELDS(ControllerClaim, broker, epoch)
+FIELDS(ControllerPoll, call, claims)
+FIELDS(InSyncSet, asked_broker, topic, partition, replicas, in_sync)
 FIELDS(Effect, message, call)
 FIELDS(DeadMessage, message, attempts, replays, replayed)
 
@@ -134,6 +139,8 @@ void ForEachList(History& history, Take take) {
     take("log", history.log);
     take("letter", history.letters);
     take("end", history.ends);
+    take("controllers", history.controllers);
+    take("in_sync_set", history.in_sync_sets);
   }
   if constexpr (requires { history.effects; }) {
     take("effect", history.effects);

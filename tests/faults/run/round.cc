@@ -209,8 +209,8 @@ class Round {
       }
       tell_(absl::StrCat("judging ", one.name));
       facts.verdict = one.workload->Check(circumstances);
-      if (was_healing_interrupted_ &&
-          facts.verdict.answer == Answer::kUnknown) {
+      // No deadline has begun to run if the healing was not completed.
+      if (was_healing_interrupted_ && facts.verdict.basis == Basis::kTiming) {
         tell_(absl::StrCat(one.name, " is left out: ", facts.verdict.why));
         continue;
       }

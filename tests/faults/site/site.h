@@ -141,6 +141,7 @@ class Site {
   std::vector<std::string> BrokerEndpoints() const;
   // "HOST:PORT" past all links, for who only looks.
   std::string DirectAddressOf(Node node) const;
+  std::string MetricsAddressOf(Node broker) const;  // likewise
   // What a member says of itself, and a broker of its cluster, asked past all
   // links. Any error: it does not answer within three seconds.
   absl::StatusOr<coord::v1::StatusResponse> LookAtMember(Node member) const;

@@ -78,6 +78,14 @@ std::string Site::DirectAddressOf(Node node) const {
   return PlaceOf(node).direct;
 }
 
+// BrokerFlags() puts the metrics on the node's second port.
+std::string Site::MetricsAddressOf(Node broker) const {
+  const Links::Place place = PlaceOf(broker);
+  const std::string& listen = place.zookeeper_listen;
+  return place.direct.substr(0, place.direct.rfind(':')) +
+         listen.substr(listen.rfind(':'));
+}
+
 std::vector<Node> Site::NodesBetween(Node first, Node last) const {
   const absl::MutexLock lock(&mutex_);
   std::vector<Node> nodes;

@@ -14,6 +14,7 @@ folder_library(
         "//coord/client",
         "//coord/client/recipes",
         "//coord/runtime",
+        "//coord/runtime/tls",
         "//coord/zookeeper/protocol",
         "//proto/coord/v1:admin_proto",
         "//tests/faults/checkers",
@@ -22,6 +23,7 @@ folder_library(
         "//tools/cluster",
         "//tools/cluster:process",
         "//tools/common",
+        "//tools/zookeeper",
         "@org_apache_zookeeper//:zookeeper_mt",
     ],
 )
