@@ -1,4 +1,4 @@
-load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests")
+load("//tools/build_rules:defs.bzl", "folder_library", "folder_tests", "library")
 
 folder_library(
     name = "image",
@@ -9,6 +9,7 @@ folder_library(
         "rules",
         "znodes",
     ],
+    exclude = ["failover_guard.h"],
     grpc = True,
     deps = [
         "//broker/error",
@@ -17,6 +18,12 @@ folder_library(
         "//coord/runtime",
         "//proto/broker/v1:types_proto",
     ],
+)
+
+# Separate, because the client library does not need it.
+library(
+    name = "failover_guard",
+    hdrs = ["failover_guard.h"],
 )
 
 folder_tests(

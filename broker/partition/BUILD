@@ -14,6 +14,7 @@ folder_library(
     deps = [
         "//broker/error",
         "//broker/image",
+        "//broker/image:failover_guard",
         "//broker/log",
         "//broker/record",
         "//coord/base",
