@@ -22,11 +22,10 @@ namespace {
 
 // A shortage of descriptors or memory passes, and another snapshot would not
 // end it.
-bool IsFaultOfTheFile(const absl::Status& status) {
+bool IsIoError(const absl::Status& status) {
   const storage::StorageError error = storage::StorageErrorOf(status);
-  return absl::IsNotFound(status) || absl::IsDataLoss(status) ||
-         (error.kind == storage::StorageErrorKind::kIo &&
-          error.error_number != ENOMEM);
+  return error.kind == storage::StorageErrorKind::kIo &&
+         error.error_number != ENOMEM;
 }
 
 }  // namespace
@@ -54,6 +53,7 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
                                                        uint64_t offset,
                                                        uint64_t length) {
   absl::StatusOr<std::string> piece;
+  bool keeps_failing = false;
   {
     const absl::MutexLock lock(&mutex_);
     absl::StatusOr<storage::SnapshotReader*> reader = Find(zxid);
@@ -69,6 +69,11 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
     } else {
       piece = (*reader)->Read(offset, length);
     }
+    if (piece.ok()) {
+      io_errors_.erase({zxid, offset});
+    } else if (IsIoError(piece.status())) {
+      keeps_failing = ++io_errors_[{zxid, offset}] >= kMaxIoErrors;
+    }
   }
   if (storage::StorageErrorOf(piece.status()).kind ==
       storage::StorageErrorKind::kDamaged) {
@@ -76,7 +81,10 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
     const absl::Status again = storage_.ReadSnapshot(zxid).status();
     if (absl::IsNotFound(again)) piece = again;
   }
-  if (IsFaultOfTheFile(piece.status())) on_loss_(zxid, piece.status());
+  if (absl::IsNotFound(piece.status()) || absl::IsDataLoss(piece.status()) ||
+      keeps_failing) {
+    on_loss_(zxid, piece.status());
+  }
   if (!piece.ok()) return piece.status();
   return MakeBytes(*std::move(piece));
 }
@@ -84,6 +92,7 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
 void DiskSnapshotSource::Close() {
   const absl::MutexLock lock(&mutex_);
   open_.clear();
+  io_errors_.clear();
 }
 
 }  // namespace quorate::server

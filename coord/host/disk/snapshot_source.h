@@ -10,7 +10,9 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
+#include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -27,6 +29,10 @@ namespace quorate::server {
 class DiskSnapshotSource final : public rpc::SnapshotSource {
  public:
   using OnLoss = std::function<void(consensus::Zxid, const absl::Status&)>;
+
+  // A snapshot counts as lost once the same piece has had this many I/O errors
+  // in a row. An error may pass, and the disk may have no room for another.
+  static constexpr int kMaxIoErrors = 4;
 
   // `on_loss` is called for a snapshot that is damaged, unreadable or gone,
   // also if it was given up on purpose. `storage` must outlive this.
@@ -54,6 +60,9 @@ class DiskSnapshotSource final : public rpc::SnapshotSource {
   absl::Mutex mutex_;
   // Last used first.
   std::list<std::unique_ptr<storage::SnapshotReader>> open_
+      ABSL_GUARDED_BY(mutex_);
+  // By snapshot and offset.
+  std::map<std::pair<consensus::Zxid, uint64_t>, int> io_errors_
       ABSL_GUARDED_BY(mutex_);
 };
 

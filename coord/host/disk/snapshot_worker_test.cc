@@ -208,23 +208,40 @@ TEST_F(SnapshotWorkerTest, DamageIsReported) {
   EXPECT_EQ(damage.code(), absl::StatusCode::kDataLoss);
 }
 
-TEST_F(SnapshotWorkerTest, AnIoErrorIsReportedButAShortageIsNot) {
+TEST_F(SnapshotWorkerTest, OnlyALastingIoErrorIsReported) {
   Take(1, Zxid(1, 5));
-  bool is_lost = false;
-  DiskSnapshotSource source(*on_disk_.storage,
-                            [&](Zxid, const absl::Status&) { is_lost = true; });
-  const uint64_t before = on_disk_.disk.calls();
-  ASSERT_TRUE(source.ReadSnapshot(Zxid(1, 5), 0, 12).ok());
-  const uint64_t calls = on_disk_.disk.calls() - before;
-  for (uint64_t call = 1; call <= calls; ++call) {
-    for (const int error : {EIO, EACCES, EMFILE, ENFILE, ENOMEM}) {
-      is_lost = false;
-      source.Close();
-      const uint64_t failing = on_disk_.disk.calls() + call;
-      on_disk_.disk.FailAt(failing, failing, error);
-      EXPECT_FALSE(source.ReadSnapshot(Zxid(1, 5), 0, 12).ok());
-      EXPECT_EQ(is_lost, error == EIO || error == EACCES)
-          << "errno " << error << " in call " << call;
+  for (const int error : {EIO, EACCES, EMFILE, ENFILE, ENOMEM}) {
+    bool is_lost = false;
+    DiskSnapshotSource source(
+        *on_disk_.storage, [&](Zxid, const absl::Status&) { is_lost = true; });
+    const auto fail_reads = [&](int count, uint64_t offset) {
+      on_disk_.disk.FailAt(1, UINT64_MAX, error);
+      for (int i = 0; i < count; ++i) {
+        EXPECT_FALSE(source.ReadSnapshot(Zxid(1, 5), offset, 1).ok());
+      }
+      on_disk_.disk.FailAt(0, 0, 0);
+    };
+    fail_reads(DiskSnapshotSource::kMaxIoErrors - 1, 0);
+    fail_reads(DiskSnapshotSource::kMaxIoErrors - 1, 1);
+    EXPECT_FALSE(is_lost);
+    fail_reads(1, 0);
+    EXPECT_EQ(is_lost, error == EIO || error == EACCES) << "errno " << error;
+  }
+}
+
+TEST_F(SnapshotWorkerTest, AGoodReadEndsASeriesOfIoErrors) {
+  Take(1, Zxid(1, 5));
+  DiskSnapshotSource source(
+      *on_disk_.storage, [](Zxid, const absl::Status& why) { FAIL() << why; });
+  // Two other snapshots displace the open file, and with it the cached block.
+  Take(2, Zxid(1, 6));
+  Take(3, Zxid(1, 7));
+  for (int i = 0; i < 2 * DiskSnapshotSource::kMaxIoErrors; ++i) {
+    on_disk_.disk.FailAt(1, UINT64_MAX, EIO);
+    EXPECT_FALSE(source.ReadSnapshot(Zxid(1, 5), 0, 1).ok());
+    on_disk_.disk.FailAt(0, 0, 0);
+    for (const Zxid zxid : {Zxid(1, 5), Zxid(1, 6), Zxid(1, 7)}) {
+      EXPECT_TRUE(source.ReadSnapshot(zxid, 0, 1).ok());
     }
   }
 }
