@@ -1,9 +1,11 @@
 // A real controller whose syncs never return.
 
+#include <csignal>
 #include <memory>
 
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "broker/image/znodes.h"
 #include "broker/server/testing/test_broker.h"
 #include "coord/client/types.h"
 #include "gtest/gtest.h"
@@ -13,7 +15,7 @@
 namespace quorate::broker {
 namespace {
 
-TEST(BrokerdHungDiskTest, TheControllerWorksWhileItsPinCannotBeSaved) {
+TEST(BrokerdHungDiskTest, TheControllerWorksOnButDoesNotRegisterAgain) {
   Ensemble ensemble(1);
   TestBroker controller(1, ensemble.endpoints());
   TestBroker newcomer(2, ensemble.endpoints());
@@ -30,12 +32,27 @@ TEST(BrokerdHungDiskTest, TheControllerWorksWhileItsPinCannotBeSaved) {
 
   // Without topics, the pin is the only file that a ready broker syncs.
   disk->SetSyncDelay(absl::Hours(1));
-  ASSERT_TRUE(ensemble.Open()->Write(client::Create{"/raises-the-pin"}).ok());
+  const auto session = ensemble.Open();
+  ASSERT_TRUE(session->Write(client::Create{"/raises-the-pin"}).ok());
   ASSERT_TRUE(Eventually([&] { return disk->struck().syncs_delayed > 0; }));
 
   // A broker becomes ready only with an image from the controller.
   newcomer.Start();
-  EXPECT_TRUE(newcomer.WaitUntilReady()) << newcomer.process().Stderr();
+  ASSERT_TRUE(newcomer.WaitUntilReady()) << newcomer.process().Stderr();
+
+  // Its session expires. It then gets as much time to register again as the
+  // other broker needs for a whole restart.
+  const auto is_registered = [&] {
+    return session->GetData(BrokerPath(1)).ok();
+  };
+  controller.process().Kill(SIGSTOP);
+  ASSERT_TRUE(Eventually([&] { return !is_registered(); }));
+  controller.process().Kill(SIGCONT);
+  ASSERT_TRUE(Eventually(
+      [&] { return controller.Metric("quorate_broker_is_controller") == 0; }));
+  newcomer.Start();
+  ASSERT_TRUE(newcomer.WaitUntilReady()) << newcomer.process().Stderr();
+  EXPECT_FALSE(is_registered());
 }
 
 }  // namespace

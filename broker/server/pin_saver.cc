@@ -20,6 +20,10 @@ bool PinSaver::IsStalled(int64_t now_ms) const {
   return writing_since_ms_ && now_ms - *writing_since_ms_ >= kStallMs;
 }
 
+void PinSaver::AwaitSaved() const {
+  absl::MutexLock lock(&mutex_, absl::Condition(this, &PinSaver::IsIdle));
+}
+
 void PinSaver::Stop() {
   // The executor drops a task that has not begun.
   writer_.Stop();

@@ -36,10 +36,16 @@ class PinSaver {
   // value of MonotonicMs().
   bool IsStalled(int64_t now_ms) const ABSL_LOCKS_EXCLUDED(mutex_);
 
+  // Waits until no write is pending or running.
+  void AwaitSaved() const ABSL_LOCKS_EXCLUDED(mutex_);
+
   // Waits until the last pin is written. It may be called again.
   void Stop() ABSL_LOCKS_EXCLUDED(mutex_);
 
  private:
+  bool IsIdle() const ABSL_SHARED_LOCKS_REQUIRED(mutex_) {
+    return !unsaved_ && !writing_since_ms_;
+  }
   void WriteUnsaved() ABSL_LOCKS_EXCLUDED(mutex_);
 
   const std::function<void(const client::Pin&)> write_;

@@ -45,6 +45,16 @@ TEST_F(PinSaverTest, WritesTheLastPinOnceWhenItStops) {
   EXPECT_EQ(written_, std::vector<uint64_t>({1}));
 }
 
+TEST_F(PinSaverTest, AwaitsTheRunningAndThePendingWrite) {
+  saver_.AwaitSaved();
+  saver_.Save({"ensemble", 1});
+  write_has_begun_.WaitForNotification();
+  saver_.Save({"ensemble", 2});
+  disk_is_healed_.Notify();
+  saver_.AwaitSaved();
+  EXPECT_EQ(written_, std::vector<uint64_t>({1, 2}));
+}
+
 TEST_F(PinSaverTest, IsStalledOnlyDuringALongWrite) {
   const int64_t before_ms = MonotonicMs();
   EXPECT_FALSE(saver_.IsStalled(before_ms + PinSaver::kStallMs));
