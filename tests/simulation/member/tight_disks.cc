@@ -269,8 +269,21 @@ class TightRun {
                     absl::StrCat("member ", index,
                                  " is full, but keeps superseded files"));
     }
+    Enlarge(index);
+  }
+
+  // Such a leader takes writes, but cannot bring a follower up to date.
+  void RelieveLeaderWithoutRoomForASnapshot() {
+    const int leader = ensemble_.Leader();
+    if (leader < 0 || IsFull(leader)) return;
+    const auto free_bytes =
+        ensemble_.member(leader).disk().FreeBytes(WholeMember::kDirectory);
+    if (free_bytes.value_or(0) < kTreeBytes + kSegmentBytes) Enlarge(leader);
+  }
+
+  void Enlarge(int index) {
     if (sabotage_ == TightDisksSabotage::kNoMoreRoom) return;
-    disk.SetCapacity(2 * kEnoughBytes);
+    ensemble_.member(index).disk().SetCapacity(2 * kEnoughBytes);
     result_.was_enlarged = true;
   }
 
@@ -285,6 +298,9 @@ class TightRun {
       if (ensemble_.member(index).running()) clients_->SendProbe(index, 1);
       Wait(10 * kTurn);
       for (int i = 0; i < voters_; ++i) RelieveIfFullForLong(i);
+      if (end - world_.now() < 60 * kSecond) {
+        RelieveLeaderWithoutRoomForASnapshot();
+      }
     }
   }
 

@@ -8,8 +8,8 @@
 //                   fills.
 //   keeps_files     The files of each running transfer and backup exist.
 //   gives_up_files  Once those have ended, no full disk has a superseded file.
-//   writes_resume   Then each voter takes a write. Only a volume that is full
-//                   of needed files is enlarged for that.
+//   writes_resume   Then each voter takes a write. A volume is enlarged only if
+//                   its needed files leave no room for the log or a snapshot.
 
 #ifndef QUORATE_TESTS_SIMULATION_MEMBER_TIGHT_DISKS_H_
 #define QUORATE_TESTS_SIMULATION_MEMBER_TIGHT_DISKS_H_
