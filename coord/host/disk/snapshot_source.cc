@@ -72,6 +72,7 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
     if (piece.ok()) {
       io_errors_.erase({zxid, offset});
     } else if (IsIoError(piece.status())) {
+      io_errors_.erase(io_errors_.begin(), io_errors_.lower_bound({zxid, 0}));
       keeps_failing = ++io_errors_[{zxid, offset}] >= kMaxIoErrors;
     }
   }
@@ -92,7 +93,6 @@ absl::StatusOr<Bytes> DiskSnapshotSource::ReadSnapshot(consensus::Zxid zxid,
 void DiskSnapshotSource::Close() {
   const absl::MutexLock lock(&mutex_);
   open_.clear();
-  io_errors_.clear();
 }
 
 }  // namespace quorate::server

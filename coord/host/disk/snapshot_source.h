@@ -61,7 +61,7 @@ class DiskSnapshotSource final : public rpc::SnapshotSource {
   // Last used first.
   std::list<std::unique_ptr<storage::SnapshotReader>> open_
       ABSL_GUARDED_BY(mutex_);
-  // By snapshot and offset.
+  // By snapshot and offset. An error makes those of older snapshots obsolete.
   std::map<std::pair<consensus::Zxid, uint64_t>, int> io_errors_
       ABSL_GUARDED_BY(mutex_);
 };

@@ -224,6 +224,7 @@ TEST_F(SnapshotWorkerTest, OnlyALastingIoErrorIsReported) {
     fail_reads(DiskSnapshotSource::kMaxIoErrors - 1, 0);
     fail_reads(DiskSnapshotSource::kMaxIoErrors - 1, 1);
     EXPECT_FALSE(is_lost);
+    source.Close();  // as after each backup
     fail_reads(1, 0);
     EXPECT_EQ(is_lost, error == EIO || error == EACCES) << "errno " << error;
   }
@@ -233,16 +234,12 @@ TEST_F(SnapshotWorkerTest, AGoodReadEndsASeriesOfIoErrors) {
   Take(1, Zxid(1, 5));
   DiskSnapshotSource source(
       *on_disk_.storage, [](Zxid, const absl::Status& why) { FAIL() << why; });
-  // Two other snapshots displace the open file, and with it the cached block.
-  Take(2, Zxid(1, 6));
-  Take(3, Zxid(1, 7));
   for (int i = 0; i < 2 * DiskSnapshotSource::kMaxIoErrors; ++i) {
     on_disk_.disk.FailAt(1, UINT64_MAX, EIO);
     EXPECT_FALSE(source.ReadSnapshot(Zxid(1, 5), 0, 1).ok());
     on_disk_.disk.FailAt(0, 0, 0);
-    for (const Zxid zxid : {Zxid(1, 5), Zxid(1, 6), Zxid(1, 7)}) {
-      EXPECT_TRUE(source.ReadSnapshot(zxid, 0, 1).ok());
-    }
+    EXPECT_TRUE(source.ReadSnapshot(Zxid(1, 5), 0, 1).ok());
+    source.Close();  // The next read must reach the disk.
   }
 }
 
