@@ -347,6 +347,25 @@ TEST(CoreSnapshotTest, ALostSnapshotIsReplacedEvenIfNobodyWrites) {
   EXPECT_GT(*SnapshotsInUse(core.state()).begin(), lost);
 }
 
+TEST(CoreSnapshotTest, ALostSnapshotIsTriedAgainIfNoneReplacesIt) {
+  Options options = OptionsOf(1);
+  options.retained_log_bytes = 0;
+  BusyLeader leader(options, 5);
+  leader.has_room = false;
+  Core& core = leader.core;
+  const Zxid lost = core.state().snapshot()->zxid;
+  for (int round = 0; round < 2; ++round) {
+    core.SnapshotLost(lost);
+    leader.Write();
+    AnswerAsEmpty(core, 2, leader.ask);
+    for (int i = 0; i < 95; ++i) leader.Write();
+    EXPECT_TRUE(SnapshotsInUse(core.state()).empty());
+    EXPECT_TRUE(NeedsSnapshot(core.state()));
+    for (int i = 0; i < 10; ++i) leader.Write();
+    EXPECT_EQ(SnapshotsInUse(core.state()), std::set<Zxid>{lost});
+  }
+}
+
 TEST(CoreSnapshotTest, AVoterDoesNotWaitForALearner) {
   Options options = OptionsOf(1);
   options.retained_log_bytes = 0;
