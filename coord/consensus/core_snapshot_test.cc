@@ -336,34 +336,33 @@ TEST(CoreSnapshotTest, ALostSnapshotIsReplacedEvenIfNobodyWrites) {
   const Zxid lost = core.state().snapshot()->zxid;
   core.SnapshotLost(lost);
   core.Tick(100);
-  AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
-  EXPECT_TRUE(SnapshotsInUse(core.state()).empty());
+  Settle(core);
   core.Step(From(3, 1, kEnsemble, Ack{1, core.state().log().last()}));
   Settle(core);
   ASSERT_TRUE(NeedsSnapshot(core.state()));
   TakeSnapshot(core);
   core.Tick(100);
+  AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
   ASSERT_EQ(SnapshotsInUse(core.state()).size(), 1u);
   EXPECT_GT(*SnapshotsInUse(core.state()).begin(), lost);
 }
 
-TEST(CoreSnapshotTest, ALostSnapshotIsTriedAgainIfNoneReplacesIt) {
+TEST(CoreSnapshotTest, ALostSnapshotIsSentUntilItIsReplaced) {
   Options options = OptionsOf(1);
   options.retained_log_bytes = 0;
   BusyLeader leader(options, 5);
   leader.has_room = false;
   Core& core = leader.core;
   const Zxid lost = core.state().snapshot()->zxid;
-  for (int round = 0; round < 2; ++round) {
-    core.SnapshotLost(lost);
-    leader.Write();
-    AnswerAsEmpty(core, 2, leader.ask);
-    for (int i = 0; i < 95; ++i) leader.Write();
-    EXPECT_TRUE(SnapshotsInUse(core.state()).empty());
-    EXPECT_TRUE(NeedsSnapshot(core.state()));
-    for (int i = 0; i < 10; ++i) leader.Write();
-    EXPECT_EQ(SnapshotsInUse(core.state()), std::set<Zxid>{lost});
-  }
+  core.SnapshotLost(lost);
+  for (int i = 0; i < 300; ++i) leader.Write();
+  EXPECT_EQ(SnapshotsInUse(core.state()), std::set<Zxid>{lost});
+
+  // A new transfer begins with it too.
+  core.Step(From(2, 1, kEnsemble, SnapshotAck{1, lost, 5}));
+  AnswerAsEmpty(core, 2, LastAsk(Settle(core), {2}));
+  EXPECT_EQ(SnapshotsInUse(core.state()), std::set<Zxid>{lost});
+  EXPECT_TRUE(NeedsSnapshot(core.state()));
 }
 
 TEST(CoreSnapshotTest, AVoterDoesNotWaitForALearner) {

@@ -22,9 +22,6 @@ constexpr uint64_t kInstalledBytesPerMs = 10'000;
 // sent. A slower follower could not keep up with the log either.
 constexpr uint64_t kMostLogPerSnapshot = 4;
 
-// A follower waits this long for the replacement of a lost snapshot.
-constexpr int64_t kRetryLostSnapshotMs = 10'000;
-
 // On a slow link, a chunk is late rather than lost, and copies would hold up
 // the next one. So each copy doubles the time.
 int64_t ResendMs(const Progress& peer, int64_t heartbeat_ms) {
@@ -47,13 +44,6 @@ int64_t StuckMs(const Progress& peer, uint64_t chunk_bytes) {
 void SnapshotSender::Start(Progress& peer) {
   peer.state = Progress::State::kSnapshotDue;
   if (!TakeSlot(peer)) return;
-  // A replacement needs room and a later commit, which may need this follower.
-  // The fault may have passed; if not, the driver reports it again.
-  if (state_.now_ms() - peer.asked_ms >= kRetryLostSnapshotMs &&
-      state_.snapshot().has_value() &&
-      state_.IsSnapshotLost(state_.snapshot()->zxid)) {
-    state_.mutable_log().lost_snapshot.reset();
-  }
   const LeaderView view(state_, leader_);
   if (!view.SnapshotIsFit() && !view.MaySendOlderSnapshot(peer)) {
     // The driver takes one of what is committed. If all UNSAFE members wait for
@@ -118,8 +108,12 @@ void SnapshotSender::SendChunks(Progress& peer) {
 
 void SnapshotSender::Tick(Progress& peer) {
   const int64_t heard = peer.last_heard_ms.value_or(leader_.since_ms);
+  // A lost snapshot is tried until it is replaced. The fault may pass, and a
+  // replacement needs room and a later commit, which may need this follower.
+  const bool is_replaced = state_.IsSnapshotLost(peer.snapshot.zxid) &&
+                           state_.snapshot()->zxid > peer.snapshot.zxid;
   if (state_.now_ms() - heard >= state_.configuration().limits().dead_ms ||
-      state_.IsSnapshotLost(peer.snapshot.zxid)) {
+      is_replaced) {
     Synchroniser(state_).AskHistory(peer);
     return;
   }
