@@ -2,6 +2,7 @@
 // 4, 6, 18 and 21).
 // These tests cover section 3.8 of Ongaro's thesis.
 
+#include <cstdint>
 #include <string>
 
 #include "coord/consensus/testing/test_roles.h"
@@ -48,6 +49,47 @@ TEST(RestartPromise, TheCommitPointIsStoredOncePerTimeoutIfItHasMoved) {
   EXPECT_FALSE(Elapse(leader, 1000, {2}).has_written);
 }
 
+// Returns the time between two stores of the commit point under steady writes.
+int64_t StoreIntervalMs(int64_t fsync_ms) {
+  TestDriver leader = AsLeader();
+  leader.core().ReportFsync(fsync_ms);
+  const auto await_store = [&] {
+    const std::string before = StoredCommit(leader);
+    while (StoredCommit(leader) == before && leader.state().now_ms() < 99'000) {
+      leader.Propose();
+      Elapse(leader, kDefaultHeartbeatMs, {2});
+    }
+    return leader.state().now_ms();
+  };
+  const int64_t first_ms = await_store();
+  return await_store() - first_ms;
+}
+
+TEST(RestartPromise, ASlowDiskStoresTheCommitPointLessOften) {
+  EXPECT_EQ(StoreIntervalMs(25), 500);
+  EXPECT_EQ(StoreIntervalMs(100), 2'000);
+  EXPECT_EQ(StoreIntervalMs(1'200), 24'000);
+  EXPECT_EQ(StoreIntervalMs(600'000), 30'000);
+}
+
+TEST(RestartPromise, TheCommitPointIsStoredOnceTheDiskRecoversOrOnRequest) {
+  for (const bool recovers : {true, false}) {
+    TestDriver leader = AsLeader();
+    leader.Tick(100);
+    leader.core().ReportFsync(60'000);
+    leader.Propose();
+    Elapse(leader, 1000, {2});
+    EXPECT_EQ(StoredCommit(leader), "2:0");
+    if (recovers) {
+      leader.core().ReportFsync(1);
+    } else {
+      leader.core().StoreCommit();  // as at a clean stop
+    }
+    Elapse(leader, 100, {2});
+    EXPECT_EQ(StoredCommit(leader), "2:1");
+  }
+}
+
 TEST(RestartPromise, TheStoredCommitPointNeverPassesTheSyncedLog) {
   TestDriver member = AsFollower();
   member.StallDisk();
@@ -55,6 +97,15 @@ TEST(RestartPromise, TheStoredCommitPointNeverPassesTheSyncedLog) {
   member.Tick(100);
   member.Sync();
   EXPECT_EQ(StoredCommit(member), "2:1");
+}
+
+TEST(RestartPromise, AMemberReportsTheTimeSinceItsLastStart) {
+  TestDriver member = AsFollower();
+  Elapse(member, 300);
+  member.Restart();
+  member.Tick(100);
+  const Effects effects = member.Receive(2, Heartbeat{2, {}});
+  EXPECT_EQ(effects.Sent<HeartbeatAck>().value().uptime_ms, 100);
 }
 
 TEST(RestartPromise, NothingIsWrittenAfterTheStorageHasFailed) {

@@ -41,7 +41,7 @@ class LogWriter {
   void HandOutCommitted();
   // Puts the commit point into the output's hard state.
   void StoreCommit();
-  // The same, but only once in an election timeout.
+  // The same, but at most once in an election timeout.
   void StoreCommitIfDue();
 
  private:
