@@ -203,6 +203,41 @@ TEST_F(MemberStorageTest, InstallTakesThePlaceOfTheLog) {
   EXPECT_EQ(*(*storage_->ReadSnapshot(Zxid(5, 3)))->Read(0, 10), "abcdef");
 }
 
+TEST_F(MemberStorageTest, AnIncomingSnapshotSurvivesItsDeletion) {
+  const Zxid zxid(5, 3);
+  const std::string first(600'000, 'a');
+  Batch batch;
+  batch.snapshot_pieces = {{zxid, 0, MakeBytes(first)}};
+  ASSERT_TRUE(storage_->Write(batch).ok());
+  ASSERT_TRUE(disk_.Remove("d/incoming.tmp").ok());
+  batch.snapshot_pieces = {{zxid, first.size(), MakeBytes("b")}};
+  batch.install_snapshot =
+      SnapshotInfo{.zxid = zxid, .meta = "m", .size_bytes = first.size() + 1};
+  // At first, the disk has space for only a part of the copy.
+  disk_.SetCapacity(300'000);
+  ASSERT_TRUE(IsDiskFull(storage_->Write(batch)));
+  disk_.SetCapacity(10'000'000);
+  ASSERT_EQ(storage_->Write(batch), absl::OkStatus());
+  ASSERT_TRUE(storage_->Sync().ok());
+  disk_.Crash(CrashLoss::kEverything);
+  ASSERT_NO_FATAL_FAILURE(Reopen());
+  EXPECT_EQ(storage_->ReadSnapshot(zxid).value()->Read(599'999, 10).value(),
+            "ab");
+}
+
+TEST_F(MemberStorageTest, AFinishedSnapshotSurvivesItsDeletion) {
+  ASSERT_TRUE(Append(1, 3).ok());
+  const auto writer = storage_->BeginSnapshot(Zxid(1, 2)).value();
+  ASSERT_TRUE(writer->Append("abc").ok());
+  ASSERT_TRUE(writer->Finish("meta").ok());
+  ASSERT_TRUE(disk_.Remove(writer->path()).ok());
+  ASSERT_EQ(PublishSnapshot(*storage_, *writer), absl::OkStatus());
+  disk_.Crash(CrashLoss::kEverything);
+  ASSERT_NO_FATAL_FAILURE(Reopen());
+  EXPECT_EQ(storage_->ReadSnapshot(Zxid(1, 2)).value()->Read(0, 10).value(),
+            "abc");
+}
+
 TEST_F(MemberStorageTest, MisuseIsRefusedAndDoesNotPoison) {
   ASSERT_TRUE(Append(1, 10).ok());
   ASSERT_TRUE(Snapshot(Zxid(1, 5)).ok());

@@ -100,9 +100,9 @@ absl::StatusOr<std::unique_ptr<SnapshotWriter>> SnapshotStore::Begin(
                                {.owner = owner_, .zxid = zxid});
 }
 
-absl::Status SnapshotStore::Give(absl::string_view from,
+absl::Status SnapshotStore::Give(const SnapshotWriter& writer,
                                  absl::string_view to) const {
-  absl::Status s = files_.Rename(from, JoinPath(directory_, to));
+  absl::Status s = writer.RenameTo(JoinPath(directory_, to));
   if (!s.ok()) return s;
   return AsFinal(files_.SyncDirectory(directory_));
 }
@@ -116,7 +116,7 @@ absl::Status SnapshotStore::CheckFinished(const SnapshotWriter& writer) const {
 }
 
 absl::Status SnapshotStore::Name(const SnapshotWriter& writer) const {
-  return Give(writer.path(), SnapshotName(writer.info().zxid));
+  return Give(writer, SnapshotName(writer.info().zxid));
 }
 
 absl::Status SnapshotStore::Receive(const SnapshotPiece& piece) {
@@ -160,7 +160,7 @@ absl::Status SnapshotStore::PrepareInstall(const SnapshotInfo& info) {
   if (!incoming_->finished()) {
     if (absl::Status s = incoming_->Finish(info.meta); !s.ok()) return s;
   }
-  absl::Status s = Give(incoming_->path(), ReceivedName(info.zxid));
+  absl::Status s = Give(*incoming_, ReceivedName(info.zxid));
   prepared_ = s.ok();
   return s;
 }
@@ -168,8 +168,9 @@ absl::Status SnapshotStore::PrepareInstall(const SnapshotInfo& info) {
 absl::Status SnapshotStore::CompleteInstall() {
   QUORATE_CHECK(prepared_);
   const SnapshotInfo info = incoming_->info();
-  absl::Status s = Give(JoinPath(directory_, ReceivedName(info.zxid)),
-                        SnapshotName(info.zxid));
+  absl::Status s = files_.Rename(JoinPath(directory_, ReceivedName(info.zxid)),
+                                 JoinPath(directory_, SnapshotName(info.zxid)));
+  if (s.ok()) s = AsFinal(files_.SyncDirectory(directory_));
   if (!s.ok()) return s;
   incoming_.reset();
   prepared_ = false;

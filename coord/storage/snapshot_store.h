@@ -106,7 +106,7 @@ class SnapshotStore {
       : files_(files), directory_(directory), owner_(owner) {}
 
   absl::Status Load(const std::vector<std::string>& names);
-  absl::Status Give(absl::string_view from, absl::string_view to) const;
+  absl::Status Give(const SnapshotWriter& writer, absl::string_view to) const;
 
   FileSystem& files_;
   const std::string directory_;

@@ -1,5 +1,7 @@
 #include "coord/storage/snapshot_writer.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -13,6 +15,7 @@
 #include "coord/base/byte_codec.h"
 #include "coord/base/check.h"
 #include "coord/base/checksum.h"
+#include "coord/base/status_macros.h"
 #include "coord/runtime/file_system.h"
 #include "coord/runtime/storage_error.h"
 #include "coord/storage/snapshot_format.h"
@@ -28,6 +31,18 @@ std::string WithChecksum(absl::string_view payload, uint64_t sum) {
   std::string bytes(payload);
   PutU64(&bytes, sum);
   return bytes;
+}
+
+absl::Status CopyDurably(const File& from, absl::string_view path, File& to) {
+  ASSIGN_OR_RETURN(const uint64_t size, from.Size());
+  for (uint64_t at = 0; at < size; at += kWriteOutBytes) {
+    const size_t bytes = std::min(kWriteOutBytes, size - at);
+    ASSIGN_OR_RETURN(const std::string piece,
+                     ReadExactly(from, path, at, bytes));
+    RETURN_IF_ERROR(to.Write(at, piece));
+    RETURN_IF_ERROR(AsFinal(to.WriteOut(at, bytes)));
+  }
+  return AsFinal(to.SyncData());
 }
 
 }  // namespace
@@ -124,8 +139,12 @@ absl::Status SnapshotWriter::Finish(absl::string_view meta) {
                                     " bytes; at most ", kMaxSnapshotMetaBytes));
   }
   if (absl::Status s = WriteEnd(meta); !s.ok()) return s;
-  const absl::StatusOr<std::unique_ptr<SnapshotReader>> reader =
+  absl::StatusOr<std::unique_ptr<SnapshotReader>> reader =
       SnapshotReader::Open(files_, path_);
+  if (absl::IsNotFound(reader.status())) {
+    RETURN_IF_ERROR(Note(Undelete()));
+    reader = SnapshotReader::Open(files_, path_);
+  }
   if (!reader.ok()) return Note(reader.status());
   if (absl::Status s = Note((*reader)->Verify(between_)); !s.ok()) return s;
   if ((*reader)->info().size_bytes != info_.size_bytes ||
@@ -136,6 +155,28 @@ absl::Status SnapshotWriter::Finish(absl::string_view meta) {
   info_.meta = std::string(meta);
   finished_ = true;
   return absl::OkStatus();
+}
+
+// A cleaning job may take the file for a leftover. It is still open here, so
+// its content can be copied. REQUIRES: all of it has been written.
+absl::Status SnapshotWriter::Undelete() const {
+  ASSIGN_OR_RETURN(const std::unique_ptr<File> copy,
+                   files_.Open(path_, OpenMode::kCreate));
+  absl::Status copied = CopyDurably(*file_, path_, *copy);
+  if (copied.ok()) return copied;
+  // A partial copy must never get the final name.
+  const absl::Status removed = files_.Remove(path_);
+  return removed.ok() || absl::IsNotFound(removed) ? copied : AsFinal(removed);
+}
+
+absl::Status SnapshotWriter::RenameTo(absl::string_view to) const {
+  QUORATE_CHECK(finished_);
+  if (absl::Status s = files_.Rename(path_, to); !absl::IsNotFound(s)) return s;
+  RETURN_IF_ERROR(Undelete());
+  ASSIGN_OR_RETURN(const std::unique_ptr<SnapshotReader> reader,
+                   SnapshotReader::Open(files_, path_));
+  RETURN_IF_ERROR(reader->Verify());
+  return files_.Rename(path_, to);
 }
 
 absl::Status SnapshotWriter::Discard() { return files_.Remove(path_); }

@@ -44,6 +44,10 @@ class SnapshotWriter {
   // finished.
   absl::Status Finish(absl::string_view meta);
 
+  // Renames the file, but does not sync its directory. If somebody has deleted
+  // it, it is first written again, as Finish() also does. REQUIRES: finished.
+  absl::Status RenameTo(absl::string_view to) const;
+
   // Removes the file.
   absl::Status Discard();
 
@@ -59,6 +63,7 @@ class SnapshotWriter {
 
   absl::Status Write(uint64_t offset, absl::string_view bytes);
   absl::Status WriteEnd(absl::string_view meta);
+  absl::Status Undelete() const;
   absl::Status Note(const absl::Status& status);
 
   FileSystem& files_;

@@ -60,6 +60,7 @@ class SpareSegment {
   // Prepares what is missing, and gives the file, still under path(), to
   // `use`, which renames it. The next Prepare() begins anew. `stale_key` is for
   // the segment's header. The file has `size` bytes, at least the usual number.
+  // If `use` returns NotFound, it is called again with a new file.
   absl::Status Use(uint64_t size,
                    absl::FunctionRef<absl::Status(std::unique_ptr<File> file,
                                                   uint64_t stale_key)>

@@ -84,10 +84,14 @@ absl::StatusOr<LogWriter> WriteAheadLog::MakeSegment(
   absl::StatusOr<LogWriter> writer = absl::InternalError("not made");
   const auto use = [&](std::unique_ptr<File> file, uint64_t stale_key) {
     header.stale_key = stale_key;
-    writer = LogWriter::Start(std::move(file), header);
-    if (!writer.ok()) return writer.status();
-    return files.Rename(spare.path(),
-                        JoinPath(directory, SegmentName(header.number)));
+    absl::StatusOr<LogWriter> started =
+        LogWriter::Start(std::move(file), header);
+    if (!started.ok()) return started.status();
+    absl::Status renamed = files.Rename(
+        spare.path(), JoinPath(directory, SegmentName(header.number)));
+    // Otherwise the file is closed, which frees its space if it was deleted.
+    if (renamed.ok()) writer = std::move(started);
+    return renamed;
   };
   absl::Status s = spare.Use(header.segment_bytes, use);
   if (!s.ok()) return s;

@@ -210,6 +210,27 @@ TEST_F(WriteAheadLogTest, APreparedSegmentIsTakenWithoutFilling) {
   EXPECT_EQ(disk_.syncs(), syncs + 2) << "header and seal";
 }
 
+TEST_F(WriteAheadLogTest, ADeletedSpareOrKeptFileIsReplaced) {
+  uint32_t next = 1;
+  const auto begin_segment = [&] {
+    const size_t segments = SegmentCount();
+    while (SegmentCount() == segments) {
+      ASSERT_EQ(Append(Zxid(1, next++), 1), absl::OkStatus());
+    }
+  };
+  ASSERT_TRUE(log_->spare().Prepare(1 << 20).ok());
+  ASSERT_TRUE(disk_.Remove("d/spare.tmp").ok());
+  ASSERT_NO_FATAL_FAILURE(begin_segment());
+
+  ASSERT_TRUE(log_->spare().Keep(log_->GiveUp(log_->last())->at(0)).value());
+  ASSERT_TRUE(disk_.Remove("d/kept.tmp").ok());
+  ASSERT_NO_FATAL_FAILURE(begin_segment());
+
+  disk_.Crash(CrashLoss::kEverything);
+  ASSERT_NO_FATAL_FAILURE(Reopen());
+  EXPECT_EQ(log_->last(), Zxid(1, next - 1));
+}
+
 TEST_F(WriteAheadLogTest, ASegmentThatWasGivenUpIsUsedAgain) {
   uint32_t next = 1;
   const auto fill = [&] {
