@@ -74,6 +74,39 @@ TEST(Caller, GoesOnToTheNextMemberIfNothingWasDone) {
   }
 }
 
+TEST(Caller, AStoppedMemberDoesNotEndTheWaitForALeader) {
+  const Member first;
+  const Member second;
+  for (const int stopped : {1, 2}) {
+    int calls = 0;
+    const absl::Status status =
+        Caller({first.endpoint(), second.endpoint()})
+            .CallAny(
+                absl::Now() + absl::Minutes(1), CallKind::kOnce,
+                [&](const std::shared_ptr<grpc::Channel>&,
+                    grpc::ClientContext&) {
+                  if (++calls > 2) return grpc::Status::OK;
+                  return Refusal(calls == stopped ? "Stopped" : "NoLeader");
+                });
+    EXPECT_TRUE(status.ok()) << status;
+  }
+}
+
+TEST(Caller, FailsAfterOneRoundIfEveryMemberHasStopped) {
+  const Member member;
+  int calls = 0;
+  const absl::Status status =
+      Caller({member.endpoint()})
+          .CallAny(
+              absl::Now() + absl::Minutes(1), CallKind::kOnce,
+              [&](const std::shared_ptr<grpc::Channel>&, grpc::ClientContext&) {
+                ++calls;
+                return Refusal("Stopped");
+              });
+  EXPECT_TRUE(IsError(status, "Stopped")) << status;
+  EXPECT_EQ(calls, 1);
+}
+
 // gRPC answers so for a member that closes: the same for a call that came too
 // late, and for one that was cut off after the member had taken it.
 TEST(Caller, GoesOnFromAMemberThatClosesIfTheCallMayBeRepeated) {
