@@ -12,7 +12,8 @@ namespace quorate::tools::kubernetes {
 
 // Runs until a signal comes. While the member at kLocalMember leads, it brings
 // the ensemble to the StatefulSet's size. /readyz on `port` succeeds while that
-// member votes. Local: the port is taken.
+// member votes, unless it is the only voter of a new release that is meant to
+// have more. Local: the port is taken.
 absl::Status RunAgent(const Console& console, Release& release,
                       client::AdminClient& admin, int port);
 

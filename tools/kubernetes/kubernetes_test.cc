@@ -189,6 +189,33 @@ TEST_F(ReleaseTest, OnlyTheFirstPodFoundsAndOnlyOnce) {
   EXPECT_EQ(Recorded(), ensemble);
 }
 
+TEST_F(ReleaseTest, ANewReleaseTakesClientsOnceAWriteHasTwoCopies) {
+  ASSERT_EQ(Prepare(0), "");
+  Release release(api_, PodAt(0));
+  EXPECT_FALSE(release.OpenToClients(/*voters=*/1).value());
+  EXPECT_TRUE(release.OpenToClients(/*voters=*/2).value());
+  // A rescue leaves one voter, which must serve.
+  EXPECT_TRUE(release.OpenToClients(/*voters=*/1).value());
+}
+
+TEST_F(ReleaseTest, AReleaseOfOneKeepsItsClientsWhenItIsScaledOut) {
+  Json& replicas = api_.objects["statefulsets/my-zk"]["spec"]["replicas"];
+  replicas = 1U;
+  ASSERT_EQ(Prepare(0), "");
+  Release release(api_, PodAt(0));
+  EXPECT_TRUE(release.OpenToClients(/*voters=*/1).value());
+  replicas = 3U;
+  EXPECT_TRUE(release.OpenToClients(/*voters=*/1).value());
+}
+
+TEST_F(ReleaseTest, AFoundingThatIsRecordedLateIsStillNew) {
+  api_.refuses_writes = true;
+  ASSERT_EQ(Prepare(0), "down");
+  api_.refuses_writes = false;
+  ASSERT_EQ(Prepare(0), "");
+  EXPECT_FALSE(Release(api_, PodAt(0)).OpenToClients(/*voters=*/1).value());
+}
+
 TEST_F(ReleaseTest, FoundsNothingWhileAnotherVolumeMayHoldAnEnsemble) {
   others_run_ = false;
   EXPECT_THAT(Prepare(0), HasSubstr("waiting for my-zk-1"));

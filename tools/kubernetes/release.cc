@@ -78,7 +78,8 @@ absl::StatusOr<std::optional<FoundingRecord>> Release::ReadRecord() {
       .ensemble = TextOf(*map, {"data", "ensemble"}),
       .replaced = WordsOf(*map, {"data", "replaced"}),
       .rescue = TextOf(*map, {"metadata", "annotations", "quorate/rescue"}),
-      .version = TextOf(*map, {"metadata", "resourceVersion"})};
+      .version = TextOf(*map, {"metadata", "resourceVersion"}),
+      .is_new = TextOf(*map, {"data", "new"}) == "true"};
 }
 
 absl::Status Release::WriteRecord(const FoundingRecord& record) {
@@ -88,10 +89,23 @@ absl::Status Release::WriteRecord(const FoundingRecord& record) {
   map["metadata"]["labels"]["app.kubernetes.io/name"] = "quorate";
   map["data"]["ensemble"] = record.ensemble;
   map["data"]["replaced"] = absl::StrJoin(record.replaced, " ");
+  if (record.is_new) map["data"]["new"] = "true";
   if (record.version.empty())
     return api_.Send("POST", kCore, "configmaps", map).status();
   map["metadata"]["resourceVersion"] = record.version;
   return api_.Send("PUT", kCore, "configmaps/" + RecordName(), map).status();
+}
+
+absl::StatusOr<bool> Release::OpenToClients(int voters) {
+  ASSIGN_OR_RETURN(std::optional<FoundingRecord> record, ReadRecord());
+  if (!record || !record->is_new) return true;
+  ASSIGN_OR_RETURN(const Wanted wanted, ReadWanted());
+  // Writing the record would withdraw an order to rescue.
+  if ((voters < 2 && wanted.replicas != 1) || !record->rescue.empty())
+    return false;
+  record->is_new = false;
+  RETURN_IF_ERROR(WriteRecord(*record));
+  return true;
 }
 
 absl::StatusOr<absl::Time> Release::ReadDeletionTime(int ordinal) {

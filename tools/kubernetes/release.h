@@ -31,6 +31,7 @@ struct FoundingRecord {
   std::vector<std::string> replaced = {};  // the ensembles before a rescue
   std::string rescue = {};   // the pod that an operator wants rescued, if any
   std::string version = {};  // of the ConfigMap; empty if it does not exist yet
+  bool is_new = false;       // the ensemble has not been opened to clients yet
 };
 
 class Release {
@@ -45,6 +46,9 @@ class Release {
   absl::StatusOr<std::optional<FoundingRecord>> ReadRecord();
   // Also withdraws the order to rescue. Aborted: another writer came first.
   absl::Status WriteRecord(const FoundingRecord& record);
+  // A new ensemble takes clients once a write has two copies, or if it is meant
+  // to have one replica. Returns whether it does, and records that for good.
+  absl::StatusOr<bool> OpenToClients(int voters);
   // Returns when the pod was told to stop, or the infinite future.
   absl::StatusOr<absl::Time> ReadDeletionTime(int ordinal);
 

@@ -91,7 +91,11 @@ absl::Status Volume::FollowRecord(const std::optional<FoundingRecord>& record) {
   if (record && HasDamagedState()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const std::string ensemble, ReadEnsemble());
   if (!record) {
-    if (!ensemble.empty()) return release_.WriteRecord({ensemble});
+    // The hold is left from a founding whose record could not be written.
+    if (!ensemble.empty()) {
+      return release_.WriteRecord(
+          {.ensemble = ensemble, .is_new = FileExists(hold_path_)});
+    }
     return pod.ordinal == 0 ? Found() : absl::OkStatus();
   }
   if (ensemble.empty()) {
@@ -164,7 +168,7 @@ absl::Status Volume::Found() {
   RETURN_IF_ERROR(Rename(fresh, options_.directory));
   console_.Remark("founded ensemble " + ensemble);
   // The member starts only after this, so a loser of the race never serves.
-  return release_.WriteRecord({ensemble});
+  return release_.WriteRecord({.ensemble = ensemble, .is_new = true});
 }
 
 absl::StatusOr<EnsembleId> Volume::MakeFirstMember(
