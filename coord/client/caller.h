@@ -17,6 +17,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
@@ -77,7 +78,15 @@ class Caller {
                                 absl::Time deadline,
                                 std::shared_ptr<grpc::Channel>& channel) const;
 
+  // Returns the endpoint's channel without waiting for it. DeadlineExceeded
+  // while its name is being looked up, and Unavailable if that has failed.
+  absl::StatusOr<std::shared_ptr<grpc::Channel>> StartConnecting(
+      const std::string& endpoint);
+  // Keeps that channel only if it is connected.
+  void StopConnecting(const std::string& endpoint, bool try_last);
+
   const std::vector<std::string>& endpoints() const { return endpoints_; }
+  bool IsStopped() const { return stop_.stop_requested(); }
 
  private:
   struct Connection {

@@ -10,9 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
+
 namespace quorate::client {
 
 struct AdminOptions;
+class Caller;
 
 // How long silent servers are waited for once another has answered.
 inline constexpr int64_t kCensusWaitMs = 1'000;
@@ -47,6 +50,21 @@ class EnsembleCensus {
 // member of the pinned ensemble answers that knows a leader. Endpoints that
 // fail and members that have stopped are left out. Blocks.
 Ensembles AskForEnsembles(const AdminOptions& options);
+
+// With it, a silent endpoint delays a command by less than 100 ms.
+inline constexpr int64_t kServingWaitMs = 85;
+
+// Asks all of `caller`'s endpoints at once, on the connections that its later
+// calls use, and returns the members that serve. It waits `first_wait_ms` for
+// the first member of any ensemble, and then `rest_wait_ms` for the others.
+// Later calls try the silent endpoints last. Blocks.
+Ensembles FindServingEnsembles(Caller& caller, int64_t first_wait_ms,
+                               int64_t rest_wait_ms = kServingWaitMs);
+
+inline constexpr char kSeveralEnsembles[] = "SeveralEnsembles";
+
+// FailedPrecondition, of the kind kSeveralEnsembles, if there are several.
+absl::Status CheckAtMostOne(const Ensembles& serving);
 
 }  // namespace quorate::client
 

@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "coord/client/admin.h"
+#include "coord/client/caller.h"
+#include "coord/client/error.h"
 #include "grpcpp/security/server_credentials.h"
 #include "grpcpp/server.h"
 #include "grpcpp/server_builder.h"
@@ -31,6 +33,7 @@ class CountedMember final : public coord::v1::Admin::Service {
     server_->Shutdown(std::chrono::system_clock::now());
   }
 
+  void Serve() { status_.set_serving(true); }
   std::string address() const { return absl::StrCat("127.0.0.1:", port_); }
 
   grpc::Status Status(grpc::ServerContext* /*context*/,
@@ -64,6 +67,22 @@ TEST(EnsembleCensusTest, APinnedCallerGoesPastAMemberWithoutALeader) {
                        .timeout_ms = 60'000,
                        .pin = {.ensemble_id = "a"}});
   EXPECT_EQ(found["a"].size(), 2u);
+}
+
+TEST(EnsembleCensusTest, OnlyMembersThatServeMakeAClientRefuse) {
+  CountedMember a("a");
+  CountedMember b("b");
+  CountedMember empty("");
+  a.Serve();
+  Caller caller({"127.0.0.1:1", empty.address(), b.address(), a.address()});
+  Ensembles serving = FindServingEnsembles(caller, 60'000, 60'000);
+  EXPECT_EQ(serving, (Ensembles{{"a", {a.address()}}}));
+  EXPECT_TRUE(CheckAtMostOne(serving).ok());
+
+  b.Serve();
+  serving = FindServingEnsembles(caller, 60'000, 60'000);
+  EXPECT_EQ(serving, (Ensembles{{"a", {a.address()}}, {"b", {b.address()}}}));
+  EXPECT_TRUE(IsError(CheckAtMostOne(serving), kSeveralEnsembles));
 }
 
 }  // namespace
