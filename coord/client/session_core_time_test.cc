@@ -69,6 +69,24 @@ TEST_F(OpenSessionTime, LeavesAMemberThatDoesNotAnswer) {
   EXPECT_EQ(harness.disconnects, 1);
 }
 
+TEST(SessionCoreTime, ExpiresAGracePeriodBeforeTheEnsembleEndsTheSession) {
+  for (const int32_t grace_ms : {1'000, 60'000}) {
+    CoreOptions options = HarnessOptions();
+    options.timeout_ms = 6'000;
+    options.grace_ms = grace_ms;
+    CoreHarness harness(options);
+    const int32_t asked_ms = harness.hello.value().timeout_ms();
+    EXPECT_EQ(asked_ms, grace_ms == 1'000 ? 7'000 : 9'000);
+    v1::ServerMessage welcome = CoreHarness::WelcomeMessage(1);
+    welcome.mutable_welcome()->set_timeout_ms(asked_ms);
+    harness.Give(welcome);
+    harness.Advance(5'999);
+    EXPECT_NE(harness.core.state(), SessionState::kExpired);
+    harness.Advance(1);
+    EXPECT_EQ(harness.core.state(), SessionState::kExpired);
+  }
+}
+
 TEST(SessionCoreTime, ExpiresByItsOwnClock) {
   CoreHarness harness;
   const uint64_t waiting = Submit(harness);

@@ -374,7 +374,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, severity: warning}
             exp_annotations:
-              summary: A znode of quorate is running out of sequence numbers, and a lock on it can then have two holders.
+              summary: A znode of quorate is running out of sequence numbers, and ZooKeeper's clients can then take no lock on it.
               description: Find its path by searching the members' logs for "sequence numbers", and follow "Renew a znode's sequence" in docs/monitoring.md.
 
   # Discovery drops a dead member. The alert goes on without a gap, for six hours.

@@ -22,12 +22,13 @@ class CutOffRun {
  public:
   explicit CutOffRun(const EnsembleOptions& options) : ensemble_(options) {}
 
-  EnsembleViolations Play(CutOff kind) {
+  EnsembleViolations Play(CutOff kind, Stall stall) {
     ensemble_.Begin();
     for (const auto& client : ensemble_.clients()) client->Calm();
     if (!Await("all clients to connect", [this] { return AreAllSettled(); })) {
       return world_.violations;
     }
+    if (stall == Stall::kEarlier) StallEveryLeader();
     // The cut falls anywhere between two heartbeats, and between two pings.
     world_.scheduler.RunUntil(world_.now() +
                               world_.random.Between(kSecond, 5 * kSecond));
@@ -36,7 +37,11 @@ class CutOffRun {
     }
     const int leader = ensemble_.Leader();
     const std::vector<int> minority = Minority(kind, leader);
-    Cut(kind, minority);
+    if (stall == Stall::kDuringCut) {
+      CutDuringStall(kind, minority);
+    } else {
+      Cut(kind, minority);
+    }
     Await("all sessions to expire", [&] { return HaveAllExpired(minority); });
     // A member that is cut off might answer its clients even now.
     world_.scheduler.RunUntil(world_.now() + 2 * kSecond);
@@ -82,6 +87,35 @@ class CutOffRun {
     int next = first;
     for (int& member : minority) member = next++ % ensemble_.size();
     return minority;
+  }
+
+  void Wait(int64_t least_ms, int64_t most_ms) {
+    world_.scheduler.RunUntil(
+        world_.now() + world_.random.Between(least_ms, most_ms) * kMillisecond);
+  }
+
+  // A member raises its election timeout if a peer that seemed dead returns.
+  void StallEveryLeader() {
+    const int64_t election_ms =
+        ensemble_.options().member.replica.core.election_ms;
+    for (int64_t factor = 2; factor <= 5; ++factor) {
+      if (!Await("a leader", [this] { return ensemble_.Leader() >= 0; }))
+        return;
+      WholeMember& member = ensemble_.member(ensemble_.Leader());
+      member.Pause();
+      Wait(election_ms, factor * election_ms);
+      member.Resume();
+      Wait(election_ms, 2 * election_ms);
+    }
+  }
+
+  void CutDuringStall(CutOff kind, const std::vector<int>& minority) {
+    WholeMember& member = ensemble_.member(minority.front());
+    member.Pause();
+    Wait(0, 500);
+    Cut(kind, minority);
+    Wait(100, 3'000);
+    member.Resume();
   }
 
   void Cut(CutOff kind, const std::vector<int>& minority) {
@@ -133,8 +167,9 @@ EnsembleOptions DrawCutOffOptions(uint64_t seed) {
   return options;
 }
 
-EnsembleViolations RunCutOff(CutOff kind, const EnsembleOptions& options) {
-  return std::make_unique<CutOffRun>(options)->Play(kind);
+EnsembleViolations RunCutOff(CutOff kind, const EnsembleOptions& options,
+                             Stall stall) {
+  return std::make_unique<CutOffRun>(options)->Play(kind, stall);
 }
 
 }  // namespace quorate::simulation

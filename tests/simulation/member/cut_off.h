@@ -20,13 +20,21 @@ enum class CutOff {
   kLeaderAndFollower,  // needs five members; with three it is kLeader
 };
 
+// What the first member of the minority goes through before the cut.
+enum class Stall {
+  kNone,
+  kDuringCut,  // it is paused, and finds old messages when it resumes
+  kEarlier,    // it was paused several times, which raises election timeouts
+};
+
 // Draws heartbeats of up to 2 s, contact limits up to those that match them,
 // and sessions down to the default minimum.
 EnsembleOptions DrawCutOffOptions(uint64_t seed);
 
 // Reports "clients_expire_first", or "liveness" if the sessions do not all open
 // and expire.
-EnsembleViolations RunCutOff(CutOff kind, const EnsembleOptions& options);
+EnsembleViolations RunCutOff(CutOff kind, const EnsembleOptions& options,
+                             Stall stall = Stall::kNone);
 
 }  // namespace quorate::simulation
 

@@ -7,10 +7,10 @@
 namespace quorate::simulation {
 namespace {
 
-void ExpectNoOverlap(CutOff kind) {
+void ExpectNoOverlap(CutOff kind, Stall stall = Stall::kNone) {
   for (uint64_t seed = 1; seed <= 25; ++seed) {
     for (const EnsembleViolation& violation :
-         RunCutOff(kind, DrawCutOffOptions(seed))) {
+         RunCutOff(kind, DrawCutOffOptions(seed), stall)) {
       ADD_FAILURE() << "seed " << seed << ": " << violation.check << ": "
                     << violation.text;
     }
@@ -39,6 +39,16 @@ TEST(CutOffTest, VeryShortSessionsCanOverlap) {
 TEST(CutOffTest, ClientsOfTheOldLeaderExpireFirst) {
   ExpectNoOverlap(CutOff::kLeader);
   ExpectNoOverlap(CutOff::kLeaderAndFollower);
+}
+
+TEST(CutOffTest, ClientsExpireFirstIfTheirMemberStallsDuringTheCut) {
+  ExpectNoOverlap(CutOff::kFollowers, Stall::kDuringCut);
+  ExpectNoOverlap(CutOff::kLeaderAndFollower, Stall::kDuringCut);
+}
+
+TEST(CutOffTest, ClientsExpireFirstAfterElectionTimeoutsHaveGrown) {
+  ExpectNoOverlap(CutOff::kLeader, Stall::kEarlier);
+  ExpectNoOverlap(CutOff::kLeaderAndFollower, Stall::kEarlier);
 }
 
 }  // namespace
