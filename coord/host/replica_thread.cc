@@ -14,6 +14,7 @@
 
 #include "absl/status/status.h"
 #include "coord/base/zxid.h"
+#include "coord/consensus/life_cycle/joiner.h"
 #include "coord/consensus/state/core_state.h"
 #include "coord/host/timings.h"
 #include "coord/replica/output.h"
@@ -146,7 +147,8 @@ void ReplicaThread::RunTurn(const std::deque<Work>& works) {
     ticked_us_ += elapsed_ms * 1000;
     if (elapsed_ms >= pause_ms_) outlets_.paused(elapsed_ms);
     replica_->Tick(elapsed_ms, WallMs());
-    if (replica_->core().RoleName() == "joining") outlets_.joining();
+    if (const auto* joining = replica_->core().As<consensus::Joining>())
+      outlets_.joining(consensus::Joiner::DescribeCaller(*joining));
   }
   for (const Work& work : works) {
     timings_.queue_us.Observe(

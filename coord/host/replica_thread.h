@@ -20,6 +20,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -48,8 +49,8 @@ struct ReplicaOutlets {
   // It has seen nothing of the world for so long: the process was paused, or
   // the machine is overloaded.
   std::function<void(int64_t ms)> paused;
-  // It waits to be admitted. At each tick.
-  std::function<void()> joining;
+  // It waits to be admitted. At each tick, with Joiner::DescribeCaller().
+  std::function<void(const std::string& caller)> joining;
   // It has stopped for good: why. Once.
   std::function<void(const absl::Status&)> stopped;
 };

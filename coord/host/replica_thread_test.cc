@@ -65,7 +65,7 @@ class ReplicaThreadTest : public testing::Test {
     outlets.events = [](const std::vector<consensus::Event>&) {};
     outlets.serving = [](bool) {};
     outlets.paused = [](int64_t) {};
-    outlets.joining = [] {};
+    outlets.joining = [](const std::string&) {};
     outlets.stopped = [](const absl::Status&) {};
     thread_->Start(std::move(outlets));
   }

@@ -431,6 +431,14 @@ Verb& Verb::Flag(const std::string& names, bool* target,
   return *this;
 }
 
+Verb& Verb::Flag(const std::string& names, std::optional<bool>* target,
+                 const std::string& help) {
+  // CLI11 would set a bound optional to false if the flag is absent.
+  const auto set = [target](int64_t count) { *target = count > 0; };
+  app_->add_flag_function(names, set, help)->take_last();
+  return *this;
+}
+
 Verb& Verb::Require(const std::string& name) {
   CLI::Option* option = app_->get_option(name);
   option->required()->option_text(option->get_option_text() + " REQUIRED");

@@ -84,6 +84,9 @@ class Verb {
   // With `negatable`, --name=false is accepted too.
   Verb& Flag(const std::string& names, bool* target, const std::string& help,
              bool negatable = false);
+  // A negatable flag whose default depends on other flags.
+  Verb& Flag(const std::string& names, std::optional<bool>* target,
+             const std::string& help);
   // Constraints between options that have been added, named as in "--dir".
   Verb& Require(const std::string& name);
   Verb& Needs(const std::string& name, const std::string& other);

@@ -69,7 +69,12 @@ void EventLog::Write(const std::vector<Event>& events) {
   for (const Event& event : events) WriteOne(event);
 }
 
-void EventLog::WriteJoining(const consensus::Options& options) {
+void EventLog::WriteJoining(const consensus::Options& options,
+                            const std::string& caller) {
+  if (!caller.empty() && joining_.Admit(1, clock_())) {
+    logger_.Log(LogLevel::kWarn, "not joining the ensemble that calls",
+                {{"why", caller.substr(0, kMaxReasonBytes)}});
+  }
   if (!joining_.Admit(0, clock_())) return;
   std::set<std::string> asked(options.seeds.begin(), options.seeds.end());
   if (options.manifest) {

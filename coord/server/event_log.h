@@ -31,8 +31,10 @@ class EventLog {
   void Write(const std::vector<consensus::Event>& events);
 
   // Of a member that waits to be admitted, with these options; a line a minute,
-  // as nobody may ever answer.
-  void WriteJoining(const consensus::Options& options);
+  // as nobody may ever answer. `caller` describes an ensemble that it does not
+  // join, and may be empty.
+  void WriteJoining(const consensus::Options& options,
+                    const std::string& caller = "");
 
   // Events of this kind so far.
   uint64_t count(consensus::EventKind kind) const {

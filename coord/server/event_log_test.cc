@@ -100,6 +100,16 @@ TEST(EventLogTest, WhoWaitsToBeAdmittedSaysSoOnceAMinute) {
       << out.str();
 }
 
+TEST(EventLogTest, AJoinerNamesACallerAtOnce) {
+  std::ostringstream out;
+  Logger logger(LogLevel::kWarn, LogFormat::kText, out);
+  EventLog log(logger, [] { return int64_t{0}; });
+  log.WriteJoining({});
+  for (int i = 0; i < 2; ++i) log.WriteJoining({}, "ensemble 7 calls");
+  EXPECT_EQ(CountLines(out.str()), 2) << out.str();
+  EXPECT_NE(out.str().find("ensemble 7 calls"), std::string::npos) << out.str();
+}
+
 TEST(EventLogTest, AListedNewcomerNamesItsListAndBothRules) {
   std::ostringstream out;
   Logger logger(LogLevel::kWarn, LogFormat::kText, out);

@@ -125,6 +125,20 @@ TEST(FlagsTest, AFounderThatReplacesAZooKeeperServer) {
             (std::vector<std::string>{"east", "west"}));
 }
 
+TEST(FlagsTest, FoundersAwaitAnOrderUnlessTheyHaveZooKeepersData) {
+  const auto awaits = [](const char* one, const char* two = "--id=1") {
+    return Parse({"--dir=d", "--listen=a:1", "--founders=1=a:1", one, two})
+        .settings.value()
+        .replica.core.await_order;
+  };
+  EXPECT_TRUE(awaits("--join=b:1"));
+  EXPECT_TRUE(awaits("--await-init"));
+  EXPECT_FALSE(awaits("--await-init=false"));
+  EXPECT_FALSE(awaits("--from-zookeeper=data"));
+  EXPECT_TRUE(awaits("--from-zookeeper=data", "--await-init"));
+  EXPECT_TRUE(awaits("--from-zookeeper=data", "--from-zookeeper-empty"));
+}
+
 TEST(FlagsTest, AnEmptyTreeChangesTheManifestWhateverTheLimits) {
   const auto hash_with = [](const char* flag) {
     const ParsedFlags read =

@@ -180,7 +180,7 @@ HttpAnswer Monitor::Ready() {
         facts->leader.IsNone()
             ? ", no leader known"
             : ", loading a snapshot or out of contact with its leader",
-        Mark(*facts)));
+        facts->waits_for.empty() ? "" : "; ", facts->waits_for, Mark(*facts)));
   }
   if (!facts->how_to_get_vote.empty())
     return NotReady("serving, but " + facts->how_to_get_vote);

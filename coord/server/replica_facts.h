@@ -48,7 +48,8 @@ struct ReplicaFacts {
   replica::Counters counters;
   size_t high_sequence_znodes = 0;
   bool serving = false;
-  // For these two, see consensus/life_cycle/readiness.h.
+  // For these three, see consensus/life_cycle/readiness.h.
+  std::string waits_for;
   std::string how_to_get_vote;
   bool withholds_ruok = false;
   bool ensemble_conflict = false;

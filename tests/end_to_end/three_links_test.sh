@@ -39,10 +39,10 @@ await 0 broker ls / --endpoints "$(address_in real 3)"
 free_address
 second=${address}
 members=${second},${real}
-start_coordd second --id 9 --listen "${second}" --founders "9=${second}" --await-init
+AWAIT_INIT=default start_coordd second --id 9 --listen "${second}" --founders "9=${second}"
 second_pid=$!
 await 0 founding status --endpoints "${second}"
-expect 3 "" create /split --endpoints "${second}" --timeout 2s
+expect 3 "quorate init*--join" create /split --endpoints "${second}" --timeout 2s
 
 # Neither it, nor a dead or silent address, is taken for a second ensemble.
 for state in waiting frozen; do
@@ -62,6 +62,10 @@ both() {
   printf 'different ensembles: '
   printf '%s at *%s\n' "${real_id}" "$1" "${second_id}" "$2" | LC_ALL=C sort | tr '\n' '*'
 }
+
+# A command that hears both does not choose.
+await 4 "$(both "${real}" "${second}")" get /split --endpoints "${members}"
+await 4 "$(both "${real}" "${second}")" lock /job --show --endpoints "${members}"
 
 # --- Link 2: a broker becomes its controller -----------------------------------
 quorate cluster kill broker-2 --dir real > /dev/null

@@ -70,6 +70,10 @@ class ComposeTest(unittest.TestCase):
     def test_the_compose_file_survives_the_loss_of_a_member(self):
         run(f"cp {ROOT}/packaging/image/compose.yaml .")
         self.addCleanup(self.compose, "down --volumes")
+        self.compose("up --detach")
+        wait_until("it names the next step",
+                   lambda: "quorate init" in self.compose("logs"))
+        self.compose("exec -T quorate1 quorate init")
         self.compose("up --wait")
         self.assert_one_ensemble(["quorate1", "quorate2", "quorate3"], 7400)
         writer = Writer(connect(HOSTS))

@@ -16,6 +16,9 @@ namespace quorate::consensus {
 class Joiner {
  public:
   static std::string WaitsFor(const CoreState& state, const Joining& joining);
+  // Names an ensemble that calls this machine although its flags have not led
+  // there, and says what to do. Empty if there is none.
+  static std::string DescribeCaller(const Joining& joining);
 
   Joiner(CoreState& state, Joining& joining)
       : state_(state), joining_(joining) {}
