@@ -101,6 +101,13 @@ class PartitionReplica {
       const FollowerFetch& fetch, const EpochTable& epochs, int64_t log_start,
       int64_t log_end, int64_t now_ms);
 
+  // A consumer has reached `offset` under the leader of `read_in_epoch`.
+  // Returns where this log diverges from what it has read, if it does. Every
+  // later leader has all committed records, unless disks were lost or reverted.
+  std::optional<EpochTable::End> FindLoss(int64_t offset, int32_t read_in_epoch,
+                                          const EpochTable& epochs,
+                                          int64_t log_end) const;
+
   // An in-sync set that is worth asking for, to be called every now and then:
   // another one, or the present one, to settle what became of others. One at a
   // time: until ProposalAnswered() there is no other.

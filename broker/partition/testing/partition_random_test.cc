@@ -58,10 +58,10 @@ TEST(PartitionRandomTest, NothingAcknowledgedIsLost) {
 }
 
 // What is seen when a rule is broken.
-std::set<std::string> SeenWith(Mutation mutation) {
+std::set<std::string> SeenWith(Mutation mutation, int runs = kRunsOfMutant) {
   SeededRandom random(TestSeed());
   std::set<std::string> seen;
-  for (int run = 0; run < kRunsOfMutant; ++run) {
+  for (int run = 0; run < runs; ++run) {
     PartitionWorld world(random.Next(), mutation);
     world.Run();
     seen.insert(world.violations().begin(), world.violations().end());
@@ -99,6 +99,14 @@ TEST(PartitionRandomTest, MissingSequenceCheckIsFound) {
 
 TEST(PartitionRandomTest, MissingDivergenceCheckIsFound) {
   EXPECT_THAT(SeenWith(Mutation::kNoDivergence), Contains("two values"));
+}
+
+TEST(PartitionRandomTest, AgesByAJumpingWallClockAreFound) {
+  EXPECT_THAT(SeenWith(Mutation::kWallClock, 20), Contains("too old"));
+}
+
+TEST(PartitionRandomTest, AConsumerThatMissesAShortenedLogIsFound) {
+  EXPECT_THAT(SeenWith(Mutation::kNoReadEpoch, 20), Contains("skipped"));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "broker/controller/planner.h"
 #include "broker/image/broker_report.h"
 #include "broker/image/cluster_image.h"
+#include "broker/log/age_table.h"
 #include "broker/log/epoch_table.h"
 #include "broker/partition/partition_replica.h"
 #include "broker/partition/producer_table.h"
@@ -104,6 +105,7 @@ void PartitionWorld::Run() {
     if (!has_faults_ && is_done && is_whole) break;
   }
   CheckEnd();
+  if (violations_.empty()) ShortenLog(nodes_.begin()->second);
 }
 
 // --- Time and network -------------------------------------------------------
@@ -160,6 +162,10 @@ void PartitionWorld::StartNode(Node& node) {
   }
   node.checkpoint = std::min(node.checkpoint, node.durable);
   node.checked = 0;
+  node.boot_ms = random_.Between(-1'000'000, 0);
+  node.ages = AgeTable();
+  for (const AgeMark& mark : node.stored_ages) node.ages.Add(mark);
+  node.ages.TruncateTo(node.durable);
   node.replica = std::make_unique<PartitionReplica>(
       node.id, kLagMs, node.checkpoint, node.durable);
   registered_[node.id] = node.life;
@@ -190,6 +196,7 @@ void PartitionWorld::LoseLog(Node& node) {
   ++lost_logs_;
   recovering_ = node.id;
   node.log.clear();
+  node.stored_ages.clear();
   node.durable = 0;
   node.is_offline = mutation_ != Mutation::kLossUnnoticed;
 }
@@ -242,7 +249,8 @@ void PartitionWorld::TickNode(Node& node) {
       });
     }
   }
-  if (now_ms_ % 50 == 0) node.checkpoint = node.replica->high_watermark();
+  if (now_ms_ % 50 == 0) KeepHouse(node);
+  if (random_.Chance(20'000)) Consume(node);
   BeginSync(node);
   Fetch(node);
   AfterChange(node);
@@ -261,6 +269,8 @@ void PartitionWorld::CutTo(Node& node, int64_t offset) {
   node.log.resize(static_cast<size_t>(offset));
   node.durable = std::min(node.durable, offset);
   node.epochs.TruncateTo(offset);
+  node.ages.TruncateTo(offset);
+  node.stored_ages = node.ages.marks();
   node.producers.TruncateTo(offset);
   node.replica->Durable(node.durable);
 }
@@ -268,16 +278,20 @@ void PartitionWorld::CutTo(Node& node, int64_t offset) {
 void PartitionWorld::BeginSync(Node& node) {
   if (node.is_syncing || node.durable == node.end()) return;
   node.is_syncing = true;
-  At(random_.Between(1, 40), [this, id = node.id, life = node.life,
-                              end = node.end(), cuts = node.cuts] {
-    Deliver(id, [life, end, cuts](Node& synced) {
-      if (synced.life != life) return;
-      synced.is_syncing = false;
-      if (synced.cuts != cuts) return;
-      synced.durable = std::max(synced.durable, end);
-      synced.replica->Durable(synced.durable);
-    });
-  });
+  // With slow disks, a crash more often takes what a follower has reported.
+  const bool is_slow = mutation_ == Mutation::kAckUnsynced &&
+                       node.replica->role() != PartitionReplica::Role::kLeader;
+  At(random_.Between(1, is_slow ? 1'000 : 40),
+     [this, id = node.id, life = node.life, end = node.end(),
+      cuts = node.cuts] {
+       Deliver(id, [life, end, cuts](Node& synced) {
+         if (synced.life != life) return;
+         synced.is_syncing = false;
+         if (synced.cuts != cuts) return;
+         synced.durable = std::max(synced.durable, end);
+         synced.replica->Durable(synced.durable);
+       });
+     });
 }
 
 void PartitionWorld::Fetch(Node& node) {
@@ -309,8 +323,12 @@ void PartitionWorld::OnFetch(Node& leader, const FollowerFetch& fetch,
   if (parted.ok()) reply.divergence = *parted;
   reply.high_watermark = leader.replica->high_watermark();
   if (parted.ok() && !reply.divergence) {
-    const int64_t end =
+    int64_t end =
         std::min(leader.durable, fetch.offset + random_.Between(1, 4));
+    if (const auto age = AgesNow(leader).MarkOf(fetch.offset)) {
+      end = std::min(end, age->end_offset);
+      reply.age_ms = age->age_ms;
+    }
     for (int64_t at = fetch.offset; at < end; ++at) {
       reply.entries.push_back(leader.log[static_cast<size_t>(at)]);
     }
@@ -350,6 +368,7 @@ void PartitionWorld::OnReply(Node& node, const FollowerFetch& asked,
     }
     Append(node, entry);
   }
+  if (!reply.entries.empty()) AgesNow(node).Add({node.end(), reply.age_ms});
   node.replica->OnLeaderHighWatermark(reply.high_watermark);
 }
 
@@ -365,7 +384,7 @@ void PartitionWorld::OnProduce(Node& node, uint64_t producer,
     waiter.offset = (*held)->base_offset;
     end_offset = (*held)->end_offset;
   } else {
-    Append(node, {producer, sequence, node.replica->leader_epoch()});
+    Append(node, {producer, sequence, node.replica->leader_epoch(), now_ms_});
   }
   if (mutation_ == Mutation::kAckAtOnce) {
     Acknowledge(node, waiter);
@@ -385,6 +404,72 @@ void PartitionWorld::Acknowledge(Node& node, const Waiter& waiter) {
     producer.open.erase(waiter.sequence);
     if (producer.acknowledged.insert(waiter.sequence).second) ++acknowledged_;
   });
+}
+
+// --- Ages and the consumer --------------------------------------------------
+
+AgeTable& PartitionWorld::AgesNow(Node& node) const {
+  node.ages.AdvanceTo(mutation_ == Mutation::kWallClock
+                          ? now_ms_ + node.wall_skew_ms
+                          : now_ms_ - node.boot_ms);
+  return node.ages;
+}
+
+void PartitionWorld::KeepHouse(Node& node) {
+  node.checkpoint = node.replica->high_watermark();
+  if (random_.Chance(10'000))
+    node.wall_skew_ms = random_.Between(-100'000, 100'000);
+  AgesNow(node).Add({node.durable, 0});
+  node.stored_ages = node.ages.marks();
+  for (const AgeMark& mark : node.stored_ages) {
+    const Entry& last = node.log.at(static_cast<size_t>(mark.end_offset - 1));
+    if (mark.age_ms > now_ms_ - last.appended_ms) Violate("too old");
+  }
+}
+
+std::optional<EpochTable::End> PartitionWorld::FindLoss(
+    const Node& node, const ReadPosition& position) const {
+  return node.replica->FindLoss(
+      position.offset,
+      mutation_ == Mutation::kNoReadEpoch ? -1 : position.epoch, node.epochs,
+      node.end());
+}
+
+// The consumer reads from any replica that takes itself for the leader.
+void PartitionWorld::Consume(const Node& node) {
+  if (!node.replica->CheckLeader(-1).ok()) return;
+  const ReadPosition last = positions_.back();
+  if (FindLoss(node, last)) Violate("false alarm");
+  const int64_t end = node.replica->high_watermark();
+  if (last.offset > end) return;
+  positions_.push_back({random_.Between(last.offset, end),
+                        std::max(last.epoch, node.replica->leader_epoch())});
+}
+
+// Only a prefix of one log survives, leads, and may grow past its old end.
+void PartitionWorld::ShortenLog(Node& node) {
+  const int64_t kept = random_.Between(0, node.end());
+  node.log.resize(static_cast<size_t>(kept));
+  node.durable = kept;
+  StartNode(node);
+  const int32_t epoch = state_.leader_epoch + 1;
+  node.is_offline = false;
+  Apply(node, {.replicas = {node.id},
+               .leader = node.id,
+               .leader_epoch = epoch,
+               .isr = {node.id}});
+  for (int64_t left = random_.Between(0, 200); left > 0; --left) {
+    node.epochs.Add(epoch, node.end());
+    node.log.push_back({.epoch = epoch});
+  }
+  for (const ReadPosition& position : positions_) {
+    const std::optional<EpochTable::End> loss = FindLoss(node, position);
+    if (position.offset <= kept) {
+      if (loss) Violate("false alarm");
+    } else if (!loss || loss->end_offset != kept) {
+      Violate("skipped");
+    }
+  }
 }
 
 // --- Controller -------------------------------------------------------------

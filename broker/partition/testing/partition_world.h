@@ -1,7 +1,9 @@
 // PartitionWorld: three replicas of one partition, a controller, producers and
 // a network that loses, delays and doubles, all by one seed. Replicas crash,
-// and may lose their logs. It carries out what PartitionReplica and the planner
-// decide, as a broker does, and looks for what must never be seen.
+// and may lose their logs; their clocks jump. At the end, a disaster shortens
+// the log below what a consumer has read. It carries out what PartitionReplica
+// and the planner decide, as a broker does, and looks for what must never be
+// seen.
 
 #ifndef QUORATE_BROKER_PARTITION_TESTING_PARTITION_WORLD_H_
 #define QUORATE_BROKER_PARTITION_TESTING_PARTITION_WORLD_H_
@@ -19,6 +21,7 @@
 #include "absl/status/status.h"
 #include "broker/controller/planner.h"
 #include "broker/image/cluster_image.h"
+#include "broker/log/age_table.h"
 #include "broker/log/epoch_table.h"
 #include "broker/partition/partition_replica.h"
 #include "broker/partition/producer_table.h"
@@ -36,6 +39,8 @@ enum class Mutation : uint8_t {
   kAckUnsynced,    // followers fetch from where their log ends, not their disk
   kLossUnnoticed,  // a replica that lost its log starts with an empty one
   kNoHold,         // leaders advance the high watermark past eligible replicas
+  kWallClock,      // records age by the wall clock
+  kNoReadEpoch,    // the consumer does not say in which epoch it has read
 };
 
 class PartitionWorld {
@@ -47,7 +52,8 @@ class PartitionWorld {
   void Run();
 
   // What was seen that must not be: "lost", "duplicated", "order",
-  // "two values", "stuck", "apart".
+  // "two values", "stuck", "apart", "too old", "false alarm",
+  // "skipped".
   const std::set<std::string>& violations() const { return violations_; }
   uint64_t acknowledged() const { return acknowledged_; }
   uint64_t crashes() const { return crashes_; }
@@ -60,6 +66,7 @@ class PartitionWorld {
     uint64_t producer = 0;
     int32_t sequence = 0;
     int32_t epoch = 0;
+    int64_t appended_ms = 0;  // by its leader
 
     bool operator==(const Entry&) const = default;
   };
@@ -77,6 +84,10 @@ class PartitionWorld {
     std::unique_ptr<PartitionReplica> replica;
     ProducerTable producers;
     EpochTable epochs;
+    AgeTable ages;
+    std::vector<AgeMark> stored_ages;
+    int64_t boot_ms = 0;  // the origin of its monotonic clock
+    int64_t wall_skew_ms = 0;
     std::vector<Entry> log;
     int64_t durable = 0;
     int64_t checkpoint = 0;  // the high watermark on disk
@@ -95,6 +106,11 @@ class PartitionWorld {
     std::optional<EpochTable::End> divergence;
     int64_t high_watermark = 0;
     std::vector<Entry> entries;
+    int64_t age_ms = 0;
+  };
+  struct ReadPosition {
+    int64_t offset = 0;
+    int32_t epoch = -1;
   };
   struct Producer {
     uint64_t id = 0;
@@ -127,6 +143,14 @@ class PartitionWorld {
                const FetchReply& reply);
   void OnProduce(Node& node, uint64_t producer, int32_t sequence);
   void Acknowledge(Node& node, const Waiter& waiter);
+
+  // --- Ages and the consumer
+  AgeTable& AgesNow(Node& node) const;
+  void KeepHouse(Node& node);
+  void Consume(const Node& node);
+  std::optional<EpochTable::End> FindLoss(const Node& node,
+                                          const ReadPosition& position) const;
+  void ShortenLog(Node& node);
 
   // --- Controller
   void TickController();
@@ -161,6 +185,7 @@ class PartitionWorld {
   BrokerId recovering_ = kNoBroker;  // lost its log, and is not in sync again
   std::map<BrokerId, uint64_t> registered_;
   std::vector<Producer> producers_;
+  std::vector<ReadPosition> positions_ = {{}};  // all that the consumer has had
   std::map<int64_t, Entry> committed_;
   std::map<int64_t, Entry> promised_;  // acknowledged, by offset
   std::set<std::string> violations_;
